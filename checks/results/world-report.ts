@@ -86,7 +86,7 @@ export interface WorldOptions extends WorldBounds {
    * `deviations`, the number of additional random runs. Default then: 0.
    */
   readonly runs?: number;
-  /** Runs every schedule with up to this many deviations from the calm run. */
+  /** Runs every schedule with up to this many deviations from the fault-free run. */
   readonly deviations?: number;
   /** Runs only the schedule of this token, as a report has printed it. */
   readonly replay?: string;
@@ -274,7 +274,7 @@ export const worldReportFields = {
       S.Struct({
         /** The argument for the option `replay`. */
         token: S.String,
-        /** Each deviation from the calm run, in words. */
+        /** Each deviation from the fault-free run, in words. */
         deviations: Texts,
         /** The number of deviations before shrinking. */
         before: count,

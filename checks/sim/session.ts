@@ -13,7 +13,7 @@ import { patchZlib } from "./builtins/zlib.ts";
 import { guardClocks } from "./guards/fake-timers.ts";
 import { assertRealGlobals, installGuards } from "./guards/guards.ts";
 import { allowSteps, installWatchdog, STEP_TIMEOUT } from "./guards/watchdog.ts";
-import { currentLife, trackPromises, within } from "./kernel/context.ts";
+import { currentIncarnation, trackPromises, within } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
 import { patchGlobalScope } from "./modules/globals.ts";
@@ -93,6 +93,6 @@ const patchNetwork = (patches: Patches): void => {
   // Setting the property first lets `restore` remove the getter.
   patches.set(globalThis, "BroadcastChannel", real);
   Object.defineProperty(globalThis, "BroadcastChannel", {
-    get: () => (currentLife() === null ? real : BroadcastChannel),
+    get: () => (currentIncarnation() === null ? real : BroadcastChannel),
   });
 };

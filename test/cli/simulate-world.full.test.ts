@@ -103,7 +103,7 @@ describe.concurrent("simulate --jobs with a world", () => {
   it.for(
     sampled(
       [
-        ["whose calm run differs", "calm = 2;"],
+        ["whose fault-free run differs", "calm = 2;"],
         ["that loads a newer file", 'utimesSync("counter.ts", 1, 1);'],
       ] as const,
       2,

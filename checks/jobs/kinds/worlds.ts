@@ -3,16 +3,16 @@ import { cancellationBy } from "../../base/pacer.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import { stampSources } from "../../io/modules/module-imports.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
+import { emptyCounts, type RunCounts } from "../../sim/search/counts.ts";
 import { type AfterRun, Searcher } from "../../sim/search/searcher.ts";
 import { type JobRunner, simulateWith } from "../../sim/search/simulate.ts";
-import { emptyTally, type Tally } from "../../sim/search/tally.ts";
 import { inSession } from "../../sim/session.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import { type JobKind, type JobOf, nameOfModule } from "../job.ts";
 import { afterOneSecond } from "../pool.ts";
 import { quietly } from "../worker-process.ts";
 
-export const worlds: JobKind<JobOf<"world">, readonly Tally[]> = {
+export const worlds: JobKind<JobOf<"world">, readonly RunCounts[]> = {
   isRepeatable: true,
   load: async ({ model, exported, settings, digest, stamps }) => {
     const { world } = await quietly(() => loadWorld(model, exported));
@@ -27,33 +27,32 @@ export const worlds: JobKind<JobOf<"world">, readonly Tally[]> = {
     // The parent kills a worker whose job it no longer needs.
     return ({ jobs }) => runParts(searcher, jobs, () => null);
   },
-  statusOf: (tallies) => {
-    const { found } = tallies.at(-1)!;
+  statusOf: (counts) => {
+    const { found } = counts.at(-1)!;
     if (found === null) return "complete";
     return found.kind === "stop" && ["time", "interrupt"].includes(found.stopped)
       ? "partial"
       : "final";
   },
   // A problem or a stop may come from a time limit.
-  isLasting: (tallies) =>
-    tallies.every(({ found }) => found === null || found.kind === "violation"),
+  isLasting: (counts) => counts.every(({ found }) => found === null || found.kind === "violation"),
 };
 
 const runParts = async (searcher: Searcher, parts: JobOf<"world">["jobs"], afterRun: AfterRun) => {
-  const tallies: Tally[] = [];
+  const counts: RunCounts[] = [];
   for (const part of parts) {
-    tallies.push(await searcher.run(part, afterRun));
-    if (tallies.at(-1)!.found !== null) break;
+    counts.push(await searcher.run(part, afterRun));
+    if (counts.at(-1)!.found !== null) break;
   }
-  return tallies;
+  return counts;
 };
 
 /**
  * Identifies the world that a process searches, by its fault-free run. A worker's differs if the
  * world depends on its process.
  */
-const fingerprintOf = ({ calm, singles, subject, tally }: Searcher): string =>
-  JSON.stringify([calm.run.digest, singles, subject.menus, tally.found === null]);
+const fingerprintOf = ({ baseline, singles, subject, totals }: Searcher): string =>
+  JSON.stringify([baseline.run.digest, singles, subject.menus, totals.found === null]);
 
 /** Differs between two processes of one machine if a source file was saved meanwhile. */
 const stampsOf = (module: string): string => JSON.stringify([...stampSources(module)]);
@@ -77,20 +76,20 @@ export const simulateWorldOn = (
     const size = Math.max(1, Math.min(most, Math.floor(parts.length / GROUP.count)));
     const groupAt = (index: number) => parts.slice(index * size, (index + 1) * size);
     const common = { model, digest, exported, settings, ...local };
-    const groups = executorFor(where)<readonly Tally[]>({
+    const groups = executorFor(where)<readonly RunCounts[]>({
       kind: worlds,
       subject: model,
       count: Math.ceil(parts.length / size),
       jobAt: (index) => ({ kind: "world", ...common, jobs: groupAt(index) }),
       runHere: (index, { signal }) =>
         runParts(searcher, groupAt(index), () => (signal.aborted ? "interrupt" : afterRun())),
-      unfinished: async (_, why) => [{ ...emptyTally(), found: { kind: "stop", stopped: why } }],
+      unfinished: async (_, why) => [{ ...emptyCounts(), found: { kind: "stop", stopped: why } }],
       nameOf: (index) => `${world.name}, job ${index + 1}`,
       signal: options.signal,
       stopped,
       isForkDue,
     });
-    for await (const tallies of groups) yield* tallies;
+    for await (const counts of groups) yield* counts;
   };
   return simulateWith(runner, world, options);
 };

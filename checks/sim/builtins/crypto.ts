@@ -2,13 +2,13 @@
 import crypto, { type KeyObject } from "node:crypto";
 import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { deliver } from "./deliver.ts";
 import { validateCallback } from "./errors.ts";
 import { bytesOf } from "./random.ts";
 
 type Done = (error: unknown, result?: unknown) => void;
-type Compute = (life: Life, ...args: unknown[]) => unknown;
+type Compute = (incarnation: Incarnation, ...args: unknown[]) => unknown;
 
 /** How to do without a function that cannot be seeded. */
 export const ADVICE = {
@@ -17,8 +17,10 @@ export const ADVICE = {
   encryption: "encrypt with AES",
 };
 
-export const refuseUnseeded = (life: Life, what: string, advice: string): never =>
-  life.refuse(`${what} draws real random numbers, so its runs cannot be replayed: ${advice}`);
+export const refuseUnseeded = (incarnation: Incarnation, what: string, advice: string): never =>
+  incarnation.refuse(
+    `${what} draws real random numbers, so its runs cannot be replayed: ${advice}`,
+  );
 
 const UNSEEDED = {
   generateKeyPair: ADVICE.key,
@@ -36,15 +38,15 @@ const isOfArguments = (error: unknown): boolean =>
 
 const callingBack =
   (name: string, compute: Compute) =>
-  (life: Life, ...args: unknown[]): void => {
+  (incarnation: Incarnation, ...args: unknown[]): void => {
     const done = args.pop() as Done;
     validateCallback(done);
     try {
-      const result = compute(life, ...args);
-      deliver(life, `crypto.${name}`, () => done(null, result));
+      const result = compute(incarnation, ...args);
+      deliver(incarnation, `crypto.${name}`, () => done(null, result));
     } catch (error) {
       if (isOfArguments(error)) throw error;
-      deliver(life, `crypto.${name}`, () => done(error));
+      deliver(incarnation, `crypto.${name}`, () => done(error));
     }
   };
 
@@ -53,14 +55,14 @@ const outside = (name: string): Compute => {
   return (_, ...args) => within(null, () => real(...args));
 };
 
-const assertRepeatable = (life: Life, key: unknown): void => {
+const assertRepeatable = (incarnation: Incarnation, key: unknown): void => {
   const { key: inner = key, padding } = Object(key) as { key?: unknown; padding?: number };
   const { asymmetricKeyType: type } =
     inner instanceof crypto.KeyObject ? inner : crypto.createPrivateKey(key as string);
   const isPss = padding === crypto.constants.RSA_PKCS1_PSS_PADDING;
   if (isPss || !["rsa", "ed25519", "ed448", undefined].includes(type))
     refuseUnseeded(
-      life,
+      incarnation,
       `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`,
       ADVICE.signature,
     );
@@ -71,37 +73,44 @@ export const patchCrypto = (patches: Patches): void => {
     if (name in crypto) patches.method(crypto, name, callingBack(name, outside(`${name}Sync`)));
   for (const [name, advice] of Object.entries(UNSEEDED))
     if (name in crypto)
-      patches.method(crypto, name, (life) => refuseUnseeded(life, `crypto.${name}`, advice));
+      patches.method(crypto, name, (incarnation) =>
+        refuseUnseeded(incarnation, `crypto.${name}`, advice),
+      );
   patchSignatures(patches);
   patchKeys(patches);
 };
 
 const patchSignatures = (patches: Patches): void => {
   const realSign = outside("sign");
-  const sign: Compute = (life, ...args) => {
-    const signature = realSign(life, ...args);
-    assertRepeatable(life, args[2]);
+  const sign: Compute = (incarnation, ...args) => {
+    const signature = realSign(incarnation, ...args);
+    assertRepeatable(incarnation, args[2]);
     return signature;
   };
   for (const [name, compute] of Object.entries({ sign, verify: outside("verify") }))
-    patches.method(crypto, name, (life, ...args: unknown[]) =>
-      (typeof args.at(-1) === "function" ? callingBack(name, compute) : compute)(life, ...args),
+    patches.method(crypto, name, (incarnation, ...args: unknown[]) =>
+      (typeof args.at(-1) === "function" ? callingBack(name, compute) : compute)(
+        incarnation,
+        ...args,
+      ),
     );
-  patches.wrap(crypto.Sign.prototype, "sign", (life, real, ...args: unknown[]) => {
+  patches.wrap(crypto.Sign.prototype, "sign", (incarnation, real, ...args: unknown[]) => {
     const signature = real(...args);
-    assertRepeatable(life, args[0]);
+    assertRepeatable(incarnation, args[0]);
     return signature;
   });
 };
 
 const patchKeys = (patches: Patches): void => {
   const generate = outside("generateKeySync");
-  const secretKey: Compute = (life, ...args) =>
-    crypto.createSecretKey(bytesOf(life, (generate(life, ...args) as KeyObject).symmetricKeySize!));
+  const secretKey: Compute = (incarnation, ...args) =>
+    crypto.createSecretKey(
+      bytesOf(incarnation, (generate(incarnation, ...args) as KeyObject).symmetricKeySize!),
+    );
   patches.method(crypto, "generateKeySync", secretKey);
   patches.method(crypto, "generateKey", callingBack("generateKey", secretKey));
   for (const name of ["DiffieHellman", "DiffieHellmanGroup", "ECDH"] as const)
-    patches.method((crypto[name] as Function).prototype, "generateKeys", (life) =>
-      refuseUnseeded(life, `generateKeys of ${name}`, ADVICE.key),
+    patches.method((crypto[name] as Function).prototype, "generateKeys", (incarnation) =>
+      refuseUnseeded(incarnation, `generateKeys of ${name}`, ADVICE.key),
     );
 };

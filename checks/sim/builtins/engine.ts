@@ -1,8 +1,8 @@
 /** The parts of V8 that answer from other threads, or depend on the garbage collector. */
 import { Blob } from "node:buffer";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { promised } from "./deliver.ts";
 
 type Class = new (...args: unknown[]) => object;
@@ -19,31 +19,35 @@ const patchWebAssembly = (patches: Patches): void => {
   // It is missing under `--jitless`.
   if (wasm === undefined) return;
   const { Module, Instance } = wasm;
-  const compile = (life: Life, bytes: unknown): Promise<object> =>
-    promised(life, "WebAssembly.compile", () => new Module(bytes));
+  const compile = (incarnation: Incarnation, bytes: unknown): Promise<object> =>
+    promised(incarnation, "WebAssembly.compile", () => new Module(bytes));
   patches.method(wasm, "compile", compile);
   // The start function of an instance may call its imports, so it runs in the host.
-  patches.method(wasm, "instantiate", async (life, source: unknown, imports: unknown) => {
+  patches.method(wasm, "instantiate", async (incarnation, source: unknown, imports: unknown) => {
     if (source instanceof Module) return new Instance(source, imports);
-    const module = await compile(life, source);
+    const module = await compile(incarnation, source);
     return { module, instance: new Instance(module, imports) };
   });
   for (const name of ["compileStreaming", "instantiateStreaming"])
-    patches.method(wasm, name, (life) => life.refuse(`WebAssembly.${name} is not simulated`));
+    patches.method(wasm, name, (incarnation) =>
+      incarnation.refuse(`WebAssembly.${name} is not simulated`),
+    );
 };
 
 /** Blocking would stop all hosts, since they share one thread. */
 const patchAtomics = (patches: Patches): void => {
   for (const name of ["wait", "waitAsync"])
-    patches.wrap(Atomics, name, (life, real, ...args: unknown[]) => {
+    patches.wrap(Atomics, name, (incarnation, real, ...args: unknown[]) => {
       const result = real(args[0], args[1], args[2], 0);
       const outcome: unknown = name === "wait" ? result : Reflect.get(Object(result), "value");
       if (outcome === "not-equal" || Number(args[3]) <= 0) return result;
-      return life.refuse(`Atomics.${name} waits in real time, and is not simulated: await a timer`);
+      return incarnation.refuse(
+        `Atomics.${name} waits in real time, and is not simulated: await a timer`,
+      );
     });
 };
 
-/** The targets of the weak references of a life. */
+/** The targets of the weak references of an incarnation. */
 const retained = (): unknown[] => [];
 
 /** Nothing that a host can observe is ever collected, which the language allows. */
@@ -51,7 +55,7 @@ const patchWeakReferences = (patches: Patches): void => {
   patches.method(FinalizationRegistry.prototype, "register", () => {});
   const weakRef = new Proxy(WeakRef, {
     construct: (target, args, newTarget) => {
-      currentLife()?.extension(retained).push(args[0]);
+      currentIncarnation()?.extension(retained).push(args[0]);
       return Reflect.construct(target, args, newTarget);
     },
   });

@@ -1,8 +1,8 @@
 /** `MessageChannel` within one host. Its real ports would deliver from outside. */
 import threads from "node:worker_threads";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { deliver } from "./deliver.ts";
 
 type Listener = (value: unknown) => void;
@@ -10,7 +10,7 @@ type Transfer = readonly unknown[] | { readonly transfer?: readonly unknown[] };
 
 /** Like Node's port, it has the methods of both an `EventTarget` and an `EventEmitter`. */
 class Port extends EventTarget {
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
   readonly #inbox: unknown[] = [];
   /** The wrappers of the listeners that take a value and not an event, by type. */
   readonly #wrappers = new Map<string, Map<Listener, (event: Event) => void>>();
@@ -20,9 +20,9 @@ class Port extends EventTarget {
   #isClosed = false;
   #hasRef = false;
 
-  constructor(life: Life, peer?: Port) {
+  constructor(incarnation: Incarnation, peer?: Port) {
     super();
-    this.#life = life;
+    this.#incarnation = incarnation;
     if (peer !== undefined) [this.#peer, peer.#peer] = [peer, this];
   }
 
@@ -74,7 +74,7 @@ class Port extends EventTarget {
   postMessage(value: unknown, options: Transfer = []): void {
     const transfer = Symbol.iterator in options ? [...options] : [...(options.transfer ?? [])];
     if (transfer.some((item) => item instanceof Port))
-      this.#life.refuse("transferring a MessagePort is not simulated");
+      this.#incarnation.refuse("transferring a MessagePort is not simulated");
     const message = structuredClone(value, { transfer: transfer as ArrayBuffer[] });
     if (this.#isClosed) return;
     this.#peer.#inbox.push(message);
@@ -92,7 +92,7 @@ class Port extends EventTarget {
     this.#inbox.length = 0;
     for (const port of [this, this.#peer]) {
       port.#isClosed = true;
-      deliver(this.#life, "port closes", () => void port.dispatchEvent(new Event("close")));
+      deliver(this.#incarnation, "port closes", () => void port.dispatchEvent(new Event("close")));
     }
   }
 
@@ -111,7 +111,7 @@ class Port extends EventTarget {
   }
 
   #wake(): void {
-    deliver(this.#life, "message on a port", () => {
+    deliver(this.#incarnation, "message on a port", () => {
       if (this.#inbox.length === 0) return;
       const fields = { data: this.#inbox.shift(), ports: [] };
       this.dispatchEvent(Object.assign(new Event("message"), fields));
@@ -122,10 +122,10 @@ class Port extends EventTarget {
 export const patchMessageChannel = (patches: Patches): void => {
   const channel = new Proxy(threads.MessageChannel, {
     construct: (target, args, newTarget) => {
-      const life = currentLife();
-      if (life === null) return Reflect.construct(target, args, newTarget);
-      const port1 = new Port(life);
-      const ports = { port1, port2: new Port(life, port1) };
+      const incarnation = currentIncarnation();
+      if (incarnation === null) return Reflect.construct(target, args, newTarget);
+      const port1 = new Port(incarnation);
+      const ports = { port1, port2: new Port(incarnation, port1) };
       return Object.assign(Object.create(newTarget.prototype), ports);
     },
   });

@@ -1,8 +1,8 @@
-/** `performance` in virtual time. Each life has its own timeline of marks and measures. */
+/** `performance` in virtual time. Each incarnation has its own timeline of marks and measures. */
 import hooks, { performance, PerformanceObserver } from "node:perf_hooks";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { uptimeOf } from "./clock.ts";
 
 class Entry {
@@ -43,44 +43,65 @@ interface Span {
 
 const timeline = (): Set<Entry> => new Set();
 
-const record = (life: Life, entry: Entry): Entry => (life.extension(timeline).add(entry), entry);
+const record = (incarnation: Incarnation, entry: Entry): Entry => (
+  incarnation.extension(timeline).add(entry),
+  entry
+);
 
-const entriesOf = (life: Life, name?: string, type?: string): Entry[] =>
-  [...life.extension(timeline)].filter(
+const entriesOf = (incarnation: Incarnation, name?: string, type?: string): Entry[] =>
+  [...incarnation.extension(timeline)].filter(
     (entry) => entry.name === (name ?? entry.name) && entry.entryType === (type ?? entry.entryType),
   );
 
-const sorted = (life: Life, name?: string, type?: string): Entry[] =>
-  entriesOf(life, name, type).toSorted((one, other) => one.startTime - other.startTime);
+const sorted = (incarnation: Incarnation, name?: string, type?: string): Entry[] =>
+  entriesOf(incarnation, name, type).toSorted((one, other) => one.startTime - other.startTime);
 
-const clearing = (type: string) => (life: Life, name?: string) => {
-  for (const entry of entriesOf(life, name, type)) life.extension(timeline).delete(entry);
+const clearing = (type: string) => (incarnation: Incarnation, name?: string) => {
+  for (const entry of entriesOf(incarnation, name, type))
+    incarnation.extension(timeline).delete(entry);
 };
 
-const timeOf = (life: Life, moment: Moment): number | undefined => {
+const timeOf = (incarnation: Incarnation, moment: Moment): number | undefined => {
   if (typeof moment !== "string") return moment;
-  const mark = entriesOf(life, moment, "mark").at(-1);
+  const mark = entriesOf(incarnation, moment, "mark").at(-1);
   if (mark !== undefined) return mark.startTime;
   throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
 };
 
-const mark = (life: Life, name: string, options?: { startTime?: number; detail?: unknown }) => {
-  const time = options?.startTime ?? uptimeOf(life);
-  return record(life, new Entry(name, "mark", time, time, options?.detail));
+const mark = (
+  incarnation: Incarnation,
+  name: string,
+  options?: { startTime?: number; detail?: unknown },
+) => {
+  const time = options?.startTime ?? uptimeOf(incarnation);
+  return record(incarnation, new Entry(name, "mark", time, time, options?.detail));
 };
 
-const measure = (life: Life, name: string, from?: Span | string, to?: string): Entry => {
+const measure = (
+  incarnation: Incarnation,
+  name: string,
+  from?: Span | string,
+  to?: string,
+): Entry => {
   const span: Span = typeof from === "object" ? { end: to, ...from } : { start: from, end: to };
   const { duration, detail } = span;
-  const start = timeOf(life, span.start);
+  const start = timeOf(incarnation, span.start);
   const isByDuration = start !== undefined && duration !== undefined;
-  const end = timeOf(life, span.end) ?? (isByDuration ? start + duration : uptimeOf(life));
-  return record(life, new Entry(name, "measure", start ?? end - (duration ?? end), end, detail));
+  const end =
+    timeOf(incarnation, span.end) ?? (isByDuration ? start + duration : uptimeOf(incarnation));
+  return record(
+    incarnation,
+    new Entry(name, "measure", start ?? end - (duration ?? end), end, detail),
+  );
 };
 
 /** Code takes no virtual time, so the event loop is always idle and never late. */
-const utilization = (life: Life, one?: { idle: number }, earlier?: { idle: number }): object => {
-  const idle = earlier && one ? one.idle - earlier.idle : uptimeOf(life) - (one?.idle ?? 0);
+const utilization = (
+  incarnation: Incarnation,
+  one?: { idle: number },
+  earlier?: { idle: number },
+): object => {
+  const idle = earlier && one ? one.idle - earlier.idle : uptimeOf(incarnation) - (one?.idle ?? 0);
   return { idle, active: 0, utilization: 0 };
 };
 
@@ -88,30 +109,33 @@ const loopDelay = (): object =>
   Object.assign(hooks.createHistogram(), { enable: () => true, disable: () => true });
 
 /** Metrics libraries observe garbage collections, of which a host sees none. */
-const observe = (life: Life, options?: { type?: string; entryTypes?: string[] }): void => {
+const observe = (
+  incarnation: Incarnation,
+  options?: { type?: string; entryTypes?: string[] },
+): void => {
   const type = (options?.entryTypes ?? [options?.type]).find((one) => one !== "gc");
-  if (type !== undefined) life.refuse(`a PerformanceObserver of "${type}" is not simulated`);
+  if (type !== undefined) incarnation.refuse(`a PerformanceObserver of "${type}" is not simulated`);
 };
 
 export const patchPerformance = (patches: Patches): void => {
   const { timeOrigin } = performance;
   patches.accessor(performance, "timeOrigin", {
-    get: () => currentLife()?.started.wall ?? timeOrigin,
+    get: () => currentIncarnation()?.started.wall ?? timeOrigin,
   });
   patches.method(performance, "now", uptimeOf);
   patches.method(performance, "mark", mark);
   patches.method(performance, "measure", measure);
   patches.method(performance, "clearMarks", clearing("mark"));
   patches.method(performance, "clearMeasures", clearing("measure"));
-  patches.method(performance, "getEntries", (life) => sorted(life));
+  patches.method(performance, "getEntries", (incarnation) => sorted(incarnation));
   patches.method(performance, "getEntriesByName", sorted);
-  patches.method(performance, "getEntriesByType", (life, type: string) =>
-    sorted(life, undefined, type),
+  patches.method(performance, "getEntriesByType", (incarnation, type: string) =>
+    sorted(incarnation, undefined, type),
   );
   patches.method(performance, "markResourceTiming", () => {});
   patches.method(performance, "eventLoopUtilization", utilization);
-  patches.method(performance, "timerify", (life) =>
-    life.refuse("performance.timerify is not simulated"),
+  patches.method(performance, "timerify", (incarnation) =>
+    incarnation.refuse("performance.timerify is not simulated"),
   );
   patches.method(hooks, "monitorEventLoopDelay", loopDelay);
   patches.method(PerformanceObserver.prototype, "observe", observe);

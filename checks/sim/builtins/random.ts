@@ -1,11 +1,11 @@
 /**
- * Seeded randomness. Each life has its own generator. The real functions are still called where
+ * Seeded randomness. Each incarnation has its own generator. The real functions are still called where
  * they validate arguments; their result is then overwritten.
  */
 import crypto from "node:crypto";
 import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { deliver } from "./deliver.ts";
 import { validateCallback } from "./errors.ts";
 
@@ -13,32 +13,43 @@ type Bytes = ArrayBufferLike | ArrayBufferView;
 type Done = (error: null | undefined, result: unknown) => void;
 
 /** Overwrites a buffer. `offset` and `size` count its elements. */
-const fill = <T extends Bytes>(life: Life, target: T, offset = 0, size?: number): T => {
+const fill = <T extends Bytes>(
+  incarnation: Incarnation,
+  target: T,
+  offset = 0,
+  size?: number,
+): T => {
   const view: ArrayBufferView = ArrayBuffer.isView(target) ? target : new DataView(target);
   const width: number = Reflect.get(view, "BYTES_PER_ELEMENT") ?? 1;
   const length = size === undefined ? view.byteLength - offset * width : size * width;
   const bytes = new Uint8Array(view.buffer, view.byteOffset + offset * width, length);
   for (let at = 0, word = 0; at < bytes.length; at++, word >>>= 8) {
-    if (at % 4 === 0) word = life.random.below(2 ** 32);
+    if (at % 4 === 0) word = incarnation.random.below(2 ** 32);
     bytes[at] = word;
   }
   return target;
 };
 
-export const bytesOf = (life: Life, size: number): Buffer => fill(life, Buffer.alloc(size));
+export const bytesOf = (incarnation: Incarnation, size: number): Buffer =>
+  fill(incarnation, Buffer.alloc(size));
 
-const uuidOf = (life: Life): string => {
-  const bytes = bytesOf(life, 16);
+const uuidOf = (incarnation: Incarnation): string => {
+  const bytes = bytesOf(incarnation, 16);
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 };
 
 /** Returns the result, or passes it to the callback if there is one. */
-const answer = (life: Life, name: string, result: unknown, done: Done | undefined): unknown => {
+const answer = (
+  incarnation: Incarnation,
+  name: string,
+  result: unknown,
+  done: Done | undefined,
+): unknown => {
   if (done === undefined) return result;
   validateCallback(done);
-  return deliver(life, `crypto.${name}`, () =>
+  return deliver(incarnation, `crypto.${name}`, () =>
     done(name === "randomInt" ? undefined : null, result),
   );
 };
@@ -51,33 +62,38 @@ const split = (args: readonly unknown[]): [numbers: number[], done: Done | undef
 
 export const patchRandomness = (patches: Patches): void => {
   const { randomBytes, randomFillSync, randomInt } = crypto;
-  const filled = (life: Life, target: Bytes, offset?: number, size?: number): Bytes => {
+  const filled = (
+    incarnation: Incarnation,
+    target: Bytes,
+    offset?: number,
+    size?: number,
+  ): Bytes => {
     within(null, () => randomFillSync(target as Uint8Array, offset, size));
-    return fill(life, target, offset, size);
+    return fill(incarnation, target, offset, size);
   };
-  patches.method(Math, "random", (life) => life.random.next());
+  patches.method(Math, "random", (incarnation) => incarnation.random.next());
   for (const name of ["randomBytes", "pseudoRandomBytes"])
-    patches.method(crypto, name, (life, size: number, done?: Done) => {
+    patches.method(crypto, name, (incarnation, size: number, done?: Done) => {
       const buffer = within(null, () => randomBytes(size));
-      return answer(life, name, fill(life, buffer), done);
+      return answer(incarnation, name, fill(incarnation, buffer), done);
     });
   patches.method(crypto, "randomFillSync", filled);
-  patches.method(crypto, "randomFill", (life, target: Bytes, ...rest: unknown[]) => {
+  patches.method(crypto, "randomFill", (incarnation, target: Bytes, ...rest: unknown[]) => {
     const [[offset, size], done] = split(rest);
     validateCallback(done);
-    answer(life, "randomFill", filled(life, target, offset, size), done);
+    answer(incarnation, "randomFill", filled(incarnation, target, offset, size), done);
   });
-  patches.method(crypto, "randomInt", (life, ...args: unknown[]) => {
+  patches.method(crypto, "randomInt", (incarnation, ...args: unknown[]) => {
     const [[first, second], done] = split(args);
     const [min, max] = second === undefined ? [0, first!] : [first!, second];
     within(null, () => randomInt(min, max));
-    const fraction = life.random.next() + life.random.below(2 ** 16) / 2 ** 48;
-    return answer(life, "randomInt", min + Math.floor(fraction * (max - min)), done);
+    const fraction = incarnation.random.next() + incarnation.random.below(2 ** 16) / 2 ** 48;
+    return answer(incarnation, "randomInt", min + Math.floor(fraction * (max - min)), done);
   });
   patches.method(crypto, "randomUUID", uuidOf);
   patches.method(crypto.webcrypto, "randomUUID", uuidOf);
-  patches.wrap(crypto.webcrypto, "getRandomValues", (life, real, ...args: [Bytes]) => {
+  patches.wrap(crypto.webcrypto, "getRandomValues", (incarnation, real, ...args: [Bytes]) => {
     within(null, () => real(...args));
-    return fill(life, args[0]);
+    return fill(incarnation, args[0]);
   });
 };

@@ -4,7 +4,7 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:wor
 import { startThread } from "../../base/host/threads.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { ADVICE, refuseUnseeded } from "./crypto.ts";
 import { promised } from "./deliver.ts";
 import { bytesOf } from "./random.ts";
@@ -26,28 +26,35 @@ const RULES: Readonly<Record<string, Rule>> = {
   encapsulateKey: { at: 0, allowed: /^$/, advice: ADVICE.encryption },
 };
 
-const assertRepeatable = (life: Life, method: string, args: readonly unknown[]): void => {
+const assertRepeatable = (
+  incarnation: Incarnation,
+  method: string,
+  args: readonly unknown[],
+): void => {
   const rule = RULES[method];
   if (rule === undefined) return;
   const algorithm = args[rule.at];
   const name: unknown = Reflect.get(Object(algorithm), "name") ?? algorithm;
   if (typeof name === "string" && !rule.allowed.test(name))
-    refuseUnseeded(life, `crypto.subtle.${method} with ${name}`, rule.advice);
+    refuseUnseeded(incarnation, `crypto.subtle.${method} with ${name}`, rule.advice);
 };
 
 /** Replaces a generated key by a seeded one with the same properties. */
-const seeded = (life: Life, { algorithm, extractable, usages }: webcrypto.CryptoKey): unknown => {
-  const bytes = bytesOf(life, Math.ceil(Reflect.get(algorithm, "length") / 8));
+const seeded = (
+  incarnation: Incarnation,
+  { algorithm, extractable, usages }: webcrypto.CryptoKey,
+): unknown => {
+  const bytes = bytesOf(incarnation, Math.ceil(Reflect.get(algorithm, "length") / 8));
   return callSubtle("importKey", ["raw", bytes, algorithm, extractable, usages]);
 };
 
-const compute = (life: Life, method: string, args: readonly unknown[]): unknown => {
+const compute = (incarnation: Incarnation, method: string, args: readonly unknown[]): unknown => {
   try {
     const result = callSubtle(method, args);
-    return method === "generateKey" ? seeded(life, result as webcrypto.CryptoKey) : result;
+    return method === "generateKey" ? seeded(incarnation, result as webcrypto.CryptoKey) : result;
   } catch (error) {
     if (error instanceof SubtleUnavailable)
-      life.run.report(error.message, life.machine.name, deepStack());
+      incarnation.run.report(error.message, incarnation.machine.name, deepStack());
     throw error;
   }
 };
@@ -56,9 +63,11 @@ export const patchSubtle = (patches: Patches): void => {
   const prototype: object = Object.getPrototypeOf(webcrypto.subtle);
   for (const method of Object.getOwnPropertyNames(prototype))
     if (method !== "constructor")
-      patches.method(prototype, method, (life, ...args: unknown[]) => {
-        assertRepeatable(life, method, args);
-        return promised(life, `crypto.subtle.${method}`, () => compute(life, method, args));
+      patches.method(prototype, method, (incarnation, ...args: unknown[]) => {
+        assertRepeatable(incarnation, method, args);
+        return promised(incarnation, `crypto.subtle.${method}`, () =>
+          compute(incarnation, method, args),
+        );
       });
 };
 

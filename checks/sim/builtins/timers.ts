@@ -3,9 +3,9 @@ import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import promises from "node:timers/promises";
 import { isRecord } from "../../base/values.ts";
-import { currentLife, within } from "../kernel/context.ts";
+import { currentIncarnation, within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import { type Life, type SimEvent, type Task, TICK } from "../kernel/run.ts";
+import { type Incarnation, type SimEvent, type Task, TICK } from "../kernel/run.ts";
 import { AbortError, invalidType, validateCallback } from "./errors.ts";
 
 export type Callback = (...args: unknown[]) => void;
@@ -16,17 +16,17 @@ const durationOf = (delay: unknown): number => {
   return ms >= 1 && ms < 2 ** 31 ? Math.trunc(ms) : 1;
 };
 
-/** The timers of a life that were converted to numbers. */
+/** The timers of an incarnation that were converted to numbers. */
 const numbered = (): Map<string, Timer> => new Map();
 
 /** The timer that was converted to this number. */
-const timerOf = (life: Life, id: number | string): Timer | undefined =>
-  life.extension(numbered).get(String(id));
+const timerOf = (incarnation: Incarnation, id: number | string): Timer | undefined =>
+  incarnation.extension(numbered).get(String(id));
 
 /** As an `AsyncResource`, a timer keeps the user's `AsyncLocalStorage` context. */
 export class Timer extends AsyncResource implements Task {
   readonly kind: "timer" | "immediate";
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
   readonly #callback: Callback;
   readonly #args: readonly unknown[];
   /** In ms on the host's clock; null for an immediate. */
@@ -39,7 +39,7 @@ export class Timer extends AsyncResource implements Task {
   #number = 0;
 
   constructor(
-    life: Life,
+    incarnation: Incarnation,
     callback: Callback,
     args: readonly unknown[],
     duration: number | null,
@@ -47,12 +47,12 @@ export class Timer extends AsyncResource implements Task {
   ) {
     super("SimTimer", { requireManualDestroy: true });
     this.kind = duration === null ? "immediate" : "timer";
-    this.#life = life;
+    this.#incarnation = incarnation;
     this.#callback = callback;
     this.#args = args;
     this.#duration = duration;
     this.#repeats = repeats;
-    if (duration !== null) life.run.timers.add(duration);
+    if (duration !== null) incarnation.run.timers.add(duration);
     this.refresh();
   }
 
@@ -90,8 +90,9 @@ export class Timer extends AsyncResource implements Task {
 
   refresh(): this {
     if (this.#event !== null) this.#event.isCancelled = true;
-    const delay = this.#duration === null ? TICK : this.#duration / this.#life.machine.clockRate;
-    this.#event = this.#isCleared ? null : this.#life.schedule(delay, this);
+    const delay =
+      this.#duration === null ? TICK : this.#duration / this.#incarnation.machine.clockRate;
+    this.#event = this.#isCleared ? null : this.#incarnation.schedule(delay, this);
     return this;
   }
 
@@ -120,14 +121,14 @@ export class Timer extends AsyncResource implements Task {
   }
 
   [Symbol.toPrimitive](): number {
-    const timers = this.#life.extension(numbered);
+    const timers = this.#incarnation.extension(numbered);
     if (this.#number === 0) timers.set(String((this.#number = timers.size + 1)), this);
     return this.#number;
   }
 }
 
-export const sleep = (life: Life, delay: unknown): Promise<void> =>
-  new Promise((resolve) => void new Timer(life, () => resolve(), [], durationOf(delay)));
+export const sleep = (incarnation: Incarnation, delay: unknown): Promise<void> =>
+  new Promise((resolve) => void new Timer(incarnation, () => resolve(), [], durationOf(delay)));
 
 // The functions of `node:timers/promises` in virtual time.
 
@@ -145,7 +146,7 @@ const signalOf = (delay: unknown, options: unknown = {}): AbortSignal | undefine
 };
 
 const wait = (
-  life: Life,
+  incarnation: Incarnation,
   isImmediate: boolean,
   delay: unknown,
   value: unknown,
@@ -161,19 +162,19 @@ const wait = (
       signal?.removeEventListener("abort", abort);
       resolve(value);
     };
-    const timer = new Timer(life, fire, [], isImmediate ? null : durationOf(delay));
+    const timer = new Timer(incarnation, fire, [], isImmediate ? null : durationOf(delay));
     signal?.addEventListener("abort", abort, { once: true });
   });
 
-const timeout = (life: Life, delay?: unknown, value?: unknown, options?: unknown) =>
-  wait(life, false, delay, value, options);
+const timeout = (incarnation: Incarnation, delay?: unknown, value?: unknown, options?: unknown) =>
+  wait(incarnation, false, delay, value, options);
 
-const immediate = (life: Life, value?: unknown, options?: unknown) =>
-  wait(life, true, undefined, value, options);
+const immediate = (incarnation: Incarnation, value?: unknown, options?: unknown) =>
+  wait(incarnation, true, undefined, value, options);
 
 /** Yields once for each period, also for those that passed while the consumer was busy. */
 async function* interval(
-  life: Life,
+  incarnation: Incarnation,
   delay?: unknown,
   value?: unknown,
   options?: unknown,
@@ -181,7 +182,7 @@ async function* interval(
   const signal = signalOf(delay, options);
   let due = 0;
   let wake: (() => void) | undefined;
-  const timer = new Timer(life, () => (due++, wake?.()), [], durationOf(delay), true);
+  const timer = new Timer(incarnation, () => (due++, wake?.()), [], durationOf(delay), true);
   const abort = (): void => (timer.close(), wake?.());
   signal?.addEventListener("abort", abort, { once: true });
   try {
@@ -200,23 +201,28 @@ async function* interval(
 
 const start =
   (repeats: boolean) =>
-  (life: Life, callback: Callback, delay: unknown, ...args: unknown[]): Timer => {
+  (incarnation: Incarnation, callback: Callback, delay: unknown, ...args: unknown[]): Timer => {
     validateCallback(callback);
-    return new Timer(life, callback, args, durationOf(delay), repeats);
+    return new Timer(incarnation, callback, args, durationOf(delay), repeats);
   };
 
-const startImmediate = (life: Life, callback: Callback, ...args: unknown[]): Timer => {
+const startImmediate = (
+  incarnation: Incarnation,
+  callback: Callback,
+  ...args: unknown[]
+): Timer => {
   validateCallback(callback);
-  return new Timer(life, callback, args, null);
+  return new Timer(incarnation, callback, args, null);
 };
 
 /** Clears both simulated and real timers, in and outside of hosts. */
 const clearing =
   (kind: Timer["kind"], real: (timer: never) => void) =>
   (timer: unknown): void => {
-    const life = currentLife();
-    const isNumbered = life !== null && (typeof timer === "number" || typeof timer === "string");
-    const found = isNumbered ? timerOf(life, timer) : timer;
+    const incarnation = currentIncarnation();
+    const isNumbered =
+      incarnation !== null && (typeof timer === "number" || typeof timer === "string");
+    const found = isNumbered ? timerOf(incarnation, timer) : timer;
     if (!(found instanceof Timer)) real(found as never);
     else if (found.kind === kind) found.close();
   };
@@ -234,22 +240,22 @@ export const patchTimers = (patches: Patches): void => {
   patches.method(promises, "setTimeout", timeout);
   patches.method(promises, "setImmediate", immediate);
   patches.method(promises, "setInterval", interval);
-  patches.method(promises.scheduler, "yield", (life) => immediate(life));
-  patches.method(promises.scheduler, "wait", (life, delay: unknown, options: unknown) =>
-    timeout(life, delay, undefined, options),
+  patches.method(promises.scheduler, "yield", (incarnation) => immediate(incarnation));
+  patches.method(promises.scheduler, "wait", (incarnation, delay: unknown, options: unknown) =>
+    timeout(incarnation, delay, undefined, options),
   );
   patchAbortSignal(patches);
 };
 
 const patchAbortSignal = (patches: Patches): void => {
   const real = AbortSignal.timeout.bind(AbortSignal);
-  patches.method(AbortSignal, "timeout", (life, delay: number) => {
+  patches.method(AbortSignal, "timeout", (incarnation, delay: number) => {
     // Node rejects these delays with its own error.
     if (delay !== delay >>> 0) return within(null, () => real(delay));
     const controller = new AbortController();
     const message = "The operation was aborted due to timeout";
     const abort = (): void => controller.abort(new DOMException(message, "TimeoutError"));
-    void new Timer(life, abort, [], durationOf(delay));
+    void new Timer(incarnation, abort, [], durationOf(delay));
     return controller.signal;
   });
 };

@@ -3,7 +3,7 @@
  * to a native handle, which has a synchronous twin of that method.
  */
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { binding } from "./binding.ts";
 import { deliver } from "./deliver.ts";
 
@@ -16,21 +16,28 @@ interface Handle {
   readonly writeSync: (...args: unknown[]) => void;
 }
 
-function init(this: Handle, _: Life, real: (...args: unknown[]) => unknown, ...args: unknown[]) {
+function init(
+  this: Handle,
+  _: Incarnation,
+  real: (...args: unknown[]) => unknown,
+  ...args: unknown[]
+) {
   this[WRITTEN] = args.find((arg) => typeof arg === "function") as () => void;
   return real(...args);
 }
 
-function write(this: Handle, life: Life, ...args: unknown[]): void {
+function write(this: Handle, incarnation: Incarnation, ...args: unknown[]): void {
   const { onerror, [WRITTEN]: written } = this;
   if (written === undefined)
-    return life.refuse("this zlib stream was created outside of the world: create it in the host");
+    return incarnation.refuse(
+      "this zlib stream was created outside of the world: create it in the host",
+    );
   let report = (): void => written.call(this);
   const postpone = (...failure: unknown[]) => (report = () => onerror.apply(this, failure));
   Object.assign(this, { onerror: postpone });
   this.writeSync(...args);
   Object.assign(this, { onerror });
-  deliver(life, "zlib", report);
+  deliver(incarnation, "zlib", report);
 }
 
 export const patchZlib = (patches: Patches): void => {

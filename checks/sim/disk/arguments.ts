@@ -77,7 +77,7 @@ export const checkAborted = (signal: AbortSignal | undefined): void => {
 /** Windows lacks these. */
 const LINUX = { O_SYNC: 0x101000, O_DSYNC: 0x1000, O_DIRECTORY: 0x10000, O_NOFOLLOW: 0x20000 };
 
-/** Shared by all lives, so no host may change it. */
+/** Shared by all incarnations, so no host may change it. */
 export const CONSTANTS = Object.freeze(Object.assign({}, LINUX, fs.constants));
 
 const { O_RDONLY, O_RDWR } = CONSTANTS;

@@ -1,7 +1,7 @@
 /** Creates a disk from the contents that a world declares. */
 import { inspect, types } from "node:util";
 import { unknownName } from "../../base/names.ts";
-import { EPOCH, type Life } from "../kernel/run.ts";
+import { EPOCH, type Incarnation } from "../kernel/run.ts";
 import { Directory } from "./directory.ts";
 import type { DiskContents } from "./disk.ts";
 import { File } from "./file.ts";
@@ -13,7 +13,7 @@ const FIELDS = ["data", "mtime"];
 type Refuse = (problem: string) => never;
 
 /** @param caller is blamed for bad contents. */
-export const createDisk = (caller: Life, contents: DiskContents): Volume => {
+export const createDisk = (caller: Incarnation, contents: DiskContents): Volume => {
   if (!isRecord(contents))
     caller.refuse(`w.disk: expected contents such as { "/f": "text" }, actual ${shown(contents)}`);
   const volume = new Volume(caller.run);

@@ -2,7 +2,15 @@
 import { posix } from "node:path";
 import { SystemError } from "@jsonjoy.com/fs-core";
 import { validateInteger } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
-import { O_CREAT, O_EXCL, O_TRUNC, O_WRONLY, type Options, optionsOf, pathOf } from "./arguments.ts";
+import {
+  O_CREAT,
+  O_EXCL,
+  O_TRUNC,
+  O_WRONLY,
+  type Options,
+  optionsOf,
+  pathOf,
+} from "./arguments.ts";
 import { chmod, lstat, stat, utimes } from "./attribute-operations.ts";
 import { awaited, call, type Steps, unless } from "./call.ts";
 import { fail, orNull } from "./errno.ts";

@@ -7,7 +7,19 @@ import { getHandleReadArgs, getHandleWriteArgs } from "@jsonjoy.com/fs-node/lib/
 import { optionsOf } from "./arguments.ts";
 import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
 import type { Operation, Steps } from "./call.ts";
-import { appendIterable, close, fdatasync, fsync, ftruncate, read, readFile, readv, write, writeIterable, writev } from "./file-operations.ts";
+import {
+  appendIterable,
+  close,
+  fdatasync,
+  fsync,
+  ftruncate,
+  read,
+  readFile,
+  readv,
+  write,
+  writeIterable,
+  writev,
+} from "./file-operations.ts";
 import type { Done, Runner } from "./runner.ts";
 
 // Node's own file streams, which make their calls through an object of our choice.
@@ -145,7 +157,7 @@ export class FileHandle extends EventEmitter {
   }
 
   readableWebStream(): never {
-    return this.#runner.system.life.refuse("FileHandle.readableWebStream is not simulated");
+    return this.#runner.system.incarnation.refuse("FileHandle.readableWebStream is not simulated");
   }
 
   /** An own property, as in Node, so that it may be passed on without its handle. */

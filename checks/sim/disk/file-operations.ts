@@ -5,7 +5,19 @@ import {
   type ReadArgs,
   type WriteArgs,
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
-import { bytesOf, checkAborted, fdOf, flagsOf, modeOf, O_CREAT, O_TRUNC, type Options, optionsOf, pathOf, viewOf } from "./arguments.ts";
+import {
+  bytesOf,
+  checkAborted,
+  fdOf,
+  flagsOf,
+  modeOf,
+  O_CREAT,
+  O_TRUNC,
+  type Options,
+  optionsOf,
+  pathOf,
+  viewOf,
+} from "./arguments.ts";
 import { awaited, call, shownData, type Steps } from "./call.ts";
 import { fail } from "./errno.ts";
 import type { System } from "./system.ts";
@@ -94,7 +106,7 @@ export function* readv(
 /** As in Node, the bytes are not copied before the call takes effect. */
 function* writeBytes(system: System, fd: number, bytes: Buffer, at: number | null): Steps<number> {
   if (fd === 1 || fd === 2) {
-    system.life.print(bytes);
+    system.incarnation.print(bytes);
     return bytes.length;
   }
   return yield* call({

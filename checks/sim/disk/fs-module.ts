@@ -1,4 +1,4 @@
-/** `node:fs` and `node:fs/promises` for one life. Libraries patch them, so each life has its own. */
+/** `node:fs` and `node:fs/promises` for one incarnation. Libraries patch them, so each incarnation has its own. */
 import { promisify } from "node:util";
 import { validateFunction } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import {
@@ -7,7 +7,7 @@ import {
   getWriteArgs,
   getWriteSyncArgs,
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { CONSTANTS, type Options } from "./arguments.ts";
 import * as attributes from "./attribute-operations.ts";
 import { type Operation, unless } from "./call.ts";
@@ -103,21 +103,24 @@ const PROMISE_FORMS = Object.entries<Operation>({
   writeFile: files.writeIterable,
 });
 
-/** A life that imports only one of the two modules does not pay for the other. */
+/** An incarnation that imports only one of the two modules does not pay for the other. */
 const stateOf = (): { runner?: Runner; module?: Streams; promises?: object } => ({});
 
-/** The first call with a life decides its `readsThrough`. */
-const runnerOf = (life: Life, readsThrough: ReadsThrough): Runner =>
-  (life.extension(stateOf).runner ??= new Runner(new System(life, new RealFiles(readsThrough))));
+/** The first call with an incarnation decides its `readsThrough`. */
+const runnerOf = (incarnation: Incarnation, readsThrough: ReadsThrough): Runner =>
+  (incarnation.extension(stateOf).runner ??= new Runner(
+    new System(incarnation, new RealFiles(readsThrough)),
+  ));
 
 /** `node:fs`, without its property `promises`. */
-export const fsModule = (life: Life, readsThrough: ReadsThrough): Streams =>
-  (life.extension(stateOf).module ??= create(runnerOf(life, readsThrough)));
+export const fsModule = (incarnation: Incarnation, readsThrough: ReadsThrough): Streams =>
+  (incarnation.extension(stateOf).module ??= create(runnerOf(incarnation, readsThrough)));
 
 /** `node:fs/promises`. */
-export const fsPromises = (life: Life, readsThrough: ReadsThrough): object =>
-  (life.extension(stateOf).promises ??= promiseForms(runnerOf(life, readsThrough), () =>
-    fsModule(life, readsThrough),
+export const fsPromises = (incarnation: Incarnation, readsThrough: ReadsThrough): object =>
+  (incarnation.extension(stateOf).promises ??= promiseForms(
+    runnerOf(incarnation, readsThrough),
+    () => fsModule(incarnation, readsThrough),
   ));
 
 const create = (runner: Runner): Streams => {

@@ -28,7 +28,7 @@ const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
 export function* mkdtemp(system: System, given: unknown, options?: unknown): Steps<Name> {
   const [prefix, { encoding }] = [pathOf(given, "prefix"), optionsOf(options)];
-  const letter = (): string => LETTERS[system.life.random.below(LETTERS.length)]!;
+  const letter = (): string => LETTERS[system.incarnation.random.below(LETTERS.length)]!;
   const path = prefix + Array.from({ length: 6 }, letter).join("");
   const perform = (): void => system.mkdir(path, 0o700);
   yield* call({ name: "mkdtemp", target: path, effect: "creates", perform });

@@ -3,8 +3,8 @@ import { AsyncResource } from "node:async_hooks";
 import { createError } from "@jsonjoy.com/fs-core";
 import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { withoutStackTraces } from "../../base/errors.ts";
-import type { Site } from "../kernel/choices.ts";
-import { currentLife } from "../kernel/context.ts";
+import type { ChoicePoint } from "../kernel/choices.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
 import { hold, Killed } from "../kernel/lifecycle.ts";
 import { Refusal, type Task, TICK } from "../kernel/run.ts";
@@ -22,7 +22,7 @@ const SLOW_AFTER_STEP = "a slow synchronous disk call delays only the later step
 
 export class Runner {
   readonly system: System;
-  #site: Site | null = null;
+  #point: ChoicePoint | null = null;
   /** The latest step with a synchronous call. */
   #syncStep = -1;
 
@@ -53,12 +53,12 @@ export class Runner {
   }
 
   latency(): number {
-    const { run, machine } = this.system.life;
-    return run.latency((this.#site ??= run.jitterSite(`disk ${machine.name}`)));
+    const { run, machine } = this.system.incarnation;
+    return run.latency((this.#point ??= run.jitterPoint(`disk ${machine.name}`)));
   }
 
   faultIn({ effect, target }: Call): DiskFault | null {
-    const { run, machine } = this.system.life;
+    const { run, machine } = this.system.incarnation;
     const isSpared = effect === "closes" || (effect === "reads" && this.system.isReal(target));
     return isSpared ? null : faultsOf(run).disk(machine);
   }
@@ -71,7 +71,7 @@ export class Runner {
       return { value: (call.performFailing ?? fail)(code) };
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
-      this.system.life.run.mixData(error.code);
+      this.system.incarnation.run.mixData(error.code);
       return { error: toError(error.code, call) };
     }
   }
@@ -88,14 +88,15 @@ export class Runner {
   }
 
   #performSync(call: Call): Result {
-    const { life } = this.system;
-    const { run, machine } = life;
+    const { incarnation } = this.system;
+    const { run, machine } = incarnation;
     const isReadOnly = call.effect === "reads" || call.effect === "closes";
     // A property may call into a host's objects, and must neither meet faults nor make choices.
-    const isOwn = currentLife() === life;
-    if (!life.isAlive && (isOwn || !isReadOnly)) throw new Killed(`${machine.name} has crashed`);
+    const isOwn = currentIncarnation() === incarnation;
+    if (!incarnation.isAlive && (isOwn || !isReadOnly))
+      throw new Killed(`${machine.name} has crashed`);
     if (!isOwn || (isReadOnly && this.system.isReal(call.target))) return this.perform(call, null);
-    if (!isReadOnly) faultsOf(run).midStep(life);
+    if (!isReadOnly) faultsOf(run).midStep(incarnation);
     if (call.effect !== "closes") this.#noteAtomicity();
     const fault = this.faultIn(call);
     if (fault !== null && "delay" in fault) {
@@ -111,7 +112,7 @@ export class Runner {
   }
 
   #noteAtomicity(): void {
-    const { run, machine } = this.system.life;
+    const { run, machine } = this.system.incarnation;
     const isRepeated = this.#syncStep === run.steps;
     this.#syncStep = run.steps;
     if (!isRepeated || machine.disk === null || run.assumptions.has(NO_INTERLEAVING)) return;
@@ -156,7 +157,7 @@ class Request extends AsyncResource implements Task {
   }
 
   run(): void {
-    const { run } = this.#runner.system.life;
+    const { run } = this.#runner.system.incarnation;
     const call = this.#call!;
     try {
       const result = this.#runner.perform(call, this.#fault, errorWithoutStack);
@@ -183,7 +184,7 @@ class Request extends AsyncResource implements Task {
 
   #proceed({ done, value }: ReturnType<Steps<unknown>["next"]>): void {
     const runner = this.#runner;
-    if (!runner.system.life.isAlive) return;
+    if (!runner.system.incarnation.isAlive) return;
     if (done === true) return this.#answer(null, value);
     if ("then" in value)
       return void value.then(
@@ -192,7 +193,7 @@ class Request extends AsyncResource implements Task {
       );
     const latency = runner.latency();
     const fault = (this.#fault = runner.faultIn((this.#call = value)));
-    runner.system.life.run.mixData(value.name);
+    runner.system.incarnation.run.mixData(value.name);
     this.#schedule(fault !== null && "delay" in fault ? fault.delay : latency, this);
   }
 
@@ -204,7 +205,7 @@ class Request extends AsyncResource implements Task {
   }
 
   #schedule(delay: number, task: Task): void {
-    const event = this.#runner.system.life.schedule(delay, task);
+    const event = this.#runner.system.incarnation.schedule(delay, task);
     if (event.origin !== null)
       event.origin = { ...event.origin, stack: (this.#stack ??= event.origin.stack) };
   }

@@ -3,8 +3,19 @@
  * takes no time. Permissions are recorded but not enforced, as for root.
  */
 import { posix } from "node:path";
-import type { Life } from "../kernel/run.ts";
-import { isWriting, O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_SYNC, O_TRUNC, O_WRONLY } from "./arguments.ts";
+import type { Incarnation } from "../kernel/run.ts";
+import {
+  isWriting,
+  O_APPEND,
+  O_CREAT,
+  O_DIRECTORY,
+  O_DSYNC,
+  O_EXCL,
+  O_NOFOLLOW,
+  O_SYNC,
+  O_TRUNC,
+  O_WRONLY,
+} from "./arguments.ts";
 import { Directory } from "./directory.ts";
 import { Errno, fail, orNull } from "./errno.ts";
 import { File } from "./file.ts";
@@ -34,18 +45,18 @@ interface OpenFile {
 }
 
 export class System {
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   readonly #realFiles: RealFiles;
   /** By descriptor, from `FIRST_FD`. */
   readonly #open: (OpenFile | undefined)[] = [];
 
-  constructor(life: Life, realFiles: RealFiles) {
-    this.life = life;
+  constructor(incarnation: Incarnation, realFiles: RealFiles) {
+    this.incarnation = incarnation;
     this.#realFiles = realFiles;
   }
 
   get volume(): Volume {
-    return (this.life.machine.disk ??= new Volume(this.life.run)) as Volume;
+    return (this.incarnation.machine.disk ??= new Volume(this.incarnation.run)) as Volume;
   }
 
   /** The path of a target, for a trace: that by which a descriptor was opened. */
@@ -85,13 +96,13 @@ export class System {
 
   open(path: string, flags: number, mode: number): number {
     if (/^\/dev\/(?:null|zero|u?random|tty|std|fd\/)/.test(path) && !this.volume.exists(path))
-      this.life.refuse(`the device ${path} is not simulated`);
+      this.incarnation.refuse(`the device ${path} is not simulated`);
     const real = isWriting(flags) || flags & O_CREAT ? null : this.#real(path);
     const inode = real ?? this.#openInode(path, flags, mode);
     if (flags & O_DIRECTORY && !(inode instanceof Directory)) fail("ENOTDIR");
     if (inode instanceof Symlink) fail("ELOOP");
     if (!(inode.mode & (isWriting(flags) ? 0o200 : 0o400)))
-      this.life.run.assumptions.add(NO_DENIAL);
+      this.incarnation.run.assumptions.add(NO_DENIAL);
     if (inode instanceof Directory && (isWriting(flags) || flags & (O_CREAT | O_TRUNC)))
       fail("EISDIR");
     if (inode instanceof File && flags & O_TRUNC && real === null) this.#resize(inode, 0);
@@ -126,7 +137,7 @@ export class System {
     if (isFull) fail("ENOSPC");
     const start = flags & O_APPEND ? inode.size : (position ?? file.position);
     this.#assertFits(start + bytes.length);
-    this.life.run.mixData(bytes);
+    this.incarnation.run.mixData(bytes);
     inode.write(start, bytes);
     inode.touch(this.#now());
     if (flags & (O_SYNC | O_DSYNC)) inode.sync();
@@ -136,7 +147,7 @@ export class System {
 
   /** A write to a full disk fails, or succeeds in part and leaves the error to the next one. */
   writeToFullDisk(fd: number, bytes: Uint8Array, position: number | null): number {
-    const { run, machine } = this.life;
+    const { run, machine } = this.incarnation;
     if (bytes.length < 2 || run.outcome(`write ${machine.name}`, ["fails", "short"]) === "fails")
       fail("ENOSPC");
     const written = this.write(fd, bytes.subarray(0, bytes.length >> 1), position);
@@ -158,7 +169,7 @@ export class System {
   /** The effect of an fsync that fails: a later one may succeed without saving the data. */
   failFsync(fd: number): void {
     const { inode } = this.#opened(fd);
-    const { run, machine } = this.life;
+    const { run, machine } = this.incarnation;
     if (!(inode instanceof File && inode.hasUnsyncedWrites)) return;
     if (run.outcome(`fsync ${machine.name}`, ["drops", "keeps"]) === "drops")
       inode.dropUnsyncedWrites();
@@ -254,7 +265,7 @@ export class System {
   }
 
   #opened(fd: number): OpenFile {
-    if (fd <= 2) this.life.refuse(`the standard stream ${fd} is not simulated as a file`);
+    if (fd <= 2) this.incarnation.refuse(`the standard stream ${fd} is not simulated as a file`);
     return this.#open[fd - FIRST_FD] ?? fail("EBADF");
   }
 
@@ -277,7 +288,9 @@ export class System {
 
   #refuseChange(path: string): never {
     const advice = "use /tmp, or declare the path in w.disk";
-    return this.life.refuse(`${path} is on the real disk, which hosts can only read: ${advice}`);
+    return this.incarnation.refuse(
+      `${path} is on the real disk, which hosts can only read: ${advice}`,
+    );
   }
 
   #vacancy(path: string, isForDirectory: boolean): Place {
@@ -303,10 +316,10 @@ export class System {
 
   #assertFits(size: number): void {
     if (size > MAX_FILE_MB * 2 ** 20)
-      this.life.refuse(`files of more than ${MAX_FILE_MB} MB are not simulated`);
+      this.incarnation.refuse(`files of more than ${MAX_FILE_MB} MB are not simulated`);
   }
 
   #now(): number {
-    return this.life.machine.wall();
+    return this.incarnation.machine.wall();
   }
 }

@@ -68,7 +68,7 @@ const sizeOf = ({ size }: File): string =>
 
 const choicesByPath = (): Map<string, number> => new Map();
 
-/** A site keeps its first menu, so each further choice about a path needs a site of its own. */
+/** A choice point keeps its first menu, so each further choice about a path needs a choice point of its own. */
 const choose = (run: Run, path: string, alternatives: readonly Fate[]): Fate => {
   const counts = run.extension(choicesByPath);
   const count = (counts.get(path) ?? 0) + 1;

@@ -1,8 +1,8 @@
 /** Finds the real resources that no guard has stopped. It slows a run down, so only some get it. */
 import { type AsyncHook, AsyncResource, createHook } from "node:async_hooks";
-import { currentLife, within } from "../kernel/context.ts";
+import { currentIncarnation, within } from "../kernel/context.ts";
 import { deepStack } from "../kernel/log.ts";
-import type { Life, Run } from "../kernel/run.ts";
+import type { Incarnation, Run } from "../kernel/run.ts";
 import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
 import { isImporting, REAL_IMPORT, takenEarly } from "./refusals.ts";
 
@@ -19,7 +19,7 @@ const INERT = new Set([
 interface Suspect {
   readonly type: string;
   readonly resource: object;
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   readonly stack: Error;
 }
 
@@ -46,14 +46,14 @@ export const suspendAudit = (): void => void hook?.disable();
 export const audit = (run: Run): (() => void) => {
   const suspects = new Map<number, Suspect>();
   const report = (found: Suspect | undefined): void =>
-    found && run.report(messageOf(found.type), found.life.machine.name, found.stack);
+    found && run.report(messageOf(found.type), found.incarnation.machine.name, found.stack);
   const init = (id: number, type: string, _: number, resource: object): void => {
-    const life = currentLife();
-    if (life?.run !== run || INERT.has(type) || resource instanceof AsyncResource) return;
-    if (type !== "PROMISE") suspects.set(id, { type, resource, life, stack: deepStack() });
+    const incarnation = currentIncarnation();
+    if (incarnation?.run !== run || INERT.has(type) || resource instanceof AsyncResource) return;
+    if (type !== "PROMISE") suspects.set(id, { type, resource, incarnation, stack: deepStack() });
     // A module that is already loaded is imported without any I/O, so only the stack shows it.
     else if (run.log !== null && isImporting())
-      run.report(REAL_IMPORT, life.machine.name, deepStack());
+      run.report(REAL_IMPORT, incarnation.machine.name, deepStack());
     // Its callback would run outside of the host, where no guard stops it.
     if (type === "Immediate") Reflect.set(resource, "_onImmediate", () => {});
   };
@@ -62,10 +62,10 @@ export const audit = (run: Run): (() => void) => {
   return () => {
     own.disable();
     report([...suspects.values()].find(isAsynchronous));
-    for (const { life, name } of run.machines.values()) {
-      const faked = within(life, fakedGlobal);
+    for (const { incarnation, name } of run.machines.values()) {
+      const faked = within(incarnation, fakedGlobal);
       if (faked !== undefined)
-        run.report(fakeTimers(faked), life?.machine.main ? name : null, null);
+        run.report(fakeTimers(faked), incarnation?.machine.main ? name : null, null);
     }
   };
 };

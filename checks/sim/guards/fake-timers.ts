@@ -1,5 +1,5 @@
 /** Fake timers take the clock from the simulator, so that a run would pass with nothing done. */
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 
 const CLOCKS = ["setTimeout", "setInterval", "setImmediate", "Date"] as const;
@@ -34,11 +34,13 @@ export const guardClocks = (patches: Patches, install: () => void): void => {
     const patched: unknown = globalThis[name];
     patches.accessor(globalThis, name, {
       get: () =>
-        replaced.size > 0 && currentLife() === null ? (replaced.get(name) ?? patched) : patched,
+        replaced.size > 0 && currentIncarnation() === null
+          ? (replaced.get(name) ?? patched)
+          : patched,
       set: (value: unknown) => {
         // Vitest puts the real timers back around its own calls.
         if (value === patched || reals.has(value)) return void replaced.delete(name);
-        currentLife()?.refuse(fakeTimers(name));
+        currentIncarnation()?.refuse(fakeTimers(name));
         replaced.set(name, value);
       },
     });

@@ -11,9 +11,17 @@ import { UsageError } from "../../base/errors.ts";
 import { binding } from "../builtins/binding.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
-import { purposeOfAccess, REAL_IMPORT, realRequire, realUse, refuseCalls, refuseInstances, takenEarly } from "./refusals.ts";
+import {
+  purposeOfAccess,
+  REAL_IMPORT,
+  realRequire,
+  realUse,
+  refuseCalls,
+  refuseInstances,
+  takenEarly,
+} from "./refusals.ts";
 
 /** @throws UsageError if the simulator cannot work with the globals as they are. */
 export const assertRealGlobals = (): void => {
@@ -44,14 +52,15 @@ type Real = (...args: unknown[]) => unknown;
 
 const REAL_FILE = realUse("a real file", "fs");
 
-const access = (life: Life, real: Real, ...args: unknown[]): unknown => {
+const access = (incarnation: Incarnation, real: Real, ...args: unknown[]): unknown => {
   const purpose = purposeOfAccess();
   if (purpose === "other")
-    life.refuse(
+    incarnation.refuse(
       typeof args[0] === "string" ? realUse(`the real file ${args[0]}`, "fs") : REAL_FILE,
     );
   // A loader would cache a thrown error, and give it to later tests.
-  if (purpose === "import") life.run.report(REAL_IMPORT, life.machine.name, deepStack());
+  if (purpose === "import")
+    incarnation.run.report(REAL_IMPORT, incarnation.machine.name, deepStack());
   return real(...args);
 };
 
@@ -80,8 +89,8 @@ const guardFiles = (patches: Patches): void => {
   refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);
   refuseCalls(patches, binding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
   refuseCalls(patches, native["StatWatcher"]!.prototype, ["start"], REAL_FILE);
-  patches.wrap(Module.prototype, "require", (life, real, id: string) =>
-    isBuiltin(id) ? real(id) : life.refuse(realRequire(id)),
+  patches.wrap(Module.prototype, "require", (incarnation, real, id: string) =>
+    isBuiltin(id) ? real(id) : incarnation.refuse(realRequire(id)),
   );
 };
 
@@ -115,13 +124,13 @@ const guardOpenSockets = (patches: Patches): void => {
   const [Tcp, Pipe] = [binding("tcp_wrap")["TCP"]!, binding("pipe_wrap")["Pipe"]!];
   function use(
     this: { readonly _handle?: Handle | null },
-    life: Life,
+    incarnation: Incarnation,
     real: (...args: unknown[]) => unknown,
     ...args: unknown[]
   ): unknown {
     const handle = this._handle?._parent ?? this._handle;
     const isReal = handle instanceof Tcp || handle instanceof Pipe;
-    return isReal ? life.refuse(OPENED_OUTSIDE) : real(...args);
+    return isReal ? incarnation.refuse(OPENED_OUTSIDE) : real(...args);
   }
   for (const name of ["write", "end", "destroy"]) patches.wrap(net.Socket.prototype, name, use);
 };

@@ -1,6 +1,6 @@
 /** The ways in which guards stop a host, and their messages. */
 import { callersOf } from "../../base/host/stack.ts";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 
 const SHARED = "the real module is shared by all hosts and runs; load it with host.import";
@@ -24,7 +24,7 @@ export const refuseCalls = (
   message: string,
 ): void => {
   for (const name of names)
-    if (name in target) patches.method(target, name, (life) => life.refuse(message));
+    if (name in target) patches.method(target, name, (incarnation) => incarnation.refuse(message));
 };
 
 /**
@@ -42,7 +42,7 @@ export const refuseInstances = (
   patches.accessor(prototype, field, {
     get: () => inherited,
     set(this: object, value: unknown) {
-      if (isReal(this)) currentLife()?.refuse(message);
+      if (isReal(this)) currentIncarnation()?.refuse(message);
       Object.defineProperty(this, field, { value, ...ORDINARY });
     },
   });

@@ -8,11 +8,11 @@ import { threadId } from "node:worker_threads";
 import { throwLocation } from "../../base/host/host.ts";
 import { startThread } from "../../base/host/threads.ts";
 import { createWatched, SIGNALS, watch } from "../../base/host/watchdog/programs.ts";
-import { currentLife, within } from "../kernel/context.ts";
+import { currentIncarnation, within } from "../kernel/context.ts";
 import { heartbeat } from "../kernel/driver.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { suspendAudit } from "./audit.ts";
 
 /** The default of `stepTimeout`, in CPU seconds. */
@@ -40,18 +40,18 @@ export const installWatchdog = (patches: Patches): void => {
   if (!isStarted) startThread(watch, watched);
   isStarted = true;
   /** A second chain of ticks of a host that was stopped goes on outside of all hosts. */
-  let stopped: Life | null = null;
+  let stopped: Incarnation | null = null;
   /** The latest sample of the looping step that shows the user's code. */
   let located: Error | null = null;
   const onInterrupt = (beat: number, isLast: boolean): void => {
-    const life = currentLife() ?? stopped;
-    if (life === null || heartbeat[0] !== beat || isDebugged()) return decline();
+    const incarnation = currentIncarnation() ?? stopped;
+    if (incarnation === null || heartbeat[0] !== beat || isDebugged()) return decline();
     suspendAudit();
     const stack = deepStack();
     const isSafe = within(null, () => canTerminate(stack.stack));
     if (within(null, () => throwLocation(stack)) !== null) located = stack;
     if (!isLast && !(isSafe && located !== null)) return decline();
-    stop((stopped = life), located ?? stack);
+    stop((stopped = incarnation), located ?? stack);
     located = null;
     Atomics.store(turn, 0, SIGNALS.ready);
     within(null, () => Atomics.wait(turn, 0, SIGNALS.ready));
@@ -77,14 +77,16 @@ const canTerminate = (stack: unknown): boolean => {
   return !/[( ]node:/.test(interrupted);
 };
 
-const stop = (life: Life, stack: Error): void => {
-  const { run, machine } = life;
+const stop = (incarnation: Incarnation, stack: Error): void => {
+  const { run, machine } = incarnation;
   const time = `${Atomics.load(limit, 0) / 1000} s of CPU time`;
   const advice = "if the code is not in an infinite loop, raise `stepTimeout`";
   const host = machine.id === 0 && machine.main === null ? null : machine.name;
   run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack);
-  life.isAlive = false;
+  incarnation.isAlive = false;
   // Termination skips `finally` blocks, and Node aborts if its stack of async contexts is left
-  // behind. Its handler of uncaught exceptions clears that stack; a dead life ignores the error.
-  within(life, () => Reflect.apply(Reflect.get(process, "_fatalException"), process, [stack]));
+  // behind. Its handler of uncaught exceptions clears that stack; a dead incarnation ignores the error.
+  within(incarnation, () =>
+    Reflect.apply(Reflect.get(process, "_fatalException"), process, [stack]),
+  );
 };

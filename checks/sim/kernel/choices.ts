@@ -1,13 +1,14 @@
 /**
  * The nondeterministic choices of a run. Each has a name that survives the removal of other
- * deviations, such as `net a>b #4`, and a default: the calm run takes all defaults. A schedule lists
+ * deviations, such as `net a>b #4`, and a default: the fault-free run takes all defaults. A schedule lists
  * the exceptions, so replay, shrinking and all searches share one format.
  */
 
 import { UsageError } from "../../base/errors.ts";
 
-/** A choice that differs from the calm run: the `index`-th at a site, counted from 1. */
+/** A choice that differs from the fault-free run: the `index`-th at a choice point, counted from 1. */
 export interface Deviation {
+  /** The name of the choice point. Queued results store it under this key. */
   readonly site: string;
   readonly index: number;
   readonly value: string;
@@ -24,15 +25,15 @@ export interface Schedule {
  * - `outcome`: the effect of a fault that has occurred, such as which unsynced data is lost;
  * - `before`, `after`, `io`: a fault before a step, after a step, or in a disk call.
  */
-export type SiteKind = "timing" | "outcome" | "before" | "after" | "io";
+export type ChoiceKind = "timing" | "outcome" | "before" | "after" | "io";
 
 /** The alternatives to the default, in groups: a random search first draws a group. */
 export type Menu = readonly (readonly string[])[];
 
 /** A place where the same choice recurs, such as the delays on one link. */
-export interface Site {
+export interface ChoicePoint {
   readonly name: string;
-  readonly kind: SiteKind;
+  readonly kind: ChoiceKind;
   /** The alternatives at this moment. */
   readonly menu: () => Menu;
   /** Whether a replayed value can be taken. It need not be on the menu. */
@@ -41,28 +42,28 @@ export interface Site {
   count: number;
 }
 
-/** Decides the latest choice of a site: returns a deviation's value, or null for the default. */
-export type Strategy = (site: Site) => string | null;
+/** Decides the latest choice of a choice point: returns a deviation's value, or null for the default. */
+export type Strategy = (point: ChoicePoint) => string | null;
 
-export const CALM: Strategy = () => null;
+export const FAULT_FREE: Strategy = () => null;
 
 /** Takes the given deviations, as far as they occur and are allowed. */
 export const following = (deviations: readonly Deviation[]): Strategy => {
-  const bySite = new Map<string, Map<number, string>>();
+  const byPoint = new Map<string, Map<number, string>>();
   for (const { site, index, value } of deviations)
-    bySite.set(site, (bySite.get(site) ?? new Map<number, string>()).set(index, value));
-  return (site) => {
-    const value = bySite.get(site.name)?.get(site.count);
-    return value !== undefined && site.allows(value) ? value : null;
+    byPoint.set(site, (byPoint.get(site) ?? new Map<number, string>()).set(index, value));
+  return (point) => {
+    const value = byPoint.get(point.name)?.get(point.count);
+    return value !== undefined && point.allows(value) ? value : null;
   };
 };
 
 export class Choices {
   /** The deviations taken so far. */
   readonly taken: Deviation[] = [];
-  /** Cleared when faults stop: all later choices are calm. */
+  /** Cleared when faults stop: all later choices take the default. */
   isOpen = true;
-  readonly #sites = new Map<string, Site>();
+  readonly #points = new Map<string, ChoicePoint>();
   readonly #strategy: Strategy;
   readonly #onDeviation: (deviation: Deviation) => void;
 
@@ -71,23 +72,28 @@ export class Choices {
     this.#onDeviation = onDeviation;
   }
 
-  /** The site of a name, which is created on first use. By default it allows what is on its menu. */
-  site(name: string, kind: SiteKind, menu: () => Menu, allows?: Site["allows"]): Site {
-    let site = this.#sites.get(name);
-    if (site !== undefined) return site;
+  /** The choice point of a name, which is created on first use. By default it allows what is on its menu. */
+  point(
+    name: string,
+    kind: ChoiceKind,
+    menu: () => Menu,
+    allows?: ChoicePoint["allows"],
+  ): ChoicePoint {
+    let point = this.#points.get(name);
+    if (point !== undefined) return point;
     allows ??= (value) => menu().some((group) => group.includes(value));
-    site = { name, kind, menu, allows, count: 0 };
-    this.#sites.set(name, site);
-    return site;
+    point = { name, kind, menu, allows, count: 0 };
+    this.#points.set(name, point);
+    return point;
   }
 
-  /** Makes the next choice at a site. Returns null for the default. */
-  choose(site: Site): string | null {
+  /** Makes the next choice at a choice point. Returns null for the default. */
+  choose(point: ChoicePoint): string | null {
     if (!this.isOpen) return null;
-    site.count++;
-    const value = this.#strategy(site);
+    point.count++;
+    const value = this.#strategy(point);
     if (value === null) return null;
-    const deviation = { site: site.name, index: site.count, value };
+    const deviation = { site: point.name, index: point.count, value };
     this.taken.push(deviation);
     this.#onDeviation(deviation);
     return value;

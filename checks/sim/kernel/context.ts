@@ -5,27 +5,27 @@
  */
 import { promiseHooks } from "node:v8";
 import { deepStack } from "./log.ts";
-import type { Life, Run, RunProblem } from "./run.ts";
+import type { Incarnation, Run, RunProblem } from "./run.ts";
 
-const OWNER = Symbol("the life that created this promise");
+const OWNER = Symbol("the incarnation that created this promise");
 const ORIGIN = Symbol("where this promise was created");
 
-type Owned = Promise<unknown> & { [OWNER]?: Life; [ORIGIN]?: Error };
+type Owned = Promise<unknown> & { [OWNER]?: Incarnation; [ORIGIN]?: Error };
 
-let current: Life | null = null;
-let stepping: Life | null = null;
+let current: Incarnation | null = null;
+let stepping: Incarnation | null = null;
 /** By search, the first host that was woken from outside. Its own run may have ended by then. */
 const wakings = new WeakMap<object, RunProblem>();
 /** The continuations that wait for a promise from outside their run. */
 const stranded = new Set<Owned>();
 
-/** The life whose code is running; null outside of all hosts. */
-export const currentLife = (): Life | null => current;
+/** The incarnation whose code is running; null outside of all hosts. */
+export const currentIncarnation = (): Incarnation | null => current;
 
-/** Runs synchronous code as part of a life, or with null outside of all hosts. */
-export const within = <T>(life: Life | null, run: () => T): T => {
+/** Runs synchronous code as part of an incarnation, or with null outside of all hosts. */
+export const within = <T>(incarnation: Incarnation | null, run: () => T): T => {
   const outer = current;
-  current = life;
+  current = incarnation;
   try {
     return run();
   } finally {
@@ -33,12 +33,12 @@ export const within = <T>(life: Life | null, run: () => T): T => {
   }
 };
 
-/** Attributes all code to a life until the next call, including ticks and microtasks. */
-export const enter = (life: Life | null): void => {
-  current = stepping = life;
+/** Attributes all code to an incarnation until the next call, including ticks and microtasks. */
+export const enter = (incarnation: Incarnation | null): void => {
+  current = stepping = incarnation;
 };
 
-export const ownerOf = (promise: Owned): Life | null => promise[OWNER] ?? null;
+export const ownerOf = (promise: Owned): Incarnation | null => promise[OWNER] ?? null;
 
 /** Tracks the owners of promises. Returns the function that stops it. */
 export const trackPromises = (): (() => void) =>
@@ -72,7 +72,7 @@ export const reportStranded = (run: Run): void => {
 };
 
 /** Reports a continuation that runs outside the steps of its own host. */
-const reportWaking = ({ run, machine, isAlive }: Life, stack: Error | null): void => {
+const reportWaking = ({ run, machine, isAlive }: Incarnation, stack: Error | null): void => {
   const { name } = machine;
   if (stepping?.run !== run) {
     const awaits = `${name} awaits something that the simulator does not control`;

@@ -4,7 +4,7 @@
  */
 import process from "node:process";
 import timers from "node:timers";
-import { currentLife, enter, ownerOf, reportStranded } from "./context.ts";
+import { currentIncarnation, enter, ownerOf, reportStranded } from "./context.ts";
 import { raise } from "./lifecycle.ts";
 import type { Run } from "./run.ts";
 
@@ -72,7 +72,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
   });
 
 /**
- * Gives uncaught errors of hosts to their lives, and hides them from the listeners of a test
+ * Gives uncaught errors of hosts to their incarnations, and hides them from the listeners of a test
  * runner. Returns the function that restores those listeners.
  */
 export const catchErrors = (): (() => void) => {
@@ -83,15 +83,15 @@ export const catchErrors = (): (() => void) => {
     for (const listener of listeners) Reflect.apply(listener, process, [error, more]);
   };
   const onException = (error: unknown, origin: string): void => {
-    const life = currentLife();
-    if (life === null) return forward(exceptions, error, origin);
+    const incarnation = currentIncarnation();
+    if (incarnation === null) return forward(exceptions, error, origin);
     isDraining = true;
-    raise(life, error, false);
+    raise(incarnation, error, false);
   };
   const onRejection = (error: unknown, promise: Promise<unknown>): void => {
-    const life = ownerOf(promise);
-    if (life === null) forward(rejections, error, promise);
-    else raise(life, error, true);
+    const incarnation = ownerOf(promise);
+    if (incarnation === null) forward(rejections, error, promise);
+    else raise(incarnation, error, true);
   };
   const events: NodeJS.EventEmitter = process;
   events.removeAllListeners("uncaughtException").on("uncaughtException", onException);

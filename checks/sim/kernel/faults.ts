@@ -4,25 +4,25 @@
  */
 import type { WorldFault } from "../../results/constants.ts";
 import { Budgets } from "./budgets.ts";
-import type { Site } from "./choices.ts";
+import type { ChoicePoint } from "./choices.ts";
 import { boot, hold, kill, Killed } from "./lifecycle.ts";
 import { partition } from "./link.ts";
-import type { Life, Machine, Run } from "./run.ts";
+import type { Incarnation, Machine, Run } from "./run.ts";
 
 export interface FaultMenus {
   readonly outages: readonly number[];
   readonly drift: number;
 }
 
-/** The faults of each kind of site. A crash follows a step, so it can also follow the last one. */
+/** The faults of each kind of choice point. A crash follows a step, so it can also follow the last one. */
 export const FAULTS_AT = {
   before: ["pause", "partition", "oneWay", "clockJump", "clockDrift"],
   after: ["crash", "powerLoss"],
   io: ["slowDisk", "diskError"],
 } as const satisfies Record<string, readonly WorldFault[]>;
 
-type Point = keyof typeof FAULTS_AT;
-type Injected = (typeof FAULTS_AT)[Point][number];
+type Moment = keyof typeof FAULTS_AT;
+type Injected = (typeof FAULTS_AT)[Moment][number];
 
 /** What follows the name of each fault in the value of a deviation. */
 const SYNTAX: Readonly<Record<Injected, RegExp>> = {
@@ -50,7 +50,7 @@ export class Faults {
   menus: FaultMenus = { outages: [], drift: 0 };
   readonly #run: Run;
   /** By machine id; null where no budget covers the host. */
-  readonly #sites: Record<Point, (Site | null)[]> = { before: [], after: [], io: [] };
+  readonly #points: Record<Moment, (ChoicePoint | null)[]> = { before: [], after: [], io: [] };
 
   constructor(run: Run) {
     this.#run = run;
@@ -76,12 +76,12 @@ export class Faults {
    * May crash a host between two synchronous calls. No more of its events run, but the current
    * step can only be stopped by an exception.
    */
-  midStep(life: Life): void {
-    if (life.isAlive) {
-      this.after(life.machine);
-      if (!life.isAlive) this.#run.onMidStepCrash(life.machine.name);
+  midStep(incarnation: Incarnation): void {
+    if (incarnation.isAlive) {
+      this.after(incarnation.machine);
+      if (!incarnation.isAlive) this.#run.onMidStepCrash(incarnation.machine.name);
     }
-    if (!life.isAlive) throw new Killed(`${life.machine.name} has crashed`);
+    if (!incarnation.isAlive) throw new Killed(`${incarnation.machine.name} has crashed`);
   }
 
   /** May delay or fail a disk call. */
@@ -93,17 +93,17 @@ export class Faults {
     return { delay: Number(value) };
   }
 
-  /** Ends the life of a host, which restarts after the downtime if the budget allows. */
+  /** Ends the incarnation of a host, which restarts after the downtime if the budget allows. */
   crash(machine: Machine, death: "crash" | "power-loss", downtime: number): void {
     // Before its first start a host has no process to lose, and a restart would come too early.
     if (!machine.hasStarted) return;
     kill(machine, death, death === "crash" ? "crashes" : "loses power");
     if (!this.budgets.allows("restart", machine.name)) return;
     this.budgets.spend("restart", machine.name);
-    const { lives } = machine;
+    const { incarnations } = machine;
     this.#run.disturb(downtime);
     this.#run.after(downtime, () => {
-      if (machine.lives !== lives) return;
+      if (machine.incarnations !== incarnations) return;
       boot(machine, 0);
       const { backlog } = machine;
       machine.backlog = null;
@@ -114,20 +114,20 @@ export class Faults {
     });
   }
 
-  #choose(point: Point, machine: Machine): readonly string[] {
-    const sites = this.#sites[point];
-    if (sites[machine.id] === undefined) sites[machine.id] = this.#siteOf(point, machine);
-    const site = sites[machine.id];
-    const value = site ? this.#run.choices.choose(site) : null;
+  #choose(moment: Moment, machine: Machine): readonly string[] {
+    const points = this.#points[moment];
+    if (points[machine.id] === undefined) points[machine.id] = this.#pointOf(moment, machine);
+    const point = points[machine.id];
+    const value = point ? this.#run.choices.choose(point) : null;
     if (value === null) return NONE;
     const words = value.split(" ");
     this.budgets.spend(words[0] as Injected, machine.name);
     return words;
   }
 
-  #siteOf(point: Point, machine: Machine): Site | null {
+  #pointOf(moment: Moment, machine: Machine): ChoicePoint | null {
     const { name, main } = machine;
-    const faults = FAULTS_AT[point].filter((fault) => this.budgets.covers(fault, name));
+    const faults = FAULTS_AT[moment].filter((fault) => this.budgets.covers(fault, name));
     if (main === null || faults.length === 0) return null;
     const allowed = (): readonly Injected[] => faults.filter((f) => this.budgets.allows(f, name));
     const menu = () =>
@@ -136,7 +136,7 @@ export class Faults {
         .filter((group) => group.length > 0);
     const allows = (value: string): boolean =>
       allowed().some((f) => value.startsWith(`${f} `) && SYNTAX[f].test(value.slice(f.length + 1)));
-    return this.#run.choices.site(`${point} ${name}`, point, menu, allows);
+    return this.#run.choices.point(`${moment} ${name}`, moment, menu, allows);
   }
 
   #variants(fault: Injected, host: string): readonly (string | number)[] {
@@ -189,7 +189,7 @@ export class Faults {
     const { disk } = machine;
     for (const other of this.#run.machines.values()) {
       const isStruck = other === machine || (disk !== null && other.disk === disk);
-      if (isStruck && other.life !== null) this.crash(other, "power-loss", downtime);
+      if (isStruck && other.incarnation !== null) this.crash(other, "power-loss", downtime);
     }
     disk?.losePower(keepsNames ? "data" : "all");
   }
@@ -214,8 +214,8 @@ export class Faults {
     this.#log("clock", machine, `has its clock run at ${rate} times the true speed`);
     machine.clockBase += now * (before - rate);
     machine.clockRate = rate;
-    queue.retime(({ due, task, life }) =>
-      task.kind === "timer" && life?.machine === machine && due > now
+    queue.retime(({ due, task, incarnation }) =>
+      task.kind === "timer" && incarnation?.machine === machine && due > now
         ? now + ((due - now) * before) / rate
         : due,
     );

@@ -1,44 +1,44 @@
 /** Starts, stops and pauses the process of a machine. */
 import { within } from "./context.ts";
-import { type Death, Life, type Machine, type SimEvent } from "./run.ts";
+import { type Death, Incarnation, type Machine, type SimEvent } from "./run.ts";
 
 /** Thrown to stop a process in the middle of a step. It never counts as an uncaught error. */
 export class Killed extends Error {
   override readonly name = "Killed";
 }
 
-/** Starts a new life, whose first step runs the host's main function. */
+/** Starts a new incarnation, whose first step runs the host's main function. */
 export const boot = (machine: Machine, delay: number): void => {
   const { run, main } = machine;
-  const life = new Life(machine);
+  const incarnation = new Incarnation(machine);
   const start = async (): Promise<void> => {
     machine.hasStarted = true;
-    life.started = { monotonic: machine.monotonic(), wall: machine.wall() };
-    await main?.(life);
-    if (life.isAlive) machine.hasFinished = true;
+    incarnation.started = { monotonic: machine.monotonic(), wall: machine.wall() };
+    await main?.(incarnation);
+    if (incarnation.isAlive) machine.hasFinished = true;
   };
-  const label = (): string => (life.number === 0 ? "starts" : "restarts");
-  const fail = (error: unknown): void => raise(life, error, true);
-  life.schedule(delay, { kind: "start", label, run: () => void start().catch(fail) });
-  run.mix(life.number);
+  const label = (): string => (incarnation.number === 0 ? "starts" : "restarts");
+  const fail = (error: unknown): void => raise(incarnation, error, true);
+  incarnation.schedule(delay, { kind: "start", label, run: () => void start().catch(fail) });
+  run.mix(incarnation.number);
 };
 
-/** Handles an exception or a rejection that the code of a life did not catch. */
-export const raise = (life: Life, error: unknown, isRejection: boolean): void => {
-  if (!life.isAlive) return;
+/** Handles an exception or a rejection that the code of an incarnation did not catch. */
+export const raise = (incarnation: Incarnation, error: unknown, isRejection: boolean): void => {
+  if (!incarnation.isAlive) return;
   try {
-    if (within(life, () => life.catches?.(error, isRejection)) === true) return;
+    if (within(incarnation, () => incarnation.catches?.(error, isRejection)) === true) return;
   } catch (thrown) {
     error = thrown;
   }
-  if (life.isAlive) life.run.uncaught ??= { host: life.machine.name, error };
+  if (incarnation.isAlive) incarnation.run.uncaught ??= { host: incarnation.machine.name, error };
 };
 
-/** Ends the current life. Without power a machine answers nothing, so its messages wait. */
+/** Ends the current incarnation. Without power a machine answers nothing, so its messages wait. */
 export const kill = (machine: Machine, death: Death, label: string): void => {
-  const { run, life, name } = machine;
-  if (life !== null) run.log?.add({ time: run.now, kind: death, host: name, label });
-  within(null, () => life?.end(death));
+  const { run, incarnation, name } = machine;
+  if (incarnation !== null) run.log?.add({ time: run.now, kind: death, host: name, label });
+  within(null, () => incarnation?.end(death));
   if (death === "power-loss") machine.backlog = [...(machine.backlog ?? [])];
   else release(machine, false);
 };

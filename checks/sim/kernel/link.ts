@@ -2,16 +2,16 @@
  * Ordered delivery between two machines, and partitions. Links are independent of each other. As in
  * TCP, a partition loses nothing: it holds messages back until it heals.
  */
-import type { Menu, Site } from "./choices.ts";
+import type { Menu, ChoicePoint } from "./choices.ts";
 import type { Origin } from "./log.ts";
-import { type Gate, isDelay, JITTER, LATENCY, type Life, type Machine } from "./run.ts";
+import { type Gate, isDelay, JITTER, LATENCY, type Incarnation, type Machine } from "./run.ts";
 import { type Run, SimEvent } from "./run.ts";
 
 export interface Packet {
   /** Describes the packet for a trace: `GET /orders`. */
   readonly label: () => string;
-  /** Runs as a step of the receiver's current life; with null, and in no host, if it has none. */
-  readonly deliver: (life: Life | null) => void;
+  /** Runs as a step of the receiver's current incarnation; with null, and in no host, if it has none. */
+  readonly deliver: (incarnation: Incarnation | null) => void;
 }
 
 /**
@@ -70,7 +70,7 @@ export class Link implements Gate {
   readonly from: Machine;
   readonly to: Machine;
   readonly #network: Network;
-  readonly #site: Site;
+  readonly #point: ChoicePoint;
   /** Whether the link stays within one machine, where no partition or long delay affects it. */
   readonly #isLocal: boolean;
   readonly #queue: InFlight[] = [];
@@ -87,14 +87,14 @@ export class Link implements Gate {
     this.to = to;
     this.#network = network;
     this.#isLocal = medium === "ipc" || from === to;
-    this.#site = this.#isLocal
-      ? run.jitterSite(name)
-      : run.choices.site(name, "timing", () => network.menu, allows);
+    this.#point = this.#isLocal
+      ? run.jitterPoint(name)
+      : run.choices.point(name, "timing", () => network.menu, allows);
   }
 
   send(packet: Packet): void {
     const { run } = this.from;
-    const value = run.choices.choose(this.#site);
+    const value = run.choices.choose(this.#point);
     const isRacing = value === RACE;
     const delay = isRacing ? Math.max(LATENCY, ...run.delays) : Number(value ?? LATENCY);
     if (value !== null) run.disturb(delay);
@@ -145,7 +145,7 @@ export class Link implements Gate {
     const deliver = (): void => {
       this.#queue.shift();
       this.#next();
-      packet.deliver(this.to.life);
+      packet.deliver(this.to.incarnation);
     };
     const task = { kind: "message", label: packet.label, run: deliver } as const;
     const event = new SimEvent(Math.max(due, run.now), this.to, null, task);

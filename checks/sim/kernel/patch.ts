@@ -1,6 +1,6 @@
 /** Replaces functions of the platform inside hosts, and leaves them unchanged for all other code. */
-import { currentLife } from "./context.ts";
-import type { Life } from "./run.ts";
+import { currentIncarnation } from "./context.ts";
+import type { Incarnation } from "./run.ts";
 
 /** Collects the changes to globals and built-ins, so that the end of a search can undo them. */
 export class Patches {
@@ -34,11 +34,15 @@ export class Patches {
   wrap<Args extends unknown[]>(
     target: object,
     key: PropertyKey,
-    wrapped: (life: Life, real: (...args: unknown[]) => unknown, ...args: Args) => unknown,
+    wrapped: (
+      incarnation: Incarnation,
+      real: (...args: unknown[]) => unknown,
+      ...args: Args
+    ) => unknown,
   ): void {
     const real: (...args: unknown[]) => unknown = Reflect.get(target, key);
-    this.method(target, key, function (this: unknown, life, ...args: Args) {
-      return wrapped.call(this, life, real.bind(this), ...args);
+    this.method(target, key, function (this: unknown, incarnation, ...args: Args) {
+      return wrapped.call(this, incarnation, real.bind(this), ...args);
     });
   }
 
@@ -50,12 +54,14 @@ export class Patches {
   method<Args extends unknown[]>(
     target: object,
     key: PropertyKey,
-    simulated: (life: Life, ...args: Args) => unknown,
+    simulated: (incarnation: Incarnation, ...args: Args) => unknown,
   ): void {
     const real: (...args: Args) => unknown = Reflect.get(target, key);
     const patched = function (this: unknown, ...args: Args): unknown {
-      const life = currentLife();
-      return life === null ? Reflect.apply(real, this, args) : simulated.call(this, life, ...args);
+      const incarnation = currentIncarnation();
+      return incarnation === null
+        ? Reflect.apply(real, this, args)
+        : simulated.call(this, incarnation, ...args);
     };
     for (const own of Reflect.ownKeys(real)) {
       if (own === "prototype" || own === "arguments" || own === "caller") continue;

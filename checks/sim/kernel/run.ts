@@ -3,7 +3,7 @@
  * lives on each. Simulated built-ins are written against these three classes.
  */
 import { Random } from "../../base/random.ts";
-import { Choices, type Menu, type Site, type Strategy } from "./choices.ts";
+import { Choices, type Menu, type ChoicePoint, type Strategy } from "./choices.ts";
 import { EventQueue } from "./event-queue.ts";
 import { deepStack, type Log, type Origin, type TaskKind } from "./log.ts";
 
@@ -11,7 +11,7 @@ import { deepStack, type Log, type Origin, type TaskKind } from "./log.ts";
 export const TICK = 1 / 128;
 /** The wall-clock time at which every run starts: 2024-01-01T00:00:00Z. */
 export const EPOCH = 1_704_067_200_000;
-/** The calm latency of a message or a disk call, in ms. */
+/** The default latency of a message or a disk call, in ms. */
 export const LATENCY = 1;
 /** The other latencies within one machine, in ms. A network has these and longer ones. */
 export const JITTER = [5, 40] as const;
@@ -43,14 +43,14 @@ export class SimEvent {
   origin: Origin | null = null;
   /** Null for an event of the simulator itself, such as the end of a partition. */
   readonly machine: Machine | null;
-  /** The event is dropped if this life has ended. */
-  readonly life: Life | null;
+  /** The event is dropped if this incarnation has ended. */
+  readonly incarnation: Incarnation | null;
   readonly task: Task;
 
-  constructor(due: number, machine: Machine | null, life: Life | null, task: Task) {
+  constructor(due: number, machine: Machine | null, incarnation: Incarnation | null, task: Task) {
     this.due = due;
     this.machine = machine;
-    this.life = life;
+    this.incarnation = incarnation;
     this.task = task;
   }
 }
@@ -70,7 +70,7 @@ export interface RunProblem {
 export interface RunSetup {
   readonly seed: number;
   readonly strategy: Strategy;
-  /** The network delays that a message may have, besides the calm one. */
+  /** The network delays that a message may have, besides the default. */
   readonly delays: readonly number[];
   readonly log: Log | null;
   /** Any object that all runs of one search share, and those of a concurrent search do not. */
@@ -81,7 +81,7 @@ export class Run {
   /** Virtual time since the start, in milliseconds. */
   now = 0;
   /** The time by which all faults and delays so far are over. */
-  calmAt = 0;
+  quietAt = 0;
   steps = 0;
   /** A hash of all that has happened. Two runs of one schedule must agree on it. */
   digest = 0;
@@ -134,23 +134,23 @@ export class Run {
 
   /** Notes that a fault or a delay lasts for some more milliseconds. */
   disturb(duration: number): void {
-    this.calmAt = Math.max(this.calmAt, this.now + duration);
+    this.quietAt = Math.max(this.quietAt, this.now + duration);
   }
 
   /** Chooses among a few outcomes of a fault. The first is the default. */
   outcome<T extends string>(name: string, outcomes: readonly [T, ...T[]]): T {
-    const site = this.choices.site(name, "outcome", () => outcomes.slice(1).map((one) => [one]));
-    return (this.choices.choose(site) as T | null) ?? outcomes[0];
+    const point = this.choices.point(name, "outcome", () => outcomes.slice(1).map((one) => [one]));
+    return (this.choices.choose(point) as T | null) ?? outcomes[0];
   }
 
-  /** The site of a latency within one machine, such as `disk a`. */
-  jitterSite(name: string): Site {
-    return this.choices.site(name, "timing", () => JITTER_MENU, isDelay);
+  /** The choice point of a latency within one machine, such as `disk a`. */
+  jitterPoint(name: string): ChoicePoint {
+    return this.choices.point(name, "timing", () => JITTER_MENU, isDelay);
   }
 
-  /** Chooses a latency at a site of delays, in ms. */
-  latency(site: Site): number {
-    const value = this.choices.choose(site);
+  /** Chooses a latency at a choice point of delays, in ms. */
+  latency(point: ChoicePoint): number {
+    const value = this.choices.choose(point);
     if (value === null) return LATENCY;
     this.disturb(Number(value));
     return Number(value);
@@ -195,18 +195,18 @@ export interface Storage {
 
 export interface MachineSetup {
   readonly name: string;
-  /** Runs at the start of each life. Null for a machine that no fault strikes: a remote object. */
-  readonly main: ((life: Life) => unknown) | null;
+  /** Runs at the start of each incarnation. Null for a machine that no fault strikes: a remote object. */
+  readonly main: ((incarnation: Incarnation) => unknown) | null;
   readonly disk?: Storage | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A host across its lives: its name, clock and disk. */
+/** A host across its incarnations: its name, clock and disk. */
 export class Machine {
   /** The running process; null while the host is down. */
-  life: Life | null = null;
-  lives = 0;
-  /** Whether the main function was called, and whether it has returned, in some life. */
+  incarnation: Incarnation | null = null;
+  incarnations = 0;
+  /** Whether the main function was called, and whether it has returned, in some incarnation. */
   hasStarted = false;
   hasFinished = false;
   /** While the machine is paused or without power, the events that have become due; else null. */
@@ -249,21 +249,21 @@ export class Machine {
   }
 }
 
-/** How a life ends. After an exit or a crash the operating system still closes its connections. */
+/** How an incarnation ends. After an exit or a crash the operating system still closes its connections. */
 export type Death = "exit" | "crash" | "power-loss";
 
 /** One process of a host, from a start to a crash. It has its own modules and randomness. */
-export class Life {
+export class Incarnation {
   isAlive = true;
   /** What the machine's clocks showed when this process started, in ms. */
   started = { monotonic: 0, wall: EPOCH };
   /** Offered uncaught errors first, as by `process.on("uncaughtException")`; true if handled. */
   catches: ((error: unknown, isRejection: boolean) => boolean) | null = null;
-  /** Called once when the life ends, outside of any host. Not called at the end of a run. */
+  /** Called once when the incarnation ends, outside of any host. Not called at the end of a run. */
   readonly onDeath = new Set<(death: Death) => void>();
   readonly run: Run;
   readonly machine: Machine;
-  /** The number of earlier lives of the host. */
+  /** The number of earlier incarnations of the host. */
   readonly number: number;
   readonly random: Random;
   readonly #extensions = new Map<object, unknown>();
@@ -271,18 +271,18 @@ export class Life {
   constructor(machine: Machine) {
     this.run = machine.run;
     this.machine = machine;
-    this.number = machine.lives++;
+    this.number = machine.incarnations++;
     this.random = new Random(this.run.seed ^ hashOf(machine.name), this.number);
-    machine.life = this;
+    machine.incarnation = this;
   }
 
-  /** The state that a simulated module keeps for this life. `create` is its key, so keep it fixed. */
-  extension<T>(create: (life: Life) => T): T {
+  /** The state that a simulated module keeps for this incarnation. `create` is its key, so keep it fixed. */
+  extension<T>(create: (incarnation: Incarnation) => T): T {
     if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
     return this.#extensions.get(create) as T;
   }
 
-  /** Runs a task as a step of this life after `delay` virtual ms, unless the life ends first. */
+  /** Runs a task as a step of this incarnation after `delay` virtual ms, unless the incarnation ends first. */
   schedule(delay: number, task: Task): SimEvent {
     const { run } = this;
     const event = new SimEvent(run.now + delay, this.machine, this, task);
@@ -296,7 +296,7 @@ export class Life {
     if (this.isAlive) this.run.log?.note(text);
   }
 
-  /** Whether a trace or a check of logs reads what this life prints. */
+  /** Whether a trace or a check of logs reads what this incarnation prints. */
   get isHeard(): boolean {
     return this.isAlive && (this.run.log !== null || this.run.onPrint !== null);
   }
@@ -316,13 +316,13 @@ export class Life {
   }
 
   /**
-   * Drops all events of this life. Its promises then never settle, and no `catch` or `finally`
+   * Drops all events of this incarnation. Its promises then never settle, and no `catch` or `finally`
    * runs.
    */
   end(death: Death): void {
     if (!this.isAlive) return;
     this.isAlive = false;
-    this.machine.life = null;
+    this.machine.incarnation = null;
     for (const listener of this.onDeath) listener(death);
   }
 }

@@ -1,11 +1,11 @@
 /** Takes the steps of a run in the order of virtual time, and decides when the run is over. */
 import { grouped } from "../../base/text.ts";
 import { DURATION, EXTRA_STEPS } from "../../results/constants.ts";
-import type { Site } from "./choices.ts";
+import type { ChoicePoint } from "./choices.ts";
 import { enter } from "./context.ts";
 import { type Faults, faultsOf } from "./faults.ts";
 import { hold, raise } from "./lifecycle.ts";
-import { isDelay, JITTER, type Life, type Machine, type Run, type SimEvent } from "./run.ts";
+import { isDelay, JITTER, type Incarnation, type Machine, type Run, type SimEvent } from "./run.ts";
 
 /** Evaluates properties between steps. */
 export interface Monitor {
@@ -33,10 +33,10 @@ export class Scheduler {
   readonly #monitor: Monitor;
   readonly #limits: RunLimits;
   readonly #duration: number;
-  /** The sites at which timers fire late, by machine id. */
-  readonly #lateSites: Site[] = [];
-  /** The life that took the latest step. */
-  #last: Life | null = null;
+  /** The choice points at which timers fire late, by machine id. */
+  readonly #latePoints: ChoicePoint[] = [];
+  /** The incarnation that took the latest step. */
+  #last: Incarnation | null = null;
   #extraSteps = 0;
   /** When faults stopped. */
   #closedAt = 0;
@@ -82,14 +82,14 @@ export class Scheduler {
   #first(): SimEvent | undefined {
     const { queue } = this.#run;
     for (let event = queue.peek(); event !== undefined; event = queue.peek()) {
-      if (!event.isCancelled && event.life?.isAlive !== false) return event;
+      if (!event.isCancelled && event.incarnation?.isAlive !== false) return event;
       queue.shift();
     }
     return undefined;
   }
 
   #endsBefore(event: SimEvent): boolean {
-    const { choices, now, calmAt } = this.#run;
+    const { choices, now, quietAt } = this.#run;
     if (choices.isOpen) {
       if (event.due <= this.#duration) return false;
       const isExtended = this.#limits.duration === null && event.due <= MAX_DURATION;
@@ -98,15 +98,15 @@ export class Scheduler {
       this.#closedAt = Math.max(now, this.#duration);
     }
     // The effects of a late fault need time to show.
-    if (event.due <= calmAt + this.#duration / 4) return false;
-    const isLast = event.due > Math.max(calmAt, this.#closedAt) + this.#limits.settle;
+    if (event.due <= quietAt + this.#duration / 4) return false;
+    const isLast = event.due > Math.max(quietAt, this.#closedAt) + this.#limits.settle;
     return this.#monitor.isSettled(isLast) || isLast;
   }
 
   /** Makes the choices before an event. Returns false if the event has to wait. */
   #isReady(event: SimEvent, machine: Machine): boolean {
     if (machine.backlog === null && event.gate?.admits() === false) return false;
-    if (machine.backlog === null && !event.isChosen && machine.life !== null) {
+    if (machine.backlog === null && !event.isChosen && machine.incarnation !== null) {
       const { length } = this.#run.choices.taken;
       event.isChosen = true;
       this.#faults.before(machine);
@@ -122,19 +122,19 @@ export class Scheduler {
   #delayTimer(machine: Machine): void {
     if (machine.main === null) return;
     const { choices } = this.#run;
-    const site = (this.#lateSites[machine.id] ??= choices.site(
+    const point = (this.#latePoints[machine.id] ??= choices.point(
       `timer ${machine.name}`,
       "timing",
       () => LATE_MENU,
       isDelay,
     ));
-    const delay = choices.choose(site);
+    const delay = choices.choose(point);
     if (delay !== null) hold(machine, Number(delay), false);
   }
 
   #take({ task, gate, origin }: SimEvent, machine: Machine): boolean {
     const run = this.#run;
-    const { life, name, id } = machine;
+    const { incarnation, name, id } = machine;
     if (++run.steps > this.#limits.steps) {
       const steps = `${grouped(this.#limits.steps)} steps in ${grouped(Math.round(run.now))} ms`;
       const advice = "if the code is not in an infinite loop, lower `duration` or raise `steps`";
@@ -145,13 +145,13 @@ export class Scheduler {
     const { kind } = task;
     const from = gate?.from.name ?? null;
     run.log?.add({ time: run.now, kind, host: name, from, label: task.label(), origin });
-    this.#last = life;
-    enter(life);
+    this.#last = incarnation;
+    enter(incarnation);
     try {
       task.run();
     } catch (error) {
-      if (life === null) throw error;
-      raise(life, error, false);
+      if (incarnation === null) throw error;
+      raise(incarnation, error, false);
     }
     return true;
   }

@@ -5,7 +5,7 @@ import timers from "node:timers";
 import promises from "node:timers/promises";
 import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { dnsModule, dnsPromisesModule } from "../net/dns-module.ts";
 import { httpModule } from "../net/http-module.ts";
 import { netModule } from "../net/net-module.ts";
@@ -13,9 +13,9 @@ import { exposerOf, type Namespace } from "./es-module.ts";
 import { osModule, processOf } from "./process.ts";
 import { type HttpModule, httpsModule, refusingModule, StandIns, tlsModule } from "./stand-ins.ts";
 
-// The built-in modules that reach the network, each created anew for a life.
+// The built-in modules that reach the network, each created anew for an incarnation.
 
-const NETWORK_MODULES: Record<string, (life: Life) => object> = {
+const NETWORK_MODULES: Record<string, (incarnation: Incarnation) => object> = {
   net: netModule,
   http: httpModule,
   dns: dnsModule,
@@ -24,15 +24,15 @@ const NETWORK_MODULES: Record<string, (life: Life) => object> = {
 
 // The built-ins of time, as hosts import them. A search patches their functions in place.
 
-/** Each life gets a copy, so that what it assigns ends with it. */
-const TIME_MODULES: Readonly<Record<string, (life: Life) => object>> = {
-  timers: (life) => ({ ...timers, promises: life.extension(promisesModule) }),
-  "timers/promises": (life) => life.extension(promisesModule),
+/** Each incarnation gets a copy, so that what it assigns ends with it. */
+const TIME_MODULES: Readonly<Record<string, (incarnation: Incarnation) => object>> = {
+  timers: (incarnation) => ({ ...timers, promises: incarnation.extension(promisesModule) }),
+  "timers/promises": (incarnation) => incarnation.extension(promisesModule),
 };
 
 const promisesModule = (): object => ({ ...promises });
 
-type Create = (life: Life, loader: Loader) => object;
+type Create = (incarnation: Incarnation, loader: Loader) => object;
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
 
@@ -80,8 +80,8 @@ const keep = (name: string, keys: string): object =>
 
 const FACADES: Readonly<Record<string, Create>> = {
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
-  fs: (life, loader) => fsModule(life, loader.isInPackage),
-  "fs/promises": (life, loader) => fsPromises(life, loader.isInPackage),
+  fs: (incarnation, loader) => fsModule(incarnation, loader.isInPackage),
+  "fs/promises": (incarnation, loader) => fsPromises(incarnation, loader.isInPackage),
   https: (_, loader) => httpsModule(loader.builtin("http") as HttpModule),
   module: (_, loader) => moduleBuiltin(loader),
   os: osModule,
@@ -137,20 +137,20 @@ const exposers = new Map<string, (exports: unknown) => Namespace>();
 export const namespaceOf = (name: string, exports: unknown): Namespace =>
   exposers.get(name)!(exports);
 
-export const createBuiltin = (name: string, life: Life, loader: Loader): unknown => {
-  const exports = exportsOf(name, life, loader);
+export const createBuiltin = (name: string, incarnation: Incarnation, loader: Loader): unknown => {
+  const exports = exportsOf(name, incarnation, loader);
   if (!exposers.has(name)) exposers.set(name, exposerOf(exports));
   return exports;
 };
 
-const exportsOf = (name: string, life: Life, loader: Loader): object => {
-  if (name === "process") return processOf(life);
+const exportsOf = (name: string, incarnation: Incarnation, loader: Loader): object => {
+  if (name === "process") return processOf(incarnation);
   const exports = UNLOADED[name];
   if (exports !== undefined)
     return refusingModule(`node:${name.replace("node:", "")}`, words(exports));
   const create = FACADES[name];
   if (create === undefined && PURE.includes(name)) return real(name);
-  const facade = create?.(life, loader) ?? {};
+  const facade = create?.(incarnation, loader) ?? {};
   if (name === "fs" || name === "dns")
     Object.defineProperty(facade, "promises", {
       get: () => loader.builtin(`${name}/promises`),
@@ -160,9 +160,9 @@ const exportsOf = (name: string, life: Life, loader: Loader): object => {
   return complete(name, facade);
 };
 
-// `node:module` for one life.
+// `node:module` for one incarnation.
 
-/** What built-ins need of the registry of their life. */
+/** What built-ins need of the registry of their incarnation. */
 export interface Loader {
   readonly cache: object;
   readonly builtin: (name: string) => unknown;

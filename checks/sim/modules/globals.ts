@@ -1,12 +1,12 @@
 /**
- * The global object of a life. Its modules get a proxy as `globalThis`, which keeps their writes.
- * Bare identifiers still go to the real global object, so each name that some life has written
+ * The global object of an incarnation. Its modules get a proxy as `globalThis`, which keeps their writes.
+ * Bare identifiers still go to the real global object, so each name that some incarnation has written
  * becomes an accessor there, which answers for whoever runs. A `with` block would slow down all code.
  */
 import { runInNewContext } from "node:vm";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { PLATFORM, processOf } from "./process.ts";
 
 /** The globals that Node 20 adds to the language. Hosts do not see those of later versions. */
@@ -27,7 +27,7 @@ const NODE_GLOBALS = `
   .trim()
   .split(/\s+/);
 
-/** What a life sees of the real global object. Symbols lead to Node's own, real, `fetch` agent. */
+/** What an incarnation sees of the real global object. Symbols lead to Node's own, real, `fetch` agent. */
 const VISIBLE: ReadonlySet<PropertyKey> = new Set([
   ...NODE_GLOBALS,
   ...runInNewContext("Object.getOwnPropertyNames(globalThis)"),
@@ -37,12 +37,12 @@ type Globals = Record<PropertyKey, unknown>;
 
 const writtenBy = (): Globals => ({});
 
-/** Makes a bare identifier answer for the life that runs; null outside of a search. */
+/** Makes a bare identifier answer for the incarnation that runs; null outside of a search. */
 let publish: ((name: string) => void) | null = null;
 
-const hostLife = (): Life | null => {
-  const life = currentLife();
-  return life?.machine.main === null ? null : life;
+const hostIncarnation = (): Incarnation | null => {
+  const incarnation = currentIncarnation();
+  return incarnation?.machine.main === null ? null : incarnation;
 };
 
 /** Gives the code of hosts, in modules or in the world's file, their own globals and `process`. */
@@ -51,8 +51,8 @@ export const patchGlobalScope = (patches: Patches): void => {
   publish = (name) => {
     if (published.has(name)) return;
     published.add(name);
-    divert(patches, name, (life, outer) => {
-      const written = life.extension(writtenBy);
+    divert(patches, name, (incarnation, outer) => {
+      const written = incarnation.extension(writtenBy);
       if (Object.hasOwn(written, name)) return written[name];
       return VISIBLE.has(name) ? outer() : undefined;
     });
@@ -61,7 +61,7 @@ export const patchGlobalScope = (patches: Patches): void => {
   for (const name of Object.getOwnPropertyNames(globalThis)) if (isOfLaterNode(name)) publish(name);
   // `path.resolve` asks the real `process`.
   const cwd = process.cwd.bind(process);
-  patches.set(process, "cwd", () => (hostLife() === null ? cwd() : PLATFORM.cwd));
+  patches.set(process, "cwd", () => (hostIncarnation() === null ? cwd() : PLATFORM.cwd));
   divert(patches, "process", processOf);
 };
 
@@ -75,7 +75,7 @@ const isOfLaterNode = (name: string): boolean => {
 const divert = (
   patches: Patches,
   name: string,
-  read: (life: Life, outer: () => unknown) => unknown,
+  read: (incarnation: Incarnation, outer: () => unknown) => unknown,
 ): void => {
   const real = Object.getOwnPropertyDescriptor(globalThis, name);
   if (real?.configurable === false) return;
@@ -89,13 +89,13 @@ const divert = (
   };
   const accessor = {
     get: (): unknown => {
-      const life = hostLife();
-      return life === null ? outer() : read(life, outer);
+      const incarnation = hostIncarnation();
+      return incarnation === null ? outer() : read(incarnation, outer);
     },
     set: (value: unknown): void => {
-      const life = hostLife();
-      if (life === null) outer = () => value;
-      else life.extension(writtenBy)[name] = value;
+      const incarnation = hostIncarnation();
+      if (incarnation === null) outer = () => value;
+      else incarnation.extension(writtenBy)[name] = value;
     },
     enumerable: real?.enumerable ?? false,
     configurable: true,
@@ -130,10 +130,10 @@ const HANDLER: ProxyHandler<Globals> = {
     VISIBLE.has(key) ? HANDLER.set!(own, key, undefined, own) : Reflect.deleteProperty(own, key),
 };
 
-export const createGlobal = (life: Life): object => {
-  const own = life.extension(writtenBy);
+export const createGlobal = (incarnation: Incarnation): object => {
+  const own = incarnation.extension(writtenBy);
   const global = new Proxy(own, HANDLER);
-  const process = processOf(life);
+  const process = processOf(incarnation);
   Object.assign(own, { global, globalThis: global, process, [Symbol.toStringTag]: "global" });
   return global;
 };

@@ -2,7 +2,7 @@
  * Modules that cannot be loaded. A host may catch the error, as packages do when they probe for an
  * optional dependency. If it does not, the run has a problem: its code has violated nothing.
  */
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 
 /** A line of a file, counted from 1. */
 export interface Place {
@@ -10,7 +10,7 @@ export interface Place {
   readonly line: number;
 }
 
-/** Why a module cannot be loaded. It holds for all lives, so each gets an error of its own. */
+/** Why a module cannot be loaded. It holds for all incarnations, so each gets an error of its own. */
 export class Unloadable {
   /** One sentence for the report. */
   readonly problem: string;
@@ -31,15 +31,20 @@ export const ADDON = "ERR_DLOPEN_DISABLED";
 const thrownIn = (): (Error & { code?: string })[] => [];
 
 /** The error that a host sees. The caller's stack trace follows the place, if there is one. */
-export const loadError = (life: Life, { problem, code, place }: Unloadable, at = place): Error => {
+export const loadError = (
+  incarnation: Incarnation,
+  { problem, code, place }: Unloadable,
+  at = place,
+): Error => {
   const error =
     code === null ? new SyntaxError(problem) : Object.assign(new Error(problem), { code });
   if (at !== null)
     error.stack = String(error.stack).replace(/\n {4}at |$/, (next) =>
       [`\n    at ${at.file}:${at.line}:1`, next].join(""),
     );
-  life.extension(thrownIn).push(error);
-  if (code === ADDON) life.run.assumptions.add("the code works alike without its native add-ons");
+  incarnation.extension(thrownIn).push(error);
+  if (code === ADDON)
+    incarnation.run.assumptions.add("the code works alike without its native add-ons");
   return error;
 };
 
@@ -48,15 +53,21 @@ export const loadError = (life: Life, { problem, code, place }: Unloadable, at =
  * @param since when given, a native add-on that was denied after this `loadErrorCount` counts too:
  * packages that need one throw errors of their own.
  */
-export const reportsLoadError = (life: Life, error: unknown, since = Infinity): boolean => {
-  const blamed = life
+export const reportsLoadError = (
+  incarnation: Incarnation,
+  error: unknown,
+  since = Infinity,
+): boolean => {
+  const blamed = incarnation
     .extension(thrownIn)
     .findLast((one, index) => wraps(error, one) || (index >= since && one.code === ADDON));
-  if (blamed !== undefined) life.run.report(blamed.message, life.machine.name, blamed);
+  if (blamed !== undefined)
+    incarnation.run.report(blamed.message, incarnation.machine.name, blamed);
   return blamed !== undefined;
 };
 
-export const loadErrorCount = (life: Life): number => life.extension(thrownIn).length;
+export const loadErrorCount = (incarnation: Incarnation): number =>
+  incarnation.extension(thrownIn).length;
 
 const MAX_CAUSES = 8;
 

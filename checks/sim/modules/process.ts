@@ -1,10 +1,10 @@
-/** `process` for one life. Nothing in it depends on the real machine or on the version of Node. */
+/** `process` for one incarnation. Nothing in it depends on the real machine or on the version of Node. */
 import { EventEmitter } from "node:events";
 import realProcess from "node:process";
 import { Readable, Writable } from "node:stream";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import { deepStack } from "../kernel/log.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { addressOf, LOOPBACK } from "../net/addresses.ts";
 import { reportsLoadError } from "./load-error.ts";
 import { refusingModule } from "./stand-ins.ts";
@@ -36,8 +36,8 @@ const REFUSED = refusingModule("process", [
 // oxlint-disable-next-line unbound-method
 const { nextTick } = realProcess;
 
-/** Differs among all lives of a run, so a restarted host does not take an old lock for its own. */
-const pidOf = ({ number, machine }: Life): number => 1000 * (number + 1) + machine.id;
+/** Differs among all incarnations of a run, so a restarted host does not take an old lock for its own. */
+const pidOf = ({ number, machine }: Incarnation): number => 1000 * (number + 1) + machine.id;
 
 const uid = (): number => PLATFORM.uid;
 
@@ -88,7 +88,7 @@ class HostProcess extends EventEmitter {
   };
 
   reallyExit = (code: number | string = 0): never => {
-    const { machine, isAlive } = this.#life;
+    const { machine, isAlive } = this.#incarnation;
     if (isAlive) {
       if (Number(code) === 0) machine.hasFinished = true;
       else
@@ -103,16 +103,16 @@ class HostProcess extends EventEmitter {
 
   /** Hosts that share a disk are processes of one machine, so they see each other. */
   kill = (pid: number | string, signal: number | string = "SIGTERM"): true => {
-    const { machine, run } = this.#life;
+    const { machine, run } = this.#incarnation;
     const exists = [...run.machines.values()].some(
-      ({ life, disk }) =>
-        life !== null &&
-        pidOf(life) === Number(pid) &&
-        (life.machine === machine || (disk !== null && disk === machine.disk)),
+      ({ incarnation, disk }) =>
+        incarnation !== null &&
+        pidOf(incarnation) === Number(pid) &&
+        (incarnation.machine === machine || (disk !== null && disk === machine.disk)),
     );
     if (!exists && Number(pid) > 0)
       throw Object.assign(new Error("kill ESRCH"), { errno: -3, code: "ESRCH", syscall: "kill" });
-    return signal === 0 || this.#life.refuse(`process.kill with ${signal} is not simulated`);
+    return signal === 0 || this.#incarnation.refuse(`process.kill with ${signal} is not simulated`);
   };
 
   emitWarning = (warning: string | Error, type?: unknown, code?: unknown): void => {
@@ -124,21 +124,21 @@ class HostProcess extends EventEmitter {
       for (const key of ["code", "detail"])
         if (typeof options[key] === "string") Reflect.set(error, key, options[key]);
     }
-    this.#life.note(`${error.name}: ${error.message}`);
+    this.#incarnation.note(`${error.name}: ${error.message}`);
     nextTick(() => this.emit("warning", error));
   };
 
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
   #isExiting = false;
   #streams: Partial<Record<"stdin" | "stdout" | "stderr", object>> = {};
 
-  constructor(life: Life) {
+  constructor(incarnation: Incarnation) {
     super();
-    this.#life = life;
-    this.env = { ...life.machine.env };
-    this.pid = pidOf(life);
+    this.#incarnation = incarnation;
+    this.env = { ...incarnation.machine.env };
+    this.pid = pidOf(incarnation);
     Object.assign(this, REFUSED);
-    life.catches = (error, isRejection) => this.#catches(error, isRejection);
+    incarnation.catches = (error, isRejection) => this.#catches(error, isRejection);
   }
 
   get [Symbol.toStringTag](): string {
@@ -151,15 +151,15 @@ class HostProcess extends EventEmitter {
   }
 
   get stdout(): object {
-    return (this.#streams.stdout ??= output(this.#life, 1));
+    return (this.#streams.stdout ??= output(this.#incarnation, 1));
   }
 
   get stderr(): object {
-    return (this.#streams.stderr ??= output(this.#life, 2));
+    return (this.#streams.stderr ??= output(this.#incarnation, 2));
   }
 
   #catches(error: unknown, isRejection: boolean): boolean {
-    if (reportsLoadError(this.#life, error)) return true;
+    if (reportsLoadError(this.#incarnation, error)) return true;
     if (isRejection && this.listenerCount("unhandledRejection") > 0) {
       const promise = Promise.reject(error);
       promise.catch(() => {});
@@ -171,9 +171,9 @@ class HostProcess extends EventEmitter {
   }
 }
 
-const output = (life: Life, fd: number): Writable => {
+const output = (incarnation: Incarnation, fd: number): Writable => {
   const write = (chunk: Buffer, _: unknown, done: () => void): void => {
-    life.print(chunk);
+    incarnation.print(chunk);
     done();
   };
   return Object.assign(new Writable({ write }), { fd });
@@ -187,11 +187,12 @@ const STREAMS = Object.fromEntries(
   ]),
 );
 
-const create = (life: Life): object => Object.defineProperties(new HostProcess(life), STREAMS);
+const create = (incarnation: Incarnation): object =>
+  Object.defineProperties(new HostProcess(incarnation), STREAMS);
 
-export const processOf = (life: Life): object => life.extension(create);
+export const processOf = (incarnation: Incarnation): object => incarnation.extension(create);
 
-// `node:os` for one life: a small Linux machine with the name of its host.
+// `node:os` for one incarnation: a small Linux machine with the name of its host.
 
 const GIB = 2 ** 30;
 const CORES = 2;
@@ -212,7 +213,7 @@ const adapter = (address: string): object => ({
   cidr: `${address}/8`,
 });
 
-export const osModule = ({ machine }: Life): object => ({
+export const osModule = ({ machine }: Incarnation): object => ({
   EOL: "\n",
   arch: () => PLATFORM.arch,
   availableParallelism: () => CORES,

@@ -1,8 +1,8 @@
-/** The modules of one life. `require` and `import` share them, so each is evaluated at most once. */
+/** The modules of one incarnation. `require` and `import` share them, so each is evaluated at most once. */
 import { dirname, join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "../../base/host/paths.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { builtinName, createBuiltin, type Loader, namespaceOf } from "./builtins.ts";
 import { decorate } from "./class-plugin.ts";
 import { EsModule, type Importable, type Namespace, SyntheticModule } from "./es-module.ts";
@@ -37,7 +37,7 @@ const importer = (): object => ({ id: ".", filename: null, children: [], paths: 
 class Registry implements Loader {
   /** By file. It is `require.cache`, so a module that a host deletes from it is evaluated again. */
   readonly cache: Record<string, CommonJsModule> = Object.create(null);
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
   /** `process`, `global` and `globalThis`. Most modules need none, so they are created lazily. */
   #scope: Scope | null = null;
   readonly #builtins = new Map<string, unknown>();
@@ -47,12 +47,12 @@ class Registry implements Loader {
   /** The folders of the packages that modules were loaded from. */
   readonly #roots = new Set<string>();
 
-  constructor(life: Life) {
-    this.#life = life;
-    life.catches ??= (error) => reportsLoadError(life, error);
+  constructor(incarnation: Incarnation) {
+    this.#incarnation = incarnation;
+    incarnation.catches ??= (error) => reportsLoadError(incarnation, error);
   }
 
-  /** Whether a real, absolute path lies in the package of a module that this life has loaded. */
+  /** Whether a real, absolute path lies in the package of a module that this incarnation has loaded. */
   readonly isInPackage = (path: string): boolean => {
     for (let folder = path; dirname(folder) !== folder; folder = dirname(folder))
       if (this.#roots.has(folder)) return true;
@@ -73,7 +73,8 @@ class Registry implements Loader {
   }
 
   builtin(name: string): unknown {
-    if (!this.#builtins.has(name)) this.#builtins.set(name, createBuiltin(name, this.#life, this));
+    if (!this.#builtins.has(name))
+      this.#builtins.set(name, createBuiltin(name, this.#incarnation, this));
     return this.#builtins.get(name);
   }
 
@@ -91,8 +92,8 @@ class Registry implements Loader {
       const name = builtinName(specifier);
       return name === null ? undefined : this.builtin(name);
     };
-    const global = createGlobal(this.#life);
-    return [Object.assign(processOf(this.#life), { getBuiltinModule }), global, global];
+    const global = createGlobal(this.#incarnation);
+    return [Object.assign(processOf(this.#incarnation), { getBuiltinModule }), global, global];
   }
 
   #requireFor(from: Source): (specifier: string) => unknown {
@@ -111,13 +112,13 @@ class Registry implements Loader {
 
   #resolve(specifier: string, from: Source, condition: Condition): Target {
     const target = builtinName(specifier) ?? from.resolve(specifier, condition);
-    if (target instanceof Unloadable) throw loadError(this.#life, target);
+    if (target instanceof Unloadable) throw loadError(this.#incarnation, target);
     return target;
   }
 
   #compile(source: Source): Compiled {
     const { compiled } = source;
-    if (compiled instanceof Unloadable) throw loadError(this.#life, compiled);
+    if (compiled instanceof Unloadable) throw loadError(this.#incarnation, compiled);
     this.#roots.add(source.root);
     return compiled;
   }
@@ -135,7 +136,7 @@ class Registry implements Loader {
       filename: file,
       path: folder,
       paths: [],
-      parent: (from && this.cache[from.file]) ?? this.#life.extension(importer),
+      parent: (from && this.cache[from.file]) ?? this.#incarnation.extension(importer),
       children: [],
       require,
       exports: compiled.format === "json" ? compiled.parse() : {},
@@ -159,7 +160,7 @@ class Registry implements Loader {
     const module = this.#link(source, false) as EsModule;
     if (module.evaluate() !== null) {
       const problem = `${shownPath(source.file)} has a top-level await, so require cannot load it`;
-      throw loadError(this.#life, new Unloadable(problem, "ERR_REQUIRE_ASYNC_MODULE"));
+      throw loadError(this.#incarnation, new Unloadable(problem, "ERR_REQUIRE_ASYNC_MODULE"));
     }
     const { namespace } = module;
     return "module.exports" in namespace ? namespace["module.exports"] : module.module.exports;
@@ -194,7 +195,7 @@ class Registry implements Loader {
       try {
         const target = builtinName(specifier) ?? source.resolve(specifier, "import");
         if (target instanceof Unloadable)
-          throw loadError(this.#life, target, source.placeOf(specifier));
+          throw loadError(this.#incarnation, target, source.placeOf(specifier));
         return module.depend(this.#link(target, isHybrid), stars.includes(specifier));
       } catch (error) {
         module.fail(error);
@@ -260,29 +261,33 @@ class ModuleContext {
   }
 }
 
-// Loads modules into a life, each life with a registry of its own.
+// Loads modules into an incarnation, each incarnation with a registry of its own.
 
-const createRegistry = (life: Life): Registry => new Registry(life);
+const createRegistry = (incarnation: Incarnation): Registry => new Registry(incarnation);
 
 /**
  * Implements `host.import`. A module that cannot be loaded is a problem even if the host catches
  * the error: the world would otherwise pass without the code that it is meant to test.
  * @param from the file against which the specifier is resolved.
  */
-export const importInto = async (life: Life, specifier: string, from: string): Promise<unknown> => {
+export const importInto = async (
+  incarnation: Incarnation,
+  specifier: string,
+  from: string,
+): Promise<unknown> => {
   if (typeof specifier !== "string")
-    life.refuse(
+    incarnation.refuse(
       `host.import: expected the name of a package or a file, actual ${typeof specifier}`,
     );
-  const since = loadErrorCount(life);
+  const since = loadErrorCount(incarnation);
   try {
-    return await life.extension(createRegistry).import(specifier, Source.of(from));
+    return await incarnation.extension(createRegistry).import(specifier, Source.of(from));
   } catch (error) {
-    reportsLoadError(life, error, since);
+    reportsLoadError(incarnation, error, since);
     throw error;
   }
 };
 
-/** Whether a life has its own instance of the module in a file. */
-export const hasLoaded = (life: Life, file: string): boolean =>
-  life.extension(createRegistry).has(file);
+/** Whether an incarnation has its own instance of the module in a file. */
+export const hasLoaded = (incarnation: Incarnation, file: string): boolean =>
+  incarnation.extension(createRegistry).has(file);

@@ -3,14 +3,14 @@
  * call is refused.
  */
 import { PassThrough } from "node:stream";
-import { currentLife, within } from "../kernel/context.ts";
+import { currentIncarnation, within } from "../kernel/context.ts";
 import { Refusal } from "../kernel/run.ts";
 
 /** A function or a class that refuses. */
 const refusing = (name: string): (() => never) => {
   const standIn = function (): never {
     const message = `${name} is not simulated`;
-    currentLife()?.refuse(message);
+    currentIncarnation()?.refuse(message);
     throw new Refusal(message);
   };
   return Object.defineProperty(standIn, "name", { value: name.slice(name.lastIndexOf(".") + 1) });
@@ -34,7 +34,7 @@ const standInFor = (name: string, real: unknown, depth: number): unknown => {
   );
 };
 
-/** The stand-ins for the exports that a facade lacks. They are shared by all lives. */
+/** The stand-ins for the exports that a facade lacks. They are shared by all incarnations. */
 export class StandIns {
   readonly #values: [string, unknown][] = [];
   readonly #getters: [string, PropertyDescriptor][] = [];

@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { inspect } from "node:util";
 import { unknownName } from "../../base/names.ts";
 import { deepStack } from "../kernel/log.ts";
-import type { Life, Machine, Run } from "../kernel/run.ts";
+import type { Incarnation, Machine, Run } from "../kernel/run.ts";
 import { nodeError } from "./errors.ts";
 
 export const LOOPBACK = "127.0.0.1";
@@ -34,7 +34,7 @@ export const machineAt = (from: Machine, address: string): Machine | null => {
 };
 
 /** A connection to an unknown host is usually a typo, with which a check would pass trivially. */
-export const warnOfUnknown = ({ run, machine }: Life, host: string): void => {
+export const warnOfUnknown = ({ run, machine }: Incarnation, host: string): void => {
   const hosts = [...run.machines.values()].filter(({ main }) => main !== null);
   const names = hosts.map(({ name }) => name);
   const warning = `${machine.name} cannot connect: ${unknownName("host", host, names)}`;

@@ -1,9 +1,9 @@
 /** `BroadcastChannel` among hosts, as if they were threads or tabs on one machine. */
 import { AsyncResource } from "node:async_hooks";
 import { inspect } from "node:util";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
-import type { Life, Machine } from "../kernel/run.ts";
+import type { Incarnation, Machine } from "../kernel/run.ts";
 import { nodeError } from "./errors.ts";
 import { shortened } from "./labels.ts";
 
@@ -20,9 +20,9 @@ const describe = (message: unknown): string =>
 
 export class BroadcastChannel extends EventTarget {
   onmessageerror: Handler = null;
-  readonly #life = currentLife()!;
+  readonly #incarnation = currentIncarnation()!;
   readonly #scope = new AsyncResource("SimChannel", { requireManualDestroy: true });
-  readonly #open = this.#life.run.extension(openChannels);
+  readonly #open = this.#incarnation.run.extension(openChannels);
   readonly #name: string;
   /** Undefined until it is first set, which gives it its place among the listeners. */
   #onmessage: Handler | undefined;
@@ -53,15 +53,15 @@ export class BroadcastChannel extends EventTarget {
     if (!this.#open.has(this))
       throw new DOMException("BroadcastChannel is closed.", "InvalidStateError");
     const sent = structuredClone(message);
-    if (!this.#life.isAlive) return;
-    this.#life.run.mixData(typeof sent === "object" ? this.#name : describe(sent));
+    if (!this.#incarnation.isAlive) return;
+    this.#incarnation.run.mixData(typeof sent === "object" ? this.#name : describe(sent));
     // In a traced run the label needs the message as it was sent.
-    let isTaken = this.#life.run.log !== null;
+    let isTaken = this.#incarnation.run.log !== null;
     for (const other of this.#open) {
-      if (other === this || other.#name !== this.#name || !other.#life.isAlive) continue;
+      if (other === this || other.#name !== this.#name || !other.#incarnation.isAlive) continue;
       const data = isTaken ? structuredClone(sent) : sent;
       isTaken = true;
-      this.#linkTo(other.#life).send({
+      this.#linkTo(other.#incarnation).send({
         label: () => shortened(`${this.#name}: ${describe(sent)}`),
         deliver: () => other.#receive(data),
       });
@@ -81,14 +81,15 @@ export class BroadcastChannel extends EventTarget {
     return this;
   }
 
-  #linkTo({ machine }: Life): Link {
-    const links = this.#life.extension(linksOf);
-    if (!links.has(machine)) links.set(machine, new Link(this.#life.machine, machine, "ipc"));
+  #linkTo({ machine }: Incarnation): Link {
+    const links = this.#incarnation.extension(linksOf);
+    if (!links.has(machine))
+      links.set(machine, new Link(this.#incarnation.machine, machine, "ipc"));
     return links.get(machine)!;
   }
 
   #receive(data: unknown): void {
-    if (!this.#life.isAlive || !this.#open.has(this)) return;
+    if (!this.#incarnation.isAlive || !this.#open.has(this)) return;
     const event = new MessageEvent("message", { data });
     this.#scope.runInAsyncScope(() => this.dispatchEvent(event));
   }

@@ -1,8 +1,8 @@
-/** `node:dns` for one life. It knows the hosts of the world, each with one IPv4 address. */
+/** `node:dns` for one incarnation. It knows the hosts of the world, each with one IPv4 address. */
 import { AsyncResource } from "node:async_hooks";
 import { isIP } from "node:net";
 import { promisify } from "node:util";
-import { type Life, TICK } from "../kernel/run.ts";
+import { type Incarnation, TICK } from "../kernel/run.ts";
 import { LOOPBACK, machineAt, resolve } from "./addresses.ts";
 import { nodeError, notFound } from "./errors.ts";
 
@@ -13,7 +13,7 @@ interface Options {
 }
 
 /** Returns the answer, or the error. */
-type Query = (life: Life, name: string, options?: unknown) => unknown;
+type Query = (incarnation: Incarnation, name: string, options?: unknown) => unknown;
 type Callback = (error: unknown, ...results: unknown[]) => void;
 
 const lookup: Query = ({ run }, name, options) => {
@@ -45,11 +45,11 @@ const records =
 
 const QUERIES: Readonly<Record<string, Query>> = {
   ...Object.fromEntries(RECORDS.map((kind, at) => [`resolve${kind}`, records(TYPES[at]!)])),
-  resolve: (life, name, given = "A") => {
+  resolve: (incarnation, name, given = "A") => {
     const type = TYPES.find((one) => one.toUpperCase() === given);
     if (type === undefined)
-      return life.refuse(`DNS records of type ${String(given)} are not simulated`);
-    return records(type)(life, name);
+      return incarnation.refuse(`DNS records of type ${String(given)} are not simulated`);
+    return records(type)(incarnation, name);
   },
   reverse: ({ machine }, address) => {
     const name = machineAt(machine, address)?.name;
@@ -57,25 +57,33 @@ const QUERIES: Readonly<Record<string, Query>> = {
   },
 };
 
-const ask = (life: Life, query: Query, name: string, options: unknown, done: Callback): void => {
+const ask = (
+  incarnation: Incarnation,
+  query: Query,
+  name: string,
+  options: unknown,
+  done: Callback,
+): void => {
   if (typeof name !== "string" || typeof done !== "function") {
     const message = "A query needs a name of type string, and a callback of type function";
     throw nodeError("ERR_INVALID_ARG_TYPE", message, TypeError);
   }
-  const answer = query(life, name, options);
+  const answer = query(incarnation, name, options);
   const run = AsyncResource.bind(
     () => (answer instanceof Error ? done(answer) : done(null, answer)),
     "SimQuery",
   );
-  life.schedule(TICK, { kind: "immediate", label: () => `DNS answers for ${name}`, run });
+  incarnation.schedule(TICK, { kind: "immediate", label: () => `DNS answers for ${name}`, run });
 };
 
-const withPromise = (life: Life, query: Query) => (name: string, options?: unknown) =>
+const withPromise = (incarnation: Incarnation, query: Query) => (name: string, options?: unknown) =>
   new Promise((fulfil, reject) =>
-    ask(life, query, name, options, (error, answer) => (error ? reject(error) : fulfil(answer))),
+    ask(incarnation, query, name, options, (error, answer) =>
+      error ? reject(error) : fulfil(answer),
+    ),
   );
 
-const withCallback = (life: Life, query: Query) => {
+const withCallback = (incarnation: Incarnation, query: Query) => {
   const method = (name: string, ...rest: unknown[]): void => {
     const done = rest.pop() as Callback;
     // A single address comes as two arguments.
@@ -83,16 +91,21 @@ const withCallback = (life: Life, query: Query) => {
       error
         ? done(error)
         : done(null, ...(Array.isArray(answer) ? [answer] : Object.values(answer!)));
-    ask(life, query, name, rest[0], typeof done === "function" ? spread : done);
+    ask(incarnation, query, name, rest[0], typeof done === "function" ? spread : done);
   };
-  return Object.assign(method, { [promisify.custom]: withPromise(life, query) });
+  return Object.assign(method, { [promisify.custom]: withPromise(incarnation, query) });
 };
 
-const moduleOf = (life: Life, wrap: (life: Life, query: Query) => unknown): object => {
+const moduleOf = (
+  incarnation: Incarnation,
+  wrap: (incarnation: Incarnation, query: Query) => unknown,
+): object => {
   let servers: readonly string[] = [];
   let order = "verbatim";
   const methods = {
-    ...Object.fromEntries(Object.entries(QUERIES).map(([key, query]) => [key, wrap(life, query)])),
+    ...Object.fromEntries(
+      Object.entries(QUERIES).map(([key, query]) => [key, wrap(incarnation, query)]),
+    ),
     getServers: () => [...servers],
     setServers: (given: readonly string[]) => void (servers = [...given]),
   };
@@ -100,24 +113,25 @@ const moduleOf = (life: Life, wrap: (life: Life, query: Query) => unknown): obje
     setLocalAddress(): void {}
 
     cancel(): void {
-      life.refuse("cancelling DNS queries is not simulated");
+      incarnation.refuse("cancelling DNS queries is not simulated");
     }
   }
   Object.assign(Resolver.prototype, methods);
   return {
     ...methods,
     Resolver,
-    lookup: wrap(life, lookup),
+    lookup: wrap(incarnation, lookup),
     getDefaultResultOrder: () => order,
     setDefaultResultOrder: (given: string) => void (order = given),
   };
 };
 
-const createPromises = (life: Life): object => moduleOf(life, withPromise);
+const createPromises = (incarnation: Incarnation): object => moduleOf(incarnation, withPromise);
 
-export const dnsPromisesModule = (life: Life): object => life.extension(createPromises);
+export const dnsPromisesModule = (incarnation: Incarnation): object =>
+  incarnation.extension(createPromises);
 
-export const dnsModule = (life: Life): object => ({
-  ...moduleOf(life, withCallback),
-  promises: dnsPromisesModule(life),
+export const dnsModule = (incarnation: Incarnation): object => ({
+  ...moduleOf(incarnation, withCallback),
+  promises: dnsPromisesModule(incarnation),
 });

@@ -3,9 +3,9 @@
  * socket, so its public members have the names that `node:net` uses.
  */
 import { AsyncResource } from "node:async_hooks";
-import type { Site } from "../kernel/choices.ts";
+import type { ChoicePoint } from "../kernel/choices.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
-import { type Death, type Life, type SimEvent, TICK } from "../kernel/run.ts";
+import { type Death, type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
 import { type Address, type Code, NO_PORT, streamError } from "./errors.ts";
 import { describeBytes } from "./labels.ts";
 
@@ -40,13 +40,13 @@ interface Segment {
   bytes: Buffer;
 }
 
-/** The open endpoints of a life. The operating system closes them when the life ends. */
-const endpointsOf = (life: Life): Set<Endpoint> => {
+/** The open endpoints of an incarnation. The operating system closes them when the incarnation ends. */
+const endpointsOf = (incarnation: Incarnation): Set<Endpoint> => {
   const endpoints = new Set<Endpoint>();
-  life.onDeath.add((death) => {
+  incarnation.onDeath.add((death) => {
     for (const endpoint of endpoints) endpoint.abandon(death);
   });
-  watchPartitions(life.run, () => {
+  watchPartitions(incarnation.run, () => {
     for (const endpoint of endpoints) endpoint.watch();
   });
   return endpoints;
@@ -75,7 +75,7 @@ export class Endpoint extends AsyncResource {
   peer: Endpoint | null = null;
   /** Carries this end's segments. */
   link: Link | null = null;
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   /** Received, and not yet read. */
   readonly #inbox: Buffer[] = [];
   /** The latest segment that was sent, while it is in flight. */
@@ -89,17 +89,17 @@ export class Endpoint extends AsyncResource {
   #fin: "none" | "received" | "read" = "none";
   /** Why the connection is broken. The next read or write reports it. */
   #error: Code | null = null;
-  #splitSite: Site | null = null;
+  #splitPoint: ChoicePoint | null = null;
   #timer: SimEvent | null = null;
   /** How this end would notice that its peer is silent; null while the peer answers. */
   #detection: "retransmission" | "lost probes" | "probe" | null = null;
   /** Whether this end has forgotten the connection without telling its peer. */
   #isLost = false;
 
-  constructor(life: Life) {
+  constructor(incarnation: Incarnation) {
     super("SimSocket", { requireManualDestroy: true });
-    this.life = life;
-    if (life.isAlive) life.extension(endpointsOf).add(this);
+    this.incarnation = incarnation;
+    if (incarnation.isAlive) incarnation.extension(endpointsOf).add(this);
     else this.isOpen = false;
   }
 
@@ -154,27 +154,27 @@ export class Endpoint extends AsyncResource {
 
   /** Closes the endpoint of a process that has died. */
   abandon(death: Death): void {
-    const { life, peer } = this;
+    const { incarnation, peer } = this;
     if (death === "power-loss") {
       this.#error = "ECONNRESET";
       this.#forget();
     }
     // Data in flight may have arrived just before the end, and unread data turns FIN into RST.
     const mayReset = this.#error === null && peer !== null && peer.#latest !== null;
-    const site = `close ${life.machine.name}`;
-    this.#close(mayReset && life.run.outcome(site, ["FIN", "RST"]) === "RST");
+    const point = `close ${incarnation.machine.name}`;
+    this.#close(mayReset && incarnation.run.outcome(point, ["FIN", "RST"]) === "RST");
   }
 
   /** Calls back in a later turn of the event loop. */
   soon(label: string, callback: () => void): void {
     const run = (): void => this.runInAsyncScope(callback);
-    this.life.schedule(TICK, { kind: "immediate", label: () => label, run });
+    this.incarnation.schedule(TICK, { kind: "immediate", label: () => label, run });
   }
 
   /** Starts the connection's one timer, in place of an earlier one. */
   setTimer(delay: number, label: string, run: () => void): void {
     this.clearTimer();
-    this.#timer = this.life.schedule(delay, { kind: "timer", label: () => label, run });
+    this.#timer = this.incarnation.schedule(delay, { kind: "timer", label: () => label, run });
   }
 
   clearTimer(): void {
@@ -237,7 +237,7 @@ export class Endpoint extends AsyncResource {
     this.isOpen = false;
     this.#stalled = null;
     this.clearTimer();
-    this.life.extension(endpointsOf).delete(this);
+    this.incarnation.extension(endpointsOf).delete(this);
   }
 
   /** Sends a segment without data, unless the peer is closed and would ignore it. */
@@ -264,16 +264,16 @@ export class Endpoint extends AsyncResource {
 
   /** TCP has no message boundaries: a write may join the previous one, or arrive in two parts. */
   #transmit(bytes: Buffer): void {
-    const { run } = this.life;
+    const { run } = this.incarnation;
     this.#outstanding += bytes.length;
     run.mixData(bytes);
-    if (this.#latest !== null && run.choices.choose(this.#site("merge", MERGES)) !== null) {
+    if (this.#latest !== null && run.choices.choose(this.#point("merge", MERGES)) !== null) {
       this.#latest.bytes = Buffer.concat([this.#latest.bytes, bytes]);
       return;
     }
     const split =
       bytes.length > 1
-        ? run.choices.choose((this.#splitSite ??= this.#site("split", SPLITS)))
+        ? run.choices.choose((this.#splitPoint ??= this.#point("split", SPLITS)))
         : null;
     if (split === null) return this.#send(bytes, describeBytes);
     const at = split === "first" ? 1 : bytes.length - 1;
@@ -283,9 +283,9 @@ export class Endpoint extends AsyncResource {
     this.#send(bytes.subarray(at), () => `${whole} (${tail})`);
   }
 
-  #site(word: string, menu: readonly string[][]): Site {
+  #point(word: string, menu: readonly string[][]): ChoicePoint {
     const { from, to } = this.link!;
-    return from.run.choices.site(`${word} ${from.name}>${to.name}`, "timing", () => menu);
+    return from.run.choices.point(`${word} ${from.name}>${to.name}`, "timing", () => menu);
   }
 
   #send(bytes: Buffer, describe: (bytes: Buffer) => string): void {

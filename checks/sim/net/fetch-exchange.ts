@@ -2,7 +2,7 @@
 import http from "node:http";
 import { Readable } from "node:stream";
 import zlib from "node:zlib";
-import { type Life, type SimEvent, TICK } from "../kernel/run.ts";
+import { type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
 import { Body } from "./fetch-response.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
@@ -31,15 +31,15 @@ const DECODERS = new Map<string | undefined, (bytes: Buffer) => Buffer>([
 
 /** The connections of `fetch`, which shares none with `node:http`. */
 class Pool extends http.Agent {
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
 
-  constructor(life: Life) {
+  constructor(incarnation: Incarnation) {
     super({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE });
-    this.#life = life;
+    this.#incarnation = incarnation;
   }
 
   override createConnection(options: object): Socket {
-    return openSocket(this.#life, options);
+    return openSocket(this.#incarnation, options);
   }
 
   /** Closes an idle connection before the server would. */
@@ -57,7 +57,7 @@ class Pool extends http.Agent {
   }
 }
 
-const poolOf = (life: Life): Pool => new Pool(life);
+const poolOf = (incarnation: Incarnation): Pool => new Pool(incarnation);
 
 const undiciError = (name: string, code: string, message: string): Error =>
   Object.assign(new Error(message), { name, code });
@@ -74,24 +74,24 @@ export class Exchange {
   /** Settles when the headers of the response have arrived. */
   readonly response: Promise<http.IncomingMessage>;
   readonly body = new Body({ resume: () => this.#resume(), cancel: () => this.#abort(undefined) });
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
   readonly #signal: AbortSignal | null;
   readonly #request: http.ClientRequest;
   #timer: SimEvent | null = null;
   #message: http.IncomingMessage | null = null;
   #reject: (error: unknown) => void = () => {};
 
-  constructor(life: Life, { url, method, headers, body, signal }: Outgoing) {
+  constructor(incarnation: Incarnation, { url, method, headers, body, signal }: Outgoing) {
     const fields = { ...Object.fromEntries(headers), host: url.host };
     const request = http.request({
-      agent: life.extension(poolOf),
+      agent: incarnation.extension(poolOf),
       host: url.hostname.replace(/^\[(.*)]$/, "$1"),
       port: url.port || 80,
       path: url.pathname + url.search,
       method,
       headers: { connection: "keep-alive", ...DEFAULT_HEADERS, ...fields },
     });
-    this.#life = life;
+    this.#incarnation = incarnation;
     this.#signal = signal;
     this.#request = request;
     this.response = new Promise((resolve, reject) => {
@@ -153,7 +153,7 @@ export class Exchange {
     if (this.#timer !== null) this.#timer.isCancelled = true;
     if (what === null || this.#request.destroyed) return;
     const code = `UND_ERR_${what.toUpperCase()}_TIMEOUT`;
-    this.#timer = this.#life.schedule(TIMEOUTS[what], {
+    this.#timer = this.#incarnation.schedule(TIMEOUTS[what], {
       kind: "timer",
       label: () => `fetch times out after ${TIMEOUTS[what]} ms`,
       run: () => this.#fail(undiciError(`${what}TimeoutError`, code, `${what} Timeout Error`)),
@@ -207,7 +207,7 @@ const FIXED_BOUNDARY = "----formdata-undici-012345678901";
 
 /** Returns at once if it can, so that a request is sent with its caller still on the stack. */
 export const outgoingOf = (
-  life: Life,
+  incarnation: Incarnation,
   input: string | URL | Request,
   init: RequestInit | null = null,
 ): Outgoing | Promise<Outgoing> => {
@@ -229,7 +229,7 @@ export const outgoingOf = (
   }
   if (!request?.body) return { ...outgoing, body: null };
   if (Symbol.asyncIterator in Object(body)) return { ...outgoing, body: request.body };
-  return gather(life, request.body.getReader()).then((all) => ({
+  return gather(incarnation, request.body.getReader()).then((all) => ({
     ...outgoing,
     body: Buffer.isBuffer(all) ? withFixedBoundary(all, headers) : all,
   }));
@@ -246,12 +246,12 @@ const isPlain = (input: unknown, init: RequestInit | null): boolean =>
       Object.keys(init).every((key) => PLAIN_OPTIONS.has(key))));
 
 /** A `Request` does not tell whether its body is a stream. One that ends in this step is not. */
-const gather = async (life: Life, reader: Reader): Promise<Outgoing["body"]> => {
+const gather = async (incarnation: Incarnation, reader: Reader): Promise<Outgoing["body"]> => {
   const chunks: Uint8Array[] = [];
   let giveUp: (nothing: null) => void;
   const later = new Promise<null>((resolve) => (giveUp = resolve));
   const label = (): string => "fetch streams its body";
-  const event = life.schedule(TICK, { kind: "immediate", label, run: () => giveUp(null) });
+  const event = incarnation.schedule(TICK, { kind: "immediate", label, run: () => giveUp(null) });
   for (;;) {
     const next = reader.read();
     const result = await Promise.race([next, later]);

@@ -1,6 +1,6 @@
 /** The global `fetch` of a host, on Node's HTTP client and simulated sockets. */
 import type { IncomingMessage } from "node:http";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { Exchange, fetchFailed, type Outgoing, outgoingOf } from "./fetch-exchange.ts";
 import { Fetched } from "./fetch-response.ts";
 
@@ -13,20 +13,20 @@ const BODY_HEADERS = ["encoding", "language", "length", "location", "type"].map(
 const CREDENTIALS = ["authorization", "proxy-authorization", "cookie"];
 
 export const fetchIn = async (
-  life: Life,
+  incarnation: Incarnation,
   input: string | URL | Request,
   init?: RequestInit,
 ): Promise<Fetched> => {
   // Before the first `await`, the stack still shows the caller's place.
-  assertSimulated(life, input instanceof Request ? input.url : String(input));
+  assertSimulated(incarnation, input instanceof Request ? input.url : String(input));
   if (Reflect.get(Object(init), "dispatcher"))
-    life.refuse("the option dispatcher of fetch is not simulated");
-  const prepared = outgoingOf(life, input, init);
+    incarnation.refuse("the option dispatcher of fetch is not simulated");
+  const prepared = outgoingOf(incarnation, input, init);
   let outgoing = prepared instanceof Promise ? await prepared : prepared;
   for (let redirects = 0; ; redirects++) {
     outgoing.signal?.throwIfAborted();
     if (outgoing.url.protocol !== "http:") throw fetchFailed(new Error("unknown scheme"));
-    const exchange = new Exchange(life, outgoing);
+    const exchange = new Exchange(incarnation, outgoing);
     const message = await exchange.response;
     const { location } = message.headers;
     const isRedirect = REDIRECTS.has(message.statusCode!) && outgoing.redirect !== "manual";
@@ -36,17 +36,17 @@ export const fetchIn = async (
     if (outgoing.redirect === "error") throw fetchFailed(new Error("unexpected redirect"));
     if (redirects === MAX_REDIRECTS) throw fetchFailed(new Error("redirect count exceeded"));
     outgoing = redirected(outgoing, message.statusCode!, location);
-    assertSimulated(life, outgoing.url.href);
+    assertSimulated(incarnation, outgoing.url.href);
   }
 };
 
-const assertSimulated = (life: Life, url: string): void => {
+const assertSimulated = (incarnation: Incarnation, url: string): void => {
   if (/^\s*https:/i.test(url))
-    life.refuse(
+    incarnation.refuse(
       `TLS is not simulated, so fetch cannot reach ${url}: use http:// and a host's name`,
     );
   if (/^\s*(?:data|blob):/i.test(url))
-    life.refuse("fetch of data: and blob: URLs is not simulated");
+    incarnation.refuse("fetch of data: and blob: URLs is not simulated");
 };
 
 const redirected = (outgoing: Outgoing, status: number, location: string): Outgoing => {

@@ -1,7 +1,7 @@
 /** Ports, listeners, and the opening of connections: one message in each direction. */
 import { AsyncResource } from "node:async_hooks";
 import { Link } from "../kernel/link.ts";
-import type { Life, Machine } from "../kernel/run.ts";
+import type { Incarnation, Machine } from "../kernel/run.ts";
 import { addressOf, isLoopback, isWildcard, LOOPBACK, machineAt } from "./addresses.ts";
 import { warnOfUnknown } from "./addresses.ts";
 import { describeAddress, Endpoint } from "./endpoint.ts";
@@ -17,7 +17,7 @@ class Ports {
   #taken: number;
 
   /** A restarted process does not get the ports that its predecessor had. */
-  constructor({ number }: Life) {
+  constructor({ number }: Incarnation) {
     this.#taken = number * 1000;
   }
 
@@ -28,7 +28,7 @@ class Ports {
   }
 }
 
-const portsOf = (life: Life): Ports => new Ports(life);
+const portsOf = (incarnation: Incarnation): Ports => new Ports(incarnation);
 
 /** The `_handle` of a server, so its methods have the names that `node:net` uses. */
 export class Listener extends AsyncResource {
@@ -60,11 +60,14 @@ export class Listener extends AsyncResource {
 const covers = (bound: string, address: string): boolean =>
   bound === address || bound === "::" || (bound === "0.0.0.0" && !address.includes(":"));
 
-const listenersOf = (life: Life | null, port: number): Listener[] =>
-  [...(life?.extension(portsOf).listeners ?? [])].filter(({ at }) => at.port === port);
+const listenersOf = (incarnation: Incarnation | null, port: number): Listener[] =>
+  [...(incarnation?.extension(portsOf).listeners ?? [])].filter(({ at }) => at.port === port);
 
-const listenerAt = (life: Life | null, { address, port }: Address): Listener | undefined => {
-  const listeners = listenersOf(life, port);
+const listenerAt = (
+  incarnation: Incarnation | null,
+  { address, port }: Address,
+): Listener | undefined => {
+  const listeners = listenersOf(incarnation, port);
   const exact = listeners.find(({ at }) => covers(at.address, address));
   // `localhost` stands for both loopback addresses, of which Node tries one after the other.
   return exact ?? listeners.find(({ at }) => address === LOOPBACK && at.address === "::1");
@@ -75,25 +78,30 @@ const machineWith = (from: Machine, path: Address): Machine | null =>
   [...from.run.machines.values()].find(
     (one) =>
       (one === from || (from.disk !== null && one.disk === from.disk)) &&
-      listenerAt(one.life, path) !== undefined,
+      listenerAt(one.incarnation, path) !== undefined,
   ) ?? null;
 
-export const listen = (life: Life, at: Address, accept: Listener["accept"]): Listener | Code => {
+export const listen = (
+  incarnation: Incarnation,
+  at: Address,
+  accept: Listener["accept"],
+): Listener | Code => {
   const { address, port } = at;
-  const ports = life.extension(portsOf);
+  const ports = incarnation.extension(portsOf);
   const overlaps = ({ at: other }: Listener): boolean =>
     covers(other.address, address) || covers(address, other.address);
   if (port === NO_PORT) {
-    if (machineWith(life.machine, at) !== null) return "EADDRINUSE";
-  } else if (machineAt(life.machine, address) !== life.machine) return "EADDRNOTAVAIL";
-  else if (listenersOf(life, port).some(overlaps)) return "EADDRINUSE";
+    if (machineWith(incarnation.machine, at) !== null) return "EADDRINUSE";
+  } else if (machineAt(incarnation.machine, address) !== incarnation.machine)
+    return "EADDRNOTAVAIL";
+  else if (listenersOf(incarnation, port).some(overlaps)) return "EADDRINUSE";
   return new Listener(ports, port === 0 ? { address, port: ports.ephemeral() } : at, accept);
 };
 
 /** Connects an endpoint. Calls back in a later step, unless the endpoint is closed by then. */
 export const connect = (client: Endpoint, to: Address, done: (code: Code | null) => void): void => {
-  const { life } = client;
-  const { machine } = life;
+  const { incarnation } = client;
+  const { machine } = incarnation;
   const isPath = to.port === NO_PORT;
   const address = isWildcard(to.address) ? LOOPBACK : to.address.replace(/^::ffff:/, "");
   const target = isPath ? machineWith(machine, to) : machineAt(machine, address);
@@ -101,16 +109,18 @@ export const connect = (client: Endpoint, to: Address, done: (code: Code | null)
     if (client.isOpen) client.runInAsyncScope(done, null, code);
   };
   if (target === null) {
-    if (!isPath) warnOfUnknown(life, to.address);
+    if (!isPath) warnOfUnknown(incarnation, to.address);
     return client.soon(`cannot reach ${address}`, () => answer(isPath ? "ENOENT" : "EHOSTUNREACH"));
   }
   const medium = isPath ? "ipc" : "net";
   const link = (client.link = new Link(machine, target, medium));
   const source = isLoopback(address) ? address : addressOf(machine);
   client.remote = { address, port: to.port };
-  client.local = isPath ? to : { address: source, port: life.extension(portsOf).ephemeral() };
+  client.local = isPath
+    ? to
+    : { address: source, port: incarnation.extension(portsOf).ephemeral() };
   client.setTimer(SYN_TIMEOUT, "TCP times out", () => answer("ETIMEDOUT"));
-  const deliver = (receiver: Life | null): void => {
+  const deliver = (receiver: Incarnation | null): void => {
     // A client that has given up never completes the handshake.
     if (!client.isOpen) return;
     const listener = listenerAt(receiver, client.remote!);

@@ -1,16 +1,16 @@
-/** `node:http` for one life: Node's own client and server, with agents that open simulated sockets. */
+/** `node:http` for one incarnation: Node's own client and server, with agents that open simulated sockets. */
 import http from "node:http";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { incomingClassOf, responseClassOf, serverClassOf } from "./http-server.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
-import { LIFE, plainSubclass, subclass } from "./subclass.ts";
+import { INCARNATION, plainSubclass, subclass } from "./subclass.ts";
 
 class SharedAgent extends http.Agent {
-  declare [LIFE]: Life;
+  declare [INCARNATION]: Incarnation;
 
   override createConnection(...args: unknown[]): Socket {
-    return openSocket(this[LIFE], ...args);
+    return openSocket(this[INCARNATION], ...args);
   }
 }
 
@@ -25,45 +25,45 @@ const withDefault = (_defaultAgent: http.Agent, [first, ...rest]: unknown[]): un
   return [first, { _defaultAgent, ...(options as object) }, callback];
 };
 
-const agentClassOf = subclass(http.Agent, SharedAgent, (agent, life, options?: object) => {
-  agent[LIFE] = life;
+const agentClassOf = subclass(http.Agent, SharedAgent, (agent, incarnation, options?: object) => {
+  agent[INCARNATION] = incarnation;
   Reflect.apply(http.Agent, agent, [options]);
 });
 
-/** The default agent of a life, which is created on first use and can be replaced. */
+/** The default agent of an incarnation, which is created on first use and can be replaced. */
 const defaults = (): { agent?: http.Agent } => ({});
 
-const defaultAgentOf = (life: Life): http.Agent =>
-  (life.extension(defaults).agent ??= new (agentClassOf(life))(DEFAULT_AGENT));
+const defaultAgentOf = (incarnation: Incarnation): http.Agent =>
+  (incarnation.extension(defaults).agent ??= new (agentClassOf(incarnation))(DEFAULT_AGENT));
 
 const requestClassOf = subclass(
   http.ClientRequest,
   http.ClientRequest,
-  (request, life, ...args: unknown[]) => {
-    Reflect.apply(http.ClientRequest, request, withDefault(defaultAgentOf(life), args));
+  (request, incarnation, ...args: unknown[]) => {
+    Reflect.apply(http.ClientRequest, request, withDefault(defaultAgentOf(incarnation), args));
   },
 );
 
 const outgoingClassOf = plainSubclass(http.OutgoingMessage, http.OutgoingMessage);
 
-export const httpModule = (life: Life): object => {
-  const ClientRequest = requestClassOf(life);
-  const Server = serverClassOf(life);
+export const httpModule = (incarnation: Incarnation): object => {
+  const ClientRequest = requestClassOf(incarnation);
+  const Server = serverClassOf(incarnation);
   return {
-    Agent: agentClassOf(life),
+    Agent: agentClassOf(incarnation),
     ClientRequest,
-    IncomingMessage: incomingClassOf(life),
-    OutgoingMessage: outgoingClassOf(life),
+    IncomingMessage: incomingClassOf(incarnation),
+    OutgoingMessage: outgoingClassOf(incarnation),
     Server,
-    ServerResponse: responseClassOf(life),
+    ServerResponse: responseClassOf(incarnation),
     createServer: (options?: object, listener?: unknown) => new Server(options, listener),
     request: (...args: unknown[]) => new ClientRequest(...args),
     get: (...args: unknown[]) => new ClientRequest(...args).end(),
     get globalAgent() {
-      return defaultAgentOf(life);
+      return defaultAgentOf(incarnation);
     },
     set globalAgent(agent) {
-      life.extension(defaults).agent = agent;
+      incarnation.extension(defaults).agent = agent;
     },
     METHODS: [...http.METHODS],
     STATUS_CODES: { ...http.STATUS_CODES },

@@ -1,16 +1,16 @@
 /** Node's own HTTP server, on simulated sockets and the host's clock. */
 import http from "node:http";
 import type { Socket } from "node:net";
-import { currentLife } from "../kernel/context.ts";
-import type { Life, SimEvent } from "../kernel/run.ts";
+import { currentIncarnation } from "../kernel/context.ts";
+import type { Incarnation, SimEvent } from "../kernel/run.ts";
 import { nodeError } from "./errors.ts";
 import { startListening } from "./server.ts";
-import { LIFE, plainSubclass, subclass } from "./subclass.ts";
+import { INCARNATION, plainSubclass, subclass } from "./subclass.ts";
 
 const CONNECTIONS = Symbol("connections");
 
 class Server extends http.Server {
-  declare [LIFE]: Life;
+  declare [INCARNATION]: Incarnation;
   declare [CONNECTIONS]: HttpConnections;
 
   override listen(...args: unknown[]): this {
@@ -47,7 +47,7 @@ class ServerResponse extends http.ServerResponse {
       this.sendDate = sendDate;
     }
     if (!sendDate || /\r\ndate:/i.test(this._header)) return;
-    const date = new Date(currentLife()?.machine.wall() ?? 0).toUTCString();
+    const date = new Date(currentIncarnation()?.machine.wall() ?? 0).toUTCString();
     this._header = this._header.replace(/\r\n(?=Connection: |\r\n)/, `\r\nDate: ${date}\r\n`);
   }
 }
@@ -55,14 +55,19 @@ class ServerResponse extends http.ServerResponse {
 export const incomingClassOf = plainSubclass(http.IncomingMessage, http.IncomingMessage);
 export const responseClassOf = plainSubclass(http.ServerResponse, ServerResponse);
 
-const initialize = (server: Server, life: Life, first?: object | null, second?: unknown): void => {
+const initialize = (
+  server: Server,
+  incarnation: Incarnation,
+  first?: object | null,
+  second?: unknown,
+): void => {
   const [options, listener] = typeof first === "function" ? [{}, first] : [first, second];
   const given: http.ServerOptions = options ?? {};
-  const IncomingMessage = given.IncomingMessage ?? incomingClassOf(life);
-  const ServerResponse = given.ServerResponse ?? responseClassOf(life);
+  const IncomingMessage = given.IncomingMessage ?? incomingClassOf(incarnation);
+  const ServerResponse = given.ServerResponse ?? responseClassOf(incarnation);
   Reflect.apply(http.Server, server, [{ ...given, IncomingMessage, ServerResponse }, listener]);
-  const connections = (server[CONNECTIONS] = new HttpConnections(life, server));
-  server[LIFE] = life;
+  const connections = (server[CONNECTIONS] = new HttpConnections(incarnation, server));
+  server[INCARNATION] = incarnation;
   // Node's only listener starts its own tracking of connections.
   server.removeAllListeners("listening");
   server.on("connection", (socket: Socket) => connections.add(socket));
@@ -89,19 +94,19 @@ interface Progress {
 }
 
 class HttpConnections {
-  readonly #life: Life;
+  readonly #incarnation: Incarnation;
   readonly #server: http.Server & { connectionsCheckingInterval?: number };
   readonly #open = new Map<HttpSocket, Progress>();
   /** Scheduled only while there are connections, so that an idle server lets a run end. */
   #sweep: SimEvent | null = null;
 
-  constructor(life: Life, server: http.Server) {
-    this.#life = life;
+  constructor(incarnation: Incarnation, server: http.Server) {
+    this.#incarnation = incarnation;
     this.#server = server;
   }
 
   add(socket: HttpSocket): void {
-    const { run } = this.#life;
+    const { run } = this.#incarnation;
     const parser = socket.parser!;
     const { onIncoming } = parser;
     const progress: Progress = { since: run.now, request: null };
@@ -134,7 +139,7 @@ class HttpConnections {
   }
 
   #schedule(): void {
-    this.#sweep = this.#life.schedule(this.#server.connectionsCheckingInterval || 1, {
+    this.#sweep = this.#incarnation.schedule(this.#server.connectionsCheckingInterval || 1, {
       kind: "timer",
       label: () => "HTTP server checks for slow requests",
       run: () => this.#expire(),
@@ -148,7 +153,7 @@ class HttpConnections {
       if (!socket.parser) this.#open.delete(socket);
       if (!socket.parser || request?.complete) continue;
       const timeout = (request === null && headersTimeout) || requestTimeout;
-      if (timeout > 0 && this.#life.run.now - since >= timeout)
+      if (timeout > 0 && this.#incarnation.run.now - since >= timeout)
         socket.emit("error", nodeError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
     }
     if (this.#open.size > 0) this.#schedule();

@@ -1,13 +1,13 @@
-/** `node:net` for one life. */
+/** `node:net` for one incarnation. */
 import net from "node:net";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { normalize, type Place } from "./addresses.ts";
 import { startListening } from "./server.ts";
 import { type Socket, socketClassOf, type SocketOptions } from "./socket.ts";
-import { LIFE, subclass } from "./subclass.ts";
+import { INCARNATION, subclass } from "./subclass.ts";
 
 class SharedServer extends net.Server {
-  declare [LIFE]: Life;
+  declare [INCARNATION]: Incarnation;
 
   override listen(...args: unknown[]): this {
     startListening(this, args);
@@ -15,22 +15,26 @@ class SharedServer extends net.Server {
   }
 }
 
-const serverClassOf = subclass(net.Server, SharedServer, (server, life, ...args: unknown[]) => {
-  server[LIFE] = life;
-  Reflect.apply(net.Server, server, args);
-});
+const serverClassOf = subclass(
+  net.Server,
+  SharedServer,
+  (server, incarnation, ...args: unknown[]) => {
+    server[INCARNATION] = incarnation;
+    Reflect.apply(net.Server, server, args);
+  },
+);
 
-export const openSocket = (life: Life, ...args: unknown[]): Socket => {
+export const openSocket = (incarnation: Incarnation, ...args: unknown[]): Socket => {
   const [options] = normalize<Place & SocketOptions & { timeout?: number }>(args);
-  const socket = new (socketClassOf(life))(options);
+  const socket = new (socketClassOf(incarnation))(options);
   if (options.timeout) socket.setTimeout(options.timeout);
   return socket.connect(...args);
 };
 
-export const netModule = (life: Life): object => {
-  const Socket = socketClassOf(life);
-  const Server = serverClassOf(life);
-  const connect = (...args: unknown[]): Socket => openSocket(life, ...args);
+export const netModule = (incarnation: Incarnation): object => {
+  const Socket = socketClassOf(incarnation);
+  const Server = serverClassOf(incarnation);
+  const connect = (...args: unknown[]): Socket => openSocket(incarnation, ...args);
   // A host has one address, so these settings have no effect.
   let autoSelectsFamily = true;
   let attemptTimeout = 250;

@@ -1,17 +1,17 @@
 /** Node's own `Server` on a simulated listener. Only `listen` is replaced. */
 import { addAbortListener } from "node:events";
 import type net from "node:net";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { normalize, type Place, portOf, resolve } from "./addresses.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { type Address, listenError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { listen, type Listener } from "./handshake.ts";
 import { socketClassOf } from "./socket.ts";
-import { LIFE } from "./subclass.ts";
+import { INCARNATION } from "./subclass.ts";
 
 /** The fields that Node's own methods use. */
 interface Server extends net.Server {
-  [LIFE]: Life;
+  [INCARNATION]: Incarnation;
   _handle: Listener | null;
   _connections: number;
   _pipeName?: string;
@@ -30,7 +30,7 @@ type ListenOptions = Place & { readonly signal?: AbortSignal; readonly fd?: numb
 /** Implements `listen` for the servers of `node:net` and `node:http`. */
 export const startListening = (target: net.Server, args: readonly unknown[]): void => {
   const server = target as Server;
-  const life = server[LIFE];
+  const incarnation = server[INCARNATION];
   const [options, callback] = normalize<ListenOptions>(args);
   const { host, path, port, signal } = options;
   if (server._handle !== null) {
@@ -38,7 +38,7 @@ export const startListening = (target: net.Server, args: readonly unknown[]): vo
     throw nodeError("ERR_SERVER_ALREADY_LISTEN", message);
   }
   if (options.fd !== undefined || "_handle" in options || "handle" in options)
-    life.refuse("listening on a file descriptor or a handle is not simulated");
+    incarnation.refuse("listening on a file descriptor or a handle is not simulated");
   if (callback !== null) server.once("listening", callback);
   if (signal !== undefined) addAbortListener(signal, () => server.close());
   const id = ++server._listeningId;
@@ -51,14 +51,14 @@ export const startListening = (target: net.Server, args: readonly unknown[]): vo
   if (!host) return bind(server, { address: "::", port: number });
   process.nextTick(() => {
     if (server._listeningId !== id) return;
-    const address = resolve(life.run, host);
+    const address = resolve(incarnation.run, host);
     if (address === null) server.emit("error", notFound(host));
     else bind(server, { address, port: number });
   });
 };
 
 const bind = (server: Server, at: Address): void => {
-  const listener = listen(server[LIFE], at, (endpoint) => accept(server, endpoint));
+  const listener = listen(server[INCARNATION], at, (endpoint) => accept(server, endpoint));
   if (typeof listener === "string")
     return process.nextTick(() => server.emit("error", listenError(listener, at)));
   server._handle = listener;
@@ -67,7 +67,7 @@ const bind = (server: Server, at: Address): void => {
 
 const accept = (server: Server, handle: Endpoint): void => {
   if (server._connections >= (server.maxConnections ?? Infinity)) return drop(server, handle);
-  const Socket = socketClassOf(handle.life);
+  const Socket = socketClassOf(handle.incarnation);
   const socket = new Socket({
     handle,
     allowHalfOpen: server.allowHalfOpen,

@@ -4,7 +4,7 @@
  */
 import type { LookupAddress } from "node:dns";
 import net from "node:net";
-import type { Life, Run, SimEvent } from "../kernel/run.ts";
+import type { Incarnation, Run, SimEvent } from "../kernel/run.ts";
 import { normalize, type Place, portOf, resolve, warnOfUnknown } from "./addresses.ts";
 import { Endpoint, type Reader } from "./endpoint.ts";
 import { type Address, connectError, NO_PORT, nodeError, notFound } from "./errors.ts";
@@ -37,12 +37,12 @@ const STATE = Symbol("simulated socket");
 /** Passes what an endpoint reads to its socket, and keeps the socket's idle timer. */
 class State implements Reader {
   keepAlive = 0;
-  readonly life: Life;
+  readonly incarnation: Incarnation;
   readonly #socket: Socket;
   #timer: SimEvent | null = null;
 
-  constructor(life: Life, socket: Socket) {
-    this.life = life;
+  constructor(incarnation: Incarnation, socket: Socket) {
+    this.incarnation = incarnation;
     this.#socket = socket;
   }
 
@@ -64,9 +64,9 @@ class State implements Reader {
     const { timeout, destroyed } = socket;
     if (this.#timer !== null) this.#timer.isCancelled = true;
     if (!timeout || destroyed) return;
-    const { life } = this;
+    const { incarnation } = this;
     const emit = (): void => void socket.emit("timeout");
-    this.#timer = life.schedule(timeout / life.machine.clockRate, {
+    this.#timer = incarnation.schedule(timeout / incarnation.machine.clockRate, {
       kind: "timer",
       label: () => `socket is idle for ${timeout} ms`,
       run: () => (socket._handle === null ? emit() : socket._handle.runInAsyncScope(emit)),
@@ -97,7 +97,7 @@ export class Socket extends net.Socket {
     }
     const number = path ? NO_PORT : portOf(port);
     if (this._handle !== null)
-      this[STATE].life.refuse("connect on a socket that is already open is not simulated");
+      this[STATE].incarnation.refuse("connect on a socket that is already open is not simulated");
     const endpoint = attach(this);
     if (path) open(this, endpoint, { address: path, port: number });
     else lookUp(this, endpoint, options, number);
@@ -111,7 +111,7 @@ export class Socket extends net.Socket {
       super.setTimeout(timeout, callback);
     else if (callback !== undefined) this.once("timeout", callback);
     this.timeout = timeout;
-    if (timeout > 0) this[STATE].life.run.timers.add(Math.ceil(timeout));
+    if (timeout > 0) this[STATE].incarnation.run.timers.add(Math.ceil(timeout));
     this[STATE].touch();
     return this;
   }
@@ -151,7 +151,7 @@ export class Socket extends net.Socket {
 
   override _destroy(error: Error | null, done: Done): void {
     this[STATE].touch();
-    const sockets = this[STATE].life.run.extension(socketsOf);
+    const sockets = this[STATE].incarnation.run.extension(socketsOf);
     this.once("close", () => sockets.delete(this));
     super._destroy(error, done);
   }
@@ -173,7 +173,7 @@ const socketsOf = (run: Run): Set<Socket> => {
 /** Gives a socket a new endpoint. A socket that was closed can connect again. */
 const attach = (socket: Socket): Endpoint => {
   const state = socket[STATE];
-  const endpoint = new Endpoint(state.life);
+  const endpoint = new Endpoint(state.incarnation);
   endpoint.reader = state;
   if (socket.destroyed) {
     Reflect.deleteProperty(socket, "write");
@@ -192,7 +192,7 @@ const lookUp = (
   options: ConnectOptions,
   port: number,
 ): void => {
-  const { life } = endpoint;
+  const { incarnation } = endpoint;
   const { lookup, family, hints = 0 } = options;
   const host = options.host || "localhost";
   const isName = net.isIP(host) === 0;
@@ -204,9 +204,9 @@ const lookUp = (
     else if (endpoint.isOpen) open(socket, endpoint, { address, port });
   };
   if (isName && lookup) return lookup(host, { family, hints, all: true }, proceed);
-  const address = resolve(life.run, host);
+  const address = resolve(incarnation.run, host);
   if (address !== null) return process.nextTick(proceed, null, address);
-  warnOfUnknown(life, host);
+  warnOfUnknown(incarnation, host);
   endpoint.soon(`cannot resolve ${host}`, () => proceed(notFound(host)));
 };
 
@@ -242,12 +242,12 @@ void process.stderr;
 export const socketClassOf = subclass(
   net.Socket,
   Socket,
-  (socket, life, options?: SocketOptions) => {
+  (socket, incarnation, options?: SocketOptions) => {
     if (typeof options === "number" || options?.fd !== undefined)
-      life.refuse("a socket on a file descriptor is not simulated");
-    if (options?.onread) life.refuse("the option onread of a socket is not simulated");
-    const state = (socket[STATE] = new State(life, socket));
-    life.run.extension(socketsOf).add(socket);
+      incarnation.refuse("a socket on a file descriptor is not simulated");
+    if (options?.onread) incarnation.refuse("the option onread of a socket is not simulated");
+    const state = (socket[STATE] = new State(incarnation, socket));
+    incarnation.run.extension(socketsOf).add(socket);
     if (options?.handle) options.handle.reader = state;
     Reflect.apply(net.Socket, socket, [Object.assign(presets(), options)]);
     if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);

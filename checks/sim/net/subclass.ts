@@ -1,12 +1,16 @@
-/** Gives each life its own classes, so that a library's patches to prototypes end with the life. */
-import { currentLife } from "../kernel/context.ts";
-import type { Life } from "../kernel/run.ts";
+/** Gives each incarnation its own classes, so that a library's patches to prototypes end with the incarnation. */
+import { currentIncarnation } from "../kernel/context.ts";
+import type { Incarnation } from "../kernel/run.ts";
 
 type Class = abstract new (...args: never) => object;
-type Initialize<T, Args extends unknown[]> = (self: T, life: Life, ...args: Args) => void;
+type Initialize<T, Args extends unknown[]> = (
+  self: T,
+  incarnation: Incarnation,
+  ...args: Args
+) => void;
 
-/** The key under which a server or an agent keeps its life. */
-export const LIFE = Symbol("life");
+/** The key under which a server or an agent keeps its incarnation. */
+export const INCARNATION = Symbol("incarnation");
 
 const isInstance = Function.prototype[Symbol.hasInstance];
 
@@ -34,7 +38,7 @@ class Loan<T extends Class, Args extends unknown[]> {
   constructor(Real: Class, Shared: T, initialize: Initialize<InstanceType<T>, Args>) {
     function Own(this: unknown, ...args: Args): unknown {
       const self = this instanceof Real ? this : Object.create(Own.prototype);
-      initialize(self, currentLife()!, ...args);
+      initialize(self, currentIncarnation()!, ...args);
       return self;
     }
     function hasInstance(this: unknown, value: unknown): boolean {
@@ -53,7 +57,7 @@ class Loan<T extends Class, Args extends unknown[]> {
 }
 
 /**
- * Returns the function that gives a life its own subclass. A class that nobody has patched is used
+ * Returns the function that gives an incarnation its own subclass. A class that nobody has patched is used
  * again in the next run: with new classes V8's inline caches miss, which halves the speed of HTTP.
  * @param Real the class that it stands for. Instances of that pass `instanceof`, since Node creates
  *   some itself, and since its classes inherit from each other.
@@ -63,15 +67,15 @@ export const subclass = <T extends Class, Args extends unknown[]>(
   Real: Class,
   Shared: T,
   initialize: Initialize<InstanceType<T>, Args>,
-): ((life: Life) => new (...args: Args) => InstanceType<T>) => {
+): ((incarnation: Incarnation) => new (...args: Args) => InstanceType<T>) => {
   const loans: Loan<T, Args>[] = [];
   const counter = (): { taken: number } => ({ taken: 0 });
-  const take = ({ run }: Life): Loan<T, Args>["Own"] => {
+  const take = ({ run }: Incarnation): Loan<T, Args>["Own"] => {
     const index = run.extension(counter).taken++;
     if (loans[index]?.isPristine !== true) loans[index] = new Loan(Real, Shared, initialize);
     return loans[index].Own;
   };
-  return (life) => life.extension(take);
+  return (incarnation) => incarnation.extension(take);
 };
 
 /** A subclass whose constructor does what Node's does. */

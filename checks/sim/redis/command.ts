@@ -1,5 +1,5 @@
 /** What all commands share: their form, and the parsing of their arguments. */
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { ErrorReply, type Reply } from "./resp.ts";
 
@@ -24,7 +24,7 @@ export const wrongArity = (name: string): never =>
 /** Ends the search. A library might swallow an error reply, and so pass without doing anything. */
 export const unsupported = (what: string): never => {
   const message = `the simulated Redis does not support ${what}`;
-  currentLife()?.refuse(message);
+  currentIncarnation()?.refuse(message);
   throw new Error(message);
 };
 

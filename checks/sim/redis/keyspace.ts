@@ -1,5 +1,5 @@
 /** One database of Redis: typed values that may expire, and that transactions may watch. */
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import { ErrorReply } from "./resp.ts";
 
 interface Values {
@@ -70,7 +70,7 @@ export class Keyspace {
     const lifetime = expiresAt - Date.now();
     this.put(key, lifetime > 0 ? { ...entry, expiresAt } : undefined);
     // A lifetime is a timeout without a timer: the search must try delays that outlast it.
-    if (lifetime > 0 && lifetime < Infinity) currentLife()?.run.timers.add(lifetime);
+    if (lifetime > 0 && lifetime < Infinity) currentIncarnation()?.run.timers.add(lifetime);
   }
 
   keys(): string[] {

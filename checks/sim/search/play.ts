@@ -25,9 +25,9 @@ export interface Subject {
 }
 
 /** `audited` also watches for real resources; `traced` also records all that a trace needs. */
-export type Scrutiny = "plain" | "audited" | "traced";
+export type RunMode = "plain" | "audited" | "traced";
 
-export interface Played {
+export interface RunResult {
   readonly run: Run;
   readonly stage: Stage;
   /** The violated property; null if there is none, or if the run has a problem. */
@@ -41,9 +41,9 @@ export const play = async (
   { world, settings, menus, explained }: Subject,
   seed: number,
   strategyOf: (run: () => Run) => Strategy,
-  scrutiny: Scrutiny = "plain",
-): Promise<Played> => {
-  const log = scrutiny === "traced" ? new Log() : null;
+  mode: RunMode = "plain",
+): Promise<RunResult> => {
+  const log = mode === "traced" ? new Log() : null;
   const strategy = strategyOf(() => run);
   const run: Run = new Run({ seed, strategy, delays: menus.delays, log, search: settings });
   const faults = faultsOf(run);
@@ -56,14 +56,15 @@ export const play = async (
   try {
     await drive(run, () => {
       if (scheduler !== null) return scheduler.step();
-      if (scrutiny !== "plain") endAudit = audit(run);
+      if (mode !== "plain") endAudit = audit(run);
       scheduler = new Scheduler(run, stage.properties, settings);
       enter(stage.observer);
       stage.setUp();
       return true;
     });
   } finally {
-    for (const { life } of run.machines.values()) if (life !== null) life.isAlive = false;
+    for (const { incarnation } of run.machines.values())
+      if (incarnation !== null) incarnation.isAlive = false;
     endAudit();
   }
   const isSound = run.problem === null && stage.properties.violated === null;

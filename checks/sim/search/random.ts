@@ -4,21 +4,21 @@
  * part of the menus (swarm testing).
  */
 import { fmix32, type Random } from "../../base/random.ts";
-import type { Menu, SiteKind, Strategy } from "../kernel/choices.ts";
+import type { Menu, ChoiceKind, Strategy } from "../kernel/choices.ts";
 
-/** The number of choices of each kind in the calm run. */
-export type ChoiceCounts = Readonly<Record<SiteKind, number>>;
+/** The number of choices of each kind in the fault-free run. */
+export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
 
 const RATES = [0.01, 0.05, 0.2, 0.5];
 const MAX_FEW = 4;
-/** The most faults of one kind of site in a run; budgets may allow fewer. */
+/** The most faults of one kind of choice point in a run; budgets may allow fewer. */
 const MAX_FAULTS = 4;
 
 /** The seed of the hosts' randomness in the `index`-th random run of a search. */
 export const seedOfRun = (seed: number, index: number): number =>
   ((fmix32(seed) >>> 12) + index) >>> 0;
 
-/** @param budgets the total budget of the faults of each kind of site. */
+/** @param budgets the total budget of the faults of each kind of choice point. */
 export const randomStrategy = (
   random: Random,
   index: number,
@@ -26,7 +26,7 @@ export const randomStrategy = (
   budgets: ChoiceCounts,
 ): Strategy => {
   const rate = index % 2 === 0 ? RATES[random.below(RATES.length)]! : 0;
-  const faultsAt = (kind: SiteKind): Set<number> => {
+  const faultsAt = (kind: ChoiceKind): Set<number> => {
     const most = Math.min(budgets[kind], MAX_FAULTS);
     return placesOf(random, random.next() < 0.5 ? most : random.below(most + 1), counts[kind]);
   };

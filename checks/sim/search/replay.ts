@@ -3,23 +3,23 @@ import { ddminAsync } from "../../base/ddmin.ts";
 import { following, type Deviation, type Schedule } from "../kernel/choices.ts";
 import type { Entry } from "../kernel/log.ts";
 import { JITTER } from "../kernel/run.ts";
-import { play, type Played, type Scrutiny, type Subject } from "./play.ts";
-import { type Finding, findingOf, problemIn, scheduleIn } from "./tally.ts";
+import { type Finding, findingOf, problemIn, scheduleIn } from "./counts.ts";
+import { play, type RunResult, type RunMode, type Subject } from "./play.ts";
 
 export const replay = (
   subject: Subject,
   { seed, deviations }: Schedule,
-  scrutiny: Scrutiny = "plain",
-): Promise<Played> => play(subject, seed, () => following(deviations), scrutiny);
+  mode: RunMode = "plain",
+): Promise<RunResult> => play(subject, seed, () => following(deviations), mode);
 
-export const isSameRun = (one: Played, other: Played): boolean =>
+export const isSameRun = (one: RunResult, other: RunResult): boolean =>
   one.run.digest === other.run.digest && one.property === other.property;
 
 /** The problem of a schedule whose runs differ. Shows the first difference, if it recurs. */
 export const nondeterminismIn = async (
   subject: Subject,
   schedule: Schedule,
-  earlier?: Played,
+  earlier?: RunResult,
 ): Promise<Finding> => {
   const first = earlier?.run.log ? earlier : await replay(subject, schedule, "traced");
   const second = await replay(subject, schedule, "traced");
@@ -40,7 +40,7 @@ export const nondeterminismIn = async (
  * Repeats the first run of a search. State outside the world's function often changes only once,
  * as an invoice that is then paid, so that all later runs agree with each other.
  */
-export const leakAfter = async (subject: Subject, first: Played): Promise<Finding | null> => {
+export const leakAfter = async (subject: Subject, first: RunResult): Promise<Finding | null> => {
   const schedule = scheduleIn(first);
   const isSame = isSameRun(first, await replay(subject, schedule));
   return isSame ? null : nondeterminismIn(subject, schedule, first);
@@ -65,8 +65,8 @@ export const shrink = async (
 ): Promise<Schedule> => {
   const failing = async (some: readonly Deviation[]): Promise<readonly Deviation[] | null> => {
     if (isStopped()) return null;
-    const played = await replay(subject, { seed, deviations: some });
-    return played.property === property ? played.run.choices.taken : null;
+    const result = await replay(subject, { seed, deviations: some });
+    return result.property === property ? result.run.choices.taken : null;
   };
   let least = await ddminAsync(deviations, failing);
   for (let at = 0; at < least.length; at++)

@@ -5,43 +5,43 @@ import { type Schedule, tokenOf } from "../kernel/choices.ts";
 import { counterexampleOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
 import { reasonOf } from "../trace/reason.ts";
-import type { Played, Subject } from "./play.ts";
-import { scheduleIn, type Tally } from "./tally.ts";
+import { scheduleIn, type RunCounts } from "./counts.ts";
+import type { RunResult, Subject } from "./play.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
-export interface Searched {
+export interface SearchResult {
   readonly subject: Subject;
-  /** The calm run, or the replayed one. */
-  readonly calm: Played;
-  readonly tally: Tally;
+  /** The fault-free run, or the replayed one. */
+  readonly baseline: RunResult;
+  readonly totals: RunCounts;
   readonly search: Omit<WorldReport["search"], "runs" | "random">;
   /** Applies only if nothing was found. */
   readonly vacuity: readonly string[];
   /** The traced run of a violation, and its schedule before shrinking. */
-  readonly violation: { readonly traced: Played; readonly found: Schedule } | null;
+  readonly violation: { readonly traced: RunResult; readonly found: Schedule } | null;
 }
 
-export const reportOf = (searched: Searched, seconds: number): WorldReport => {
-  const { subject, calm, tally, search, violation } = searched;
+export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
+  const { subject, baseline, totals, search, violation } = result;
   const { settings, menus, world } = subject;
-  const { found } = tally;
-  const vacuity = found === null ? searched.vacuity : [];
+  const { found } = totals;
+  const vacuity = found === null ? result.vacuity : [];
   const traced = violation?.traced ?? null;
-  const { selected } = calm.stage.properties;
+  const { selected } = baseline.stage.properties;
   const witnesses = selected.filter(({ kind }) => kind === "sometimes");
   return {
     version: 1,
     world: world.name,
-    verdict: verdictOf(searched),
+    verdict: verdictOf(result),
     property: traced?.property ?? null,
     properties: [...selected, { name: NO_UNCAUGHT_ERROR, kind: "always" }].map(
       ({ name, kind }) => ({
         name,
         kind,
-        status: statusOf(name, kind, searched),
+        status: statusOf(name, kind, result),
       }),
     ),
-    hosts: calm.stage.hosts.map(({ name }) => name),
+    hosts: baseline.stage.hosts.map(({ name }) => name),
     bounds: {
       faults: JSON.parse(JSON.stringify(settings.faults)),
       duration: settings.duration,
@@ -49,27 +49,27 @@ export const reportOf = (searched: Searched, seconds: number): WorldReport => {
       ...menus,
       drift: settings.drift,
     },
-    search: { ...search, runs: tally.runs, random: tally.random },
+    search: { ...search, runs: totals.runs, random: totals.random },
     coverage: {
-      steps: tally.steps,
-      simulatedSeconds: Math.round(tally.time) / 1000,
-      faults: budgetedFaults(settings, calm).map((fault) => ({
+      steps: totals.steps,
+      simulatedSeconds: Math.round(totals.time) / 1000,
+      faults: budgetedFaults(settings, baseline).map((fault) => ({
         fault,
-        times: tally.faults.get(fault) ?? 0,
+        times: totals.faults.get(fault) ?? 0,
       })),
-      witnesses: witnesses.map(({ name }) => ({ property: name, runs: tally.met.get(name) ?? 0 })),
-      ...(calm.stage.logs.property !== null && {
+      witnesses: witnesses.map(({ name }) => ({ property: name, runs: totals.met.get(name) ?? 0 })),
+      ...(baseline.stage.logs.property !== null && {
         logs: {
-          lines: tally.lines,
-          rules: [...tally.rules].map(([rule, times]) => ({ rule, times })),
+          lines: totals.lines,
+          rules: [...totals.rules].map(([rule, times]) => ({ rule, times })),
         },
       }),
     },
     seconds,
     stopped: found?.kind === "stop" ? found.stopped : null,
     vacuity,
-    warnings: warningsOf(tally, calm, settings, found === null && search.replayed === null),
-    assumptions: [...tally.assumptions],
+    warnings: warningsOf(totals, baseline, settings, found === null && search.replayed === null),
+    assumptions: [...totals.assumptions],
     schedule: violation && {
       token: tokenOf(scheduleIn(violation.traced)),
       deviations: violation.traced.run.choices.taken.map(deviationText),
@@ -81,7 +81,11 @@ export const reportOf = (searched: Searched, seconds: number): WorldReport => {
   };
 };
 
-const verdictOf = ({ tally: { found }, vacuity, search }: Searched): WorldReport["verdict"] => {
+const verdictOf = ({
+  totals: { found },
+  vacuity,
+  search,
+}: SearchResult): WorldReport["verdict"] => {
   if (found !== null) return VERDICTS[found.kind];
   if (vacuity.length > 0) return "vacuous";
   return (search.complete ?? 0) > 0 ? "holds-within-bounds" : "nothing-found";
@@ -96,10 +100,10 @@ const VERDICTS = {
 const statusOf = (
   name: string,
   kind: string,
-  { tally, violation, search }: Searched,
+  { totals, violation, search }: SearchResult,
 ): WorldReport["properties"][number]["status"] => {
   if (name === violation?.traced.property) return "violated";
-  if (kind === "sometimes" && tally.met.has(name)) return "met";
-  if (tally.found !== null || (kind === "sometimes" && search.replayed !== null)) return "unknown";
+  if (kind === "sometimes" && totals.met.has(name)) return "met";
+  if (totals.found !== null || (kind === "sometimes" && search.replayed !== null)) return "unknown";
   return kind === "sometimes" ? "not-met" : "holds";
 };

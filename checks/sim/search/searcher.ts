@@ -1,15 +1,22 @@
-/** Runs the jobs of a search. Every process that is given the same job gets the same tally. */
+/** Runs the jobs of a search. Every process that is given the same job gets the same counts. */
 import type { Cancellation } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
 import { isSides } from "../kernel/budgets.ts";
-import { CALM, type Deviation, following, type SiteKind } from "../kernel/choices.ts";
+import { FAULT_FREE, type Deviation, following, type ChoiceKind } from "../kernel/choices.ts";
 import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
-import { play, type Played, type Subject } from "./play.ts";
+import {
+  addRun,
+  emptyCounts,
+  type Finding,
+  findingOf,
+  scheduleIn,
+  type RunCounts,
+} from "./counts.ts";
+import { play, type RunResult, type Subject } from "./play.ts";
 import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, leakAfter, nondeterminismIn, replay } from "./replay.ts";
 import { menusOf, type Settings, validateNames } from "./settings.ts";
-import { addRun, emptyTally, type Finding, findingOf, scheduleIn, type Tally } from "./tally.ts";
 import { sharedModulesIn } from "./vacuity.ts";
 
 export type Job =
@@ -40,9 +47,9 @@ const AUDIT_INTERVAL = 25;
 export const calibrate = async (
   world: World,
   settings: Settings,
-): Promise<{ readonly subject: Subject; readonly first: Played }> => {
+): Promise<{ readonly subject: Subject; readonly first: RunResult }> => {
   const menus = { delays: [], outages: [] };
-  const first = await play({ world, settings, menus }, 1, () => CALM, "traced");
+  const first = await play({ world, settings, menus }, 1, () => FAULT_FREE, "traced");
   const { run, stage } = first;
   const hosts = stage.hosts.map(({ name }) => name);
   if (run.problem === null) validateNames(settings, hosts, stage.properties.declared);
@@ -52,66 +59,66 @@ export const calibrate = async (
 
 export class Searcher {
   readonly subject: Subject;
-  /** The calm run, and what the runs before the first job have shown. */
-  readonly calm: Played;
-  readonly tally = emptyTally();
+  /** The fault-free run, and what the runs before the first job have shown. */
+  readonly baseline: RunResult;
+  readonly totals = emptyCounts();
   /** The number of schedules with one deviation. */
   readonly singles: number;
   readonly #branches: readonly Branch[];
   readonly #counts: ChoiceCounts;
   readonly #budgets: ChoiceCounts;
 
-  /** Calibrates, and runs the calm schedule. Must be called in a session, like `run`. */
+  /** Calibrates, and runs the fault-free schedule. Must be called in a session, like `run`. */
   static async start(world: World, settings: Settings): Promise<Searcher> {
     const { subject, first } = await calibrate(world, settings);
     if (first.run.problem !== null) return new Searcher(subject, unexplored(first));
     const schedule = { seed: settings.seed, deviations: [] };
     const before = settings.seed === 1 ? first : await replay(subject, schedule, "traced");
     const searcher = new Searcher(subject, await explore(subject, []));
-    const { tally, calm } = searcher;
-    for (const [text, stack] of before.run.warnings) calm.run.warnings.set(text, stack);
-    for (const text of sharedModulesIn(before.run, world.file)) calm.run.assumptions.add(text);
-    if (before.run.problem !== null) tally.found = findingOf(before);
-    else if (!isSameRun(before, calm))
-      tally.found = await nondeterminismIn(subject, schedule, before);
-    else if (before !== first) tally.found ??= await leakAfter(subject, first);
-    addRun(tally, calm);
+    const { totals, baseline } = searcher;
+    for (const [text, stack] of before.run.warnings) baseline.run.warnings.set(text, stack);
+    for (const text of sharedModulesIn(before.run, world.file)) baseline.run.assumptions.add(text);
+    if (before.run.problem !== null) totals.found = findingOf(before);
+    else if (!isSameRun(before, baseline))
+      totals.found = await nondeterminismIn(subject, schedule, before);
+    else if (before !== first) totals.found ??= await leakAfter(subject, first);
+    addRun(totals, baseline);
     return searcher;
   }
 
-  private constructor(subject: Subject, { played, branches, counts }: Explored) {
+  private constructor(subject: Subject, { result, branches, counts }: Explored) {
     this.subject = subject;
-    this.calm = played;
+    this.baseline = result;
     this.singles = branches.length;
     this.#branches = branches;
     this.#counts = counts;
     this.#budgets = budgetsOf(subject.settings);
-    if (played.run.problem !== null) this.tally.found = findingOf(played);
+    if (result.run.problem !== null) this.totals.found = findingOf(result);
   }
 
   /** Runs a job up to its first finding. */
-  async run(job: Job, afterRun: AfterRun): Promise<Tally> {
-    const tally = emptyTally();
-    const runs = job.kind === "random" ? this.#random(job) : this.#systematic(job, tally);
-    for await (const played of runs) {
-      addRun(tally, played);
-      if (job.kind === "random") tally.random++;
-      const isSampled = tally.runs % AUDIT_INTERVAL === (job.kind === "random" ? 1 : 0);
-      if (tally.found === null && isSampled) tally.found = await this.#audit(played);
+  async run(job: Job, afterRun: AfterRun): Promise<RunCounts> {
+    const totals = emptyCounts();
+    const runs = job.kind === "random" ? this.#random(job) : this.#systematic(job, totals);
+    for await (const result of runs) {
+      addRun(totals, result);
+      if (job.kind === "random") totals.random++;
+      const isSampled = totals.runs % AUDIT_INTERVAL === (job.kind === "random" ? 1 : 0);
+      if (totals.found === null && isSampled) totals.found = await this.#audit(result);
       const stopped = afterRun();
-      if (stopped !== null) tally.found ??= { kind: "stop", stopped };
-      if (tally.found !== null) break;
+      if (stopped !== null) totals.found ??= { kind: "stop", stopped };
+      if (totals.found !== null) break;
     }
-    return tally;
+    return totals;
   }
 
-  async #audit(played: Played): Promise<Finding | null> {
-    const again = await replay(this.subject, scheduleIn(played), "audited");
+  async #audit(result: RunResult): Promise<Finding | null> {
+    const again = await replay(this.subject, scheduleIn(result), "audited");
     if (again.run.problem !== null) return findingOf(again);
-    return isSameRun(played, again) ? null : nondeterminismIn(this.subject, scheduleIn(played));
+    return isSameRun(result, again) ? null : nondeterminismIn(this.subject, scheduleIn(result));
   }
 
-  async *#random({ from, to }: Job & { kind: "random" }): AsyncGenerator<Played> {
+  async *#random({ from, to }: Job & { kind: "random" }): AsyncGenerator<RunResult> {
     const { seed } = this.subject.settings;
     for (let index = from; index < to; index++) {
       const strategy = randomStrategy(new Random(seed, index), index, this.#counts, this.#budgets);
@@ -119,25 +126,32 @@ export class Searcher {
     }
   }
 
-  async *#systematic(job: Job & { kind: "systematic" }, tally: Tally): AsyncGenerator<Played> {
+  async *#systematic(
+    job: Job & { kind: "systematic" },
+    totals: RunCounts,
+  ): AsyncGenerator<RunResult> {
     for (const first of job.firsts)
-      yield* this.#extensions([this.#branches[first]!], job.deviations - 1, tally);
+      yield* this.#extensions([this.#branches[first]!], job.deviations - 1, totals);
   }
 
   /** Delay bounding by re-execution: all ways to add `more` deviations after the given ones. */
-  async *#extensions(path: readonly Branch[], more: number, tally: Tally): AsyncGenerator<Played> {
-    const { played, branches, isReached } = await explore(this.subject, path, more > 0);
-    if (!isReached && played.run.problem === null) {
-      const schedule = { seed: played.run.seed, deviations: path.slice(0, -1) };
-      tally.found ??= await nondeterminismIn(this.subject, schedule);
+  async *#extensions(
+    path: readonly Branch[],
+    more: number,
+    totals: RunCounts,
+  ): AsyncGenerator<RunResult> {
+    const { result, branches, isReached } = await explore(this.subject, path, more > 0);
+    if (!isReached && result.run.problem === null) {
+      const schedule = { seed: result.run.seed, deviations: path.slice(0, -1) };
+      totals.found ??= await nondeterminismIn(this.subject, schedule);
     }
-    if (more === 0 || tally.found !== null) return yield played;
-    for (const branch of branches) yield* this.#extensions([...path, branch], more - 1, tally);
+    if (more === 0 || totals.found !== null) return yield result;
+    for (const branch of branches) yield* this.#extensions([...path, branch], more - 1, totals);
   }
 }
 
 interface Explored {
-  readonly played: Played;
+  readonly result: RunResult;
   /** The deviations that could follow the last one. */
   readonly branches: readonly Branch[];
   readonly counts: ChoiceCounts;
@@ -145,7 +159,7 @@ interface Explored {
   readonly isReached: boolean;
 }
 
-const noCounts = (): Record<SiteKind, number> => ({
+const noCounts = (): Record<ChoiceKind, number> => ({
   timing: 0,
   outcome: 0,
   before: 0,
@@ -153,8 +167,8 @@ const noCounts = (): Record<SiteKind, number> => ({
   io: 0,
 });
 
-const unexplored = (played: Played): Explored => ({
-  played,
+const unexplored = (result: RunResult): Explored => ({
+  result,
   branches: [],
   counts: noCounts(),
   isReached: true,
@@ -168,22 +182,22 @@ const explore = async (
   const [branches, counts, follow] = [[] as Branch[], noCounts(), following(path)];
   let taken = 0;
   let isOnPath = true;
-  const played = await play(subject, subject.settings.seed, (run) => (site) => {
+  const result = await play(subject, subject.settings.seed, (run) => (point) => {
     if (taken < path.length) {
-      const value = follow(site);
+      const value = follow(point);
       if (value !== null) isOnPath &&= run().digest === path[taken++]!.digest;
       return value;
     }
-    counts[site.kind]++;
+    counts[point.kind]++;
     if (!listsBranches) return null;
-    const place = { site: site.name, index: site.count, digest: run().digest };
-    for (const value of site.menu().flat()) branches.push({ ...place, value });
+    const place = { site: point.name, index: point.count, digest: run().digest };
+    for (const value of point.menu().flat()) branches.push({ ...place, value });
     return null;
   });
-  return { played, branches, counts, isReached: isOnPath && taken === path.length };
+  return { result, branches, counts, isReached: isOnPath && taken === path.length };
 };
 
-/** The sum of the budgets of the faults at each kind of site. */
+/** The sum of the budgets of the faults at each kind of choice point. */
 const budgetsOf = ({ faults }: Settings): ChoiceCounts => {
   const totals = noCounts();
   for (const kind of ["before", "after", "io"] as const)

@@ -27,7 +27,7 @@ import type { World } from "../world/world.ts";
 /** What determines the runs of a search. It can be sent to a worker process. */
 export interface Settings extends RunLimits {
   readonly faults: WorldFaults;
-  /** Null to derive them from the timers of the calm run. */
+  /** Null to derive them from the timers of the fault-free run. */
   readonly delays: readonly number[] | null;
   readonly outages: readonly number[] | null;
   readonly drift: number;
@@ -147,7 +147,7 @@ const MAX_LENGTHS = 4;
 /** Outlasts leases of up to a minute, which are often measured with a clock and without a timer. */
 const LONG_OUTAGE = 65_000;
 
-/** @param endsByItself whether the calm run ran out of events, so that long outages cost little. */
+/** @param endsByItself whether the fault-free run ran out of events, so that long outages cost little. */
 export const menusOf = (
   settings: Settings,
   timers: Iterable<number>,

@@ -7,20 +7,20 @@ import { isLoop } from "../guards/watchdog.ts";
 import { deviationToken, type Schedule, scheduleOf } from "../kernel/choices.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
+import { addRun, addCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
 import type { Subject } from "./play.ts";
 import { isSameRun, leakAfter, nondeterminismIn, replay, shrink } from "./replay.ts";
-import { reportOf, type Searched } from "./report.ts";
+import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, Searcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
-import { addRun, addTally, emptyTally, findingOf, type Tally } from "./tally.ts";
 import { vacuityOf } from "./vacuity.ts";
 
-/** Yields the tallies of the jobs, in their order. The caller stops at the first finding. */
+/** Yields the counts of the jobs, in their order. The caller stops at the first finding. */
 export type JobRunner = (
   jobs: readonly Job[],
   searcher: Searcher,
   afterRun: AfterRun,
-) => AsyncIterable<Tally>;
+) => AsyncIterable<RunCounts>;
 
 const inThisProcess: JobRunner = async function* (jobs, searcher, afterRun) {
   for (const job of jobs) yield searcher.run(job, afterRun);
@@ -46,11 +46,11 @@ export const simulateWith = async (
   const stopped = cancellationBy(options);
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
   return inSession(async () => {
-    const searched = await (token === undefined
+    const result = await (token === undefined
       ? search(runner, world, settings, stopped, onProgress)
       : replayed(world, settings, token));
     // A replay shows its schedule as it was given.
-    const explained = await explain(searched, () => token !== undefined || stopped() !== null);
+    const explained = await explain(result, () => token !== undefined || stopped() !== null);
     return reportOf(explained, seconds());
   }, settings.stepTimeout);
 };
@@ -61,78 +61,78 @@ const search = async (
   settings: Settings,
   stopped: AfterRun,
   onProgress: (runs: number) => void,
-): Promise<Searched> => {
+): Promise<SearchResult> => {
   const searcher = await Searcher.start(world, settings);
-  const { subject, calm, tally, singles } = searcher;
+  const { subject, baseline, totals, singles } = searcher;
   const { jobs, ends } = planOf(settings, singles);
   let [done, pending] = [0, 0];
   const afterRun: AfterRun = () => {
-    onProgress(tally.runs + ++pending);
+    onProgress(totals.runs + ++pending);
     return stopped();
   };
-  const isCalmSound = tally.found === null;
-  if (isCalmSound)
+  const isBaselineSound = totals.found === null;
+  if (isBaselineSound)
     for await (const more of runner(jobs, searcher, afterRun)) {
-      addTally(tally, more);
+      addCounts(totals, more);
       pending = 0;
-      if (tally.found !== null) break;
+      if (totals.found !== null) break;
       done++;
     }
-  const complete = isCalmSound ? ends.filter((end) => end <= done).length : null;
+  const complete = isBaselineSound ? ends.filter((end) => end <= done).length : null;
   return {
     subject,
-    calm,
-    tally,
+    baseline,
+    totals,
     search: { seed: settings.seed, complete, singles, replayed: null },
-    vacuity: vacuityOf(tally, calm, settings),
+    vacuity: vacuityOf(totals, baseline, settings),
     violation: null,
   };
 };
 
-const replayed = async (world: World, settings: Settings, token: string): Promise<Searched> => {
+const replayed = async (world: World, settings: Settings, token: string): Promise<SearchResult> => {
   const schedule = scheduleOf(token);
   const { subject, first } = await calibrate(world, settings);
-  const tally = emptyTally();
-  if (first.run.problem === null) tally.found = await leakAfter(subject, first);
-  const calm = first.run.problem === null ? await replay(subject, schedule, "traced") : first;
-  addRun(tally, calm);
-  if (calm.run.problem === null && !(await recurs(subject, schedule, calm)))
-    tally.found = await nondeterminismIn(subject, schedule);
-  const taken = new Set(calm.run.choices.taken.map(deviationToken));
+  const totals = emptyCounts();
+  if (first.run.problem === null) totals.found = await leakAfter(subject, first);
+  const baseline = first.run.problem === null ? await replay(subject, schedule, "traced") : first;
+  addRun(totals, baseline);
+  if (baseline.run.problem === null && !(await recurs(subject, schedule, baseline)))
+    totals.found = await nondeterminismIn(subject, schedule);
+  const taken = new Set(baseline.run.choices.taken.map(deviationToken));
   const vacuity = schedule.deviations
     .map(deviationToken)
     .filter((deviation) => !taken.has(deviation))
     .map((deviation) => `the deviation "${deviation}" does not occur in this world`);
   const search = { seed: schedule.seed, complete: null, singles: 0, replayed: token };
-  return { subject, calm, tally, search, vacuity, violation: null };
+  return { subject, baseline, totals, search, vacuity, violation: null };
 };
 
 /**
  * Shrinks and traces a violation, or finds the place of a problem. A violation counts only if it
  * recurs under an audit: otherwise it may come from something that the simulator does not control.
  */
-const explain = async (searched: Searched, isStopped: () => boolean): Promise<Searched> => {
-  const { subject, tally } = searched;
-  const { found } = tally;
+const explain = async (result: SearchResult, isStopped: () => boolean): Promise<SearchResult> => {
+  const { subject, totals } = result;
+  const { found } = totals;
   if (found?.kind === "problem" && found.problem.source === null && !isLoop(found.problem)) {
     const located = findingOf(await replay(subject, found.schedule, "traced"));
-    if (located?.kind === "problem" && located.problem.source !== null) tally.found = located;
+    if (located?.kind === "problem" && located.problem.source !== null) totals.found = located;
   }
-  if (found?.kind !== "violation") return searched;
+  if (found?.kind !== "violation") return result;
   const least = await shrink(subject, found.schedule, found.property, isStopped);
   const traced = await replay({ ...subject, explained: found.property }, least, "traced");
-  if (traced.run.problem !== null) tally.found = findingOf(traced);
+  if (traced.run.problem !== null) totals.found = findingOf(traced);
   else if (traced.property !== found.property || !(await recurs(subject, least, traced)))
-    tally.found = await nondeterminismIn(subject, least, traced);
-  else return { ...searched, violation: { traced, found: found.schedule } };
-  return searched;
+    totals.found = await nondeterminismIn(subject, least, traced);
+  else return { ...result, violation: { traced, found: found.schedule } };
+  return result;
 };
 
 const recurs = async (
   subject: Subject,
   schedule: Schedule,
-  played: Searched["calm"],
-): Promise<boolean> => isSameRun(played, await replay(subject, schedule));
+  result: SearchResult["baseline"],
+): Promise<boolean> => isSameRun(result, await replay(subject, schedule));
 
 // Divides a search into jobs. Their order, and so the result, does not depend on the cores.
 
@@ -145,7 +145,7 @@ export interface Plan {
   readonly ends: readonly number[];
 }
 
-/** @param singles the number of schedules with one deviation. The calm run is already done. */
+/** @param singles the number of schedules with one deviation. The fault-free run is already done. */
 const planOf = ({ runs, deviations }: Settings, singles: number): Plan => {
   if (deviations !== null) {
     const all = range(singles);

@@ -8,12 +8,15 @@ import { Budgets } from "../kernel/budgets.ts";
 import type { Run } from "../kernel/run.ts";
 import { hasLoaded } from "../modules/registry.ts";
 import { filesIn } from "../trace/places.ts";
-import type { Played } from "./play.ts";
+import type { RunCounts } from "./counts.ts";
+import type { RunResult } from "./play.ts";
 import type { Settings } from "./settings.ts";
-import type { Tally } from "./tally.ts";
 
 /** The faults that the settings give a budget above 0. */
-export const budgetedFaults = ({ faults }: Settings, { stage }: Played): readonly WorldFault[] => {
+export const budgetedFaults = (
+  { faults }: Settings,
+  { stage }: RunResult,
+): readonly WorldFault[] => {
   const budgets = new Budgets(faults);
   return WORLD_FAULTS.filter(
     (fault) =>
@@ -21,66 +24,72 @@ export const budgetedFaults = ({ faults }: Settings, { stage }: Played): readonl
   );
 };
 
-export const vacuityOf = (tally: Tally, calm: Played, settings: Settings): readonly string[] => {
-  const { hosts, properties, history, logs } = calm.stage;
+export const vacuityOf = (
+  totals: RunCounts,
+  baseline: RunResult,
+  settings: Settings,
+): readonly string[] => {
+  const { hosts, properties, history, logs } = baseline.stage;
   if (hosts.length === 0) return ["the world has no host"];
   const witnesses = properties.selected.filter(({ kind }) => kind === "sometimes");
-  const isStuck = tally.finished.size === 0 && calm.run.choices.isOpen && witnesses.length === 0;
-  const isIdle = tally.busy === 0;
+  const isStuck =
+    totals.finished.size === 0 && baseline.run.choices.isOpen && witnesses.length === 0;
+  const isIdle = totals.busy === 0;
   return [
     ...(isIdle
       ? ["nothing happened: no host set a timer, sent a message or awaited its disk"]
       : []),
     ...(isStuck && !isIdle ? ["every host waits for something that never happens"] : []),
     ...hosts
-      .filter(({ name }) => !tally.started.has(name))
+      .filter(({ name }) => !totals.started.has(name))
       .map(({ name }) => `${name} never started: its \`start\` is after the \`duration\``),
     ...witnesses
-      .filter(({ name }) => !tally.met.has(name))
+      .filter(({ name }) => !totals.met.has(name))
       .map(({ name }) => `no run met "${name}"`),
-    ...(history.property !== null && tally.responses === 0
+    ...(history.property !== null && totals.responses === 0
       ? [
           `no recorded call returned a value or a lock, so "${history.property.name}" had nothing to check`,
         ]
       : []),
-    ...(logs.property !== null && tally.exercising === 0
+    ...(logs.property !== null && totals.exercising === 0
       ? [`no printed line made a rule fire, so "${logs.property.name}" had nothing to check`]
       : []),
-    ...budgetedFaults(settings, calm)
-      .filter((fault) => fault !== "restart" && !tally.faults.has(fault))
+    ...budgetedFaults(settings, baseline)
+      .filter((fault) => fault !== "restart" && !totals.faults.has(fault))
       .map((fault) => `the fault ${fault} never occurred`),
   ];
 };
 
 /** The default duration is meant to reach every timer, so it names those that it cannot. */
-const unreachedTimers = ({ run }: Played): readonly string[] => {
-  const texts = run.queue.pending.flatMap(({ task, isCancelled, life }) => {
-    if (isCancelled || life === null || life.machine.life !== life) return [];
+const unreachedTimers = ({ run }: RunResult): readonly string[] => {
+  const texts = run.queue.pending.flatMap(({ task, isCancelled, incarnation }) => {
+    if (isCancelled || incarnation === null || incarnation.machine.incarnation !== incarnation)
+      return [];
     if (!(task instanceof Timer) || !task.hasRef() || task._idleTimeout <= run.now) return [];
-    const timer = `${life.machine.name}'s timer of ${grouped(task._idleTimeout)} ms`;
-    return [`the calm run ends before ${timer} fires: a longer \`duration\` reaches it`];
+    const timer = `${incarnation.machine.name}'s timer of ${grouped(task._idleTimeout)} ms`;
+    return [`the fault-free run ends before ${timer} fires: a longer \`duration\` reaches it`];
   });
   return [...new Set(texts)].toSorted();
 };
 
 /** Warnings of the runs, and about hosts that were cut short or blocked in all of them. */
 export const warningsOf = (
-  tally: Tally,
-  calm: Played,
+  totals: RunCounts,
+  baseline: RunResult,
   settings: Settings,
   isComplete: boolean,
 ): readonly string[] => {
-  const unfinished = [...tally.started].filter((name) => !tally.finished.has(name));
-  const why = calm.run.choices.isOpen ? "was left waiting" : "had not returned at the end";
+  const unfinished = [...totals.started].filter((name) => !totals.finished.has(name));
+  const why = baseline.run.choices.isOpen ? "was left waiting" : "had not returned at the end";
   return [
-    ...[...tally.warnings].map(([text, place]) => (place === null ? text : `${place}: ${text}`)),
+    ...[...totals.warnings].map(([text, place]) => (place === null ? text : `${place}: ${text}`)),
     ...(isComplete ? unfinished.map((name) => `the function of ${name} ${why} in every run`) : []),
-    ...(isComplete && settings.duration === null ? unreachedTimers(calm) : []),
+    ...(isComplete && settings.duration === null ? unreachedTimers(baseline) : []),
   ];
 };
 
 // Finds modules that hosts run although they did not load them with `host.import`. All hosts and all
-// their lives share such a module, so a lock or a cache in it would hide a race, or survive a crash.
+// their incarnations share such a module, so a lock or a cache in it would hide a race, or survive a crash.
 
 /** Formatting a stack trace takes about as long as a step, and the first steps show most modules. */
 const MAX_ENTRIES = 300;
@@ -95,13 +104,13 @@ export const sharedModulesIn = ({ log, machines }: Run, worldFile: string): read
   for (const { origin } of entries) {
     const host = entries[origin?.cause ?? -1]?.host;
     const machine = machines.get(host?.toLowerCase() ?? "");
-    if (origin === null || !machine?.main || machine.life === null) continue;
+    if (origin === null || !machine?.main || machine.incarnation === null) continue;
     for (const file of filesIn(origin.stack))
       if (
         file.startsWith("/") &&
         file !== worldFile &&
         !isOurs(file) &&
-        !hasLoaded(machine.life, file)
+        !hasLoaded(machine.incarnation, file)
       )
         files.add(/^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? shownPath(file));
   }

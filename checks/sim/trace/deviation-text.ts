@@ -50,13 +50,13 @@ const FATES: Readonly<Record<string, string>> = {
   reordered: "lacks a sector but has later ones",
 };
 
-/** A site escapes the characters of a path that tokens use, and may count its choices. */
+/** A choice point escapes the characters of a path that tokens use, and may count its choices. */
 const fileText = (rest: string): string => {
   const path = decodeURIComponent(rest.replace(/ \(\d+\)$/, ""));
   return path.endsWith("/") ? `the directory ${path}` : path;
 };
 
-/** The first word of a deviation's site, and the rest, which names its hosts. */
+/** The first word of a deviation's choice point, and the rest, which names its hosts. */
 export const partsOf = ({ site }: Deviation): readonly [word: string, rest: string] => {
   const [word = "", ...rest] = site.split(" ");
   return [word, rest.join(" ")];

@@ -70,9 +70,9 @@ const keptOf = (
 
 // Finds the entry of the log in which each deviation takes effect.
 
-/** The sites whose choice is about the event that is scheduled next. */
+/** The choice points whose choice is about the event that is scheduled next. */
 const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk"]);
-/** The sites of faults that have entries of their own. */
+/** The choice points of faults that have entries of their own. */
 const FAULTS = new Set(["before", "after"]);
 
 /** The deviations in words, by the index of their entry. */
@@ -108,10 +108,7 @@ export type Group = readonly [number, ...number[]];
  * @param isNotable whether an entry shows something. To keep all that a trace shows in its true
  * order, such an entry passes no step but other disk calls, and none at all if it has notes.
  */
-const fold = (
-  entries: readonly Entry[],
-  isNotable: (at: number) => boolean,
-): readonly Group[] => {
+const fold = (entries: readonly Entry[], isNotable: (at: number) => boolean): readonly Group[] => {
   const groups: [number, ...number[]][] = [];
   const groupOf: number[] = [];
   /** For each host, its latest step unless a fault has followed. */

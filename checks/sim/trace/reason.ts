@@ -25,8 +25,10 @@ export const reasonOf = (
   if (property === stage.logs.property?.name) return stage.logs.result?.reason ?? null;
   const { kind } = stage.properties.selected.find(({ name }) => name === property) ?? {};
   if (kind !== "eventually") return null;
-  const waiting = stage.hosts.filter(({ life, hasFinished }) => life !== null && !hasFinished);
-  const down = stage.hosts.filter(({ life }) => life === null);
+  const waiting = stage.hosts.filter(
+    ({ incarnation, hasFinished }) => incarnation !== null && !hasFinished,
+  );
+  const down = stage.hosts.filter(({ incarnation }) => incarnation === null);
   return [
     waitText(run),
     ...(waiting.length === 0
@@ -61,10 +63,10 @@ const conflictText = (conflict: readonly Operation[]): string => {
   return `${counted(conflict.length, "call")} cannot be ordered: ${all}`;
 };
 
-const waitText = ({ now, calmAt, queue }: Run): string => {
+const waitText = ({ now, quietAt, queue }: Run): string => {
   const ms = (time: number): string => `${grouped(Math.floor(time))} ms`;
   const next = queue.peek();
   if (next === undefined) return `it is still false at ${ms(now)}, when nothing more can happen`;
-  const calm = calmAt > 0 ? `, although all faults and delays were over at ${ms(calmAt)}` : "";
-  return `it is still false at ${ms(next.due)}${calm}; the option \`settle\` allows more time`;
+  const quiet = quietAt > 0 ? `, although all faults and delays were over at ${ms(quietAt)}` : "";
+  return `it is still false at ${ms(next.due)}${quiet}; the option \`settle\` allows more time`;
 };

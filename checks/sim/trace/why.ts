@@ -78,10 +78,7 @@ const truthsOf = (
  * Returns for each entry whether it happens before one of `outcomes`. Hosts that share a disk count
  * as one process, and a fault always counts.
  */
-const causalPast = (
-  { log, stage }: Recording,
-  outcomes: Iterable<number>,
-): readonly boolean[] => {
+const causalPast = ({ log, stage }: Recording, outcomes: Iterable<number>): readonly boolean[] => {
   const { machines } = stage.observer.run;
   const isPast = log.entries.map(({ kind, host }) => isInjectedEvent(kind) || host === null);
   for (const at of outcomes) if (at >= 0) isPast[at] = true;

@@ -1,7 +1,7 @@
 /** Records the calls of clients in a run, for the checker of histories. */
 import type { Operation } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import type { HistoryOptions, RecordedCall } from "./world.ts";
 
 /** The calls whose response has a value. That of any other call is ignored. */
@@ -22,16 +22,20 @@ export class History {
   }
 
   async record<T>(
-    life: Life,
+    incarnation: Incarnation,
     client: string,
     { key, ...call }: RecordedCall,
     perform: () => T,
   ): Promise<Awaited<T>> {
     if (!this.isDeclared)
-      life.refuse('w.record needs a property, such as w.linearizable("name", { object: "store" })');
+      incarnation.refuse(
+        'w.record needs a property, such as w.linearizable("name", { object: "store" })',
+      );
     const texts = [client, call.do, key ?? ""];
     if (texts.some((text) => typeof text !== "string") || typeof perform !== "function")
-      life.refuse('w.record: expected arguments like "client", { do: "get", key: "x" }, () => ...');
+      incarnation.refuse(
+        'w.record: expected arguments like "client", { do: "get", key: "x" }, () => ...',
+      );
     const { operations } = this;
     const index = operations.length;
     const invoked = {
@@ -42,18 +46,18 @@ export class History {
       line: index + 1,
     };
     operations.push({ ...invoked, answer: undefined, end: null });
-    life.run.log?.note(`${client} invokes ${JSON.stringify({ key, ...call })}`);
+    incarnation.run.log?.note(`${client} invokes ${JSON.stringify({ key, ...call })}`);
     const result = await perform();
-    if (!life.isAlive) return result;
+    if (!incarnation.isAlive) return result;
     if (call.do === "acquire" && (result === false || result === null))
-      life.refuse(
+      incarnation.refuse(
         `w.record: acquire returned ${String(result)}; throw if the lock was not acquired`,
       );
     if (ANSWERING.has(call.do) || call.do === "acquire") this.telling++;
     const answer = ANSWERING.has(call.do) ? jsonOf(result) : null;
     operations[index] = { ...invoked, answer, end: this.#position++ };
-    life.run.mixData(JSON.stringify(answer));
-    life.note(
+    incarnation.run.mixData(JSON.stringify(answer));
+    incarnation.note(
       `${client}'s ${call.do} returns${answer === null ? "" : ` ${JSON.stringify(answer)}`}`,
     );
     return result;

@@ -1,6 +1,6 @@
 /** Records what the hosts of a run print, and when they crash, for a check of their logs. */
 import { UsageError } from "../../base/errors.ts";
-import type { Life, Machine, Run } from "../kernel/run.ts";
+import type { Incarnation, Machine, Run } from "../kernel/run.ts";
 import type { CheckedLogs, LogCheck, LoggedLine } from "./world.ts";
 
 interface HostLog {
@@ -40,12 +40,12 @@ export class HostLogs {
     };
   }
 
-  /** Called when a life starts. */
-  watch(life: Life): void {
+  /** Called when an incarnation starts. */
+  watch(incarnation: Incarnation): void {
     if (this.property === null) return;
-    const log = this.#logOf(life.machine);
-    if (life.number > 0) this.#add(log, { fault: "Restart" });
-    life.onDeath.add(() => {
+    const log = this.#logOf(incarnation.machine);
+    if (incarnation.number > 0) this.#add(log, { fault: "Restart" });
+    incarnation.onDeath.add(() => {
       this.#endLine(log);
       this.#add(log, { fault: "Crash" });
     });

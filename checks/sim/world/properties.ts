@@ -2,7 +2,7 @@
 import { isPromise } from "../../base/values.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { within } from "../kernel/context.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import type { Monitor } from "../kernel/scheduler.ts";
 
 export interface Property {
@@ -24,16 +24,16 @@ export class Properties implements Monitor {
   /** The names of the witnesses that were met. */
   readonly met = new Set<string>();
   violated: string | null = null;
-  readonly #observer: Life;
+  readonly #observer: Incarnation;
   readonly #only: readonly string[] | null;
   /** The host that crashed within the current step, if all invariants held at that moment. */
   #crashed: string | null = null;
 
   /**
-   * @param observer the life in which predicates run, so that they read the true virtual time.
+   * @param observer the incarnation in which predicates run, so that they read the true virtual time.
    * @param only the names to check; null for all. Witnesses are always checked.
    */
-  constructor(observer: Life, only: readonly string[] | null) {
+  constructor(observer: Incarnation, only: readonly string[] | null) {
     this.#observer = observer;
     this.#only = only;
     observer.run.onMidStepCrash = (host) => {

@@ -6,13 +6,13 @@
 import { inspect, types } from "node:util";
 import { within } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
-import type { Life } from "../kernel/run.ts";
+import type { Incarnation } from "../kernel/run.ts";
 
 type Method = (...args: unknown[]) => unknown;
 
-/** An object or a function that stays in its life, as another life knows it. */
+/** An object or a function that stays in its incarnation, as another incarnation knows it. */
 interface Handle {
-  readonly owner: Life;
+  readonly owner: Incarnation;
   readonly target: object;
   /** Of a returned instance, the primitive fields as of the latest response that involved it. */
   fields?: ReadonlyMap<string, unknown>;
@@ -25,7 +25,7 @@ const fieldsOf = (target: object): ReadonlyMap<string, unknown> =>
   new Map(Object.entries(target).filter(([, value]) => isPrimitive(value)));
 
 /** A view from `caller` of an object that lives in `owner`. */
-export const remoteView = (caller: Life, handle: Handle, path: string): object => {
+export const remoteView = (caller: Incarnation, handle: Handle, path: string): object => {
   const { owner, target } = handle;
   const view = new Proxy(Object.create(Object.getPrototypeOf(target)), {
     has: (_, key) => key in target,
@@ -51,7 +51,7 @@ export const remoteView = (caller: Life, handle: Handle, path: string): object =
 
 /** A cursor is read with `for await`, one call for each element. */
 const iteratorOf = (
-  caller: Life,
+  caller: Incarnation,
   { owner, target }: Handle,
   path: string,
   key: symbol,
@@ -65,10 +65,10 @@ const iteratorOf = (
 };
 
 /** The `this` of a remote call. A callback has none. */
-type Receiver = Handle | { readonly owner: Life; readonly target?: undefined };
+type Receiver = Handle | { readonly owner: Incarnation; readonly target?: undefined };
 
 const stub =
-  (caller: Life, receiver: Receiver, method: Method, name: string): Method =>
+  (caller: Incarnation, receiver: Receiver, method: Method, name: string): Method =>
   (...given) => {
     const call = new Promise((resolve, reject) => {
       if (!caller.isAlive) return;
@@ -78,8 +78,8 @@ const stub =
       const respond = (value: unknown, isError: boolean): void => {
         const result = new Transfer(owner, caller, name, null).copy(value);
         const updates = involved.map((handle) => handle.fields && fieldsOf(handle.target));
-        const deliver = (life: Life | null): void => {
-          if (life !== caller) return;
+        const deliver = (incarnation: Incarnation | null): void => {
+          if (incarnation !== caller) return;
           for (const [at, fields] of updates.entries()) if (fields) involved[at]!.fields = fields;
           (isError ? reject : resolve)(result);
         };
@@ -103,7 +103,8 @@ const stub =
           if (owner.isAlive) respond(error, true);
         }
       };
-      const deliver = (life: Life | null): void => (life === owner ? void invoke() : reset());
+      const deliver = (incarnation: Incarnation | null): void =>
+        incarnation === owner ? void invoke() : reset();
       const label = (): string => `${name}(${args.map(brief).join(", ")})`;
       for (const part of [name, ...args]) if (isPrimitive(part)) run.mixData(String(part));
       new Link(caller.machine, owner.machine).send({ label, deliver });
@@ -125,19 +126,19 @@ const brief = (value: unknown): string => {
   return inspect(value, { depth: 2, breakLength: Infinity, compact: true, maxArrayLength: 8 });
 };
 
-/** By receiver, the stubs and views that stand for the callbacks and handles of a life. */
-const lent = (): Map<Life, WeakMap<object, object>> => new Map();
+/** By receiver, the stubs and views that stand for the callbacks and handles of an incarnation. */
+const lent = (): Map<Incarnation, WeakMap<object, object>> => new Map();
 
-/** Copies one argument or result from one life to another. */
+/** Copies one argument or result from one incarnation to another. */
 class Transfer {
-  readonly #from: Life;
-  readonly #to: Life;
+  readonly #from: Incarnation;
+  readonly #to: Incarnation;
   readonly #name: string;
   /** Collects the handles that an argument gives back to their owner; null for a result. */
   readonly #returned: Handle[] | null;
   #copies: Map<object, unknown> | undefined;
 
-  constructor(from: Life, to: Life, name: string, returned: Handle[] | null) {
+  constructor(from: Incarnation, to: Incarnation, name: string, returned: Handle[] | null) {
     this.#from = from;
     this.#to = to;
     this.#name = name;

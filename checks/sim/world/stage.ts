@@ -2,9 +2,9 @@
 import { unknownName } from "../../base/names.ts";
 import { createDisk } from "../disk/contents.ts";
 import { Volume } from "../disk/volume.ts";
-import { currentLife } from "../kernel/context.ts";
+import { currentIncarnation } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
-import { LATENCY, Life, Machine, type Run } from "../kernel/run.ts";
+import { LATENCY, Incarnation, Machine, type Run } from "../kernel/run.ts";
 import { History } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
@@ -17,7 +17,7 @@ const HOST_OPTIONS = ["disk", "start", "env"];
 
 /** One instance of a world, for one run. */
 export class Stage {
-  readonly observer: Life;
+  readonly observer: Incarnation;
   readonly properties: Properties;
   readonly history = new History();
   readonly logs: HostLogs;
@@ -31,7 +31,7 @@ export class Stage {
     this.#world = world;
     this.#run = run;
     this.logs = new HostLogs(run);
-    this.observer = new Life(new Machine(run, { name: OBSERVER, main: null }));
+    this.observer = new Incarnation(new Machine(run, { name: OBSERVER, main: null }));
     this.properties = new Properties(this.observer, only);
   }
 
@@ -60,7 +60,7 @@ export class Stage {
       },
       host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
         typeof first === "function" ? this.#host(name, {}, first) : this.#host(name, first, second),
-      disk: (contents = {}) => createDisk(currentLife() ?? this.observer, contents),
+      disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
       always: declare("always"),
       sometimes: declare("sometimes"),
       eventually: declare("eventually"),
@@ -78,7 +78,7 @@ export class Stage {
         if (this.#declare({ name, kind: "logs", holds: null })) this.logs.select(name, check);
       },
       record: (client, call, perform) =>
-        this.history.record(currentLife() ?? this.observer, client, call, perform),
+        this.history.record(currentIncarnation() ?? this.observer, client, call, perform),
     };
   }
 
@@ -111,15 +111,15 @@ export class Stage {
       name,
       disk,
       env,
-      main: (life) => (this.logs.watch(life), main(this.#hostOf(life))),
+      main: (incarnation) => (this.logs.watch(incarnation), main(this.#hostOf(incarnation))),
     });
     this.hosts.push(machine);
-    const jitter = this.#run.latency(this.#run.jitterSite(`start ${name}`)) - LATENCY;
+    const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`)) - LATENCY;
     boot(machine, start + jitter);
   }
 
-  #hostOf(life: Life): Host {
-    return hostOf(life, this.#world.file, (listener) => this.#notify(listener));
+  #hostOf(incarnation: Incarnation): Host {
+    return hostOf(incarnation, this.#world.file, (listener) => this.#notify(listener));
   }
 
   #notify(listener: () => void): void {

@@ -61,7 +61,7 @@ export interface LogCheck {
   readonly run: (logs: readonly PrintedLog[]) => Promise<CheckedLogs>;
 }
 
-/** The standard output and standard error of a host, through all its lives. */
+/** The standard output and standard error of a host, through all its incarnations. */
 export interface PrintedLog {
   readonly host: string;
   readonly lines: readonly LoggedLine[];
@@ -88,15 +88,15 @@ export interface HostOptions {
 
 export type HostMain = (host: Host) => unknown;
 
-/** One life of a host, from a start to a crash. */
+/** One incarnation of a host, from a start to a crash. */
 export interface Host {
   readonly name: string;
-  /** The number of earlier lives: 0 at first, 1 after a restart. */
+  /** The number of earlier incarnations: 0 at first, 1 after a restart. */
   readonly life: number;
-  /** False once this life has crashed or exited. */
+  /** False once this incarnation has crashed or exited. */
   readonly isAlive: boolean;
   /**
-   * Imports a package, a built-in, or a file relative to the world's file. Every life evaluates its
+   * Imports a package, a built-in, or a file relative to the world's file. Every incarnation evaluates its
    * modules anew. Pass `typeof import("...")` for types.
    */
   // oxlint-disable-next-line no-explicit-any
@@ -107,7 +107,7 @@ export interface Host {
   readonly remote: <T extends object>(name: string, target: T) => Remote<T>;
   /** Adds a line to the trace. */
   readonly note: (text: string) => void;
-  /** Calls a function when this life ends, to update what the properties observe. */
+  /** Calls a function when this incarnation ends, to update what the properties observe. */
   readonly onCrash: (listener: () => void) => void;
 }
 

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { describe, expect, it, vi } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 
 const START = Date.UTC(2024, 0, 1);
 const HOUR = 3_600_000;
@@ -112,7 +112,7 @@ describe("what cannot be seeded or scheduled is refused with its place", () => {
     ["generateKey with ECDSA", () => crypto.subtle.generateKey(curve, true, ["sign"])],
     ["Atomics.wait waits", () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5)],
   ])("%s", async (message, main) =>
-    expect((await calmReport(main)).problem).toMatchObject({
+    expect((await faultFreeReport(main)).problem).toMatchObject({
       message: expect.stringContaining(message),
       source: expect.stringContaining("determinism.test.ts"),
     }),
@@ -121,7 +121,7 @@ describe("what cannot be seeded or scheduled is refused with its place", () => {
 
 it("shows in the trace what a host prints, and prints nothing", async () => {
   const printed = [vi.spyOn(console, "log"), vi.spyOn(realProcess.stdout, "write")];
-  const { counterexample } = await calmReport(() => {
+  const { counterexample } = await faultFreeReport(() => {
     console.log("%d items", 3);
     realProcess.stdout.write("written\n");
     realProcess.emitWarning("careful");

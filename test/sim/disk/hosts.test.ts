@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type DiskContents, simulate, world } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 import { type Fs, outcomes } from "./both.ts";
 import { fsOf, recover, START } from "./worlds.ts";
 
@@ -120,7 +120,7 @@ describe("a host", () => {
       (fs) => fs.ftruncateSync(fs.openSync("/f", "w"), 2 ** 40),
     ],
   ])("is told that %s", async (message, use) => {
-    const { problem } = await calmReport(async (host) => use(await fsOf(host)));
+    const { problem } = await faultFreeReport(async (host) => use(await fsOf(host)));
     expect(problem?.message).toBe(message);
   });
 });
@@ -161,7 +161,7 @@ describe("hosts that share a disk", () => {
 });
 
 test("a trace names each call by its path, with its result", async () => {
-  const { counterexample } = await calmReport(async (host) => {
+  const { counterexample } = await faultFreeReport(async (host) => {
     const fs = await fsOf(host);
     await fs.promises.writeFile("/f", "x");
     fs.renameSync("/f", "/g");

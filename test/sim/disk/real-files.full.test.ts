@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { expect, test } from "vitest";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 import { type Fs, outcomes } from "./both.ts";
 import { fsOf, START } from "./worlds.ts";
 
@@ -15,7 +15,7 @@ test("a host reads the files of its packages from the real disk", async () => {
     return [...before, read(fs)(), fs.statSync(path).mtimeMs];
   });
   expect(seen).toEqual([["ENOENT"], "ts-pattern", START]);
-  const { problem } = await calmReport(async (host) => {
+  const { problem } = await faultFreeReport(async (host) => {
     await host.import("ts-pattern");
     await (await fsOf(host)).promises.writeFile(`${path}.new`, "");
   });

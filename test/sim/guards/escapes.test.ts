@@ -20,7 +20,7 @@ import { promisify } from "node:util";
 import { Worker } from "node:worker_threads";
 import { afterAll, describe, expect, it } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 
 const LOOPBACK = "127.0.0.1";
 const folder = fs.mkdtempSync(join(tmpdir(), "escapes-"));
@@ -101,7 +101,7 @@ describe("a host is refused before it can use", () => {
     ],
     ["the thread pool", "node:crypto", () => early.pbkdf2("password", "salt", 1, 8, "sha1")],
   ])("%s, even if it catches the error", async (_, message, use) => {
-    const { verdict, problem } = await calmReport(async () => {
+    const { verdict, problem } = await faultFreeReport(async () => {
       try {
         await use();
       } catch {}
@@ -117,7 +117,7 @@ describe("a host is refused before it can use", () => {
   });
 
   it("the real fetch", async () => {
-    const { problem } = await calmReport(() => early.fetch(`http://${LOOPBACK}:${port}`));
+    const { problem } = await faultFreeReport(() => early.fetch(`http://${LOOPBACK}:${port}`));
     expect(problem?.message).toContain("would escape");
   });
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { UsageError } from "../../../checks/base/errors.ts";
 import { simulate, world } from "../../../checks/sim.ts";
-import { calmReport } from "../../support/worlds.ts";
+import { faultFreeReport } from "../../support/worlds.ts";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -12,14 +12,14 @@ describe.each<[string, () => unknown]>([
 ])("%s", (_, install) => {
   it("before a search is a usage error", async () => {
     install();
-    const search = calmReport(() => {});
+    const search = faultFreeReport(() => {});
     await expect(search).rejects.toThrow(UsageError);
     await expect(search).rejects.toThrow("fake timers replace");
   });
 
   it("in a host is a problem, and changes no global", async () => {
     const before = [setTimeout, Date];
-    expect((await calmReport(install)).problem).toMatchObject({
+    expect((await faultFreeReport(install)).problem).toMatchObject({
       message: expect.stringContaining("fake timers replace"),
       source: expect.stringContaining("fake-timers.test.ts"),
     });

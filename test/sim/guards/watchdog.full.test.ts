@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { describe, expect, it } from "vitest";
 import { simulate, world, type WorldBuilder } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 
 const stepTimeout = 0.3;
 const realImmediate = setImmediate;
@@ -41,7 +41,7 @@ describe("an infinite loop is a problem with its place, and later searches work"
     });
     expect(await inHost((later) => later.sleep(5).then(() => "works"))).toBe("works");
     // Only async hooks find this, and a termination inside one would disable them.
-    const audited = await calmReport(() => realImmediate(() => {}));
+    const audited = await faultFreeReport(() => realImmediate(() => {}));
     expect(audited.problem?.message).toContain("a real immediate");
   });
 });

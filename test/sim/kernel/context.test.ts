@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { describe, expect, it } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 
 describe("an uncaught error violates the built-in property", () => {
   const fail = () => {
@@ -14,7 +14,7 @@ describe("an uncaught error violates the built-in property", () => {
     ["in a microtask", () => queueMicrotask(fail)],
     ["as an unhandled rejection", () => void Promise.resolve().then(fail)],
   ])("%s", async (_, main) =>
-    expect(await calmReport(main)).toMatchObject({
+    expect(await faultFreeReport(main)).toMatchObject({
       verdict: "violated",
       property: "no uncaught error",
       reason: expect.stringContaining("boom"),

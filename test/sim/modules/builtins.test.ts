@@ -1,6 +1,6 @@
 import { builtinModules, createRequire } from "node:module";
 import { expect, test } from "vitest";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 import { entryOf, evaluated } from "./project.ts";
 
 const require = createRequire(import.meta.url);
@@ -49,7 +49,7 @@ test.for([
   [`process.chdir("/")`, "process.chdir"],
 ] as const)("%s is refused, even if the host catches it", async ([code, name]) => {
   const entry = entryOf({ "main.cjs": `\ntry { ${code}; } catch {}` });
-  const { problem } = await calmReport((host) => host.import(entry));
+  const { problem } = await faultFreeReport((host) => host.import(entry));
   expect(problem?.message).toBe(`${name} is not simulated`);
   expect(problem?.source).toMatch(/main\.cjs:2$/);
 });

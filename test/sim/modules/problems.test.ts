@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
-import { calmReport } from "../../support/worlds.ts";
+import { faultFreeReport } from "../../support/worlds.ts";
 import { entryOf, type Files, resultOf } from "./project.ts";
 
 const reportOf = (files: Files) => {
   const entry = entryOf(files);
-  return calmReport((host) => host.import(entry));
+  return faultFreeReport((host) => host.import(entry));
 };
 
 test("an unresolved host.import is a problem at its place, even if it is caught", async () => {
-  const { problem } = await calmReport((host) => host.import("./missing.ts").catch(() => {}));
+  const { problem } = await faultFreeReport((host) => host.import("./missing.ts").catch(() => {}));
   expect(problem?.message).toMatch(/^Cannot find module '.\/missing.ts' from /);
   expect(problem?.source).toBe("test/sim/modules/problems.test.ts:11");
 });

@@ -5,12 +5,12 @@ import type * as Net from "node:net";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { type Host, simulate, world, type WorldOptions } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 import { thrownBy } from "./both.ts";
 
 type Main = (host: Host, see: (what: unknown) => void, now: () => number) => unknown;
 
-/** What the hosts saw in a run; by default in the calm one. */
+/** What the hosts saw in a run; by default in the fault-free one. */
 const seenIn = async (hosts: Record<string, Main>, options?: WorldOptions): Promise<unknown[]> => {
   let seen: unknown[] = [];
   const subject = world((w) => {
@@ -79,7 +79,7 @@ describe("addresses", () => {
 
   test("an unknown name fails with ENOTFOUND, and is a warning", async () => {
     let code: unknown;
-    const { warnings } = await calmReport(() =>
+    const { warnings } = await faultFreeReport(() =>
       fetch("http://b/").catch(({ cause }) => (code = cause.code)),
     );
     expect(code).toBe("ENOTFOUND");
@@ -251,7 +251,7 @@ test("patches to the modules of one host reach no other", async () => {
 });
 
 test("fetch refuses TLS, even if the host catches the error", async () => {
-  const { problem } = await calmReport(() => fetch("https://a/").catch(() => {}));
+  const { problem } = await faultFreeReport(() => fetch("https://a/").catch(() => {}));
   expect(problem?.message).toContain("TLS is not simulated");
 });
 

@@ -69,13 +69,13 @@ export const talking = (conversation: Conversation<unknown>) =>
     });
   });
 
-export const calmReport = (conversation: Conversation<unknown>): Promise<WorldReport> =>
+export const faultFreeReport = (conversation: Conversation<unknown>): Promise<WorldReport> =>
   simulate(talking(conversation), { replay: "1", duration: 3_600_000 });
 
 /** The result of a conversation with the simulated Redis. Throws if the run fails. */
 export async function simulated<T>(conversation: Conversation<T>): Promise<T> {
   const results: T[] = [];
-  const { problem, reason } = await calmReport(async (connect) =>
+  const { problem, reason } = await faultFreeReport(async (connect) =>
     results.push(await conversation(connect)),
   );
   if (problem !== null || reason !== null || results.length === 0)

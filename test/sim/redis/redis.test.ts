@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
-import { calmReport, framed, type Reply, simulated, talking } from "./conversation.ts";
+import { faultFreeReport, framed, type Reply, simulated, talking } from "./conversation.ts";
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -45,7 +45,7 @@ describe("the simulated Redis", () => {
   });
 
   it("makes the search try delays that outlast the lifetime of a key", async () => {
-    const { bounds } = await calmReport((connect) => connect().ask("SET k v PX 7000"));
+    const { bounds } = await faultFreeReport((connect) => connect().ask("SET k v PX 7000"));
     expect(bounds.delays).toContain(7_700);
   });
 
@@ -58,7 +58,7 @@ describe("the simulated Redis", () => {
     [`EVAL "redis.setresp(3)" 0`, "redis.setresp in a script"],
     [`EVAL "return (" 0`, "a script that does not compile: user_script:1:"],
   ])("refuses %s, and does not answer with an error", async (command, what) => {
-    const { verdict, problem } = await calmReport((connect) => connect().ask(command));
+    const { verdict, problem } = await faultFreeReport((connect) => connect().ask(command));
     expect(verdict).toBe("invalid-model");
     expect(problem?.message).toContain(`the simulated Redis does not support ${what}`);
   });

@@ -184,7 +184,7 @@ describe("a search is vacuous", () => {
 });
 
 describe("state that outlives a run is a problem", () => {
-  it("in the calm run, with the first difference", async () => {
+  it("in the fault-free run, with the first difference", async () => {
     let runs = 0;
     const { problem } = await simulate(world((w) => w.host("a", (host) => host.sleep(++runs))));
     expect(problem?.message).toMatch(/^two runs of one schedule differ: step 2 is "a at 1 ms/);

@@ -13,7 +13,7 @@ import {
 import { register } from "../../analyses/validate/logs.ts";
 
 const log = (line: object): void => console.log(JSON.stringify(line));
-const CALM = { deviations: 0 };
+const FAULT_FREE = { deviations: 0 };
 const CRASH = { faults: { crash: { store: 1 } }, deviations: 1 };
 
 interface Store {
@@ -108,7 +108,7 @@ describe("the logs of hosts", () => {
     ["a descriptor", async (host) => (await host.import("node:fs")).writeSync(1, `${WRONG}\n`)],
     ["node:process", async (host) => (await host.import("node:process")).stderr.write(WRONG)],
   ])("include what is printed by %s", async (_, main) => {
-    const { reason } = await simulate(alone(main), CALM);
+    const { reason } = await simulate(alone(main), FAULT_FREE);
     expect(reason).toMatch(/line 1 of store's log: .*reads/);
   });
 
@@ -122,7 +122,7 @@ describe("the logs of hosts", () => {
   it("end the trace at the failing line", async () => {
     const { counterexample } = await simulate(
       alone(() => console.log(WRONG)),
-      CALM,
+      FAULT_FREE,
     );
     expect(counterexample!.steps.at(-1)).toMatchObject({ time: 1, notes: [WRONG] });
   });
@@ -130,7 +130,7 @@ describe("the logs of hosts", () => {
   it("are vacuous if no line makes a rule fire", async () => {
     const { verdict, vacuity } = await simulate(
       alone(() => log({ state: "listening" })),
-      CALM,
+      FAULT_FREE,
     );
     expect([verdict, vacuity]).toEqual([
       "vacuous",
@@ -140,7 +140,7 @@ describe("the logs of hosts", () => {
 
   it("do not pass if their check exceeds its budget", async () => {
     const reads = () => log({ steps: [{ on: "Read" }, { on: "Read" }, { on: "Read" }] });
-    const { verdict, stopped } = await simulate(alone(reads, { maxStates: 1 }), CALM);
+    const { verdict, stopped } = await simulate(alone(reads, { maxStates: 1 }), FAULT_FREE);
     expect([verdict, stopped]).toEqual(["budget-exceeded", "logs"]);
   });
 
@@ -149,7 +149,7 @@ describe("the logs of hosts", () => {
     [() => console.log({ on: "Read" }), {}, "store:1: a damaged line"],
     [() => {}, { unloged: [] }, 'unknown option "unloged"'],
   ])("are a problem of the world if they cannot be checked: %#", async (main, options, message) => {
-    const { verdict, problem } = await simulate(alone(main, options), CALM);
+    const { verdict, problem } = await simulate(alone(main, options), FAULT_FREE);
     expect([verdict, problem?.message]).toEqual([
       "invalid-model",
       expect.stringContaining(message),

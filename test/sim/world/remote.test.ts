@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 
 it("copies arguments when the call is made, and results when it returns", async () => {
   const stored = await inHost(async (host) => {
@@ -69,7 +69,7 @@ it("warns that a result's synchronous methods become remote, and refuses assignm
       return this.balance === 0;
     }
   }
-  const { warnings, problem } = await calmReport(async (host) => {
+  const { warnings, problem } = await faultFreeReport(async (host) => {
     const account = await host.remote("db", { load: () => new Account() }).load();
     account.balance--;
   });
@@ -154,7 +154,7 @@ describe("refuses what it cannot copy, even if the host catches the error", () =
     ["an instance of AbortSignal has private state", () => new AbortController().signal],
     ["a promise cannot be sent", async () => 1],
   ])("%s", async (message, create) => {
-    const { problem } = await calmReport((host) =>
+    const { problem } = await faultFreeReport((host) =>
       host
         .remote("db", new Set<unknown>())
         .add({ value: create() })

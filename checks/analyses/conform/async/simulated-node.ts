@@ -7,12 +7,12 @@ import type { Send } from "../../../../models/language/protocol.ts";
 import { grouped } from "../../../base/text.ts";
 import { isRecord } from "../../../base/values.ts";
 import { described } from "../../../model/schema/print.ts";
-import type { Site } from "../../../sim/kernel/choices.ts";
-import { currentLife } from "../../../sim/kernel/context.ts";
+import type { ChoicePoint } from "../../../sim/kernel/choices.ts";
+import { currentIncarnation } from "../../../sim/kernel/context.ts";
 import { kill } from "../../../sim/kernel/lifecycle.ts";
 import type { Log } from "../../../sim/kernel/log.ts";
 import { afterTurns, countTurns } from "../../../sim/kernel/microtasks.ts";
-import { JITTER, Life, Machine, Run, SimEvent, type Task } from "../../../sim/kernel/run.ts";
+import { JITTER, Incarnation, Machine, Run, SimEvent, type Task } from "../../../sim/kernel/run.ts";
 import { Scheduler } from "../../../sim/kernel/scheduler.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import { hostOf } from "../../../sim/world/host.ts";
@@ -48,7 +48,7 @@ export class SimulatedNode {
   readonly #machine: Machine;
   readonly #scheduler: Scheduler;
   readonly #host = this.#nodeHost();
-  #life: NodeLife;
+  #incarnation: NodeIncarnation;
   #node: AsyncNode | null = null;
   #sends: Send[] = [];
   /** The calls into the adapter whose promises are pending. */
@@ -63,24 +63,26 @@ export class SimulatedNode {
 
   constructor(setup: NodeSetup, log: Log | null) {
     this.#setup = setup;
-    const strategy = (site: Site): string | null => this.#latencyAt(site);
+    const strategy = (point: ChoicePoint): string | null => this.#latencyAt(point);
     this.run = new Run({ seed: 1, strategy, delays: [], log, search: setup.search });
     this.#machine = new Machine(this.run, { name: setup.id, main: () => {} });
     this.#scheduler = new Scheduler(this.run, NO_MONITOR, NO_LIMITS);
-    this.#life = new NodeLife(this.#machine, setup.shortSleep);
+    this.#incarnation = new NodeIncarnation(this.#machine, setup.shortSleep);
   }
 
   /** Makes moves until the node throws or the simulator reports a problem. */
   *play(moves: readonly NodeMove[]): Steps {
     for (const move of moves) {
-      const earlier = new Set(this.#life.timers);
+      const earlier = new Set(this.#incarnation.timers);
       [this.#sends, this.#latencies, this.#isTimerDue] = [[], 0, false];
       this.#slow = move.kind === "overlap" ? move.point.slow : 0;
       const observation = blankObservation(this.#sends);
       this.observations.push(observation);
       yield* this.#make(move);
       if (this.#isSound()) yield* this.#readState();
-      observation.timers = this.#life.timers.filter((one) => !earlier.has(one)).map(({ ms }) => ms);
+      observation.timers = this.#incarnation.timers
+        .filter((one) => !earlier.has(one))
+        .map(({ ms }) => ms);
       if (!this.#isSound()) return;
     }
   }
@@ -125,7 +127,7 @@ export class SimulatedNode {
     this.#kill();
     if (loss === "unsynced") machine.disk?.losePower("all");
     this.#calls.clear();
-    this.#life = new NodeLife(machine, this.#setup.shortSleep);
+    this.#incarnation = new NodeIncarnation(machine, this.#setup.shortSleep);
     if (old.restarted === undefined) this.#begin("starting", () => this.#setup.start(this.#host));
     else this.#begin("restarted()", () => old.restarted!(loss));
   }
@@ -190,7 +192,7 @@ export class SimulatedNode {
    * but reaches neither the disk nor a remote object.
    */
   #kill(): void {
-    if (!this.#life.isAlive) return;
+    if (!this.#incarnation.isAlive) return;
     for (const event of this.run.queue.pending)
       if (event.gate?.from === this.#machine) event.isCancelled = true;
     kill(this.#machine, "crash", "crashes");
@@ -199,14 +201,14 @@ export class SimulatedNode {
   /** Makes code the next step of the node's process, before other callbacks that are due now. */
   #step(run: () => void): void {
     const task = { kind: "immediate", label: () => "a call of the adapter", run } as const;
-    this.run.queue.push(new SimEvent(0, this.#machine, this.#life, task));
+    this.run.queue.push(new SimEvent(0, this.#machine, this.#incarnation, task));
   }
 
   /** Calls into the adapter, and passes on the result when it is there. */
   #call(name: string, call: () => unknown, onResult: (result: unknown) => void): void {
-    const life = this.#life;
+    const incarnation = this.#incarnation;
     const fail = (error: unknown): void => {
-      if (life.isAlive) this.#observation.failure ??= { error, isOfState: false };
+      if (incarnation.isAlive) this.#observation.failure ??= { error, isOfState: false };
     };
     try {
       const result = call();
@@ -239,7 +241,7 @@ export class SimulatedNode {
     yield* this.#steps();
     const [call] = this.#calls;
     if (call === undefined || !this.#isSound()) return;
-    const timer = this.#life.timers.at(-1);
+    const timer = this.#incarnation.timers.at(-1);
     const later = "if it waits for a later event, do not return its promise";
     const sleeps = timer && `if it waits for the timer of ${timer.ms} ms, raise shortSleep; `;
     const message = `${call.name} never settles, and nothing is left to run: ${sleeps ?? ""}${later}`;
@@ -260,7 +262,7 @@ export class SimulatedNode {
   /** The event that runs next; undefined if the node is quiescent. */
   #next(): SimEvent | undefined {
     const { queue } = this.run;
-    while (queue.peek()?.isCancelled === true || queue.peek()?.life?.isAlive === false)
+    while (queue.peek()?.isCancelled === true || queue.peek()?.incarnation?.isAlive === false)
       queue.shift();
     return queue.peek();
   }
@@ -268,22 +270,22 @@ export class SimulatedNode {
   /** Whether the run can go on. Notes an uncaught error or an exit as the failure of this move. */
   #isSound(): boolean {
     const { uncaught, problem } = this.run;
-    if (uncaught !== null || !this.#life.isAlive) {
+    if (uncaught !== null || !this.#incarnation.isAlive) {
       const error = uncaught === null ? "the process exits" : uncaught.error;
       this.#observation.failure ??= { error, isOfState: false };
     }
     return problem === null && this.#observation.failure === null;
   }
 
-  /** Keeps all latencies calm but the slow one. A late timer would also delay the second event. */
-  #latencyAt(site: Site): string | null {
+  /** Keeps all latencies at the default but the slow one. A late timer would also delay the second event. */
+  #latencyAt(point: ChoicePoint): string | null {
     const isLatency =
-      site.kind === "timing" && !site.name.startsWith("timer ") && site.allows(SLOW);
+      point.kind === "timing" && !point.name.startsWith("timer ") && point.allows(SLOW);
     return isLatency && ++this.#latencies === this.#slow ? SLOW : null;
   }
 
   #nodeHost(): NodeHost {
-    const host = (): Host => hostOf(this.#life, this.#setup.file, () => {});
+    const host = (): Host => hostOf(this.#incarnation, this.#setup.file, () => {});
     return {
       get life() {
         return host().life;
@@ -292,11 +294,11 @@ export class SimulatedNode {
       sleep: (ms) => host().sleep(ms),
       remote: (name, target) => host().remote(name, target),
       send: (to, tag, payload = {}) => {
-        if (currentLife()?.isAlive !== false)
+        if (currentIncarnation()?.isAlive !== false)
           this.#add([{ to: typeof to === "string" ? [to] : to, tag, payload }]);
       },
       fireTimer: (matches = () => true) => {
-        const hasFired = this.#life.fireTimer(matches);
+        const hasFired = this.#incarnation.fireTimer(matches);
         if (hasFired) this.#timersFired++;
         else if (this.#isTimerDue) this.#observation.isPossible = false;
         return hasFired;
@@ -328,7 +330,7 @@ export interface HeldTimer {
 }
 
 /** A process of the implementation, whose long timers wait until the adapter fires them. */
-class NodeLife extends Life {
+class NodeIncarnation extends Incarnation {
   readonly #shortSleep: number;
   #held: HeldTimer[] = [];
 

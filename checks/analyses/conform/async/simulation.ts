@@ -187,7 +187,8 @@ const playMoves = async (
       return run.problem === null && steps.next().done !== true;
     });
   } finally {
-    for (const { life } of run.machines.values()) if (life !== null) life.isAlive = false;
+    for (const { incarnation } of run.machines.values())
+      if (incarnation !== null) incarnation.isAlive = false;
     endAudit?.();
   }
   const played = { setup, moves, observations, digest: run.digest };

@@ -1,10 +1,10 @@
-/** What some runs have shown. Tallies are plain data, so that workers can send them. */
+/** What some runs have shown. They are plain data, so that workers can send them. */
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import { type Schedule, tokenOf } from "../kernel/choices.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/run.ts";
 import { placeOf } from "../trace/places.ts";
-import type { Played } from "./play.ts";
+import type { RunResult } from "./play.ts";
 
 /** Ends a search. */
 export type Finding =
@@ -12,7 +12,7 @@ export type Finding =
   | { readonly kind: "problem"; readonly schedule: Schedule; readonly problem: WorldProblem }
   | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
 
-export interface Tally {
+export interface RunCounts {
   runs: number;
   random: number;
   steps: number;
@@ -38,7 +38,7 @@ export interface Tally {
   found: Finding | null;
 }
 
-export const emptyTally = (): Tally => ({
+export const emptyCounts = (): RunCounts => ({
   runs: 0,
   random: 0,
   steps: 0,
@@ -61,36 +61,39 @@ const increase = (counts: Map<string, number>, key: string, by: number): void =>
   void counts.set(key, (counts.get(key) ?? 0) + by);
 
 /** A restart counts only with a disk, from which a host may recover by synchronous calls alone. */
-const isBusy = ({ run, stage }: Played): boolean => {
+const isBusy = ({ run, stage }: RunResult): boolean => {
   const started = stage.hosts.filter(({ hasStarted }) => hasStarted);
-  const starts = started.reduce((sum, { lives, disk }) => sum + (disk === null ? lives : 1), 0);
+  const starts = started.reduce(
+    (sum, { incarnations, disk }) => sum + (disk === null ? incarnations : 1),
+    0,
+  );
   return run.steps > starts;
 };
 
-export const addRun = (tally: Tally, played: Played): void => {
-  const { run, stage } = played;
-  tally.runs++;
-  tally.steps += run.steps;
-  tally.time += run.now;
-  if (isBusy(played)) tally.busy++;
-  tally.responses += stage.history.telling;
+export const addRun = (totals: RunCounts, result: RunResult): void => {
+  const { run, stage } = result;
+  totals.runs++;
+  totals.steps += run.steps;
+  totals.time += run.now;
+  if (isBusy(result)) totals.busy++;
+  totals.responses += stage.history.telling;
   const { verdict, lines = 0, rules = [] } = stage.logs.result ?? {};
-  if (verdict === "yes") tally.exercising++;
-  tally.lines += lines;
-  for (const { rule, times } of rules) increase(tally.rules, rule, times);
-  for (const name of stage.properties.met) increase(tally.met, name, 1);
-  for (const [fault, times] of faultsOf(run).budgets.used) increase(tally.faults, fault, times);
+  if (verdict === "yes") totals.exercising++;
+  totals.lines += lines;
+  for (const { rule, times } of rules) increase(totals.rules, rule, times);
+  for (const name of stage.properties.met) increase(totals.met, name, 1);
+  for (const [fault, times] of faultsOf(run).budgets.used) increase(totals.faults, fault, times);
   for (const { name, hasStarted, hasFinished } of stage.hosts) {
-    if (hasStarted) tally.started.add(name);
-    if (hasFinished) tally.finished.add(name);
+    if (hasStarted) totals.started.add(name);
+    if (hasFinished) totals.finished.add(name);
   }
   for (const [text, stack] of run.warnings)
-    if (!tally.warnings.has(text)) tally.warnings.set(text, placeOf(stack));
-  for (const text of run.assumptions) tally.assumptions.add(text);
-  tally.found ??= findingOf(played);
+    if (!totals.warnings.has(text)) totals.warnings.set(text, placeOf(stack));
+  for (const text of run.assumptions) totals.assumptions.add(text);
+  totals.found ??= findingOf(result);
 };
 
-export const addTally = (tally: Tally, more: Tally): void => {
+export const addCounts = (totals: RunCounts, more: RunCounts): void => {
   for (const key of [
     "runs",
     "random",
@@ -101,25 +104,25 @@ export const addTally = (tally: Tally, more: Tally): void => {
     "exercising",
     "lines",
   ] as const)
-    tally[key] += more[key];
+    totals[key] += more[key];
   for (const key of ["met", "faults", "rules"] as const)
-    for (const [name, count] of more[key]) increase(tally[key], name, count);
+    for (const [name, count] of more[key]) increase(totals[key], name, count);
   for (const key of ["started", "finished", "assumptions"] as const)
-    for (const name of more[key]) tally[key].add(name);
+    for (const name of more[key]) totals[key].add(name);
   for (const [text, place] of more.warnings)
-    tally.warnings.set(text, tally.warnings.get(text) ?? place);
-  tally.found ??= more.found;
+    totals.warnings.set(text, totals.warnings.get(text) ?? place);
+  totals.found ??= more.found;
 };
 
-export const scheduleIn = ({ run }: Played): Schedule => ({
+export const scheduleIn = ({ run }: RunResult): Schedule => ({
   seed: run.seed,
   deviations: run.choices.taken,
 });
 
-export const findingOf = (played: Played): Finding | null => {
-  const { run, stage, property, history } = played;
-  if (run.problem !== null) return problemIn(scheduleIn(played), run.problem);
-  if (property !== null) return { kind: "violation", schedule: scheduleIn(played), property };
+export const findingOf = (result: RunResult): Finding | null => {
+  const { run, stage, property, history } = result;
+  if (run.problem !== null) return problemIn(scheduleIn(result), run.problem);
+  if (property !== null) return { kind: "violation", schedule: scheduleIn(result), property };
   if (stage.logs.result?.verdict === "unknown") return { kind: "stop", stopped: "logs" };
   return history?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };

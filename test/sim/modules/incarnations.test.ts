@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { type Host, simulate, world, type WorldBuilder } from "../../../checks/sim.ts";
-import { calmReport, inHost } from "../../support/worlds.ts";
+import { faultFreeReport, inHost } from "../../support/worlds.ts";
 import { entryOf, evaluated, project, resultOf } from "./project.ts";
 
 const play = async (setup: (w: WorldBuilder) => void): Promise<void> => {
@@ -98,7 +98,7 @@ test("the clocks of process and os follow virtual time", async () => {
 
 test("process.exit calls its listeners and ends the life", async () => {
   const seen: unknown[] = [];
-  const { problem, reason } = await calmReport((host) => {
+  const { problem, reason } = await faultFreeReport((host) => {
     host.onCrash(() => seen.push("ended"));
     process.on("exit", (code) => seen.push(code));
     setTimeout(() => seen.push("timer"), 1);
@@ -171,7 +171,7 @@ test("a package reads its own real files, once the life has loaded it", async ()
 });
 
 test("what a host writes to its output is noted in the trace", async () => {
-  const report = await calmReport(() => {
+  const report = await faultFreeReport(() => {
     process.stdout.write(`${6 * 7} is the answer\n`);
     throw new Error("show the trace");
   });
