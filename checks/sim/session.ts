@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { patchClocks } from "./builtins/clock.ts";
 import { patchConsole } from "./builtins/console.ts";
 import { patchCrypto } from "./builtins/crypto.ts";
-import { patchBlob, patchEngine } from "./builtins/engine.ts";
+import { patchEngine } from "./builtins/engine.ts";
 import { patchMessageChannel } from "./builtins/message-channel.ts";
 import { patchPerformance } from "./builtins/performance.ts";
 import { patchRandomness } from "./builtins/random.ts";
@@ -55,8 +55,7 @@ const install = (): void => {
   syncBuiltinESMExports();
 };
 
-// Replaces the globals that read a clock, draw random numbers or call back from outside.
-
+/** Replaces the globals that read a clock, draw random numbers or call back from outside. */
 const patchGlobals = (patches: Patches): void => {
   patchTimers(patches);
   patchClocks(patches);
@@ -65,7 +64,6 @@ const patchGlobals = (patches: Patches): void => {
   patchCrypto(patches);
   patchSubtle(patches);
   patchZlib(patches);
-  patchBlob(patches);
   patchMessageChannel(patches);
   patchEngine(patches);
   patchConsole(patches);
@@ -85,14 +83,11 @@ const loadOutsideOfHosts = (patches: Patches): void => {
   }
 };
 
-// Replaces the globals that reach the network.
-
+/** Replaces the globals that reach the network. */
 const patchNetwork = (patches: Patches): void => {
   patches.method(globalThis, "fetch", fetchIn);
   const real = globalThis.BroadcastChannel;
-  // Setting the property first lets `restore` remove the getter.
-  patches.set(globalThis, "BroadcastChannel", real);
-  Object.defineProperty(globalThis, "BroadcastChannel", {
+  patches.accessor(globalThis, "BroadcastChannel", {
     get: () => (currentIncarnation() === null ? real : BroadcastChannel),
   });
 };

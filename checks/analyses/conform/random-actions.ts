@@ -26,7 +26,7 @@ import {
   hasDiverged,
   roughDifferenceIn,
   type RandomRun,
-  type RunResult,
+  type RandomRunResult,
 } from "./random-run.ts";
 import { emptyMemos } from "./sources.ts";
 
@@ -143,7 +143,7 @@ const played = (
   { nodes }: Instance,
   { muted, choices, ...start }: Schedule,
   overlaps: boolean,
-): RunResult<Schedule> => {
+): RandomRunResult<Schedule> => {
   const { cores } = run;
   const taken: Choice[] = [];
   const checkpoints: Checkpoint[] = [];

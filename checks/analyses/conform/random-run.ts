@@ -9,12 +9,12 @@ import { noEvents } from "./test-case-runner.ts";
 export interface RandomRun<T> {
   /** Generates a run of at most `steps` steps. */
   readonly valueOf: (steps: number) => fc.Arbitrary<T>;
-  readonly play: (value: T) => RunResult<T>;
+  readonly play: (value: T) => RandomRunResult<T>;
   /** Shrinks a failing run and reports its difference; null if the failure does not reproduce. */
   readonly explain: (value: T) => Promise<Difference | null>;
 }
 
-export interface RunResult<T> {
+export interface RandomRunResult<T> {
   readonly cores: Cores;
   /**
    * The random choices that had an effect, up to where the implementation diverged from the model.

@@ -7,7 +7,7 @@ import { Pacer } from "../../base/pacer.ts";
 import type { Host } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Implementation, Simulated } from "./implementation.ts";
-import { hasDiverged, type RandomRun, type RunResult } from "./random-run.ts";
+import { hasDiverged, type RandomRun, type RandomRunResult } from "./random-run.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import { randomActions } from "./random-actions.ts";
 import { randomRounds } from "./random-rounds.ts";
@@ -47,7 +47,7 @@ class Runs<T> {
   readonly #pacer: Pacer;
   readonly #nodes = new Set<string>();
   /** The smallest failing run so far. */
-  #best: RunResult<T> | null = null;
+  #best: RandomRunResult<T> | null = null;
   /** An error thrown by the model or the simulator, as opposed to the implementation. */
   #modelError: Error | null = null;
   #pairs = 0;
@@ -90,7 +90,10 @@ class Runs<T> {
   }
 
   /** Runs fast-check on generated values or, given `examples`, shrinks those examples. */
-  async #check(parameters: fc.Parameters<[T]>, played: (run: RunResult<T>) => void = () => {}) {
+  async #check(
+    parameters: fc.Parameters<[T]>,
+    played: (run: RandomRunResult<T>) => void = () => {},
+  ) {
     const property = fc.asyncProperty(
       this.#randomRun.valueOf(this.#options.steps),
       async (value) => {
@@ -111,8 +114,8 @@ class Runs<T> {
    * Executes a run and saves any exception, which fast-check would otherwise treat as a failing
    * test.
    */
-  async #play(value: T): Promise<RunResult<T> | null> {
-    const play = (): RunResult<T> => this.#randomRun.play(value);
+  async #play(value: T): Promise<RandomRunResult<T> | null> {
+    const play = (): RandomRunResult<T> => this.#randomRun.play(value);
     try {
       return this.#simulation === null ? play() : await this.#simulation.resolve(play, hasDiverged);
     } catch (error) {
@@ -121,7 +124,7 @@ class Runs<T> {
     }
   }
 
-  #count({ cores }: RunResult<T>): void {
+  #count({ cores }: RandomRunResult<T>): void {
     this.#done++;
     this.#pairs += cores.pairs;
     for (const one of cores.interrupted) this.#simulation?.counts.add(...one);

@@ -7,7 +7,7 @@ import { createJiti, type Jiti } from "jiti";
 import { builtFile, moduleFile, shownPath } from "../../base/host/paths.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
 import type { SourceFile, ModuleSources } from "../../io/modules/source-digest.ts";
-import type { Node } from "../../sim/modules/babel.ts";
+import type { AstNode } from "../../sim/modules/babel.ts";
 
 /** Says where a model may read an input that its sources lack; null if nowhere. */
 export const findUnknownInput = (sources: ModuleSources): string | null =>
@@ -130,11 +130,13 @@ const usesIn = (file: string, text: string): readonly Use[] | null => {
   const plugin = () => ({
     visitor: {},
     // The other plugins replace imports, so these are read first.
-    pre: ({ path }: Node) => path.traverse(importVisitor(uses)),
+    pre: ({ path }: AstNode) => path.traverse(importVisitor(uses)),
     // They also remove types, whose names would look like globals.
-    post: ({ path }: Node) => {
+    post: ({ path }: AstNode) => {
       path.scope.crawl();
-      path.traverse({ ReferencedIdentifier: (name: Node) => void uses.push(...usesOfName(name)) });
+      path.traverse({
+        ReferencedIdentifier: (name: AstNode) => void uses.push(...usesOfName(name)),
+      });
       isParsed = true;
     },
   });
@@ -145,34 +147,34 @@ const usesIn = (file: string, text: string): readonly Use[] | null => {
 };
 
 const importVisitor = (uses: Use[]) => ({
-  "ImportDeclaration|ExportNamedDeclaration|ExportAllDeclaration": ({ node }: Node) => {
+  "ImportDeclaration|ExportNamedDeclaration|ExportAllDeclaration": ({ node }: AstNode) => {
     if (!node.source || !isValue(node)) return;
-    const parts: readonly Node[] = node.specifiers ?? [{}];
+    const parts: readonly AstNode[] = node.specifiers ?? [{}];
     const names = parts.filter(isValue).map((part) => {
       const named = part.type === "ExportSpecifier" ? part.local : part.imported;
       return named?.name ?? "*";
     });
     if (names.length > 0 || parts.length === 0) uses.push(importOf(node.source, node, names));
   },
-  CallExpression: ({ node }: Node) => {
+  CallExpression: ({ node }: AstNode) => {
     if (node.callee.type === "Import") uses.push(importOf(node.arguments[0], node));
   },
-  TSExternalModuleReference: ({ node }: Node) => void uses.push(importOf(node.expression, node)),
-  MetaProperty: ({ node }: Node) => {
+  TSExternalModuleReference: ({ node }: AstNode) => void uses.push(importOf(node.expression, node)),
+  MetaProperty: ({ node }: AstNode) => {
     if (node.meta.name === "import")
       uses.push({ line: lineOf(node), impurity: "uses import.meta" });
   },
 });
 
-const isValue = ({ importKind, exportKind }: Node): boolean =>
+const isValue = ({ importKind, exportKind }: AstNode): boolean =>
   (importKind ?? exportKind) !== "type";
 
-const importOf = (source: Node | undefined, place: Node, names = ["*"]): Use =>
+const importOf = (source: AstNode | undefined, place: AstNode, names = ["*"]): Use =>
   source?.type === "StringLiteral"
     ? { line: lineOf(place), specifier: source.value, names }
     : { line: lineOf(place), impurity: "imports a computed name" };
 
-const usesOfName = ({ node, parent, key, scope }: Node): readonly Use[] => {
+const usesOfName = ({ node, parent, key, scope }: AstNode): readonly Use[] => {
   const { name } = node;
   // Names without a position come from the compiler.
   if (!node.loc || scope.getBinding(name) !== undefined) return [];
@@ -188,4 +190,4 @@ const usesOfName = ({ node, parent, key, scope }: Node): readonly Use[] => {
   return isHarmless ? [] : [{ line: lineOf(node), impurity: `uses ${member ?? name}` }];
 };
 
-const lineOf = (node: Node): number => node.loc.start.line;
+const lineOf = (node: AstNode): number => node.loc.start.line;

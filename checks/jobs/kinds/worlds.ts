@@ -4,8 +4,8 @@ import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import { stampSources } from "../../io/modules/module-imports.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { emptyCounts, type RunCounts } from "../../sim/search/counts.ts";
-import { type AfterRun, Searcher } from "../../sim/search/searcher.ts";
-import { type JobRunner, simulateWith } from "../../sim/search/simulate.ts";
+import { type AfterRun, WorldSearcher } from "../../sim/search/searcher.ts";
+import { type JobRunner, simulateWorldWith } from "../../sim/search/simulate.ts";
 import { inSession } from "../../sim/session.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import { type JobKind, type JobOf, nameOfModule } from "../job.ts";
@@ -16,9 +16,9 @@ export const worlds: JobKind<JobOf<"world">, readonly RunCounts[]> = {
   isRepeatable: true,
   load: async ({ model, exported, settings, digest, stamps }) => {
     const { world } = await quietly(() => loadWorld(model, exported));
-    const searcher = await new Promise<Searcher>((resolve, reject) => {
+    const searcher = await new Promise<WorldSearcher>((resolve, reject) => {
       const untilExit = async (): Promise<never> => {
-        resolve(await Searcher.start(world, settings));
+        resolve(await WorldSearcher.start(world, settings));
         return new Promise(() => {});
       };
       inSession(untilExit, settings.stepTimeout).catch(reject);
@@ -38,7 +38,11 @@ export const worlds: JobKind<JobOf<"world">, readonly RunCounts[]> = {
   isLasting: (counts) => counts.every(({ found }) => found === null || found.kind === "violation"),
 };
 
-const runParts = async (searcher: Searcher, parts: JobOf<"world">["jobs"], afterRun: AfterRun) => {
+const runParts = async (
+  searcher: WorldSearcher,
+  parts: JobOf<"world">["jobs"],
+  afterRun: AfterRun,
+) => {
   const counts: RunCounts[] = [];
   for (const part of parts) {
     counts.push(await searcher.run(part, afterRun));
@@ -51,7 +55,7 @@ const runParts = async (searcher: Searcher, parts: JobOf<"world">["jobs"], after
  * Identifies the world that a process searches, by its fault-free run. A worker's differs if the
  * world depends on its process.
  */
-const fingerprintOf = ({ baseline, singles, subject, totals }: Searcher): string =>
+const fingerprintOf = ({ baseline, singles, subject, totals }: WorldSearcher): string =>
   JSON.stringify([baseline.run.digest, singles, subject.menus, totals.found === null]);
 
 /** Differs between two processes of one machine if a source file was saved meanwhile. */
@@ -91,5 +95,5 @@ export const simulateWorldOn = (
     });
     for await (const counts of groups) yield* counts;
   };
-  return simulateWith(runner, world, options);
+  return simulateWorldWith(runner, world, options);
 };

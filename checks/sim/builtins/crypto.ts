@@ -1,11 +1,11 @@
 /** The asynchronous functions of `node:crypto`, and those that draw from OpenSSL's own generator. */
 import crypto, { type KeyObject } from "node:crypto";
 import { within } from "../kernel/context.ts";
-import type { Patches } from "../kernel/patch.ts";
+import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { deliver } from "./deliver.ts";
 import { validateCallback } from "./errors.ts";
-import { bytesOf } from "./random.ts";
+import { seededBytes } from "./random.ts";
 
 type Done = (error: unknown, result?: unknown) => void;
 type Compute = (incarnation: Incarnation, ...args: unknown[]) => unknown;
@@ -51,7 +51,7 @@ const callingBack =
   };
 
 const outside = (name: string): Compute => {
-  const real: (...args: unknown[]) => unknown = Reflect.get(crypto, name);
+  const real: Real = Reflect.get(crypto, name);
   return (_, ...args) => within(null, () => real(...args));
 };
 
@@ -105,7 +105,7 @@ const patchKeys = (patches: Patches): void => {
   const generate = outside("generateKeySync");
   const secretKey: Compute = (incarnation, ...args) =>
     crypto.createSecretKey(
-      bytesOf(incarnation, (generate(incarnation, ...args) as KeyObject).symmetricKeySize!),
+      seededBytes(incarnation, (generate(incarnation, ...args) as KeyObject).symmetricKeySize!),
     );
   patches.method(crypto, "generateKeySync", secretKey);
   patches.method(crypto, "generateKey", callingBack("generateKey", secretKey));

@@ -1,4 +1,4 @@
-/** The parts of V8 that answer from other threads, or depend on the garbage collector. */
+/** The parts of V8 and Node that answer from other threads, or depend on the garbage collector. */
 import { Blob } from "node:buffer";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
@@ -11,6 +11,7 @@ export const patchEngine = (patches: Patches): void => {
   patchWebAssembly(patches);
   patchAtomics(patches);
   patchWeakReferences(patches);
+  patches.method(Blob.prototype, "stream", stream);
 };
 
 const patchWebAssembly = (patches: Patches): void => {
@@ -62,9 +63,10 @@ const patchWeakReferences = (patches: Patches): void => {
   patches.set(globalThis, "WeakRef", weakRef);
 };
 
-// Streams of blobs. Those of Node 22 and later read each chunk in a real immediate.
-
-/** A blob in memory gives its whole contents without leaving the step. */
+/**
+ * Streams of blobs read each chunk in a real immediate, from Node 22 on. But a blob in memory gives
+ * its whole contents without leaving the step.
+ */
 function stream(this: Blob): ReadableStream<Uint8Array> {
   return new ReadableStream({
     type: "bytes",
@@ -76,6 +78,3 @@ function stream(this: Blob): ReadableStream<Uint8Array> {
     },
   });
 }
-
-export const patchBlob = (patches: Patches): void =>
-  patches.method(Blob.prototype, "stream", stream);

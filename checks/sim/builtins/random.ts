@@ -1,6 +1,6 @@
 /**
- * Seeded randomness. Each incarnation has its own generator. The real functions are still called where
- * they validate arguments; their result is then overwritten.
+ * Seeded randomness. Each incarnation has its own generator. The real functions are still called
+ * where they validate arguments; their result is then overwritten.
  */
 import crypto from "node:crypto";
 import { within } from "../kernel/context.ts";
@@ -30,11 +30,11 @@ const fill = <T extends Bytes>(
   return target;
 };
 
-export const bytesOf = (incarnation: Incarnation, size: number): Buffer =>
+export const seededBytes = (incarnation: Incarnation, size: number): Buffer =>
   fill(incarnation, Buffer.alloc(size));
 
 const uuidOf = (incarnation: Incarnation): string => {
-  const bytes = bytesOf(incarnation, 16);
+  const bytes = seededBytes(incarnation, 16);
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");

@@ -2,12 +2,11 @@
 import { webcrypto } from "node:crypto";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { startThread } from "../../base/host/threads.ts";
-import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { ADVICE, refuseUnseeded } from "./crypto.ts";
 import { promised } from "./deliver.ts";
-import { bytesOf } from "./random.ts";
+import { seededBytes } from "./random.ts";
 
 interface Rule {
   /** The position of the algorithm among the arguments. */
@@ -44,7 +43,7 @@ const seeded = (
   incarnation: Incarnation,
   { algorithm, extractable, usages }: webcrypto.CryptoKey,
 ): unknown => {
-  const bytes = bytesOf(incarnation, Math.ceil(Reflect.get(algorithm, "length") / 8));
+  const bytes = seededBytes(incarnation, Math.ceil(Reflect.get(algorithm, "length") / 8));
   return callSubtle("importKey", ["raw", bytes, algorithm, extractable, usages]);
 };
 
@@ -53,8 +52,7 @@ const compute = (incarnation: Incarnation, method: string, args: readonly unknow
     const result = callSubtle(method, args);
     return method === "generateKey" ? seeded(incarnation, result as webcrypto.CryptoKey) : result;
   } catch (error) {
-    if (error instanceof SubtleUnavailable)
-      incarnation.run.report(error.message, incarnation.machine.name, deepStack());
+    if (error instanceof SubtleUnavailable) incarnation.report(error.message);
     throw error;
   }
 };

@@ -197,8 +197,6 @@ async function* interval(
   }
 }
 
-// Routes every function that sets or clears a timer to virtual time.
-
 const start =
   (repeats: boolean) =>
   (incarnation: Incarnation, callback: Callback, delay: unknown, ...args: unknown[]): Timer => {
@@ -227,6 +225,7 @@ const clearing =
     else if (found.kind === kind) found.close();
   };
 
+/** Routes every function that sets or clears a timer to virtual time. */
 export const patchTimers = (patches: Patches): void => {
   for (const target of [globalThis, timers]) {
     // `promisify` finds the patched functions of `timers/promises` through the copied getters.

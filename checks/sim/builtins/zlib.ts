@@ -2,7 +2,7 @@
  * Asynchronous compression. All functions and streams of `node:zlib`, and `CompressionStream`, write
  * to a native handle, which has a synchronous twin of that method.
  */
-import type { Patches } from "../kernel/patch.ts";
+import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { binding } from "./binding.ts";
 import { deliver } from "./deliver.ts";
@@ -16,12 +16,7 @@ interface Handle {
   readonly writeSync: (...args: unknown[]) => void;
 }
 
-function init(
-  this: Handle,
-  _: Incarnation,
-  real: (...args: unknown[]) => unknown,
-  ...args: unknown[]
-) {
+function init(this: Handle, _: Incarnation, real: Real, ...args: unknown[]) {
   this[WRITTEN] = args.find((arg) => typeof arg === "function") as () => void;
   return real(...args);
 }

@@ -5,6 +5,7 @@ import { pathToFilename, validateFd } from "@jsonjoy.com/fs-core";
 import { invalidArgType, invalidArgValue } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { validateAbortSignal, validateInt32 } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import { modeToNumber } from "@jsonjoy.com/fs-node/lib/util.js";
+import { AbortError } from "../builtins/errors.ts";
 
 export type Encoding = BufferEncoding | "buffer" | null | undefined;
 
@@ -63,13 +64,8 @@ export const timeOf = (value: unknown): number => {
   return typeof value === "number" && value < 0 ? Date.now() : Math.round(seconds * 1e6) / 1e3;
 };
 
-export class AbortError extends Error {
-  readonly code = "ABORT_ERR";
-  override readonly name = "AbortError";
-}
-
 export const checkAborted = (signal: AbortSignal | undefined): void => {
-  if (signal?.aborted) throw new AbortError("The operation was aborted", { cause: signal.reason });
+  if (signal?.aborted) throw new AbortError(signal);
 };
 
 // The flags of `open`. They have the platform's values, as hosts get them from `node:constants`.

@@ -4,33 +4,34 @@
  */
 import { counted } from "../../base/text.ts";
 import { isPromise } from "../../base/values.ts";
-import type { Code } from "./errno.ts";
+import type { DiskErrorCode } from "./errno.ts";
 import type { System, Target } from "./system.ts";
 
-export interface Call<T = unknown> {
+export interface SystemCall<T = unknown> {
   /** The `syscall` of its errors. */
   readonly name: string;
   readonly target: Target;
   readonly dest?: string;
   /**
    * A host may crash before a call that `changes`, `creates` a name or `grows` a file, and the last
-   * two may find the disk full. A call that `closes` never fails: local file systems report no errors there.
+   * two may find the disk full. A call that `closes` never fails: local file systems report no
+   * errors there.
    */
   readonly effect: "reads" | "changes" | "creates" | "grows" | "closes";
   readonly perform: () => T;
   /** Runs in place of `perform` if an error is injected. By default the call has no effect. */
-  readonly performFailing?: (code: Code) => T;
+  readonly performFailing?: (code: DiskErrorCode) => T;
   /** For the trace: what follows the path, and what a successful call shows of its result. */
   readonly detail?: () => string;
   readonly shows?: (result: never) => string;
 }
 
 /** Yields calls, or promises of the user's to wait for, and is resumed with their results. */
-export type Steps<T = void> = Generator<Call | PromiseLike<unknown>, T, unknown>;
+export type Steps<T = void> = Generator<SystemCall | PromiseLike<unknown>, T, unknown>;
 
-export type Operation = (system: System, ...args: unknown[]) => Steps<unknown>;
+export type FsOperation = (system: System, ...args: unknown[]) => Steps<unknown>;
 
-export function* call<T>(request: Call<T>): Steps<T> {
+export function* call<T>(request: SystemCall<T>): Steps<T> {
   return (yield request) as T;
 }
 
@@ -39,11 +40,11 @@ export function* awaited<T>(value: T | Promise<T>): Steps<T> {
 }
 
 /** The result of some steps; null if they fail with one of these codes. */
-export function* unless<T>(codes: readonly Code[], steps: Steps<T>): Steps<T | null> {
+export function* unless<T>(codes: readonly DiskErrorCode[], steps: Steps<T>): Steps<T | null> {
   try {
     return yield* steps;
   } catch (error) {
-    if (codes.includes((error as { code: Code }).code)) return null;
+    if (codes.includes((error as { code: DiskErrorCode }).code)) return null;
     throw error;
   }
 }

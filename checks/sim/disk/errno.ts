@@ -1,6 +1,6 @@
 /** The failure of a system call, before the caller's names and paths make it an error of Node's. */
 
-export type Code =
+export type DiskErrorCode =
   | "EACCES"
   | "EBADF"
   | "EBUSY"
@@ -18,14 +18,14 @@ export type Code =
 
 /** Not an `Error`: failing calls are routine, and a stack trace costs more than the call. */
 export class Errno {
-  readonly code: Code;
+  readonly code: DiskErrorCode;
 
-  constructor(code: Code) {
+  constructor(code: DiskErrorCode) {
     this.code = code;
   }
 }
 
-export function fail(code: Code): never {
+export function fail(code: DiskErrorCode): never {
   // oxlint-disable-next-line only-throw-error
   throw new Errno(code);
 }

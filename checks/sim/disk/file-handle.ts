@@ -1,4 +1,4 @@
-/** The `FileHandle` of `node:fs/promises`. */
+/** The `FileHandle` of `node:fs/promises`, and file streams. */
 import { EventEmitter } from "node:events";
 import fs from "node:fs";
 import { createInterface, type Interface } from "node:readline";
@@ -6,7 +6,7 @@ import type { Readable, Writable } from "node:stream";
 import { getHandleReadArgs, getHandleWriteArgs } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
 import { optionsOf } from "./arguments.ts";
 import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
-import type { Operation, Steps } from "./call.ts";
+import type { FsOperation, Steps } from "./call.ts";
 import {
   appendIterable,
   close,
@@ -193,7 +193,7 @@ export class FileHandle extends EventEmitter {
     if (--this.#busy === 0) this.#onIdle?.();
   }
 
-  #run(syscall: string, operation: Operation, ...args: unknown[]): Promise<unknown> {
+  #run(syscall: string, operation: FsOperation, ...args: unknown[]): Promise<unknown> {
     if (this.#fd === -1)
       return Promise.reject(Object.assign(new Error("file closed"), { code: "EBADF", syscall }));
     return this.#runner.promise(this.#counted(operation(this.#runner.system, this.#fd, ...args)));
@@ -209,21 +209,21 @@ export class FileHandle extends EventEmitter {
   }
 }
 
-const readCounting: Operation = function* (system, fd, into, ...rest) {
+const readCounting: FsOperation = function* (system, fd, into, ...rest) {
   const args = getHandleReadArgs(into, ...rest);
   return bare({ bytesRead: yield* read(system, fd, args), buffer: args.buffer });
 };
 
-const writeCounting: Operation = function* (system, fd, buffer, ...rest) {
+const writeCounting: FsOperation = function* (system, fd, buffer, ...rest) {
   const args = getHandleWriteArgs(buffer, ...rest);
   return bare({ bytesWritten: args === null ? 0 : yield* write(system, fd, args), buffer });
 };
 
-const readvCounting: Operation = function* (system, fd, buffers, position) {
+const readvCounting: FsOperation = function* (system, fd, buffers, position) {
   return bare({ bytesRead: yield* readv(system, fd, buffers, position), buffers });
 };
 
-const writevCounting: Operation = function* (system, fd, buffers, position) {
+const writevCounting: FsOperation = function* (system, fd, buffers, position) {
   return bare({ bytesWritten: yield* writev(system, fd, buffers, position), buffers });
 };
 

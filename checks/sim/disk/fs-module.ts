@@ -1,4 +1,4 @@
-/** `node:fs` and `node:fs/promises` for one incarnation. Libraries patch them, so each incarnation has its own. */
+/** `node:fs` and `node:fs/promises` for each incarnation anew, since libraries patch them. */
 import { promisify } from "node:util";
 import { validateFunction } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import {
@@ -10,7 +10,7 @@ import {
 import type { Incarnation } from "../kernel/run.ts";
 import { CONSTANTS, type Options } from "./arguments.ts";
 import * as attributes from "./attribute-operations.ts";
-import { type Operation, unless } from "./call.ts";
+import { type FsOperation, unless } from "./call.ts";
 import { copyFile, cp } from "./copy-operations.ts";
 import { FileHandle, type Streams, streamsOn } from "./file-handle.ts";
 import * as files from "./file-operations.ts";
@@ -25,7 +25,7 @@ type Fn = (...args: unknown[]) => unknown;
 type Exports = Record<string, unknown>;
 
 /** The operations that exist in all three forms. */
-const ON_PATHS: Readonly<Record<string, Operation>> = {
+const ON_PATHS: Readonly<Record<string, FsOperation>> = {
   access: attributes.access,
   appendFile: files.appendFile,
   chmod: attributes.chmod,
@@ -55,7 +55,7 @@ const ON_PATHS: Readonly<Record<string, Operation>> = {
 };
 
 /** The operations whose promise forms are methods of `FileHandle`. */
-const ON_DESCRIPTORS: Readonly<Record<string, Operation>> = {
+const ON_DESCRIPTORS: Readonly<Record<string, FsOperation>> = {
   close: files.close,
   fchmod: attributes.fchmod,
   fchown: attributes.fchown,
@@ -70,19 +70,19 @@ const ON_DESCRIPTORS: Readonly<Record<string, Operation>> = {
 
 /** Only the synchronous forms of `stat` can return nothing for a missing file. */
 const tolerant =
-  (stat: Operation): Operation =>
+  (stat: FsOperation): FsOperation =>
   (system, path, options) => {
     const isTolerant = (options as Options | null | undefined)?.["throwIfNoEntry"] === false;
     return isTolerant ? orUndefined(stat(system, path, options)) : stat(system, path, options);
   };
 
-function* orUndefined(steps: ReturnType<Operation>): ReturnType<Operation> {
+function* orUndefined(steps: ReturnType<FsOperation>): ReturnType<FsOperation> {
   return (yield* unless(["ENOENT", "ENOTDIR"], steps)) ?? undefined;
 }
 
 const CALLBACK_FORMS = Object.entries({ ...ON_PATHS, ...ON_DESCRIPTORS });
 
-const SYNC_FORMS = Object.entries<Operation>({
+const SYNC_FORMS = Object.entries<FsOperation>({
   ...ON_PATHS,
   ...ON_DESCRIPTORS,
   exists: attributes.exists,
@@ -96,7 +96,7 @@ const SYNC_FORMS = Object.entries<Operation>({
   },
 }).map(([name, operation]) => [`${name}Sync`, operation] as const);
 
-const PROMISE_FORMS = Object.entries<Operation>({
+const PROMISE_FORMS = Object.entries<FsOperation>({
   ...ON_PATHS,
   appendFile: files.appendIterable,
   realpath: names.nativeRealpath,
@@ -126,10 +126,10 @@ export const fsPromises = (incarnation: Incarnation, readsThrough: ReadsThrough)
 const create = (runner: Runner): Streams => {
   const exports: Exports = { constants: CONSTANTS, Dir, Dirent, Stats };
   const syncForm =
-    (operation: Operation): Fn =>
+    (operation: FsOperation): Fn =>
     (...args) =>
       runner.sync(operation(runner.system, ...args));
-  const openDirectory: Operation = (_, path, options) => opendir(runner, path, options);
+  const openDirectory: FsOperation = (_, path, options) => opendir(runner, path, options);
   for (const [name, operation] of SYNC_FORMS) exports[name] = syncForm(operation);
   for (const [name, operation] of CALLBACK_FORMS) exports[name] = callbackForm(runner, operation);
   exports["opendirSync"] = syncForm(openDirectory);
@@ -146,7 +146,7 @@ const create = (runner: Runner): Streams => {
 };
 
 const callbackForm =
-  (runner: Runner, operation: Operation): Fn =>
+  (runner: Runner, operation: FsOperation): Fn =>
   (...args) => {
     const [given, callback] = splitCallback(args);
     runner.start(operation(runner.system, ...given), (error, value) =>
@@ -167,10 +167,10 @@ const rethrow: Done = (error) => {
 const irregularCallbackForms = (runner: Runner): Exports => {
   const { system } = runner;
   /** These callbacks get a number of bytes and the caller's data, also after an error. */
-  const transfer = (steps: ReturnType<Operation>, data: unknown, callback: Function): void =>
+  const transfer = (steps: ReturnType<FsOperation>, data: unknown, callback: Function): void =>
     runner.start(steps, (error, count = 0) => callback(error, count, data));
   const vector =
-    (operation: Operation): Fn =>
+    (operation: FsOperation): Fn =>
     (...args) => {
       const [given, callback] = splitCallback(args);
       transfer(operation(system, ...given), given[1], callback);

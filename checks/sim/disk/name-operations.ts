@@ -1,4 +1,4 @@
-/** The functions of `node:fs` that create, list and remove names. */
+/** The functions of `node:fs` that create, list and remove names, and the `Dir` of `opendir`. */
 import { posix } from "node:path";
 import { createEisdirError } from "@jsonjoy.com/fs-core";
 import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
@@ -139,8 +139,6 @@ const resolving = (isNative: boolean) =>
 
 export const realpath = resolving(false);
 export const nativeRealpath = resolving(true);
-
-// `opendir`, and the `Dir` that it returns.
 
 export function* opendir(runner: Runner, file: unknown, given?: unknown): Steps<Dir> {
   const [path, options] = [pathOf(file), optionsOf(given)];

@@ -3,14 +3,14 @@ import { AsyncResource } from "node:async_hooks";
 import { createError } from "@jsonjoy.com/fs-core";
 import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { withoutStackTraces } from "../../base/errors.ts";
+import { AbortError } from "../builtins/errors.ts";
 import type { ChoicePoint } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
 import { hold, Killed } from "../kernel/lifecycle.ts";
 import { Refusal, type Task, TICK } from "../kernel/run.ts";
-import { AbortError } from "./arguments.ts";
-import type { Call, Steps } from "./call.ts";
-import { type Code, Errno, fail } from "./errno.ts";
+import type { SystemCall, Steps } from "./call.ts";
+import { type DiskErrorCode, Errno, fail } from "./errno.ts";
 import type { System } from "./system.ts";
 
 type Result = { readonly error: unknown } | { readonly value: unknown };
@@ -57,14 +57,14 @@ export class Runner {
     return run.latency((this.#point ??= run.jitterPoint(`disk ${machine.name}`)));
   }
 
-  faultIn({ effect, target }: Call): DiskFault | null {
+  faultIn({ effect, target }: SystemCall): DiskFault | null {
     const { run, machine } = this.system.incarnation;
     const isSpared = effect === "closes" || (effect === "reads" && this.system.isReal(target));
     return isSpared ? null : faultsOf(run).disk(machine);
   }
 
   /** @param toError builds the error of a call that fails. */
-  perform(call: Call, fault: DiskFault | null, toError = errorOf): Result {
+  perform(call: SystemCall, fault: DiskFault | null, toError = errorOf): Result {
     try {
       if (fault === null || "delay" in fault) return { value: call.perform() };
       const code = this.#needsSpace(call) ? fault.code : "EIO";
@@ -77,17 +77,17 @@ export class Runner {
   }
 
   /** Must be called before the call is performed, while its descriptor is open. */
-  labelOf({ name, target, dest, detail }: Call): string {
+  labelOf({ name, target, dest, detail }: SystemCall): string {
     const path = this.system.pathOf(target) + (dest === undefined ? "" : ` to ${dest}`);
     return `${name} ${path}${detail === undefined ? "" : ` ${detail()}`}`;
   }
 
-  #needsSpace({ effect, target, dest }: Call): boolean {
+  #needsSpace({ effect, target, dest }: SystemCall): boolean {
     if (effect !== "creates") return effect === "grows";
     return !this.system.volume.exists(dest ?? String(target));
   }
 
-  #performSync(call: Call): Result {
+  #performSync(call: SystemCall): Result {
     const { incarnation } = this.system;
     const { run, machine } = incarnation;
     const isReadOnly = call.effect === "reads" || call.effect === "closes";
@@ -130,7 +130,7 @@ class Request extends AsyncResource implements Task {
   readonly #runner: Runner;
   readonly #steps: Steps<unknown>;
   readonly #done: Done;
-  #call: Call | null = null;
+  #call: SystemCall | null = null;
   #fault: DiskFault | null = null;
   /** In a traced run, the latest call with its result, and the place of the user's call. */
   #label = "disk call";
@@ -211,7 +211,7 @@ class Request extends AsyncResource implements Task {
   }
 }
 
-const errorOf = (code: Code, { name, target, dest }: Call): Error =>
+const errorOf = (code: DiskErrorCode, { name, target, dest }: SystemCall): Error =>
   createError(code, name, typeof target === "string" ? target : "", dest);
 
 /** As in Node, where the error of an asynchronous call is made outside of all user code. */
@@ -221,9 +221,9 @@ const errorWithoutStack: typeof errorOf = (code, call) =>
 const resume = <T>(steps: Steps<T>, result: Result): ReturnType<Steps<T>["next"]> =>
   "error" in result ? steps.throw(result.error) : steps.next(result.value);
 
-const resultText = ({ shows }: Call, result: Result): string =>
+const resultText = ({ shows }: SystemCall, result: Result): string =>
   "error" in result
-    ? (result.error as { code: Code }).code
+    ? (result.error as { code: DiskErrorCode }).code
     : (shows?.(result.value as never) ?? "");
 
 const withResult = (label: string, result: string): string =>

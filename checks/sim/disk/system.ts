@@ -21,7 +21,7 @@ import { Errno, fail, orNull } from "./errno.ts";
 import { File } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
 import type { RealFiles } from "./real-files.ts";
-import { type Place, Volume } from "./volume.ts";
+import { type PathPlace, Volume } from "./volume.ts";
 
 /** A path or a file descriptor. */
 export type Target = string | number;
@@ -276,7 +276,7 @@ export class System {
   }
 
   /** An `ENOENT` for a path that the host can read would be a false alarm. */
-  #placeToChange(path: string, followsLast = false): Place {
+  #placeToChange(path: string, followsLast = false): PathPlace {
     if (this.isReal(path)) this.#refuseChange(path);
     try {
       return this.volume.locate(path, followsLast, true);
@@ -293,18 +293,18 @@ export class System {
     );
   }
 
-  #vacancy(path: string, isForDirectory: boolean): Place {
+  #vacancy(path: string, isForDirectory: boolean): PathPlace {
     const place = this.#placeToChange(path);
     if (place.inode !== undefined) fail("EEXIST");
     if (place.hasSlash && !isForDirectory) fail("ENOENT");
     return place;
   }
 
-  #addDirectory(place: Place, mode: number): void {
+  #addDirectory(place: PathPlace, mode: number): void {
     this.#add(place, new Directory(this.volume.nextIno(), mode & 0o1777 & ~UMASK, this.#now()));
   }
 
-  #add({ directory, name }: Place, inode: Inode): void {
+  #add({ directory, name }: PathPlace, inode: Inode): void {
     this.volume.edit([[directory, name, inode]], this.#now());
   }
 

@@ -1,4 +1,4 @@
-/** A simulated disk: a tree of inodes, and the resolution of paths as on Linux. */
+/** A simulated disk: a tree of inodes, the resolution of paths as on Linux, and power loss. */
 import { counted } from "../../base/text.ts";
 import { EPOCH, type Run, type Storage } from "../kernel/run.ts";
 import { Directory, type Edit } from "./directory.ts";
@@ -68,7 +68,7 @@ const sizeOf = ({ size }: File): string =>
 
 const choicesByPath = (): Map<string, number> => new Map();
 
-/** A choice point keeps its first menu, so each further choice about a path needs a choice point of its own. */
+/** A choice point keeps its first menu, so each further choice about a path needs its own. */
 const choose = (run: Run, path: string, alternatives: readonly Fate[]): Fate => {
   const counts = run.extension(choicesByPath);
   const count = (counts.get(path) ?? 0) + 1;
@@ -81,7 +81,7 @@ const MAX_SYMLINKS = 40;
 const MAX_NAME_BYTES = 255;
 
 /** The last component of a path, in the directory that the others lead to. */
-export interface Place {
+export interface PathPlace {
   readonly directory: Directory;
   /** Empty for the root. */
   readonly name: string;
@@ -145,7 +145,9 @@ export class Volume implements Disk, Storage {
     return inode;
   }
 
-  /** The inode of a path. Relative paths start at the root, which is every host's working directory. */
+  /**
+   * The inode of a path. Relative paths start at the root, which is every host's working directory.
+   */
   find(path: string, followsLast = true): Inode {
     const { inode, hasSlash } = this.locate(path, followsLast || path.endsWith("/"));
     if (inode === undefined) fail("ENOENT");
@@ -157,7 +159,7 @@ export class Volume implements Disk, Storage {
    * @param followsLast whether a symbolic link in the last component leads on to its target.
    * @param stopsAtSlash whether it does not after a final slash, as when a file is to be created.
    */
-  locate(path: string, followsLast = false, stopsAtSlash = false): Place {
+  locate(path: string, followsLast = false, stopsAtSlash = false): PathPlace {
     if (path === "") fail("ENOENT");
     const ahead = componentsOf(path);
     let hasSlash = path.endsWith("/");

@@ -52,8 +52,7 @@ export const audit = (run: Run): (() => void) => {
     if (incarnation?.run !== run || INERT.has(type) || resource instanceof AsyncResource) return;
     if (type !== "PROMISE") suspects.set(id, { type, resource, incarnation, stack: deepStack() });
     // A module that is already loaded is imported without any I/O, so only the stack shows it.
-    else if (run.log !== null && isImporting())
-      run.report(REAL_IMPORT, incarnation.machine.name, deepStack());
+    else if (run.log !== null && isImporting()) incarnation.report(REAL_IMPORT);
     // Its callback would run outside of the host, where no guard stops it.
     if (type === "Immediate") Reflect.set(resource, "_onImmediate", () => {});
   };

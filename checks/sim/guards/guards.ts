@@ -1,4 +1,4 @@
-/** Keeps hosts from reaching the real machine. */
+/** Keeps hosts from reaching the real machine: its files, modules, sockets and processes. */
 import { ChildProcess } from "node:child_process";
 import dgram from "node:dgram";
 import fs from "node:fs";
@@ -9,8 +9,7 @@ import timers from "node:timers";
 import { Worker } from "node:worker_threads";
 import { UsageError } from "../../base/errors.ts";
 import { binding } from "../builtins/binding.ts";
-import { deepStack } from "../kernel/log.ts";
-import type { Patches } from "../kernel/patch.ts";
+import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
 import {
@@ -46,10 +45,6 @@ export const installGuards = (patches: Patches): void => {
   refuseInstances(patches, timeout, "_idleTimeout", takenEarly("a real timer"));
 };
 
-// Keeps hosts from the real file system, and from the real module loader.
-
-type Real = (...args: unknown[]) => unknown;
-
 const REAL_FILE = realUse("a real file", "fs");
 
 const access = (incarnation: Incarnation, real: Real, ...args: unknown[]): unknown => {
@@ -59,11 +54,11 @@ const access = (incarnation: Incarnation, real: Real, ...args: unknown[]): unkno
       typeof args[0] === "string" ? realUse(`the real file ${args[0]}`, "fs") : REAL_FILE,
     );
   // A loader would cache a thrown error, and give it to later tests.
-  if (purpose === "import")
-    incarnation.run.report(REAL_IMPORT, incarnation.machine.name, deepStack());
+  if (purpose === "import") incarnation.report(REAL_IMPORT);
   return real(...args);
 };
 
+/** Keeps hosts from the real file system, and from the real module loader. */
 const guardFiles = (patches: Patches): void => {
   const native = binding("fs");
   for (const name of Object.keys(native))
@@ -94,8 +89,6 @@ const guardFiles = (patches: Patches): void => {
   );
 };
 
-// Keeps hosts from real sockets and from the real resolver.
-
 const REAL_SOCKET = realUse("a real socket", "net");
 const REAL_SERVER = realUse("a real server", "net");
 const REAL_LOOKUP = realUse("a real DNS query", "dns");
@@ -109,6 +102,7 @@ interface Handle {
   readonly _parent?: object;
 }
 
+/** Keeps hosts from real sockets and from the real resolver. */
 const guardSockets = (patches: Patches): void => {
   // TLS, HTTP and Unix sockets all pass through these two; simulated sockets override them.
   refuseCalls(patches, net.Socket.prototype, ["connect"], REAL_SOCKET);
@@ -125,7 +119,7 @@ const guardOpenSockets = (patches: Patches): void => {
   function use(
     this: { readonly _handle?: Handle | null },
     incarnation: Incarnation,
-    real: (...args: unknown[]) => unknown,
+    real: Real,
     ...args: unknown[]
   ): unknown {
     const handle = this._handle?._parent ?? this._handle;
@@ -135,11 +129,10 @@ const guardOpenSockets = (patches: Patches): void => {
   for (const name of ["write", "end", "destroy"]) patches.wrap(net.Socket.prototype, name, use);
 };
 
-// Keeps hosts from starting processes and threads, and from changing the real process.
-
 const notSimulated = (what: string): string =>
   `${what} is not simulated: run its code as another host, or put a stand-in behind host.remote`;
 
+/** Keeps hosts from starting processes and threads, and from changing the real process. */
 const guardProcesses = (patches: Patches): void => {
   const child = notSimulated("a child process");
   refuseCalls(patches, ChildProcess.prototype, ["spawn", "kill"], child);

@@ -9,7 +9,7 @@ import { throwLocation } from "../../base/host/host.ts";
 import { startThread } from "../../base/host/threads.ts";
 import { createWatched, SIGNALS, watch } from "../../base/host/watchdog/programs.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
-import { heartbeat } from "../kernel/driver.ts";
+import { stepBeat } from "../kernel/driver.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
@@ -25,7 +25,7 @@ export const isLoop = ({ message }: { readonly message: string }): boolean =>
 
 /** Differs between two copies of this package in one process. */
 const HANDLER = `the watchdog of ${import.meta.url}`;
-const watched = createWatched(heartbeat, HANDLER);
+const watched = createWatched(stepBeat, HANDLER);
 const { limit, turn } = watched;
 let isStarted = false;
 
@@ -45,7 +45,7 @@ export const installWatchdog = (patches: Patches): void => {
   let located: Error | null = null;
   const onInterrupt = (beat: number, isLast: boolean): void => {
     const incarnation = currentIncarnation() ?? stopped;
-    if (incarnation === null || heartbeat[0] !== beat || isDebugged()) return decline();
+    if (incarnation === null || stepBeat[0] !== beat || isDebugged()) return decline();
     suspendAudit();
     const stack = deepStack();
     const isSafe = within(null, () => canTerminate(stack.stack));
@@ -85,7 +85,8 @@ const stop = (incarnation: Incarnation, stack: Error): void => {
   run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack);
   incarnation.isAlive = false;
   // Termination skips `finally` blocks, and Node aborts if its stack of async contexts is left
-  // behind. Its handler of uncaught exceptions clears that stack; a dead incarnation ignores the error.
+  // behind. Its handler of uncaught exceptions clears that stack; a dead incarnation ignores the
+  // error.
   within(incarnation, () =>
     Reflect.apply(Reflect.get(process, "_fatalException"), process, [stack]),
   );

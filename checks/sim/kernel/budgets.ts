@@ -13,7 +13,7 @@ interface Account {
   left: number;
 }
 
-export class Budgets {
+export class RunBudgets {
   /** How often each fault has occurred. */
   readonly used = new Map<WorldFault, number>();
   readonly #faults: WorldFaults;

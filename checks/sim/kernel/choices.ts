@@ -1,12 +1,12 @@
 /**
  * The nondeterministic choices of a run. Each has a name that survives the removal of other
- * deviations, such as `net a>b #4`, and a default: the fault-free run takes all defaults. A schedule lists
- * the exceptions, so replay, shrinking and all searches share one format.
+ * deviations, such as `net a>b #4`, and a default: the fault-free run takes all defaults. A
+ * schedule lists the exceptions, so replay, shrinking and all searches share one format.
  */
 
 import { UsageError } from "../../base/errors.ts";
 
-/** A choice that differs from the fault-free run: the `index`-th at a choice point, counted from 1. */
+/** A choice that differs from the fault-free run: the `index`-th at its point, from 1. */
 export interface Deviation {
   /** The name of the choice point. Queued results store it under this key. */
   readonly site: string;
@@ -15,7 +15,7 @@ export interface Deviation {
 }
 
 /** Determines a run: the seed of the hosts' randomness, and the deviations in their order. */
-export interface Schedule {
+export interface RunSchedule {
   readonly seed: number;
   readonly deviations: readonly Deviation[];
 }
@@ -28,27 +28,27 @@ export interface Schedule {
 export type ChoiceKind = "timing" | "outcome" | "before" | "after" | "io";
 
 /** The alternatives to the default, in groups: a random search first draws a group. */
-export type Menu = readonly (readonly string[])[];
+export type ChoiceMenu = readonly (readonly string[])[];
 
 /** A place where the same choice recurs, such as the delays on one link. */
 export interface ChoicePoint {
   readonly name: string;
   readonly kind: ChoiceKind;
   /** The alternatives at this moment. */
-  readonly menu: () => Menu;
+  readonly menu: () => ChoiceMenu;
   /** Whether a replayed value can be taken. It need not be on the menu. */
   readonly allows: (value: string) => boolean;
   /** The number of choices made here so far. */
   count: number;
 }
 
-/** Decides the latest choice of a choice point: returns a deviation's value, or null for the default. */
-export type Strategy = (point: ChoicePoint) => string | null;
+/** Decides the latest choice at a point: returns a deviation's value, or null for the default. */
+export type ChoiceStrategy = (point: ChoicePoint) => string | null;
 
-export const FAULT_FREE: Strategy = () => null;
+export const FAULT_FREE: ChoiceStrategy = () => null;
 
 /** Takes the given deviations, as far as they occur and are allowed. */
-export const following = (deviations: readonly Deviation[]): Strategy => {
+export const following = (deviations: readonly Deviation[]): ChoiceStrategy => {
   const byPoint = new Map<string, Map<number, string>>();
   for (const { site, index, value } of deviations)
     byPoint.set(site, (byPoint.get(site) ?? new Map<number, string>()).set(index, value));
@@ -58,25 +58,25 @@ export const following = (deviations: readonly Deviation[]): Strategy => {
   };
 };
 
-export class Choices {
+export class RunChoices {
   /** The deviations taken so far. */
   readonly taken: Deviation[] = [];
   /** Cleared when faults stop: all later choices take the default. */
   isOpen = true;
   readonly #points = new Map<string, ChoicePoint>();
-  readonly #strategy: Strategy;
+  readonly #strategy: ChoiceStrategy;
   readonly #onDeviation: (deviation: Deviation) => void;
 
-  constructor(strategy: Strategy, onDeviation: (deviation: Deviation) => void) {
+  constructor(strategy: ChoiceStrategy, onDeviation: (deviation: Deviation) => void) {
     this.#strategy = strategy;
     this.#onDeviation = onDeviation;
   }
 
-  /** The choice point of a name, which is created on first use. By default it allows what is on its menu. */
+  /** The choice point of a name, created on first use. By default it allows what is on its menu. */
   point(
     name: string,
     kind: ChoiceKind,
-    menu: () => Menu,
+    menu: () => ChoiceMenu,
     allows?: ChoicePoint["allows"],
   ): ChoicePoint {
     let point = this.#points.get(name);
@@ -106,11 +106,11 @@ export class Choices {
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
-export const tokenOf = ({ seed, deviations }: Schedule): string =>
+export const tokenOf = ({ seed, deviations }: RunSchedule): string =>
   [seed, ...deviations.map(deviationToken)].join("; ");
 
 /** @throws UsageError if the token is malformed. */
-export const scheduleOf = (token: string): Schedule => {
+export const scheduleOf = (token: string): RunSchedule => {
   const [seed = "", ...parts] = token.split(";").map((part) => part.trim().replaceAll(/\s+/g, " "));
   if (!/^\d+$/.test(seed) || Number(seed) >= 2 ** 32)
     throw new UsageError(`replay: a token starts with its seed, as in "1; disk a #4=5"`);

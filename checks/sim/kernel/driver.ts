@@ -20,7 +20,7 @@ const BATCH = { first: 16, last: 128 };
  * Counts steps while one is running, and is 0 otherwise. It is shared memory, so that another
  * thread can notice a step that never ends.
  */
-export const heartbeat = new Int32Array(new SharedArrayBuffer(4));
+export const stepBeat = new Int32Array(new SharedArrayBuffer(4));
 let beats = 0;
 
 /** After an uncaught error Node runs the next immediate before the remaining ticks. */
@@ -45,7 +45,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       if (isDraining) return void (isDraining = false);
       enter(null);
       if (isOver) return;
-      heartbeat[0] = beats = (beats % 2 ** 30) + 1;
+      stepBeat[0] = beats = (beats % 2 ** 30) + 1;
       try {
         isOver = !step();
       } catch (error) {
@@ -62,7 +62,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
         return void setImmediate(batch, size);
       }
       enter(null);
-      heartbeat[0] = 0;
+      stepBeat[0] = 0;
       if (isOver) for (const listener of run.onEnd) listener();
       if (isOver) return resolve(reportStranded(run));
       for (let count = 0; count < size; count++) setImmediate(inTick);

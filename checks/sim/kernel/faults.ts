@@ -3,7 +3,7 @@
  * deviation describes its fault completely (`pause 2000`), so a replay needs no menu.
  */
 import type { WorldFault } from "../../results/constants.ts";
-import { Budgets } from "./budgets.ts";
+import { RunBudgets } from "./budgets.ts";
 import type { ChoicePoint } from "./choices.ts";
 import { boot, hold, kill, Killed } from "./lifecycle.ts";
 import { partition } from "./link.ts";
@@ -14,7 +14,7 @@ export interface FaultMenus {
   readonly drift: number;
 }
 
-/** The faults of each kind of choice point. A crash follows a step, so it can also follow the last one. */
+/** The faults of each moment. A crash follows a step, so it can also follow the last one. */
 export const FAULTS_AT = {
   before: ["pause", "partition", "oneWay", "clockJump", "clockDrift"],
   after: ["crash", "powerLoss"],
@@ -46,7 +46,7 @@ const MAX_HOSTS_FOR_ALL_SIDES = 7;
 export type DiskFault = { readonly delay: number } | { readonly code: "EIO" | "ENOSPC" };
 
 export class Faults {
-  budgets = new Budgets({});
+  budgets = new RunBudgets({});
   menus: FaultMenus = { outages: [], drift: 0 };
   readonly #run: Run;
   /** By machine id; null where no budget covers the host. */

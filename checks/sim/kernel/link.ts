@@ -2,15 +2,22 @@
  * Ordered delivery between two machines, and partitions. Links are independent of each other. As in
  * TCP, a partition loses nothing: it holds messages back until it heals.
  */
-import type { Menu, ChoicePoint } from "./choices.ts";
+import type { ChoiceMenu, ChoicePoint } from "./choices.ts";
 import type { Origin } from "./log.ts";
-import { type Gate, isDelay, JITTER, LATENCY, type Incarnation, type Machine } from "./run.ts";
+import {
+  type DeliveryGate,
+  isDelay,
+  JITTER,
+  LATENCY,
+  type Incarnation,
+  type Machine,
+} from "./run.ts";
 import { type Run, SimEvent } from "./run.ts";
 
 export interface Packet {
   /** Describes the packet for a trace: `GET /orders`. */
   readonly label: () => string;
-  /** Runs as a step of the receiver's current incarnation; with null, and in no host, if it has none. */
+  /** Runs as a step of the receiver's incarnation; with null, and in no host, if it is down. */
   readonly deliver: (incarnation: Incarnation | null) => void;
 }
 
@@ -28,17 +35,17 @@ interface InFlight {
 }
 
 /** Whether a partition blocks messages from one machine to another. */
-export type Cut = (from: Machine, to: Machine) => boolean;
+export type LinkCut = (from: Machine, to: Machine) => boolean;
 
 class Network {
-  readonly cuts = new Set<Cut>();
+  readonly cuts = new Set<LinkCut>();
   /** Links whose first message is due, but blocked by a partition. */
   readonly blocked: Link[] = [];
   /** Links whose first message waits for another one to the same machine. */
   readonly racing = new Set<Link>();
   /** Called when a partition starts or heals. */
   readonly watchers: (() => void)[] = [];
-  readonly menu: Menu;
+  readonly menu: ChoiceMenu;
 
   constructor({ delays }: Run) {
     const short = delays.filter((delay) => delay <= JITTER[1]).map((delay) => [String(delay)]);
@@ -50,7 +57,7 @@ class Network {
 const networkOf = (run: Run): Network => new Network(run);
 
 /** Starts a partition. Returns the function that heals it. */
-export const partition = (run: Run, cut: Cut): (() => void) => {
+export const partition = (run: Run, cut: LinkCut): (() => void) => {
   const network = run.extension(networkOf);
   network.cuts.add(cut);
   for (const watcher of network.watchers) watcher();
@@ -66,7 +73,7 @@ export const watchPartitions = (run: Run, watcher: () => void): void =>
   void run.extension(networkOf).watchers.push(watcher);
 
 /** One direction of a connection. */
-export class Link implements Gate {
+export class Link implements DeliveryGate {
   readonly from: Machine;
   readonly to: Machine;
   readonly #network: Network;

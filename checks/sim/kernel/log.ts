@@ -1,20 +1,9 @@
 /** The record of one run, from which its trace is built. Only replayed runs keep one. */
+import type { WorldEvent } from "../../results/constants.ts";
 import type { Deviation } from "./choices.ts";
 
 /** What runs in a host. `immediate` is any callback that Node would call from its event loop. */
 export type TaskKind = "start" | "timer" | "immediate" | "message" | "disk";
-
-/** What happens to a host, or to the network. */
-type FaultKind =
-  | "crash"
-  | "exit"
-  | "power-loss"
-  | "pause"
-  | "resume"
-  | "partition"
-  | "one-way"
-  | "heal"
-  | "clock";
 
 /** Where an event was scheduled. */
 export interface Origin {
@@ -37,7 +26,7 @@ export interface Sending {
 export interface Entry {
   /** Virtual time, in milliseconds. */
   readonly time: number;
-  readonly kind: TaskKind | FaultKind;
+  readonly kind: WorldEvent;
   /** The host that runs or is affected; null for partitions and heals. */
   readonly host: string | null;
   /** The sender of a message. */
@@ -65,7 +54,7 @@ export const deepStack = (message?: string): Error => {
   return error;
 };
 
-export class Log {
+export class RunLog {
   readonly entries: Entry[] = [];
   /** The deviations that were chosen before the first entry. */
   readonly deviations: Deviation[] = [];

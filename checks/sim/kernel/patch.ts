@@ -2,6 +2,9 @@
 import { currentIncarnation } from "./context.ts";
 import type { Incarnation } from "./run.ts";
 
+/** The original of a patched function. */
+export type Real = (...args: unknown[]) => unknown;
+
 /** Collects the changes to globals and built-ins, so that the end of a search can undo them. */
 export class Patches {
   readonly #undo: (() => void)[] = [];
@@ -34,13 +37,9 @@ export class Patches {
   wrap<Args extends unknown[]>(
     target: object,
     key: PropertyKey,
-    wrapped: (
-      incarnation: Incarnation,
-      real: (...args: unknown[]) => unknown,
-      ...args: Args
-    ) => unknown,
+    wrapped: (incarnation: Incarnation, real: Real, ...args: Args) => unknown,
   ): void {
-    const real: (...args: unknown[]) => unknown = Reflect.get(target, key);
+    const real: Real = Reflect.get(target, key);
     this.method(target, key, function (this: unknown, incarnation, ...args: Args) {
       return wrapped.call(this, incarnation, real.bind(this), ...args);
     });

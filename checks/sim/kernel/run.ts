@@ -3,9 +3,9 @@
  * lives on each. Simulated built-ins are written against these three classes.
  */
 import { Random } from "../../base/random.ts";
-import { Choices, type Menu, type ChoicePoint, type Strategy } from "./choices.ts";
+import { RunChoices, type ChoiceMenu, type ChoicePoint, type ChoiceStrategy } from "./choices.ts";
 import { EventQueue } from "./event-queue.ts";
-import { deepStack, type Log, type Origin, type TaskKind } from "./log.ts";
+import { deepStack, type RunLog, type Origin, type TaskKind } from "./log.ts";
 
 /** The delay of an immediate, in ms. It is above 0, so that a chain of them lets timers fire. */
 export const TICK = 1 / 128;
@@ -27,7 +27,7 @@ export interface Task {
 }
 
 /** Sees a message before its delivery, and may keep it back. */
-export interface Gate {
+export interface DeliveryGate {
   readonly from: Machine;
   readonly admits: () => boolean;
 }
@@ -39,7 +39,7 @@ export class SimEvent {
   /** Whether the choices before this event have been made. It may then wait for a pause to end. */
   isChosen = false;
   /** Set for a message, which goes to whichever process runs on the machine when it arrives. */
-  gate: Gate | null = null;
+  gate: DeliveryGate | null = null;
   origin: Origin | null = null;
   /** Null for an event of the simulator itself, such as the end of a partition. */
   readonly machine: Machine | null;
@@ -69,10 +69,10 @@ export interface RunProblem {
 
 export interface RunSetup {
   readonly seed: number;
-  readonly strategy: Strategy;
+  readonly strategy: ChoiceStrategy;
   /** The network delays that a message may have, besides the default. */
   readonly delays: readonly number[];
-  readonly log: Log | null;
+  readonly log: RunLog | null;
   /** Any object that all runs of one search share, and those of a concurrent search do not. */
   readonly search?: object;
 }
@@ -107,8 +107,8 @@ export class Run {
   readonly queue = new EventQueue<SimEvent>();
   readonly seed: number;
   readonly delays: readonly number[];
-  readonly choices: Choices;
-  readonly log: Log | null;
+  readonly choices: RunChoices;
+  readonly log: RunLog | null;
   readonly search: object;
   readonly #extensions = new Map<object, unknown>();
 
@@ -117,7 +117,7 @@ export class Run {
     this.seed = seed;
     this.delays = delays;
     this.log = log;
-    this.choices = new Choices(strategy, (deviation) => log?.deviate(deviation));
+    this.choices = new RunChoices(strategy, (deviation) => log?.deviate(deviation));
   }
 
   /** The state that a simulated module keeps for this run. `create` is its key, so keep it fixed. */
@@ -172,7 +172,7 @@ export class Run {
   }
 }
 
-const JITTER_MENU: Menu = JITTER.map((delay) => [String(delay)]);
+const JITTER_MENU: ChoiceMenu = JITTER.map((delay) => [String(delay)]);
 const MAX_HASHED = 512;
 
 export const isDelay = (value: string): boolean => /^\d+(?:\.\d+)?$/.test(value);
@@ -195,7 +195,7 @@ export interface Storage {
 
 export interface MachineSetup {
   readonly name: string;
-  /** Runs at the start of each incarnation. Null for a machine that no fault strikes: a remote object. */
+  /** Starts each incarnation. Null for a machine that no fault strikes: a remote object. */
   readonly main: ((incarnation: Incarnation) => unknown) | null;
   readonly disk?: Storage | undefined;
   readonly env?: Readonly<Record<string, string>> | undefined;
@@ -249,7 +249,7 @@ export class Machine {
   }
 }
 
-/** How an incarnation ends. After an exit or a crash the operating system still closes its connections. */
+/** How an incarnation ends. After an exit or a crash the system still closes its connections. */
 export type Death = "exit" | "crash" | "power-loss";
 
 /** One process of a host, from a start to a crash. It has its own modules and randomness. */
@@ -276,13 +276,13 @@ export class Incarnation {
     machine.incarnation = this;
   }
 
-  /** The state that a simulated module keeps for this incarnation. `create` is its key, so keep it fixed. */
+  /** A simulated module's state for this incarnation. `create` is its key, so keep it fixed. */
   extension<T>(create: (incarnation: Incarnation) => T): T {
     if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
     return this.#extensions.get(create) as T;
   }
 
-  /** Runs a task as a step of this incarnation after `delay` virtual ms, unless the incarnation ends first. */
+  /** Runs a task as a step of this incarnation after `delay` virtual ms, unless it ends first. */
   schedule(delay: number, task: Task): SimEvent {
     const { run } = this;
     const event = new SimEvent(run.now + delay, this.machine, this, task);
@@ -309,9 +309,14 @@ export class Incarnation {
     this.run.onPrint?.(this.machine, text);
   }
 
-  /** Ends the search with a problem at the caller's place, and throws. */
-  refuse(message: string): never {
+  /** Ends the search with a problem at the caller's place. */
+  report(message: string): void {
     this.run.report(message, this.machine.name, deepStack());
+  }
+
+  /** Reports a problem, and throws. */
+  refuse(message: string): never {
+    this.report(message);
     throw new Refusal(message);
   }
 

@@ -13,25 +13,6 @@ import { exposerOf, type Namespace } from "./es-module.ts";
 import { osModule, processOf } from "./process.ts";
 import { type HttpModule, httpsModule, refusingModule, StandIns, tlsModule } from "./stand-ins.ts";
 
-// The built-in modules that reach the network, each created anew for an incarnation.
-
-const NETWORK_MODULES: Record<string, (incarnation: Incarnation) => object> = {
-  net: netModule,
-  http: httpModule,
-  dns: dnsModule,
-  "dns/promises": dnsPromisesModule,
-};
-
-// The built-ins of time, as hosts import them. A search patches their functions in place.
-
-/** Each incarnation gets a copy, so that what it assigns ends with it. */
-const TIME_MODULES: Readonly<Record<string, (incarnation: Incarnation) => object>> = {
-  timers: (incarnation) => ({ ...timers, promises: incarnation.extension(promisesModule) }),
-  "timers/promises": (incarnation) => incarnation.extension(promisesModule),
-};
-
-const promisesModule = (): object => ({ ...promises });
-
 type Create = (incarnation: Incarnation, loader: Loader) => object;
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
@@ -78,6 +59,8 @@ const real = (name: string): object => {
 const keep = (name: string, keys: string): object =>
   Object.fromEntries(words(keys).map((key) => [key, Reflect.get(real(name), key)]));
 
+const timerPromises = (): object => ({ ...promises });
+
 const FACADES: Readonly<Record<string, Create>> = {
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
   fs: (incarnation, loader) => fsModule(incarnation, loader.isInPackage),
@@ -100,8 +83,13 @@ const FACADES: Readonly<Record<string, Create>> = {
     MessageChannel,
     MessagePort: Reflect.get(globalThis, "MessagePort"),
   }),
-  ...TIME_MODULES,
-  ...NETWORK_MODULES,
+  // A search patches the timers in place. These are copies, so that what a host assigns ends with it.
+  timers: (incarnation) => ({ ...timers, promises: incarnation.extension(timerPromises) }),
+  "timers/promises": (incarnation) => incarnation.extension(timerPromises),
+  net: netModule,
+  http: httpModule,
+  dns: dnsModule,
+  "dns/promises": dnsPromisesModule,
 };
 
 /** A host is a main thread of a primary process, wherever the search runs. */
@@ -160,8 +148,6 @@ const exportsOf = (name: string, incarnation: Incarnation, loader: Loader): obje
   return complete(name, facade);
 };
 
-// `node:module` for one incarnation.
-
 /** What built-ins need of the registry of their incarnation. */
 export interface Loader {
   readonly cache: object;
@@ -170,6 +156,7 @@ export interface Loader {
   readonly isInPackage: (path: string) => boolean;
 }
 
+/** `node:module` for one incarnation. */
 const moduleBuiltin = (loader: Loader): object => {
   const facade = {
     _cache: loader.cache,

@@ -2,7 +2,7 @@
  * Gives classes the semantics that `tsconfig.json` selects, where jiti's Babel has others or fails:
  * decorated fields, and fields that are assigned after the parameter properties.
  */
-import type { Node, Path, Plugin } from "./babel.ts";
+import type { AstNode, AstPath, Plugin } from "./babel.ts";
 
 /** Cached results depend on the text of this file. */
 export const CLASS_PLUGIN_URL = import.meta.url;
@@ -24,7 +24,7 @@ export const classPlugin =
             Decorator: (path) => adjustDecorator(t, path, options),
             ClassBody: {
               exit: ({ node }) => {
-                node.body.push(...node.body.flatMap((member: Node) => decoration(t, member)));
+                node.body.push(...node.body.flatMap((member: AstNode) => decoration(t, member)));
                 if (!options.useDefineForClassFields) assignFields(t, node);
               },
             },
@@ -33,7 +33,7 @@ export const classPlugin =
     },
   });
 
-const adjustDecorator = (t: Node, { node }: Path, options: ClassOptions): void => {
+const adjustDecorator = (t: AstNode, { node }: AstPath, options: ClassOptions): void => {
   if (!options.experimentalDecorators && node.loc) {
     const message = "a decorator needs experimentalDecorators in tsconfig.json";
     throw Object.assign(new Error(`${message}; standard decorators are not supported`), {
@@ -47,13 +47,13 @@ const adjustDecorator = (t: Node, { node }: Path, options: ClassOptions): void =
     if (!options.emitDecoratorMetadata) node.expression = expression.right;
   }
   // Babel moves decorators above their class, whose lines they would push down.
-  t.traverseFast(node, (part: Node) => void (part.loc = null));
+  t.traverseFast(node, (part: AstNode) => void (part.loc = null));
 };
 
 /** Moves the decorators of a field into a static block. */
-const decoration = (t: Node, field: Node): Node[] => {
+const decoration = (t: AstNode, field: AstNode): AstNode[] => {
   if (!t.isClassProperty(field) || !(field.decorators?.length > 0)) return [];
-  const decorators = t.arrayExpression(field.decorators.map((one: Node) => one.expression));
+  const decorators = t.arrayExpression(field.decorators.map((one: AstNode) => one.expression));
   const self = t.thisExpression();
   const target = field.static ? self : t.memberExpression(self, t.identifier("prototype"));
   const isName = t.isIdentifier(field.key) && !field.computed;
@@ -76,13 +76,15 @@ export const decorate = (decorators: readonly Function[], target: object, key: s
  * Replaces the definition of each field by an assignment, which stays on its line. If the
  * constructor has parameter properties, it calls the assignments as private methods after those.
  */
-const assignFields = (t: Node, body: Node): void => {
-  const constructor = body.body.find((one: Node) => t.isClassMethod(one, { kind: "constructor" }));
-  const isDeferred = constructor?.params.some((one: Node) => t.isTSParameterProperty(one));
-  const calls: Node[] = [];
-  const own = (key: Node, computed = false): Node =>
+const assignFields = (t: AstNode, body: AstNode): void => {
+  const constructor = body.body.find((one: AstNode) =>
+    t.isClassMethod(one, { kind: "constructor" }),
+  );
+  const isDeferred = constructor?.params.some((one: AstNode) => t.isTSParameterProperty(one));
+  const calls: AstNode[] = [];
+  const own = (key: AstNode, computed = false): AstNode =>
     t.memberExpression(t.thisExpression(), t.cloneNode(key), computed);
-  body.body = body.body.flatMap((field: Node, index: number) => {
+  body.body = body.body.flatMap((field: AstNode, index: number) => {
     const isPrivate = t.isClassPrivateProperty(field);
     if (!isPrivate && !t.isClassProperty(field)) return [field];
     if (!field.value) return isPrivate ? [field] : [];
@@ -96,7 +98,7 @@ const assignFields = (t: Node, body: Node): void => {
     const method = t.classPrivateMethod("method", name, [], block);
     return isPrivate ? [t.classPrivateProperty(field.key), method] : [method];
   });
-  const statements: Node[] = constructor?.body.body ?? [];
+  const statements: AstNode[] = constructor?.body.body ?? [];
   const afterSuper = statements.findIndex((one) => t.isSuper(one.expression?.callee)) + 1;
   statements.splice(afterSuper, 0, ...calls);
 };

@@ -3,13 +3,13 @@
  * generator links the module: it defines the exports, and fetches the namespaces of the imports with
  * `jitiImport`. Then it evaluates the module. Cycles need these two phases.
  */
-import type { Node, Path, Plugin } from "./babel.ts";
+import type { AstNode, AstPath, Plugin } from "./babel.ts";
 
 /** Cached results depend on the text of this file. */
 export const ESM_PLUGIN_URL = import.meta.url;
 
 /** What the loader must know about a module besides its code. */
-export interface Summary {
+export interface ModuleSummary {
   hasAwait: boolean;
   /** The specifiers of `export * from`. The loader copies their names, which may come late. */
   readonly stars: string[];
@@ -17,7 +17,7 @@ export interface Summary {
 
 /** Fills in the summary. The code that it emits reaches the loader through `$module`. */
 export const esmPlugin =
-  (summary: Summary): Plugin =>
+  (summary: ModuleSummary): Plugin =>
   ({ types: t }) => ({
     visitor: {
       Program: {
@@ -27,11 +27,11 @@ export const esmPlugin =
     },
   });
 
-const rewrite = (t: Node, program: Path, summary: Summary): void => {
-  const own = (path: Path, name: string): void => {
+const rewrite = (t: AstNode, program: AstPath, summary: ModuleSummary): void => {
+  const own = (path: AstPath, name: string): void => {
     path.replaceWith(t.memberExpression(t.identifier("$module"), t.identifier(name)));
   };
-  const noteAwait = (path: Path, awaits: boolean): void => {
+  const noteAwait = (path: AstPath, awaits: boolean): void => {
     if (awaits && path.getFunctionParent() === null) summary.hasAwait = true;
   };
   program.traverse({
@@ -57,16 +57,16 @@ const rewrite = (t: Node, program: Path, summary: Summary): void => {
 /** Babel gives this priority to the statements that stand for imports and exports. */
 const HOISTED = 3;
 
-const split = (t: Node, program: Node): void => {
-  const header: Node[] = program.body.filter((one: Node) => one["_blockHoist"] >= HOISTED);
-  const body: Node[] = program.body.filter((one: Node) => !header.includes(one));
+const split = (t: AstNode, program: AstNode): void => {
+  const header: AstNode[] = program.body.filter((one: AstNode) => one["_blockHoist"] >= HOISTED);
+  const body: AstNode[] = program.body.filter((one: AstNode) => !header.includes(one));
   for (const statement of header) {
     const declarator = statement.declarations?.[0];
     if (t.isAwaitExpression(declarator?.init)) declarator.init = declarator.init.argument;
     if (t.isAwaitExpression(statement.expression))
       statement.expression = statement.expression.argument;
     // Printed at its own line, a late import would push the code above it down.
-    t.traverseFast(statement, (node: Node) => void (node.loc = null));
+    t.traverseFast(statement, (node: AstNode) => void (node.loc = null));
   }
   program.body = [...header, t.expressionStatement(t.yieldExpression()), ...body];
 };

@@ -1,7 +1,8 @@
 /**
- * The global object of an incarnation. Its modules get a proxy as `globalThis`, which keeps their writes.
- * Bare identifiers still go to the real global object, so each name that some incarnation has written
- * becomes an accessor there, which answers for whoever runs. A `with` block would slow down all code.
+ * The global object of an incarnation. Its modules get a proxy as `globalThis`, which keeps their
+ * writes. Bare identifiers still go to the real global object, so each name that some incarnation
+ * has written becomes an accessor there, which answers for whoever runs. A `with` block would slow
+ * down all code.
  */
 import { runInNewContext } from "node:vm";
 import { currentIncarnation } from "../kernel/context.ts";
@@ -27,7 +28,7 @@ const NODE_GLOBALS = `
   .trim()
   .split(/\s+/);
 
-/** What an incarnation sees of the real global object. Symbols lead to Node's own, real, `fetch` agent. */
+/** What a host sees of the real global object. Symbols lead to Node's own, real, `fetch` agent. */
 const VISIBLE: ReadonlySet<PropertyKey> = new Set([
   ...NODE_GLOBALS,
   ...runInNewContext("Object.getOwnPropertyNames(globalThis)"),

@@ -1,4 +1,4 @@
-/** `process` for one incarnation. Nothing in it depends on the real machine or on the version of Node. */
+/** `process` and `node:os` for one incarnation, independent of the real machine and of Node. */
 import { EventEmitter } from "node:events";
 import realProcess from "node:process";
 import { Readable, Writable } from "node:stream";
@@ -36,7 +36,7 @@ const REFUSED = refusingModule("process", [
 // oxlint-disable-next-line unbound-method
 const { nextTick } = realProcess;
 
-/** Differs among all incarnations of a run, so a restarted host does not take an old lock for its own. */
+/** Differs among all incarnations, so a restarted host does not take an old lock for its own. */
 const pidOf = ({ number, machine }: Incarnation): number => 1000 * (number + 1) + machine.id;
 
 const uid = (): number => PLATFORM.uid;

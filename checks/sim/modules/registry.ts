@@ -1,4 +1,4 @@
-/** The modules of one incarnation. `require` and `import` share them, so each is evaluated at most once. */
+/** The modules of one incarnation. `require` and `import` share them: each is evaluated once. */
 import { dirname, join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { shownPath } from "../../base/host/paths.ts";
@@ -52,7 +52,7 @@ class Registry implements Loader {
     incarnation.catches ??= (error) => reportsLoadError(incarnation, error);
   }
 
-  /** Whether a real, absolute path lies in the package of a module that this incarnation has loaded. */
+  /** Whether a real, absolute path lies in the package of a loaded module. */
   readonly isInPackage = (path: string): boolean => {
     for (let folder = path; dirname(folder) !== folder; folder = dirname(folder))
       if (this.#roots.has(folder)) return true;
@@ -260,8 +260,6 @@ class ModuleContext {
     return this.#registry.import(String(specifier), this.#source, this.#isHybrid);
   }
 }
-
-// Loads modules into an incarnation, each incarnation with a registry of its own.
 
 const createRegistry = (incarnation: Incarnation): Registry => new Registry(incarnation);
 

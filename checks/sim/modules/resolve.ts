@@ -1,4 +1,7 @@
-/** Resolves specifiers to real files as Node does, and as TypeScript does where Node finds none. */
+/**
+ * Resolves specifiers to real files as Node does, and as TypeScript does where Node finds none.
+ * Also finds the package that a real file belongs to.
+ */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, isAbsolute, join } from "node:path";
@@ -64,8 +67,6 @@ const resolverOf = (from: string): Jiti => {
   return resolver;
 };
 
-// Finds the package that a real file belongs to.
-
 export interface Package {
   /** The folder of the package; for a file outside of all packages, its own folder. */
   readonly root: string;
@@ -89,11 +90,12 @@ const manifestAbove = (folder: string): Package | null => {
   let found = manifests.get(folder);
   if (found !== undefined) return found;
   const [file, parent] = [join(folder, "package.json"), dirname(folder)];
-  if (existsSync(file)) found = { root: folder, type: JSON.parse(readText(file)).type };
+  if (existsSync(file)) found = { root: folder, type: JSON.parse(readRealText(file)).type };
   else found = parent === folder ? null : manifestAbove(parent);
   manifests.set(folder, found);
   return found;
 };
 
 /** Reads a text file without its byte order mark. */
-export const readText = (file: string): string => readFileSync(file, "utf8").replace(/^\uFEFF/, "");
+export const readRealText = (file: string): string =>
+  readFileSync(file, "utf8").replace(/^\uFEFF/, "");

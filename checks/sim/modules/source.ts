@@ -4,10 +4,10 @@ import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
 import { shownPath } from "../../base/host/paths.ts";
 import { within } from "../kernel/context.ts";
-import { heartbeat } from "../kernel/driver.ts";
+import { stepBeat } from "../kernel/driver.ts";
 import { ADDON, type Place, Unloadable } from "./load-error.ts";
-import { type Condition, packageOf, readText, resolveFile } from "./resolve.ts";
-import { syntaxError, transform, TYPESCRIPT } from "./transform.ts";
+import { type Condition, packageOf, readRealText, resolveFile } from "./resolve.ts";
+import { moduleSyntaxError, transform, TYPESCRIPT } from "./transform.ts";
 
 // Redirects `import()` in CommonJS. Node's own hook for that needs a command-line flag.
 
@@ -94,7 +94,7 @@ export class Source {
 
   /** Whether the code may refer to `process` or to the global object. */
   get namesGlobals(): boolean {
-    return (this.#namesGlobals ??= outside(() => NAMES_GLOBALS.test(readText(this.file))));
+    return (this.#namesGlobals ??= outside(() => NAMES_GLOBALS.test(readRealText(this.file))));
   }
 
   resolve(specifier: string, condition: Condition): Source | Unloadable {
@@ -108,7 +108,7 @@ export class Source {
 
   /** Where the file imports a module. Static imports run no code, so no stack trace shows it. */
   placeOf(specifier: string): Place {
-    const lines = outside(() => readText(this.file)).split("\n");
+    const lines = outside(() => readRealText(this.file)).split("\n");
     const index = lines.findIndex((line) => line.split(/["']/).includes(specifier));
     return { file: this.file, line: Math.max(index, 0) + 1 };
   }
@@ -116,11 +116,11 @@ export class Source {
 
 /** Works on the real disk. That may take long, but it is no infinite loop of a host. */
 const outside = <T>(work: () => T): T => {
-  const beat = Atomics.exchange(heartbeat, 0, 0);
+  const beat = Atomics.exchange(stepBeat, 0, 0);
   try {
     return within(null, work);
   } finally {
-    heartbeat[0] = beat;
+    stepBeat[0] = beat;
   }
 };
 
@@ -129,7 +129,7 @@ const compile = (file: string): Compiled | Unloadable => {
   if (extension === ".node")
     return new Unloadable(`native add-ons are not simulated: ${shownPath(file)}`, ADDON);
   try {
-    const [text, { type }] = [readText(file), packageOf(file)];
+    const [text, { type }] = [readRealText(file), packageOf(file)];
     if (extension === ".json") return compileJson(file, text);
     const isModule = /\.m[jt]s$/.test(file) || (type === "module" && !/\.c[jt]s$/.test(file));
     if (TYPESCRIPT.test(file)) return compileModule(file, text, !isModule);
@@ -155,7 +155,11 @@ const compileJson = (file: string, text: string): Compiled | Unloadable => {
   } catch (error) {
     const { message } = error as Error;
     const position = Number(/position (\d+)/.exec(message)?.[1] ?? 0);
-    return syntaxError(file, text.slice(0, position).split("\n").length, message.split("\n")[0]!);
+    return moduleSyntaxError(
+      file,
+      text.slice(0, position).split("\n").length,
+      message.split("\n")[0]!,
+    );
   }
 };
 
@@ -193,6 +197,6 @@ const compileFactory = (
   } catch (error) {
     const { stack = "", message } = error as Error;
     const line = Number(/^.*:(\d+)\n/.exec(stack)?.[1] ?? 1);
-    return syntaxError(file, Math.min(line, body.trimEnd().split("\n").length), message);
+    return moduleSyntaxError(file, Math.min(line, body.trimEnd().split("\n").length), message);
   }
 };

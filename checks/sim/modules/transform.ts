@@ -8,10 +8,10 @@ import { getTsconfig } from "get-tsconfig";
 import { createJiti, type Jiti } from "jiti";
 import { cacheFolder, shownPath } from "../../base/host/paths.ts";
 import { CLASS_PLUGIN_URL, type ClassOptions, classPlugin } from "./class-plugin.ts";
-import { ESM_PLUGIN_URL, esmPlugin, type Summary } from "./esm-plugin.ts";
+import { ESM_PLUGIN_URL, esmPlugin, type ModuleSummary } from "./esm-plugin.ts";
 import { Unloadable } from "./load-error.ts";
 
-export interface Transformed extends Summary {
+export interface Transformed extends ModuleSummary {
   /** The body of a generator; see `esmPlugin`. */
   readonly code: string;
 }
@@ -83,7 +83,7 @@ const runBabel = (
     interopDefault: false,
     sourceMaps: false,
   });
-  const summary: Summary = { hasAwait: false, stars: [] };
+  const summary: ModuleSummary = { hasAwait: false, stars: [] };
   const code = jiti.transform({
     source: text.replace(/^#!.*/, ""),
     filename: file,
@@ -96,12 +96,12 @@ const runBabel = (
   });
   if (!code.startsWith(FAILURE)) return { ...summary, code };
   const { line, message } = JSON.parse(code.slice(FAILURE.length));
-  return syntaxError(
+  return moduleSyntaxError(
     file,
     Math.max(line, 1),
     message.replace(/(?: \(\d+:\d+\):?)?\s*(?:\n.*)?$/s, ""),
   );
 };
 
-export const syntaxError = (file: string, line: number, message: string): Unloadable =>
+export const moduleSyntaxError = (file: string, line: number, message: string): Unloadable =>
   new Unloadable(`${shownPath(file)} has a syntax error: ${message}`, null, { file, line });

@@ -1,4 +1,7 @@
-/** The names and IP addresses of hosts. No name ever reaches a real resolver. */
+/**
+ * The names and IP addresses of hosts, and the forms in which `connect` and `listen` take them. No
+ * name ever reaches a real resolver.
+ */
 import { isIP } from "node:net";
 import { inspect } from "node:util";
 import { unknownName } from "../../base/names.ts";
@@ -41,23 +44,21 @@ export const warnOfUnknown = ({ run, machine }: Incarnation, host: string): void
   if (!run.warnings.has(warning)) run.warnings.set(warning, deepStack());
 };
 
-// The argument forms that `connect` and `listen` share.
-
-export interface Place {
+export interface SocketPlace {
   readonly port?: unknown;
   readonly host?: string | undefined;
   readonly path?: string | null | undefined;
 }
 
 /** Reads `(options, callback)`, `(path, callback)` or `(port, host, callback)`. */
-export const normalize = <T extends Place>(
+export const normalize = <T extends SocketPlace>(
   args: readonly unknown[],
 ): [options: Partial<T>, callback: (() => void) | null] => {
   const [first, second] = args;
   const last = args.at(-1);
   const callback = typeof last === "function" ? (last as () => void) : null;
   if (typeof first === "object" && first !== null) return [first, callback];
-  const options: Place =
+  const options: SocketPlace =
     typeof first === "string" && !(Number(first) >= 0)
       ? { path: first }
       : {

@@ -6,7 +6,7 @@ import { AsyncResource } from "node:async_hooks";
 import type { ChoicePoint } from "../kernel/choices.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
 import { type Death, type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
-import { type Address, type Code, NO_PORT, streamError } from "./errors.ts";
+import { type Address, type NetErrorCode, NO_PORT, streamError } from "./errors.ts";
 import { describeBytes } from "./labels.ts";
 
 /** The bytes that the buffers of both ends hold together. A write beyond them stalls. */
@@ -40,7 +40,7 @@ interface Segment {
   bytes: Buffer;
 }
 
-/** The open endpoints of an incarnation. The operating system closes them when the incarnation ends. */
+/** The open endpoints of an incarnation. The operating system closes them when it ends. */
 const endpointsOf = (incarnation: Incarnation): Set<Endpoint> => {
   const endpoints = new Set<Endpoint>();
   incarnation.onDeath.add((death) => {
@@ -88,7 +88,7 @@ export class Endpoint extends AsyncResource {
   #hasSentFin = false;
   #fin: "none" | "received" | "read" = "none";
   /** Why the connection is broken. The next read or write reports it. */
-  #error: Code | null = null;
+  #error: NetErrorCode | null = null;
   #splitPoint: ChoicePoint | null = null;
   #timer: SimEvent | null = null;
   /** How this end would notice that its peer is silent; null while the peer answers. */
@@ -338,7 +338,7 @@ export class Endpoint extends AsyncResource {
     this.#write(stalled.rest, stalled.done);
   }
 
-  #break(code: Code): void {
+  #break(code: NetErrorCode): void {
     this.#error = code;
     this.clearTimer();
     this.#flush();

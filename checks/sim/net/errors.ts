@@ -13,7 +13,7 @@ const SYSTEM = {
   ENOTFOUND: [-3008, "unknown node or service"],
 } as const;
 
-export type Code = keyof typeof SYSTEM;
+export type NetErrorCode = keyof typeof SYSTEM;
 
 /** An IP address and a port, or the path of a Unix socket and `NO_PORT`. */
 export interface Address {
@@ -23,20 +23,20 @@ export interface Address {
 
 export const NO_PORT = -1;
 
-const systemError = (message: string, syscall: string, code: Code, more?: object): Error =>
+const systemError = (message: string, syscall: string, code: NetErrorCode, more?: object): Error =>
   Object.assign(new Error(message), { errno: SYSTEM[code][0], code, syscall }, more);
 
 const shown = ({ address, port }: Address): string => (port > 0 ? `${address}:${port}` : address);
 
-export const streamError = (syscall: "read" | "write", code: Code): Error =>
+export const streamError = (syscall: "read" | "write", code: NetErrorCode): Error =>
   systemError(`${syscall} ${code}`, syscall, code);
 
-export const connectError = (code: Code, to: Address): Error => {
+export const connectError = (code: NetErrorCode, to: Address): Error => {
   const fields = to.port > 0 ? to : { address: to.address };
   return systemError(`connect ${code} ${shown(to)}`, "connect", code, fields);
 };
 
-export const listenError = (code: Code, at: Address): Error => {
+export const listenError = (code: NetErrorCode, at: Address): Error => {
   const fields = at.port === 0 ? { address: at.address } : at;
   return systemError(`listen ${code}: ${SYSTEM[code][1]} ${shown(at)}`, "listen", code, fields);
 };

@@ -105,20 +105,20 @@ export class Fetched extends Base {
 const READ_AHEAD = 65_536;
 
 /** Where the bytes come from. */
-export interface Source {
+export interface BodySource {
   readonly resume: () => void;
   readonly cancel: () => void;
 }
 
 export class Body {
-  readonly #source: Source;
+  readonly #source: BodySource;
   readonly #chunks: Buffer[] = [];
   #size = 0;
   #end: "complete" | { readonly error: unknown } | null = null;
   /** Tells the consumer that something has arrived. Returns whether it wants more. */
   #notify = (): boolean => this.#size < READ_AHEAD;
 
-  constructor(source: Source) {
+  constructor(source: BodySource) {
     this.#source = source;
   }
 

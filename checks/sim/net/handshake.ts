@@ -5,7 +5,7 @@ import type { Incarnation, Machine } from "../kernel/run.ts";
 import { addressOf, isLoopback, isWildcard, LOOPBACK, machineAt } from "./addresses.ts";
 import { warnOfUnknown } from "./addresses.ts";
 import { describeAddress, Endpoint } from "./endpoint.ts";
-import { type Address, type Code, NO_PORT } from "./errors.ts";
+import { type Address, type NetErrorCode, NO_PORT } from "./errors.ts";
 
 /** The first of Linux's ephemeral ports, and their number. */
 const EPHEMERAL = { first: 32_768, count: 28_232 };
@@ -85,7 +85,7 @@ export const listen = (
   incarnation: Incarnation,
   at: Address,
   accept: Listener["accept"],
-): Listener | Code => {
+): Listener | NetErrorCode => {
   const { address, port } = at;
   const ports = incarnation.extension(portsOf);
   const overlaps = ({ at: other }: Listener): boolean =>
@@ -99,13 +99,17 @@ export const listen = (
 };
 
 /** Connects an endpoint. Calls back in a later step, unless the endpoint is closed by then. */
-export const connect = (client: Endpoint, to: Address, done: (code: Code | null) => void): void => {
+export const connect = (
+  client: Endpoint,
+  to: Address,
+  done: (code: NetErrorCode | null) => void,
+): void => {
   const { incarnation } = client;
   const { machine } = incarnation;
   const isPath = to.port === NO_PORT;
   const address = isWildcard(to.address) ? LOOPBACK : to.address.replace(/^::ffff:/, "");
   const target = isPath ? machineWith(machine, to) : machineAt(machine, address);
-  const answer = (code: Code | null): void => {
+  const answer = (code: NetErrorCode | null): void => {
     if (client.isOpen) client.runInAsyncScope(done, null, code);
   };
   if (target === null) {

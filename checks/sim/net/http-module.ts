@@ -1,4 +1,4 @@
-/** `node:http` for one incarnation: Node's own client and server, with agents that open simulated sockets. */
+/** `node:http` for one incarnation: Node's own client and server, on simulated sockets. */
 import http from "node:http";
 import type { Incarnation } from "../kernel/run.ts";
 import { incomingClassOf, responseClassOf, serverClassOf } from "./http-server.ts";

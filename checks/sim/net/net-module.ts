@@ -1,7 +1,7 @@
 /** `node:net` for one incarnation. */
 import net from "node:net";
 import type { Incarnation } from "../kernel/run.ts";
-import { normalize, type Place } from "./addresses.ts";
+import { normalize, type SocketPlace } from "./addresses.ts";
 import { startListening } from "./server.ts";
 import { type Socket, socketClassOf, type SocketOptions } from "./socket.ts";
 import { INCARNATION, subclass } from "./subclass.ts";
@@ -25,7 +25,7 @@ const serverClassOf = subclass(
 );
 
 export const openSocket = (incarnation: Incarnation, ...args: unknown[]): Socket => {
-  const [options] = normalize<Place & SocketOptions & { timeout?: number }>(args);
+  const [options] = normalize<SocketPlace & SocketOptions & { timeout?: number }>(args);
   const socket = new (socketClassOf(incarnation))(options);
   if (options.timeout) socket.setTimeout(options.timeout);
   return socket.connect(...args);

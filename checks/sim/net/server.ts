@@ -2,7 +2,7 @@
 import { addAbortListener } from "node:events";
 import type net from "node:net";
 import type { Incarnation } from "../kernel/run.ts";
-import { normalize, type Place, portOf, resolve } from "./addresses.ts";
+import { normalize, type SocketPlace, portOf, resolve } from "./addresses.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { type Address, listenError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { listen, type Listener } from "./handshake.ts";
@@ -25,7 +25,7 @@ interface Server extends net.Server {
   readonly keepAliveInitialDelay: number;
 }
 
-type ListenOptions = Place & { readonly signal?: AbortSignal; readonly fd?: number };
+type ListenOptions = SocketPlace & { readonly signal?: AbortSignal; readonly fd?: number };
 
 /** Implements `listen` for the servers of `node:net` and `node:http`. */
 export const startListening = (target: net.Server, args: readonly unknown[]): void => {

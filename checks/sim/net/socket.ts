@@ -5,7 +5,7 @@
 import type { LookupAddress } from "node:dns";
 import net from "node:net";
 import type { Incarnation, Run, SimEvent } from "../kernel/run.ts";
-import { normalize, type Place, portOf, resolve, warnOfUnknown } from "./addresses.ts";
+import { normalize, type SocketPlace, portOf, resolve, warnOfUnknown } from "./addresses.ts";
 import { Endpoint, type Reader } from "./endpoint.ts";
 import { type Address, connectError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { connect } from "./handshake.ts";
@@ -21,7 +21,7 @@ export type SocketOptions = net.SocketConstructorOpts & {
   readonly writableHighWaterMark?: number;
 };
 
-type ConnectOptions = Place & Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints">;
+type ConnectOptions = SocketPlace & Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints">;
 type Done = (error?: Error | null) => void;
 
 interface Chunk {

@@ -1,4 +1,4 @@
-/** Gives each incarnation its own classes, so that a library's patches to prototypes end with the incarnation. */
+/** Gives each incarnation its own classes, so that a library's patches to prototypes end with it. */
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/run.ts";
 
@@ -57,8 +57,9 @@ class Loan<T extends Class, Args extends unknown[]> {
 }
 
 /**
- * Returns the function that gives an incarnation its own subclass. A class that nobody has patched is used
- * again in the next run: with new classes V8's inline caches miss, which halves the speed of HTTP.
+ * Returns the function that gives an incarnation its own subclass. A class that nobody has patched
+ * is used again in the next run: with new classes V8's inline caches miss, which halves the speed
+ * of HTTP.
  * @param Real the class that it stands for. Instances of that pass `instanceof`, since Node creates
  *   some itself, and since its classes inherit from each other.
  * @param Shared supplies the methods. Its constructor and field initializers never run.

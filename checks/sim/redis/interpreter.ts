@@ -19,7 +19,7 @@ const MAX_DEPTH = 100;
 
 const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "latin1"));
 
-export class Interpreter {
+export class LuaInterpreter {
   readonly #lua = loadFengari(numberText);
   readonly #state = this.#lua.luaL_newstate();
   readonly #main: number;

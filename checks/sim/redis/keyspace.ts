@@ -10,7 +10,7 @@ interface Values {
   zset: Map<string, number>;
 }
 
-export interface Entry {
+export interface KeyEntry {
   readonly type: keyof Values;
   readonly value: Values[keyof Values];
   /** By the wall clock, in ms; infinite if the key is persistent. */
@@ -26,10 +26,10 @@ const EMPTY: { [Type in keyof Values]: () => Values[Type] } = {
 };
 
 export class Keyspace {
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, KeyEntry>();
   readonly #versions = new Map<string, number>();
 
-  find(key: string): Entry | undefined {
+  find(key: string): KeyEntry | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined || Date.now() <= entry.expiresAt) return entry;
     this.put(key, undefined);
@@ -52,7 +52,7 @@ export class Keyspace {
   }
 
   /** Replaces or deletes an entry. */
-  put(key: string, entry: Entry | undefined): void {
+  put(key: string, entry: KeyEntry | undefined): void {
     this.#versions.set(key, (this.#versions.get(key) ?? 0) + 1);
     if (entry === undefined) this.#entries.delete(key);
     else this.#entries.set(key, entry);
@@ -66,7 +66,7 @@ export class Keyspace {
   }
 
   /** Stores an entry with a new expiry. */
-  expire(key: string, entry: Omit<Entry, "expiresAt">, expiresAt: number): void {
+  expire(key: string, entry: Omit<KeyEntry, "expiresAt">, expiresAt: number): void {
     const lifetime = expiresAt - Date.now();
     this.put(key, lifetime > 0 ? { ...entry, expiresAt } : undefined);
     // A lifetime is a timeout without a timer: the search must try delays that outlast it.

@@ -1,6 +1,6 @@
-/** What some runs have shown. They are plain data, so that workers can send them. */
+/** What some runs have shown. It is plain data, so that workers can send it. */
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
-import { type Schedule, tokenOf } from "../kernel/choices.ts";
+import { type RunSchedule, tokenOf } from "../kernel/choices.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/run.ts";
 import { placeOf } from "../trace/places.ts";
@@ -8,8 +8,8 @@ import type { RunResult } from "./play.ts";
 
 /** Ends a search. */
 export type Finding =
-  | { readonly kind: "violation"; readonly schedule: Schedule; readonly property: string }
-  | { readonly kind: "problem"; readonly schedule: Schedule; readonly problem: WorldProblem }
+  | { readonly kind: "violation"; readonly schedule: RunSchedule; readonly property: string }
+  | { readonly kind: "problem"; readonly schedule: RunSchedule; readonly problem: WorldProblem }
   | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
 
 export interface RunCounts {
@@ -93,18 +93,19 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   totals.found ??= findingOf(result);
 };
 
-export const addCounts = (totals: RunCounts, more: RunCounts): void => {
-  for (const key of [
-    "runs",
-    "random",
-    "steps",
-    "time",
-    "busy",
-    "responses",
-    "exercising",
-    "lines",
-  ] as const)
-    totals[key] += more[key];
+const SUMS = [
+  "runs",
+  "random",
+  "steps",
+  "time",
+  "busy",
+  "responses",
+  "exercising",
+  "lines",
+] as const;
+
+export const addRunCounts = (totals: RunCounts, more: RunCounts): void => {
+  for (const key of SUMS) totals[key] += more[key];
   for (const key of ["met", "faults", "rules"] as const)
     for (const [name, count] of more[key]) increase(totals[key], name, count);
   for (const key of ["started", "finished", "assumptions"] as const)
@@ -114,7 +115,7 @@ export const addCounts = (totals: RunCounts, more: RunCounts): void => {
   totals.found ??= more.found;
 };
 
-export const scheduleIn = ({ run }: RunResult): Schedule => ({
+export const scheduleIn = ({ run }: RunResult): RunSchedule => ({
   seed: run.seed,
   deviations: run.choices.taken,
 });
@@ -127,7 +128,10 @@ export const findingOf = (result: RunResult): Finding | null => {
   return history?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };
 
-export const problemIn = (schedule: Schedule, { message, host, stack }: RunProblem): Finding => ({
+export const problemIn = (
+  schedule: RunSchedule,
+  { message, host, stack }: RunProblem,
+): Finding => ({
   kind: "problem",
   schedule,
   problem: { message, host, source: placeOf(stack), token: tokenOf(schedule) },

@@ -3,23 +3,23 @@ import { UsageError } from "../../base/errors.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { audit } from "../guards/audit.ts";
-import { Budgets } from "../kernel/budgets.ts";
-import type { Strategy } from "../kernel/choices.ts";
+import { RunBudgets } from "../kernel/budgets.ts";
+import type { ChoiceStrategy } from "../kernel/choices.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import { Log } from "../kernel/log.ts";
+import { RunLog } from "../kernel/log.ts";
 import { Run } from "../kernel/run.ts";
 import { Scheduler } from "../kernel/scheduler.ts";
 import { type Recording, startRecording } from "../trace/recording.ts";
 import { Stage } from "../world/stage.ts";
 import type { World } from "../world/world.ts";
-import type { Menus, Settings } from "./settings.ts";
+import type { DurationMenus, Settings } from "./settings.ts";
 
 export interface Subject {
   readonly world: World;
   readonly settings: Settings;
-  readonly menus: Menus;
+  readonly menus: DurationMenus;
   /** The property whose violation a traced run is to explain. */
   readonly explained?: string;
 }
@@ -40,14 +40,14 @@ export interface RunResult {
 export const play = async (
   { world, settings, menus, explained }: Subject,
   seed: number,
-  strategyOf: (run: () => Run) => Strategy,
+  strategyOf: (run: () => Run) => ChoiceStrategy,
   mode: RunMode = "plain",
 ): Promise<RunResult> => {
-  const log = mode === "traced" ? new Log() : null;
+  const log = mode === "traced" ? new RunLog() : null;
   const strategy = strategyOf(() => run);
   const run: Run = new Run({ seed, strategy, delays: menus.delays, log, search: settings });
   const faults = faultsOf(run);
-  faults.budgets = new Budgets(settings.faults);
+  faults.budgets = new RunBudgets(settings.faults);
   faults.menus = { outages: menus.outages, drift: settings.drift };
   const stage = new Stage(world, run, settings.properties);
   const recording = log === null ? null : startRecording(stage, log, explained);

@@ -4,7 +4,7 @@
  * part of the menus (swarm testing).
  */
 import { fmix32, type Random } from "../../base/random.ts";
-import type { Menu, ChoiceKind, Strategy } from "../kernel/choices.ts";
+import type { ChoiceMenu, ChoiceKind, ChoiceStrategy } from "../kernel/choices.ts";
 
 /** The number of choices of each kind in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
@@ -24,7 +24,7 @@ export const randomStrategy = (
   index: number,
   counts: ChoiceCounts,
   budgets: ChoiceCounts,
-): Strategy => {
+): ChoiceStrategy => {
   const rate = index % 2 === 0 ? RATES[random.below(RATES.length)]! : 0;
   const faultsAt = (kind: ChoiceKind): Set<number> => {
     const most = Math.min(budgets[kind], MAX_FAULTS);
@@ -49,7 +49,7 @@ export const randomStrategy = (
 };
 
 /** @param which selects the group, as a number in [0, 1). */
-const drawn = (menu: Menu, which: number, random: Random): string | null => {
+const drawn = (menu: ChoiceMenu, which: number, random: Random): string | null => {
   const group = menu[Math.floor(which * menu.length)];
   if (group === undefined) return null;
   return group[random.below(group.length)] ?? null;

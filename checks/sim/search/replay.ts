@@ -1,14 +1,14 @@
 /** Runs a known schedule again: to check determinism, to shrink it, and to trace it. */
 import { ddminAsync } from "../../base/ddmin.ts";
-import { following, type Deviation, type Schedule } from "../kernel/choices.ts";
+import { following, type Deviation, type RunSchedule } from "../kernel/choices.ts";
 import type { Entry } from "../kernel/log.ts";
 import { JITTER } from "../kernel/run.ts";
 import { type Finding, findingOf, problemIn, scheduleIn } from "./counts.ts";
 import { play, type RunResult, type RunMode, type Subject } from "./play.ts";
 
-export const replay = (
+export const rerun = (
   subject: Subject,
-  { seed, deviations }: Schedule,
+  { seed, deviations }: RunSchedule,
   mode: RunMode = "plain",
 ): Promise<RunResult> => play(subject, seed, () => following(deviations), mode);
 
@@ -18,11 +18,11 @@ export const isSameRun = (one: RunResult, other: RunResult): boolean =>
 /** The problem of a schedule whose runs differ. Shows the first difference, if it recurs. */
 export const nondeterminismIn = async (
   subject: Subject,
-  schedule: Schedule,
+  schedule: RunSchedule,
   earlier?: RunResult,
 ): Promise<Finding> => {
-  const first = earlier?.run.log ? earlier : await replay(subject, schedule, "traced");
-  const second = await replay(subject, schedule, "traced");
+  const first = earlier?.run.log ? earlier : await rerun(subject, schedule, "traced");
+  const second = await rerun(subject, schedule, "traced");
   const escape = [first, second].map(findingOf).find((found) => found?.kind === "problem");
   if (escape) return escape;
   const [ones, others] = [first.run.log!.entries, second.run.log!.entries];
@@ -42,7 +42,7 @@ export const nondeterminismIn = async (
  */
 export const leakAfter = async (subject: Subject, first: RunResult): Promise<Finding | null> => {
   const schedule = scheduleIn(first);
-  const isSame = isSameRun(first, await replay(subject, schedule));
+  const isSame = isSameRun(first, await rerun(subject, schedule));
   return isSame ? null : nondeterminismIn(subject, schedule, first);
 };
 
@@ -59,13 +59,13 @@ const entryText = (entry: Entry | undefined): string => {
  */
 export const shrink = async (
   subject: Subject,
-  { seed, deviations }: Schedule,
+  { seed, deviations }: RunSchedule,
   property: string,
   isStopped: () => boolean,
-): Promise<Schedule> => {
+): Promise<RunSchedule> => {
   const failing = async (some: readonly Deviation[]): Promise<readonly Deviation[] | null> => {
     if (isStopped()) return null;
-    const result = await replay(subject, { seed, deviations: some });
+    const result = await rerun(subject, { seed, deviations: some });
     return result.property === property ? result.run.choices.taken : null;
   };
   let least = await ddminAsync(deviations, failing);

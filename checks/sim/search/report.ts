@@ -1,8 +1,8 @@
 /** Assembles the report of a search. */
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import { type Schedule, tokenOf } from "../kernel/choices.ts";
-import { counterexampleOf } from "../trace/counterexample.ts";
+import { type RunSchedule, tokenOf } from "../kernel/choices.ts";
+import { worldTraceOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
 import { reasonOf } from "../trace/reason.ts";
 import { scheduleIn, type RunCounts } from "./counts.ts";
@@ -18,7 +18,7 @@ export interface SearchResult {
   /** Applies only if nothing was found. */
   readonly vacuity: readonly string[];
   /** The traced run of a violation, and its schedule before shrinking. */
-  readonly violation: { readonly traced: RunResult; readonly found: Schedule } | null;
+  readonly violation: { readonly traced: RunResult; readonly found: RunSchedule } | null;
 }
 
 export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
@@ -76,7 +76,7 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
       before: violation.found.deviations.length,
     },
     reason: traced && reasonOf(traced.recording!, traced.property!, traced.history),
-    counterexample: traced && counterexampleOf(traced.recording!, traced.property!, traced.history),
+    counterexample: traced && worldTraceOf(traced.recording!, traced.property!, traced.history),
     problem: found?.kind === "problem" ? found.problem : null,
   };
 };

@@ -15,7 +15,7 @@ import {
 } from "./counts.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
 import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
-import { isSameRun, leakAfter, nondeterminismIn, replay } from "./replay.ts";
+import { isSameRun, leakAfter, nondeterminismIn, rerun } from "./replay.ts";
 import { menusOf, type Settings, validateNames } from "./settings.ts";
 import { sharedModulesIn } from "./vacuity.ts";
 
@@ -57,7 +57,7 @@ export const calibrate = async (
   return { subject, first };
 };
 
-export class Searcher {
+export class WorldSearcher {
   readonly subject: Subject;
   /** The fault-free run, and what the runs before the first job have shown. */
   readonly baseline: RunResult;
@@ -69,12 +69,12 @@ export class Searcher {
   readonly #budgets: ChoiceCounts;
 
   /** Calibrates, and runs the fault-free schedule. Must be called in a session, like `run`. */
-  static async start(world: World, settings: Settings): Promise<Searcher> {
+  static async start(world: World, settings: Settings): Promise<WorldSearcher> {
     const { subject, first } = await calibrate(world, settings);
-    if (first.run.problem !== null) return new Searcher(subject, unexplored(first));
+    if (first.run.problem !== null) return new WorldSearcher(subject, unexplored(first));
     const schedule = { seed: settings.seed, deviations: [] };
-    const before = settings.seed === 1 ? first : await replay(subject, schedule, "traced");
-    const searcher = new Searcher(subject, await explore(subject, []));
+    const before = settings.seed === 1 ? first : await rerun(subject, schedule, "traced");
+    const searcher = new WorldSearcher(subject, await explore(subject, []));
     const { totals, baseline } = searcher;
     for (const [text, stack] of before.run.warnings) baseline.run.warnings.set(text, stack);
     for (const text of sharedModulesIn(before.run, world.file)) baseline.run.assumptions.add(text);
@@ -113,7 +113,7 @@ export class Searcher {
   }
 
   async #audit(result: RunResult): Promise<Finding | null> {
-    const again = await replay(this.subject, scheduleIn(result), "audited");
+    const again = await rerun(this.subject, scheduleIn(result), "audited");
     if (again.run.problem !== null) return findingOf(again);
     return isSameRun(result, again) ? null : nondeterminismIn(this.subject, scheduleIn(result));
   }

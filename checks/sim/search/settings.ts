@@ -1,4 +1,4 @@
-/** Validates the options of a search, and merges them with the world's own. */
+/** Validates the options of a search, merges them with the world's own, and derives its menus. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import {
@@ -135,7 +135,7 @@ export const validateNames = (
 // Derives the delays and outages to try from the timers that hosts set: a timeout is only reached
 // if something can take longer.
 
-export interface Menus {
+export interface DurationMenus {
   readonly delays: readonly number[];
   readonly outages: readonly number[];
 }
@@ -147,12 +147,12 @@ const MAX_LENGTHS = 4;
 /** Outlasts leases of up to a minute, which are often measured with a clock and without a timer. */
 const LONG_OUTAGE = 65_000;
 
-/** @param endsByItself whether the fault-free run ran out of events, so that long outages cost little. */
+/** @param endsByItself whether the fault-free run ran out of events: long outages are cheap. */
 export const menusOf = (
   settings: Settings,
   timers: Iterable<number>,
   endsByItself: boolean,
-): Menus => {
+): DurationMenus => {
   const longest = settings.duration ?? MAX_TIMER;
   const lengths = outlasting([...timers].filter((timer) => timer <= longest));
   const isLong = endsByItself && settings.duration === null;

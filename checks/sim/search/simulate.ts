@@ -4,21 +4,21 @@ import { host } from "../../base/host/host.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isLoop } from "../guards/watchdog.ts";
-import { deviationToken, type Schedule, scheduleOf } from "../kernel/choices.ts";
+import { deviationToken, type RunSchedule, scheduleOf } from "../kernel/choices.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
-import { addRun, addCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
+import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
 import type { Subject } from "./play.ts";
-import { isSameRun, leakAfter, nondeterminismIn, replay, shrink } from "./replay.ts";
+import { isSameRun, leakAfter, nondeterminismIn, rerun, shrink } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
-import { type AfterRun, calibrate, type Job, Searcher } from "./searcher.ts";
+import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
 import { vacuityOf } from "./vacuity.ts";
 
 /** Yields the counts of the jobs, in their order. The caller stops at the first finding. */
 export type JobRunner = (
   jobs: readonly Job[],
-  searcher: Searcher,
+  searcher: WorldSearcher,
   afterRun: AfterRun,
 ) => AsyncIterable<RunCounts>;
 
@@ -31,9 +31,9 @@ const inThisProcess: JobRunner = async function* (jobs, searcher, afterRun) {
  * @throws UsageError for an invalid option.
  */
 export const simulate = (world: World, options: WorldOptions = {}): Promise<WorldReport> =>
-  simulateWith(inThisProcess, world, options);
+  simulateWorldWith(inThisProcess, world, options);
 
-export const simulateWith = async (
+export const simulateWorldWith = async (
   runner: JobRunner,
   world: World,
   options: WorldOptions,
@@ -62,7 +62,7 @@ const search = async (
   stopped: AfterRun,
   onProgress: (runs: number) => void,
 ): Promise<SearchResult> => {
-  const searcher = await Searcher.start(world, settings);
+  const searcher = await WorldSearcher.start(world, settings);
   const { subject, baseline, totals, singles } = searcher;
   const { jobs, ends } = planOf(settings, singles);
   let [done, pending] = [0, 0];
@@ -73,7 +73,7 @@ const search = async (
   const isBaselineSound = totals.found === null;
   if (isBaselineSound)
     for await (const more of runner(jobs, searcher, afterRun)) {
-      addCounts(totals, more);
+      addRunCounts(totals, more);
       pending = 0;
       if (totals.found !== null) break;
       done++;
@@ -94,7 +94,7 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
   const { subject, first } = await calibrate(world, settings);
   const totals = emptyCounts();
   if (first.run.problem === null) totals.found = await leakAfter(subject, first);
-  const baseline = first.run.problem === null ? await replay(subject, schedule, "traced") : first;
+  const baseline = first.run.problem === null ? await rerun(subject, schedule, "traced") : first;
   addRun(totals, baseline);
   if (baseline.run.problem === null && !(await recurs(subject, schedule, baseline)))
     totals.found = await nondeterminismIn(subject, schedule);
@@ -115,12 +115,12 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
   const { subject, totals } = result;
   const { found } = totals;
   if (found?.kind === "problem" && found.problem.source === null && !isLoop(found.problem)) {
-    const located = findingOf(await replay(subject, found.schedule, "traced"));
+    const located = findingOf(await rerun(subject, found.schedule, "traced"));
     if (located?.kind === "problem" && located.problem.source !== null) totals.found = located;
   }
   if (found?.kind !== "violation") return result;
   const least = await shrink(subject, found.schedule, found.property, isStopped);
-  const traced = await replay({ ...subject, explained: found.property }, least, "traced");
+  const traced = await rerun({ ...subject, explained: found.property }, least, "traced");
   if (traced.run.problem !== null) totals.found = findingOf(traced);
   else if (traced.property !== found.property || !(await recurs(subject, least, traced)))
     totals.found = await nondeterminismIn(subject, least, traced);
@@ -130,9 +130,9 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
 
 const recurs = async (
   subject: Subject,
-  schedule: Schedule,
+  schedule: RunSchedule,
   result: SearchResult["baseline"],
-): Promise<boolean> => isSameRun(result, await replay(subject, schedule));
+): Promise<boolean> => isSameRun(result, await rerun(subject, schedule));
 
 // Divides a search into jobs. Their order, and so the result, does not depend on the cores.
 

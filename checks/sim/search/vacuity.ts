@@ -1,10 +1,10 @@
-/** Finds the reasons why a search without a violation shows nothing. */
+/** What qualifies a search without a violation: its vacuity, warnings and assumptions. */
 import { shownPath } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
 import { grouped } from "../../base/text.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import { Timer } from "../builtins/timers.ts";
-import { Budgets } from "../kernel/budgets.ts";
+import { RunBudgets } from "../kernel/budgets.ts";
 import type { Run } from "../kernel/run.ts";
 import { hasLoaded } from "../modules/registry.ts";
 import { filesIn } from "../trace/places.ts";
@@ -17,7 +17,7 @@ export const budgetedFaults = (
   { faults }: Settings,
   { stage }: RunResult,
 ): readonly WorldFault[] => {
-  const budgets = new Budgets(faults);
+  const budgets = new RunBudgets(faults);
   return WORLD_FAULTS.filter(
     (fault) =>
       faults[fault] !== undefined && stage.hosts.some(({ name }) => budgets.covers(fault, name)),
@@ -89,7 +89,8 @@ export const warningsOf = (
 };
 
 // Finds modules that hosts run although they did not load them with `host.import`. All hosts and all
-// their incarnations share such a module, so a lock or a cache in it would hide a race, or survive a crash.
+// their incarnations share such a module, so a lock or a cache in it would hide a race, or survive
+// a crash.
 
 /** Formatting a stack trace takes about as long as a step, and the first steps show most modules. */
 const MAX_ENTRIES = 300;

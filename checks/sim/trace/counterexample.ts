@@ -6,10 +6,10 @@ import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-r
 import { downBy } from "../../semantics/explanation/step-effects.ts";
 import { type Outline, outlineOf } from "./outline.ts";
 import type { Recording } from "./recording.ts";
-import { messageOf, stepOf } from "./steps.ts";
-import { whyOf } from "./why.ts";
+import { sentMessageOf, stepOf } from "./steps.ts";
+import { explainRun } from "./why.ts";
 
-export const counterexampleOf = (
+export const worldTraceOf = (
   recording: Recording,
   property: string,
   history: CheckHistoryResult | null,
@@ -39,10 +39,10 @@ export const counterexampleOf = (
     initial: Object.fromEntries(nodes.map(({ name }) => [name, null])),
     sent: [],
     steps,
-    pending: pending.map(messageOf),
+    pending: pending.map(sentMessageOf),
     pendingSince: pending.map(({ origin }) => numbers.get(origin.cause)!),
     path: null,
-    why: whyOf(recording, property, outline),
+    why: explainRun(recording, property, outline),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
     conflict: conflictOf(recording, history),
   };
@@ -57,7 +57,7 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
     const sendings = group.flatMap((entry) => sent.get(String(entry)) ?? []);
     const step: WorldStep = {
       ...stepOf(entries, group),
-      sends: sendings.map(messageOf).map(({ to, tag, payload }) => ({ to, tag, payload })),
+      sends: sendings.map(sentMessageOf).map(({ to, tag, payload }) => ({ to, tag, payload })),
       deviations: group.flatMap((entry) => marks.get(entry) ?? []),
       cause: numbers.get(entries[group[0]]!.origin?.cause ?? -1) ?? null,
       ...(change !== undefined && { observed: observed.get(change)! }),

@@ -6,7 +6,7 @@ import { RACE } from "../kernel/link.ts";
 
 export const deviationText = (deviation: Deviation): string => {
   const { site, index, value } = deviation;
-  const [word, rest] = partsOf(deviation);
+  const [word, rest] = siteWords(deviation);
   const [host = "", peer] = rest.split(">");
   const nth = (noun: string): string => `${host}'s ${ordinal(index)} ${noun}`;
   switch (word) {
@@ -57,7 +57,7 @@ const fileText = (rest: string): string => {
 };
 
 /** The first word of a deviation's choice point, and the rest, which names its hosts. */
-export const partsOf = ({ site }: Deviation): readonly [word: string, rest: string] => {
+export const siteWords = ({ site }: Deviation): readonly [word: string, rest: string] => {
   const [word = "", ...rest] = site.split(" ");
   return [word, rest.join(" ")];
 };

@@ -2,8 +2,8 @@
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { Deviation } from "../kernel/choices.ts";
-import type { Entry, Log } from "../kernel/log.ts";
-import { deviationText, partsOf } from "./deviation-text.ts";
+import type { Entry, RunLog } from "../kernel/log.ts";
+import { deviationText, siteWords } from "./deviation-text.ts";
 import type { Recording } from "./recording.ts";
 
 /** A longer trace keeps its first and its last steps, and the latest notable ones in between. */
@@ -76,11 +76,11 @@ const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk"]);
 const FAULTS = new Set(["before", "after"]);
 
 /** The deviations in words, by the index of their entry. */
-const marksOf = (log: Log): ReadonlyMap<number, readonly string[]> => {
+const marksOf = (log: RunLog): ReadonlyMap<number, readonly string[]> => {
   const { entries, sendings } = log;
   const marks = new Map<number, readonly string[]>();
   const mark = (deviation: Deviation, chosen: number): void => {
-    const [word, host] = partsOf(deviation);
+    const [word, host] = siteWords(deviation);
     if (FAULTS.has(word)) return;
     const later = entries.findIndex((entry, at) =>
       word === "timer"

@@ -1,11 +1,14 @@
-/** Records what a trace needs of a run, besides its log. It calls no predicate, so the run is unchanged. */
+/**
+ * Records what a trace needs of a run, besides its log. It calls no predicate, so the run is
+ * unchanged.
+ */
 import { types } from "node:util";
 import { closedOver } from "../../base/host/closures.ts";
 import type { ArrayKinds, Json } from "../../results/trace.ts";
 import { Volume } from "../disk/volume.ts";
-import type { Log } from "../kernel/log.ts";
+import type { RunLog } from "../kernel/log.ts";
 import type { Stage } from "../world/stage.ts";
-import { Snapshot, sourceOf, wordsIn } from "./snapshot.ts";
+import { ValueSnapshot, sourceOf, wordsIn } from "./snapshot.ts";
 
 /** Reading variables is slow, so in longer runs they are read only once more, at the end. */
 const MAX_OBSERVED = 5_000;
@@ -13,7 +16,7 @@ const MAX_OBSERVED = 5_000;
 /** The maps are by the index of an entry of the log; -1 is the initial state. */
 export class Recording {
   readonly stage: Stage;
-  readonly log: Log;
+  readonly log: RunLog;
   /** The variables of the explained property, wherever they have changed. */
   readonly observed = new Map<number, Readonly<Record<string, Json>>>();
   readonly arrays: Record<string, ArrayKinds[string]> = Object.create(null);
@@ -23,7 +26,7 @@ export class Recording {
   readonly positions: number[] = [];
   #latest = "";
 
-  constructor(stage: Stage, log: Log) {
+  constructor(stage: Stage, log: RunLog) {
     this.stage = stage;
     this.log = log;
   }
@@ -55,7 +58,7 @@ export class Recording {
  * Called before the world is set up.
  * @param explained the property that the run violates; undefined if only the log is needed.
  */
-export const startRecording = (stage: Stage, log: Log, explained?: string): Recording => {
+export const startRecording = (stage: Stage, log: RunLog, explained?: string): Recording => {
   const recording = new Recording(stage, log);
   if (explained !== undefined) log.onState = () => recording.record(explained);
   return recording;
@@ -92,7 +95,10 @@ const variablesOf = (
     [...values].flatMap(([name, value]) => {
       const isDisk = !types.isProxy(value) && value instanceof Volume;
       if (isDisk && paths.length === 0) return [];
-      const copy = new Snapshot(words, arrays).of(isDisk ? filesOf(value, paths) : value, name);
+      const copy = new ValueSnapshot(words, arrays).of(
+        isDisk ? filesOf(value, paths) : value,
+        name,
+      );
       return copy === undefined ? [] : [[name, copy]];
     }),
   );

@@ -16,7 +16,7 @@ export const sourceOf = (code: object): string => Function.prototype.toString.ca
 export const wordsIn = (code: object): readonly string[] =>
   sourceOf(code).match(/[A-Za-z_$][\w$]*/g) ?? [];
 
-export class Snapshot {
+export class ValueSnapshot {
   /** Which arrays are lists; the others are sets. */
   readonly arrays: Record<string, ArrayKinds[string]>;
   readonly #words: ReadonlySet<string>;

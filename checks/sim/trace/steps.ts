@@ -59,7 +59,7 @@ export const stepOf = (
   };
 };
 
-export const messageOf = ({ from, to, label }: Sending): Message => ({
+export const sentMessageOf = ({ from, to, label }: Sending): Message => ({
   from,
   to,
   tag: shortened(label()),

@@ -6,7 +6,7 @@ import type { Outline } from "./outline.ts";
 import { placeOfUncaught } from "./reason.ts";
 import type { Recording } from "./recording.ts";
 
-export const whyOf = (recording: Recording, property: string, outline: Outline): Why => {
+export const explainRun = (recording: Recording, property: string, outline: Outline): Why => {
   const { stage, observed } = recording;
   const declared = stage.properties.selected.find(({ name }) => name === property);
   const { kind = "always", holds = null } = declared ?? {};

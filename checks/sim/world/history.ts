@@ -7,7 +7,7 @@ import type { HistoryOptions, RecordedCall } from "./world.ts";
 /** The calls whose response has a value. That of any other call is ignored. */
 const ANSWERING = new Set(["read", "get", "dequeue", "compare-and-set", "increment", "txn"]);
 
-export class History {
+export class RunHistory {
   /** The property that checks this history; null if it is not declared, or not selected. */
   property: { readonly name: string; readonly options: HistoryOptions } | null = null;
   isDeclared = false;

@@ -5,7 +5,7 @@ import { Volume } from "../disk/volume.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Incarnation, Machine, type Run } from "../kernel/run.ts";
-import { History } from "./history.ts";
+import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
 import { Properties, type Property } from "./properties.ts";
@@ -19,7 +19,7 @@ const HOST_OPTIONS = ["disk", "start", "env"];
 export class Stage {
   readonly observer: Incarnation;
   readonly properties: Properties;
-  readonly history = new History();
+  readonly history = new RunHistory();
   readonly logs: HostLogs;
   /** The hosts, without remote objects. */
   readonly hosts: Machine[] = [];

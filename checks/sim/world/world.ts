@@ -96,8 +96,8 @@ export interface Host {
   /** False once this incarnation has crashed or exited. */
   readonly isAlive: boolean;
   /**
-   * Imports a package, a built-in, or a file relative to the world's file. Every incarnation evaluates its
-   * modules anew. Pass `typeof import("...")` for types.
+   * Imports a package, a built-in, or a file relative to the world's file. Every incarnation
+   * evaluates its modules anew. Pass `typeof import("...")` for types.
    */
   // oxlint-disable-next-line no-explicit-any
   readonly import: <T = any>(specifier: string) => Promise<T>;
@@ -143,9 +143,7 @@ export const world = (setup: (w: WorldBuilder) => void, defaults: WorldDefaults 
 export const isWorld = (value: unknown): value is World =>
   typeof value === "object" && value !== null && Reflect.get(value, "kind") === "strategos.world";
 
-// Finds the file from which a function was called.
-
-/** Code without a file, such as that of `node -e`, counts as a file in the current folder. */
+/** The file that calls `callee`. Code without one, as of `node -e`, is in the current folder. */
 export const callerFile = (callee: (...args: never) => unknown): string => {
   const [name = ""] = callersOf(1, callee) ?? [];
   const file = pathOf(name.replace(/\?.*$/, ""));

@@ -10,7 +10,7 @@ import { described } from "../../../model/schema/print.ts";
 import type { ChoicePoint } from "../../../sim/kernel/choices.ts";
 import { currentIncarnation } from "../../../sim/kernel/context.ts";
 import { kill } from "../../../sim/kernel/lifecycle.ts";
-import type { Log } from "../../../sim/kernel/log.ts";
+import type { RunLog } from "../../../sim/kernel/log.ts";
 import { afterTurns, countTurns } from "../../../sim/kernel/microtasks.ts";
 import { JITTER, Incarnation, Machine, Run, SimEvent, type Task } from "../../../sim/kernel/run.ts";
 import { Scheduler } from "../../../sim/kernel/scheduler.ts";
@@ -61,7 +61,7 @@ export class SimulatedNode {
   #timersFired = 0;
   #crashesAtSend = false;
 
-  constructor(setup: NodeSetup, log: Log | null) {
+  constructor(setup: NodeSetup, log: RunLog | null) {
     this.#setup = setup;
     const strategy = (point: ChoicePoint): string | null => this.#latencyAt(point);
     this.run = new Run({ seed: 1, strategy, delays: [], log, search: setup.search });
@@ -277,7 +277,7 @@ export class SimulatedNode {
     return problem === null && this.#observation.failure === null;
   }
 
-  /** Keeps all latencies at the default but the slow one. A late timer would also delay the second event. */
+  /** Only the slow latency deviates. A late timer would also delay the second event. */
   #latencyAt(point: ChoicePoint): string | null {
     const isLatency =
       point.kind === "timing" && !point.name.startsWith("timer ") && point.allows(SLOW);

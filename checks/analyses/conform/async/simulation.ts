@@ -8,7 +8,7 @@ import type { AsyncCoverage } from "../../../results/conform-report.ts";
 import { audit } from "../../../sim/guards/audit.ts";
 import { isLoop } from "../../../sim/guards/watchdog.ts";
 import { drive } from "../../../sim/kernel/driver.ts";
-import { Log } from "../../../sim/kernel/log.ts";
+import { RunLog } from "../../../sim/kernel/log.ts";
 import { inSession } from "../../../sim/session.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import type { Implementation, Simulated } from "../implementation.ts";
@@ -176,7 +176,7 @@ const playMoves = async (
   moves: readonly NodeMove[],
   isAudited: boolean,
 ): Promise<NodeRun> => {
-  const node = new SimulatedNode(setup, isAudited ? new Log() : null);
+  const node = new SimulatedNode(setup, isAudited ? new RunLog() : null);
   const { run, observations } = node;
   const steps = node.play(moves);
   let endAudit: (() => void) | undefined;
