@@ -5,7 +5,7 @@
 import { Schema as S } from "@effect/schema";
 import { PredictionSchema } from "./check-all-report.ts";
 import {
-  byName,
+  recordOf,
   count,
   type Decoded,
   described,
@@ -20,7 +20,7 @@ import { caveatFields, MethodSchema, Unchecked } from "./report.ts";
 const cellFields = {
   nodes: count,
   traitors: count,
-  parameters: byName(JsonValue),
+  parameters: recordOf(JsonValue),
   /**
    * The check's verdict; `n/a` if fewer than two nodes are correct, or the parameters are invalid.
    */
@@ -68,7 +68,7 @@ const cellFields = {
    * if the parameters are invalid.
    */
   figures: optional(
-    byName(S.Finite),
+    recordOf(S.Finite),
     "Metrics that the model computes from these parameters, by name; absent if none.",
   ),
 };

@@ -16,9 +16,8 @@ export interface SilentRule {
   readonly source: string | null;
 }
 
-export const PredictionSchema = S.Literal("holds-within-bounds", "violated", "n/a");
 /** The verdict that theory predicts for a number of nodes and of Byzantine traitors. */
-export type Prediction = typeof PredictionSchema.Type;
+export const PredictionSchema = S.Literal("holds-within-bounds", "violated", "n/a");
 
 const module = optional(
   S.String,

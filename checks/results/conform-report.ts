@@ -1,7 +1,7 @@
 /** The public result types of conformance testing (`conform`). Scripts rely on these fields. */
 import { Schema as S } from "@effect/schema";
 import {
-  byName,
+  recordOf,
   count,
   type Decoded,
   described,
@@ -121,7 +121,7 @@ const differenceFields = {
     "Earlier events delivered to the node in the same turn, or in addition to the path.",
   ),
   traitors: Texts,
-  initial: byName(JsonValue),
+  initial: recordOf(JsonValue),
   down: InitiallyDown,
   apart: InitiallyPartitioned,
   sent: S.Array(S.Struct({ from: S.String, to: S.String, tag: S.String, payload: JsonValue })),
@@ -170,7 +170,7 @@ const AsyncCoverageSchema = struct<AsyncCoverage>(asyncCoverageFields);
 
 const conformResultFields = {
   scenario: S.String,
-  parameters: byName(JsonValue),
+  parameters: recordOf(JsonValue),
   verdict: S.Literal(
     "conforms-within-bounds",
     /** Random runs found no difference from the model; this is not a proof of conformance. */

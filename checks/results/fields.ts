@@ -27,7 +27,7 @@ export const count = S.NonNegativeInt.annotations({ identifier: "Count", title: 
 export const Text = S.NullOr(S.String);
 export const Texts = S.Array(S.String);
 
-export const byName = <A, I>(
+export const recordOf = <A, I>(
   value: S.Schema<A, I>,
 ): S.Schema<Readonly<Record<string, A>>, Readonly<Record<string, I>>> =>
   S.Record({ key: S.String, value });

@@ -3,7 +3,7 @@ import { Schema as S } from "@effect/schema";
 import type { Checkpoints } from "./checkpoints.ts";
 import { PARTIAL_ORDER, REDUCTIONS, STATUSES } from "./constants.ts";
 import {
-  byName,
+  recordOf,
   count,
   type Decoded,
   defaulted,
@@ -203,9 +203,7 @@ const adversaryFields = {
   /** The number of possible sets of Byzantine nodes. */
   coalitions: S.NonNegative,
   /** Present if the injected bug weakens signatures: what a signature also passes for. */
-  flaws: optional(Texts).annotations({
-    description: "What a signature also passes for, because of the injected bug.",
-  }),
+  flaws: optional(Texts, "What a signature also passes for, because of the injected bug."),
   /**
    * The maximum number of messages that a Byzantine node can choose from for one receiver. In
    * compositional checking, the number of values that one message can carry. Null with signed
@@ -230,7 +228,7 @@ export const AdversarySchema = struct<Adversary>(adversaryFields).annotations({
 
 const refinementReportFields = {
   model: S.String,
-  parameters: byName(JsonValue),
+  parameters: recordOf(JsonValue),
   /** The rules of the specification that no step of the model implements. */
   untaken: Texts,
 };
@@ -351,7 +349,7 @@ export const subjectFields = {
   /** The name of the injected bug; null if there is none. */
   bug: Text,
   /** The values of the model's parameters. */
-  parameters: byName(JsonValue),
+  parameters: recordOf(JsonValue),
 };
 export interface ReportSubject extends Decoded<typeof subjectFields> {}
 

@@ -1,7 +1,7 @@
 /** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
 import { Schema as S } from "@effect/schema";
 import {
-  byName,
+  recordOf,
   count,
   type Decoded,
   described,
@@ -53,7 +53,7 @@ const sceneFields = {
   ),
   /** Each loyal (non-Byzantine) node's view: all messages that it received. */
   views: described(
-    byName(JsonValue),
+    recordOf(JsonValue),
     "The view of each loyal node: all messages that it has read.",
   ),
   /**
@@ -72,7 +72,7 @@ const SceneSchema = struct<Scene>(sceneFields).annotations({ identifier: "Scene"
 
 const voteTallyFields = {
   /** The votes that the node counted, by sender. */
-  counts: byName(JsonValue),
+  counts: recordOf(JsonValue),
   decides: JsonValue,
 };
 /** One node's vote tally and resulting decision. */
@@ -85,7 +85,7 @@ const caseFields = {
   order: described(Text, "The commander's order; null if a commander is a traitor."),
   /** Each loyal (non-Byzantine) node's vote tally and decision. */
   votes: described(
-    byName(VoteTallySchema),
+    recordOf(VoteTallySchema),
     "For each loyal node, the votes that it counted, by sender, and its decision.",
   ),
 };
@@ -99,7 +99,7 @@ const CaseSchema = struct<Case>(caseFields).annotations({ identifier: "Case" });
 export const scenesReportFields = {
   version: S.Literal(1),
   model: S.String,
-  parameters: byName(JsonValue),
+  parameters: recordOf(JsonValue),
   adversary: S.NullOr(AdversarySchema),
   /**
    * The result of the search for an impossibility proof. `chain`: a chain of indistinguishable runs

@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { ACTION_KINDS, CLIENT_EVENTS, REDUCTIONS } from "./constants.ts";
 import {
-  byName,
+  recordOf,
   count,
   type Decoded,
   defaulted,
@@ -190,7 +190,7 @@ export interface Step extends Decoded<typeof stepFields> {}
 export const StepSchema = struct<Step>(stepFields).annotations({ identifier: "Step" });
 
 const Arrays = described(
-  byName(byName(S.Literal("list", "map"))),
+  recordOf(recordOf(S.Literal("list", "map"))),
   "For each node, which arrays in its state are lists or maps, by path; all others are sets.",
 );
 
@@ -210,7 +210,7 @@ const abstractStepFields = {
   ),
   /** The state of each node afterwards; null if it is outside the schemas. */
   state: described(
-    S.NullOr(byName(JsonValue)),
+    S.NullOr(recordOf(JsonValue)),
     "The state of each node; null if it is outside the specification's schemas.",
   ),
 };
@@ -220,7 +220,7 @@ const AbstractStepSchema = struct<AbstractStep>(abstractStepFields);
 const abstractRunFields = {
   /** The name of the specification, and its parameters. */
   model: S.String,
-  parameters: byName(JsonValue),
+  parameters: recordOf(JsonValue),
   /** For each of its nodes, which JSON arrays in the state are lists or maps. */
   arrays: Arrays,
   /** What each step of the trace maps to. Step 0 is the initial state. */
@@ -272,7 +272,7 @@ const whyFields = {
   past: described(S.Array(count), "Causal past of the outcome: step numbers, starting at 1."),
   /** Vector clocks: for each node, every other node's last step in its causal past, or 0. */
   heard: described(
-    byName(byName(count)),
+    recordOf(recordOf(count)),
     "Vector clocks: for each node, the last step of every other node in its causal past.",
   ),
   /** Set if the property is a refinement. */
@@ -359,13 +359,13 @@ export const counterexampleFields = {
    * The initial state of every node. For a traitor (Byzantine node) it is the baseline for counting
    * lies: a message is a lie if a correct node in this state would not send it.
    */
-  initial: byName(JsonValue),
+  initial: recordOf(JsonValue),
   /**
    * The nondeterministically chosen fields of `initial`, for each correct node with several initial
    * states. Absent if there is no such node.
    */
   chosen: optional(
-    byName(JsonValue),
+    recordOf(JsonValue),
     "For each node with several initial states, the chosen values of the fields that vary.",
   ),
   /** Nodes that are down before the first step; absent if there are none. */

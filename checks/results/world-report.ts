@@ -5,7 +5,7 @@
 import { Schema as S } from "@effect/schema";
 import { STATUSES, WORLD_EVENTS } from "./constants.ts";
 import {
-  byName,
+  recordOf,
   count,
   type Decoded,
   described,
@@ -151,7 +151,7 @@ const worldTraceFields = {
   pendingSince: described(S.Array(count), "For each pending message, the step that has sent it."),
   /** The variables that the violated property reads, by name; null if none could be read. */
   observed: described(
-    S.NullOr(S.Struct({ initial: JsonValue, arrays: byName(S.Literal("list", "map")) })),
+    S.NullOr(S.Struct({ initial: JsonValue, arrays: recordOf(S.Literal("list", "map")) })),
     "The variables that the violated property reads, before the first step.",
   ),
   /** For a history that violates its guarantee, the calls that cannot be ordered. */
@@ -222,7 +222,7 @@ export const worldReportFields = {
   hosts: Texts,
   bounds: S.Struct({
     /** An unlimited budget is `null`, since JSON has no infinity. */
-    faults: described(byName(JsonValue as S.Schema<unknown>), "Budgets; null is unlimited."),
+    faults: described(recordOf(JsonValue as S.Schema<unknown>), "Budgets; null is unlimited."),
     /** Null for the default, which extends to long timers. */
     duration: described(S.NullOr(S.NonNegative), "In virtual ms; null for the default."),
     settle: S.NonNegative,
@@ -253,10 +253,10 @@ export const worldReportFields = {
     /** For each `sometimes` property, the number of runs that met it. */
     witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
     /** Present if the logs of hosts are checked. */
-    logs: optional(LogCoverageSchema).annotations({
-      description:
-        "With `w.logs`: the lines that the model explains, and how often each rule fired.",
-    }),
+    logs: optional(
+      LogCoverageSchema,
+      "With `w.logs`: the lines that the model explains, and how often each rule fired.",
+    ),
   }),
   /** Elapsed wall-clock time, in seconds. */
   seconds: S.NonNegative,

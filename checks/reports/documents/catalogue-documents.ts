@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { NETWORKS } from "../../model/instance/network-kinds.ts";
 import {
-  byName,
+  recordOf,
   count,
   described,
   JsonValue,
@@ -19,7 +19,7 @@ const Sides = S.Struct({ times: Amount, sides: S.Array(Texts) });
 
 const Parameter = described(S.String, "The parameter that bounds the drift.");
 
-const Limits = byName(Amount);
+const Limits = recordOf(Amount);
 
 const nightly = S.optional(
   described(S.Literal(true), "Skipped by check --all unless --nightly is given."),
@@ -33,12 +33,14 @@ export const ListDocument = S.Struct({
       name: S.String,
       source: S.String,
       summary: optional(S.String, "The first sentence of the model's header comment, if any."),
-      group: optional(S.String).annotations({
-        description: "The title of this family of protocols; absent if a single model is listed.",
-      }),
-      purpose: optional(S.String).annotations({
-        description: "The purpose of this family of protocols; absent if a single model is listed.",
-      }),
+      group: optional(
+        S.String,
+        "The title of this family of protocols; absent if a single model is listed.",
+      ),
+      purpose: optional(
+        S.String,
+        "The purpose of this family of protocols; absent if a single model is listed.",
+      ),
       parameters: S.Array(
         S.Struct({
           name: S.String,
@@ -51,13 +53,13 @@ export const ListDocument = S.Struct({
       scenarios: S.Array(
         S.Struct({
           name: S.String,
-          parameters: byName(JsonValue),
-          network: S.Union(S.Literal(...NETWORKS, "rounds"), byName(S.Literal(...NETWORKS))),
+          parameters: recordOf(JsonValue),
+          network: S.Union(S.Literal(...NETWORKS, "rounds"), recordOf(S.Literal(...NETWORKS))),
           lossy: optional(S.Literal(true)),
           delay: optional(S.Union(count, S.String), "The longest message delay, or its parameter."),
           timely: optional(S.Literal("eventually"), "The delay holds only from some time on."),
           resolution: optional(count, "The unit in which time passes; absent without time."),
-          faults: byName(S.Union(Amount, Limits, Sides, Parameter)),
+          faults: recordOf(S.Union(Amount, Limits, Sides, Parameter)),
           down: optional(Texts),
           apart: optional(Texts),
           resetsLinks: S.Boolean,
@@ -111,7 +113,7 @@ const BugDetails = S.Struct({
   counterexample: CounterexampleSchema,
 });
 
-export const FamousBug = S.Struct({
+export const FamousBugSchema = S.Struct({
   name: S.String,
   year: count,
   where: described(S.String, "The paper or product in which the bug was found."),
@@ -128,9 +130,7 @@ export const FamousBug = S.Struct({
       S.Struct({
         fails: S.String,
         holds: S.String,
-        of: optional(S.String).annotations({
-          description: "The model of the scenario that holds, if it differs from `model`.",
-        }),
+        of: optional(S.String, "The model of the scenario that holds, if it differs from `model`."),
         because: described(S.String, "Why the flaw does not occur in the scenario that holds."),
       }),
       "For a flaw of the protocol itself: one scenario that fails and one that holds.",
@@ -140,4 +140,4 @@ export const FamousBug = S.Struct({
 });
 
 /** JSON output of `gallery`. */
-export const GalleryDocument = S.Struct({ version: S.Literal(1), bugs: S.Array(FamousBug) });
+export const GalleryDocument = S.Struct({ version: S.Literal(1), bugs: S.Array(FamousBugSchema) });

@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { STATUSES } from "../../results/constants.ts";
 import {
-  byName,
+  recordOf,
   count,
   defaulted,
   described,
@@ -109,8 +109,8 @@ export const CompareDocument = S.Struct({
 
 const Division = S.Struct({
   sides: described(S.Tuple(count, count), "The number of nodes on each side of the partition."),
-  parameters: defaulted(byName(JsonValue), {}),
-  limits: defaulted(byName(count), {}),
+  parameters: defaulted(recordOf(JsonValue), {}),
+  limits: defaulted(recordOf(count), {}),
   leaders: described(
     S.NullOr(S.Literal(0, 1, 2)),
     "Maximum number of simultaneous leaders; 2 means at least 2. Null if unknown.",

@@ -8,7 +8,7 @@ import { boundsReportFields } from "../../results/bounds-report.ts";
 import { checkAllReportFields } from "../../results/check-all-report.ts";
 import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { ConformResultSchema } from "../../results/conform-report.ts";
-import { byName, count, described, optional, Text, Texts } from "../../results/fields.ts";
+import { recordOf, count, described, optional, Text, Texts } from "../../results/fields.ts";
 import { reportFields, subjectFields, witnessReportFields } from "../../results/report.ts";
 import { scenesReportFields } from "../../results/scenes-report.ts";
 import { simulateReportFields } from "../../results/simulate-report.ts";
@@ -108,7 +108,7 @@ export const InitDocument = S.Struct({
     "The files that were written: the model or world first, and the test last.",
   ),
   scripts: described(
-    byName(S.String),
+    recordOf(S.String),
     "Scripts added to package.json; empty if a script of that name already exists.",
   ),
 });

@@ -5,7 +5,7 @@ import { DEPENDENCIES } from "../../histories/transactions/finding.ts";
 import { ANOMALIES, type AnomalyName, LEVELS } from "../../histories/transactions/levels.ts";
 import { VERDICTS } from "../../histories/transactions/report.ts";
 import {
-  byName,
+  recordOf,
   count,
   described,
   JsonValue,
@@ -27,18 +27,13 @@ const Operation = S.Struct({
   start: described(count, "Position of the invocation among all invocations and responses."),
   end: S.NullOr(count),
   line: described(count, "Line of the invocation in the history file."),
-  index: optional(S.Number).annotations({
-    description: "Jepsen's index of the invocation, if the history has one.",
-  }),
-  node: optional(S.String).annotations({
-    description: "The server that the call was sent to, if the history says so.",
-  }),
-  isFinal: optional(S.Boolean).annotations({
-    description: "Whether it is a final read, made after the replicas had time to converge.",
-  }),
-  isFailed: optional(S.Boolean).annotations({
-    description: "Whether the call is known not to have taken effect.",
-  }),
+  index: optional(S.Number, "Jepsen's index of the invocation, if the history has one."),
+  node: optional(S.String, "The server that the call was sent to, if the history says so."),
+  isFinal: optional(
+    S.Boolean,
+    "Whether it is a final read, made after the replicas had time to converge.",
+  ),
+  isFailed: optional(S.Boolean, "Whether the call is known not to have taken effect."),
 }).annotations({ identifier: "Operation" });
 
 const Anomaly = S.Struct({
@@ -56,9 +51,7 @@ export const LinearizeDocument = S.Struct({
     S.Struct({
       file: S.String,
       object: S.Literal(...OBJECTS, "own"),
-      module: optional(S.String).annotations({
-        description: "For an object of the user's own: the module that exports it.",
-      }),
+      module: optional(S.String, "For an object of the user's own: the module that exports it."),
       guarantee: S.Literal(...GUARANTEES),
       initial: optional(JsonValue).annotations({
         description: "The assumed initial value of a register, a key-value store or a bank.",
@@ -69,36 +62,39 @@ export const LinearizeDocument = S.Struct({
         count,
         "Number of ambiguous responses that were ignored: see --failed-cas and --reads-of-nil.",
       ),
-      ignored: optional(byName(count)).annotations({
-        description: "What else the file has that is not among the calls, counted by kind.",
-      }),
-      warnings: optional(Texts).annotations({
-        description:
-          "Guesses in reading the file that the verdict depends on, each after its line.",
-      }),
+      ignored: optional(
+        recordOf(count),
+        "What else the file has that is not among the calls, counted by kind.",
+      ),
+      warnings: optional(
+        Texts,
+        "Guesses in reading the file that the verdict depends on, each after its line.",
+      ),
       verdict: S.Literal("yes", "no", "unknown", "vacuous"),
       conflict: described(
         S.NullOr(S.Array(Operation)),
         "For the verdict no: the smallest set of calls found that cannot be ordered.",
       ),
-      isFewest: optional(S.Boolean).annotations({
-        description: "For the verdict no: whether `conflict` is known to be of minimal size.",
-      }),
+      isFewest: optional(
+        S.Boolean,
+        "For the verdict no: whether `conflict` is known to be of minimal size.",
+      ),
       reason: described(Text, "Why the verdict is unknown or vacuous."),
-      anomalies: optional(S.Array(Anomaly)).annotations({
-        description:
-          "For a check without search: the kinds of violation. `conflict` has the calls of the first.",
-      }),
-      notes: optional(Texts).annotations({
-        description: "For a check without search: what was assumed, tolerated or left unchecked.",
-      }),
+      anomalies: optional(
+        S.Array(Anomaly),
+        "For a check without search: the kinds of violation. `conflict` has the calls of the first.",
+      ),
+      notes: optional(
+        Texts,
+        "For a check without search: what was assumed, tolerated or left unchecked.",
+      ),
       assumptions: caveatFields.assumptions,
     }),
   ),
-  unreadable: optional(Texts).annotations({
-    description:
-      "Files that could not be read, if there are any. The reasons go to standard error.",
-  }),
+  unreadable: optional(
+    Texts,
+    "Files that could not be read, if there are any. The reasons go to standard error.",
+  ),
   ...conclusionField,
 });
 
@@ -110,9 +106,7 @@ const IsolationAnomaly = S.Struct({
   excludes: S.propertySignature(Level).annotations({
     description: "The weakest level that forbids every anomaly of this kind. Stronger ones do too.",
   }),
-  forbiddenBy: optional(S.Array(Level)).annotations({
-    description: "All levels that forbid this example.",
-  }),
+  forbiddenBy: optional(S.Array(Level), "All levels that forbid this example."),
   transactions: described(
     S.Array(
       S.Struct({
@@ -126,10 +120,10 @@ const IsolationAnomaly = S.Struct({
     "The transactions that `why` calls T1, T2 and so on.",
   ),
   why: Texts,
-  cycle: optional(S.Array(S.Struct({ kind: S.Literal(...DEPENDENCIES), key: Text }))).annotations({
-    description:
-      "The edges from T1 to T2 and so on back to T1. Further transactions are evidence for them.",
-  }),
+  cycle: optional(
+    S.Array(S.Struct({ kind: S.Literal(...DEPENDENCIES), key: Text })),
+    "The edges from T1 to T2 and so on back to T1. Further transactions are evidence for them.",
+  ),
 });
 
 const TransactionHistory = S.Struct({
@@ -137,25 +131,23 @@ const TransactionHistory = S.Struct({
   level: S.propertySignature(Level).annotations({
     description: "The isolation level that was checked.",
   }),
-  verdict: optional(S.Literal(...VERDICTS)).annotations({
-    description:
-      "Only possible is a pass. vacuous: no commit or no read succeeded. unknown: a limit was reached.",
-  }),
-  reason: optional(S.String).annotations({
-    description: "Why the history was not checked, or not in full.",
-  }),
+  verdict: optional(
+    S.Literal(...VERDICTS),
+    "Only possible is a pass. vacuous: no commit or no read succeeded. unknown: a limit was reached.",
+  ),
+  reason: optional(S.String, "Why the history was not checked, or not in full."),
   isExcluded: S.Boolean,
   possible: S.Array(Level),
   excluded: S.Array(Level),
-  alsoExcluded: optional(S.Array(Level)).annotations({
-    description:
-      "The other levels that are excluded. `possible` and `excluded` have the five usual ones and `level`.",
-  }),
+  alsoExcluded: optional(
+    S.Array(Level),
+    "The other levels that are excluded. `possible` and `excluded` have the five usual ones and `level`.",
+  ),
   committed: count,
   aborted: count,
   unknown: count,
-  ignored: optional(byName(count)).annotations({ description: "Skipped records, by kind." }),
-  notes: optional(Texts).annotations({ description: "What this history cannot show." }),
+  ignored: optional(recordOf(count), "Skipped records, by kind."),
+  notes: optional(Texts, "What this history cannot show."),
   assumptions: caveatFields.assumptions,
   anomalies: described(
     S.Array(IsolationAnomaly),
@@ -168,6 +160,6 @@ export const TransactionsDocument = S.Struct({
   ...schemaField,
   version: S.Literal(1),
   histories: S.Array(TransactionHistory),
-  unreadable: optional(Texts).annotations({ description: "The files that are no valid history." }),
+  unreadable: optional(Texts, "The files that are no valid history."),
   ...conclusionField,
 });

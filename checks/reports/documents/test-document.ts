@@ -1,6 +1,6 @@
 /** Schema of the JSON document of `test`. */
 import { Schema as S } from "@effect/schema";
-import { byName, count, described, optional, Texts } from "../../results/fields.ts";
+import { recordOf, count, described, optional, Texts } from "../../results/fields.ts";
 import { caveatFields } from "../../results/report.ts";
 import { conclusionField, schemaField, ValidateDocument } from "./documents.ts";
 import { LinearizeDocument, TransactionsDocument } from "./history-documents.ts";
@@ -79,7 +79,7 @@ export const TestDocument = S.Struct({
   problem: described(S.NullOr(Problem), "How the program broke the protocol."),
   bounds: Bounds,
   calls: described(
-    S.Struct({ ...Counts.fields, byKind: byName(Counts) }),
+    S.Struct({ ...Counts.fields, byKind: recordOf(Counts) }),
     "The calls before the final reads, in all and for each kind.",
   ),
   finalReads: Counts,
@@ -110,8 +110,9 @@ export const TestDocument = S.Struct({
     S.Array(count),
     "The calls that violate the guarantee together, by the position of their invocations, from 0.",
   ),
-  validation: optional(ValidateDocument).annotations({
-    description: "With --model: the result as `validate` gives it for the logs of the nodes.",
-  }),
+  validation: optional(
+    ValidateDocument,
+    "With --model: the result as `validate` gives it for the logs of the nodes.",
+  ),
   ...conclusionField,
 });

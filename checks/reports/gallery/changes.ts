@@ -6,7 +6,7 @@ import type { Bug, Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/locate.ts";
 import { print } from "../../model/schema/print.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
-import type { FamousBug as Schema } from "../documents/catalogue-documents.ts";
+import type { FamousBugSchema as Schema } from "../documents/catalogue-documents.ts";
 import { excerptsOf } from "../trace/excerpts.ts";
 
 export type FamousBug = typeof Schema.Type;

@@ -28,7 +28,7 @@ const reexport = (namespace: Namespace, other: Namespace): void => {
  * @param isHybrid as TypeScript does instead: code that was compiled from an ES module keeps its
  * own default export.
  */
-export const expose = (namespace: Namespace, exports: unknown, isHybrid: boolean): void => {
+const expose = (namespace: Namespace, exports: unknown, isHybrid: boolean): void => {
   const object: Namespace = Object(exports) === exports ? (exports as Namespace) : {};
   const isCompiled = isHybrid && Boolean(object["__esModule"]);
   const names = (typeof object === "function" ? Object.keys : Object.getOwnPropertyNames)(object);

@@ -139,7 +139,7 @@ const recurs = async (
 /** Runs per job: enough to hide a worker's latency, and few enough to waste little after a find. */
 const JOB_SIZE = 25;
 
-export interface Plan {
+interface Plan {
   readonly jobs: readonly Job[];
   /** For each bound from 1, the number of jobs after which its schedules have all been run. */
   readonly ends: readonly number[];
