@@ -63,10 +63,10 @@ const unknownCommand = async (word: string, program: Command): Promise<string> =
 
 /** Suggests `check MODEL` if the word resembles a model; otherwise null. */
 const checkHint = async (word: string): Promise<string | null> => {
-  const { fileOf } = await import("../io/loaders/load-model.ts");
+  const { withModuleExtension } = await import("../io/loaders/load-model.ts");
   const { modelsMeant } = await import("../io/loaders/topics.ts");
   const names = await catalogueNames();
-  const model = fileOf(word) ?? modelsMeant(word, names)[0] ?? nearestOf(word, names);
+  const model = withModuleExtension(word) ?? modelsMeant(word, names)[0] ?? nearestOf(word, names);
   return model === null ? null : `check ${model}`;
 };
 

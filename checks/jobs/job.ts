@@ -2,8 +2,9 @@
  * The job runner's interfaces. A command splits its work into a `JobBatch` of one `JobKind`, and
  * an `Executor` runs them: in this process, in forked processes, or through a queue.
  */
-import { relative, resolve, sep } from "node:path";
+import { relative } from "node:path";
 import type { SearchOptions } from "../analyses/simulate/guided/searcher.ts";
+import { withSlashes } from "../base/host/paths.ts";
 import type { Cancellation } from "../base/pacer.ts";
 import type { Reads } from "../io/modules/reads.ts";
 import type { CheckOptions, Progress, UnboundedChannel } from "../results/report.ts";
@@ -47,8 +48,7 @@ export type PortableJob = {
 export type JobOf<Kind extends PortableJob["kind"]> = Extract<PortableJob, { kind: Kind }>;
 
 /** The name of a module in a job, which is the same on all operating systems. */
-export const nameOfModule = (path: string): string =>
-  relative("", resolve(path)).replaceAll(sep, "/");
+export const nameOfModule = (path: string): string => withSlashes(relative("", path));
 
 /** The part of its machine that a job may use. */
 export interface Share {

@@ -4,7 +4,7 @@
  */
 import { commandLine } from "../../base/text.ts";
 import { allEntries, catalogueNames, describe } from "../../io/loaders/catalogue.ts";
-import { fileOf, isPath, loadModel } from "../../io/loaders/load-model.ts";
+import { withModuleExtension, isPath, loadModel } from "../../io/loaders/load-model.ts";
 import { catalogueText, type ModelEntry, modelText } from "../../reports/catalogue/list-text.ts";
 import type { ListFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus } from "../execute.ts";
@@ -34,7 +34,7 @@ const matchesText = (models: readonly ModelEntry[]): string =>
 
 /** Empty for the name of a model, and for what is or may be meant as the user's own file. */
 const entriesMatching = async (word: string): Promise<readonly ModelEntry[]> => {
-  if (isPath(word) || fileOf(word) !== null) return [];
+  if (isPath(word) || withModuleExtension(word) !== null) return [];
   const names = await catalogueNames();
   if (names.includes(word)) return [];
   const { mentions, modelsMeant } = await import("../../io/loaders/topics.ts");

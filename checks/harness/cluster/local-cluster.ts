@@ -9,7 +9,7 @@ import { printError } from "../../io/process/print-error.ts";
 import type { ClusterEvent, Ready } from "../../reports/harness/cluster-text.ts";
 import { nodeName } from "../maelstrom/names.ts";
 import { Lines } from "../processes/lines.ts";
-import { sleep } from "../processes/sleep.ts";
+import { abortableSleep } from "../processes/sleep.ts";
 import { Supervisor } from "../processes/supervisor.ts";
 import { urlOf } from "./addresses.ts";
 import { nodeFolder } from "./folders.ts";
@@ -205,7 +205,7 @@ class LocalCluster {
     const first = [...this.#processes.keys()].find((node) => !this.#absent.has(node)) ?? 0;
     const late = `the cluster does not serve yet; see ${join(nodeFolder(root, first), "node.log")}`;
     const timer = setTimeout(() => printError(late), SLOW_START_MS).unref();
-    for (; !signal.aborted; await sleep(POLL_MS / 4, signal)) {
+    for (; !signal.aborted; await abortableSleep(POLL_MS / 4, signal)) {
       const statuses = await fetchStatuses(config);
       const silent = [...statuses.keys()].filter((node) => statuses[node] === null);
       if (silent.some((node) => this.#processes.has(node) && !this.#absent.has(node))) continue;
@@ -230,7 +230,7 @@ class LocalCluster {
     for (let known = leaderOf(first); ;) {
       const statuses = await fetchStatuses(config);
       // Waiting here lets the report of an exit precede that of its consequences.
-      await sleep(POLL_MS, signal);
+      await abortableSleep(POLL_MS, signal);
       if (signal.aborted) return;
       for (const [node, before] of this.#ended) {
         const pid = statuses[node]?.pid;

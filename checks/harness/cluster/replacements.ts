@@ -10,7 +10,7 @@ import type { ClusterConfig } from "../../../impl/runtime.ts";
 import { commandLine } from "../../base/text.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { nodeName } from "../maelstrom/names.ts";
-import { sleep } from "../processes/sleep.ts";
+import { abortableSleep } from "../processes/sleep.ts";
 import { writeJson } from "./folders.ts";
 import { leaderOf, type MembersView, requestNode, fetchStatuses } from "./http-client.ts";
 import type { Service } from "./service.ts";
@@ -52,7 +52,7 @@ export const replaceMember = async (
   replacement: Replacement,
   signal: AbortSignal,
 ): Promise<boolean> => {
-  for (; !signal.aborted; await sleep(POLL_MS, signal)) {
+  for (; !signal.aborted; await abortableSleep(POLL_MS, signal)) {
     const statuses = await fetchStatuses(config);
     const leader = leaderOf(statuses)?.node;
     const next = leader === undefined ? null : nextMembers(statuses[leader]!.view, replacement);

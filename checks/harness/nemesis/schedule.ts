@@ -1,7 +1,7 @@
 /** The schedule of the nemesis: faults one after another, at times that a seed determines. */
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
-import { sleep } from "../processes/sleep.ts";
+import { abortableSleep } from "../processes/sleep.ts";
 
 type Heal = () => unknown;
 
@@ -68,7 +68,7 @@ export const runNemesis = async (
   const periods: FaultPeriod[] = [];
   const since = clock.now();
   const end = since + options.seconds * 1000;
-  const until = (time: number): Promise<void> => sleep(since + time - clock.now(), signal);
+  const until = (time: number): Promise<void> => abortableSleep(since + time - clock.now(), signal);
   for (const planned of scheduleOf(options)) {
     await until(planned.from);
     // Slow hooks delay the schedule, but do not extend the run.
@@ -89,7 +89,7 @@ export const runNemesis = async (
       throw error;
     });
     onChange(name);
-    await sleep(Math.min(planned.to - planned.from, end - clock.now()), signal);
+    await abortableSleep(Math.min(planned.to - planned.from, end - clock.now()), signal);
     await within(options.faultTimeout, `healing the fault "${name}"`, heal());
     onChange(null);
     periods.push({ name, description, from, to: clock.now() });

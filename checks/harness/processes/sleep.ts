@@ -1,5 +1,5 @@
 /** Waits, until an abort at most. Even for 0 ms it yields to the event loop, so that timers fire. */
-export const sleep = (ms: number, signal: AbortSignal): Promise<void> =>
+export const abortableSleep = (ms: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     if (signal.aborted) return resolve();
     if (!(ms >= 1)) return void setImmediate(resolve);

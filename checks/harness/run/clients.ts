@@ -1,6 +1,6 @@
 /** The client loop: concurrent clients that each make one call at a time, at a shared rate. */
 import type { Random } from "../../base/random.ts";
-import { sleep } from "../processes/sleep.ts";
+import { abortableSleep } from "../processes/sleep.ts";
 import type { Completion, Recorder, Request } from "./recorder.ts";
 import { expectSameSteps, expectValid, isAcknowledged } from "./responses.ts";
 import type { CallGenerator, Workload } from "./workload.ts";
@@ -63,7 +63,7 @@ export class Clients<R extends Request> {
       for (;;) {
         const at = Math.max(nextAt, recorder.now());
         nextAt = at + (2000 * random.next()) / rate;
-        await sleep(Math.min(at, end) - recorder.now(), signal);
+        await abortableSleep(Math.min(at, end) - recorder.now(), signal);
         if (signal.aborted || !(at < end)) return;
         await call(worker, (client) => this.#generator.next(client));
       }
@@ -94,7 +94,7 @@ export class Clients<R extends Request> {
           if ((await call(node, () => request)).outcome === "ok") return true;
           if (untried <= 0 && recorder.now() >= deadline) break;
           if (!isPinned) node++;
-          await sleep(RETRY, signal);
+          await abortableSleep(RETRY, signal);
         }
         return false;
       };

@@ -2,7 +2,7 @@
 import { setMaxListeners } from "node:events";
 import { Random } from "../../base/random.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
-import { sleep } from "../processes/sleep.ts";
+import { abortableSleep } from "../processes/sleep.ts";
 import { assumptionsOfRun } from "./assumptions.ts";
 import { checkRun, WORKLOAD_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
@@ -106,7 +106,7 @@ export const driveWorkload = async <R extends Request>(
     const isEventual = workload.isEventual === true;
     state.phase = "recovery";
     if (!signal.aborted) await options.beforeFinalReads?.();
-    if (isEventual) await sleep(recovery * 1000, signal);
+    if (isEventual) await abortableSleep(recovery * 1000, signal);
     state.phase = "final reads";
     const { readsEveryNode = isEventual } = options;
     const incomplete = await clients.readFinally(readsEveryNode, recovery).catch(fail);

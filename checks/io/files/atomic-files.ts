@@ -38,9 +38,8 @@ export const replaceFile = (file: string, text: string): void => {
   try {
     chmodSync(draft, statSync(target).mode);
     renameSync(draft, target);
-  } catch (error) {
+  } finally {
     rmSync(draft, { force: true });
-    throw error;
   }
 };
 

@@ -1,8 +1,9 @@
 /** Reads histories from files, folders of runs and standard input, with one-line error messages. */
-import { closeSync, existsSync, statSync } from "node:fs";
+import { closeSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { Interrupted, UsageError } from "../../base/errors.ts";
 import { heapLimit, host } from "../../base/host/machine.ts";
+import { isFolder } from "../../base/host/paths.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Consumed, Consumer } from "../../histories/formats/event.ts";
 import { readEvents } from "../../histories/formats/read-events.ts";
@@ -106,12 +107,11 @@ const NAMES = [
   "test.jepsen",
 ];
 
-const isFolder = (argument: string): boolean =>
-  argument !== "-" && existsSync(argument) && statSync(argument).isDirectory();
+const isRunFolder = (argument: string): boolean => argument !== "-" && isFolder(argument);
 
 /** The file that an argument stands for. @throws UsageError for a folder without a history */
 const historyFileOf = (argument: string): string => {
-  if (!isFolder(argument)) return argument;
+  if (!isRunFolder(argument)) return argument;
   const files = NAMES.flatMap((name) => [name, `${name}.gz`]).map((name) => join(argument, name));
   const file = files.find((one) => existsSync(one));
   if (file !== undefined) return file;
@@ -127,7 +127,7 @@ const historyFileOf = (argument: string): string => {
  */
 export const runReportOf = (argument: string): Readonly<Record<string, unknown>> => {
   const file = join(argument, "test.json");
-  if (!isFolder(argument) || !existsSync(file)) return {};
+  if (!isRunFolder(argument) || !existsSync(file)) return {};
   const text = readText(file);
   try {
     const report: unknown = JSON.parse(text);

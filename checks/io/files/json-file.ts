@@ -11,7 +11,12 @@ export interface JsonFile {
 
 export const readJson = (file: string): JsonFile => {
   const text = readText(file);
-  return { file, text, value: parsed(file, text) };
+  try {
+    return { file, text, value: JSON.parse(text) };
+  } catch {
+    const place = syntaxErrorPosition(text);
+    throw new UsageError(`${file}${place === null ? "" : `:${place}`}: not JSON`);
+  }
 };
 
 /** Decodes a document with a schema. @throws UsageError that names file, line and field */
@@ -19,15 +24,6 @@ export const decodedAs = <A, I>(schema: S.Schema<A, I>, { file, text, value }: J
   const decoded = S.decodeUnknownEither(schema)(value);
   if (Either.isLeft(decoded)) throw new UsageError(`${file}${faultIn(text, decoded.left)}`);
   return decoded.right;
-};
-
-const parsed = (file: string, text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch {
-    const place = syntaxErrorPosition(text);
-    throw new UsageError(`${file}${place === null ? "" : `:${place}`}: not JSON`);
-  }
 };
 
 const faultIn = (text: string, error: ParseResult.ParseError): string => {

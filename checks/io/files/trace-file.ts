@@ -69,8 +69,7 @@ export interface TraceToContinue extends Pick<
 
 export const readTraceToContinue = (file: string): TraceToContinue => {
   const read = readJson(file);
-  const { value } = read;
-  if (typeof value !== "object" || value === null || !("witness" in value)) {
+  if (!("witness" in Object(read.value))) {
     const trace = traceIn(read);
     return { ...trace, violated: trace.property };
   }
@@ -84,7 +83,7 @@ export const readTraceToContinue = (file: string): TraceToContinue => {
  * @throws UsageError
  */
 const refuseOthers = (file: string, value: unknown): void => {
-  const found: object = typeof value === "object" && value !== null ? value : {};
+  const found: object = Object(value);
   if ("witness" in found)
     throw new UsageError(`${file}: a witness, not a counterexample; continue it with check --from`);
   const hasTrace = "counterexample" in found || "trace" in found;

@@ -5,7 +5,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Group } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { builtFile, fileNamed, moduleFile, packageRoot } from "../../base/host/paths.ts";
 import type { ModelEntry } from "../../reports/catalogue/list-text.ts";
@@ -14,9 +13,6 @@ import { readText } from "../files/text.ts";
 
 export const loadCatalogue = async (): Promise<readonly Model[]> =>
   (await import("../../../models/index.ts")).catalogue;
-
-const loadGroups = async (): Promise<readonly Group[]> =>
-  (await import("../../../models/index.ts")).groups;
 
 /** The output of `list --json` stored by the build; null when running from sources. */
 export const writtenEntries = (): readonly ModelEntry[] | null => {
@@ -40,7 +36,7 @@ export const modelNamed = async (name: string): Promise<Model | null> => {
 export const allEntries = async (): Promise<readonly ModelEntry[]> =>
   writtenEntries() ??
   Promise.all(
-    (await loadGroups()).flatMap(({ title, purpose, models }) =>
+    (await import("../../../models/index.ts")).groups.flatMap(({ title, purpose, models }) =>
       models.map(async (model) => ({
         ...(await describe({ model, module: null })),
         group: title,

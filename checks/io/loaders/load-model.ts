@@ -2,11 +2,11 @@
  * Loads the MODEL argument: the name of a catalogue model, or the path of a module whose default
  * export is a model.
  */
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
-import { implFiles, moduleFile, packageRoot, shownPath } from "../../base/host/paths.ts";
+import { implFiles, isFile, moduleFile, readManifest, shownPath } from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { watchLoading } from "../../base/host/watchdog/stuck-calls.ts";
 import { unknownName } from "../../base/names.ts";
@@ -27,12 +27,12 @@ export const loadModel = async (name: string): Promise<Loaded> => {
   const model = await modelNamed(name);
   if (model === null) {
     const famous = (await import("./famous-bugs.ts")).famousBugAsModelText(name);
-    if (famous !== null && fileOf(name) === null) throw new UsageError(famous);
+    if (famous !== null && withModuleExtension(name) === null) throw new UsageError(famous);
     const list = (): string => commandLine("list");
     const names = await catalogueNames();
     const meant = (await import("./topics.ts")).modelsMeant(name, names);
     const unknown = unknownName("model", name, names, { list, meant });
-    const file = fileOf(name);
+    const file = withModuleExtension(name);
     const hint = file === null ? "" : `: did you mean ${file}?`;
     throw new UsageError(`${unknown}; a path must contain "/" or end in .ts or .js${hint}`);
   }
@@ -40,7 +40,7 @@ export const loadModel = async (name: string): Promise<Loaded> => {
 };
 
 /** Adds `.ts` or `.js` to a path if such a file exists; otherwise returns null. */
-export const fileOf = (name: string): string | null =>
+export const withModuleExtension = (name: string): string | null =>
   [".ts", ".js"].map((end) => name + end).find((path) => existsSync(path)) ?? null;
 
 export const isModule = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
@@ -85,7 +85,7 @@ export const defaultExportAt = async (path: string): Promise<unknown> =>
 export const exportsAt = async (path: string): Promise<unknown> => {
   const file = resolve(path);
   if (!existsSync(file)) throw new UsageError(`${path}: no such file`);
-  if (!statSync(file).isFile()) throw new UsageError(`${path}: not a file`);
+  if (!isFile(file)) throw new UsageError(`${path}: not a file`);
   if (!isModule(path))
     throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
   // Standard output is reserved for the report, so redirect modules' logging to standard error.
@@ -147,7 +147,7 @@ const suggestModule = (message: string): string => {
 };
 
 const packageModules = (): readonly string[] => {
-  const { name, exports } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8"));
+  const { name, exports } = readManifest();
   const models = (writtenEntries() ?? []).map((model) => `${name}/models/${model.name}`);
   const others = Object.keys(exports).filter((path) => !/json|schemas|\*/.test(path));
   const cores = Object.keys(implFiles()).filter((path) => path.split("/").length === 3);

@@ -1,5 +1,6 @@
 /** Describes one model for `list`: its parameters, scenarios, properties and bugs. */
 import type { Bug, Model, Scenario } from "../../../models/language/protocol.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { budgetsOf } from "../../model/faults/budgets.ts";
 import { inScenario } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
@@ -26,35 +27,29 @@ export const entryOf = (model: Model, source: string): ModelEntry => {
     const known = typeof faults?.drift === "string" && { faults: { ...faults, drift: 0 } };
     inScenario(name, () => budgetsOf(model, { ...scenario, ...known }));
   }
-  return allOf(model, source);
-};
-
-const allOf = (model: Model, source: string): ModelEntry => ({
-  name: model.name,
-  source: model.source,
-  ...summaryOf(source),
-  parameters: rangesOf(model).map((parameter) => {
-    const meaning = commentOfParameter(source, parameter.name);
-    return meaning === null ? parameter : { ...parameter, meaning };
-  }),
-  roles: Object.entries(model.vocabulary.roles).map(([name, { ordered = null }]) => ({
-    name,
-    ordered,
-  })),
-  scenarios: Object.entries(model.scenarios).map(([name, scenario]) =>
-    scenarioOf(model, name, scenario),
-  ),
-  properties: Object.entries(model.properties).map(([name, { kind, forEach }]) => ({
-    name,
-    kind,
-    ...(forEach !== undefined && { forEach }),
-  })),
-  bugs: Object.entries(model.bugs).map(([name, bug]) => bugOf(name, bug)),
-});
-
-const summaryOf = (source: string): Pick<ModelEntry, "summary"> => {
   const summary = firstSentenceOf(headerCommentOf(source).summary);
-  return summary === "" ? {} : { summary };
+  return {
+    name: model.name,
+    source: model.source,
+    ...(summary !== "" && { summary }),
+    parameters: rangesOf(model).map((parameter) => {
+      const meaning = commentOfParameter(source, parameter.name);
+      return meaning === null ? parameter : { ...parameter, meaning };
+    }),
+    roles: Object.entries(model.vocabulary.roles).map(([name, { ordered = null }]) => ({
+      name,
+      ordered,
+    })),
+    scenarios: Object.entries(model.scenarios).map(([name, scenario]) =>
+      scenarioOf(model, name, scenario),
+    ),
+    properties: Object.entries(model.properties).map(([name, { kind, forEach }]) => ({
+      name,
+      kind,
+      ...(forEach !== undefined && { forEach }),
+    })),
+    bugs: Object.entries(model.bugs).map(([name, bug]) => bugOf(name, bug)),
+  };
 };
 
 const scenarioOf = (
@@ -66,17 +61,14 @@ const scenarioOf = (
   parameters: toJsonRecord(scenario.parameters ?? {}),
   network: networkOf(model, scenario),
   ...(scenario.lossy === true && { lossy: true }),
-  ...(scenario.delay !== undefined && { delay: scenario.delay }),
-  ...(scenario.timely !== undefined && { timely: scenario.timely }),
+  ...withoutUndefined({ delay: scenario.delay, timely: scenario.timely }),
   ...resolutionOf(model, scenario),
   faults: scenario.faults ?? {},
-  ...(scenario.down !== undefined && { down: scenario.down }),
-  ...(scenario.apart !== undefined && { apart: scenario.apart }),
+  ...withoutUndefined({ down: scenario.down, apart: scenario.apart }),
   resetsLinks: scenario.resetsLinks === true,
   perfect: scenario.perfect ?? [],
   silence: scenario.silence ?? [],
-  ...(scenario.unfair !== undefined && { unfair: scenario.unfair }),
-  ...(scenario.stronglyFair !== undefined && { stronglyFair: scenario.stronglyFair }),
+  ...withoutUndefined({ unfair: scenario.unfair, stronglyFair: scenario.stronglyFair }),
   caps: scenario.caps ?? {},
   limits: scenario.limits ?? {},
   outOfReach: scenario.outOfReach ?? [],

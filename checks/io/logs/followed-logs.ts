@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import { CHUNK } from "../files/bytes.ts";
 import { inPath } from "../files/errors.ts";
-import { inodeOf, isArchived, isFolder, logFilesOf, logsIn, statOf } from "./log-files.ts";
+import { inodeOf, isArchived, isLogFolder, logFilesOf, logsIn, statOf } from "./log-files.ts";
 import { LogDecoder, logSourceOf, type Reading } from "./log-source.ts";
 
 /** The bytes that are still read after the user has asked for the verdict. */
@@ -24,7 +24,7 @@ export class FollowedLogs {
   /** @throws UsageError */
   constructor(paths: readonly string[], reading: Reading) {
     this.#reading = reading;
-    this.#folders = paths.filter(isFolder);
+    this.#folders = paths.filter(isLogFolder);
     for (const file of logFilesOf(paths, true, reading.warn)) this.#add(file);
     if (this.#folders.length > 0) this.sources.push({ name: "folders", batches: this.#watch() });
   }

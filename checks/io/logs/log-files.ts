@@ -21,7 +21,7 @@ export const inodeOf = ({ dev, ino }: Stats): string => `${dev}:${ino}`;
 
 export const statOf = (path: string): Stats => inPath(path, () => statSync(path));
 
-export const isFolder = (path: string): boolean => path !== "-" && statOf(path).isDirectory();
+export const isLogFolder = (path: string): boolean => path !== "-" && statOf(path).isDirectory();
 
 /**
  * The files in the order of the arguments, each once.
@@ -35,7 +35,7 @@ export const logFilesOf = (
 ): readonly string[] => {
   const seen = new Set<string>();
   const filesOf = (path: string): readonly string[] => {
-    if (!isFolder(path)) return [path];
+    if (!isLogFolder(path)) return [path];
     const files = logsIn(path, warn);
     if (files.length > 0 || mayBeEmpty) return files;
     const isCluster = isNodeFolder(path) || isNodeFolder(join(path, "n0"));

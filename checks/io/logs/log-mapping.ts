@@ -19,7 +19,7 @@ import { isModel } from "../../model/validation/validate.ts";
 import type { LogMapping, LogSource, ParsedLine } from "../../results/log.ts";
 import { inFile } from "../files/errors.ts";
 import { decodedAs, readJson } from "../files/json-file.ts";
-import { exportsAt, fileOf, isPath } from "../loaders/load-model.ts";
+import { exportsAt, withModuleExtension, isPath } from "../loaders/load-model.ts";
 
 export interface ChosenMapping {
   /** As `--mapping` takes it. */
@@ -36,7 +36,7 @@ export interface ChosenMapping {
 export const loadMapping = async (name: string, first?: unknown): Promise<ChosenMapping> => {
   if (isPath(name)) return { name, mapping: await mappingAt(name), model: null };
   if (!Object.hasOwn(MAPPINGS, name)) {
-    const file = fileOf(name);
+    const file = withModuleExtension(name);
     const hint = file === null ? 'a path must contain "/" or end in .ts or .js' : `or ${file}?`;
     throw new UsageError(`${unknownName("mapping", name, Object.keys(MAPPINGS))}; ${hint}`);
   }

@@ -9,7 +9,7 @@ import { dirname, join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createJiti } from "jiti";
-import { providedFiles } from "../../base/host/paths.ts";
+import { isFile, providedFiles } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { textAt } from "../files/text.ts";
 import { isModule } from "../loaders/load-model.ts";
@@ -110,9 +110,6 @@ const lazyResolver = (from: string, project: string | null) => {
 
 const realFile = (path: string | null): readonly string[] =>
   orNull(() => (path !== null && isFile(path) ? [realpathSync.native(path)] : null)) ?? [];
-
-const isFile = (path: string): boolean =>
-  statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /**
  * The module and all that its relative paths lead to, each with a stamp that changes when the file

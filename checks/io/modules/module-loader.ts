@@ -52,13 +52,8 @@ const DISK_FULL: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
 // Packages that users' modules can import without installing them: the model language, and the
 // libraries that models are written with. All modules share our copy of each.
 
-interface Provided {
-  readonly alias: Record<string, string>;
-  readonly virtualModules: Record<string, unknown>;
-}
-
 /** Options that make the module loader `jiti` resolve `strategos` and its bundled libraries. */
-const provided = (): Provided => ({
+const provided = (): JitiOptions => ({
   alias: normalised({
     ...providedFiles(),
     "ts-pattern": fileURLToPath(import.meta.resolve("ts-pattern")),

@@ -2,9 +2,10 @@
  * What the user's code has read in this process besides its sources: environment variables and
  * files. Saved work is valid only while these are the same. `recorder.ts` notices the reads.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { isAbsolute, relative, resolve, sep } from "node:path";
+import { withSlashes } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 
 /** By `KIND:NAME`, a digest of what was read: a value may be a secret. */
@@ -75,9 +76,7 @@ const digestNow = (key: string): string => {
   const [kind, name] = splitKey(key);
   try {
     const value = kindNamed(kind)[1](name);
-    return value === null
-      ? UNSTABLE
-      : createHash("sha256").update(value).digest("hex").slice(0, 32);
+    return value === null ? UNSTABLE : hash("sha256", value).slice(0, 32);
   } catch (error) {
     const { code = "", syscall } = error as NodeJS.ErrnoException;
     // The user's code gets the same error, unless the file is just too large to be hashed.
@@ -89,7 +88,7 @@ const digestNow = (key: string): string => {
 export const keyPath = (path: string): string => {
   const [file, here] = [resolve(path), process.cwd()];
   const isFar = isAbsolute(path) && file.split(sep)[1] !== here.split(sep)[1];
-  return (isFar ? file : relative(here, file) || ".").replaceAll(sep, "/");
+  return withSlashes(isFar ? file : relative(here, file) || ".");
 };
 
 const digests = new Map<string, string>();

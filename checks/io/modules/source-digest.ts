@@ -6,7 +6,13 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { digestOf } from "../../base/host/host.ts";
-import { builtFile, modelFiles, packageRoot } from "../../base/host/paths.ts";
+import {
+  builtFile,
+  modelFiles,
+  packageRoot,
+  readManifest,
+  withSlashes,
+} from "../../base/host/paths.ts";
 import { textAt } from "../files/text.ts";
 import { isModule, isPath } from "../loaders/load-model.ts";
 import { loadedAs, packageJsonOf, resolverOf, specifiersIn } from "./module-imports.ts";
@@ -135,14 +141,14 @@ const LIBRARY_PATH = /^\/\/ \S*node_modules\//gm;
 /** A build contains the development dependencies that it needs. */
 const libraryVersions = (isBuilt: boolean): readonly string[] => {
   const manifest = join(packageRoot, "package.json");
-  const { dependencies, devDependencies } = JSON.parse(readFileSync(manifest, "utf8"));
+  const { dependencies, devDependencies } = readManifest();
   return Object.keys({ ...dependencies, ...(!isBuilt && devDependencies) }).map((name) => {
     const text = textAt(packageJsonOf(name, manifest) ?? "");
     return `${name} ${text === null ? "absent" : JSON.parse(text).version}`;
   });
 };
 
-const nameInPackage = (file: string): string => relative(packageRoot, file).replaceAll(sep, "/");
+const nameInPackage = (file: string): string => withSlashes(relative(packageRoot, file));
 
 /** Source locations in reports depend on a compiled file's source map. */
 const sourceMapOf = (file: string): string =>

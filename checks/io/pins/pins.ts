@@ -1,6 +1,7 @@
 /**
  * Locates the expected (pinned) counts in a model's source, so that `--update` can rewrite them.
  */
+import { grouped } from "../../base/text.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 
 export interface TextRange {
@@ -32,8 +33,7 @@ export const locatePin = (source: string, pin: ChangedCount): TextRange | null =
 /** Formats a number in the style of the literal it replaces: with or without `_` separators. */
 export const writtenAs = (old: string, value: number): string => {
   const outgrows = value >= 10_000 && valueOf(old) < 10_000;
-  if (!old.includes("_") && !outgrows) return String(value);
-  return String(value).replace(/\B(?=(?:\d{3})+$)/g, "_");
+  return old.includes("_") || outgrows ? grouped(value).replaceAll(",", "_") : String(value);
 };
 
 const valueOf = (literal: string): number => Number(literal.replaceAll("_", ""));
@@ -59,7 +59,7 @@ const rootAt = (
 /** Whether a token is a shorthand property, as in `{ name }`, or looks like one. */
 const isShorthand = (tokens: readonly Token[], at: number, name: string): boolean => {
   const token = tokens[at];
-  const isBetween = isMarkOf(tokens[at - 1], "{,") && isMarkOf(tokens[at + 1], ",}");
+  const isBetween = isMark(tokens[at - 1], "{,") && isMark(tokens[at + 1], ",}");
   return token?.kind === "word" && token.text === name && isBetween;
 };
 
@@ -69,10 +69,8 @@ const isKey = (tokens: readonly Token[], at: number, name: string): boolean => {
   return isName && token.text === name && isMark(tokens[at + 1], ":");
 };
 
-const isMark = (token: Token | undefined, text: string): boolean =>
-  token?.kind === "mark" && token.text === text;
-
-const isMarkOf = (token: Token | undefined, marks: string): boolean =>
+/** Whether a token is one of these marks. */
+const isMark = (token: Token | undefined, marks: string): boolean =>
   token?.kind === "mark" && marks.includes(token.text);
 
 /** The token index of a property's value; null if the property is missing or ambiguous. */
@@ -85,7 +83,7 @@ const memberOf = (tokens: readonly Token[], open: number, key: string): number |
 };
 
 /** Whether a member is a spread or has a computed key, and so may define any property. */
-const isUnnamed = (tokens: readonly Token[], at: number): boolean => isMarkOf(tokens[at], ".[");
+const isUnnamed = (tokens: readonly Token[], at: number): boolean => isMark(tokens[at], ".[");
 
 /** The token index of each member of an object literal; empty if token `open` is not a `{`. */
 const membersOf = (tokens: readonly Token[], open: number): readonly number[] => {
@@ -95,8 +93,8 @@ const membersOf = (tokens: readonly Token[], open: number): readonly number[] =>
   for (let at = open; at < tokens.length; at++) {
     const token = tokens[at];
     if (depth === 1 && (at === open + 1 || isMark(tokens[at - 1], ","))) found.push(at);
-    if (isMarkOf(token, "([{")) depth++;
-    else if (isMarkOf(token, ")]}")) depth--;
+    if (isMark(token, "([{")) depth++;
+    else if (isMark(token, ")]}")) depth--;
     if (depth === 0) break;
   }
   return found;
@@ -108,7 +106,7 @@ const membersOf = (tokens: readonly Token[], open: number): readonly number[] =>
  */
 const literalAt = (tokens: readonly Token[], at: number): Token | null => {
   const [token, next] = [tokens[at], tokens[at + 1]];
-  if (token?.kind !== "number" || !(isMark(next, ",") || isMark(next, "}"))) return null;
+  if (token?.kind !== "number" || !isMark(next, ",}")) return null;
   return /^\d[\d_]*$/.test(token.text) ? token : null;
 };
 

@@ -116,11 +116,9 @@ export const update = (
 ): readonly Update[] => {
   const found = pins.map((pin) => ({ pin, place: locatePin(text, pin) }));
   let next = text;
-  for (const { pin, place } of found.toSorted((a, b) => startOf(b) - startOf(a))) {
-    if (place === null) continue;
-    const { start, end } = place;
+  const located = found.flatMap(({ pin, place }) => (place === null ? [] : { pin, ...place }));
+  for (const { pin, start, end } of located.toSorted((a, b) => b.start - a.start))
     next = next.slice(0, start) + writtenAs(text.slice(start, end), pin.to) + next.slice(end);
-  }
   if (next !== text) forOption("--update", () => replaceUnchanged(file, text, next));
   return found.map(({ pin, place }) => ({
     ...pin,
@@ -128,9 +126,6 @@ export const update = (
     line: place?.line ?? null,
   }));
 };
-
-const startOf = ({ place }: { readonly place: ReturnType<typeof locatePin> }): number =>
-  place?.start ?? -1;
 
 /** Replaces the file, unless it was edited while the checks ran. @throws Error if it was */
 const replaceUnchanged = (file: string, before: string, after: string): void => {

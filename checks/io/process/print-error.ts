@@ -5,9 +5,7 @@ import { sanitize } from "../../reports/render/terminal.ts";
 /** Formats a one-line error or warning, escaping control characters. */
 export const errorLine = (text: string): string => `strategos: ${sanitize(text)}\n`;
 
-export const printError = (text: string): void => {
-  process.stderr.write(errorLine(text));
-};
+export const printError = (text: string): void => void process.stderr.write(errorLine(text));
 
 /** Prints a warning in place of the progress line. */
 export const printWarning = (text: string): void => {

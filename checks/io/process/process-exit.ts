@@ -74,9 +74,7 @@ const INTERNAL_BUG =
 const lineOf = (text: string): string => errorLine(text.replaceAll(/\s+/g, " "));
 
 /** Writes synchronously, since the process may be about to exit. */
-const writeStderr = (text: string): void => {
-  writeSync(2, text);
-};
+const writeStderr = (text: string): void => void writeSync(2, text);
 
 // Reports the error that ends a command.
 

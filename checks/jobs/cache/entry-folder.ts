@@ -16,6 +16,7 @@ import {
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { UsageError } from "../../base/errors.ts";
+import { isFile } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { createFile } from "../../io/files/atomic-files.ts";
 
@@ -42,7 +43,7 @@ export class EntryFolder<Value> {
   /** The value that was written under this key; null if there is none, or it is damaged. */
   read(key: string): Value | null {
     const file = this.#fileOf(key);
-    const bytes = orNull(() => (statSync(file).isFile() ? readFileSync(file) : null));
+    const bytes = orNull(() => (isFile(file) ? readFileSync(file) : null));
     if (bytes === null) return null;
     const body = bytes.subarray(bytes.indexOf("\n") + 1);
     if (!bytes.equals(entryOf(key, body))) return null;

@@ -61,9 +61,8 @@ export type Inspection =
   | { readonly kind: "damaged" };
 
 /** Reads a whole file, to verify its checksum. @throws Error if it cannot be read. */
-export const inspectCheckpoint = (file: string): Inspection => {
-  const reader = new Reader(file);
-  try {
+export const inspectCheckpoint = (file: string): Inspection =>
+  reading(file, (reader) => {
     const format = reader.format();
     if (format === undefined) return { kind: "damaged" };
     if (!READABLE.test(format)) return { kind: "other-format", format };
@@ -72,22 +71,18 @@ export const inspectCheckpoint = (file: string): Inspection => {
       checksum = crc32(reader.read(at, Math.min(PIECE, reader.end - at)), checksum);
     if (!reader.read(reader.end, WORD).equals(word(checksum))) return { kind: "damaged" };
     const [header] = reader.blocks();
-    return {
-      kind: "intact",
-      format: Number(format),
-      checksum,
-      header: JSON.parse(String(header!.bytes())),
-    };
-  } finally {
-    reader.close();
-  }
-};
+    const json: unknown = JSON.parse(String(header!.bytes()));
+    return { kind: "intact", format: Number(format), checksum, header: json };
+  });
 
 /** The format that a file's first line states. @throws Error if it cannot be read. */
-export const formatOf = (file: string): string | undefined => {
+export const formatOf = (file: string): string | undefined =>
+  reading(file, (reader) => reader.format());
+
+const reading = <T>(file: string, read: (reader: Reader) => T): T => {
   const reader = new Reader(file);
   try {
-    return reader.format();
+    return read(reader);
   } finally {
     reader.close();
   }

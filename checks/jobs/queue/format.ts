@@ -1,4 +1,5 @@
 /** The messages between the coordinators and workers of a queue. They are data, and never code. */
+import { orNull } from "../../base/values.ts";
 import type { Reads } from "../../io/modules/reads.ts";
 import type { Variables } from "../../io/modules/source-digest.ts";
 import type { UnboundedChannel } from "../../results/report.ts";
@@ -87,12 +88,10 @@ const UNTAG = new Map<unknown, (of: never) => unknown>([
 
 /** The object that `encodeMessage` was given; null if the text is damaged. */
 export const decodeMessage = (text: string): object | null => {
-  try {
-    const value: unknown = JSON.parse(text, (_, part) =>
+  const value: unknown = orNull(() =>
+    JSON.parse(text, (_, part) =>
       part?.$ === undefined ? part : UNTAG.get(part.$)!(part.of as never),
-    );
-    return typeof value === "object" ? value : null;
-  } catch {
-    return null;
-  }
+    ),
+  );
+  return typeof value === "object" ? value : null;
 };

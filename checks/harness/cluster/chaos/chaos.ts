@@ -5,7 +5,7 @@ import type { FaultOf } from "../../../results/faults.ts";
 import { nodeName } from "../../maelstrom/names.ts";
 import type { ProgramReport, ProgramRun } from "../../maelstrom/report.ts";
 import type { StderrLogOptions } from "../../processes/logs.ts";
-import { sleep } from "../../processes/sleep.ts";
+import { abortableSleep } from "../../processes/sleep.ts";
 import { withoutIdleAssumptions } from "../../run/assumptions.ts";
 import { Recorder, writeHistory } from "../../run/recorder.ts";
 import type { RunReport } from "../../run/report.ts";
@@ -85,7 +85,7 @@ const untilServing = async ({ config, signal }: ChaosCluster, service: Service) 
   for (const end = performance.now() + START_MS; performance.now() < end;) {
     if (signal.aborted || (await takesRequests(config, service, await fetchStatuses(config))))
       return;
-    await sleep(50, signal);
+    await abortableSleep(50, signal);
   }
 };
 

@@ -3,7 +3,7 @@ import { chooseVictims, injectFault, nodeListText, pick, shuffle } from "../../n
 import type { FaultRandom as Random, Injected } from "../../nemesis/schedule.ts";
 import type { FaultOf } from "../../../results/faults.ts";
 import { nodeName } from "../../maelstrom/names.ts";
-import { sleep } from "../../processes/sleep.ts";
+import { abortableSleep } from "../../processes/sleep.ts";
 import { leaderOf, requestNode, fetchStatuses } from "../http-client.ts";
 import type { ChaosCluster } from "./chaos-cluster.ts";
 
@@ -16,7 +16,7 @@ export const cutPower = async (
   random: Random,
 ): Promise<void> => {
   cluster.delaySyncs(victims, 300);
-  await sleep(500 + random.below(500), cluster.signal);
+  await abortableSleep(500 + random.below(500), cluster.signal);
   await Promise.all(victims.map((node) => cluster.losePower(node, random.below(2 ** 31))));
 };
 
@@ -40,7 +40,7 @@ const administer = async (
       error = response === null ? "no response" : String(response.body["error"]);
       if (error === "unsupported") break;
     }
-    await sleep(100, signal);
+    await abortableSleep(100, signal);
   }
   return signal.aborted ? null : error;
 };
@@ -98,7 +98,7 @@ const OWN_FAULTS = {
   "slow-network": async ({ config, proxies, signal }, random) => {
     let leader = leaderOf(await fetchStatuses(config));
     for (let tries = 0; tries < 15 && leader === null; tries++) {
-      await sleep(100, signal);
+      await abortableSleep(100, signal);
       leader = leaderOf(await fetchStatuses(config));
     }
     const victim = shuffle(config.founders, random).find((node) => node !== leader?.node)!;
