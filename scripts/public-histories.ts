@@ -11,7 +11,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { groupedBy } from "../checks/base/values.ts";
+import { groupedBy } from "../checks/base/collections.ts";
 
 const main = fileURLToPath(new URL("../dist/checks/cli/main.js", import.meta.url));
 const [folder] = process.argv.slice(2);

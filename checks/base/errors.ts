@@ -56,6 +56,12 @@ export class InvalidModel extends Error {
   }
 }
 
+/** The error for a function of the model that gives two results for the same input. */
+export const notDeterministic = (place: DefectLocation, of: "calls" | "runs"): InvalidModel => {
+  const how = of === "calls" ? "return different results" : "on equal input differ";
+  return new InvalidModel(`it is not deterministic: two ${of} ${how}`, place);
+};
+
 /**
  * A rule passed invalid arguments to a function of its context, such as `quorum`. `callModel` and
  * `applyRule` convert this error to `InvalidModel`.
@@ -115,11 +121,22 @@ export const withoutStackTraces = <T>(run: () => T): T => {
 };
 
 /** Returns the result of `run`, or the `InvalidModel` error that it throws. */
-export const attempt = <T>(run: () => T): T | InvalidModel => {
+export const attempt = <T>(run: () => T): T | InvalidModel => caught(InvalidModel, run);
+
+type ErrorClass<E extends Error> = new (...parts: never[]) => E;
+
+/** Like `attempt`, for errors of another class. */
+export const caught = <T, E extends Error>(kind: ErrorClass<E>, run: () => T): T | E => {
   try {
     return run();
   } catch (error) {
-    if (error instanceof InvalidModel) return error;
+    if (error instanceof kind) return error;
     throw error;
   }
+};
+
+/** Returns the result of `run`, or null if it throws an error of the given class. */
+export const unlessThrows = <T>(kind: ErrorClass<Error>, run: () => T): T | null => {
+  const result = caught(kind, run);
+  return result instanceof kind ? null : result;
 };

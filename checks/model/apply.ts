@@ -4,10 +4,16 @@
  */
 import type { Context, Model, Outcome, Rule, Send } from "../../models/language/protocol.ts";
 import * as language from "../../models/language/protocol.ts";
-import { type DefectLocation, InvalidModel, OutsideSchema, WrongCall } from "../base/errors.ts";
+import {
+  type DefectLocation,
+  InvalidModel,
+  notDeterministic,
+  OutsideSchema,
+  WrongCall,
+} from "../base/errors.ts";
 import { beginCall, endCall } from "../base/host/host.ts";
 import { misspelt } from "../base/names.ts";
-import { isPromise, orNull } from "../base/values.ts";
+import { isCompound, isPromise, orNull } from "../base/values.ts";
 import {
   enterModel,
   expectDeterministic,
@@ -20,6 +26,19 @@ import { described } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
 export type RuleResult = Outcome<object> | null;
+
+export interface NamedRule {
+  /** The rule's role and event, such as `server.Vote`. */
+  readonly name: string;
+  readonly rule: AnyRule;
+}
+
+/** The rule for one type of event. */
+export interface Handler extends NamedRule {
+  readonly tag: string;
+  /** For timers, requests and restarts: the unwrapped rule of the model; null if there is none. */
+  readonly written?: AnyRule | null;
+}
 
 /**
  * Calls a rule once. Returns null if the rule is not enabled.
@@ -99,15 +118,14 @@ export const checkedOutcome = (result: unknown, place: DefectLocation): RuleResu
 };
 
 const isOutcome = (result: unknown): result is Outcome<object> =>
-  typeof result === "object" &&
-  result !== null &&
+  isCompound(result) &&
   "state" in result &&
   "sends" in result &&
   Array.isArray(result.sends) &&
   result.sends.every(isSend);
 
 const isSend = (send: unknown): send is Send =>
-  typeof send === "object" && send !== null && "to" in send && Array.isArray(send.to);
+  isCompound(send) && "to" in send && Array.isArray(send.to);
 
 // Rewrites the cryptic error that transpiled code throws when it calls a missing export.
 
@@ -150,13 +168,8 @@ export const outcomesOf = (
 ): readonly Outcome<object>[] => {
   const place = { rule: `initial.${role}` };
   const outcomes = callModel(() => model.initial[role]!(context), place);
-  if (
-    firstDifference(
-      outcomes,
-      callModel(() => model.initial[role]!(context), place),
-    ) !== null
-  )
-    throw new InvalidModel("it is not deterministic: two calls return different results", place);
+  const again = callModel(() => model.initial[role]!(context), place);
+  if (firstDifference(outcomes, again) !== null) throw notDeterministic(place, "calls");
   if (!Array.isArray(outcomes) || outcomes.length === 0)
     throw new InvalidModel("expected a list of one outcome or more", place);
   return outcomes.map((given) => {

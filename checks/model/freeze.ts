@@ -1,4 +1,6 @@
 /** Freezes a value deeply, so that a rule that mutates its input throws. */
+import type { Codec } from "./schema/codec.ts";
+
 export const deepFreeze = <T>(value: T): T => {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   if (value instanceof Set) {
@@ -31,3 +33,7 @@ const overrideMutators = (collection: object, inserts: "add" | "set"): void => {
 /** Whether an error was thrown because frozen data was written to. */
 export const isMutation = (error: unknown): boolean =>
   error instanceof TypeError && /read only|not extensible|Cannot delete/.test(error.message);
+
+/** A frozen copy of a value, with its sets and maps in canonical order. @throws OutsideSchema */
+export const canonicalCopy = <T>(codec: Codec, value: T): T =>
+  deepFreeze(codec.decode(codec.encode(value)) as T);

@@ -1,11 +1,11 @@
 /** Computes the initial states of a model's nodes. */
 import type { Outcome } from "../../models/language/protocol.ts";
-import { InvalidModel } from "../base/errors.ts";
-import { insideSchema, outcomesOf } from "./apply.ts";
+import { combinations } from "../base/combinatorics.ts";
+import { notDeterministic } from "../base/errors.ts";
+import { outcomesOf } from "./apply.ts";
 import { assertNoForgery } from "./byzantine/forgery.ts";
 import { firstDifference } from "./determinism.ts";
-import { deepFreeze } from "./freeze.ts";
-import type { Instance } from "./instance.ts";
+import { checkedState, type Instance } from "./instance.ts";
 import { evaluatePredicate, observedBy, type ObserveFunction } from "./observed.ts";
 import { guardedContext } from "./warnings.ts";
 
@@ -39,11 +39,9 @@ export const mayStart = (
   const receivers = new Set(outcomes.flatMap(({ sends }) => sends.flatMap(({ to }) => to)));
   const seen = Object.entries(observation).map(([name, look]) => {
     const members = nodes.filter(({ role }) => role === name);
-    const values = members.map(({ id, index, context, state, startsDown }) => {
-      const bytes = insideSchema("state", { rule: `initial.${name}` }, () =>
-        state.encode(outcomes[index]!.state),
-      );
-      const given = deepFreeze(state.decode(bytes) as object);
+    const values = members.map((node) => {
+      const { id, index, context, startsDown } = node;
+      const given = checkedState(node, outcomes[index]!.state, { rule: `initial.${name}` });
       const dropsMessages = startsDown && scenario.resetsLinks === true;
       const inboxEmpty = dropsMessages || !receivers.has(id);
       const surroundings = guardedContext({ ...context, up: !startsDown, inboxEmpty });
@@ -51,9 +49,7 @@ export const mayStart = (
         observedBy(() => (look as ObserveFunction)(given, surroundings), place),
       );
       if (firstDifference(one, two) === null) return one;
-      throw new InvalidModel("it is not deterministic: two calls return different results", {
-        rule: "initially",
-      });
+      throw notDeterministic(place, "calls");
     });
     return [name, values];
   });
@@ -64,15 +60,10 @@ export const mayStart = (
   );
 };
 
-/** The Cartesian product of some lists, lazily; the last one varies fastest. */
-export function* combinations<T>(lists: readonly (readonly T[])[]): Generator<readonly T[]> {
-  const counts = lists.map(({ length }) => length);
-  const chosen = counts.map(() => 0);
-  if (counts.includes(0)) return;
-  for (;;) {
-    yield lists.map((list, at) => list[chosen[at]!]!);
-    let at = counts.length - 1;
-    while (at >= 0 && ++chosen[at]! === counts[at]) chosen[at--] = 0;
-    if (at < 0) return;
-  }
+/** The combinations of the nodes' initial states that the model's `initially` predicate allows. */
+export function* allowedStarts(
+  instance: Instance,
+  choices: readonly (readonly Outcome<object>[])[],
+): Generator<readonly Outcome<object>[]> {
+  for (const outcomes of combinations(choices)) if (mayStart(instance, outcomes)) yield outcomes;
 }

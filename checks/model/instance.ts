@@ -12,11 +12,11 @@ import type {
   Scenario,
   Setting,
 } from "../../models/language/protocol.ts";
-import { UsageError } from "../base/errors.ts";
+import { type DefectLocation, UsageError } from "../base/errors.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
 import type { Interrupted, TraceTiming } from "../results/trace.ts";
-import type { AnyRule } from "./apply.ts";
+import { type AnyRule, type Handler, insideSchema } from "./apply.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
@@ -42,7 +42,7 @@ import {
   restartsOf,
 } from "./faults/restarts.ts";
 import { refuseUnsoundFaults } from "./faults/soundness.ts";
-import { deepFreeze } from "./freeze.ts";
+import { canonicalCopy, deepFreeze } from "./freeze.ts";
 import { preceded, precedingRule } from "./instance/before-message.ts";
 import { inputsOf, type Input } from "./instance/inputs.ts";
 import { jointStepsOf, type JointStep } from "./instance/joint-steps.ts";
@@ -124,7 +124,7 @@ export interface Node {
    */
   readonly inputs: readonly Input[];
   /** The rule that the node runs at the end of each round; null in asynchronous models. */
-  readonly roundEnd: RoundEnd | null;
+  readonly roundEnd: Handler | null;
   readonly faults: FaultBudgets<typeof NODE_FAULTS>;
   /** The faults that can fall between the file calls of its rules. */
   readonly interruptedBy: readonly Interrupted["fault"][];
@@ -145,11 +145,7 @@ type FaultBudgets<Faults extends readonly string[]> = Readonly<Record<Faults[num
 export const mayBeDown = ({ startsDown, faults }: Node): boolean =>
   startsDown || CRASH_KEYS.some((fault) => faults[fault] >= 0);
 
-export interface MessageType extends FaultBudgets<typeof MESSAGE_FAULTS> {
-  /** The handler's name: its role and event, such as `server.Vote`. */
-  readonly name: string;
-  readonly tag: string;
-  readonly rule: AnyRule;
+export interface MessageType extends Handler, FaultBudgets<typeof MESSAGE_FAULTS> {
   /**
    * Tests whether the message can never again affect a node in a given state; null if undeclared.
    */
@@ -167,13 +163,6 @@ export interface MessageType extends FaultBudgets<typeof MESSAGE_FAULTS> {
   readonly delay: number;
   /** Set if no node sends this: it tells its receiver of a broken connection. */
   readonly notice: Notice | null;
-}
-
-interface RoundEnd {
-  /** The name of the end-of-round rule, as `role.Round`. */
-  readonly name: string;
-  readonly tag: "Round";
-  readonly rule: AnyRule;
 }
 
 export interface Choice {
@@ -403,7 +392,7 @@ const kindOf = (parts: Parts, role: string) => {
     inputsFor: (peers: readonly string[]) =>
       inputsOf({ ...declared, role, rules, parameters, ids, peers, budgets, scenario }),
     roundEnd: model.vocabulary.synchronous
-      ? { name: `${role}.Round`, tag: "Round" as const, rule: rules["Round"]! }
+      ? { name: `${role}.Round`, tag: "Round", rule: rules["Round"]! }
       : null,
     faults: budgetsFor(budgets, NODE_FAULTS, role),
     interruptedBy: interruptingFaults(declared, (fault) => budgets.ofFault(fault, role) >= 0),
@@ -416,4 +405,8 @@ const kindOf = (parts: Parts, role: string) => {
 
 /** Returns a state as rules receive it: a frozen copy, with sets and maps in canonical order. */
 export const canonicalNodeState = (node: Node, state: object): object =>
-  deepFreeze(node.state.decode(node.state.encode(state)) as object);
+  canonicalCopy(node.state, state);
+
+/** `canonicalNodeState` for a state that a function of the model has returned. @throws InvalidModel */
+export const checkedState = (node: Node, state: object, place: DefectLocation): object =>
+  insideSchema("state", place, () => canonicalNodeState(node, state));

@@ -2,8 +2,8 @@
  * Calls the observations and predicates of properties. Observed values are canonical: equal ones
  * get the same string and representation, whatever the insertion order of their sets and maps.
  */
-import type { Observed } from "../../models/language/protocol.ts";
-import { type DefectLocation, InvalidModel } from "../base/errors.ts";
+import type { Observed, Standing } from "../../models/language/protocol.ts";
+import { type DefectLocation, InvalidModel, notDeterministic } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
 import { described, print } from "./schema/print.ts";
@@ -114,7 +114,7 @@ export const evaluatePredicate = (
   deepFreeze(seen);
   const result = callModel(() => holds(...seen), place);
   if (result !== callModel(() => holds(...seen), place) && typeof result === "boolean")
-    throw new InvalidModel("it is not deterministic: two calls return different results", place);
+    throw notDeterministic(place, "calls");
   if (typeof result === "boolean") return result;
   throw new InvalidModel(`expected true or false, actual ${described(result)}`, place);
 };
@@ -124,3 +124,8 @@ export const evaluateOnce: typeof evaluatePredicate = (holds, seen, of) => {
   const result = callModel(() => holds(...seen), { rule: of });
   return typeof result === "boolean" ? result : evaluatePredicate(holds, seen, of);
 };
+
+/** All that an observation can be told about its node, besides the state. */
+export const ALL_STANDINGS: readonly Standing[] = [true, false].flatMap((up) =>
+  [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
+);

@@ -1,6 +1,7 @@
 /** Disables state-space reductions for checks in which they would be unsound. */
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import type { InvalidModel } from "../base/errors.ts";
+import { listed } from "../base/text.ts";
 import type { Reduction } from "../results/constants.ts";
 
 /** Thrown if a reduction could change the verdict. `check` then restarts without it. */
@@ -24,8 +25,8 @@ export const asymmetry = (
   permutation: readonly number[],
 ): NotReducible => {
   const moved = nodes.filter(({ index }) => permutation[index] !== index).map(({ id }) => id);
-  const listed = `${moved.slice(0, -1).join(", ")} and ${moved.at(-1)}`;
-  return new NotReducible("symmetric", `${name} distinguishes ${listed}`);
+
+  return new NotReducible("symmetric", `${name} distinguishes ${listed(moved)}`);
 };
 
 /** An equivalent scenario with the given state-space reductions disabled. */

@@ -1,4 +1,5 @@
 /** Collects warnings about model code that is valid but probably unintended. */
+import { getOrCreate } from "../base/collections.ts";
 import { locateRules, throwLocation } from "../base/host/host.ts";
 import { misspelt } from "../base/names.ts";
 
@@ -11,8 +12,8 @@ const WARNINGS = new WeakMap<object, Set<string>>();
  */
 export const warn = (parameters: unknown, at: object | string | null, text: string): void => {
   const place = at === null || typeof at === "string" ? at : (locateRules([at])[0] ?? null);
-  const noted = WARNINGS.get(parameters as object) ?? new Set();
-  WARNINGS.set(parameters as object, noted.add(place === null ? text : `${place}: ${text}`));
+  const noted = getOrCreate(WARNINGS, parameters as object, () => new Set());
+  noted.add(place === null ? text : `${place}: ${text}`);
 };
 
 /** The warnings recorded so far for the model instance with these parameters. */

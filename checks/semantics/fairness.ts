@@ -186,9 +186,8 @@ export class Fairness {
    * strongly fair message would eventually arrive instead.
    */
   isRepeatable = (envelope: number): boolean => {
-    const { nodes, budgets } = this.#instance;
-    const { receiver, tag } = this.#envelopes;
-    const { network, drop, tag: name } = nodes[receiver(envelope)]!.receives[tag(envelope)]!;
+    const { budgets } = this.#instance;
+    const { network, drop, tag: name } = this.#envelopes.type(envelope);
     if (this.#strong.has(name)) return false;
     return (network === "set" || network === "latest") && budgets.pools[drop]?.amount === Infinity;
   };

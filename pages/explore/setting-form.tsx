@@ -1,7 +1,7 @@
 /** Chooses the model, its scenario, a bug, the goal and parameters. */
 import { fragmentOf, type PlayLink } from "../../checks/analyses/play/link.ts";
+import { groupedBy } from "../../checks/base/collections.ts";
 import { sanitize } from "../../checks/base/text.ts";
-import { groupedBy } from "../../checks/base/values.ts";
 import type {
   ExplorePage,
   ModelView,

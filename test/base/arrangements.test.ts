@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rearrange } from "../../checks/base/arrangements.ts";
+import { rearrange } from "../../checks/base/combinatorics.ts";
 
 it("visits each arrangement of each range once", () => {
   const [kinds, starts] = [

@@ -78,8 +78,8 @@ export const ANALYSES: readonly Mutant[] = [
     name: "commanders-never-equivocate",
     class: "outcome dropped",
     file: "checks/engine/composition/vote-automaton.ts",
-    find: "return numbers(orders - lowest)",
-    replace: "return numbers(1)",
+    find: "return range(orders - lowest)",
+    replace: "return range(1)",
     tests: ["test/engine/composition/outcomes.full.test.ts"],
   },
   {

@@ -156,7 +156,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "schedules-take-steps-that-change-nothing",
     class: "distinct cases merged",
     file: "checks/analyses/simulate/draw.ts",
-    find: "possible.filter((move) => !isSame(columns, move.columns))",
+    find: "possible.filter((move) => !areEqual(columns, move.columns))",
     replace: "possible",
     tests: ["test/analyses/simulate/schedules.test.ts"],
   },

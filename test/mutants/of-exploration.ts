@@ -271,7 +271,7 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "initial-states-are-not-sorted",
     class: "order not canonical",
     file: "checks/engine/states/starts.ts",
-    find: "[...starts].toSorted((a, b) => compareKeys(a.key, b.key));",
+    find: "[...starts].toSorted((a, b) => compareLists(a.key, b.key, compareBytes));",
     replace: "[...starts];",
     tests: ["test/semantics/order.test.ts"],
   },

@@ -65,8 +65,8 @@ export const FAULTS: readonly Mutant[] = [
     name: "restart-keeps-volatile-fields",
     class: "wrong fault semantics",
     file: "checks/model/faults/restarts.ts",
-    find: "const base = canonical(codec, withDurable(start, state as Fields, durable));",
-    replace: "const base = canonical(codec, state as Fields);",
+    find: "const base = canonicalCopy(codec, withDurable(start, state as Fields, durable));",
+    replace: "const base = canonicalCopy(codec, state as Fields);",
     tests: NODES,
   },
   {

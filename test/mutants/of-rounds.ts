@@ -177,9 +177,8 @@ export const ROUNDS: readonly Mutant[] = [
     name: "last-coalition-is-left-out",
     class: "outcome dropped",
     file: "checks/semantics/adversary/coalitions.ts",
-    find: "coalitions.map((members) => new Set(members));",
-    replace:
-      "coalitions.slice(0, Math.max(1, nodes.length - 1)).map((members) => new Set(members));",
+    find: "Array.from(combinations(byRole), ",
+    replace: "Array.from([...combinations(byRole)].slice(0, Math.max(1, nodes.length - 1)), ",
     tests: ["test/semantics/adversary/traitors.test.ts"],
   },
   {

@@ -1,5 +1,5 @@
 /** Builds the coverage part of a report. */
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { hasFiles } from "../../model/faults/restarts.ts";

@@ -38,7 +38,7 @@ const stateOf = (search: CheckingSearch, row: number): GraphState => {
     nodes: instance.nodes.map(({ id, index }) => {
       const table = cells[index]!;
       const cell = columns[index]!;
-      const inbox = [...table.envelopesIn(table.inbox(cell))].filter((it) => !envelopes.isTurn(it));
+      const inbox = [...table.messagesOf(cell)].filter((it) => !envelopes.isTurn(it));
       return {
         node: id,
         state: toJson(steps.state(index, table.local(cell))),

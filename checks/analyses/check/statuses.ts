@@ -2,10 +2,10 @@
  * Derives each property's status, the reasons for vacuity and the overall verdict, for both state
  * search and compositional checking.
  */
+import { lowerBound } from "../../base/collections.ts";
 import type { LivenessViolation } from "../../engine/liveness/result.ts";
 import { stoppedSteps } from "../../engine/reductions/assumptions.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import { lowerBound } from "../../engine/search/levels.ts";
 import type { Search } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import {

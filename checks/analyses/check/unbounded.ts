@@ -38,7 +38,7 @@ const peakInFlight = (search: Search, to: number): readonly [string | null, numb
     const counts = new Map<string, number>();
     const columns = search.found.columns(row);
     for (const [node, table] of cells.entries())
-      for (const envelope of table.envelopesIn(table.inbox(columns[node]!))) {
+      for (const envelope of table.messagesOf(columns[node]!)) {
         // `set` and `latest` networks hold no duplicates, so the message schema bounds their size.
         if (["set", "latest"].includes(envelopes.kind(envelope))) continue;
         const name = instance.nodes[node]!.receives[envelopes.tag(envelope)]!.tag;

@@ -4,10 +4,10 @@
  * still decide if all others crash.
  */
 import type { Agreement, Model } from "../../../models/language/protocol.ts";
+import { groupedBy } from "../../base/collections.ts";
+import { subsetsOf } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
-import { groupedBy } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
-import { subsetsOf } from "../../model/schema/domain.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./derived-models.ts";
 import { assertValid, findWitness, type RunCheck, withoutSource } from "./run-check.ts";

@@ -1,9 +1,9 @@
 /** Checks a leader election for split brain: how many nodes can lead in a partitioned network. */
 import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
+import { subsetsOf } from "../../base/combinatorics.ts";
 import { predecessorsOf } from "../../semantics/explanation/causality.ts";
 import { finalClocks } from "../../semantics/explanation/causal-past.ts";
 import type { Counterexample, Json } from "../../results/report.ts";
-import { subsetsOf } from "../../model/schema/domain.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { type RunCheck, findWitness } from "./run-check.ts";
 

@@ -85,7 +85,7 @@ export class ActionsWalk implements TestCaseWalk {
       const { node, local, cell, stimuli } = reached;
       const table = tables.cells[node.index]!;
       if (!table.isUp(cell)) continue;
-      const inbox = table.envelopesIn(table.inbox(cell)).slice();
+      const inbox = table.messagesOf(cell).slice();
       const events = stimuli.map(({ event }) => event);
       const interruptions = events
         .flatMap((first) =>
@@ -130,7 +130,7 @@ export class ActionsWalk implements TestCaseWalk {
     const { envelopes, cells, adversary, coalitions } = this.#search.tables;
     const table = cells[node.index]!;
     const traitors = coalitions[table.coalition(cell)]!;
-    const inbox = table.envelopesIn(table.inbox(cell)).slice();
+    const inbox = table.messagesOf(cell).slice();
     return [
       ...deliverable(inbox, envelopes).map((at) => ({ event: messageEvent(inbox[at]!) })),
       ...[...traitors].flatMap((sender) =>
@@ -300,7 +300,7 @@ class SingleVotes {
     const isVote = (event & 1) === 0 && node.receives[envelopes.tag(event >> 1)]!.votes !== null;
     if (!isVote) return [event];
     const table = cells[node.index]!;
-    const sent = table.envelopesIn(table.inbox(cell)).slice();
+    const sent = table.messagesOf(cell).slice();
     const votes = voteGroups.matching(event >> 1, sent, traitorsOfCell(this.#tables, node, cell));
     return votes.slice(0, votes.indexOf(event >> 1) + 1).map(messageEvent);
   }

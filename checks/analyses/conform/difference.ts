@@ -3,8 +3,8 @@
  * reproduce it.
  */
 import { locateRules } from "../../base/host/host.ts";
-import type { Handler, StepMemo } from "../../engine/memos/steps.ts";
-import type { AnyRule } from "../../model/apply.ts";
+import type { StepMemo } from "../../engine/memos/steps.ts";
+import type { AnyRule, Handler } from "../../model/apply.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Difference, DeliveredEvent } from "../../results/conform-report.ts";
 import type { Counterexample } from "../../results/report.ts";

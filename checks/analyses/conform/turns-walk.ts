@@ -50,7 +50,7 @@ export class TurnsWalk implements TestCaseWalk {
     const { instance, envelopes, cells } = this.#search.tables;
     return instance.nodes.find(({ index }) => {
       const table = cells[index]!;
-      return table.envelopesIn(table.inbox(columns[index]!)).some(envelopes.isTurn);
+      return table.messagesOf(columns[index]!).some(envelopes.isTurn);
     });
   }
 
@@ -137,7 +137,7 @@ class TurnTestCases {
   ): Generator<TestCase> {
     const { instance, envelopes, cells, coalitions } = this.#tables;
     const table = cells[node.index]!;
-    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    const inbox = [...table.messagesOf(cell)];
     const turn = inbox.find(envelopes.isTurn)!;
     const round = envelopes.round(turn);
     const messages = inbox.filter((one) => one !== turn && envelopes.round(one) === round);

@@ -1,7 +1,8 @@
 /** The first move of a play, if a model has several starts: it chooses traitors and initial states. */
 import type { Outcome } from "../../../models/language/protocol.ts";
+import { combinations } from "../../base/combinatorics.ts";
 import { CannotHappen, UsageError } from "../../base/errors.ts";
-import { combinations, initialOutcomes, mayStart } from "../../model/initial.ts";
+import { initialOutcomes, mayStart } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";

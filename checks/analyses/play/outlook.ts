@@ -165,7 +165,7 @@ const packed = (tables: Tables, run: RoundRun, start: readonly number[]): readon
     return move && traitors.includes(move.action.node) ? [move, ...shadows(move.columns)] : [];
   };
   const inbox = (columns: readonly number[], node: number) =>
-    cells[node]!.envelopesIn(cells[node]!.inbox(columns[node]!));
+    cells[node]!.messagesOf(columns[node]!);
   const sorted = (sends: readonly number[]): string => sends.toSorted((a, b) => a - b).join();
   const moves = [...shadows(start)];
   for (let count = 1; count <= run.turns.length; count++) {

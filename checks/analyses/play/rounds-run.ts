@@ -3,13 +3,14 @@
  * that traitors forge for it. Turns in which nothing can happen are taken without a move.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { groupedBy, isRecord } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
+import { subsetsOf } from "../../base/combinatorics.ts";
+import { isRecord } from "../../base/values.ts";
 import { applyRule, insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
-import { subsetsOf } from "../../model/schema/domain.ts";
 import { sameJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Message } from "../../results/trace.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";

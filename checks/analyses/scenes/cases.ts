@@ -4,13 +4,15 @@
  * orders.
  */
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
+import { groupedBy } from "../../base/collections.ts";
+import { orders } from "../../base/combinatorics.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { groupedBy, isRecord } from "../../base/values.ts";
+import { isRecord } from "../../base/values.ts";
 import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { traitorsInState, type Tables } from "../../engine/states/tables.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { symmetryClasses, countPermutations, orders } from "../../model/instance/permutations.ts";
+import { symmetryClasses, countPermutations } from "../../model/instance/permutations.ts";
 import { type ObserveFunction, textOf } from "../../model/observed.ts";
 import { described, print } from "../../model/schema/print.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";

@@ -1,6 +1,6 @@
 /** Draws one unguided random schedule. */
+import { areEqual } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
-import { isSame } from "../../engine/states/quiescence.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isFault, type Action } from "../../semantics/actions.ts";
 import { shareOfElapse } from "./timing.ts";
@@ -35,11 +35,11 @@ export const drawSchedule = (
   const picker = new BiasedPicker(walker.instance, random, isKnown);
   // Skip stuttering steps, which would only use up the step limit.
   const pick: PickMove = (possible, columns) =>
-    picker.pick(possible.filter((move) => !isSame(columns, move.columns)));
+    picker.pick(possible.filter((move) => !areEqual(columns, move.columns)));
   const picks = Array.from({ length: steps }, () => pick);
   return walker.walk(initial, picks, (moment) => {
     const { columns, moves } = moment;
-    return stopWhen(moment) || moves.every((move) => isSame(columns, move.columns));
+    return stopWhen(moment) || moves.every((move) => areEqual(columns, move.columns));
   });
 };
 

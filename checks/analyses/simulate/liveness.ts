@@ -2,12 +2,13 @@
  * Checks liveness properties on random schedules. A schedule violates one if it reaches a state in
  * which a fair run can stutter forever while the goal is pending. Only `check` searches for cycles.
  */
+import { areEqual } from "../../base/collections.ts";
 import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { isFault } from "../../semantics/actions.ts";
 import { pathArgument } from "../../engine/states/path.ts";
-import { isQuiescent, isSame, traitorsAct } from "../../engine/states/quiescence.ts";
+import { isQuiescent, traitorsAct } from "../../engine/states/quiescence.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { StatePredicate } from "../../engine/evaluation/state-predicate.ts";
 import {
@@ -121,7 +122,7 @@ export class LivenessChecker {
     }
     const isOfTraitor = traitorsAct(tables, columns);
     return moves.every(
-      (move) => isFault(move.action) || isOfTraitor(move.action) || isSame(columns, move.columns),
+      (move) => isFault(move.action) || isOfTraitor(move.action) || areEqual(columns, move.columns),
     );
   }
 

@@ -1,9 +1,10 @@
 /** Unguided simulation: runs and checks the random schedules of one seed, one at a time. */
+import { areEqual } from "../../base/collections.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
-import { isRetransmitting, isSame } from "../../engine/states/quiescence.ts";
+import { isRetransmitting } from "../../engine/states/quiescence.ts";
 import type { Instance } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
@@ -109,7 +110,7 @@ export class Simulation {
     const { size } = this.#visited;
     if (size >= MAX_STATES || this.#visited.add(columns.join()).size === size) return;
     if (walker.instance.inRounds) return;
-    this.#countRules(moves.filter((move) => isSame(columns, move.columns)));
+    this.#countRules(moves.filter((move) => areEqual(columns, move.columns)));
     walker.stepper.countStuttering(this.#stutters);
   }
 

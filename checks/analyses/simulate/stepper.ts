@@ -2,9 +2,9 @@
  * Lists the enabled actions of a state from the memoised transition lists, and computes a successor
  * only on request. Actions are numbered as in a path.
  */
+import { areEqual } from "../../base/collections.ts";
 import { isGlobalStepEnabled, takeGlobalStep } from "../../engine/states/global-steps.ts";
 import { afterJoint, decodedAction } from "../../engine/states/path.ts";
-import { isSame } from "../../engine/states/quiescence.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import {
   entryLength,
@@ -153,7 +153,7 @@ export class ListStepper {
     const end = at + entryLength(flags);
     for (let send = end - 2 * (flags >>> SENDS_SHIFT); send < end; send += 2)
       next[words[send]!] = sending.send(words[send + 1]!, next[words[send]!]!);
-    return !isSame(state, next);
+    return !areEqual(state, next);
   }
 
   /** The number of lies in an action, plus 1 if it is a fault. */

@@ -1,7 +1,7 @@
 /** Merges JSON reports of `check --all`, and rejects reports that are inconsistent. */
+import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import type {
   CheckAllReport,
   CheckResult,

@@ -1,8 +1,5 @@
 /** Reads the variables that a function closes over, through the V8 inspector. It runs no user code. */
-import { Session } from "node:inspector";
-
-/** Passes values to and from the inspector, which can name only globals. */
-const BOX = "the function whose variables strategos reads";
+import { asGlobal, internalProperty, withInspector } from "./inspector.ts";
 
 interface Scope {
   readonly description: string;
@@ -24,30 +21,15 @@ export const closedOver = (of: object, names: Iterable<string>): ReadonlyMap<str
   return values;
 };
 
-/** A session on the same thread calls back before `post` returns. */
+/** Empty without the inspector; reports then show no variables. */
 const scopesOf = (of: object): readonly Scope[] => {
-  const box = { of, scopes: [] as ArrayLike<Scope> };
-  const inBox = `globalThis[${JSON.stringify(BOX)}]`;
-  let session: Session | undefined;
-  Reflect.set(globalThis, BOX, box);
-  try {
-    const connected = (session = new Session());
-    connected.connect();
-    connected.post("Runtime.evaluate", { expression: `${inBox}.of` }, (_, evaluated) => {
-      const objectId = evaluated?.result.objectId ?? "";
-      connected.post("Runtime.getProperties", { objectId, ownProperties: true }, (_, found) => {
-        const list = found?.internalProperties?.find(({ name }) => name === "[[Scopes]]");
-        connected.post("Runtime.callFunctionOn", {
-          objectId: list?.value?.objectId ?? "",
-          functionDeclaration: `function () { ${inBox}.scopes = this; }`,
-        });
-      });
+  const box = { scopes: [] as ArrayLike<Scope> };
+  withInspector((session) => {
+    const objectId = internalProperty(session, of, "[[Scopes]]")?.objectId ?? "";
+    asGlobal(box, (inBox) => {
+      const functionDeclaration = `function () { ${inBox}.scopes = this; }`;
+      session.post("Runtime.callFunctionOn", { objectId, functionDeclaration });
     });
-  } catch {
-    // Reports then show no variables.
-  } finally {
-    session?.disconnect();
-    Reflect.deleteProperty(globalThis, BOX);
-  }
+  });
   return Array.from(box.scopes);
 };

@@ -1,9 +1,10 @@
 /** Finds where a model is declared: its file, and the lines of its properties. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
 import { fileNamed, fileShownAs, packageRoot } from "./paths.ts";
+import { sourceShownAs } from "./sources.ts";
 
 /**
  * The source location of a property's predicate, as `file:line`; null if unknown. For a built-in
@@ -17,7 +18,7 @@ export const locateProperty = ({ properties, population }: Model, name: string):
   const [predicate = null, model = null] = locateRules([written ?? {}, population]);
   if (predicate === null || model === null || !isBuiltIn(predicate)) return predicate;
   const path = fileOfPlace(model);
-  const line = lineOfEntry(textAt(path), name);
+  const line = lineOfEntry(sourceShownAs(path) ?? "", name);
   return line === null ? predicate : `${path}:${line}`;
 };
 
@@ -27,15 +28,6 @@ const LANGUAGE = join(packageRoot, "models", "language") + sep;
 
 const isBuiltIn = (place: string): boolean =>
   fileShownAs(fileOfPlace(place))?.startsWith(LANGUAGE) === true;
-
-const textAt = (path: string): string => {
-  try {
-    return readFileSync(fileShownAs(path) ?? path, "utf8");
-  } catch {
-    // The source file may have been deleted, or compiled on another machine.
-    return "";
-  }
-};
 
 /**
  * The line of the key `name:` in a model's `properties` object; null if the key is missing or

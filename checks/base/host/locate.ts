@@ -1,11 +1,9 @@
-/**
- * Finds the source positions of rules through the V8 inspector, so that models need not state them.
- * An attached debugger slows V8 down, so it is connected only during a lookup.
- */
+/** Finds the source positions of rules through the V8 inspector, so that models need not state them. */
 import { readFileSync } from "node:fs";
-import { Session, type Debugger, type Runtime } from "node:inspector";
+import type { Debugger, Session } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { internalProperty, withInspector } from "./inspector.ts";
 import { shownPath } from "./paths.ts";
 import { type CallSite, pathOf, sitesBelow } from "./stack.ts";
 
@@ -26,24 +24,19 @@ type Located = object & { readonly written?: object };
 /** Cache of source locations by function, including failed lookups. */
 const LOCATIONS = new WeakMap<object, string | null>();
 
+/** Without the inspector, reports omit source locations. */
 const locate = (rules: readonly object[]): readonly (string | null)[] => {
   if (rules.length === 0) return [];
-  const session = new Session();
-  try {
-    session.connect();
-    const locations = locationsOf(session, rules);
+  const places = withInspector((session) => {
+    const locations = rules.map((rule) => locationOf(session, rule));
     if (locations.some((location) => location && !SCRIPTS.has(location.scriptId)))
       loadScripts(session);
     return locations.map((location) => {
       const script = location && SCRIPTS.get(location.scriptId);
       return script ? formatLocation(script, location) : null;
     });
-  } catch {
-    // The inspector may be unavailable or in use; reports then omit source locations.
-    return rules.map(() => null);
-  } finally {
-    session.disconnect();
-  }
+  });
+  return places ?? rules.map(() => null);
 };
 
 /**
@@ -52,18 +45,8 @@ const locate = (rules: readonly object[]): readonly (string | null)[] => {
  */
 export const locateFrame = (frame: CallSite): string | null => {
   const hash = frame.getScriptHash();
-  if (!HASHED.has(hash)) {
-    const session = new Session();
-    try {
-      session.connect();
-      loadScripts(session);
-    } catch {
-      // As in `locate`.
-    } finally {
-      session.disconnect();
-    }
-    if (!HASHED.has(hash)) HASHED.set(hash, null);
-  }
+  if (!HASHED.has(hash)) withInspector(loadScripts);
+  if (!HASHED.has(hash)) HASHED.set(hash, null);
   const script = HASHED.get(hash);
   if (!script?.sourceMap) return null;
   const [line, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
@@ -102,40 +85,8 @@ const loadScripts = (session: Session): void => {
   session.post("Debugger.enable");
 };
 
-/**
- * Queries the V8 inspector for each rule's `[[FunctionLocation]]`. A session on the same thread
- * calls back before `post` returns.
- */
-const locationsOf = (
-  session: Session,
-  rules: readonly object[],
-): readonly (Debugger.Location | null)[] => {
-  const name = "the rules whose places strategos asks for";
-  const found: (Debugger.Location | null)[] = rules.map(() => null);
-  Reflect.set(globalThis, name, rules);
-  for (const index of rules.keys()) {
-    const expression = `globalThis[${JSON.stringify(name)}][${index}]`;
-    session.post("Runtime.evaluate", { expression }, (_, evaluated) => {
-      const { objectId } = evaluated.result;
-      if (objectId === undefined) return;
-      session.post("Runtime.getProperties", { objectId, ownProperties: true }, (_, properties) => {
-        found[index] = locationIn(properties);
-      });
-    });
-  }
-  Reflect.deleteProperty(globalThis, name);
-  return found;
-};
-
-const locationIn = ({
-  internalProperties = [],
-}: Runtime.GetPropertiesReturnType): Debugger.Location | null => {
-  const own = internalProperties.find((property) => property.name === "[[FunctionLocation]]");
-  const location: Partial<Debugger.Location> | undefined = own?.value?.value;
-  return location?.scriptId === undefined || location.lineNumber === undefined
-    ? null
-    : { ...location, scriptId: location.scriptId, lineNumber: location.lineNumber };
-};
+const locationOf = (session: Session, rule: object): Debugger.Location | undefined =>
+  internalProperty(session, rule, "[[FunctionLocation]]")?.value;
 
 type Original = (line: number, column: number) => { url: string; line: number } | null;
 

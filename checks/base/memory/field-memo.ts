@@ -99,21 +99,13 @@ class Side {
 
   /** Wraps the record in a Proxy that tracks which fields are read. */
   watched(id: number): object {
-    return new Proxy(this.#record(id), {
-      get: (target, name, receiver) => {
-        if (typeof name === "string") this.fields.add(name);
-        return Reflect.get(target, name, receiver) as unknown;
-      },
-      has: (target, name) => {
-        this.readAll(id);
-        return name in target;
-      },
-      ownKeys: (target) => {
-        this.readAll(id);
-        return Reflect.ownKeys(target);
-      },
-    });
+    return watchReads(
+      this.#record(id),
+      (name) => this.fields.add(name),
+      () => this.readAll(id),
+    );
   }
+
   /** Treats all of a record's fields as read, and returns it without the read-tracking Proxy. */
   readAll(id: number): object {
     const record = this.#record(id);
@@ -121,3 +113,27 @@ class Side {
     return record;
   }
 }
+
+/**
+ * Wraps a record in a Proxy that reports what is read of it.
+ * @param onWhole called if the reader looks at which fields there are.
+ */
+export const watchReads = (
+  record: object,
+  onField: (name: string) => void,
+  onWhole: () => void,
+): object =>
+  new Proxy(record, {
+    get: (target, name, receiver) => {
+      if (typeof name === "string") onField(name);
+      return Reflect.get(target, name, receiver) as unknown;
+    },
+    has: (target, name) => {
+      onWhole();
+      return name in target;
+    },
+    ownKeys: (target) => {
+      onWhole();
+      return Reflect.ownKeys(target);
+    },
+  });

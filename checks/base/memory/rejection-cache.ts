@@ -3,6 +3,9 @@
  * reads. Equal values read imply the same next read, so one call covers all pairs that agree on
  * those fields.
  */
+import { getOrCreate } from "../collections.ts";
+import { watchReads } from "./field-memo.ts";
+
 type RecordOf = (id: number) => object;
 
 /** A decision tree node: the next field that the function reads, and a child for each value. */
@@ -61,20 +64,11 @@ export class RejectionCache {
     const read = new Set<Field>();
     let isWhole = false;
     const watched = (side: 0 | 1, id: number): object =>
-      new Proxy(this.#records[side](id), {
-        get: (target, name, receiver) => {
-          if (typeof name === "string") read.add(this.#fieldOf(side, name));
-          return Reflect.get(target, name, receiver) as unknown;
-        },
-        has: (target, name) => {
-          isWhole = true;
-          return name in target;
-        },
-        ownKeys: (target) => {
-          isWhole = true;
-          return Reflect.ownKeys(target);
-        },
-      });
+      watchReads(
+        this.#records[side](id),
+        (name) => read.add(this.#fieldOf(side, name)),
+        () => (isWhole = true),
+      );
     try {
       this.#call(watched(0, left), watched(1, right));
     } catch {
@@ -85,10 +79,8 @@ export class RejectionCache {
   }
 
   #fieldOf(side: 0 | 1, name: string): Field {
-    const key = `${side} ${name}`;
-    const known = this.#fields.get(key) ?? new Field(side, name, this.#records[side], this.#text);
-    this.#fields.set(key, known);
-    return known;
+    const make = (): Field => new Field(side, name, this.#records[side], this.#text);
+    return getOrCreate(this.#fields, `${side} ${name}`, make);
   }
 }
 

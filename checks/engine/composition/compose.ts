@@ -3,6 +3,7 @@
  * of decisions, with its minimal number of lies, from those of the recursive calls.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
+import { range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -20,7 +21,6 @@ import { Outcomes, type RecursiveCall, type ReachableOutcomes } from "./outcomes
 import { type Roles, rolesOf, type Starts, commanderStartsOf, votingOf } from "./recursion.ts";
 import { readsOf } from "./strategies.ts";
 import { type ComposedInstance, strategyReaching } from "./strategy.ts";
-import { numbers } from "./vote-automaton.ts";
 
 export interface Composition {
   /** One status for each checked property, in the same order. */
@@ -116,7 +116,7 @@ export const compose = async (
  */
 const partsOf = (roles: Roles, starts: Starts): readonly RecursiveCall[] => {
   const { lieutenants, traitors, relays, commanderIs } = roles;
-  const orders = numbers(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
+  const orders = range(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {
     const part = (
       commander: RecursiveCall["commander"],

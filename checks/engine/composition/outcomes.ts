@@ -6,7 +6,8 @@
  * the minimal cost is found by adding one sub-instance at a time. Loyal nodes are symmetric, so
  * tuples are kept sorted.
  */
-import { VoteAutomaton, multisets, numbers, type Voting } from "./vote-automaton.ts";
+import { getOrCreate, range } from "../../base/collections.ts";
+import { VoteAutomaton, multisets, type Voting } from "./vote-automaton.ts";
 
 /** A recursive call of OM(m), reduced to what the receivers' decisions depend on: the memo key. */
 export interface RecursiveCall {
@@ -105,11 +106,8 @@ export class Outcomes {
 
   /** Returns the integer encoding of voting states for an OM(m) call with this many receivers. */
   receiverStatesAmong(receivers: number): ReceiverStates {
-    const known = this.#receiverStates.get(receivers);
-    if (known !== undefined) return known;
-    const receiverStates = new ReceiverStates(this.#voting, receivers - 1);
-    this.#receiverStates.set(receivers, receiverStates);
-    return receiverStates;
+    const make = (): ReceiverStates => new ReceiverStates(this.#voting, receivers - 1);
+    return getOrCreate(this.#receiverStates, receivers, make);
   }
 
   /** Returns the memoised decisions reachable in a call of OM(m); undefined if not computed. */
@@ -270,7 +268,7 @@ class BestTallies {
    */
   add(before: RelayTally, { outcome, lies }: ReachableOutcome): void {
     const { receiverStates } = before;
-    const left = numbers(this.#orders).map((order) => outcome.filter((o) => o === order).length);
+    const left = range(this.#orders).map((order) => outcome.filter((o) => o === order).length);
     const said = receiverStates.map(() => -1);
     const first = this.#isLoyal ? 1 : 0;
     const distribute = (at: number): void => {

@@ -1,13 +1,14 @@
 /** Reads and validates the recursive structure that a model declares for compositional checking. */
 import type { Outcome, Recursion } from "../../../models/language/protocol.ts";
+import { range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { callModel, insideSchema } from "../../model/apply.ts";
 import { mayBetray } from "../../model/byzantine/traitors.ts";
-import { deepFreeze } from "../../model/freeze.ts";
+import { canonicalCopy } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
-import { numbers, type Voting } from "./vote-automaton.ts";
+import type { Voting } from "./vote-automaton.ts";
 
 /** Returns the model's `recursion` with the selected bug's overrides, or null if it has none. */
 export const recursionOf = ({ model, bug }: Instance): Recursion | null =>
@@ -92,8 +93,8 @@ export const votingOf = ({ orders, vote }: Recursion): Voting => {
     if (outcome === -1) throw mismatch("vote", `one of ${orders.join(", ")}`, print(result));
     return outcome;
   };
-  const nothing = numbers(orders.length).map(() => 0);
-  for (const own of numbers(orders.length)) {
+  const nothing = range(orders.length).map(() => 0);
+  for (const own of range(orders.length)) {
     const alone = callVote(own, nothing);
     if (alone !== own)
       throw mismatch("vote", `its own ${orders[own]} if there are no other votes`, orders[alone]!);
@@ -156,8 +157,7 @@ const statesOf = ({ recursion }: Roles, { role, state }: Node): readonly object[
   const place = recursionPlace(`shows.${role}`);
   return recursion.orders.map((order) => {
     const shown = callRecursion(`shows.${role}`, () => recursion.shows[role]!(order));
-    const bytes = insideSchema(`shows.${role}`, place, () => state.encode(shown));
-    return deepFreeze(state.decode(bytes) as object);
+    return insideSchema(`shows.${role}`, place, () => canonicalCopy(state, shown));
   });
 };
 

@@ -3,6 +3,7 @@
  * States with the same outcome for all remaining inputs are merged: after two of three votes for an
  * order, the third makes no difference.
  */
+import { getOrCreate, range } from "../../base/collections.ts";
 
 /** A voting function, such as majority, over orders ("attack", "retreat") given as indices. */
 export interface Voting {
@@ -30,7 +31,7 @@ export class VoteAutomaton {
   /** @param others the number of other receivers, each of which contributes one vote. */
   constructor(voting: Voting, others: number) {
     this.#voting = voting;
-    this.first = numbers(voting.orders).map((own) =>
+    this.first = range(voting.orders).map((own) =>
       this.#stateOf(own, Array<number>(voting.orders).fill(0), others),
     );
   }
@@ -40,39 +41,22 @@ export class VoteAutomaton {
   }
 
   #stateOf(own: number, said: readonly number[], left: number): number {
-    const key = `${own}:${said.join()}`;
-    const known = this.#byVotes.get(key);
-    if (known !== undefined) return known;
-    const outcome = left === 0 ? this.#voting.vote(own, said) : -1;
-    const next =
-      left === 0
-        ? []
-        : said.map((_, order) =>
-            this.#stateOf(
-              own,
-              said.map((times, at) => times + (at === order ? 1 : 0)),
-              left - 1,
-            ),
-          );
-    const state = this.#intern(next, outcome);
-    this.#byVotes.set(key, state);
-    return state;
+    return getOrCreate(this.#byVotes, `${own}:${said.join()}`, () => {
+      if (left === 0) return this.#intern([], this.#voting.vote(own, said));
+      const next = said.map((times, order) =>
+        this.#stateOf(own, said.with(order, times + 1), left - 1),
+      );
+      return this.#intern(next, -1);
+    });
   }
 
   #intern(next: readonly number[], outcome: number): number {
-    const key = `${next.join()}:${outcome}`;
-    const known = this.#byContent.get(key);
-    if (known !== undefined) return known;
-    const state = this.next.push(next) - 1;
-    this.outcome.push(outcome);
-    this.#byContent.set(key, state);
-    return state;
+    return getOrCreate(this.#byContent, `${next.join()}:${outcome}`, () => {
+      this.outcome.push(outcome);
+      return this.next.push(next) - 1;
+    });
   }
 }
-
-/** The numbers from 0 to `count - 1`. */
-export const numbers = (count: number): readonly number[] =>
-  Array.from({ length: count }, (_, index) => index);
 
 /** Lists all multisets of `length` integers below `orders`, as sorted tuples. */
 export const multisets = (length: number, orders: number): readonly (readonly number[])[] =>
@@ -80,5 +64,5 @@ export const multisets = (length: number, orders: number): readonly (readonly nu
     ? [[]]
     : multisets(length - 1, orders).flatMap((tuple) => {
         const lowest = tuple.at(-1) ?? 0;
-        return numbers(orders - lowest).map((above) => [...tuple, lowest + above]);
+        return range(orders - lowest).map((above) => [...tuple, lowest + above]);
       });

@@ -79,7 +79,7 @@ export class InFlightLimits {
     const { cells, coalitions, envelopes } = this.#tables;
     const traitors = coalitions[cells[node]!.coalition(cell)]!;
     if (traitors.has(node)) return 0;
-    const all = cells[node]!.envelopesIn(cells[node]!.inbox(cell));
+    const all = cells[node]!.messagesOf(cell);
     return this.#count(all.filter((envelope) => !traitors.has(envelopes.sender(envelope))));
   }
 

@@ -3,7 +3,7 @@
  * Only the distinct permutations of what they observe are enumerated, as tuples of `ObservedClasses`.
  */
 import type { Observation } from "../../../models/language/protocol.ts";
-import { rearrange } from "../../base/arrangements.ts";
+import { rearrange } from "../../base/combinatorics.ts";
 import type { MemoEntry } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";

@@ -5,7 +5,7 @@ import type {
   Observed,
   Standing,
 } from "../../../models/language/protocol.ts";
-import { attempt, InvalidModel, type DefectLocation } from "../../base/errors.ts";
+import { attempt, type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import {
@@ -60,7 +60,7 @@ export class Projection {
   observe(look: () => Observed, place: DefectLocation): number {
     const id = this.#intern(readBy(look, place));
     if (id === this.#intern(readBy(look, place))) return id;
-    throw new InvalidModel("it is not deterministic: two calls return different results", place);
+    throw notDeterministic(place, "calls");
   }
 
   #intern({ text, value }: Seen): number {

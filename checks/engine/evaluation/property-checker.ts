@@ -1,10 +1,11 @@
 /** Evaluates one property on single states and transitions, which need not be stored. */
+import { areEqual } from "../../base/collections.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { holdsAfterLoss } from "../../semantics/traces/lost-messages.ts";
 import { successors } from "../states/path.ts";
-import { isDeadlock, isRetransmitting, isSame } from "../states/quiescence.ts";
+import { isDeadlock, isRetransmitting } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
 import { standingOf, TRAITOR } from "./projections.ts";
 import { StatePredicate } from "./state-predicate.ts";
@@ -84,10 +85,10 @@ export const vectorSeesLostMessages = (
   if (!envelopes.isLossy || !observed.dependsOnInbox) return false;
   const steps = Array.from(successors(tables, columns), ({ action, columns: after }) => ({
     action,
-    changesState: !isSame(columns, after),
+    changesState: !areEqual(columns, after),
   }));
   return holdsAfterLoss(finalSnapshot(tables, columns, property), property, (node) => {
-    const inbox = cells[node]!.envelopesIn(cells[node]!.inbox(columns[node]!));
+    const inbox = cells[node]!.messagesOf(columns[node]!);
     return {
       tags: Array.from(inbox, (sent) => envelopes.type(sent).tag),
       steps: steps.filter(({ action }) => action.node === node),

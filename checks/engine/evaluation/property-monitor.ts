@@ -1,5 +1,6 @@
 /** Evaluates properties during the search, and records the first violation or witness of each. */
 import type { Observation } from "../../../models/language/protocol.ts";
+import { chunks, groupedBy } from "../../base/collections.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
 import {
   propertyScope,
@@ -237,11 +238,7 @@ const groupsOf = <G>(
   properties: readonly CheckedProperty[],
   groupOf: (observation: Observation, properties: readonly CheckedProperty[]) => G,
 ): readonly G[] => {
-  const byObservation = new Map<Observation, CheckedProperty[]>();
-  for (const property of properties) {
-    const { observation } = property.definition;
-    byObservation.set(observation, [...(byObservation.get(observation) ?? []), property]);
-  }
+  const byObservation = groupedBy(properties, ({ definition }) => definition.observation);
   return [...byObservation].flatMap(([observation, sharing]) =>
     chunks(sharing, MAX_PREDICATES).map((some) => groupOf(observation, some)),
   );
@@ -283,8 +280,3 @@ const groupOf = (
     deadlock: bitsOf("deadlock"),
   };
 };
-
-const chunks = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>
-  Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
-    items.slice(at * size, (at + 1) * size),
-  );

@@ -61,13 +61,9 @@ export class StateChecker {
    * null if there is none.
    */
   violated(columns: readonly number[], status: StateStatus): CheckedProperty | null {
-    const first = this.#checkers.find(
-      (one) =>
-        one.property.decides &&
-        isViolation(one.property) &&
-        one.byState(columns, status === "outside", () => status === "end"),
+    return this.#firstDeciding((one) =>
+      one.byState(columns, status === "outside", () => status === "end"),
     );
-    return first?.property ?? null;
   }
 
   /**
@@ -75,9 +71,11 @@ export class StateChecker {
    * verdict; null if there is none.
    */
   violatedByStep(before: readonly number[], after: readonly number[]): CheckedProperty | null {
-    const first = this.#checkers.find(
-      (one) => one.property.decides && isViolation(one.property) && one.byStep(before, after),
-    );
-    return first?.property ?? null;
+    return this.#firstDeciding((one) => one.byStep(before, after));
+  }
+
+  #firstDeciding(isViolated: (checker: PropertyChecker) => boolean): CheckedProperty | null {
+    const decides = ({ property }: PropertyChecker) => property.decides && isViolation(property);
+    return this.#checkers.find((one) => decides(one) && isViolated(one))?.property ?? null;
   }
 }

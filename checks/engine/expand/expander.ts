@@ -3,6 +3,7 @@
  * when a state component outgrows its bit width, and stops at limits.
  */
 import { hashRow } from "../../base/memory/hash.ts";
+import type { StateConstraint } from "../evaluation/bounds.ts";
 import type { Observer } from "../memos/observer.ts";
 import { Columns } from "../states/columns.ts";
 import type { Tables } from "../states/tables.ts";
@@ -16,13 +17,6 @@ import type { Lookahead } from "./walk.ts";
 
 /** The maximum number of states expanded between two clock checks. */
 const ROWS_APART = 1 << 12;
-
-/** The scenario's state constraint. `outside` lists the states that violate it, ascending. */
-export interface RowBounds {
-  readonly outside: readonly number[];
-  /** Adds to `outside` the new states (from index `first` on) that violate the state constraint. */
-  found(store: Store, first: number): void;
-}
 
 /** Callbacks that decide when state expansion stops, and when it yields to the event loop. */
 export interface Pacing {
@@ -47,7 +41,7 @@ export class Expander {
 
   readonly #columns: Columns;
   readonly #observers: readonly Observer[];
-  readonly #bounds: RowBounds;
+  readonly #bounds: StateConstraint;
   readonly #pacing: Pacing;
   readonly #walker: RowWalker;
   readonly #batch: Batch;
@@ -71,7 +65,12 @@ export class Expander {
     shouldPause: false,
   };
 
-  constructor(tables: Tables, bounds: RowBounds, observers: readonly Observer[], pacing: Pacing) {
+  constructor(
+    tables: Tables,
+    bounds: StateConstraint,
+    observers: readonly Observer[],
+    pacing: Pacing,
+  ) {
     this.#observers = observers;
     this.#bounds = bounds;
     this.#pacing = pacing;

@@ -1,4 +1,5 @@
 /** Explains an `alwaysPossible` violation: the rules that still fire, and paths to the goal. */
+import { areEqual } from "../../base/collections.ts";
 import { isPastDeadline } from "../../base/pacer.ts";
 import { componentsOf } from "../../base/scc.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -8,7 +9,6 @@ import type { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { eventOf, traceOf } from "../../semantics/traces/counterexample.ts";
 import { StatePredicate } from "../evaluation/state-predicate.ts";
 import { successors, type Path, type Successor } from "../states/path.ts";
-import { isSame } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** The maximum number of states explored by each search that explains why a goal is unreachable. */
@@ -119,5 +119,5 @@ const rulesOfLoops = (tables: Tables, from: readonly number[]): readonly string[
 const stepsWithoutFaults = (tables: Tables, columns: readonly number[]): readonly Successor[] =>
   [...successors(tables, columns)].filter(
     ({ action, columns: next }) =>
-      !isFault(action) && !isTraitorControlled(action) && !isSame(columns, next),
+      !isFault(action) && !isTraitorControlled(action) && !areEqual(columns, next),
   );

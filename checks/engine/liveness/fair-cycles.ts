@@ -4,6 +4,7 @@
  * starves only strong ones, a fair cycle must avoid the states that enable them, so the rest is
  * decomposed again (Emerson and Lei, 1987).
  */
+import { lowerBound } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { componentsOf } from "../../base/scc.ts";
 import type { Node } from "../../model/instance.ts";
@@ -11,7 +12,6 @@ import type { Action } from "../../semantics/actions.ts";
 import { type Classes, isStrong, Starvation } from "../../semantics/fairness.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined } from "../../semantics/network/inbox.ts";
-import { lowerBound } from "../search/levels.ts";
 import type { IsOver, FoundGraph } from "../search/search.ts";
 import { sendsOf, successors, type NumberedAction } from "../states/path.ts";
 import { type Tables, traitorsInState } from "../states/tables.ts";

@@ -2,6 +2,7 @@
  * Builds the lasso for a violated liveness property: a shortest prefix to a fair SCC or stuttering
  * state in which the obligation stays pending, and a short fair cycle from there.
  */
+import { cached } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { isStrong, Starvation } from "../../semantics/fairness.ts";
 import type { IsOver, FoundGraph } from "../search/search.ts";
@@ -115,12 +116,7 @@ const fairCycleFrom = (
   origin: number,
 ): readonly NumberedAction[] => {
   const inside = new Set(rows);
-  const known = new Map<number, readonly ClassifiedStep[]>();
-  const stepsAt = (row: number): readonly ClassifiedStep[] => {
-    const steps = known.get(row) ?? stepsFrom(search, row);
-    known.set(row, steps);
-    return steps;
-  };
+  const stepsAt = cached((row: number) => stepsFrom(search, row));
   const enabledAt = (row: number): readonly string[] => [
     ...stepsAt(row).flatMap(({ enables }) => enables),
     ...limited.classes(search.found.columns(row)),

@@ -2,12 +2,12 @@
  * Finds the timers and multi-node steps that are disabled only by an exhausted action limit. A run
  * that stutters or cycles only for that reason is no counterexample to a liveness property.
  */
+import { areEqual } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { actionOf, kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
 import { listEntries, type ReadEntry } from "../store/entries.ts";
 import { jointGate } from "../transitions/environment-lists.ts";
 import { afterEntry, sendsOf } from "../states/path.ts";
-import { isSame } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
 import { NONE } from "../../semantics/network/events.ts";
 
@@ -101,8 +101,8 @@ export class LimitBlockedActions {
       const after = afterEntry(tables, columns, place, { ...entry, gate: null });
       if (after === null) return false;
       return isLost
-        ? !isSame(this.#withoutInboxes(columns), this.#withoutInboxes(after))
-        : !isSame(columns, after);
+        ? !areEqual(this.#withoutInboxes(columns), this.#withoutInboxes(after))
+        : !areEqual(columns, after);
     });
     return changes instanceof InvalidModel || changes;
   }

@@ -3,6 +3,7 @@
  * pending in each, and whether a run can cycle or stutter from there without reaching the goal.
  * No single state meets the goal of `eventuallyAlways`, so for it all states are marked.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { IsOver } from "../search/search.ts";
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import { View } from "../evaluation/view.ts";
@@ -35,10 +36,8 @@ const views = new WeakMap<Tables, Map<CheckedProperty, View>>();
 
 /** Evaluates a property's goal as bit 0 and, if it has one, its trigger as bit 1. */
 export const goalAndTrigger = (tables: Tables, property: CheckedProperty): View => {
-  const known = views.get(tables) ?? new Map<CheckedProperty, View>();
-  const view = known.get(property) ?? viewOf(tables, property);
-  views.set(tables, known.set(property, view));
-  return view;
+  const known = getOrCreate(views, tables, () => new Map());
+  return getOrCreate(known, property, () => viewOf(tables, property));
 };
 
 const viewOf = (tables: Tables, { name, definition }: CheckedProperty): View => {

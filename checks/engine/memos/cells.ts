@@ -113,6 +113,11 @@ export class CellTable {
     return this.inboxes.messages(inbox);
   }
 
+  /** `envelopesIn` for the inbox of a cell. */
+  messagesOf(cell: number): Int32Array {
+    return this.inboxes.messages(this.inbox(cell));
+  }
+
   /** In synchronous rounds: the signed values that traitors can use, as such a view. */
   knownIn(inbox: number): Int32Array {
     return this.inboxes.known(inbox);
@@ -145,7 +150,7 @@ export class CellTable {
   }
 
   #edited(cell: number, edit: (inbox: Inbox) => Inbox): number {
-    const inbox = this.internInbox(edit(this.envelopesIn(this.inbox(cell))));
+    const inbox = this.internInbox(edit(this.messagesOf(cell)));
     return this.next(cell, this.local(cell), inbox, this.isUp(cell));
   }
 

@@ -4,6 +4,7 @@
  * depend on them), and the signatures that traitors know. Actions test and update it only through
  * gates (guarded updates), so a node's transition list does not depend on it.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { InvalidModel } from "../../base/errors.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { FORBIDDEN, GateMemo, OPEN, UNKNOWN } from "./gate-memo.ts";
@@ -62,7 +63,8 @@ export class Environment {
   readonly passes: GateMemo = new GateMemo();
   /** Memo of `both`. */
   readonly #combined = new PairMap();
-  readonly #spent = new Set<number>();
+  /** The indices of the budgets that some action has consumed at least once. */
+  readonly spent = new Set<number>();
   readonly #learn: Learn;
 
   constructor(start: EnvironmentState, learn: Learn) {
@@ -75,21 +77,13 @@ export class Environment {
     return this.#known.length;
   }
 
-  /** The indices of the budgets that some action has consumed at least once. */
-  get spent(): Set<number> {
-    return this.#spent;
-  }
-
   value(environment: number): EnvironmentState {
     return this.#known[environment]!;
   }
 
   /** Interns a guarded update of the shared state (budgets, links, crashes), and returns its id. */
   gate(gate: Gate): number {
-    const key = JSON.stringify(gate);
-    const id = this.#gateNumbers.get(key) ?? this.#add(gate, undefined);
-    this.#gateNumbers.set(key, id);
-    return id;
+    return getOrCreate(this.#gateNumbers, JSON.stringify(gate), () => this.#add(gate, undefined));
   }
 
   /**
@@ -128,7 +122,7 @@ export class Environment {
   }
 
   #update(environment: number, gate: number): number {
-    for (const pool of this.#gates[gate]!.spends ?? []) this.#spent.add(pool);
+    for (const pool of this.#gates[gate]!.spends ?? []) this.spent.add(pool);
     const { learns = [] } = this.#gates[gate]!;
     const through = throughGate(this.#known[environment]!, this.#gates[gate]!)!;
     const next = this.intern({ ...through, known: learns.reduce(this.#learn, through.known) });
@@ -171,10 +165,7 @@ export class Environment {
   intern(state: EnvironmentState): number {
     const { left, down, paused, cut, known: signed } = state;
     const key = `${left.join()} ${down} ${paused} ${cut} ${signed.join()}`;
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    this.#numbers.set(key, this.#known.length);
-    return this.#known.push(state) - 1;
+    return getOrCreate(this.#numbers, key, () => this.#known.push(state) - 1);
   }
 }
 

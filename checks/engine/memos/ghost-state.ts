@@ -3,7 +3,7 @@
  * The model's update functions are pure, so they are memoised.
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
-import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
+import { type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -172,7 +172,7 @@ export class HistoryMemo implements Journalled {
 
   #expectSame(history: number, step: number, next: number): void {
     if (next === this.#record(history, step)) return;
-    throw notDeterministic({ rule: `history.${this.#recorder(step).name}` });
+    throw notDeterministic({ rule: `history.${this.#recorder(step).name}` }, "runs");
   }
 
   #record(history: number, step: number): number {
@@ -203,7 +203,8 @@ export class HistoryMemo implements Journalled {
         recordJointStep(this.#instance, past, { step, before: earlier!, after: later! }),
       );
     const next = record();
-    if (this.#steps.repeats.takesNext(true) && next !== record()) throw notDeterministic(place);
+    if (this.#steps.repeats.takesNext(true) && next !== record())
+      throw notDeterministic(place, "runs");
     return next;
   }
 
@@ -220,6 +221,3 @@ export class HistoryMemo implements Journalled {
     return { name, tag, recorder: recorderOf(this.#instance.model, node.role, tag) };
   }
 }
-
-const notDeterministic = (place: DefectLocation): InvalidModel =>
-  new InvalidModel("it is not deterministic: two runs on equal input differ", place);

@@ -1,13 +1,14 @@
 /** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { InvalidModel } from "../../base/errors.ts";
+import { areEqual } from "../../base/collections.ts";
+import { notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import { ProjectionMap } from "../../base/memory/projection-map.ts";
 import { insideSchema } from "../../model/apply.ts";
 import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { JointStep } from "../../model/instance/joint-steps.ts";
+import { type JointStep, sharesGuard } from "../../model/instance/joint-steps.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -118,7 +119,7 @@ export class JointMemo implements Journalled {
   #memoise(number: number, all: Int32Array, run: SampledRun): void {
     const { step, locals, result } = run;
     const { nodes } = step;
-    if (result !== null && isEqual(result.after, locals))
+    if (result !== null && areEqual(result.after, locals))
       for (const sent of result.sends) this.bareSends.add(sent);
     if (result !== null && nodes.some((at) => isInterruptible(this.#sources.instance.nodes[at]!)))
       this.withFiles.push(result);
@@ -191,14 +192,9 @@ const expectSame = (
   const isSame =
     one === null || other === null
       ? one === other
-      : isEqual(one.after, other.after) && isEqual(one.sends, other.sends);
-  if (isSame) return;
-  const message = "it is not deterministic: two runs on equal input differ";
-  throw new InvalidModel(message, { rule: name });
+      : areEqual(one.after, other.after) && areEqual(one.sends, other.sends);
+  if (!isSame) throw notDeterministic({ rule: name }, "runs");
 };
-
-const isEqual = (one: readonly number[], other: readonly number[]): boolean =>
-  one.length === other.length && one.every((id, at) => id === other[at]);
 
 const OPEN = 1;
 const SHUT = 2;
@@ -221,11 +217,10 @@ class JointGuards {
   constructor(instance: Instance, steps: StepMemo) {
     this.#instance = instance;
     this.#steps = steps;
-    for (const [at, { tag, node, payload }] of instance.joint.entries()) {
-      const last = instance.joint[at - 1];
-      const isSame = last?.tag === tag && last.node === node && last.payload === payload;
-      this.#known.push(isSame ? this.#known[at - 1]! : { results: new Int32Array(64) });
-    }
+    for (const at of instance.joint.keys())
+      this.#known.push(
+        sharesGuard(instance.joint, at) ? this.#known[at - 1]! : { results: new Int32Array(64) },
+      );
   }
 
   /**

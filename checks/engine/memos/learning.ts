@@ -1,4 +1,5 @@
 /** Adversary knowledge: the signed values that traitors learn from the messages they receive. */
+import { getOrCreate } from "../../base/collections.ts";
 import { learntFrom } from "../../semantics/adversary/knowledge.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -30,11 +31,8 @@ export class Learning {
   }
 
   #known(traitors: ReadonlySet<number>, sent: number): readonly number[] {
-    const known = this.#memo.get(traitors) ?? new Map<number, readonly number[]>();
-    this.#memo.set(traitors, known);
-    const found = known.get(sent) ?? this.#derive(traitors, sent);
-    known.set(sent, found);
-    return found;
+    const known = getOrCreate(this.#memo, traitors, () => new Map());
+    return getOrCreate(known, sent, () => this.#derive(traitors, sent));
   }
 
   #derive(traitors: ReadonlySet<number>, sent: number): readonly number[] {

@@ -1,4 +1,5 @@
 /** Messages that traitors forge, with the steps that they cause; deduplicated by effect. */
+import { distinctBy } from "../../base/collections.ts";
 import { hasPartitions } from "../../model/faults/partitions.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -55,8 +56,5 @@ export class Lies {
 }
 
 /** Deduplicates forged messages by effect, keeping the first of each. */
-export const distinct = (lies: readonly ForgedStep[]): readonly ForgedStep[] => {
-  const found = new Map<string, ForgedStep>();
-  for (const lie of lies) if (!found.has(lie.effect)) found.set(lie.effect, lie);
-  return [...found.values()];
-};
+export const distinct = (lies: readonly ForgedStep[]): readonly ForgedStep[] =>
+  distinctBy(lies, ({ effect }) => effect);

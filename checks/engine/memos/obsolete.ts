@@ -3,6 +3,7 @@
  * differing only in such messages are merged. The declarations are verified against the rules, for
  * all local states and messages that the search has seen.
  */
+import { distinctBy, range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
@@ -110,13 +111,13 @@ export class ObsoleteMessages implements Journalled {
     const { envelopes, steps, instance } = this.#sources;
     // A message dropped at send time is in no inbox, so its permuted images are not interned yet.
     symmetry?.closeValues();
-    const all = Array.from({ length: envelopes.size }, (_, envelope) => envelope);
+    const all = range(envelopes.size);
     for (const declaration of this.#declarations) {
       const { node, tag, results } = declaration;
       const own = all.filter(
         (one) => envelopes.receiver(one) === node.index && envelopes.tag(one) === tag,
       );
-      const locals = Array.from({ length: steps.locals(node.index) }, (_, local) => local);
+      const locals = range(steps.locals(node.index));
       const asymmetric = symmetry?.generators.find(
         (images) => !this.#commutes(declaration, images, locals, own),
       );
@@ -126,7 +127,7 @@ export class ObsoleteMessages implements Journalled {
       do {
         version = results.version;
         // Messages that agree in all fields that the model has read are equivalent: check only one.
-        const messages = distinct(own, results.rightClass);
+        const messages = distinctBy(own, results.rightClass);
         this.#expectDeclined(declaration, locals, messages);
         this.#expectLasting(declaration, messages);
       } while (results.version !== version);
@@ -168,11 +169,11 @@ export class ObsoleteMessages implements Journalled {
     let version: number;
     do {
       version = results.version + others.version;
-      const lefts = distinct(
+      const lefts = distinctBy(
         locals,
         (id) => `${results.leftClass(id)} ${others.leftClass(stateOf(id))}`,
       );
-      const rights = distinct(
+      const rights = distinctBy(
         messages,
         (id) => `${results.rightClass(id)} ${others.rightClass(messageOf(id))}`,
       );
@@ -192,7 +193,7 @@ export class ObsoleteMessages implements Journalled {
     messages: readonly number[],
   ): void {
     const { results } = declaration;
-    for (const local of distinct(locals, results.leftClass))
+    for (const local of distinctBy(locals, results.leftClass))
       for (const envelope of messages)
         if (results.result(local, envelope) === "taken")
           throw this.#refuted(declaration, envelope, local, "but its rule accepts it");
@@ -241,12 +242,3 @@ export class ObsoleteMessages implements Journalled {
     });
   }
 }
-
-/** Returns the first id of each equivalence class. */
-const distinct = (
-  ids: readonly number[],
-  classOf: (id: number) => number | string,
-): readonly number[] => {
-  const seen = new Set<number | string>();
-  return ids.filter((id) => !seen.has(classOf(id)) && seen.add(classOf(id)));
-};

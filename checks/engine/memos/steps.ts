@@ -4,7 +4,8 @@
  * again after the search.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { InvalidModel, type DefectLocation } from "../../base/errors.ts";
+import { areEqual } from "../../base/collections.ts";
+import { type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
@@ -13,6 +14,7 @@ import {
   type AnyRule,
   applyRule,
   callModel,
+  type Handler,
   insideSchema,
   type RuleResult,
 } from "../../model/apply.ts";
@@ -320,8 +322,7 @@ export class StepMemo implements Journalled {
   #expectSame(node: Node, run: Run, again: Run, place: DefectLocation): void {
     if (same(run, again)) return;
     const field = firstDifference(this.#shown(node, run), this.#shown(node, again));
-    const message = "it is not deterministic: two runs on equal input differ";
-    throw new InvalidModel(message, { ...place, ...(field && { field }) });
+    throw notDeterministic({ ...place, ...(field && { field }) }, "runs");
   }
 
   #placeOf(node: Node, event: number): DefectLocation {
@@ -350,15 +351,6 @@ interface InternedFileUse extends Omit<FileUse, "crashes"> {
 
 const NO_CRASHES: InternedFileUse = { ...NO_FILE_USE, crashes: [] };
 
-export interface Handler {
-  /** The rule's qualified name, as `role.MessageType`. */
-  readonly name: string;
-  readonly tag: string;
-  readonly rule: AnyRule;
-  /** For timers, requests and restarts: the unwrapped rule of the model; null if there is none. */
-  readonly written?: AnyRule | null;
-}
-
 /** A sampled rule call, to be rerun after the search to detect nondeterminism. */
 interface SampledCall {
   readonly node: Node;
@@ -369,6 +361,4 @@ interface SampledCall {
 
 type Run = { readonly after: number; readonly sends: readonly number[] } | null;
 const same = (a: Run, b: Run): boolean =>
-  a?.after === b?.after &&
-  a?.sends.length === b?.sends.length &&
-  (a === null || a.sends.every((envelope, at) => envelope === b?.sends[at]));
+  a === null || b === null ? a === b : a.after === b.after && areEqual(a.sends, b.sends);

@@ -198,7 +198,7 @@ export class TimeMemo {
 
   #inboxOf(table: CellTable, cell: number): TimedInbox {
     const { envelopes, coalitions } = this.#sources;
-    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    const inbox = [...table.messagesOf(cell)];
     return { inbox, envelopes, traitors: coalitions[table.coalition(cell)]! };
   }
 }

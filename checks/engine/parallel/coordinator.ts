@@ -4,8 +4,8 @@
  * it stores what remains, and expands the states that workers handed back at a memo miss, and any
  * chunk that none has claimed. So states are numbered, interned and checked as without threads.
  */
+import { firstIndex } from "../../base/collections.ts";
 import { borrowThread, onTermination, type Thread } from "../../base/host/host.ts";
-import { firstIndex } from "../../base/values.ts";
 import type { CheckOptions, WorkerUsage } from "../../results/report.ts";
 import type { Expander } from "../expand/expander.ts";
 import type { Lookahead, Pace } from "../expand/walk.ts";

@@ -1,6 +1,6 @@
 /** The unverified assumptions behind a verdict. Each text completes the phrase "assuming that". */
+import { groupedBy } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
-import { groupedBy } from "../../base/values.ts";
 import { outcomesOf } from "../../model/apply.ts";
 import { mayBetray } from "../../model/byzantine/traitors.ts";
 import { callsTo, haveSameFiles, isInterruptible } from "../../model/faults/file-crashes.ts";

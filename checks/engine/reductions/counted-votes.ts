@@ -2,7 +2,7 @@
  * Verifies after the search that the `countsVotes` reduction missed no run of the full model, and
  * added none to a trace.
  */
-import { Interrupted, InvalidModel } from "../../base/errors.ts";
+import { attempt, Interrupted, InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { isInterruptible } from "../../model/faults/file-crashes.ts";
 import { messageFaultObstacle, nodeFaultObstacle } from "../../model/faults/soundness.ts";
@@ -95,12 +95,9 @@ export const verifyCountedVotes = async (
  * reduction can then show whether the error is reachable.
  */
 const successorsOf = (simulation: VoteSimulation, pair: VotePair): readonly VotePair[] => {
-  try {
-    return simulation.successors(pair);
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-    throw new NotReducible("countsVotes", `${error.rule} fails on votes that arrive one by one`);
-  }
+  const next = attempt(() => simulation.successors(pair));
+  if (!(next instanceof InvalidModel)) return next;
+  throw new NotReducible("countsVotes", `${next.rule} fails on votes that arrive one by one`);
 };
 
 /** Describes a scenario feature that makes the `countsVotes` reduction unsound; null if none. */

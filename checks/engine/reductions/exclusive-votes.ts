@@ -2,6 +2,7 @@
  * Finds mutually exclusive votes: pairs of which a loyal node sends at most one in any run,
  * according to its local state graph.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Tables } from "../states/tables.ts";
 import type { Start } from "../states/starts.ts";
 
@@ -27,9 +28,8 @@ export class ExclusiveVotes {
     const own = (node: number, local: number): number =>
       lists.votes.ownOf(instance.nodes[node]!, local);
     const add = (node: number, before: number, after: number, sends: readonly number[]): void => {
-      const [edges, from] = [this.#edges[node]!, own(node, before)];
-      if (!edges.has(from)) edges.set(from, []);
-      edges.get(from)!.push({ to: own(node, after), sends });
+      const edges = getOrCreate(this.#edges[node]!, own(node, before), () => []);
+      edges.push({ to: own(node, after), sends });
     };
     for (let step = 0; step < steps.size; step++)
       add(steps.node(step), steps.before(step), steps.after(step), steps.sends(step));
@@ -37,7 +37,7 @@ export class ExclusiveVotes {
       for (let local = steps.locals(node.index) - 1; local >= 0; local--)
         add(node.index, local, steps.afterLoss(node, local), []);
     const sent = starts.flatMap(({ columns }) =>
-      cells.flatMap((table, node) => [...table.envelopesIn(table.inbox(columns[node]!))]),
+      cells.flatMap((table, node) => [...table.messagesOf(columns[node]!)]),
     );
     this.#initial = new Set(
       sent.flatMap((one) => (voteGroups.of(one) === null ? [] : [voteGroups.direct(one)])),

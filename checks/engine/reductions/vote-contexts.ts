@@ -3,6 +3,7 @@
  * state of one node, the votes that had been sent to the node and the other events that the search
  * tried there.
  */
+import { cached, getOrCreate, range } from "../../base/collections.ts";
 import type { Tables } from "../states/tables.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { RejectionCache } from "../../base/memory/rejection-cache.ts";
@@ -49,12 +50,8 @@ export class VoteContexts {
     this.#tables = tables;
     this.node = node;
     const table = cells[node.index]!;
-    const [lists, distinct, byInbox] = [
-      new ListInterner(),
-      [] as SentVotes[],
-      new Map<number, SentVotes>(),
-    ];
-    const votesIn = (id: number): SentVotes => {
+    const [lists, distinct] = [new ListInterner(), [] as SentVotes[]];
+    const votesIn = cached((id: number): SentVotes => {
       const inbox = [...table.envelopesIn(id)].filter((one) => voteGroups.of(one) !== null);
       const number = lists.intern(inbox);
       return (distinct[number] ??= {
@@ -62,20 +59,16 @@ export class VoteContexts {
         inbox,
         direct: new Set(inbox.map((one) => voteGroups.direct(one))),
       });
-    };
+    });
     for (let cell = 0; cell < table.size; cell++) {
       if (!table.isLoyal(cell)) continue;
-      const votes = byInbox.get(table.inbox(cell)) ?? votesIn(table.inbox(cell));
-      byInbox.set(table.inbox(cell), votes);
+      const votes = votesIn(table.inbox(cell));
       const key = this.#keyOf(table.coalition(cell), table.local(cell));
       this.#sent.set(key, (this.#sent.get(key) ?? new Set<SentVotes>()).add(votes));
     }
-    for (const [local, event] of steps.inputs(node.index)) {
-      const known = this.#tried.get(local);
-      if (known === undefined) this.#tried.set(local, [event]);
-      else known.push(event);
-    }
-    this.#perishable = Array.from({ length: envelopes.size }, (_, envelope) => envelope).filter(
+    for (const [local, event] of steps.inputs(node.index))
+      getOrCreate(this.#tried, local, () => []).push(event);
+    this.#perishable = range(envelopes.size).filter(
       (one) =>
         envelopes.receiver(one) === node.index && node.receives[envelopes.tag(one)]?.obsolete,
     );
@@ -109,9 +102,7 @@ export class VoteContexts {
   }
 
   events(local: number): Events {
-    const known = this.#events.get(local) ?? this.#derive(local);
-    this.#events.set(local, known);
-    return known;
+    return getOrCreate(this.#events, local, () => this.#derive(local));
   }
 
   #derive(local: number): Events {

@@ -50,7 +50,7 @@ const needsUnstoredVotes = (
   const others = instance.nodes.flatMap(({ index }) => (index === node.index ? [] : [index]));
   return voteGroups
     .castByAll(others, steps.event(step) >> 1)
-    .filter((vote) => holds(tables, before, vote))
+    .filter((vote) => hasStored(tables, before, vote))
     .every((vote) => unstored(tables, node, own, vote) !== null);
 };
 
@@ -61,10 +61,11 @@ const unstored = (tables: Tables, node: Node, local: number, vote: number) => {
   const event = tables.envelopes.event(vote);
   const outcome = attempt(() => applyRule(rule, state, event, node.context, { rule: name }));
   if (outcome === null) return { state, sends: [] };
-  return outcome instanceof InvalidModel || holds(tables, outcome.state, vote) ? null : outcome;
+  return outcome instanceof InvalidModel || hasStored(tables, outcome.state, vote) ? null : outcome;
 };
 
-const holds = ({ envelopes }: Tables, state: object, vote: number): boolean => {
+/** Whether a local state has recorded a vote in its vote set. */
+export const hasStored = ({ envelopes }: Tables, state: object, vote: number): boolean => {
   const { from, ...payload } = envelopes.event(vote) as { readonly from: NodeId };
   return holdsVote(state, envelopes.type(vote).votes!, { by: from, payload });
 };

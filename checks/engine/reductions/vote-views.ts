@@ -2,23 +2,19 @@
 import {
   type Context,
   equal,
-  type NodeId,
   type Observation,
   type Standing,
 } from "../../../models/language/protocol.ts";
 import { memoisedTest } from "../../base/memory/pair-map.ts";
 import { mayBeDown, type Node } from "../../model/instance.ts";
-import { holdsVote, withoutVotes } from "../../model/instance/votes.ts";
-import { type ObserveFunction, readBy } from "../../model/observed.ts";
+import { withoutVotes } from "../../model/instance/votes.ts";
+import { ALL_STANDINGS, type ObserveFunction, readBy } from "../../model/observed.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { guardedContext } from "../../model/warnings.ts";
 import type { Tables } from "../states/tables.ts";
+import { hasStored } from "./vote-guards.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
-
-const NODE_STATUSES: readonly Standing[] = [true, false].flatMap((up) =>
-  [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
-);
 
 interface Observer {
   readonly name: string;
@@ -61,7 +57,7 @@ export class VoteViews {
     this.#looks = [
       ...new Set(this.#observers.map(({ observation }) => observation[role] as ObserveFunction)),
     ];
-    this.#contexts = NODE_STATUSES.filter(({ up }) => up || mayBeDown(node)).map((status) =>
+    this.#contexts = ALL_STANDINGS.filter(({ up }) => up || mayBeDown(node)).map((status) =>
       guardedContext({ ...context, ...status }),
     );
     this.allowsSeveral = all.every(
@@ -93,12 +89,9 @@ export class VoteViews {
   });
 
   /** Whether a local state has recorded a vote in its vote set. */
-  readonly holds = memoisedTest((local, vote) => {
-    const { envelopes } = this.#tables;
-    const { votes } = this.#node.receives[envelopes.tag(vote)]!;
-    const { from, ...payload } = envelopes.event(vote) as { readonly from: NodeId };
-    return holdsVote(this.#stateOf(local), votes!, { by: from, payload });
-  });
+  readonly holds = memoisedTest((local, vote) =>
+    hasStored(this.#tables, this.#stateOf(local), vote),
+  );
 
   #stateOf(local: number): Fields {
     return this.#tables.steps.state(this.#node.index, local) as Fields;

@@ -1,12 +1,10 @@
-/**
- * The memos of synchronous rounds: the effects of traitors' messages, and the interfaces of the
- * others.
- */
+/** The memo of the effects of traitors' messages in synchronous rounds. */
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
+import type { StepMemo } from "../memos/steps.ts";
 
 /** Stands for the index of a restored list, which is rebuilt on demand without running a rule. */
 const RESTORED = 2 ** 31 - 1;
@@ -18,14 +16,14 @@ const RESTORED = 2 ** 31 - 1;
 export class MenuEffects implements Journalled {
   /** An entry has a node, its local state, and the key of a menu. */
   onEntry: Journalled["onEntry"] = null;
-  readonly #steps: StepSource;
+  readonly #steps: StepMemo;
   /**
    * Memo per node: (local state, list of forgeable messages) -> index of their effects in `#lists`.
    */
   readonly #known: readonly PairMap[];
   readonly #lists: Int32Array[] = [];
 
-  constructor({ nodes }: Instance, steps: StepSource) {
+  constructor({ nodes }: Instance, steps: StepMemo) {
     this.#steps = steps;
     this.#known = nodes.map(() => new PairMap());
   }
@@ -50,33 +48,4 @@ export class MenuEffects implements Journalled {
   restore([node, local, key]: MemoEntry): void {
     this.#known[node!]!.set(local!, key!, RESTORED);
   }
-}
-
-/** Memoises the results of rules, keyed by the ids of node, local state and event. */
-export interface StepSource {
-  /** Returns the id of the step that an event causes, or `NONE` if no rule is enabled. */
-  step(node: number, local: number, event: number): number;
-  /** Like `step`, but does not memoise that no rule is enabled: the caller caches that. */
-  stepUncached(node: number, local: number, event: number): number;
-  /** Returns the memoised step, or `NONE`. Never runs the rule. */
-  cachedStep(node: number, local: number, event: number): number;
-  /** The local state that a step leads to. */
-  after(step: number): number;
-  sends(step: number): readonly number[];
-}
-
-/** Returns the signatures that traitors learn from sends, as pseudo-messages to loyal nodes. */
-export interface SignatureLearning {
-  from(traitors: ReadonlySet<number>, sends: readonly number[]): readonly number[];
-}
-
-/** The intern table of one node's (local state, inbox) pairs. */
-export interface Cells {
-  local(cell: number): number;
-  coalition(cell: number): number;
-  inbox(cell: number): number;
-  envelopesIn(inbox: number): Iterable<number>;
-  knownIn(inbox: number): Iterable<number>;
-  internInbox(messages: readonly number[], known: readonly number[]): number;
-  intern(local: number, inbox: number, up: boolean, coalition: number): number;
 }

@@ -13,16 +13,18 @@ import {
 import type { AdversaryMenus, Menu, Speaker } from "../../semantics/adversary/menus.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
+import type { Learning } from "../memos/learning.ts";
+import type { StepMemo } from "../memos/steps.ts";
 import { charge } from "../memos/work-meter.ts";
-import type { SignatureLearning, MenuEffects, StepSource } from "./memos.ts";
+import type { MenuEffects } from "./memos.ts";
 
 export interface ReadingSources {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
-  readonly steps: StepSource;
+  readonly steps: StepMemo;
   readonly adversary: AdversaryMenus;
   readonly effects: MenuEffects;
-  readonly learning: SignatureLearning;
+  readonly learning: Learning;
   /**
    * Whether lies are counted. If so, each traitor also runs the protocol as a loyal node would, and
    * lies are the deviations from the messages that this loyal copy sends.

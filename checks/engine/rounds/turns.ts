@@ -5,9 +5,10 @@
  * The enabled actions thus depend on one node's state and inbox only, and the independent receivers
  * of a round are explored in a single order.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import type { Cells } from "./memos.ts";
+import type { CellTable } from "../memos/cells.ts";
 import { draftOf, InboxReader, type ReadingSources } from "./reading.ts";
 
 /** One possible result of a node's step in a synchronous round. */
@@ -30,7 +31,7 @@ export interface TurnOutcome {
 }
 
 export interface TurnSources extends ReadingSources {
-  readonly cells: readonly Cells[];
+  readonly cells: readonly CellTable[];
   readonly coalitions: readonly ReadonlySet<number>[];
 }
 
@@ -66,10 +67,7 @@ export class Turns {
    * node is the next to act.
    */
   of(node: Node, cell: number): readonly TurnOutcome[] {
-    const known = this.#known[node.index]!;
-    const found = known.get(cell) ?? this.ofUncached(node, cell);
-    known.set(cell, found);
-    return found;
+    return getOrCreate(this.#known[node.index]!, cell, () => this.ofUncached(node, cell));
   }
 
   /**
@@ -78,7 +76,7 @@ export class Turns {
   ofUncached(node: Node, cell: number): readonly TurnOutcome[] {
     const { envelopes, cells, coalitions } = this.#sources;
     const table = cells[node.index]!;
-    const inbox = [...table.envelopesIn(table.inbox(cell))];
+    const inbox = [...table.messagesOf(cell)];
     const known = [...table.knownIn(table.inbox(cell))];
     const turn = inbox.find(envelopes.isTurn);
     if (turn === undefined) return [];

@@ -186,7 +186,7 @@ export const firstByCost = async <T>(
  */
 const isFlooded = ({ instance, cells }: Tables, columns: readonly number[]): boolean =>
   !instance.inRounds &&
-  cells.some((table, node) => table.envelopesIn(table.inbox(columns[node]!)).length > MAX_WAITING);
+  cells.some((table, node) => table.messagesOf(columns[node]!).length > MAX_WAITING);
 
 const MAX_WAITING = 64;
 

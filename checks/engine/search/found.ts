@@ -3,17 +3,17 @@
  * recomputed on demand. The first edges read are cached, so that the many passes of liveness
  * checking compute a small graph only once.
  */
+import { areEqual, lowerBound } from "../../base/collections.ts";
 import { grown } from "../../base/memory/byte-table.ts";
 import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { View } from "../evaluation/view.ts";
 import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
 import type { Expander } from "../expand/expander.ts";
-import { type NumberedAction, type Path, pathFrom, successors } from "../states/path.ts";
-import { isSame } from "../states/quiescence.ts";
+import { firstStep, type NumberedAction, type Path, pathFrom, successors } from "../states/path.ts";
 import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
 import type { Store } from "../store/store.ts";
-import { lastInside, levelOf, lowerBound } from "./levels.ts";
+import { lastInside, levelOf } from "./levels.ts";
 
 /** The capacity of the cache, in edges of five bytes each. */
 const MAX_KEPT = 2 ** 20;
@@ -252,16 +252,13 @@ const takenTo = (
 /** Returns the successor of a stored state that is its stored child, or in that child's orbit. */
 const successorInto = (tables: Tables, parent: Vector, child: Vector): Vector => {
   for (const { columns } of successors(tables, parent))
-    if (isSame(tables.symmetry?.canonical(columns) ?? columns, child)) return columns;
+    if (areEqual(tables.symmetry?.canonical(columns) ?? columns, child)) return columns;
   throw new Error("a stored state does not follow from its parent");
 };
 
 /** The first action that leads from one state to another. */
 export const stepBetween = (tables: Tables, from: Vector, to: Vector): NumberedAction => {
-  let number = 0;
-  for (const { action, columns } of successors(tables, from)) {
-    if (isSame(columns, to)) return { action, number };
-    number++;
-  }
-  throw new Error("a stored state is not a successor of its parent");
+  const step = firstStep(tables, from, ({ columns }) => areEqual(columns, to));
+  if (step === null) throw new Error("a stored state is not a successor of its parent");
+  return { action: step.action, number: step.number };
 };

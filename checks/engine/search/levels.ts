@@ -2,6 +2,7 @@
  * BFS levels, each represented by the index of its first state, and estimates from their growth.
  */
 
+import { lowerBound } from "../../base/collections.ts";
 import type { SizeEstimate } from "../../results/report.ts";
 
 /** Returns the BFS level of a state; the first level is 1. */
@@ -32,17 +33,6 @@ export const lastInside = (outside: readonly number[], size: number): number => 
   let row = size - 1;
   for (let at = outside.length - 1; at >= 0 && outside[at] === row; at--) row--;
   return row;
-};
-
-/** Binary search: the index of the first number that is at least `target`, in a sorted list. */
-export const lowerBound = (numbers: readonly number[], target: number): number => {
-  let [from, to] = [0, numbers.length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (numbers[middle]! < target) from = middle + 1;
-    else to = middle;
-  }
-  return from;
 };
 
 // Estimates the size of a state space from its first BFS levels. In a bounded protocol, the growth

@@ -2,6 +2,7 @@
  * Breadth-first search, level by level, within limits. It runs in time slices of a few
  * milliseconds, yields to the event loop between them, and stops early when an observer allows it.
  */
+import { lowerBound } from "../../base/collections.ts";
 import { Interrupted, InvalidModel, OutOfMemory } from "../../base/errors.ts";
 import type { Host } from "../../base/host/host.ts";
 import { MEMORY_INTERVAL, Pacer, unlessExhausted } from "../../base/pacer.ts";
@@ -18,7 +19,7 @@ import { BATCH } from "../store/batch.ts";
 import type { Layout } from "../store/layout.ts";
 import { MAX_STORED, type Store } from "../store/store.ts";
 import { FoundStates } from "./found.ts";
-import { ESTIMATED_FROM, estimateSize, lowerBound, statesByLevel } from "./levels.ts";
+import { ESTIMATED_FROM, estimateSize, statesByLevel } from "./levels.ts";
 import type { SearchLimits } from "./limits.ts";
 
 export type Watching = Pick<

@@ -3,8 +3,8 @@
  * actions that reach the same state, one is kept per last acting node: that with the fewest context
  * switches between nodes, with ties following the order of actions.
  */
+import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
-import { groupedBy } from "../../base/values.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Json } from "../../results/trace.ts";
 import { isFault, type Action } from "../../semantics/actions.ts";
@@ -84,23 +84,14 @@ const extended = async (
       const { row, actions, node } = partial;
       // A violating transition's target has no index, so key it by its source state and action.
       const place = row === SETTLED_BY_STEP ? `${from.row}/${edge.number}` : row;
-      const best = inside(inside(places, place), actions.number);
+      const atPlace = getOrCreate(places, place, () => new Map());
+      const best = getOrCreate(atPlace, actions.number, () => new Map());
       const known = best.get(node);
       if (known === undefined || compareOrders(partial, known) < 0) best.set(node, partial);
     }
   }
   const arrived = [...places.values()].flatMap((some) => [...some.values()]);
   return ranked(pruned(arrived.flatMap((some) => [...some.values()])));
-};
-
-/** The inner map under a key; creates it if missing. */
-const inside = <Key, Inner, Value>(
-  maps: Map<Key, Map<Inner, Value>>,
-  key: Key,
-): Map<Inner, Value> => {
-  const known = maps.get(key) ?? new Map<Inner, Value>();
-  maps.set(key, known);
-  return known;
 };
 
 const afterEdge = (multisets: ActionMultisets, from: PartialPath, edge: Edge): PartialPath => {
@@ -135,7 +126,7 @@ const ranked = (some: readonly PartialPath[]): readonly PartialPath[] => {
  * share, cheapest first.
  */
 const pruned = (some: readonly PartialPath[]): readonly PartialPath[] => {
-  const rows = groupedBy(some, ({ row }) => String(row));
+  const rows = groupedBy(some, ({ row }) => row);
   const quota = Math.max(1, Math.floor(MAX_KEPT / rows.size));
   return [...rows.values()].flatMap((arriving) => {
     const kept = new Map<number, ActionMultiset>();
@@ -185,24 +176,17 @@ class ActionMultisets {
 
   /** Returns the interned multiset with one action added. */
   with({ number }: ActionMultiset, action: Action): ActionMultiset {
-    const member = this.#ofActions.get(action) ?? this.#memberOf(action);
-    this.#ofActions.set(action, member);
-    const grown = (this.#grown[number] ??= new Map());
-    const known = grown.get(member.number);
-    if (known !== undefined) return known;
-    const actions = this.#multisetOf([...this.#contents[number]!, member]);
-    grown.set(member.number, actions);
-    return actions;
+    const member = getOrCreate(this.#ofActions, action, () => this.#memberOf(action));
+    const grown = (this.#grown[number] ??= new Map<number, ActionMultiset>());
+    return getOrCreate(grown, member.number, () =>
+      this.#multisetOf([...this.#contents[number]!, member]),
+    );
   }
 
   #multisetOf(some: readonly Member[]): ActionMultiset {
     const members = some.toSorted((a, b) => a.number - b.number);
     const key = members.map((one) => one.number).join();
-    const known = this.#known.get(key);
-    if (known !== undefined) return known;
-    const actions = measured(this.#contents.push(members) - 1, members);
-    this.#known.set(key, actions);
-    return actions;
+    return getOrCreate(this.#known, key, () => measured(this.#contents.push(members) - 1, members));
   }
 
   #memberOf(action: Action): Member {

@@ -4,8 +4,7 @@
  * a target, or has a transition to a member on the next level.
  */
 import { Interrupted } from "../../base/errors.ts";
-import type { Action } from "../../semantics/actions.ts";
-import { successors, type Successor } from "../states/path.ts";
+import { type NumberedAction, type Successor, successors } from "../states/path.ts";
 import { isQuiescent } from "../states/quiescence.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { IsOver, Search } from "../search/search.ts";
@@ -20,10 +19,7 @@ export const ROWS_BETWEEN_PAUSES = 64;
 /** Sentinel for the target state of a transition that violates an action property. */
 export const SETTLED_BY_STEP = -1;
 
-export interface Edge {
-  readonly action: Action;
-  /** The action's index among the enabled actions of its source state. */
-  readonly number: number;
+export interface Edge extends NumberedAction {
   readonly to: number;
 }
 

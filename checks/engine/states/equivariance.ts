@@ -8,8 +8,8 @@
  * that every enabled step has an image: a permutation has finite order, so the sets are then equal.
  */
 import { equal, type Observed } from "../../../models/language/protocol.ts";
+import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
-import { groupedBy } from "../../base/values.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { textOf } from "../../model/observed.ts";
@@ -393,8 +393,7 @@ const jointGroupsOf = ({ joint, scenario: { unfair = [] } }: Instance): Groups =
       groupedBy(joint, ({ tag }) => tag),
       ([tag, steps]) => {
         const sets = [...new Set(steps.map(({ nodes }) => nodes.join()))].join(" ");
-        if (!numbers.has(sets)) numbers.set(sets, numbers.size);
-        return [tag, numbers.get(sets)];
+        return [tag, getOrCreate(numbers, sets, () => numbers.size)];
       },
     ),
   );

@@ -14,7 +14,7 @@ export const isGlobalStepEnabled = (
   const [kind, subject] = [kindOf(action), subjectOf(action)];
   if (kind === "elapse") return time.mayElapse(columns, subject / instance.time!.scale);
   if (kind === "drift") return time.mayDrift(columns, subject);
-  const inboxAt = (end: number) => cells[end]!.envelopesIn(cells[end]!.inbox(columns[end]!));
+  const inboxAt = (end: number) => cells[end]!.messagesOf(columns[end]!);
   return canBreak(instance.connections[subject]!.ends, inboxAt, envelopes);
 };
 

@@ -94,7 +94,7 @@ export class Images extends Mapping {
     const coalition = this.#coalitionOf(from.coalition(id));
     if (to.isStateless(coalition)) return to.intern(0, 0, false, coalition);
     const local = this.localOf(column, from.local(id));
-    const inbox = to.internInbox(this.#inboxOf(from.envelopesIn(from.inbox(id))));
+    const inbox = to.internInbox(this.#inboxOf(from.messagesOf(id)));
     const image = to.intern(local, inbox, from.isUp(id), coalition);
     // A message that is obsolete only at the other node would make the image a different state.
     if (to.inbox(image) !== inbox)

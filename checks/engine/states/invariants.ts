@@ -137,7 +137,7 @@ export class NodeInvariants {
   /** Visits each message of a cell with its position in its queue, from 1; 0 if it is in none. */
   #visitInbox(node: number, cell: number, visit: (one: Invariant, position: number) => void): void {
     const { cells, envelopes } = this.#sources;
-    const inbox = cells[node]!.envelopesIn(cells[node]!.inbox(cell));
+    const inbox = cells[node]!.messagesOf(cell);
     let [sender, queued] = [NOBODY, 0];
     for (let at = 0; at < inbox.length; at++) {
       const envelope = inbox[at]!;

@@ -1,5 +1,6 @@
 /** Replays a search's paths as traces, for both asynchronous and synchronous-round models. */
-import { combinations, initialOutcomes } from "../../model/initial.ts";
+import { combinations } from "../../base/combinatorics.ts";
+import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Said, Strategy, StrategyPrefix } from "../../semantics/adversary/strategy.ts";

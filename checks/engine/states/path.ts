@@ -184,3 +184,22 @@ export const isEnabled = (
   if (isGlobal) return isGlobalStepEnabled(tables, columns, action);
   return !isJoint || jointEffectIn(tables, columns, subjectOf(action)) !== null;
 };
+
+export interface NumberedStep extends NumberedAction {
+  readonly before: readonly number[];
+  readonly columns: readonly number[];
+}
+
+/** The first transition of a state that passes a test, in the fixed order of actions. */
+export const firstStep = (
+  tables: Tables,
+  before: readonly number[],
+  isWanted: (move: NumberedStep) => boolean,
+): NumberedStep | null => {
+  let number = 0;
+  for (const { action, columns } of successors(tables, before)) {
+    const move = { action, number: number++, before, columns };
+    if (isWanted(move)) return move;
+  }
+  return null;
+};

@@ -2,6 +2,7 @@
  * Quiescence and deadlock: no action changes the state, or none is enabled, except faults, lossy
  * deliveries and traitors' steps.
  */
+import { areEqual } from "../../base/collections.ts";
 import {
   type Action,
   isOptional,
@@ -26,7 +27,7 @@ export const isQuiescent = (
   const isOfTraitor = traitorsAct(tables, columns);
   return next.every(
     ({ action, columns: after }) =>
-      isOptionalAction(action, tables.envelopes) || isOfTraitor(action) || isSame(columns, after),
+      isOptionalAction(action, tables.envelopes) || isOfTraitor(action) || areEqual(columns, after),
   );
 };
 
@@ -40,7 +41,7 @@ export const isRetransmitting = (tables: Tables, from: readonly number[]): boole
   return retransmits(
     Array.from(successors(tables, from), ({ action, columns, entry }) => ({
       action,
-      changesState: !isSame(from, columns),
+      changesState: !areEqual(from, columns),
       sends: sendsOf(tables, from, entry),
     })).filter(({ action }) => !isOfTraitor(action)),
   );
@@ -65,9 +66,6 @@ export const traitorsAct = (
     traitors.has(node) ||
     ((kind === "deliver" || kind === "discard") && traitors.has(tables.envelopes.sender(subject)));
 };
-
-export const isSame = (a: readonly number[], b: readonly number[]): boolean =>
-  a.every((number, column) => number === b[column]);
 
 /** @param columns the state vector: ids of each node's state, shared state and history variable. */
 export const isDeadlock = (tables: Tables, columns: readonly number[]): boolean => {

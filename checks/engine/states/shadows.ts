@@ -3,8 +3,8 @@
  * path is rerun alongside a shadow of each traitor (a loyal node in its place), scheduled to send
  * as many of those messages as possible.
  */
+import { distinctBy, getOrCreate } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
-import { groupedBy } from "../../base/values.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { isSameAction, type Action } from "../../semantics/actions.ts";
 import { movesIn, type CostedMove } from "./moves.ts";
@@ -134,7 +134,7 @@ class Shadows {
     const cells = this.#tables.cells[node]!;
     // The inboxes differ by the truthful message, but must agree on what the node sends to itself.
     const effectOn = (cell: number): string => {
-      const inbox = cells.envelopesIn(cells.inbox(cell));
+      const inbox = cells.messagesOf(cell);
       const { sender } = this.#tables.envelopes;
       return `${cells.local(cell)} ${inbox.filter((envelope) => sender(envelope) === node).join()}`;
     };
@@ -146,15 +146,12 @@ class Shadows {
   }
 
   #movesAfter({ columns }: Prefix): readonly CostedMove[] {
-    const key = columns.join();
-    const known = this.#moves.get(key);
-    if (known !== undefined) return known;
-    // A loyal node simulated in a traitor's place can reach states that no real node does; a rule
-    // may validly throw there.
-    const found = attempt(() => movesIn(this.#tables, columns));
-    const moves = found instanceof InvalidModel ? [] : found.map((it) => this.#marked(it, columns));
-    this.#moves.set(key, moves);
-    return moves;
+    return getOrCreate(this.#moves, columns.join(), () => {
+      // A loyal node simulated in a traitor's place can reach states that no real node does; a rule
+      // may validly throw there.
+      const found = attempt(() => movesIn(this.#tables, columns));
+      return found instanceof InvalidModel ? [] : found.map((it) => this.#marked(it, columns));
+    });
   }
 
   /**
@@ -165,7 +162,7 @@ class Shadows {
     const { kind, node, subject, said } = move.action;
     const { envelopes, cells, voteGroups } = this.#tables;
     if (kind !== "deliver" || !this.#traitors.includes(envelopes.sender(subject))) return move;
-    const inbox = cells[node]!.envelopesIn(cells[node]!.inbox(before[node]!));
+    const inbox = cells[node]!.messagesOf(before[node]!);
     const isSent = said === undefined || (inbox.includes(subject) && voteGroups.isCast(subject));
     return isSent ? { ...move, action: { ...move.action, said: "truth" } } : move;
   }
@@ -181,6 +178,5 @@ const cheapestOf = (prefixes: readonly Prefix[]): readonly Prefix[] => {
   const sorted = prefixes.toSorted(
     ({ path: a }, { path: b }) => liesIn(a) - liesIn(b) || a.actions.length - b.actions.length,
   );
-  const groups = groupedBy(sorted, ({ columns }) => columns.join());
-  return [...groups.values()].map(([first]) => first!);
+  return distinctBy(sorted, ({ columns }) => columns.join());
 };

@@ -1,7 +1,8 @@
 /** Enumerates the initial states as state vectors, sorted by their canonical encoding. */
 import type { Outcome } from "../../../models/language/protocol.ts";
+import { compareLists, distinctBy } from "../../base/collections.ts";
 import { insideSchema } from "../../model/apply.ts";
-import { combinations, initialOutcomes, mayStart } from "../../model/initial.ts";
+import { allowedStarts, initialOutcomes } from "../../model/initial.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Action } from "../../semantics/actions.ts";
@@ -30,8 +31,8 @@ export function* startsOf(tables: Tables): Generator<Start> {
     const tried = choices.map((some, node) =>
       isFree && cells[node]!.isStateless(coalition) ? some.slice(0, 1) : some,
     );
-    for (const outcomes of combinations(tried))
-      if (mayStart(tables.instance, outcomes)) yield startFrom(tables, coalition, outcomes);
+    for (const outcomes of allowedStarts(tables.instance, tried))
+      yield startFrom(tables, coalition, outcomes);
   }
 }
 
@@ -71,29 +72,15 @@ export const startFrom = (
 const keyOf = (tables: Tables, node: number, cell: number): readonly Uint8Array[] => {
   const { envelopes, steps } = tables;
   const cells = tables.cells[node]!;
-  const inbox = [...cells.envelopesIn(cells.inbox(cell))];
+  const inbox = [...cells.messagesOf(cell)];
   const state = steps.stateBytes(node, cells.local(cell));
   const parts = [state, Uint8Array.of(inbox.length), ...inbox.map((sent) => envelopes.key(sent))];
   return parts.map((bytes) => bytes.slice());
 };
 
 export const inOrder = (starts: Iterable<Start>): readonly Start[] =>
-  [...starts].toSorted((a, b) => compareKeys(a.key, b.key));
+  [...starts].toSorted((a, b) => compareLists(a.key, b.key, compareBytes));
 
 /** Returns all distinct initial states, in canonical order. */
-export const distinctStarts = (tables: Tables): readonly Start[] => {
-  const found = new Map<string, Start>();
-  for (const start of startsOf(tables)) {
-    const name = start.columns.join();
-    if (!found.has(name)) found.set(name, start);
-  }
-  return inOrder(found.values());
-};
-
-const compareKeys = (a: readonly Uint8Array[], b: readonly Uint8Array[]): number => {
-  for (const [at, bytes] of a.entries()) {
-    const order = b[at] === undefined ? 1 : compareBytes(bytes, b[at]);
-    if (order !== 0) return order;
-  }
-  return a.length - b.length;
-};
+export const distinctStarts = (tables: Tables): readonly Start[] =>
+  inOrder(distinctBy(startsOf(tables), ({ columns }) => columns.join()));

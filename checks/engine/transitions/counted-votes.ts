@@ -2,6 +2,7 @@
  * The `countsVotes` reduction: instead of delivering votes one by one, a node processes the first k
  * equal votes in one action. Each k with a new effect is an action, labelled with the k-th vote.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes } from "../../model/instance/votes.ts";
@@ -59,7 +60,7 @@ export const votesSentTo = (
   cell: number,
 ): readonly (readonly number[])[] => {
   const table = sources.cells[node.index]!;
-  const sent = table.envelopesIn(table.inbox(cell)).slice();
+  const sent = table.messagesOf(cell).slice();
   return sources.voteGroups.sorted(sent, traitorsOfCell(sources, node, cell));
 };
 
@@ -177,24 +178,20 @@ export class CountedVotes {
     const { votes } = node.receives[envelopes.tag(cast[0]!)]!;
     const known = this.#holding[node.index]!;
     const group = this.#groupOf(local, cast.slice(0, at));
-    const holding =
-      known.get(group) ??
-      steps.internState(
+    return getOrCreate(known, group, () => {
+      const earlier = voteGroups.before(cast, cast[at]!);
+      return steps.internState(
         node.index,
-        withVotes(steps.state(node.index, local), votes!, voteGroups.before(cast, cast[at]!)),
+        withVotes(steps.state(node.index, local), votes!, earlier),
       );
-    known.set(group, holding);
-    return holding;
+    });
   }
 
   /** Returns a local state without other nodes' votes. */
   ownOf(node: Node, local: number): number {
     const { steps } = this.#sources;
-    const known = this.#own[node.index]!;
-    const own =
-      known.get(local) ??
-      steps.internState(node.index, withoutVotes(node, steps.state(node.index, local)));
-    known.set(local, own);
-    return own;
+    return getOrCreate(this.#own[node.index]!, local, () =>
+      steps.internState(node.index, withoutVotes(node, steps.state(node.index, local))),
+    );
   }
 }

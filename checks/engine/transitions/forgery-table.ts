@@ -3,6 +3,7 @@
  * signatures collected so far, but most signatures make no difference to a given receiver. So each
  * (state, inbox) pair needs only a few lists of forged deliveries, besides its regular transitions.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
@@ -178,9 +179,6 @@ export class ForgeryTable {
     const { lies, voteSteps } = forgeries;
     if (lies.length + voteSteps.length === 0) return 0;
     const steps = [...lies, ...voteSteps.flatMap(({ counted }) => counted)].map(({ step }) => step);
-    const key = steps.join();
-    const known = this.#known.get(key) ?? this.#forgeries.push(forgeries) - 1;
-    this.#known.set(key, known);
-    return known;
+    return getOrCreate(this.#known, steps.join(), () => this.#forgeries.push(forgeries) - 1);
   }
 }

@@ -1,7 +1,7 @@
 /** The network between nodes, services and clients: latency, faults, queues and counts. */
+import { groupedBy } from "../../base/collections.ts";
 import type { LinkFault } from "../nemesis/faults.ts";
 import type { Random } from "../../base/random.ts";
-import { groupedBy } from "../../base/values.ts";
 import { MAX_BACKLOG, queuedBytes } from "../processes/limits.ts";
 import type { PipeEnvelope, MessageJournal } from "./journal.ts";
 import type { WireMessage } from "./message.ts";

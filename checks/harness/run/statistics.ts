@@ -1,5 +1,5 @@
 /** Counts and latencies of recorded calls. */
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import type { RecordedCall } from "./recorder.ts";
 import type { CallCounts, Latencies, RunReport } from "./report.ts";
 

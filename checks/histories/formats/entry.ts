@@ -49,12 +49,6 @@ export const normalName = (value: Json): string =>
 /** Normalizes a word of a format, such as `:OK`. */
 export const wordOf = (value: Json): string => normalName(value).replace(/^:/, "").toLowerCase();
 
-/** Memoises a function, such as one of the names and words that a history repeats. */
-export const cached = <T, V = Json>(compute: (value: V) => T): ((value: V) => T) => {
-  const known = new Map<V, T>();
-  return (value) => known.get(value) ?? known.set(value, compute(value)).get(value)!;
-};
-
 /** Values longer than this are truncated in error messages. */
 const LONGEST = 80;
 

@@ -1,7 +1,9 @@
 /** Converts Jepsen's operation maps to events: one per invocation and one per completion. */
+import { cached } from "../../base/collections.ts";
+import { isCompound } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import { isCompound, isRead, sortedJson } from "../linearizability/values.ts";
+import { isRead, sortedJson } from "../linearizability/values.ts";
 import {
   exchange,
   hasKafkaSteps,
@@ -16,7 +18,6 @@ import {
 } from "./calls.ts";
 import {
   briefly,
-  cached,
   type HistoryEntry,
   isJsonList,
   isPair,
@@ -55,8 +56,8 @@ interface Client {
 export class JepsenReader {
   readonly #pass: Pass;
   readonly #wordOf = cached(wordOf);
-  readonly #kindOf = cached((type) => KINDS.get(wordOf(type)));
-  readonly #clientNamed = cached((name): Client => ({
+  readonly #kindOf = cached((type: Json) => KINDS.get(wordOf(type)));
+  readonly #clientNamed = cached((name: Json): Client => ({
     name: normalName(name),
     f: null,
     notation: null,
@@ -64,7 +65,7 @@ export class JepsenReader {
     value: null,
     kafka: null,
   }));
-  readonly #clientOf = cached((process) => this.#clientNamed(normalName(process)));
+  readonly #clientOf = cached((process: Json) => this.#clientNamed(normalName(process)));
 
   constructor(pass: Pass) {
     this.#pass = pass;

@@ -7,17 +7,11 @@
  * Instead of `answer`, a completion may have `"outcome": "failed"` (the call did not take effect)
  * or `"outcome": "unknown"`. With the times `start` and `end`, one line can hold both events.
  */
+import { cached } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Call } from "../linearizability/history.ts";
-import {
-  briefly,
-  cached,
-  normalName,
-  formatError,
-  type HistoryEntry,
-  type EntryFields,
-} from "./entry.ts";
+import { briefly, normalName, formatError, type HistoryEntry, type EntryFields } from "./entry.ts";
 import type { CompletionEvent, Event, InvocationEvent } from "./event.ts";
 import { rereadBy, type Timed, parseTime } from "./order.ts";
 import type { Pass } from "./reading.ts";
@@ -28,7 +22,7 @@ export const isNative = ({ fields }: HistoryEntry): boolean =>
 export class NativeReader {
   readonly #pass: Pass;
   readonly #clientOf = cached(normalName);
-  readonly #callNamed = cached((name) => normalName(name).toLowerCase());
+  readonly #callNamed = cached((name: Json) => normalName(name).toLowerCase());
   /** The clients whose call in progress is not checked. */
   readonly #ignored = new Set<string>();
 

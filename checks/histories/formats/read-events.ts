@@ -2,6 +2,7 @@
  * The reader of histories in all formats. It streams: one pass is enough unless the history breaks
  * an assumption, such as that it is sorted, and is then read again.
  */
+import { cached } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
@@ -9,7 +10,6 @@ import { keyText } from "../linearizability/values.ts";
 import { EdnParser } from "./edn-parser.ts";
 import {
   briefly,
-  cached,
   type HistoryEntry,
   createEntry,
   type EntryFields,
@@ -159,7 +159,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
  * (Jepsen's fault injector) may also use `:invoke`.
  */
 const clientFilter = (pass: Pass): ((entry: HistoryEntry) => boolean) => {
-  const isNemesis = cached((process) => wordOf(process) === "nemesis");
+  const isNemesis = cached((process: Json) => wordOf(process) === "nemesis");
   return (entry) => {
     const { process } = entry.fields;
     const isOfClient = typeof process !== "string" || !isNemesis(process);

@@ -6,8 +6,9 @@
  * literal keeps its own spelling: `":a"`, `"1.0"`, `{"#set": [...]}`. Finding those takes a survey,
  * an extra pass that is made only after a sign that it may be needed.
  */
+import { isCompound } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
-import { isCompound, sortedJson } from "../linearizability/values.ts";
+import { sortedJson } from "../linearizability/values.ts";
 import { Reread } from "./event.ts";
 
 type Scalar = string | number;

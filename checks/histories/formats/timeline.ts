@@ -2,7 +2,7 @@
  * Parses Jepsen's `timeline.html`, which draws each operation as a box whose top is the invocation
  * and whose bottom is the completion.
  */
-import { UsageError } from "../../base/errors.ts";
+import { caught, UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { EdnParser } from "./edn-parser.ts";
@@ -83,13 +83,8 @@ const wholeValue = (
   parser: EdnParser,
   isExact: boolean,
 ): Json | undefined => {
-  try {
-    const value = parser.first(text, line, isExact);
-    return text.slice(parser.at).trim() === "" ? value : undefined;
-  } catch (error) {
-    if (error instanceof UsageError) return undefined;
-    throw error;
-  }
+  const value = caught(UsageError, () => parser.first(text, line, isExact));
+  return value instanceof UsageError || text.slice(parser.at).trim() !== "" ? undefined : value;
 };
 
 const CHARACTERS: Readonly<Record<string, string>> = {

@@ -1,6 +1,7 @@
 /** Checks Jepsen's bank: transfers only move money, so every read shows the same total. */
+import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
-import { groupedBy, isRecord } from "../../base/values.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "../linearizability/history.ts";
 import { byKey, keyText, sortedJson } from "../linearizability/values.ts";

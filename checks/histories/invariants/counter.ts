@@ -1,6 +1,6 @@
 /** Checks an eventually consistent counter: each read is a possible sum of the adds. */
+import { firstIndex } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
-import { firstIndex } from "../../base/values.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey } from "../linearizability/values.ts";
 import { successfulReads } from "./elements.ts";

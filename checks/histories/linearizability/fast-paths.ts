@@ -1,5 +1,5 @@
 /** Fast paths: decide linearizability without search, if the values of a history are distinct. */
-import { firstIndex } from "../../base/values.ts";
+import { firstIndex } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "./history.ts";
 import { isPendingDequeue } from "./validate.ts";

@@ -2,11 +2,13 @@
  * The sequential specification as a state machine with interned states: applies an operation of the
  * history, and checks that the result matches the recorded response.
  */
+import { getOrCreate } from "../../base/collections.ts";
+import { isCompound } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { HAVOC, withHavoc } from "./havoc.ts";
 import type { AnyObject, HistorySpec, Operation } from "./history.ts";
 import { objectOf } from "./objects.ts";
-import { isCompound, sortedJson } from "./values.ts";
+import { sortedJson } from "./values.ts";
 
 /** No successor state: the operation is not enabled, or its recorded response does not match. */
 export const IMPOSSIBLE = -1;
@@ -82,10 +84,6 @@ const interned = (operation: Operation, intern: (value: Json) => Json): Operatio
 /** Creates an interner for arrays and records, so that `===` compares them by value. */
 const interner = (): ((value: Json) => Json) => {
   const known = new Map<string, Json>();
-  return (value) => {
-    if (!isCompound(value)) return value;
-    const text = sortedJson(value);
-    if (!known.has(text)) known.set(text, value);
-    return known.get(text)!;
-  };
+  return (value) =>
+    isCompound(value) ? getOrCreate(known, sortedJson(value), () => value) : value;
 };

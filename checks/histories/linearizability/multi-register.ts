@@ -1,4 +1,5 @@
 /** Knossos's multi-register: registers that a transaction reads and writes atomically. */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, Operation } from "./history.ts";
 import { sortedJson } from "./values.ts";
@@ -122,8 +123,10 @@ export const projectionsOf = (
           : from === undefined
             ? { call: { do: "write", value: to } }
             : { call: { do: "compare-and-set", from, to }, answer: true };
-      if (!projections.has(register)) projections.set(register, new Map());
-      projections.get(register)!.set({ ...operation, ...projected }, operation);
+      getOrCreate(projections, register, () => new Map()).set(
+        { ...operation, ...projected },
+        operation,
+      );
     }
   }
   return [...projections.values()];

@@ -5,7 +5,7 @@ import {
   register,
   type SharedObject,
 } from "../../../models/language/objects.ts";
-import { firstIndex } from "../../base/values.ts";
+import { firstIndex } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, HistorySpec, Operation } from "./history.ts";
 import { multiRegisterOf } from "./multi-register.ts";

@@ -1,10 +1,10 @@
 /** Adapts a sequential specification written by the user, of which nothing can be assumed. */
 import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
-import { isRecord } from "../../base/values.ts";
+import { isCompound, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { AnyObject, Call, Operation, OwnObject } from "./history.ts";
-import { isCompound, sortedJson } from "./values.ts";
+import { sortedJson } from "./values.ts";
 
 /** @throws UsageError unless it has the shape of an object of the user's own. */
 export const validateOwnObject = (object: unknown): void => {

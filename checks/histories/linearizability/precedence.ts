@@ -1,5 +1,5 @@
 /** The precedence order of a history, which determines the operations that may linearize next. */
-import { groupedBy } from "../../base/values.ts";
+import { chunks, groupedBy } from "../../base/collections.ts";
 import type { Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
 import { sortedJson } from "./values.ts";
@@ -128,12 +128,5 @@ const partsOf = (operations: readonly Operation[]) => {
   return { completed: completed.toSorted(byStart), incomplete: incomplete.toSorted(byStart) };
 };
 
-const groupIdentical = (
-  indexes: readonly number[],
-  textOfCall: (index: number) => string,
-): number[][] =>
-  [...groupedBy(indexes, textOfCall).values()].flatMap((equal) =>
-    Array.from({ length: Math.ceil(equal.length / MAX_GROUP_SIZE) }, (_, part) =>
-      equal.slice(part * MAX_GROUP_SIZE, (part + 1) * MAX_GROUP_SIZE),
-    ),
-  );
+const groupIdentical = (indexes: readonly number[], textOfCall: (index: number) => string) =>
+  [...groupedBy(indexes, textOfCall).values()].flatMap((equal) => chunks(equal, MAX_GROUP_SIZE));

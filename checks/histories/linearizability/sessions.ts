@@ -7,7 +7,7 @@
  * Without monotonic reads, a client cannot observe the order of other clients' writes. Monotonic
  * writes and writes-follow-reads are therefore checked together with monotonic reads.
  */
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";

@@ -1,5 +1,6 @@
 /** Extracts and compares the values that operations write and read. */
-import { groupedBy, isRecord } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
+import { isCompound, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Operation } from "./history.ts";
 
@@ -15,9 +16,6 @@ export const mapKey = (value: Json): unknown =>
   isCompound(value) || (typeof value === "string" && value.startsWith("\0"))
     ? `\0${sortedJson(value)}`
     : value;
-
-export const isCompound = (value: unknown): value is object =>
-  typeof value === "object" && value !== null;
 
 export const withSortedFields = (_: string, part: unknown): unknown =>
   isRecord(part)

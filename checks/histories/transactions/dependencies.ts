@@ -4,7 +4,7 @@
  * The vertices are the transactions, followed by junctions: auxiliary vertices that keep the number
  * of edges linear where many transactions all precede many others.
  */
-import { firstIndex } from "../../base/values.ts";
+import { firstIndex } from "../../base/collections.ts";
 import { Column, type TxnHistory, MISSING } from "./history.ts";
 import { type Order, ORDERS } from "./levels.ts";
 

@@ -1,4 +1,5 @@
 /** A history of transactions, stored in columns so that millions of them fit in memory. */
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { resized, withCapacity } from "../../base/memory/capacity.ts";
 import { truncated } from "../../base/text.ts";
@@ -173,15 +174,14 @@ export class TxnHistory {
     const requested = invoked?.event.call["value"];
     const steps = outcome === "committed" ? answer : attemptedSteps(requested, answer);
     if (!Array.isArray(steps)) throw syntaxError(index, "a list of writes and reads", steps);
-    if (!this.#processNumbers.has(client))
-      this.#processNumbers.set(client, this.#processNumbers.size);
+    const process = getOrCreate(this.#processNumbers, client, () => this.#processNumbers.size);
     this.poll();
     this.counts[outcome]++;
     this.operations.push(index);
     this.outcomes.push(outcome);
     this.starts.push(invoked?.at ?? MISSING);
     this.ends.push(completed?.at ?? MISSING);
-    this.processes.push(client === "null" ? MISSING : this.#processNumbers.get(client)!);
+    this.processes.push(client === "null" ? MISSING : process);
     this.hasInvocations ||= invoked !== null;
     this.isNative ||= invoked?.event.isNative === true;
     if (outcome === "committed" && Array.isArray(requested) && requested.length !== steps.length)

@@ -1,5 +1,5 @@
 /** Analyses a list-append history: the anomalies within each list, and the edges that it causes. */
-import { cached } from "../formats/entry.ts";
+import { cached } from "../../base/collections.ts";
 import {
   type Dependencies,
   type TxnEdge,

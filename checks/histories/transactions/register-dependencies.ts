@@ -1,5 +1,5 @@
 /** Analyses a history of registers: the anomalies within each, and the edges that it causes. */
-import { cached } from "../formats/entry.ts";
+import { cached } from "../../base/collections.ts";
 import { type Dependencies, type TxnEdge, type KeyAnalysis, type Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";

@@ -4,7 +4,7 @@
  *
  * A version is the last write of a transaction, and has that transaction's number.
  */
-import { firstIndex } from "../../base/values.ts";
+import { firstIndex } from "../../base/collections.ts";
 import type { Dependencies } from "./dependencies.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 import type { Order } from "./levels.ts";

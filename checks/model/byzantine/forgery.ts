@@ -1,26 +1,21 @@
 /** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
 import type { NodeId, Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema, type DefectLocation } from "../../base/errors.ts";
-import { type AnyRule, checkedOutcome } from "../apply.ts";
+import { type AnyRule, checkedOutcome, type NamedRule } from "../apply.ts";
 import { accepts } from "../schema/explain.ts";
 import { hasSignatures, type Shape } from "../schema/shape.ts";
 import type { Signatures, SignedValue } from "./signatures.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-interface Handler {
-  readonly name: string;
-  readonly rule: AnyRule;
-}
-
 /** The fields of a node that the signature forgery check needs. */
 interface Signing {
   readonly id: NodeId;
   readonly shape: Shape;
-  readonly receives: readonly (Handler & { readonly shape: Shape })[];
+  readonly receives: readonly (NamedRule & { readonly shape: Shape })[];
   readonly tagNumber: ReadonlyMap<string, number>;
-  readonly inputs: readonly Handler[];
-  readonly roundEnd: Handler | null;
+  readonly inputs: readonly NamedRule[];
+  readonly roundEnd: NamedRule | null;
 }
 
 interface Parts<Node extends Signing = Signing> {
@@ -33,7 +28,7 @@ interface Parts<Node extends Signing = Signing> {
 export const withForgeryChecks = <Node extends Signing>(parts: Parts<Node>): readonly Node[] => {
   if (parts.signatures.isEmpty) return parts.nodes;
   return parts.nodes.map((node) => {
-    const guarded = <T extends Handler>(handler: T, event: Shape | null): T => ({
+    const guarded = <T extends NamedRule>(handler: T, event: Shape | null): T => ({
       ...handler,
       rule: withForgeryCheck(parts, node, handler, event),
     });
@@ -49,7 +44,7 @@ export const withForgeryChecks = <Node extends Signing>(parts: Parts<Node>): rea
 const withForgeryCheck = (
   parts: Parts,
   node: Signing,
-  { name, rule }: Handler,
+  { name, rule }: NamedRule,
   eventShape: Shape | null,
 ): AnyRule => {
   const { signatures } = parts;

@@ -1,7 +1,6 @@
 /** Reads the flaws that a bug gives to the verification of signatures: its `passesFor` calls. */
 import type { SignatureFlaw } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
-import { domainOf, HOW_TO_BOUND, NotFinite } from "../schema/domain.ts";
+import { payloadsOf } from "../schema/domain.ts";
 import { accepts } from "../schema/explain.ts";
 import { shapeOf } from "../schema/read.ts";
 import {
@@ -14,7 +13,7 @@ import {
   type SignedShape,
   type StructShape,
 } from "../schema/shape.ts";
-import { nameCheckerIn } from "../validation/validators.ts";
+import { nameCheckerIn, refuserIn } from "../validation/validators.ts";
 
 export interface Flaw {
   readonly from: SignedShape;
@@ -48,9 +47,7 @@ export const flawsOf = (
   declared.map((flaw, at) => flawOf(`${place}: signatures[${at}]`, flaw, sources));
 
 const flawOf = (place: string, flaw: SignatureFlaw, sources: Sources): Flaw => {
-  const refuse = (why: string): never => {
-    throw new UsageError(`${place}: ${why}`);
-  };
+  const refuse = refuserIn(place);
   const { uncovered } = flaw;
   const from = shapeOf(flaw.from, sources.parameters);
   const to = shapeOf(flaw.to, sources.parameters);
@@ -79,12 +76,7 @@ const flawOf = (place: string, flaw: SignatureFlaw, sources: Sources): Flaw => {
   }
   const free = uncovered.length === 0 ? "" : ` with any ${uncovered.join(" and any ")}`;
   const text = `a signature in ${source} passes for one${isSame ? "" : ` in ${target}`}${free}`;
-  try {
-    return { from, to, relabel: relabelling(contentsOf(to), uncovered, sources.ids), text };
-  } catch (error) {
-    if (!(error instanceof NotFinite)) throw error;
-    return refuse(`every value is tried, and ${error.message}; ${HOW_TO_BOUND}`);
-  }
+  return { from, to, relabel: relabelling(place, contentsOf(to), uncovered, sources.ids), text };
 };
 
 const contentsOf = (signed: SignedShape): readonly Field[] =>
@@ -101,13 +93,14 @@ const mismatchOf = (from: SignedShape, { name, shape }: Field): string | null =>
 
 /** Keeps the covered fields of signed contents, and gives the uncovered ones every value. */
 const relabelling = (
+  place: string,
   fields: readonly Field[],
   uncovered: readonly string[],
   ids: readonly string[],
 ): Flaw["relabel"] => {
   const free = fields.filter(({ name }) => uncovered.includes(name));
   const covered = fields.filter((field) => !free.includes(field));
-  const choices = domainOf({ kind: "struct", fields: free }, ids) as readonly object[];
+  const choices = payloadsOf(place, { kind: "struct", fields: free }, ids) as readonly object[];
   return (contents) => {
     const kept = Object.fromEntries(
       Object.entries(contents).filter(([key]) => covered.some(({ name }) => name === key)),

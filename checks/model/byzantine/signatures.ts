@@ -2,8 +2,10 @@
  * Finds the signatures in a value, and which of them a node lacks to construct it. A certificate
  * that lists its signers counts as one signed value per signer.
  */
+import { getOrCreate } from "../../base/collections.ts";
+import { subsetsOf } from "../../base/combinatorics.ts";
 import { codecOf, type Codec } from "../schema/codec.ts";
-import { products, subsetsOf } from "../schema/domain.ts";
+import { products } from "../schema/domain.ts";
 import { accepts } from "../schema/explain.ts";
 import { chooserOf } from "../schema/members.ts";
 import { print } from "../schema/print.ts";
@@ -262,11 +264,7 @@ export class Signatures {
   }
 
   #finderOf(shape: Shape): Finder | null {
-    const known = this.#finders.get(shape);
-    if (known !== undefined) return known;
-    const finder = this.#compiled(shape);
-    this.#finders.set(shape, finder);
-    return finder;
+    return getOrCreate(this.#finders, shape, () => this.#compiled(shape));
   }
 
   #compiled(shape: Shape): Finder | null {

@@ -3,9 +3,8 @@
  * receives like messages from its peer: `Disconnected` and `Reconnected`.
  */
 import type { Context, Model, Role, Scenario } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
 import { type AnyRule, outcomesOf } from "../apply.ts";
-import { refuseUnknown } from "../validation/validators.ts";
+import { refuserIn, refuseUnknown } from "../validation/validators.ts";
 import type { Budgets } from "./budgets.ts";
 
 export const NOTICES = ["Disconnected", "Reconnected"] as const;
@@ -140,9 +139,7 @@ export const validateConnections = (
     refuseUnknown(`connections.${field}`, connections[field] ?? [], Object.keys(roles));
   if (!has.connections) return;
   const place = faults?.disconnect === undefined ? "connections.of" : "faults.disconnect";
-  const refuse = (why: string): never => {
-    throw new UsageError(`${place}: ${why}`);
-  };
+  const refuse = refuserIn(place);
   for (const [name, role] of Object.entries(roles))
     if (noticeTags(role).length < NOTICES.length)
       refuse(`it needs the names ${NOTICES.join(" and ")}, so role ${name} must not declare them`);

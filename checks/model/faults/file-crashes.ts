@@ -12,7 +12,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import type { DefectLocation } from "../../base/errors.ts";
 import type { Interrupted } from "../../results/trace.ts";
-import { type AnyRule, applyRule, insideSchema } from "../apply.ts";
+import { applyRule, type Handler, insideSchema } from "../apply.ts";
 import type { Instance, Node } from "../instance.ts";
 
 type State = WithDisk<unknown, unknown> & Readonly<Record<string, unknown>>;
@@ -56,12 +56,6 @@ export const callsTo = (state: object, start?: object): readonly FileCall[] => {
 
 export const haveSameFiles = (one: object, other: object): boolean =>
   ["disk", "dirty"].every((field) => equal((one as State)[field], (other as State)[field]));
-
-interface Handler {
-  readonly name: string;
-  readonly tag: string;
-  readonly rule: AnyRule;
-}
 
 /** Runs a rule, and returns what its file calls imply. @throws InvalidModel */
 export const fileUseOf = (node: Node, handler: Handler, state: object, event: object): FileUse => {

@@ -1,5 +1,7 @@
 /** Enumerates network partitions. */
 import type { Sides } from "../../../models/language/protocol.ts";
+import { range } from "../../base/collections.ts";
+import { subsetsByMask } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { FaultAction } from "../../results/faults.ts";
 import { expectNames, expectNodes } from "../validation/validators.ts";
@@ -76,11 +78,9 @@ const sidesOf = (
     throw new UsageError(
       `faults.${fault}: ${ids.length} nodes have too many partitions; list the sides`,
     );
-  const all = 2 ** ids.length - 1;
-  const sets = Array.from({ length: Math.max(0, all - 1) }, (_, at) => at + 1);
-  return sets
-    .filter((set) => areDirected || (set & 1) === 1)
-    .map((set) => [...ids.keys()].filter((node) => (set & (1 << node)) !== 0));
+  return subsetsByMask(range(ids.length)).filter(
+    (side) => side.length < ids.length && (areDirected || side[0] === 0),
+  );
 };
 
 /**
@@ -124,4 +124,4 @@ const linksTo = (side: readonly number[], nodes: number): readonly number[] =>
   others(side, nodes).flatMap((from) => side.map((to) => from * nodes + to));
 
 const others = (side: readonly number[], nodes: number): readonly number[] =>
-  Array.from({ length: nodes }, (_, node) => node).filter((node) => !side.includes(node));
+  range(nodes).filter((node) => !side.includes(node));

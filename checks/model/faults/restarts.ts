@@ -3,7 +3,7 @@ import type { Context, Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { Interrupted } from "../../results/trace.ts";
 import { type AnyRule, insideSchema, outcomesOf } from "../apply.ts";
-import { deepFreeze } from "../freeze.ts";
+import { canonicalCopy, deepFreeze } from "../freeze.ts";
 import type { Input } from "../instance/inputs.ts";
 import { codecOf, type Codec } from "../schema/codec.ts";
 import { shapeOfFields } from "../schema/read.ts";
@@ -25,7 +25,7 @@ export const restartsOf = (model: Model, context: Context, role: Role): readonly
   const fresh = new Map<string, Fields>();
   for (const { state } of outcomesOf(model, role.role, context)) {
     const start = insideSchema("state", { rule: `initial.${role.role}` }, () =>
-      canonical(role.state, state as Fields),
+      canonicalCopy(role.state, state as Fields),
     );
     const first = fresh.values().next().value ?? start;
     // Durable fields survive the crash, so merge initial states that differ only in them.
@@ -54,14 +54,11 @@ export const restartsOf = (model: Model, context: Context, role: Role): readonly
  */
 const restartRule = (start: Fields, { durable, rule, state: codec }: Role): AnyRule => {
   const restart: AnyRule = (state, event, context) => {
-    const base = canonical(codec, withDurable(start, state as Fields, durable));
+    const base = canonicalCopy(codec, withDurable(start, state as Fields, durable));
     return rule === undefined ? { state: base, sends: [] } : rule(base, event, context);
   };
   return rule?.section === undefined ? restart : Object.assign(restart, { section: rule.section });
 };
-
-const canonical = (codec: Codec, state: Fields): Fields =>
-  deepFreeze(codec.decode(codec.encode(state)) as Fields);
 
 /** Combines an initial state with the durable fields of a crashed node's state. */
 export const withDurable = (start: Fields, state: Fields, durable: readonly string[]): Fields => {

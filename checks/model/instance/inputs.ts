@@ -1,7 +1,7 @@
 /** Local events, which need no message: timers, client requests and restarts. */
 import type { Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import type { AnyRule } from "../apply.ts";
+import type { AnyRule, Handler } from "../apply.ts";
 import type { Budgets } from "../faults/budgets.ts";
 import { deepFreeze } from "../freeze.ts";
 import { codecOf, type Codec } from "../schema/codec.ts";
@@ -9,12 +9,9 @@ import { payloadsOf } from "../schema/domain.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import { isSigned, type Shape } from "../schema/shape.ts";
 
-export interface Input {
+export interface Input extends Handler {
   readonly kind: "timer" | "request" | "restart";
-  /** The rule's name: its role and event, such as `server.Vote`. */
-  readonly name: string;
-  readonly tag: string;
-  readonly rule: AnyRule;
+
   /**
    * The event's handler as the model's author wrote it; null if the checker supplies the whole
    * effect.

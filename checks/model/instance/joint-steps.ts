@@ -1,6 +1,7 @@
 /** Enumerates joint (atomic multi-node) steps: one per initiator, payload and set of partners. */
 import type { Schema as S } from "@effect/schema";
 import type { Bug, Model } from "../../../models/language/protocol.ts";
+import { subsetsByMask } from "../../base/combinatorics.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import type { Budgets } from "../faults/budgets.ts";
 import { deepFreeze } from "../freeze.ts";
@@ -59,6 +60,12 @@ export const jointStepsOf = (model: Model, context: JointContext): readonly Join
       .filter(({ role }) => role === joint.role)
       .flatMap((node) => stepsOf(tag, joint, node, context));
   });
+
+/** Whether a step has the guard of the one before it: the two differ only in their partners. */
+export const sharesGuard = (steps: readonly JointStep[], at: number): boolean => {
+  const [{ tag, node, payload }, last] = [steps[at]!, steps[at - 1]];
+  return last?.tag === tag && last.node === node && last.payload === payload;
+};
 
 /** @throws InvalidModel */
 const validateJoint = (
@@ -131,7 +138,6 @@ const subsets = (
         `partners: "all" tries only the full set`,
     );
   if (size === 1) return among.map(({ index }) => [index]);
-  return Array.from({ length: 2 ** among.length - 1 }, (_, at) => at + 1)
-    .map((set) => among.filter((__, at) => (set & (1 << at)) !== 0).map(({ index }) => index))
-    .filter((some) => size === undefined || some.length === size);
+  const all = subsetsByMask(among.map(({ index }) => index));
+  return all.filter((some) => size === undefined || some.length === size);
 };

@@ -1,7 +1,6 @@
 /** A model's `obsolete` predicates, which declare that a message can never have an effect again. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
 import { described } from "../schema/print.ts";
-import { nameCheckerIn } from "../validation/validators.ts";
 import { warn } from "../warnings.ts";
 
 export type Obsolete = Extract<NonNullable<Model["obsolete"]>[string], (...of: never[]) => boolean>;
@@ -30,22 +29,4 @@ export const obsoleteOf = (
     // Return non-booleans unchanged, so that the caller can detect and reject a Promise.
     return result as boolean;
   };
-};
-
-/** @throws UsageError if `obsolete` names an unknown role or message. */
-export const validateObsolete = (
-  { vocabulary: { roles } }: Model,
-  declarations: Model["obsolete"],
-  of: string,
-): void => {
-  for (const [role, declared] of Object.entries(declarations ?? {})) {
-    nameCheckerIn(of)("role in obsolete", role, Object.keys(roles));
-    if (typeof declared === "object")
-      for (const tag of Object.keys(declared))
-        nameCheckerIn(of)(
-          `message in obsolete.${role}`,
-          tag,
-          Object.keys(roles[role]!.receives ?? {}),
-        );
-  }
 };

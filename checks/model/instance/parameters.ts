@@ -1,7 +1,7 @@
 /** Resolves, validates and parses the parameters of a model. */
 import { Either, ParseResult, Schema as S, SchemaAST as AST } from "@effect/schema";
 import type { Model } from "../../../models/language/protocol.ts";
-import { OutsideSchema, UsageError, InvalidParameter } from "../../base/errors.ts";
+import { caught, InvalidParameter, OutsideSchema, UsageError } from "../../base/errors.ts";
 import type { Json } from "../../results/report.ts";
 import { callModel } from "../apply.ts";
 import { ANY, type DeclaredBounds, declaredBounds } from "../schema/bounds.ts";
@@ -75,18 +75,12 @@ export const parametersFromJson = (model: Model, json: Readonly<Record<string, J
   const read = Object.entries(json).map(([name, value]) => {
     const field = known.get(name);
     if (field === undefined) return [name, value];
-    const fault = (error: OutsideSchema): string => `parameter ${name}: ${error.message}`;
-    return [name, orUsageError(() => fromJson(outlineOf(field), [], value), fault)];
+    const parsed = caught(OutsideSchema, () => fromJson(outlineOf(field), [], value));
+    if (parsed instanceof OutsideSchema)
+      throw new UsageError(`parameter ${name}: ${parsed.message}`);
+    return [name, parsed];
   });
   return Object.fromEntries(read);
-};
-
-const orUsageError = <T>(read: () => T, message: (error: OutsideSchema) => string): T => {
-  try {
-    return read();
-  } catch (error) {
-    throw error instanceof OutsideSchema ? new UsageError(message(error)) : error;
-  }
 };
 
 /** The name and range of each parameter, for listings: `1..5`, `attack | retreat`. */

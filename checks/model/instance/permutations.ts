@@ -1,6 +1,6 @@
 /** The symmetry group of a scenario: permutations of interchangeable nodes. */
-import { UsageError } from "../../base/errors.ts";
 import type { Instance, Node } from "../instance.ts";
+import { refuserIn } from "../validation/validators.ts";
 
 /** A permutation of nodes: maps each node's index to the index of its image. */
 export type Permutation = readonly number[];
@@ -16,9 +16,7 @@ type Permutable = Pick<
  */
 export const expectSymmetric = (instance: Permutable): void => {
   const { partitions, scenarioName, scenario, parameters } = instance;
-  const refuse = (why: string): never => {
-    throw new UsageError(`scenario ${scenarioName}: symmetric: ${why}`);
-  };
+  const refuse = refuserIn(`scenario ${scenarioName}: symmetric`);
   const generators = generatorsOf(instance);
   const isAsWritten = Object.entries(scenario.parameters).every(
     ([name, value]) => parameters[name] === value,
@@ -78,11 +76,3 @@ export const permutedLink = (link: number, permutation: Permutation): number => 
 };
 
 const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
-
-/** All permutations of a list, starting with the given order. */
-export const orders = <T>(items: readonly T[]): readonly (readonly T[])[] =>
-  items.length === 0
-    ? [[]]
-    : items.flatMap((first) =>
-        orders(items.filter((item) => item !== first)).map((rest) => [first, ...rest]),
-      );

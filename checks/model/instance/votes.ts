@@ -5,7 +5,6 @@
 import { equal, type Model, type NodeId } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { type Field, hasSignatures, isSigned, type Shape } from "../schema/shape.ts";
-import { nameCheckerIn } from "../validation/validators.ts";
 
 /** The set-valued state field in which a node collects the votes of one message type. */
 export interface Votes {
@@ -107,16 +106,3 @@ const hasSameSignedSchema = (vote: Shape, item: Shape): boolean =>
   [vote, item].every((one) =>
     fieldsOf(one).some(({ name, shape }) => name === "by" && shape.kind === "node"),
   );
-
-/** @throws UsageError if `votes` names an unknown role or message. */
-export const validateVotes = ({ name, votes = {}, vocabulary: { roles } }: Model): void => {
-  for (const [role, tags] of Object.entries(votes)) {
-    nameCheckerIn(name)("role in votes", role, Object.keys(roles));
-    for (const tag of Object.keys(tags))
-      nameCheckerIn(name)(
-        `message in votes.${role}`,
-        tag,
-        Object.keys(roles[role]!.receives ?? {}),
-      );
-  }
-};

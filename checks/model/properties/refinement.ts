@@ -3,7 +3,7 @@
  * action property, whose predicate also decides on initial states.
  */
 import type { Model, Refinement } from "../../../models/language/protocol.ts";
-import { InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
+import { caught, InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
 import type { RefinementReport } from "../../results/report.ts";
@@ -100,12 +100,7 @@ export class RefinementChecker {
         `${role}: expected a list of ${length}, a state for each node; actual ${actual}`,
       );
     });
-    try {
-      return this.specification.stateOf(states);
-    } catch (error) {
-      if (error instanceof OutsideSchema) return error;
-      throw error;
-    }
+    return caught(OutsideSchema, () => this.specification.stateOf(states));
   }
 
   #stepsFrom(before: AbstractState): ReadonlyMap<string, readonly string[]> {

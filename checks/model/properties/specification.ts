@@ -3,10 +3,10 @@
  * its nodes alone, so a model with any other state, such as messages in flight, is refused.
  */
 import type { Model, Outcome } from "../../../models/language/protocol.ts";
-import { InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
+import { InvalidModel, OutsideSchema, unlessThrows, UsageError } from "../../base/errors.ts";
 import { applyRule } from "../apply.ts";
 import { deepFreeze } from "../freeze.ts";
-import { combinations, initialOutcomes, mayStart } from "../initial.ts";
+import { allowedStarts, initialOutcomes } from "../initial.ts";
 import { instanceOf, type Instance } from "../instance.ts";
 import { applyJointRule, mayInitiate } from "../joint-rule.ts";
 
@@ -64,14 +64,14 @@ export class Specification {
     const matching = this.#starts.map((outcomes, node) =>
       outcomes.filter(({ state }) => this.#keyIfValid(node, state) === keys[node]),
     );
-    return !this.#allowedAmong(matching).next().done;
+    return !allowedStarts(this.instance, matching).next().done;
   }
 
   *initialStates(): Generator<AbstractState> {
     const valid = this.#starts.map((outcomes, node) =>
       outcomes.filter(({ state }) => this.#keyIfValid(node, state) !== null),
     );
-    for (const outcomes of this.#allowedAmong(valid))
+    for (const outcomes of allowedStarts(this.instance, valid))
       yield this.stateOf(outcomes.map(({ state }) => state));
   }
 
@@ -101,20 +101,15 @@ export class Specification {
       if (outcomes.some(({ sends }) => sends.length > 0))
         throw new InvalidModel("it sends a message that no role receives", { rule: name });
       const changed = outcomes.map(({ state }) => state);
-      const after = unlessOutside(() => this.#with(before, nodes, changed));
+      const after = unlessThrows(OutsideSchema, () => this.#with(before, nodes, changed));
       return after === null || abstractStateKey(after) === abstractStateKey(before)
         ? []
         : [{ rule: name, tag, payload, nodes, after }];
     });
   }
 
-  *#allowedAmong(choices: readonly (readonly Outcome<object>[])[]) {
-    for (const outcomes of combinations(choices))
-      if (mayStart(this.instance, outcomes)) yield outcomes;
-  }
-
   #keyIfValid(node: number, state: object): string | null {
-    return unlessOutside(() => this.instance.nodes[node]!.state.encode(state).join());
+    return unlessThrows(OutsideSchema, () => this.instance.nodes[node]!.state.encode(state).join());
   }
 
   #with(before: AbstractState, nodes: readonly number[], changed: readonly unknown[]) {
@@ -140,13 +135,4 @@ const hiddenStateOf = ({ inRounds, traitors, time, nodes }: Instance): string | 
   if (time !== null) return "countdowns";
   const [message] = nodes.flatMap(({ receives }) => receives);
   return message === undefined ? null : `messages, such as ${message.tag}`;
-};
-
-const unlessOutside = <T>(encode: () => T): T | null => {
-  try {
-    return encode();
-  } catch (error) {
-    if (error instanceof OutsideSchema) return null;
-    throw error;
-  }
 };

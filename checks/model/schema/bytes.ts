@@ -2,6 +2,7 @@
  * Order-preserving, prefix-free encoding of primitives: comparing bytes compares values, and fields
  * or items need no separators.
  */
+import { grown } from "../../base/memory/byte-table.ts";
 
 const TWO_TO_32 = 2 ** 32;
 
@@ -18,7 +19,7 @@ export class Output {
   at = 0;
 
   byte(value: number): void {
-    if (this.at >= this.bytes.length) this.#grow();
+    if (this.at >= this.bytes.length) this.bytes = grown(this.bytes, this.at + 1);
     this.bytes[this.at++] = value;
   }
 
@@ -58,12 +59,6 @@ export class Output {
         this.byte(0x80 | (unit & 0x3f));
       }
     }
-  }
-
-  #grow(): void {
-    const bytes = new Uint8Array(2 * this.bytes.length);
-    bytes.set(this.bytes);
-    this.bytes = bytes;
   }
 }
 

@@ -1,5 +1,7 @@
 /** Enumerates all values of a finite schema, in the order of their canonical encodings. */
-import { UsageError } from "../../base/errors.ts";
+import { range } from "../../base/collections.ts";
+import { combinations, subsetsOf } from "../../base/combinatorics.ts";
+import { caught, UsageError } from "../../base/errors.ts";
 import { accepts } from "./explain.ts";
 import { chooserOf } from "./members.ts";
 import { type Field, hasSignatures, type Shape, type SignedShape } from "./shape.ts";
@@ -38,12 +40,9 @@ export const payloadsOf = (
   rule: string,
   ...of: Parameters<typeof domainOf>
 ): readonly unknown[] => {
-  try {
-    return domainOf(...of);
-  } catch (error) {
-    if (!(error instanceof NotFinite)) throw error;
-    throw new UsageError(`${rule}: every value is tried, and ${error.message}; ${HOW_TO_BOUND}`);
-  }
+  const all = caught(NotFinite, () => domainOf(...of));
+  if (!(all instanceof NotFinite)) return all;
+  throw new UsageError(`${rule}: every value is tried, and ${all.message}; ${HOW_TO_BOUND}`);
 };
 
 /**
@@ -125,9 +124,8 @@ const refuseTooMany = (count: number, path: string): void => {
 const wholeNumbers = (min: number, max: number, path: string): readonly number[] => {
   if (min <= Number.MIN_SAFE_INTEGER || max >= Number.MAX_SAFE_INTEGER)
     throw new NotFinite(path, "infinitely many values: it is any whole number");
-  const length = max - min + 1;
-  refuseTooMany(length, path);
-  return Array.from({ length }, (_, index) => min + index);
+  refuseTooMany(max - min + 1, path);
+  return range(max - min + 1).map((index) => min + index);
 };
 
 /** The Cartesian product in lexicographic order: the last factor varies fastest. */
@@ -139,10 +137,7 @@ export const products = <T>(
     factors.reduce((product, factor) => product * factor.length, 1),
     path,
   );
-  return factors.reduce<readonly (readonly T[])[]>(
-    (heads, factor) => heads.flatMap((head) => factor.map((item) => [...head, item])),
-    [[]],
-  );
+  return [...combinations(factors)];
 };
 
 const structs = (fields: readonly Field[], path: string, within: Within): readonly object[] => {
@@ -181,30 +176,13 @@ const subsets = (items: readonly unknown[], path: string): readonly (readonly un
   return subsetsOf(items);
 };
 
-/** All subsets of at most `most` items, ordered by size and then lexicographically. */
-export const subsetsOf = <T>(
-  items: readonly T[],
-  most: number = items.length,
-): readonly (readonly T[])[] =>
-  upTo(Math.min(most, items.length)).flatMap((size) => choices(items, size));
-
-const upTo = (most: number): readonly number[] =>
-  Array.from({ length: most + 1 }, (_, index) => index);
-
-const choices = <T>(items: readonly T[], size: number): readonly (readonly T[])[] => {
-  if (size === 0) return [[]];
-  return items.flatMap((item, index) =>
-    choices(items.slice(index + 1), size - 1).map((rest) => [item, ...rest]),
-  );
-};
-
 type Pair = readonly [key: unknown, item: unknown];
 
 const maps = (shape: Shape & { kind: "map" }, path: string, within: Within): readonly unknown[] => {
   const keys = within(shape.key, itemPath(path, "key"));
   const values = within(shape.value, itemPath(path, ""));
   refuseTooMany((values.length + 1) ** keys.length, path);
-  const all = upTo(keys.length).flatMap((size) => mapsOf(size, keys, values));
+  const all = range(keys.length + 1).flatMap((size) => mapsOf(size, keys, values));
   return all.map((pairs) =>
     shape.record
       ? Object.fromEntries(pairs.map(([key, item]) => [String(key), item]))

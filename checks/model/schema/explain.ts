@@ -29,48 +29,39 @@ export const schemaErrorOf = (
 ): OutsideSchema | null => {
   const within = (inner: Shape, item: unknown, at: string): OutsideSchema | null =>
     schemaErrorOf(inner, nodes, item, at);
+  const wrong = (actual?: string): OutsideSchema => mismatch(shape, nodes, value, path, actual);
   switch (shape.kind) {
     case "literal":
-      return shape.values.some((one) => one === value) ? null : mismatch(shape, nodes, value, path);
+      return shape.values.some((one) => one === value) ? null : wrong();
     case "node":
       return typeof value === "string" && (nodes === null || nodes.includes(value))
         ? null
-        : mismatch(shape, nodes, value, path);
+        : wrong();
     case "int":
       return typeof value === "number" &&
         Number.isSafeInteger(value * (shape.scale ?? 1)) &&
         value >= shape.min &&
         value <= shape.max
         ? null
-        : mismatch(shape, nodes, value, path);
+        : wrong();
     case "string":
-      return typeof value === "string" ? null : mismatch(shape, nodes, value, path);
+      return typeof value === "string" ? null : wrong();
     case "struct":
-      return isPlainObject(value)
-        ? errorInFields(shape.fields, value, path, within)
-        : mismatch(shape, nodes, value, path);
+      return isPlainObject(value) ? errorInFields(shape.fields, value, path, within) : wrong();
     case "tuple":
       return Array.isArray(value) && value.length === shape.items.length
         ? firstError(shape.items, (item, i) => within(item, value[i], itemPath(path, i)))
-        : mismatch(
-            shape,
-            nodes,
-            value,
-            path,
-            Array.isArray(value) ? items(value.length) : undefined,
-          );
+        : wrong(Array.isArray(value) ? items(value.length) : undefined);
     case "list":
-      return Array.isArray(value)
-        ? errorInItems(shape, value, path, within)
-        : mismatch(shape, nodes, value, path);
+      return Array.isArray(value) ? errorInItems(shape, value, path, within) : wrong();
     case "set":
       return value instanceof Set
         ? firstError([...value], (item, i) => within(shape.item, item, itemPath(path, i)))
-        : mismatch(shape, nodes, value, path);
+        : wrong();
     case "map":
       return value instanceof Map !== shape.record && (value instanceof Map || isPlainObject(value))
         ? errorInEntries(shape, value, path, within)
-        : mismatch(shape, nodes, value, path);
+        : wrong();
     case "union":
       return errorInUnion(shape.members, nodes, value, path);
     case "refined":

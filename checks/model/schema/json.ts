@@ -4,8 +4,6 @@ import { accepts, assertMatches } from "./explain.ts";
 import { chooserOf, type Class, classesOfValues } from "./members.ts";
 import { isPlainObject, type Shape } from "./shape.ts";
 
-export { toJson } from "./to-json.ts";
-
 /** @throws OutsideSchema */
 export const fromJson = (shape: Shape, nodes: readonly string[], json: Json): unknown => {
   const value = revived(shape, json);
@@ -14,8 +12,9 @@ export const fromJson = (shape: Shape, nodes: readonly string[], json: Json): un
 };
 
 /** Restores sets and maps from JSON. Leaves malformed values for `assertMatches` to report. */
-const revived = (shape: Shape, json: unknown): unknown => {
-  switch (shape.kind) {
+const revived = (shape: Shape | undefined, json: unknown): unknown => {
+  switch (shape?.kind) {
+    case undefined:
     case "literal":
     case "node":
     case "int":
@@ -26,17 +25,15 @@ const revived = (shape: Shape, json: unknown): unknown => {
       return revivedFields(json, (name) => shapes.get(name));
     }
     case "tuple":
-      return Array.isArray(json) ? revivedItems(json, (index) => shape.items[index]) : json;
+      return Array.isArray(json) ? json.map((item, at) => revived(shape.items[at], item)) : json;
     case "list":
-      return Array.isArray(json) ? revivedItems(json, () => shape.item) : json;
+      return Array.isArray(json) ? json.map((item) => revived(shape.item, item)) : json;
     case "set":
-      return Array.isArray(json) ? new Set(revivedItems(json, () => shape.item)) : json;
+      return Array.isArray(json) ? new Set(json.map((item) => revived(shape.item, item))) : json;
     case "map":
       return shape.record ? revivedFields(json, () => shape.value) : revivedMap(shape, json);
-    case "union": {
-      const member = memberOf(shape, json);
-      return member === undefined ? json : revived(member, json);
-    }
+    case "union":
+      return revived(memberOf(shape, json), json);
     case "refined":
       return revived(shape.of, json);
   }
@@ -56,21 +53,9 @@ const classesOfJson = (shape: Shape): readonly Class[] =>
 
 const revivedFields = (json: unknown, shapeOf: (name: string) => Shape | undefined): unknown => {
   if (!isPlainObject(json)) return json;
-  const fields = Object.entries(json).map(([name, item]) => {
-    const shape = shapeOf(name);
-    return [name, shape === undefined ? item : revived(shape, item)];
-  });
+  const fields = Object.entries(json).map(([name, item]) => [name, revived(shapeOf(name), item)]);
   return Object.fromEntries(fields);
 };
-
-const revivedItems = (
-  json: readonly unknown[],
-  shapeOf: (index: number) => Shape | undefined,
-): readonly unknown[] =>
-  json.map((item, index) => {
-    const shape = shapeOf(index);
-    return shape === undefined ? item : revived(shape, item);
-  });
 
 const revivedMap = (shape: Shape & { kind: "map" }, json: unknown): unknown => {
   if (!Array.isArray(json)) return json;

@@ -1,4 +1,5 @@
 /** Maps the leaves of one kind in values of a schema. Parts without them are shared, not copied. */
+import { getOrCreate } from "../../base/collections.ts";
 import { accepts } from "./explain.ts";
 import { chooserOf } from "./members.ts";
 import { isPlainObject, partsOf, type Shape } from "./shape.ts";
@@ -19,15 +20,12 @@ export const leavesOf = <Leaf>(
   const known = new WeakMap<Shape, Mapper<Leaf>>();
   const leaves: Leaves<Leaf> = {
     occurIn: (shape) => isLeaf(shape) || partsOf(shape).some(leaves.occurIn),
-    mapperOf: (shape) => {
-      const mapper =
-        known.get(shape) ??
-        (isLeaf(shape)
+    mapperOf: (shape) =>
+      getOrCreate(known, shape, () =>
+        isLeaf(shape)
           ? (value, map) => (isValue(value) ? map(value) : value)
-          : compiled(shape, leaves));
-      known.set(shape, mapper);
-      return mapper;
-    },
+          : compiled(shape, leaves),
+      ),
   };
   return leaves;
 };

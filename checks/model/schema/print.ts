@@ -1,4 +1,5 @@
 /** Prints values for traces: `{phase: prepared, votes: {node1, node2}}`. */
+import { sanitize } from "../../base/text.ts";
 import { isPromise } from "../../base/values.ts";
 
 export const print = (value: unknown): string => {
@@ -39,8 +40,4 @@ const isWord = (text: string): boolean =>
  * Quotes a string and escapes control, bidirectional and invisible characters: a hostile string
  * must not rewrite the trace that shows it.
  */
-export const quote = (text: string): string =>
-  JSON.stringify(text).replace(
-    /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu,
-    (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`,
-  );
+export const quote = (text: string): string => sanitize(JSON.stringify(text));

@@ -1,4 +1,5 @@
 /** Encodes values as JSON: sets become sorted arrays, maps sorted arrays of pairs. */
+import { compareLists } from "../../base/collections.ts";
 import type { Json } from "../../results/report.ts";
 
 /** Converts a value to JSON without a schema. Undefined fields are omitted. */
@@ -21,8 +22,8 @@ export const sameJson = (a: Json, b: Json): boolean => compareJson(a, b) === 0;
 const compareJson = (a: Json, b: Json): number => {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
-  if (isList(a) && isList(b)) return compareLists(a, b);
-  if (isObject(a) && isObject(b)) return compareLists(fieldsOf(a), fieldsOf(b));
+  if (isList(a) && isList(b)) return compareLists(a, b, compareJson);
+  if (isObject(a) && isObject(b)) return compareLists(fieldsOf(a), fieldsOf(b), compareJson);
   return rankOf(a) - rankOf(b);
 };
 
@@ -32,19 +33,9 @@ const compareTexts = (a: string, b: string): number => {
   return a < b ? -1 : 1;
 };
 
-const compareLists = (a: readonly Json[], b: readonly Json[]): number => {
-  for (const [index, item] of a.entries()) {
-    const other = b[index];
-    if (other === undefined) return 1;
-    const order = compareJson(item, other);
-    if (order !== 0) return order;
-  }
-  return a.length - b.length;
-};
-
 type JsonObject = { readonly [field: string]: Json };
 
-const isList = (json: Json): json is readonly Json[] => Array.isArray(json);
+export const isList = (json: Json): json is readonly Json[] => Array.isArray(json);
 const isObject = (json: Json): json is JsonObject =>
   typeof json === "object" && json !== null && !isList(json);
 

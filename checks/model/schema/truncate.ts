@@ -2,6 +2,7 @@
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/report.ts";
 import { print } from "./print.ts";
+import { isList } from "./to-json.ts";
 
 /** The minimum number of characters shown of a truncated field, enough to recognize it. */
 const MIN_FIELD_LENGTH = 40;
@@ -13,8 +14,6 @@ export const printShort = (value: Json, most: number): string => {
   if (isRecord(value)) return shortRecord(value, most);
   return `${whole.slice(0, most - 1)}…`;
 };
-
-export const isList = (value: Json): value is readonly Json[] => Array.isArray(value);
 
 const shortList = (items: readonly Json[], most: number): string => {
   const shown: string[] = [];

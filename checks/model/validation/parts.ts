@@ -33,12 +33,14 @@ import {
   callable,
   count,
   each,
+  type FieldValidators,
   listOf,
   nameCheckerIn,
   names,
   oneOf,
   optional,
   orUndefined,
+  partial,
   record,
   schema,
   table,
@@ -169,14 +171,14 @@ const property: Validator = (value, of, part) => {
   (PROPERTIES.get(kind) ?? condition)(value, of, part);
 };
 
-const joint = record<Joint>({
+const JOINT: FieldValidators<Joint> = {
   role: text,
   with: text,
   partners: optional(anything),
   fields: optional(table),
   when: optional(callable),
   rule: callable,
-});
+};
 /** Validates a table that has, per role, one function or one function per event type. */
 const functions = each(
   orUndefined((value, of, part) => {
@@ -190,7 +192,7 @@ const scenes = record<Scenes>({
   viewsAreSummaries: optional(oneOf(true)),
   vote: optional(record<Required<Scenes>["vote"]>({ counts: observation, decides: observation })),
 });
-const recursion = record<Recursion>({
+const RECURSION: FieldValidators<Recursion> = {
   commander: text,
   lieutenants: text,
   orders: names,
@@ -198,25 +200,7 @@ const recursion = record<Recursion>({
   vote: callable,
   tells: callable,
   shows: each(orUndefined(callable)),
-});
-const changedRecursion = record<Partial<Recursion>>({
-  commander: optional(text),
-  lieutenants: optional(text),
-  orders: optional(names),
-  relays: optional(callable),
-  vote: optional(callable),
-  tells: optional(callable),
-  shows: optional(each(orUndefined(callable))),
-});
-
-const changedJoint = record<Partial<Joint>>({
-  role: optional(text),
-  with: optional(text),
-  partners: optional(anything),
-  fields: optional(table),
-  when: optional(callable),
-  rule: optional(callable),
-});
+};
 
 const flaw = record<SignatureFlaw>(
   { from: schema, to: schema, uncovered: names },
@@ -230,12 +214,12 @@ const bug = record<Bug>({
   nightly: optional(oneOf(true)),
   rules: optional(each(orUndefined(each(orUndefined(callable))))),
   parameters: optional(table),
-  joint: optional(each(changedJoint)),
+  joint: optional(each(partial<Joint>(JOINT))),
   durable: optional(each(orUndefined(names))),
   quorum: optional(callable),
   signatures: optional(listOf(flaw, "[passesFor(Vote, Commit)]")),
   obsolete: optional(functions),
-  recursion: optional(changedRecursion),
+  recursion: optional(partial<Recursion>(RECURSION)),
 });
 
 const EXPECTED: Readonly<Record<Expected["verdict"], Validator>> = {
@@ -321,13 +305,13 @@ const model = record<Omit<Model, "~state" | "~types">>({
   initial: each(callable),
   initially: optional(within),
   rules: each(each(callable)),
-  joint: optional(each(joint)),
+  joint: optional(each(record<Joint>(JOINT))),
   obsolete: optional(functions),
   votes: optional(each(table)),
   quorum: optional(callable),
   history: optional(history),
   properties: each(all(notNested, property), "property"),
-  recursion: optional(recursion),
+  recursion: optional(record<Recursion>(RECURSION)),
   scenes: optional(scenes),
   view: optional(each(callable)),
   scenarios: each(all(notFair, scenario), "scenario"),

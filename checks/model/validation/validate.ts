@@ -1,19 +1,17 @@
 /** Runtime validation of a model, repeating the checks that TypeScript makes at compile time. */
 import type { Model, Within } from "../../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
-import { isRecord } from "../../base/values.ts";
+import { isCompound, isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
 import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { NOTICES } from "../faults/connections.ts";
 import { isRefused } from "../faults/soundness.ts";
 import { NETWORKS } from "../instance/network-kinds.ts";
-import { validateObsolete } from "../instance/obsolete.ts";
-import { validateVotes } from "../instance/votes.ts";
 import { isWitnessKind, KINDS } from "../kinds.ts";
 import { print } from "../schema/print.ts";
 import { assertCheckable } from "./checkable.ts";
 import { validateParts } from "./parts.ts";
-import { amountOf, expectNames, nameCheckerIn, namesOf } from "./validators.ts";
+import { amountOf, expectNames, nameCheckerIn, namesOf, refuserIn } from "./validators.ts";
 
 /** Whether a value looks like a model. Its parts are not validated. */
 export const isModel = (value: unknown): value is Model =>
@@ -36,8 +34,19 @@ export const validateModel = (model: Model): void => {
         throw new InvalidModel("it has no rule", { rule: `${role}.${tag}` });
   }
   validateObservations(model);
-  validateObsolete(model, model.obsolete, model.name);
-  validateVotes(model);
+  validateByMessage(model, model.name, "obsolete", model.obsolete);
+  validateByMessage(model, model.name, "votes", model.votes);
+};
+
+/** @throws UsageError if a table by role and message type names one that the model lacks. */
+const validateByMessage = ({ vocabulary }: Model, of: string, part: string, table = {}): void => {
+  const refuse = nameCheckerIn(of);
+  for (const [role, tags] of Object.entries(table)) {
+    refuse(`role in ${part}`, role, Object.keys(vocabulary.roles));
+    const known = Object.keys(vocabulary.roles[role]!.receives ?? {});
+    if (isCompound(tags))
+      for (const tag of Object.keys(tags)) refuse(`message in ${part}.${role}`, tag, known);
+  }
 };
 
 const validateObservations = (model: Model): void => {
@@ -82,7 +91,7 @@ const validateObservations = (model: Model): void => {
 export const validateBug = (model: Model, name: string): void => {
   const { breaks, rules = {}, joint = {}, durable = {}, obsolete } = model.bugs[name]!;
   const refuse = nameCheckerIn(`bug ${name}`);
-  validateObsolete(model, obsolete, `bug ${name}`);
+  validateByMessage(model, `bug ${name}`, "obsolete", obsolete);
   refuse("property", breaks, Object.keys(model.properties));
   assertCheckable(model, breaks);
   for (const role of Object.keys({ ...rules, ...durable }))
@@ -229,9 +238,7 @@ const validateStrongFairness = (model: Model, name: string): void => {
  */
 const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): void => {
   const { faults = {}, lossy, caps, apart } = scenarios[name]!;
-  const refuse = (why: string): never => {
-    throw new UsageError(`scenario ${name}: countsVotes: ${why}`);
-  };
+  const refuse = refuserIn(`scenario ${name}: countsVotes`);
   if (votes === undefined) refuse(`${of} declares no votes`);
   if (lossy || caps !== undefined) refuse("leave out lossy and caps, which concern single votes");
   for (const fault of faultKeys("checker", "message", "sides"))

@@ -5,7 +5,7 @@
 import { Schema as S, type SchemaAST as AST } from "@effect/schema";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
-import { isRecord } from "../../base/values.ts";
+import { isCompound, isRecord } from "../../base/values.ts";
 import { described, print } from "../schema/print.ts";
 
 /**
@@ -35,6 +35,13 @@ const placeOf = (of: string, part: string): string => (of === "" ? part : `${of}
 const refuse = (value: unknown, place: string, expected: string): never => {
   throw new UsageError(`${place}: expected ${expected}, actual ${described(value)}`);
 };
+
+/** Returns a function that throws a `UsageError`, prefixed with `where`. */
+export const refuserIn =
+  (where: string) =>
+  (why: string): never => {
+    throw new UsageError(`${where}: ${why}`);
+  };
 
 /** Returns a checker that throws a `UsageError`, prefixed with `where`, for an unknown name. */
 export const nameCheckerIn =
@@ -94,6 +101,15 @@ export const record =
     }
   };
 
+/** Like `record`, but any field may be absent. */
+export const partial = <T>(parts: FieldValidators<T>): Validator => {
+  const optionals = Object.entries<Validator | Optional>(parts).map(([name, one]) => [
+    name,
+    typeof one === "function" ? optional(one) : one,
+  ]);
+  return record<T>(Object.fromEntries(optionals));
+};
+
 /**
  * Validates every value of a record with arbitrary keys.
  * @param what the noun for an entry, such as `scenario`. Default: errors show a path,
@@ -133,15 +149,13 @@ export const orUndefined =
 const assertSchema = (where: string, schema: unknown): void => {
   if (S.isSchema(schema) && isReadable(schema.ast)) return;
   // Detect a schema from a related library, which also keeps its syntax tree under `ast`.
-  const isForeign = (typeof schema === "function" || isObject(schema)) && "ast" in schema;
+  const isForeign = (typeof schema === "function" || isCompound(schema)) && "ast" in schema;
   throw new UsageError(
     isForeign
       ? `${where}: a schema of another library, or of another version; ${SCHEMA_IMPORT}`
       : `${where}: expected a schema, actual ${described(schema)}`,
   );
 };
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** Whether a schema's whole AST is from this library version; others' nodes lack `toJSON`. */
 const isReadable = (ast: AST.AST | undefined): boolean =>

@@ -1,6 +1,6 @@
 /** Lays out the verdicts and the metrics of a parameter sweep as tables, by parameter values. */
+import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import { metricText } from "../render/numbers.ts";
 

@@ -1,7 +1,7 @@
 /** Renders the catalogue of models as a table, or the details of one model. */
 import type { Scenario } from "../../../models/language/protocol.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import { boundsText, parametersText, type ScenarioNetwork } from "../check/bounds-text.ts";
 import { lengthUnit } from "../render/numbers.ts";
 import {

@@ -1,6 +1,6 @@
 /** Lays out the messages behind a conflict as rows across lanes, for the terminal and for pages. */
+import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import type { RankedMessage } from "../../harness/maelstrom/report.ts";
 import type { FaultPeriod } from "../../harness/nemesis/schedule.ts";
 import { print } from "../../model/schema/print.ts";

@@ -1,6 +1,6 @@
 /** Words the verdict, the bounds and the metrics of a run, for the terminal, pages and JUnit. */
+import { groupedBy } from "../../base/collections.ts";
 import { capitalised, counted, grouped, listed, quoted, truncated } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
 import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";

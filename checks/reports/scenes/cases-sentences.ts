@@ -1,8 +1,8 @@
 /**
  * Texts and tables for the case analysis of all traitor behaviours, shared by terminal and HTML.
  */
+import { groupedBy } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Json } from "../../results/report.ts";
 import type { Case, Scene, ScenesReport } from "../../results/scenes-report.ts";

@@ -1,6 +1,6 @@
 /** Reporter that prints JUnit's XML, for build servers. */
 import { labelOf } from "../../analyses/suite/model-checks.ts";
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import type { CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
 import { qualifiersOf } from "../check/caveats.ts";
 import { type JunitCase, type JunitSuite, junitText } from "../render/junit.ts";

@@ -1,8 +1,8 @@
 /** Reporter that prints a job summary for GitHub Actions, in Markdown. */
 import { cellFieldsOf } from "../../analyses/bounds/cells.ts";
 import { labelOf } from "../../analyses/suite/model-checks.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { grouped } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import { longestWithin } from "../../model/schema/truncate.ts";
 import type { Cell } from "../../results/bounds-report.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";

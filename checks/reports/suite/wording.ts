@@ -1,8 +1,8 @@
 /** Texts about one check that several reporters share: verdict, failure reasons, counterexample. */
 import { posix } from "node:path";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";

@@ -1,6 +1,6 @@
 /** Diffs two JSON values field by field, to show how a step changes the state of a node. */
 import { isRecord } from "../../base/values.ts";
-import { isList } from "../../model/schema/truncate.ts";
+import { isList } from "../../model/schema/to-json.ts";
 import type { ArrayKinds, Json } from "../../results/trace.ts";
 
 export interface ValueDifference {

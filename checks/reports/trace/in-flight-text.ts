@@ -1,5 +1,5 @@
 /** Renders messages in flight, grouping receivers and senders that have the same messages. */
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
 import { unbrokenIfShort } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";

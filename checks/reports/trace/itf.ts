@@ -7,8 +7,7 @@ import { propertiesOf, readsHistory } from "../../model/properties/checked-prope
 import { memberOf } from "../../model/schema/json.ts";
 import { shapeOf } from "../../model/schema/read.ts";
 import type { Field, Shape } from "../../model/schema/shape.ts";
-import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
-import { isList } from "../../model/schema/truncate.ts";
+import { isList, toJson, toJsonRecord } from "../../model/schema/to-json.ts";
 import { actsOnMessage } from "../../results/constants.ts";
 import type { Counterexample, Json, Message, Read, Sent, Step } from "../../results/trace.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";

@@ -2,8 +2,8 @@
  * Renders a trace as a Mermaid sequence diagram. A message is drawn at the step where it arrives.
  */
 import { match } from "ts-pattern";
+import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, strikes } from "../../results/faults.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";

@@ -1,5 +1,5 @@
 /** Puts a trace beside the abstract run that it maps to, for terminals and pages. */
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { AbstractRun, AbstractStep, Counterexample, Step } from "../../results/trace.ts";
 import { parametersText } from "../check/bounds-text.ts";

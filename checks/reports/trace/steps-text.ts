@@ -1,6 +1,6 @@
 /** Describes a trace step in a sentence: the acting node, its action, and its state changes. */
 import { match } from "ts-pattern";
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, type StepWords } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";

@@ -2,8 +2,8 @@
  * Renders the summary below a trace: the violated property and since which step, faults, lies,
  * final states, and each node's causal past.
  */
+import { groupedBy } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import { print } from "../../model/schema/print.ts";
 import { printShort } from "../../model/schema/truncate.ts";

@@ -1,6 +1,6 @@
 /** Words the report of `validate`, for both the terminal and the page. */
+import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped, listed, truncated } from "../../base/text.ts";
-import { groupedBy } from "../../base/values.ts";
 import type { LimitOptions } from "../../results/report.ts";
 import type {
   ExcerptStep,

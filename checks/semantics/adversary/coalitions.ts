@@ -1,4 +1,5 @@
 /** Coalitions: the possible sets of traitors (Byzantine nodes). */
+import { combinations, subsetsOfSize } from "../../base/combinatorics.ts";
 import type { Instance } from "../../model/instance.ts";
 
 /** Lists every set of nodes that can be the traitors, in lexicographic order of node indices. */
@@ -9,20 +10,11 @@ export const coalitionsOf = ({
 }: Pick<Instance, "nodes" | "traitors" | "confinement">): readonly ReadonlySet<number>[] => {
   const among = (role: string | null): readonly number[] =>
     nodes.flatMap((node) => (role === null || node.role === role ? [node.index] : []));
-  let coalitions: readonly (readonly number[])[] = [[]];
-  for (const [role, count] of confinement ?? [[null, traitors] as const]) {
-    const more = choices(among(role), count);
-    coalitions = coalitions.flatMap((some) => more.map((others) => [...some, ...others]));
-  }
-  return coalitions.map((members) => new Set(members));
+  const byRole = [...(confinement ?? [[null, traitors] as const])].map(([role, count]) =>
+    subsetsOfSize(among(role), count),
+  );
+  return Array.from(combinations(byRole), (members) => new Set(members.flat()));
 };
-
-const choices = (from: readonly number[], size: number): readonly (readonly number[])[] =>
-  size === 0
-    ? [[]]
-    : from.flatMap((first, at) =>
-        choices(from.slice(at + 1), size - 1).map((rest) => [first, ...rest]),
-      );
 
 /** The minimum number of loyal nodes for agreement to be meaningful. */
 const MIN_LOYAL = 2;

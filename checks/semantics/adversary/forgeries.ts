@@ -1,5 +1,6 @@
 /** Enumerates the messages that traitors can forge for a node, from the message schemas. */
-import { InvalidModel } from "../../base/errors.ts";
+import { getOrCreate } from "../../base/collections.ts";
+import { caught, InvalidModel } from "../../base/errors.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
 import { domainOf, HOW_TO_BOUND, NotFinite } from "../../model/schema/domain.ts";
 
@@ -22,14 +23,10 @@ const FORGERIES = new WeakMap<Instance, Map<string, readonly Forgery[]>>();
  * @throws InvalidModel for a field whose domain is infinite or too large.
  */
 export const forgeriesFor = (instance: Instance, node: Node, tag?: number): readonly Forgery[] => {
-  const known = FORGERIES.get(instance) ?? new Map<string, readonly Forgery[]>();
-  FORGERIES.set(instance, known);
-  const name = `${node.role} ${tag}`;
-  const forgeries =
-    known.get(name) ??
-    forgeriesIn(node, ({ shape }) => domainOf(shape, instance.setting.everyone), tag);
-  known.set(name, forgeries);
-  return forgeries;
+  const known = getOrCreate(FORGERIES, instance, () => new Map());
+  return getOrCreate(known, `${node.role} ${tag}`, () =>
+    forgeriesIn(node, ({ shape }) => domainOf(shape, instance.setting.everyone), tag),
+  );
 };
 
 /**
@@ -68,16 +65,11 @@ export const enumeratePayloads = <T>(
   message: MessageType,
   enumerate: (message: MessageType) => T,
 ): T => {
-  try {
-    return enumerate(message);
-  } catch (error) {
-    if (!(error instanceof NotFinite)) throw error;
-    throw new InvalidModel(
-      `cannot enumerate a traitor's messages: ${error.message}; ${HOW_TO_BOUND}`,
-      {
-        rule: message.name,
-        field: error.path,
-      },
-    );
-  }
+  const all = caught(NotFinite, () => enumerate(message));
+  if (!(all instanceof NotFinite)) return all;
+  const place = { rule: message.name, field: all.path };
+  throw new InvalidModel(
+    `cannot enumerate a traitor's messages: ${all.message}; ${HOW_TO_BOUND}`,
+    place,
+  );
 };

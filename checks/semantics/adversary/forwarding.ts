@@ -4,6 +4,7 @@
  * and counts like any other vote. No copy is needed if the same step sends the vote to that node
  * directly.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import { accepts } from "../../model/schema/explain.ts";
@@ -47,10 +48,9 @@ export class Forwarding {
   }
 
   #copiesOf(traitors: ReadonlySet<number>, sent: number): readonly Copy[] {
-    const key = [...traitors, sent].join();
-    const copies = this.#copies.get(key) ?? this.#derive(traitors, sent);
-    this.#copies.set(key, copies);
-    return copies;
+    return getOrCreate(this.#copies, [...traitors, sent].join(), () =>
+      this.#derive(traitors, sent),
+    );
   }
 
   #derive(traitors: ReadonlySet<number>, sent: number): readonly Copy[] {

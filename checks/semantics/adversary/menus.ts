@@ -2,6 +2,7 @@
  * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
  * node. They are derived from the message schemas, so models need not define them.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
@@ -117,8 +118,7 @@ export class Menus implements AdversaryMenus {
   #menuOf(reader: Node, speaker: Speaker, place: string, tag?: number): Menu {
     const { sender, round } = speaker;
     const forgeries = this.#forgeriesFor(reader, speaker, tag);
-    const byLink = this.#menusByForgeries.get(forgeries) ?? new Map<string, Menu>();
-    this.#menusByForgeries.set(forgeries, byLink);
+    const byLink = getOrCreate(this.#menusByForgeries, forgeries, () => new Map());
     const found = byLink.get(place);
     if (found !== undefined) return found;
     if (byLink.size === 0) this.#noteWidths(reader, forgeries);
@@ -146,16 +146,15 @@ export class Menus implements AdversaryMenus {
     // Not memoised: in synchronous models, the ids of collected signatures differ per receiver.
     if (tag === undefined) return derive();
     const name = [reader.role, tag, ...traitors, "", ...known].join(" ");
-    const forgeries = this.#forgeries.get(name) ?? derive();
-    this.#forgeries.set(name, forgeries);
-    return forgeries;
+    return getOrCreate(this.#forgeries, name, derive);
   }
 
   #schemasIn(message: MessageType): ReadonlySet<number> {
-    const known = this.#schemas.get(message);
-    if (known !== undefined) return known;
-    const schemas = new Set(this.#instance.signatures.schemasWithin(message.shape));
-    this.#schemas.set(message, schemas);
-    return schemas;
+    const { signatures } = this.#instance;
+    return getOrCreate(
+      this.#schemas,
+      message,
+      () => new Set(signatures.schemasWithin(message.shape)),
+    );
   }
 }

@@ -2,6 +2,8 @@
  * All contents that can be signed under one schema, with their available signers: traitors can sign
  * anything, and have collected some signatures of loyal nodes.
  */
+import { getOrCreate, range } from "../../base/collections.ts";
+import { subsetsOf } from "../../base/combinatorics.ts";
 import {
   hasDistinctRepresentatives,
   type Signatures,
@@ -103,15 +105,7 @@ export class Signable {
 
   /** Returns all non-empty sets of at most `most` values, in the order of `provedSets`. */
   allSets(most: number): readonly ReadonlySet<object>[] {
-    const all = [...this.#contents.keys()];
-    const bySize: (readonly Indices[])[] = [[[]]];
-    while (bySize.length <= Math.min(most, all.length))
-      bySize.push(
-        bySize
-          .at(-1)!
-          .flatMap((before) => all.slice((before.at(-1) ?? -1) + 1).map((at) => [...before, at])),
-      );
-    return bySize.slice(1).flat().map(this.#setOf);
+    return subsetsOf(range(this.#contents.length), most).slice(1).map(this.#setOf);
   }
 
   #signers(votes: readonly KnownValue[]): readonly (readonly string[])[] {
@@ -139,12 +133,8 @@ export class Signable {
     });
   }
 
-  readonly #setOf = (places: Indices): ReadonlySet<object> => {
-    const name = places.join();
-    const known = this.#sets.get(name) ?? new Set(places.map((at) => this.#contents[at]!));
-    this.#sets.set(name, known);
-    return known;
-  };
+  readonly #setOf = (places: Indices): ReadonlySet<object> =>
+    getOrCreate(this.#sets, places.join(), () => new Set(places.map((at) => this.#contents[at]!)));
 
   #keyOf(content: object, by: string): string {
     const { signatures, votes } = this.#sources;

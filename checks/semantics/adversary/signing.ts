@@ -5,14 +5,15 @@
  * Most collected signatures are irrelevant to a given message. Lists are therefore memoised by the
  * relevant signatures only, and equal lists are shared.
  */
+import { getOrCreate, groupedBy } from "../../base/collections.ts";
+import { subsetsOf } from "../../base/combinatorics.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { codecOf } from "../../model/schema/codec.ts";
-import { signedDomainOf, subsetsOf } from "../../model/schema/domain.ts";
+import { signedDomainOf } from "../../model/schema/domain.ts";
 import {
   hasSignatures,
   isCertificate,
-  isSigned,
   partsOf,
   type Shape,
   type SignedShape,
@@ -35,11 +36,8 @@ export const forgeriesBy = (
   tag?: number,
 ): readonly Forgery[] => {
   if (instance.signatures.isEmpty) return forgeriesFor(instance, node, tag);
-  const forgers = FORGERS.get(instance) ?? new Map<string, Forger>();
-  FORGERS.set(instance, forgers);
-  const name = [...traitors].join(" ");
-  const forger = forgers.get(name) ?? new Forger(instance, traitors);
-  forgers.set(name, forger);
+  const forgers = getOrCreate(FORGERS, instance, () => new Map());
+  const forger = getOrCreate(forgers, [...traitors].join(), () => new Forger(instance, traitors));
   return forger.forgeriesFor(node, new CollectedSignatures(instance, has), tag);
 };
 
@@ -47,15 +45,11 @@ export const forgeriesBy = (
 class CollectedSignatures {
   /** Memo of what can be forged from these values, by schema. */
   readonly forgeable = new Map<Shape, ForgeableValues>();
-  readonly #under = new Map<number, KnownValue[]>();
+  readonly #under: ReadonlyMap<number, readonly KnownValue[]>;
 
   constructor({ signatures }: Instance, values: readonly SignedValue[]) {
-    for (const signed of values) {
-      const known = { key: signatures.keyOf(signed), signed };
-      const under = this.#under.get(signed.schema);
-      if (under === undefined) this.#under.set(signed.schema, [known]);
-      else under.push(known);
-    }
+    const known = values.map((signed) => ({ key: signatures.keyOf(signed), signed }));
+    this.#under = groupedBy(known, ({ signed }) => signed.schema);
   }
 
   of = (schema: number): readonly KnownValue[] => this.#under.get(schema) ?? [];
@@ -102,25 +96,21 @@ class Forger {
     const all = messages.map((one) =>
       enumeratePayloads(one, ({ shape }) => this.#all(shape, known).number),
     );
-    const name = [node.role, tag, ...all].join(" ");
-    const forgeries =
-      this.#forgeries.get(name) ??
-      forgeriesIn(node, ({ shape }) => this.#all(shape, known).values, tag);
-    this.#forgeries.set(name, forgeries);
-    return forgeries;
+    return getOrCreate(this.#forgeries, [node.role, tag, ...all].join(" "), () =>
+      forgeriesIn(node, ({ shape }) => this.#all(shape, known).values, tag),
+    );
   }
 
   #all(shape: Shape, known: CollectedSignatures): ForgeableValues {
     const found = known.forgeable.get(shape);
     if (found !== undefined) return found;
     const { signatures } = this.#instance;
-    const made = this.#made.get(shape) ?? new Map<string, ForgeableValues>();
-    this.#made.set(shape, made);
+    const made = getOrCreate(this.#made, shape, () => new Map());
     const own = hasSignatures(shape) ? known.under(signatures.schemasOf(shape)) : "";
     const parts = signedWithin(shape).map((inner) => this.#all(inner, known).number);
-    const name = `${own} ${parts.join()}`;
-    const all = made.get(name) ?? this.#list(shape, known, parts.join());
-    made.set(name, all);
+    const all = getOrCreate(made, `${own} ${parts.join()}`, () =>
+      this.#list(shape, known, parts.join()),
+    );
     known.forgeable.set(shape, all);
     return all;
   }
@@ -133,10 +123,8 @@ class Forger {
     const { everyone } = this.#instance.setting;
     const values = signedDomainOf(shape, everyone, (inner, contentsOf) => {
       if (inner !== shape) return this.#all(inner, known).values;
-      const all = this.#signable.get(shape) ?? new Map<string, Signable>();
-      this.#signable.set(shape, all);
-      const signable = all.get(parts) ?? this.#signableOf(inner, contentsOf());
-      all.set(parts, signable);
+      const all = getOrCreate(this.#signable, shape, () => new Map());
+      const signable = getOrCreate(all, parts, () => this.#signableOf(inner, contentsOf()));
       return this.#sign(inner, signable, known);
     });
     // Intern only lists that contain signatures: different sets of signatures known to traitors
@@ -144,15 +132,10 @@ class Forger {
     // its nested schemas.
     if (!hasSignatures(shape)) return { number: this.#lists++, values };
     const codec = codecOf(shape, everyone);
-    const keyOf = (value: object): string => {
-      const key = this.#keys.get(value) ?? codec.encode(value).join();
-      this.#keys.set(value, key);
-      return key;
-    };
+    const keyOf = (value: object): string =>
+      getOrCreate(this.#keys, value, () => codec.encode(value).join());
     const name = [shape.kind, ...(values as readonly object[]).map(keyOf)].join("|");
-    const number = this.#numbers.get(name) ?? this.#lists++;
-    this.#numbers.set(name, number);
-    return { number, values };
+    return { number: getOrCreate(this.#numbers, name, () => this.#lists++), values };
   }
 
   #signableOf(shape: SignedShape, contents: readonly object[]): Signable {
@@ -187,13 +170,7 @@ class Forger {
 const SIGNED_WITHIN = new WeakMap<Shape, readonly Shape[]>();
 
 /** Returns the outermost signed schemas nested in a schema. */
-const signedWithin = (shape: Shape): readonly Shape[] => {
-  const signed =
-    SIGNED_WITHIN.get(shape) ??
-    partsOf(shape).flatMap((inner) => {
-      if (hasSignatures(inner)) return [inner];
-      return isSigned(inner) ? signedWithin(inner) : [];
-    });
-  SIGNED_WITHIN.set(shape, signed);
-  return signed;
-};
+const signedWithin = (shape: Shape): readonly Shape[] =>
+  getOrCreate(SIGNED_WITHIN, shape, () =>
+    partsOf(shape).flatMap((inner) => (hasSignatures(inner) ? [inner] : signedWithin(inner))),
+  );

@@ -1,4 +1,5 @@
 /** Explains a violated refinement: the run of the specification that a trace maps to. */
+import { distinctBy } from "../../base/collections.ts";
 import { OutsideSchema } from "../../base/errors.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { observe, type Snapshot } from "../../model/properties/evaluate.ts";
@@ -74,14 +75,13 @@ const alternativesAfter = (
   specification: Specification,
   before: AbstractState | undefined,
 ): readonly Alternative[] => {
+  if (before !== undefined)
+    return distinctBy(specification.moves(before), ({ after }) => abstractStateKey(after)).map(
+      (move) => ({ after: move.after, move }),
+    );
   const found = new Map<string, Alternative>();
-  if (before !== undefined) {
-    for (const move of specification.moves(before))
-      if (!found.has(abstractStateKey(move.after)))
-        found.set(abstractStateKey(move.after), { after: move.after, move });
-  } else
-    for (const after of specification.initialStates())
-      if (found.set(abstractStateKey(after), { after }).size === MAX_STARTS) break;
+  for (const after of specification.initialStates())
+    if (found.set(abstractStateKey(after), { after }).size === MAX_STARTS) break;
   return [...found.values()];
 };
 

@@ -2,7 +2,7 @@
  * Blame analysis: finds the nodes responsible for violating a property, or for satisfying a
  * witness.
  */
-import { InvalidModel } from "../../base/errors.ts";
+import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { evaluatePredicate, textOf } from "../../model/observed.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -116,12 +116,8 @@ const evaluateWatched = (
   const inputs = views.map((observed) => predicateInput(definition.observation, observed));
   const holds = (...seen: readonly object[]): boolean =>
     definition.holds(...seen.map((input) => watched(input, reads)));
-  try {
-    return { ...reads, result: evaluatePredicate(holds, inputs, `property ${name}`) };
-  } catch (error) {
-    if (error instanceof InvalidModel) return { ...reads, result: null };
-    throw error;
-  }
+  const evaluate = (): boolean => evaluatePredicate(holds, inputs, `property ${name}`);
+  return { ...reads, result: unlessThrows(InvalidModel, evaluate) };
 };
 
 // Records how a property's predicate reads its input, which has one list of node values per role.

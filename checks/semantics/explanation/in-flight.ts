@@ -3,6 +3,7 @@
  * by content, since a trace has no ids for them.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
+import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 
 export interface InFlightMessage {
@@ -159,14 +160,9 @@ export class InFlightMessages {
   }
 
   #channelFor(step: number, from: string, message: InFlightMessage): Channel {
-    const channels = this.#channels.get(message.to) ?? new Map<string, Channel>();
-    this.#channels.set(message.to, channels);
-    const key = keyOf(from, message);
-    const known = channels.get(key);
-    if (known !== undefined) return known;
-    const channel: Channel = { from, message, copies: [], first: step, shared: [] };
-    channels.set(key, channel);
-    return channel;
+    const channels = getOrCreate(this.#channels, message.to, () => new Map());
+    const make = (): Channel => ({ from, message, copies: [], first: step, shared: [] });
+    return getOrCreate(channels, keyOf(from, message), make);
   }
 
   /**
@@ -197,11 +193,8 @@ const keyOf = (from: string, { tag, payload }: InFlightMessage): string =>
   JSON.stringify([from, tag, payload]);
 
 /** The lifetime of one message in a trace, from sending to delivery or loss. */
-export interface Flight {
+export interface Flight extends InFlightMessage {
   readonly from: string;
-  readonly to: string;
-  readonly tag: string;
-  readonly payload: Json;
   /**
    * The step that sent the message; 0 if initially in flight; null if sent by a traitor, which
    * takes no steps.

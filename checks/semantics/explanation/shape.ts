@@ -2,6 +2,7 @@
  * The causal graph of a trace, used to decide whether two counterexamples differ in more than node
  * names and the order of independent steps.
  */
+import { groupedBy } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
 import { predecessorsOf } from "./causality.ts";
@@ -60,12 +61,10 @@ export const causalShapeOf = (
   // A step's causes lie in lower layers of the causal graph, so their lines in the output text are
   // already numbered.
   for (const layer of layersOf(heights)) {
-    const counts = new Map<string, number[]>();
-    for (const at of layer) {
+    const counts = groupedBy(layer, (at) => {
       const followed = predecessors[at]!.map((step) => numbers[step - 1]!);
-      const key = JSON.stringify([...kindOf(steps[at]!), followed.toSorted((a, b) => a - b)]);
-      counts.set(key, [...(counts.get(key) ?? []), at]);
-    }
+      return JSON.stringify([...kindOf(steps[at]!), followed.toSorted((a, b) => a - b)]);
+    });
     for (const key of [...counts.keys()].toSorted()) {
       const group = counts.get(key)!;
       for (const at of group) numbers[at] = lines.length;

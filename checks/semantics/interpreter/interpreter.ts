@@ -4,9 +4,13 @@
  * report relies on memos and packed states alone.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
-import { insideSchema } from "../../model/apply.ts";
 import type { FileCrash } from "../../model/faults/file-crashes.ts";
-import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
+import {
+  canonicalNodeState,
+  checkedState,
+  type Instance,
+  type Node,
+} from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { FAULTS, strikes } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
@@ -210,9 +214,7 @@ export class Interpreter {
     const down = this.#down(spent, node);
     if (kind === "crash") return down;
     const place = { rule: `unsynced fields of ${node.role}` };
-    const state = insideSchema("state", place, () =>
-      canonicalNodeState(node, node.afterPowerLoss(world.states[node.index]!)),
-    );
+    const state = checkedState(node, node.afterPowerLoss(world.states[node.index]!), place);
     return { ...down, states: down.states.with(node.index, state) };
   }
 

@@ -1,11 +1,17 @@
 /** Calls rules on plain values, and validates and canonicalises what they return. */
 import { ClientEventsId, equal, type Outcome } from "../../../models/language/protocol.ts";
+import { getOrCreate } from "../../base/collections.ts";
 import type { DefectLocation } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { type AnyRule, applyRule, callModel, insideSchema } from "../../model/apply.ts";
+import { applyRule, callModel, type Handler, insideSchema } from "../../model/apply.ts";
 import { type FileCrash, fileUseOf, isInterruptible } from "../../model/faults/file-crashes.ts";
-import { deepFreeze } from "../../model/freeze.ts";
-import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
+import { canonicalCopy } from "../../model/freeze.ts";
+import {
+  canonicalNodeState,
+  checkedState,
+  type Instance,
+  type Node,
+} from "../../model/instance.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/instance/votes.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import {
@@ -26,12 +32,6 @@ import { Impossible, NotEnabled, type GlobalState } from "./world.ts";
 export interface Fired {
   readonly world: GlobalState;
   readonly sends: readonly number[];
-}
-
-interface Named {
-  readonly rule: AnyRule;
-  readonly name: string;
-  readonly tag: string;
 }
 
 export class RuleRunner {
@@ -61,13 +61,13 @@ export class RuleRunner {
   }
 
   /** Runs a rule and updates the history variable. Returns null if the rule is not enabled. */
-  fire(world: GlobalState, node: Node, { rule, name, tag }: Named, event: object): Fired | null {
+  fire(world: GlobalState, node: Node, { rule, name, tag }: Handler, event: object): Fired | null {
     const before = world.states[node.index]!;
     const place = { rule: name };
     const outcome = applyRule(rule, before, event, node.context, place);
     if (outcome === null) return null;
     const sends = this.sends(node.index, outcome, place);
-    const after = insideSchema("state", place, () => canonicalNodeState(node, outcome.state));
+    const after = checkedState(node, outcome.state, place);
     const recorder = recorderOf(this.#instance.model, node.role, tag);
     const history =
       recorder === undefined || world.history === undefined
@@ -88,14 +88,12 @@ export class RuleRunner {
     const message = kind === "deliver" ? this.#envelopes.type(subject) : null;
     if (message !== null && message.votes !== null) return [];
     const [state, key] = [states[node.index]!, `${node.index} ${kind} ${subject}`];
-    const known = this.#fileCrashes.get(state) ?? new Map<string, readonly FileCrash[]>();
-    this.#fileCrashes.set(state, known);
-    if (!known.has(key)) {
+    const known = getOrCreate(this.#fileCrashes, state, () => new Map());
+    return getOrCreate(known, key, () => {
       const handler = message ?? node.inputs[subject]!;
       const event = "kind" in handler ? handler.payload : this.#envelopes.event(subject);
-      known.set(key, fileUseOf(node, handler, state, event).crashes);
-    }
-    return known.get(key)!;
+      return fileUseOf(node, handler, state, event).crashes;
+    });
   }
 
   /**
@@ -128,9 +126,7 @@ export class RuleRunner {
       : null;
     if (outcomes === null) return null;
     const place = { rule: step.name };
-    const after = nodes.map((node, at) =>
-      insideSchema("state", place, () => canonicalNodeState(node, outcomes[at]!.state)),
-    );
+    const after = nodes.map((node, at) => checkedState(node, outcomes[at]!.state, place));
     const sends = nodes.flatMap(({ index }, at) => this.sends(index, outcomes[at]!, place));
     const states = nodes.reduce((all, { index }, at) => all.with(index, after[at]!), world.states);
     const history = this.#historyAfterJoint(world.history, { step, before, after });
@@ -155,8 +151,7 @@ export class RuleRunner {
   canonicalHistory(rule: string, record: () => object): object {
     const codec = this.#instance.history!;
     const next = callModel(record, { rule });
-    const bytes = insideSchema("history", { rule }, () => codec.encode(next));
-    const copy = deepFreeze(codec.decode(bytes) as object);
+    const copy = insideSchema("history", { rule }, () => canonicalCopy(codec, next));
     return isRecord(next) && ClientEventsId in next
       ? { ...copy, [ClientEventsId]: next[ClientEventsId] }
       : copy;

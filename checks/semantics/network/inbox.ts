@@ -5,6 +5,7 @@
  * messages of a round are removed together.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
+import { areEqual } from "../../base/collections.ts";
 import type { End, Notice } from "../../model/faults/connections.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 
@@ -206,15 +207,12 @@ export const areSameSends = (
   envelopes: Envelopes,
 ): boolean => {
   if (some.length !== others.length) return false;
-  if (isEqual(some, others)) return true;
+  if (areEqual(some, others)) return true;
   const byReceiver = (a: number, b: number): number =>
     envelopes.receiver(a) - envelopes.receiver(b);
-  if (isEqual(some.toSorted(byReceiver), others.toSorted(byReceiver))) return true;
+  if (areEqual(some.toSorted(byReceiver), others.toSorted(byReceiver))) return true;
   return effectOf(some, envelopes) === effectOf(others, envelopes);
 };
-
-const isEqual = (some: readonly number[], others: readonly number[]): boolean =>
-  some.every((envelope, at) => envelope === others[at]);
 
 const effectOf = (sends: readonly number[], envelopes: Envelopes): string => {
   const inboxes: Inbox[] = [];

@@ -3,7 +3,7 @@
  * counted in a fixed order.
  */
 import { InvalidModel } from "../../base/errors.ts";
-import type { Instance, MessageType } from "../../model/instance.ts";
+import type { Instance } from "../../model/instance.ts";
 import { castBy, type CastVote } from "../../model/instance/votes.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
@@ -40,7 +40,7 @@ export class VoteGroups {
   of(envelope: number): number | null {
     const known = this.#groupIds.get(envelope);
     if (known !== undefined) return known;
-    const isVote = this.#messageOf(envelope).votes !== null;
+    const isVote = this.#envelopes.type(envelope).votes !== null;
     const group = isVote ? this.#castBy(this.#envelopes.receiver(envelope), envelope) : null;
     this.#groupIds.set(envelope, group);
     return group;
@@ -55,7 +55,7 @@ export class VoteGroups {
   }
 
   #signerOf(vote: number): number {
-    const { has } = this.#messageOf(vote).votes!;
+    const { has } = this.#envelopes.type(vote).votes!;
     if (typeof has === "string") return this.#envelopes.sender(vote);
     const payload = this.#envelopes.payload(vote) as Record<string, { readonly by: string }>;
     return this.#instance.indexOf.get(payload[has.signed]!.by)!;
@@ -65,7 +65,7 @@ export class VoteGroups {
    * Returns the message in which a traitor forwards a signed vote; null if the vote is unsigned.
    */
   forwardedBy(traitor: number, vote: number): number | null {
-    if (typeof this.#messageOf(vote).votes!.has === "string") return null;
+    if (typeof this.#envelopes.type(vote).votes!.has === "string") return null;
     const { receiver, tag, intern } = this.#envelopes;
     const known = (this.#forwarded[traitor] ??= []);
     return (known[vote] ??= intern(
@@ -78,7 +78,7 @@ export class VoteGroups {
 
   /** Whether a message is a first-hand vote: unsigned, or signed by its sender. */
   isCast = (envelope: number): boolean =>
-    this.#messageOf(envelope).votes !== null && this.direct(envelope) === envelope;
+    this.#envelopes.type(envelope).votes !== null && this.direct(envelope) === envelope;
 
   /**
    * Groups an inbox's votes that differ only in their voter. Each group is in the order in which
@@ -125,7 +125,7 @@ export class VoteGroups {
       } else if (isOfTraitor) forwarded.push(vote);
       else
         throw new RelayedVote("a vote that is counted has to be signed by its sender", {
-          rule: this.#messageOf(vote).name,
+          rule: this.#envelopes.type(vote).name,
         });
     }
     return [sent, forwarded];
@@ -152,14 +152,9 @@ export class VoteGroups {
 
   #derive(sender: number, vote: number): number {
     const envelopes = this.#envelopes;
-    const { votes } = this.#messageOf(vote);
+    const { votes } = this.#envelopes.type(vote);
     const by = this.#instance.nodes[sender]!.id;
     const cast = castBy(envelopes.payload(vote) as object, by, votes!);
     return envelopes.intern(sender, envelopes.receiver(vote), envelopes.tag(vote), cast);
-  }
-
-  #messageOf(envelope: number): MessageType {
-    const { receiver, tag } = this.#envelopes;
-    return this.#instance.nodes[receiver(envelope)]!.receives[tag(envelope)]!;
   }
 }

@@ -3,12 +3,18 @@
  * without memo tables. Each traitor has a shadow, an honest copy that receives the same messages; a
  * lie is any difference from what the shadow sends. Among themselves, traitors follow the protocol.
  */
-import { groupedBy } from "../../base/values.ts";
-import { type AnyRule, applyRule, insideSchema } from "../../model/apply.ts";
+import { getOrCreate, groupedBy } from "../../base/collections.ts";
+import { combinations } from "../../base/combinatorics.ts";
+import { applyRule, type NamedRule } from "../../model/apply.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import { combinations, initialOutcomes } from "../../model/initial.ts";
-import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import {
+  canonicalNodeState,
+  checkedState,
+  type Instance,
+  type Node,
+} from "../../model/instance.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import { HeardSignatures } from "../adversary/knowledge.ts";
@@ -249,7 +255,7 @@ export class RoundRun {
     const place = { rule: named.name };
     const outcome = applyRule(named.rule, before, deepFreeze(event), node.context, place);
     if (outcome === null) return null;
-    const after = insideSchema("state", place, () => canonicalNodeState(node, outcome.state));
+    const after = checkedState(node, outcome.state, place);
     const intern = this.envelopes.internIn(this.#round + 1);
     const sends = envelopesOf(this.instance, intern, node.index, outcome, place);
     this.states[node.index] = after;
@@ -270,16 +276,13 @@ const MIN_ROUNDS = new WeakMap<Instance, number>();
  * Returns the number of rounds in the longest run without traitors. Every run with traitors lasts
  * at least as long, since a traitor may delay a message to a later round.
  */
-export const minRounds = (instance: Instance): number => {
-  const known = MIN_ROUNDS.get(instance);
-  if (known !== undefined) return known;
-  const choices = initialOutcomes(instance);
-  let most = 0;
-  for (const outcomes of combinations(choices))
-    most = Math.max(most, loyalRun(instance, outcomes).round);
-  MIN_ROUNDS.set(instance, most);
-  return most;
-};
+export const minRounds = (instance: Instance): number =>
+  getOrCreate(MIN_ROUNDS, instance, () => {
+    let most = 0;
+    for (const outcomes of combinations(initialOutcomes(instance)))
+      most = Math.max(most, loyalRun(instance, outcomes).round);
+    return most;
+  });
 
 /**
  * Runs a synchronous model without Byzantine nodes, until it ends or for `MAX_ROUNDS`. The run
@@ -312,11 +315,6 @@ export interface Received {
    * none.
    */
   readonly truth: number | null;
-}
-
-export interface NamedRule {
-  readonly name: string;
-  readonly rule: AnyRule;
 }
 
 /**

@@ -3,8 +3,9 @@
  * traitors shows which messages are expected, and a traitor can choose any content for each of its
  * own.
  */
+import { combinations } from "../../base/combinatorics.ts";
 import { loyalRun } from "./run.ts";
-import { combinations, initialOutcomes } from "../../model/initial.ts";
+import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import { domainOf } from "../../model/schema/domain.ts";
 import { coalitionsOf } from "../adversary/coalitions.ts";

@@ -2,11 +2,11 @@
 import type { Observation } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { shown } from "../../base/options.ts";
-import { applyRule, callModel, insideSchema } from "../../model/apply.ts";
-import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
+import { applyRule, callModel } from "../../model/apply.ts";
+import { checkedState, type Instance, type Node } from "../../model/instance.ts";
 import type { Input } from "../../model/instance/inputs.ts";
 import { warnOfMisspeltCountdown } from "../../model/misspelt-countdowns.ts";
-import { type ObserveFunction, readBy } from "../../model/observed.ts";
+import { ALL_STANDINGS, type ObserveFunction, readBy } from "../../model/observed.ts";
 import { runDown, runningIn } from "../../model/schema/countdowns.ts";
 import { guardedContext } from "../../model/warnings.ts";
 
@@ -60,9 +60,7 @@ export const clockOf = (instance: Instance, node: Node, state: object): Clock =>
 
 /** Returns a node's state after its clock has advanced. @throws InvalidModel */
 export const elapsed = (node: Node, state: object, duration: number): object =>
-  insideSchema("state", { rule: `countdowns of ${node.role}` }, () =>
-    canonicalNodeState(node, runDown(node.shape, state, duration)),
-  );
+  checkedState(node, runDown(node.shape, state, duration), { rule: `countdowns of ${node.role}` });
 
 /**
  * Returns the state after a timer or request; null if its rule declines. An error is returned, not
@@ -72,7 +70,7 @@ const fire = (node: Node, input: Input, state: object): object | InvalidModel | 
   attempt(() => {
     const place = { rule: input.name };
     const outcome = applyRule(input.rule, state, input.payload, node.context, place);
-    return outcome && insideSchema("state", place, () => canonicalNodeState(node, outcome.state));
+    return outcome && checkedState(node, outcome.state, place);
   });
 
 /** A timer that is enabled and at its deadline, and what firing it gives. */
@@ -140,7 +138,9 @@ const observed = ({ model, scenario }: Instance, node: Node, state: object): str
 
 /** What some observations show of a node's state, as text. */
 export const seenBy = (looks: Iterable<unknown>, node: Node, state: object): string => {
-  const contexts = STANDINGS.map((standing) => guardedContext({ ...node.context, ...standing }));
+  const contexts = ALL_STANDINGS.map((standing) =>
+    guardedContext({ ...node.context, ...standing }),
+  );
   const texts = [...looks].flatMap((look) =>
     contexts.map((context) => {
       const seen = attempt(() => readBy(() => (look as ObserveFunction)(state, context), PLACE));
@@ -150,7 +150,4 @@ export const seenBy = (looks: Iterable<unknown>, node: Node, state: object): str
   return texts.join(" ");
 };
 
-const STANDINGS = [true, false].flatMap((up) =>
-  [true, false].map((inboxEmpty) => ({ up, inboxEmpty })),
-);
 const PLACE = { rule: "observation" };

@@ -88,7 +88,7 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     section: fired[at]?.written?.section ?? null,
     source: (fired[at]?.written ?? null) === null ? null : (places[at] ?? null),
   }));
-  const initial = statesOf(interpreter.instance, taken[0]!.world);
+  const initial = statesByNode(interpreter.instance, taken[0]!.world.states);
   return {
     length: steps.length,
     lies: path.actions.filter(({ said }) => said === "lie").length,
@@ -114,7 +114,10 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
 export const arraysOf = ({ nodes }: Instance): NonNullable<Counterexample["arrays"]> =>
   Object.fromEntries(nodes.map(({ id, shape }) => [id, arrayKindsOf(shape)]));
 
-const statesOf = ({ nodes }: Instance, { states }: GlobalState): Counterexample["initial"] =>
+export const statesByNode = (
+  { nodes }: Instance,
+  states: readonly object[],
+): Counterexample["initial"] =>
   Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(states[index])]));
 
 const downIn = ({ nodes }: Instance, { up }: GlobalState): Pick<Counterexample, "down"> => {
@@ -309,10 +312,9 @@ const lostBy = (
   const place = inbox.indexOf(subject);
   // A traitor's message is in no queue, so it overtakes nothing.
   if (place < 0) return {};
-  const lost = earlierInQueue(inbox, place, envelopes).map((envelope) => {
-    const { tag, payload } = messageOf({ instance, envelopes }, envelope);
-    return { tag, payload };
-  });
+  const lost = earlierInQueue(inbox, place, envelopes).map((envelope) =>
+    sentContents({ instance, envelopes }, envelope),
+  );
   return lost.length === 0 ? {} : { lost };
 };
 
@@ -330,9 +332,17 @@ const countedBefore = (
   return counted.length === 0 ? {} : { counted };
 };
 
-const sentAs = (interpreter: Interpreter, envelope: number): Step["sends"][number] => {
-  const { to, tag, payload } = messageOf(interpreter, envelope);
+export const sentAs = (interned: Interned, envelope: number): Step["sends"][number] => {
+  const { to, tag, payload } = messageOf(interned, envelope);
   return { to, tag, payload };
+};
+
+export const sentContents = (
+  interned: Interned,
+  envelope: number,
+): Pick<Message, "tag" | "payload"> => {
+  const { tag, payload } = messageOf(interned, envelope);
+  return { tag, payload };
 };
 
 // Finds the calls and answers of clients that each step of a trace records.

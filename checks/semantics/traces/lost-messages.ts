@@ -1,9 +1,9 @@
 /** The `lossy` reduction leaves lost messages in flight, where `inboxEmpty` can still see them. */
+import { subsetsOf } from "../../base/combinatorics.ts";
 import type { Instance } from "../../model/instance.ts";
 import { kindOfNetwork } from "../../model/instance/network-kinds.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { observedValues, settles, type Snapshot } from "../../model/properties/evaluate.ts";
-import { subsetsOf } from "../../model/schema/domain.ts";
 import type { Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import type { GlobalState } from "../interpreter/world.ts";

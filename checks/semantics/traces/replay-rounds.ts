@@ -2,8 +2,8 @@
  * Replays a recorded trace of a synchronous model. The traitors, their messages and the initial
  * states are taken from the trace; all other messages are recomputed and must match the recording.
  */
+import { combinations } from "../../base/combinatorics.ts";
 import { CannotHappen, MalformedStep } from "../../base/errors.ts";
-import { combinations } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";

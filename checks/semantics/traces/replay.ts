@@ -1,7 +1,7 @@
 /** Replays a recorded trace, step by step, against the current version of its model. */
-import type { Model, Outcome } from "../../../models/language/protocol.ts";
+import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { combinations, mayStart } from "../../model/initial.ts";
+import { allowedStarts } from "../../model/initial.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import {
@@ -150,8 +150,9 @@ export const endOf = (
   isOver: (end: TraceEnd) => boolean = () => false,
 ): TraceEnd => {
   let refusal: Error | null = null;
-  const traitors = traitorsIn(interpreter.instance, named);
-  const starts = [...startsOf(interpreter, matchingOutcomes(interpreter.instance, initial))];
+  const { instance } = interpreter;
+  const traitors = traitorsIn(instance, named);
+  const starts = [...allowedStarts(instance, matchingOutcomes(instance, initial))];
   const sentAt = (one: (typeof starts)[number]) =>
     sentIn(interpreter, interpreter.start(one, traitors));
   for (const outcomes of matchingFirst(starts, sent, sentAt))
@@ -174,14 +175,6 @@ export const endOf = (
     }
   throw refusal ?? new UsageError("initial: this combination of initial states is not allowed");
 };
-
-function* startsOf(
-  interpreter: Interpreter,
-  choices: readonly (readonly Outcome<object>[])[],
-): Generator<readonly Outcome<object>[]> {
-  for (const outcomes of combinations(choices))
-    if (mayStart(interpreter.instance, outcomes)) yield outcomes;
-}
 
 const takeStep = (
   interpreter: Interpreter,

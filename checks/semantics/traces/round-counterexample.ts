@@ -4,10 +4,17 @@ import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
+import type { Counterexample, Read, Step } from "../../results/report.ts";
 import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import { readsIn, type Received, RoundRun, type Turn } from "../rounds/run.ts";
-import { arraysOf, chosenIn, messageOf } from "./counterexample.ts";
+import {
+  arraysOf,
+  chosenIn,
+  messageOf,
+  sentAs,
+  sentContents,
+  statesByNode,
+} from "./counterexample.ts";
 import type { Replayer } from "./replayer.ts";
 
 /**
@@ -34,9 +41,7 @@ export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> =
  */
 export const roundTraceOf = (run: RoundRun, turns: number): Counterexample => {
   const { instance, strategy } = run;
-  const initial = Object.fromEntries(
-    instance.nodes.map(({ id, index }) => [id, toJson(run.states[index])]),
-  );
+  const initial = statesByNode(instance, run.states);
   const sent = run.initialMessages.map((envelope) => messageOf(run, envelope));
   run.run(turns);
   return {
@@ -92,10 +97,7 @@ const stepsOf = (run: RoundRun): readonly Step[] => {
       round: turn.round,
       reads,
       state: toJson(turn.after),
-      sends: turn.sends.map((envelope) => {
-        const { to, tag, payload } = messageOf(run, envelope);
-        return { to, tag, payload };
-      }),
+      sends: turn.sends.map((envelope) => sentAs(run, envelope)),
       unsent: null,
       side: [],
       partners: [],
@@ -129,11 +131,8 @@ const citationOf = (
       };
 
 const readOf = (run: RoundRun, heard: Received, places: SourceLocations): Read => {
-  const said = (envelope: number | null): { tag: string; payload: Json } | null => {
-    if (envelope === null) return null;
-    const { tag, payload } = messageOf(run, envelope);
-    return { tag, payload };
-  };
+  const said = (envelope: number | null) =>
+    envelope === null ? null : sentContents(run, envelope);
   return {
     from: run.instance.nodes[heard.from]!.id,
     message: said(heard.envelope),

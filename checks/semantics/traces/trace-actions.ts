@@ -1,6 +1,6 @@
 /** Converts the steps of a recorded trace to actions. */
 import { equal } from "../../../models/language/protocol.ts";
-import { MalformedStep, UsageError } from "../../base/errors.ts";
+import { MalformedStep, unlessThrows, UsageError } from "../../base/errors.ts";
 import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
@@ -183,20 +183,14 @@ const restartOf = (interpreter: Interpreter, world: GlobalState, step: RecordedS
 
 /** Returns the state and messages after a restart, as text; null if the restart is not enabled. */
 const restarted = (interpreter: Interpreter, world: GlobalState, action: Action): string | null => {
-  try {
-    const { world: after, sends } = interpreter.take(world, action);
-    const state = JSON.stringify(toJson(after.states[action.node]));
-    return [state, ...sends.map((envelope) => sentText(interpreter, envelope))].join();
-  } catch (error) {
-    if (error instanceof Impossible) return null;
-    throw error;
-  }
+  const taken = unlessThrows(Impossible, () => interpreter.take(world, action));
+  if (taken === null) return null;
+  const state = JSON.stringify(toJson(taken.world.states[action.node]));
+  return [state, ...taken.sends.map((envelope) => sentText(interpreter, envelope))].join();
 };
 
-const sentText = (interpreter: Interpreter, envelope: number): string => {
-  const { to, tag, payload } = messageOf(interpreter, envelope);
-  return textOf({ to, tag, payload });
-};
+const sentText = (interpreter: Interpreter, envelope: number): string =>
+  textOf(messageOf(interpreter, envelope));
 
 /**
  * The maximum number of messages that a step may send for a crash in mid-step to be explored, since

@@ -2,6 +2,7 @@
 import type { Outcome } from "../../../models/language/protocol.ts";
 import {
   CannotHappen,
+  caught,
   InvalidModel,
   MalformedStep,
   OutsideSchema,
@@ -37,7 +38,7 @@ export const matchingOutcomes = (
   initialOutcomes(instance).map((outcomes, index) => {
     const node = instance.nodes[index]!;
     const bytes = (state: unknown): string => node.state.encode(state).join();
-    const wanted = orOutsideSchema(() => bytes(readState(instance, node, initial)));
+    const wanted = caught(OutsideSchema, () => bytes(readState(instance, node, initial)));
     const same = outcomes.filter(({ state }) => bytes(state) === wanted);
     if (same.length > 0) return same;
     const recorded = initial[node.id] ?? null;
@@ -46,19 +47,6 @@ export const matchingOutcomes = (
     const why = wanted instanceof OutsideSchema ? wanted.message : "not one of its initial states";
     throw new CannotHappen(`initial.${node.id}: ${why}`);
   });
-
-/**
- * Returns a schema violation instead of throwing it, so that it can explain why a trace is
- * rejected.
- */
-const orOutsideSchema = (read: () => string): string | OutsideSchema => {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof OutsideSchema) return error;
-    throw error;
-  }
-};
 
 /** Whether two records have different sets of fields, but agree on all common fields. */
 const haveEqualCommonFields = (state: Json, recorded: Json): boolean => {

@@ -1,4 +1,5 @@
 /** Translates a path of the reduced model into a path of the model without reductions. */
+import { caught } from "../../base/errors.ts";
 import { actsOnMessage } from "../../results/constants.ts";
 import type { Action } from "../actions.ts";
 import { earlierInQueue } from "../network/inbox.ts";
@@ -116,10 +117,6 @@ export class UnreducedRun {
   }
 
   #try(action: Action): void {
-    try {
-      this.#take(action);
-    } catch (error) {
-      if (!(error instanceof Impossible)) throw error;
-    }
+    caught(Impossible, () => this.#take(action));
   }
 }

@@ -1,5 +1,5 @@
 /** Converts the recording of a run to the trace format of models. */
-import { groupedBy } from "../../base/values.ts";
+import { groupedBy } from "../../base/collections.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";

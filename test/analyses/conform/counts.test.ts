@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { combinations } from "../../../checks/base/combinatorics.ts";
 import { conform, type ConformOptions } from "../../../checks/index.ts";
 import { forgeriesFor } from "../../../checks/semantics/adversary/forgeries.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
-import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
+import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
 import { print } from "../../../checks/model/schema/print.ts";
 import { minRounds } from "../../../checks/semantics/rounds/run.ts";

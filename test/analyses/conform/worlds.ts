@@ -1,10 +1,11 @@
 /**
  * Brute-force test oracle: enumerates the state space by trying every action in every global state.
  */
+import { combinations } from "../../../checks/base/combinatorics.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, type GlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
-import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
+import { initialOutcomes } from "../../../checks/model/initial.ts";
 import type { Instance, Node } from "../../../checks/model/instance.ts";
 import { deliverable } from "../../../checks/semantics/network/inbox.ts";
 import { print } from "../../../checks/model/schema/print.ts";

@@ -3,11 +3,12 @@
  * of all runs.
  */
 import { describe, expect, it } from "vitest";
+import { combinations } from "../../../checks/base/combinatorics.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { forgeriesFor } from "../../../checks/semantics/adversary/forgeries.ts";
 import type { Said } from "../../../checks/semantics/adversary/strategy.ts";
 import { scenes, type Case } from "../../../checks/index.ts";
-import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
+import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
 import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import type { Model } from "../../../models/language/protocol.ts";

@@ -2,6 +2,7 @@
  * A brute-force oracle for counterexample minimisation: runs all action sequences of one length in
  * the interpreter, and computes the cost of each that violates the property.
  */
+import { combinations } from "../../../checks/base/combinatorics.ts";
 import { eventOf } from "../../../checks/semantics/traces/counterexample.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import {
@@ -11,7 +12,7 @@ import {
 } from "../../../checks/semantics/interpreter/world.ts";
 import { isFault, type Action } from "../../../checks/semantics/actions.ts";
 import type { Counterexample, Json } from "../../../checks/index.ts";
-import { combinations, initialOutcomes, mayStart } from "../../../checks/model/initial.ts";
+import { initialOutcomes, mayStart } from "../../../checks/model/initial.ts";
 import { instanceOf, type Choice, type Instance } from "../../../checks/model/instance.ts";
 import {
   propertiesOf,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { groupedBy } from "../../../checks/base/collections.ts";
 import { UsageError } from "../../../checks/base/errors.ts";
 import { Random } from "../../../checks/base/random.ts";
-import { groupedBy } from "../../../checks/base/values.ts";
 import { checkRun } from "../../../checks/harness/run/check-run.ts";
 import { Failed, Recorder, type Request } from "../../../checks/harness/run/recorder.ts";
 import type { Workload } from "../../../checks/harness/run/workload.ts";

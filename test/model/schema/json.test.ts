@@ -2,10 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import { Schema as S } from "@effect/schema";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { toJson } from "../../../checks/model/schema/to-json.ts";
 import { int, list, NodeId } from "../../../models/language/protocol.ts";
 import type { Json } from "../../../checks/results/report.ts";
 import { arbitraryOf } from "./arbitrary.ts";
-import { fromJson, toJson } from "../../../checks/model/schema/json.ts";
+import { fromJson } from "../../../checks/model/schema/json.ts";
 import { shapeOf } from "../../../checks/model/schema/read.ts";
 import { thrownBy, nodes, reversed, rich } from "./rich.ts";
 

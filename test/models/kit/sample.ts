@@ -1,8 +1,9 @@
 /** Samples the local states and rule calls of a model by random walks. */
+import { combinations } from "../../../checks/base/combinatorics.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { Impossible, type GlobalState } from "../../../checks/semantics/interpreter/world.ts";
 import type { Action } from "../../../checks/semantics/actions.ts";
-import { combinations, initialOutcomes } from "../../../checks/model/initial.ts";
+import { initialOutcomes } from "../../../checks/model/initial.ts";
 import { instanceOf, type Instance, type Node } from "../../../checks/model/instance.ts";
 import { shapeOfFields } from "../../../checks/model/schema/read.ts";
 import type { Shape } from "../../../checks/model/schema/shape.ts";

@@ -1,6 +1,6 @@
 /** What a verdict on a log takes for granted about the network and the nodes, and leaves out. */
+import { groupedBy } from "../../../base/collections.ts";
 import { counted, listed } from "../../../base/text.ts";
-import { groupedBy } from "../../../base/values.ts";
 import type { MessageType } from "../../../model/instance.ts";
 import { isLiveness, isWitnessKind } from "../../../model/kinds.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";

@@ -3,7 +3,7 @@
  * duplicated or reordered. Each change can be reverted, in reverse order.
  */
 import { equal } from "../../../../models/language/protocol.ts";
-import { firstIndex } from "../../../base/values.ts";
+import { firstIndex } from "../../../base/collections.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import type { LineStep } from "../lines/line.ts";
 import type { LogSetup } from "../lines/setup.ts";

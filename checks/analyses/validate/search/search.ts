@@ -3,8 +3,8 @@
  * it fails, and then resumes at the best of the choices that it passed: a late one, with few
  * deviations since the last progress. Moves that leave the window are final, so memory stays level.
  */
+import { firstIndex } from "../../../base/collections.ts";
 import { Interrupted, InvalidModel } from "../../../base/errors.ts";
-import { firstIndex } from "../../../base/values.ts";
 import { enterModel, leaveModel } from "../../../model/determinism.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, type NodeLines } from "../lines/line.ts";

@@ -3,6 +3,8 @@
  * Whole units give the verdicts of dense time if all constraints are closed, and on multiples of the
  * unit (digitization: Henzinger, Manna and Pnueli, 1992).
  */
+import { range } from "../../../base/collections.ts";
+import { subsetsByMask } from "../../../base/combinatorics.ts";
 import { gcd } from "../../../base/values.ts";
 import { MAX_SCALE } from "../../../model/instance/time.ts";
 import { fractionsOf } from "../../../semantics/time/regions.ts";
@@ -10,11 +12,8 @@ import { becomes, effectAt, timesOf, type TimedCall, type Retime } from "./probe
 
 /** Which of the running countdowns leave their unit together: any few, or one, or all. */
 const groupsOf = (count: number): readonly (readonly number[])[] => {
-  const all = Array.from({ length: count }, (_, at) => at);
-  if (count > 3) return [...all.map((one) => [one]), all];
-  return Array.from({ length: 2 ** count - 1 }, (_, set) =>
-    all.filter((at) => ((set + 1) >> at) & 1),
-  );
+  const all = range(count);
+  return count > 3 ? [...all.map((one) => [one]), all] : subsetsByMask(all);
 };
 
 const SLIGHT = 1 / MAX_SCALE;

@@ -7,7 +7,7 @@ import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { applyRule, callModel, type AnyRule } from "../../../model/apply.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Input } from "../../../model/instance/inputs.ts";
-import type { JointStep } from "../../../model/instance/joint-steps.ts";
+import { type JointStep, sharesGuard } from "../../../model/instance/joint-steps.ts";
 import { MAX_SCALE } from "../../../model/instance/time.ts";
 import { applyJointRule, mayInitiate } from "../../../model/joint-rule.ts";
 import { evaluatePredicate } from "../../../model/observed.ts";
@@ -153,13 +153,9 @@ const localCalls = ({ instance }: Tables, node: Node): readonly Call[] => {
       (callModel(() => left(state, payload, node.context), { rule: name }) ?? 1) <= 0;
     return [{ name, call }, passing(name, (states) => isUp(states[0]!) && call(states) !== null)];
   });
-  // Steps that differ only in their partners have one guard.
-  const initiated = instance.joint.filter((step, at, all) => {
-    const last = all[at - 1];
-    const isSame =
-      last?.tag === step.tag && last.node === step.node && last.payload === step.payload;
-    return step.node === node.index && !isSame;
-  });
+  const initiated = instance.joint.filter(
+    (step, at, all) => step.node === node.index && !sharesGuard(all, at),
+  );
   const guards = initiated.map((step): Call => ({
     name: step.name,
     call: ([state]) => (mayInitiate(instance, step, state!) ? HAPPENS : null),

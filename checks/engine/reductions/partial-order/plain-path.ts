@@ -1,11 +1,18 @@
 /** Turns the actions of a reduced search into a path of the unreduced model, and shrinks it. */
+import { areEqual } from "../../../base/collections.ts";
 import { ddmin } from "../../../base/ddmin.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { isOptionalAction, isSameAction, type Action } from "../../../semantics/actions.ts";
 import { StateChecker } from "../../evaluation/state-checker.ts";
-import { pathFrom, successors, type NumberedAction, type Path } from "../../states/path.ts";
-import { isSame, mayEndIn } from "../../states/quiescence.ts";
+import {
+  firstStep,
+  type NumberedStep,
+  type Path,
+  pathFrom,
+  successors,
+} from "../../states/path.ts";
+import { mayEndIn } from "../../states/quiescence.ts";
 import type { Start } from "../../states/starts.ts";
 import type { Tables } from "../../states/tables.ts";
 import { isTerminal } from "./applicability.ts";
@@ -14,11 +21,6 @@ interface Origin {
   readonly start: Start;
   /** The index of the initial state. */
   readonly initial: number;
-}
-
-interface Move extends NumberedAction {
-  readonly before: readonly number[];
-  readonly columns: readonly number[];
 }
 
 /** Returns the path that takes the given actions, skipping those that would change nothing. */
@@ -57,11 +59,11 @@ export const shrinkPath = (
     return null;
   };
   const end = [...movesAlong(tables, start.columns, path.actions)].at(-1)?.columns ?? start.columns;
-  const isViolating = ({ before, columns }: Move) =>
+  const isViolating = ({ before, columns }: NumberedStep) =>
     checker.violatedByStep(before, columns) !== null;
   const last =
     propertyScope(property) === "step"
-      ? [moveWhere(tables, end, isViolating)!.action]
+      ? [firstStep(tables, end, isViolating)!.action]
       : isTerminal(property)
         ? deadDeliveries(tables, end)
         : [];
@@ -75,9 +77,9 @@ export const shrinkPath = (
 
 /** Delivers the dead messages, which alone keep a state of the full model from being quiescent. */
 const deadDeliveries = (tables: Tables, from: readonly number[]): readonly Action[] => {
-  const isRequired = ({ action, before, columns }: Move): boolean =>
-    !isOptionalAction(action, tables.envelopes) && !isSame(before, columns);
-  const move = moveWhere(tables, from, isRequired);
+  const isRequired = ({ action, before, columns }: NumberedStep): boolean =>
+    !isOptionalAction(action, tables.envelopes) && !areEqual(before, columns);
+  const move = firstStep(tables, from, isRequired);
   return move === null ? [] : [move.action, ...deadDeliveries(tables, move.columns)];
 };
 
@@ -85,25 +87,12 @@ function* movesAlong(
   tables: Tables,
   from: readonly number[],
   actions: readonly Action[],
-): Generator<Move> {
+): Generator<NumberedStep> {
   let here = from;
   for (const wanted of actions) {
-    const move = moveWhere(tables, here, ({ action }) => isSameAction(action, wanted));
+    const move = firstStep(tables, here, ({ action }) => isSameAction(action, wanted));
     if (move === null) continue;
     yield move;
     here = move.columns;
   }
 }
-
-const moveWhere = (
-  tables: Tables,
-  before: readonly number[],
-  isWanted: (move: Move) => boolean,
-): Move | null => {
-  let number = 0;
-  for (const { action, columns } of successors(tables, before)) {
-    const move = { action, number: number++, before, columns };
-    if (isWanted(move)) return move;
-  }
-  return null;
-};

@@ -158,7 +158,7 @@ export class UrgentSteps {
     const { envelopes, steps } = tables;
     const table = tables.cells[node]!;
     const local = table.local(cell);
-    const all = Array.from(table.envelopesIn(table.inbox(cell)));
+    const all = Array.from(table.messagesOf(cell));
     const kept = all.filter((one) => isInOrder(envelopes.kind(one)) || !dead.assume(local, one));
     if (kept.length === all.length) return cell;
     for (const one of table.isUp(cell) ? all : []) {
@@ -172,7 +172,7 @@ export class UrgentSteps {
     const { instance, envelopes, cells } = this.#sources.tables;
     const [node, table] = [instance.nodes[index]!, cells[index]!];
     if (!table.isUp(cell)) return NO_STEPS;
-    const inbox = Array.from(table.envelopesIn(table.inbox(cell)));
+    const inbox = Array.from(table.messagesOf(cell));
     const [eager, deliveries]: [UrgentStep[], UrgentStep[]] = [[], []];
     const addEager = (event: number): void => {
       const urgent = this.#eagerSend(node, cell, event);

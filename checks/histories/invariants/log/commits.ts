@@ -2,7 +2,7 @@
  * Checks committed offsets. Maelstrom's protocol lets a server list the committed offset, the one
  * after it or a lower one, and lets a commit overwrite a higher one.
  */
-import { groupedBy, runningBest } from "../../../base/values.ts";
+import { groupedBy, runningBest } from "../../../base/collections.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import {
   isCommit,
@@ -84,7 +84,7 @@ const missedCommits = (commits: readonly OffsetCall[]) => {
   const latest = latestOf(commits);
   const byNode = groupedBy(commits, ({ operation }) => operation.node ?? "");
   const latestAt = new Map(Array.from(byNode, ([node, some]) => [node, latestOf(some)]));
-  const byOffset = groupedBy(commits, ({ offset }) => `${offset}`);
+  const byOffset = groupedBy(commits, ({ offset }) => offset);
   return ({ operation: { node, start, end }, offset }: OffsetCall, isListed: boolean) => {
     /** @param mayBeLate whether a commit can take effect here long after its response. */
     const isMissed = (
@@ -97,7 +97,7 @@ const missedCommits = (commits: readonly OffsetCall[]) => {
         other.start <= end! &&
         (mayBeLate(other) || (other.end ?? Infinity) >= commit.operation.start);
       const sources = isListed ? [offset, offset - 1] : [];
-      return !sources.some((one) => byOffset.get(`${one}`)?.some(mayFollow));
+      return !sources.some((one) => byOffset.get(one)?.some(mayFollow));
     };
     const own = node === undefined ? undefined : latestAt.get(node)?.(start);
     return {
@@ -116,15 +116,15 @@ const overwritesIn = ({ offsets }: LogPartition): ((listing: OffsetCall) => bool
   /** A pending commit can overwrite later calls even of its own session. */
   const sourceOf = (commit: OffsetCall): string =>
     commit.operation.end === null ? "" : sessionOf(commit);
-  const earliest = new Map<string, readonly OffsetCall[]>();
-  for (const [offset, commits] of groupedBy(offsets.filter(isCommit), (one) => `${one.offset}`)) {
+  const earliest = new Map<number, readonly OffsetCall[]>();
+  for (const [offset, commits] of groupedBy(offsets.filter(isCommit), (one) => one.offset)) {
     // Whichever session asks, the first commit of another one is among these two.
     const other = commits.find((commit) => sourceOf(commit) !== sourceOf(commits[0]!));
     earliest.set(offset, [commits[0]!, other ?? commits[0]!]);
   }
   return (listing) =>
     [listing.offset, listing.offset - 1]
-      .flatMap((offset) => earliest.get(`${offset}`) ?? [])
+      .flatMap((offset) => earliest.get(offset) ?? [])
       .some(
         (commit) =>
           sourceOf(commit) !== sessionOf(listing) &&

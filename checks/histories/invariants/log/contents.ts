@@ -1,5 +1,5 @@
 /** Reconstructs a log from the offsets that sends and polls report, which must all agree. */
-import { groupedBy } from "../../../base/values.ts";
+import { groupedBy } from "../../../base/collections.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { mapKey, sortedJson } from "../../linearizability/values.ts";

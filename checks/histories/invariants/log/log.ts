@@ -1,5 +1,5 @@
 /** Checks Kafka-style logs: one append-only log of messages for each key. */
-import { firstIndex, runningBest } from "../../../base/values.ts";
+import { firstIndex, runningBest } from "../../../base/collections.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { type Checker, failedWriteOf, hasFinalMarks, valueExcerpt } from "../findings.ts";
 import { checkCommits, type CommittedBy, committedOffsets } from "./commits.ts";

@@ -1,4 +1,5 @@
 /** Splits the history of Kafka-style logs by key: one call may poll or commit several keys. */
+import { getOrCreate } from "../../../base/collections.ts";
 import type { Json } from "../../../results/trace.ts";
 import { byInvocation, type Operation } from "../../linearizability/history.ts";
 import { type CheckerFindings, valueExcerpt } from "../findings.ts";
@@ -40,10 +41,8 @@ const mapOf = <T>(record: Json | undefined): ReadonlyMap<string, T> =>
 
 export const logPartitions = (operations: readonly Operation[]): Iterable<LogPartition> => {
   const partitions = new Map<string, LogPartition>();
-  const partition = (key: string): LogPartition => {
-    if (!partitions.has(key)) partitions.set(key, { key, sends: [], polls: [], offsets: [] });
-    return partitions.get(key)!;
-  };
+  const partition = (key: string): LogPartition =>
+    getOrCreate(partitions, key, () => ({ key, sends: [], polls: [], offsets: [] }));
   for (const operation of byInvocation(operations)) {
     const { key, call, answer } = operation;
     if (call.do === "send") partition(key!).sends.push(operation);

@@ -2,7 +2,7 @@
  * Finds the writes that an operation may have read from. Without them, a counterexample would show
  * a lone read, although its value was written.
  */
-import { groupedBy } from "../../../base/values.ts";
+import { getOrCreate, groupedBy } from "../../../base/collections.ts";
 import type { Json } from "../../../results/trace.ts";
 import type { HistorySpec, Operation } from "../history.ts";
 import { type Footprint, accessKey } from "../multi-register.ts";
@@ -83,15 +83,10 @@ const acquiresIn = (part: readonly Operation[], isOwned: boolean): GroupsOf => {
 
 /** For each read of a transaction on a multi-register, the writers of its value, unless exempt. */
 const transactionsReadBy = (all: readonly Operation[], exempt?: string): GroupsOf => {
-  const writes = all.flatMap((writer) =>
-    (writer.call as Footprint).writes.map((write) => ({ name: accessKey(write), writer })),
-  );
-  const writers = new Map<string, readonly Operation[]>();
-  for (const [name, same] of groupedBy(writes, ({ name }) => name))
-    writers.set(
-      name,
-      same.map(({ writer }) => writer),
-    );
+  const writers = new Map<string, Operation[]>();
+  for (const writer of all)
+    for (const write of (writer.call as Footprint).writes)
+      getOrCreate(writers, accessKey(write), () => []).push(writer);
   return ({ call }) =>
     (call as Footprint).reads
       .filter(([, value]) => value !== exempt)

@@ -1,7 +1,7 @@
 /** Turns a node's state into the labelled marks that the stage draws, in words instead of JSON. */
 import { isRecord } from "../../../base/values.ts";
 import { quote } from "../../../model/schema/print.ts";
-import { isList } from "../../../model/schema/truncate.ts";
+import { isList } from "../../../model/schema/to-json.ts";
 import type { ArrayKinds, Json } from "../../../results/trace.ts";
 
 export type Mark = { readonly label: string } & (
