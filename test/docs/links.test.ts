@@ -37,9 +37,28 @@ const linksOf = (path: string) =>
 
 /** Matches a file path in prose. `NAME` in a path is a placeholder. */
 const PATH = /`((?:checks|docs|impl|models|pages|scripts|templates|test)\/[\w./-]+)`/g;
-const ofContributors = pages.filter((page) => /CONTRIBUTING|ARCHITECTURE|decisions/.test(page));
+const ofContributors = pages.filter((page) =>
+  /CONTRIBUTING|ARCHITECTURE|decisions|internals/.test(page),
+);
+
+/** Matches a source file that prose names by the end of its path. */
+const PATH_END = /`([\w./-]+\.tsx?)`/g;
+const sources = ["checks", "impl", "models", "pages", "scripts", "test"].flatMap((folder) =>
+  readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map(
+    (name) => `/${folder}/${name}`,
+  ),
+);
 
 describe("a file named in the contributor docs", () => {
+  it.for(pages.filter((page) => /ARCHITECTURE|internals/.test(page)))(
+    "exists, even if its folder is left out: %s",
+    (path) => {
+      const named = [...withoutCode(pageAt(path)).matchAll(PATH_END)].map(([, end = ""]) => end);
+      const exists = (end: string) => sources.some((file) => file.endsWith(`/${end}`));
+      expect(named.filter((end) => !end.includes("NAME") && !exists(end))).toEqual([]);
+    },
+  );
+
   it.for(ofContributors)("exists: %s", (path) => {
     const named = [...withoutCode(pageAt(path)).matchAll(PATH)].map(([, file = ""]) => file);
     const missing = named.filter((file) => !file.includes("NAME") && !existsSync(join(root, file)));
