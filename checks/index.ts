@@ -9,7 +9,7 @@ export { conform, type ConformOptions } from "./analyses/conform/conform.ts";
 export type {
   ConformResult,
   Difference,
-  Random,
+  RandomRuns as Random,
   Reaction,
   DeliveredEvent,
 } from "./results/conform-report.ts";

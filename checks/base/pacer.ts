@@ -4,7 +4,7 @@
  * results. Work that cannot yield has a deadline instead.
  */
 import { Interrupted, OutOfMemory } from "./errors.ts";
-import { type Host, host as machine, onTermination } from "./host/host.ts";
+import { type Platform, host as machine, onTermination } from "./host/host.ts";
 
 /** Length of a time slice: seconds between yields to the event loop. */
 const SLICE = 0.03;
@@ -59,7 +59,7 @@ export const unlessExhausted = async <T>(work: () => Promise<T>): Promise<T | nu
 export class Pacer {
   /** How often time or memory has run out in this thread, also for work that no report mentions. */
   static exhaustions = 0;
-  readonly host: Host;
+  readonly host: Platform;
   /** The reason why `isOver` stopped the work; null while it is running. */
   stopped: Cancellation | null = null;
   /** Whether the time slice had ended at the last check; a plain field, cheap for inner loops. */
@@ -70,7 +70,7 @@ export class Pacer {
   #slicePolls = 0;
   #memoryPolls = 0;
 
-  constructor(host: Host, options: PacerOptions) {
+  constructor(host: Platform, options: PacerOptions) {
     this.host = host;
     this.#options = options;
     this.#since = host.now();

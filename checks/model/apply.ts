@@ -22,7 +22,7 @@ import {
   leaveModel,
 } from "./determinism.ts";
 import { isMutation } from "./freeze.ts";
-import { described } from "./schema/print.ts";
+import { describeValue } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
 export type RuleResult = Outcome<object> | null;
@@ -114,7 +114,7 @@ export const checkedOutcome = (result: unknown, place: DefectLocation): RuleResu
   if (result === null) return null;
   if (isPromise(result)) throw new InvalidModel("it is asynchronous", place);
   if (isOutcome(result)) return result;
-  throw new InvalidModel(`expected null or become(...), actual ${described(result)}`, place);
+  throw new InvalidModel(`expected null or become(...), actual ${describeValue(result)}`, place);
 };
 
 const isOutcome = (result: unknown): result is Outcome<object> =>

@@ -15,7 +15,7 @@ import type {
 import { type DefectLocation, UsageError } from "../base/errors.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
-import type { Interrupted, TraceTiming } from "../results/trace.ts";
+import type { InterruptedRule, TraceTiming } from "../results/trace.ts";
 import { type AnyRule, type Handler, insideSchema } from "./apply.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";
@@ -127,7 +127,7 @@ export interface Node {
   readonly roundEnd: Handler | null;
   readonly faults: FaultBudgets<typeof NODE_FAULTS>;
   /** The faults that can fall between the file calls of its rules. */
-  readonly interruptedBy: readonly Interrupted["fault"][];
+  readonly interruptedBy: readonly InterruptedRule["fault"][];
   /** The fields of the state that survive a crash. */
   readonly durable: readonly string[];
   /** Whether the node is down in the initial state. */

@@ -6,7 +6,7 @@ import type { Observed, Standing } from "../../models/language/protocol.ts";
 import { type DefectLocation, InvalidModel, notDeterministic } from "../base/errors.ts";
 import { callModel } from "./apply.ts";
 import { deepFreeze } from "./freeze.ts";
-import { described, print } from "./schema/print.ts";
+import { describeValue, print } from "./schema/print.ts";
 
 /**
  * Calls a function that projects a state for a property, and returns its canonicalized result.
@@ -48,10 +48,13 @@ const read = (part: unknown, place: DefectLocation, at: () => string): Seen => {
   }
   if (part instanceof Map) return readMap(part, place, at);
   if (typeof part === "object" && isPlain(part)) return readRecord(part, place, at);
-  throw new InvalidModel(`it returns ${described(part)}, which is not plain data: ${EXPECTED}`, {
-    ...place,
-    ...(at() !== "" && { field: at().replace(/^\./, "") }),
-  });
+  throw new InvalidModel(
+    `it returns ${describeValue(part)}, which is not plain data: ${EXPECTED}`,
+    {
+      ...place,
+      ...(at() !== "" && { field: at().replace(/^\./, "") }),
+    },
+  );
 };
 
 const readMap = (
@@ -116,7 +119,7 @@ export const evaluatePredicate = (
   if (result !== callModel(() => holds(...seen), place) && typeof result === "boolean")
     throw notDeterministic(place, "calls");
   if (typeof result === "boolean") return result;
-  throw new InvalidModel(`expected true or false, actual ${described(result)}`, place);
+  throw new InvalidModel(`expected true or false, actual ${describeValue(result)}`, place);
 };
 
 /** Like `evaluatePredicate`, but faster: it neither freezes the input nor repeats the call. */

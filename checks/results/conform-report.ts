@@ -149,8 +149,8 @@ const randomFields = {
    */
   steps: count,
 };
-export interface Random extends Decoded<typeof randomFields> {}
-const RandomSchema = struct<Random>(randomFields);
+export interface RandomRuns extends Decoded<typeof randomFields> {}
+const RandomSchema = struct<RandomRuns>(randomFields);
 
 const asyncCoverageFields = {
   /** The longest timer, in ms, that counted as part of handling an event. */

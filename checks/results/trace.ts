@@ -100,8 +100,8 @@ const interruptedFields = {
   next: Text,
 };
 /** A crash between the file calls of one rule. A call is told as `rename temp config`. */
-export interface Interrupted extends Decoded<typeof interruptedFields> {}
-const InterruptedSchema = struct<Interrupted>(interruptedFields);
+export interface InterruptedRule extends Decoded<typeof interruptedFields> {}
+const InterruptedSchema = struct<InterruptedRule>(interruptedFields);
 
 export const stepFields = {
   action: S.Literal(...ACTION_KINDS),

@@ -10,7 +10,7 @@ import {
 } from "../../model/byzantine/traitors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { parametersOf, rangesOf, withDefaults } from "../../model/instance/parameters.ts";
-import { described, print, quote } from "../../model/schema/print.ts";
+import { describeValue, print, quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { named, unknownPart } from "../../model/validation/named.ts";
@@ -289,7 +289,7 @@ const metricsOf = (
     const place = { rule: `figure ${quote(name)} for ${print(given)}` };
     const value = callModel(() => metric(given), place);
     if (typeof value === "number" && Number.isFinite(value)) return value;
-    throw new InvalidModel(`expected a finite number, actual ${described(value)}`, place);
+    throw new InvalidModel(`expected a finite number, actual ${describeValue(value)}`, place);
   };
   const values = Object.entries(figures).map(([name, metric]) => [name, valueOf(name, metric)]);
   return { figures: Object.fromEntries(values) as Readonly<Record<string, number>> };

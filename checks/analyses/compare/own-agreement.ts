@@ -7,8 +7,8 @@ import {
   anything,
   callable,
   each,
-  oneOf,
-  optional,
+  exactly,
+  maybe,
   record,
   table,
   text,
@@ -21,11 +21,11 @@ type Given = Pick<Agreement, "decided"> & Partial<Omit<Agreement, "model">>;
 
 const validateGiven = record<Given>({
   decided: each(callable),
-  because: optional(text),
-  scenario: optional(anything),
-  shared: optional(oneOf(true)),
-  again: optional(table),
-  lies: optional(table),
+  because: maybe(text),
+  scenario: maybe(anything),
+  shared: maybe(exactly(true)),
+  again: maybe(table),
+  lies: maybe(table),
 });
 
 /** @throws UsageError */

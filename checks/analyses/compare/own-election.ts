@@ -4,7 +4,7 @@ import { UsageError } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
-import { callable, each, optional, record, text } from "../../model/validation/validators.ts";
+import { callable, each, maybe, record, text } from "../../model/validation/validators.ts";
 import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
 import { findWitness, type RunCheck } from "./run-check.ts";
 import { checkSplitBrain, type PartitionedElection, SIDES } from "./split-brain.ts";
@@ -13,8 +13,8 @@ type Given = Pick<Election, "leads"> & Partial<Pick<Election, "because" | "among
 
 const validateGiven = record<Given>({
   leads: each(callable),
-  because: optional(text),
-  among: optional(callable),
+  because: maybe(text),
+  among: maybe(callable),
 });
 
 /** @throws UsageError */

@@ -1,7 +1,7 @@
 /** What `compare` and `split-brain` both need of a user's model. */
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { described } from "../../model/schema/print.ts";
+import { describeValue } from "../../model/schema/print.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import { nameCheckerIn } from "../../model/validation/validators.ts";
 
@@ -69,7 +69,9 @@ export const strictly = <Readers extends Readonly<Record<string, Reader | undefi
       const strict: Reader = (node, context) => {
         const value = read!(node, context);
         if (isValid(value)) return value;
-        throw new TypeError(`${place}.${role}: expected ${expected}, actual ${described(value)}`);
+        throw new TypeError(
+          `${place}.${role}: expected ${expected}, actual ${describeValue(value)}`,
+        );
       };
       return [role, strict];
     }),

@@ -9,13 +9,13 @@ import { insideSchema } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import { described } from "../../model/schema/print.ts";
+import { describeValue } from "../../model/schema/print.ts";
 import {
   anything,
-  count,
+  natural,
   each,
-  oneOf,
-  optional,
+  exactly,
+  maybe,
   record,
   text,
   type Validator,
@@ -28,18 +28,20 @@ import { durableOf, restartsIn } from "./disks.ts";
 const player: Validator = (value, of, part) => {
   if (typeof value === "function" || value === "model") return;
   const expected = 'expected a function or "model"';
-  throw new UsageError(`${of}: ${part}: ${expected}, actual ${described(value)}`);
+  throw new UsageError(`${of}: ${part}: ${expected}, actual ${describeValue(value)}`);
 };
 const seconds: Validator = (value, of, part) => {
   if (typeof value === "number" && value > 0) return;
-  throw new UsageError(`${of}: ${part}: expected a time in seconds, actual ${described(value)}`);
+  throw new UsageError(
+    `${of}: ${part}: expected a time in seconds, actual ${describeValue(value)}`,
+  );
 };
 const adapterForm = record<Adapter>({ roles: each(player, "role") });
 const asyncAdapterForm = record<AsyncAdapter>({
   roles: each(player, "role"),
-  shortSleep: optional(count),
-  overlap: optional(oneOf(true, false)),
-  stepTimeout: optional(seconds),
+  shortSleep: maybe(natural),
+  overlap: maybe(exactly(true, false)),
+  stepTimeout: maybe(seconds),
   kind: anything,
   file: text,
 });
@@ -125,7 +127,7 @@ const assertHasMethods = (
   if (!isRecord(started))
     throw new UsageError(
       `the implementation of role ${role} must return a node with take() and state(), ` +
-        `but returns ${described(started)}`,
+        `but returns ${describeValue(started)}`,
     );
   for (const method of ["take", "state"])
     if (typeof started[method] !== "function") throw lacks(method);
@@ -142,10 +144,10 @@ const assertHasMethods = (
  * single state, and the test cannot choose which.
  */
 const assertDeterministicRestart = (instance: Instance, node: Node): void => {
-  const count = restartsIn(instance, node).length;
-  if (count > 1)
+  const natural = restartsIn(instance, node).length;
+  if (natural > 1)
     throw new UsageError(
-      `role ${node.role} can restart in ${count} states, but an implementation only in one: ` +
+      `role ${node.role} can restart in ${natural} states, but an implementation only in one: ` +
         `make the fields that differ durable, or leave the role to the model`,
     );
 };

@@ -9,7 +9,7 @@ import { callUser, throwLocation } from "../../base/host/host.ts";
 import { isPromise } from "../../base/values.ts";
 import { firstDifference } from "../../model/determinism.ts";
 import type { Node } from "../../model/instance.ts";
-import { described, print } from "../../model/schema/print.ts";
+import { describeValue, print } from "../../model/schema/print.ts";
 
 /**
  * Thrown when the implementation throws, or returns a value outside the model's schemas. Reported
@@ -80,13 +80,16 @@ export const canonicalState = (node: Node, state: unknown, what: "state" | "dura
 export const sendsIn = (result: unknown): readonly Send[] => {
   if (!Array.isArray(result))
     throw new InvalidResult(
-      `expected a list of sent messages, actual ${described(result)}`,
+      `expected a list of sent messages, actual ${describeValue(result)}`,
       "sends",
     );
   const invalid = result.findIndex((send: unknown) => !isSend(send));
   if (invalid < 0) return result;
   const expected = "expected { to: [...], tag, payload }";
-  throw new InvalidResult(`${expected}, actual ${described(result[invalid])}`, `sends[${invalid}]`);
+  throw new InvalidResult(
+    `${expected}, actual ${describeValue(result[invalid])}`,
+    `sends[${invalid}]`,
+  );
 };
 
 const isSend = (send: unknown): send is Send =>

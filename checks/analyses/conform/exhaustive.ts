@@ -5,7 +5,7 @@
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { Search, type Watching } from "../../engine/search/search.ts";
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -29,7 +29,7 @@ export const exhaustive = async (
   instance: Instance,
   implementation: Implementation,
   options: Pick<CheckOptions, "maxStates" | "maxMemory" | "timeout">,
-  host: Host,
+  host: Platform,
   watching: Watching,
 ): Promise<ConformOutcome> => {
   const { maxStates, maxMemory, timeout = Infinity } = options;
@@ -148,7 +148,7 @@ class Comparison {
     return reportDifference(this.#search.tables, this.#comparer, found, trace);
   }
 
-  progress(host: Host): Progress {
+  progress(host: Platform): Progress {
     const { states, generated, found, seconds } = this.#search;
     return {
       states,

@@ -4,7 +4,7 @@
  */
 import * as fc from "fast-check";
 import { Pacer } from "../../base/pacer.ts";
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Implementation, Simulated } from "./implementation.ts";
 import { hasDiverged, type RandomRun, type RandomRunResult } from "./random-run.ts";
@@ -30,7 +30,7 @@ export const random = (
   instance: Instance,
   implementation: Implementation,
   options: RandomOptions,
-  host: Host,
+  host: Platform,
   signal: AbortSignal | undefined,
 ): Promise<ConformOutcome> => {
   const run = <T>(randomRun: RandomRun<T>): Promise<ConformOutcome> =>
@@ -57,7 +57,7 @@ class Runs<T> {
     randomRun: RandomRun<T>,
     simulation: Simulated | null,
     options: RandomOptions,
-    host: Host,
+    host: Platform,
     signal?: AbortSignal,
   ) {
     this.#randomRun = randomRun;

@@ -14,7 +14,7 @@ import { traitorsInState, type Tables } from "../../engine/states/tables.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { symmetryClasses, countPermutations } from "../../model/instance/permutations.ts";
 import { type ObserveFunction, textOf } from "../../model/observed.ts";
-import { described, print } from "../../model/schema/print.ts";
+import { describeValue, print } from "../../model/schema/print.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Case } from "../../results/scenes-report.ts";
 import { observed, type SceneTable } from "./scene-table.ts";
@@ -196,7 +196,7 @@ const recordOf = (counts: Observed): ObservedBallot["counts"] => {
   if (counts instanceof Map) return Object.fromEntries(counts) as ObservedBallot["counts"];
   if (isRecord(counts)) return counts;
   throw new InvalidModel(
-    `it returns ${described(counts)}: expected a record, or a map, from nodes to their votes`,
+    `it returns ${describeValue(counts)}: expected a record, or a map, from nodes to their votes`,
     { rule: "scenes.vote.counts" },
   );
 };

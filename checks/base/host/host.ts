@@ -3,7 +3,7 @@
  * page, which can then run `check`.
  */
 export { captureCallee, locateRules } from "./locate.ts";
-export { collectGarbage, digestOf, host, type Host } from "./machine.ts";
+export { collectGarbage, digestOf, host, type Platform } from "./machine.ts";
 export { fileOf, locateProperty } from "./locate-model.ts";
 export { throwLocation } from "./stack.ts";
 export { borrowThread, type Thread } from "./threads.ts";

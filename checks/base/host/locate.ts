@@ -5,7 +5,7 @@ import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { internalProperty, withInspector } from "./inspector.ts";
 import { shownPath } from "./paths.ts";
-import { type CallSite, pathOf, sitesBelow } from "./stack.ts";
+import { type CallSite, scriptPath, sitesBelow } from "./stack.ts";
 
 /**
  * The source location of each rule, such as `models/commit/two-phase-commit.ts:88`; null if
@@ -55,7 +55,7 @@ export const locateFrame = (frame: CallSite): string | null => {
 
 /** Like `locateFrame`, but a script without a source map is its own source. */
 export const locateSite = (site: CallSite): string =>
-  locateFrame(site) ?? `${shownPath(pathOf(site.getFileName() ?? ""))}:${site.getLineNumber()}`;
+  locateFrame(site) ?? `${shownPath(scriptPath(site.getFileName() ?? ""))}:${site.getLineNumber()}`;
 
 interface Script {
   /** The script's file URL, against which its source map is resolved. */

@@ -5,7 +5,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-export interface Host {
+export interface Platform {
   /** Monotonic time in seconds. */
   readonly now: () => number;
   /** Resident memory of the process, in bytes. */
@@ -80,7 +80,7 @@ export const collectGarbage = (): void => {
   (runInNewContext("gc") as () => void)();
 };
 
-export const host: Host = {
+export const host: Platform = {
   now: () => performance.now() / 1000,
   memory: () => process.memoryUsage.rss(),
   freeMemory,

@@ -20,7 +20,7 @@ export const framesIn = ({ name, message, stack }: Error): readonly Frame[] => {
   // Skip the error message: a multi-line message could contain text that looks like a stack frame.
   const heading = [`${name}: ${message}`, message].find((text) => stack.startsWith(text)) ?? "";
   return [...stack.slice(heading.length).matchAll(FRAME)].map(([, found = "", line]) => ({
-    file: pathOf(found.replace(/^.*?(?=file:)/, "").replace(/^async /, "")),
+    file: scriptPath(found.replace(/^.*?(?=file:)/, "").replace(/^async /, "")),
     line: Number(line),
   }));
 };
@@ -54,7 +54,7 @@ export const sitesBelow = (callee: Function, count: number): readonly CallSite[]
 };
 
 /** The path of a script that V8 names by its path or its URL. */
-export const pathOf = (name: string): string =>
+export const scriptPath = (name: string): string =>
   name.startsWith("file:") ? fileURLToPath(name.replace(/\?.*$/, "")) : name;
 
 const FRAME = /^ *at (?:.*\()?([^()\n]+?):(\d+):\d+\)?$/gm;

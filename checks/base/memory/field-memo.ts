@@ -99,7 +99,7 @@ class Side {
 
   /** Wraps the record in a Proxy that tracks which fields are read. */
   watched(id: number): object {
-    return watchReads(
+    return watchFields(
       this.#record(id),
       (name) => this.fields.add(name),
       () => this.readAll(id),
@@ -118,7 +118,7 @@ class Side {
  * Wraps a record in a Proxy that reports what is read of it.
  * @param onWhole called if the reader looks at which fields there are.
  */
-export const watchReads = (
+export const watchFields = (
   record: object,
   onField: (name: string) => void,
   onWhole: () => void,

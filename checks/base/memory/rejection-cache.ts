@@ -4,7 +4,7 @@
  * those fields.
  */
 import { getOrCreate } from "../collections.ts";
-import { watchReads } from "./field-memo.ts";
+import { watchFields } from "./field-memo.ts";
 
 type RecordOf = (id: number) => object;
 
@@ -64,7 +64,7 @@ export class RejectionCache {
     const read = new Set<Field>();
     let isWhole = false;
     const watched = (side: 0 | 1, id: number): object =>
-      watchReads(
+      watchFields(
         this.#records[side](id),
         (name) => read.add(this.#fieldOf(side, name)),
         () => (isWhole = true),

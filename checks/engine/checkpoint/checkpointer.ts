@@ -3,7 +3,7 @@
  * checkpoint holds only what is new: entries of intern tables and memos, and states.
  */
 import { OutOfMemory } from "../../base/errors.ts";
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import { counted } from "../../base/text.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
@@ -28,7 +28,7 @@ interface Setting {
   readonly checkpoints: Checkpoints;
   readonly properties: readonly CheckedProperty[];
   readonly limits: SearchLimits;
-  readonly host: Host;
+  readonly host: Platform;
 }
 
 /** The last block of each checkpoint, as JSON. */

@@ -5,7 +5,7 @@
 import type { Observed } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance, Node } from "../../model/instance.ts";
@@ -84,7 +84,7 @@ export const compose = async (
   instance: Instance,
   properties: readonly CheckedProperty[],
   limits: Omit<SearchLimits, "maxDepth">,
-  host: Host,
+  host: Platform,
   watching: Watching = {},
 ): Promise<Composition> => {
   rejectUnsupported(properties);
@@ -182,7 +182,7 @@ class LimitedRun {
   constructor(
     outcomes: Outcomes,
     { maxStates, maxMemory, timeout }: Omit<SearchLimits, "maxDepth">,
-    host: Host,
+    host: Platform,
     { signal, onProgress }: Watching,
   ) {
     this.#outcomes = outcomes;

@@ -14,7 +14,7 @@ import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { CellTable } from "./cells.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
-import { SAMPLE_SIZE, Sample } from "./sample.ts";
+import { SAMPLE_SIZE, EvenSample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
@@ -69,7 +69,7 @@ export class JointMemo implements Journalled {
   readonly timedRuns: SampledRun[] = [];
   #effects: (JointEffect | null)[] = [null];
   #made = 0;
-  readonly #sample = new Sample<SampledRun>(SAMPLE_SIZE);
+  readonly #sample = new EvenSample<SampledRun>(SAMPLE_SIZE);
 
   constructor(sources: Sources) {
     const { instance, steps } = sources;

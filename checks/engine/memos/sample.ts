@@ -5,7 +5,7 @@ export const SAMPLE_SIZE: number = 1 << 10;
  * An evenly spaced sample of a long sequence, in its order. When it is full, every other item is
  * dropped and the stride doubles.
  */
-export class Sample<T> {
+export class EvenSample<T> {
   readonly #capacity: number;
   #kept: T[] = [];
   #seen = 0;

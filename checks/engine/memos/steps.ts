@@ -33,7 +33,7 @@ import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { CoverageCounts } from "./coverage.ts";
-import { Repeats, SAMPLE_SIZE, Sample } from "./sample.ts";
+import { Repeats, SAMPLE_SIZE, EvenSample } from "./sample.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
 /** The capacity of each node's cache of decoded local states. */
@@ -60,7 +60,7 @@ export class StepMemo implements Journalled {
   readonly #rules: number[] = [];
   /** The policy for rerunning calls to detect nondeterminism, shared by all memos. */
   readonly repeats = new Repeats();
-  readonly #sample = new Sample<SampledCall>(SAMPLE_SIZE);
+  readonly #sample = new EvenSample<SampledCall>(SAMPLE_SIZE);
   readonly coverage: CoverageCounts;
   /** Memos of the forged messages that rules reject, by node and message type. */
   readonly #declined: readonly RejectionCache[][];

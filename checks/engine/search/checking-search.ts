@@ -1,5 +1,5 @@
 /** A breadth-first search that checks properties on every state it finds. */
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import type { Observer } from "../memos/observer.ts";
 import { tablesOf } from "../states/tables.ts";
 import { PropertyMonitor } from "../evaluation/property-monitor.ts";
@@ -19,7 +19,7 @@ export class CheckingSearch extends Search {
     instance: Instance,
     properties: readonly CheckedProperty[],
     limits: SearchLimits,
-    host: Host,
+    host: Platform,
     others: readonly Observer[] = [],
     tables = tablesOf(instance, readsHistory(instance, properties)),
   ) {

@@ -1,5 +1,5 @@
 /** Resolves the limits of a search from the user's options, with a default for memory. */
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import type { Limits } from "../../base/pacer.ts";
 import type { LimitOptions } from "../../results/report.ts";
 
@@ -13,7 +13,7 @@ const SHARE_OF_FREE = 3 / 4;
 
 export const limitsOf = (
   requested: LimitOptions,
-  { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,
+  { memory, freeMemory }: Pick<Platform, "memory" | "freeMemory">,
 ): SearchLimits => ({
   maxStates: requested.maxStates ?? Infinity,
   maxDepth: requested.maxDepth ?? Infinity,
@@ -27,7 +27,7 @@ export const limitsOf = (
 /** Returns the memory limit in MiB for each of several concurrent searches. */
 export const partOfMemory = (
   searches: number,
-  { memory, freeMemory }: Pick<Host, "memory" | "freeMemory">,
+  { memory, freeMemory }: Pick<Platform, "memory" | "freeMemory">,
 ): number => Math.round((memory() + (SHARE_OF_FREE * freeMemory()) / searches) / 2 ** 20);
 
 /** The memory limit in MiB, if it stopped the search; else null. */

@@ -4,7 +4,7 @@
  */
 import { lowerBound } from "../../base/collections.ts";
 import { Interrupted, InvalidModel, OutOfMemory } from "../../base/errors.ts";
-import type { Host } from "../../base/host/host.ts";
+import type { Platform } from "../../base/host/host.ts";
 import { MEMORY_INTERVAL, Pacer, unlessExhausted } from "../../base/pacer.ts";
 import type { CheckOptions, CheckReport, Progress } from "../../results/report.ts";
 import { StateConstraint } from "../evaluation/bounds.ts";
@@ -65,7 +65,12 @@ export class Search {
   #overBy: CheckReport["stopped"] = null;
 
   /** @param observers may end the search, but never affect what is explored. */
-  constructor(tables: Tables, observers: readonly Observer[], limits: SearchLimits, host: Host) {
+  constructor(
+    tables: Tables,
+    observers: readonly Observer[],
+    limits: SearchLimits,
+    host: Platform,
+  ) {
     this.tables = tables;
     this.#observers = [tables.steps.coverage, ...observers];
     this.#limits = limits;

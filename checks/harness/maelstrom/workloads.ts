@@ -1,7 +1,7 @@
 /** Maelstrom's workloads: our generators, with their calls translated to and from its messages. */
 import { listed, truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
-import type { Refusal } from "../../histories/linearizability/history.ts";
+import type { CasRefusal } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
 import { Failed, type RecordedCall, type Request } from "../run/recorder.ts";
 import type { Workload } from "../run/workload.ts";
@@ -228,7 +228,7 @@ export const MAELSTROM_WORKLOADS: Readonly<
           observations: {
             "key-does-not-exist": "absent",
             "precondition-failed": "mismatch",
-          } satisfies Record<string, Refusal>,
+          } satisfies Record<string, CasRefusal>,
         },
       },
     ),

@@ -18,7 +18,7 @@ export interface Operation {
   readonly call: Call;
   /**
    * The response: a value for `read`, `get` and `dequeue` (null if the queue was empty), success as
-   * a boolean or a `Refusal` for `compare-and-set`, the new value for `increment`, the steps with
+   * a boolean or a `CasRefusal` for `compare-and-set`, the new value for `increment`, the steps with
    * the values read for `txn`, otherwise null. Undefined if the operation is pending: it may take
    * effect at any time after its invocation, or never.
    */
@@ -44,7 +44,7 @@ export interface Call {
 }
 
 /** Why a compare-and-set did not write: there was no value, or another one. `false` is either. */
-export type Refusal = "absent" | "mismatch";
+export type CasRefusal = "absent" | "mismatch";
 
 /** Sorts operations by invocation time. */
 export const byInvocation = (some: Iterable<Operation>): readonly Operation[] => {

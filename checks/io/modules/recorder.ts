@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { fileURLToPath } from "node:url";
-import { isOurs, pathOf, sitesBelow } from "../../base/host/stack.ts";
+import { isOurs, scriptPath, sitesBelow } from "../../base/host/stack.ts";
 import { heartbeat } from "../../base/host/watchdog/calls.ts";
 import { isNoted, keepEnvironment, keyPath, type ReadKind, noteRead, RECORDING } from "./reads.ts";
 
@@ -37,7 +37,7 @@ const noting = (callee: Function, note: (callers: readonly string[]) => void): v
   try {
     // Built-in functions, such as `Object.keys`, have no file.
     const names = (sitesBelow(callee, 50) ?? []).map((site) => site.getFileName() ?? "");
-    note(names.filter((name) => name !== "").map(pathOf));
+    note(names.filter((name) => name !== "").map(scriptPath));
   } finally {
     isNoting = false;
   }

@@ -5,7 +5,7 @@
 import { writeSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
 import { throwLocation } from "../../base/host/stack.ts";
-import { described } from "../../model/schema/print.ts";
+import { describeValue } from "../../model/schema/print.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
 import { errorLine, printError } from "./print-error.ts";
 
@@ -58,7 +58,7 @@ const uncaught = (
   reason: unknown,
   suffix: string = "",
 ): { readonly text: string; readonly status: number } => {
-  const error = reason instanceof Error ? reason : new Error(described(reason));
+  const error = reason instanceof Error ? reason : new Error(describeValue(reason));
   const place = throwLocation(error);
   if (place !== null || !(reason instanceof Error)) {
     const line = `${place ?? "a module"}: ${error.name}: ${error.message}${suffix}`;

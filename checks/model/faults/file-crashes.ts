@@ -11,14 +11,14 @@ import {
   type WithDisk,
 } from "../../../models/language/protocol.ts";
 import type { DefectLocation } from "../../base/errors.ts";
-import type { Interrupted } from "../../results/trace.ts";
+import type { InterruptedRule } from "../../results/trace.ts";
 import { applyRule, type Handler, insideSchema } from "../apply.ts";
 import type { Instance, Node } from "../instance.ts";
 
 type State = WithDisk<unknown, unknown> & Readonly<Record<string, unknown>>;
 
 /** One way in which a rule may end in a crash. */
-export interface FileCrash extends Interrupted {
+export interface FileCrash extends InterruptedRule {
   /** The state of the crashed node, valid but not canonical. */
   readonly state: object;
 }

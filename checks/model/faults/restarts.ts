@@ -1,7 +1,7 @@
 /** Crash recovery: which fields survive a crash or power loss, and the state a node restarts in. */
 import type { Context, Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import type { Interrupted } from "../../results/trace.ts";
+import type { InterruptedRule } from "../../results/trace.ts";
 import { type AnyRule, insideSchema, outcomesOf } from "../apply.ts";
 import { canonicalCopy, deepFreeze } from "../freeze.ts";
 import type { Input } from "../instance/inputs.ts";
@@ -119,5 +119,5 @@ export const hasFiles = ({ timers = {}, unsynced = {} }: Declared): boolean =>
 /** The faults that can fall between the file calls of a node; none if it has no files. */
 export const interruptingFaults = (
   role: Declared,
-  isPossible: (fault: Interrupted["fault"]) => boolean,
-): readonly Interrupted["fault"][] => (hasFiles(role) ? CRASHES.filter(isPossible) : []);
+  isPossible: (fault: InterruptedRule["fault"]) => boolean,
+): readonly InterruptedRule["fault"][] => (hasFiles(role) ? CRASHES.filter(isPossible) : []);

@@ -1,6 +1,6 @@
 /** A model's `obsolete` predicates, which declare that a message can never have an effect again. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
-import { described } from "../schema/print.ts";
+import { describeValue } from "../schema/print.ts";
 import { warn } from "../warnings.ts";
 
 export type Obsolete = Extract<NonNullable<Model["obsolete"]>[string], (...of: never[]) => boolean>;
@@ -22,7 +22,7 @@ export const obsoleteOf = (
   return (state, message, context) => {
     const result: unknown = predicate(state, message, context);
     if (typeof result !== "boolean") {
-      const text = `returns ${described(result)}, which counts as ${Boolean(result)}`;
+      const text = `returns ${describeValue(result)}, which counts as ${Boolean(result)}`;
       const name = `obsolete.${role}${isForAll ? "" : `.${tag}`}`;
       warn(context.parameters, predicate, `${name} ${text}; return true or false`);
     }

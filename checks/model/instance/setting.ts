@@ -8,7 +8,7 @@ import { unknownName } from "../../base/names.ts";
 import { callModel } from "../apply.ts";
 import { twoWayCut, sideOf, type Cut } from "../faults/partitions.ts";
 import { deepFreeze } from "../freeze.ts";
-import { described, print } from "../schema/print.ts";
+import { describeValue, print } from "../schema/print.ts";
 import { expectNodes } from "../validation/validators.ts";
 import { guardedContext, guardedNodes, warn } from "../warnings.ts";
 
@@ -67,7 +67,7 @@ const quorumOf =
     const some = nodesIn(members).filter((node) => voters.has(node));
     const result: unknown = decides(new Set(some), electorate, parameters);
     if (typeof result === "boolean") return result;
-    throw new WrongCall(`quorum: expected true or false, actual ${described(result)}`);
+    throw new WrongCall(`quorum: expected true or false, actual ${describeValue(result)}`);
   };
 
 const nodesIn = (nodes: unknown): readonly NodeId[] => {

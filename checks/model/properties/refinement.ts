@@ -9,7 +9,7 @@ import { isRecord } from "../../base/values.ts";
 import type { RefinementReport } from "../../results/report.ts";
 import { callModel } from "../apply.ts";
 import { rangesOf } from "../instance/parameters.ts";
-import { described } from "../schema/print.ts";
+import { describeValue } from "../schema/print.ts";
 import { toJsonRecord } from "../schema/to-json.ts";
 import { validateParts } from "../validation/parts.ts";
 import { abstractStateKey, Specification, type AbstractState } from "./specification.ts";
@@ -38,7 +38,7 @@ export class RefinementChecker {
     const { parameters = () => ({}) } = property;
     const given = callModel(() => parameters(own as never), this.#place);
     if (!isRecord(given))
-      throw new InvalidModel(`expected parameters, actual ${described(given)}`, this.#place);
+      throw new InvalidModel(`expected parameters, actual ${describeValue(given)}`, this.#place);
     this.specification = this.#inSpecification(() => {
       validateParts(model);
       const shared = rangesOf(model).filter(({ name }) => Object.hasOwn(own, name));
@@ -89,13 +89,13 @@ export class RefinementChecker {
     };
     const roles = Object.keys(setting.nodes);
     if (!isRecord(given))
-      return refuse(`expected { ${roles.join(", ")} }, actual ${described(given)}`);
+      return refuse(`expected { ${roles.join(", ")} }, actual ${describeValue(given)}`);
     for (const role of Object.keys(given))
       if (!roles.includes(role)) refuse(unknownName("role", role, roles));
     const states = Object.entries(setting.nodes).flatMap(([role, { length }]) => {
       const list = given[role];
       if (Array.isArray(list) && list.length === length) return Array.from<unknown>(list);
-      const actual = Array.isArray(list) ? `one of ${list.length}` : described(list);
+      const actual = Array.isArray(list) ? `one of ${list.length}` : describeValue(list);
       return refuse(
         `${role}: expected a list of ${length}, a state for each node; actual ${actual}`,
       );

@@ -18,7 +18,7 @@ export const print = (value: unknown): string => {
 /**
  * Describes a value of the wrong type for an error message. Class instances are named, not printed.
  */
-export const described = (value: unknown): string => {
+export const describeValue = (value: unknown): string => {
   if (isPromise(value)) return "a promise";
   if (typeof value === "string") return quote(value);
   if (typeof value === "function" && value.name !== "") return `the function ${value.name}`;

@@ -31,14 +31,14 @@ import {
   all,
   anything,
   callable,
-  count,
+  natural,
   each,
   type FieldValidators,
   listOf,
   nameCheckerIn,
   names,
-  oneOf,
-  optional,
+  exactly,
+  maybe,
   orUndefined,
   partial,
   record,
@@ -106,18 +106,18 @@ type Named<Verdict> = Extract<Expected, { readonly verdict: Verdict }>;
 const tags = each(all(notASchema, each(schema)));
 const role = record<Role>({
   state: schema,
-  durable: optional(anything),
-  unsynced: optional(each(text)),
-  receives: optional(tags),
-  timers: optional(tags),
-  requests: optional(tags),
-  ordered: optional(text),
+  durable: maybe(anything),
+  unsynced: maybe(each(text)),
+  receives: maybe(tags),
+  timers: maybe(tags),
+  requests: maybe(tags),
+  ordered: maybe(text),
 });
 const vocabulary = record<Vocabulary>({
   parameters: schema,
   roles: each(role, "role"),
-  history: optional(schema),
-  synchronous: optional(oneOf(true)),
+  history: maybe(schema),
+  synchronous: maybe(exactly(true)),
 });
 
 const observation = each(callable);
@@ -125,9 +125,9 @@ const within: Validator = record<Within>(
   { observation, holds: callable },
   "within(observation, predicate)",
 );
-const predicate = { observation, holds: callable, forEach: optional(names) };
+const predicate = { observation, holds: callable, forEach: maybe(names) };
 const condition = record<StateProperty | StepProperty>(
-  { kind: oneOf(...Object.keys(KINDS)), ...predicate },
+  { kind: exactly(...Object.keys(KINDS)), ...predicate },
   "always(observation, predicate) or another kind",
 );
 const notForEach: Validator = (_, of) => {
@@ -139,12 +139,12 @@ const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
     alwaysStep: condition,
     refines: record<Refinement>(
       {
-        kind: oneOf("refines"),
+        kind: exactly("refines"),
         specification: table,
         observation,
-        forEach: optional(notForEach),
+        forEach: maybe(notForEach),
         mapping: callable,
-        parameters: optional(callable),
+        parameters: maybe(callable),
         holds: callable,
       },
       "refines(specification, observation, mapping)",
@@ -153,14 +153,14 @@ const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
     atQuiescence: condition,
     noDeadlock: condition,
     alwaysPossible: record<Response>(
-      { kind: oneOf("alwaysPossible"), due: optional(callable), ...predicate },
+      { kind: exactly("alwaysPossible"), due: maybe(callable), ...predicate },
       "alwaysPossible(observation, predicate)",
     ),
     eventually: condition,
     infinitelyOften: condition,
     eventuallyAlways: condition,
     leadsTo: record<Response>(
-      { kind: oneOf("leadsTo"), due: callable, ...predicate },
+      { kind: exactly("leadsTo"), due: callable, ...predicate },
       "leadsTo(observation, due, predicate)",
     ),
   } satisfies Record<PropertyKind, Validator>),
@@ -174,9 +174,9 @@ const property: Validator = (value, of, part) => {
 const JOINT: FieldValidators<Joint> = {
   role: text,
   with: text,
-  partners: optional(anything),
-  fields: optional(table),
-  when: optional(callable),
+  partners: maybe(anything),
+  fields: maybe(table),
+  when: maybe(callable),
   rule: callable,
 };
 /** Validates a table that has, per role, one function or one function per event type. */
@@ -189,8 +189,8 @@ const history = record<History>({ initial: table, record: functions });
 const scenes = record<Scenes>({
   order: observation,
   views: observation,
-  viewsAreSummaries: optional(oneOf(true)),
-  vote: optional(record<Required<Scenes>["vote"]>({ counts: observation, decides: observation })),
+  viewsAreSummaries: maybe(exactly(true)),
+  vote: maybe(record<Required<Scenes>["vote"]>({ counts: observation, decides: observation })),
 });
 const RECURSION: FieldValidators<Recursion> = {
   commander: text,
@@ -209,30 +209,30 @@ const flaw = record<SignatureFlaw>(
 
 const bug = record<Bug>({
   breaks: text,
-  in: optional(text),
-  length: optional(count),
-  nightly: optional(oneOf(true)),
-  rules: optional(each(orUndefined(each(orUndefined(callable))))),
-  parameters: optional(table),
-  joint: optional(each(partial<Joint>(JOINT))),
-  durable: optional(each(orUndefined(names))),
-  quorum: optional(callable),
-  signatures: optional(listOf(flaw, "[passesFor(Vote, Commit)]")),
-  obsolete: optional(functions),
-  recursion: optional(partial<Recursion>(RECURSION)),
+  in: maybe(text),
+  length: maybe(natural),
+  nightly: maybe(exactly(true)),
+  rules: maybe(each(orUndefined(each(orUndefined(callable))))),
+  parameters: maybe(table),
+  joint: maybe(each(partial<Joint>(JOINT))),
+  durable: maybe(each(orUndefined(names))),
+  quorum: maybe(callable),
+  signatures: maybe(listOf(flaw, "[passesFor(Vote, Commit)]")),
+  obsolete: maybe(functions),
+  recursion: maybe(partial<Recursion>(RECURSION)),
 });
 
 const EXPECTED: Readonly<Record<Expected["verdict"], Validator>> = {
   "holds-within-bounds": record<Named<"holds-within-bounds">>({
     verdict: text,
-    states: optional(count),
-    generated: optional(count),
-    depth: optional(count),
+    states: maybe(natural),
+    generated: maybe(natural),
+    depth: maybe(natural),
   }),
   violated: record<Named<"violated">>({
     verdict: text,
     property: text,
-    length: optional(count),
+    length: maybe(natural),
   }),
 };
 /** Validates a scenario's `expect`, whose fields depend on the verdict. */
@@ -247,42 +247,42 @@ const expected: Validator = (value, of, part) => {
  * Checks only the types of a scenario's fields; `validateScenario` checks them against the model.
  */
 const scenario = record<Scenario>({
-  parameters: optional(table),
-  network: optional(textOrTable),
-  lossy: optional(oneOf(true)),
-  delay: optional((value, of, part) => {
-    if (typeof value !== "string") count(value, of, part);
+  parameters: maybe(table),
+  network: maybe(textOrTable),
+  lossy: maybe(exactly(true)),
+  delay: maybe((value, of, part) => {
+    if (typeof value !== "string") natural(value, of, part);
   }),
-  timely: optional(oneOf("eventually")),
-  resolution: optional(count),
-  discrete: optional(oneOf(true)),
-  limits: optional(table),
-  faults: optional(table),
-  down: optional(names),
-  apart: optional(names),
-  resetsLinks: optional(oneOf(true)),
-  connections: optional(
+  timely: maybe(exactly("eventually")),
+  resolution: maybe(natural),
+  discrete: maybe(exactly(true)),
+  limits: maybe(table),
+  faults: maybe(table),
+  down: maybe(names),
+  apart: maybe(names),
+  resetsLinks: maybe(exactly(true)),
+  connections: maybe(
     record<NonNullable<Scenario["connections"]>>({
-      of: optional(names),
-      closesFirst: optional(names),
-      halfOpen: optional(names),
-      readsAfterClose: optional(names),
-      reroutesReplies: optional(oneOf(true, false)),
+      of: maybe(names),
+      closesFirst: maybe(names),
+      halfOpen: maybe(names),
+      readsAfterClose: maybe(names),
+      reroutesReplies: maybe(exactly(true, false)),
     }),
   ),
-  perfect: optional(names),
-  silence: optional(names),
-  unfair: optional(names),
-  stronglyFair: optional(names),
-  caps: optional(table),
-  within: optional(within),
-  symmetric: optional(oneOf(true)),
-  countsVotes: optional(oneOf(true)),
-  reduce: optional(oneOf(true)),
-  outOfReach: optional(names),
-  unused: optional(names),
-  nightly: optional(oneOf(true)),
-  expect: optional(expected),
+  perfect: maybe(names),
+  silence: maybe(names),
+  unfair: maybe(names),
+  stronglyFair: maybe(names),
+  caps: maybe(table),
+  within: maybe(within),
+  symmetric: maybe(exactly(true)),
+  countsVotes: maybe(exactly(true)),
+  reduce: maybe(exactly(true)),
+  outOfReach: maybe(names),
+  unused: maybe(names),
+  nightly: maybe(exactly(true)),
+  expect: maybe(expected),
 });
 
 /** Validates the name of the parameter that counts the traitors, or one such name per role. */
@@ -294,26 +294,26 @@ const traitors: Validator = (value, of, part) => {
 
 const model = record<Omit<Model, "~state" | "~types">>({
   name: text,
-  source: optional(text),
+  source: maybe(text),
   vocabulary,
   population: callable,
-  defaults: optional(each(callable)),
-  traitors: optional(traitors),
-  predicts: optional(callable),
-  figures: optional(each(callable)),
-  grid: optional(each(text)),
+  defaults: maybe(each(callable)),
+  traitors: maybe(traitors),
+  predicts: maybe(callable),
+  figures: maybe(each(callable)),
+  grid: maybe(each(text)),
   initial: each(callable),
-  initially: optional(within),
+  initially: maybe(within),
   rules: each(each(callable)),
-  joint: optional(each(record<Joint>(JOINT))),
-  obsolete: optional(functions),
-  votes: optional(each(table)),
-  quorum: optional(callable),
-  history: optional(history),
+  joint: maybe(each(record<Joint>(JOINT))),
+  obsolete: maybe(functions),
+  votes: maybe(each(table)),
+  quorum: maybe(callable),
+  history: maybe(history),
   properties: each(all(notNested, property), "property"),
-  recursion: optional(record<Recursion>(RECURSION)),
-  scenes: optional(scenes),
-  view: optional(each(callable)),
+  recursion: maybe(record<Recursion>(RECURSION)),
+  scenes: maybe(scenes),
+  view: maybe(each(callable)),
   scenarios: each(all(notFair, scenario), "scenario"),
   bugs: each(bug, "bug"),
 });

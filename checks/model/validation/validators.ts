@@ -6,7 +6,7 @@ import { Schema as S, type SchemaAST as AST } from "@effect/schema";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
-import { described, print } from "../schema/print.ts";
+import { describeValue, print } from "../schema/print.ts";
 
 /**
  * Validates one value.
@@ -20,7 +20,7 @@ export type Validator = (value: unknown, of: string, part: string) => void;
 interface Optional {
   readonly optional: Validator;
 }
-export const optional = (form: Validator): Optional => ({ optional: form });
+export const maybe = (form: Validator): Optional => ({ optional: form });
 
 /** One validator per field of `T`. Fields that are optional in `T` must be optional here. */
 export type FieldValidators<T> = {
@@ -33,7 +33,7 @@ const placeOf = (of: string, part: string): string => (of === "" ? part : `${of}
 
 /** @throws UsageError with the expected and the actual value. */
 const refuse = (value: unknown, place: string, expected: string): never => {
-  throw new UsageError(`${place}: expected ${expected}, actual ${described(value)}`);
+  throw new UsageError(`${place}: expected ${expected}, actual ${describeValue(value)}`);
 };
 
 /** Returns a function that throws a `UsageError`, prefixed with `where`. */
@@ -59,7 +59,7 @@ const form =
 /** Accepts any value. For fields that are validated later, against the rest of the model. */
 export const anything: Validator = () => undefined;
 export const text: Validator = form((value) => typeof value === "string", "a text");
-export const count: Validator = form(
+export const natural: Validator = form(
   (value) => Number.isInteger(value) && Number(value) >= 0,
   "a whole number",
 );
@@ -75,7 +75,7 @@ export const names: Validator = form(
   "a list of names",
 );
 
-export const oneOf =
+export const exactly =
   (...known: readonly unknown[]): Validator =>
   (value, of, part) =>
     form((one) => known.includes(one), known.join(" or "))(value, of, part);
@@ -105,7 +105,7 @@ export const record =
 export const partial = <T>(parts: FieldValidators<T>): Validator => {
   const optionals = Object.entries<Validator | Optional>(parts).map(([name, one]) => [
     name,
-    typeof one === "function" ? optional(one) : one,
+    typeof one === "function" ? maybe(one) : one,
   ]);
   return record<T>(Object.fromEntries(optionals));
 };
@@ -153,7 +153,7 @@ const assertSchema = (where: string, schema: unknown): void => {
   throw new UsageError(
     isForeign
       ? `${where}: a schema of another library, or of another version; ${SCHEMA_IMPORT}`
-      : `${where}: expected a schema, actual ${described(schema)}`,
+      : `${where}: expected a schema, actual ${describeValue(schema)}`,
   );
 };
 

@@ -9,7 +9,7 @@ import type {
   DeliveredEvent,
   Difference,
   Overlap,
-  Random,
+  RandomRuns,
   Reaction,
   Suspension,
 } from "../../results/conform-report.ts";
@@ -127,7 +127,7 @@ const asyncText = ([first]: readonly ConformResult[]): string => {
   return `${wrapped("", `${overlapped}. ${timers}`, 2)}\n`;
 };
 
-const runsText = ({ done, seed }: Random, events: number): string =>
+const runsText = ({ done, seed }: RandomRuns, events: number): string =>
   `${counted(events, "event")} in ${counted(done, "random run")} of seed ${seed}`;
 
 /** Renders the last line of the report: the overall verdict of all scenarios. */

@@ -5,7 +5,7 @@
 import { stopsNode } from "../../results/faults.ts";
 import type { Counterexample, Json, Step } from "../../results/report.ts";
 import type { ActionKind } from "../../results/constants.ts";
-import type { Interrupted } from "../../results/trace.ts";
+import type { InterruptedRule } from "../../results/trace.ts";
 
 /** The nodes that take part in a step, with their states after it. */
 export const changedBy = ({
@@ -82,7 +82,7 @@ export const stretchesOfTime = (
 };
 
 /** Such as `loses power after call 1 (rename temp config) and before call 2 (fsync config)`. */
-export const interruptedText = ({ fault, done, next }: Interrupted): string => {
+export const interruptedText = ({ fault, done, next }: InterruptedRule): string => {
   const places = [
     ...(done.length === 0 ? [] : [`after call ${done.length} (${done.at(-1)})`]),
     ...(next === null ? [] : [`before call ${done.length + 1} (${next})`]),

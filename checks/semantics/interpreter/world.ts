@@ -1,5 +1,5 @@
 /** A global state as plain values, and the effects of actions that run no rule. */
-import type { Interrupted } from "../../results/trace.ts";
+import type { InterruptedRule } from "../../results/trace.ts";
 import { callModel } from "../../model/apply.ts";
 import type { Action } from "../actions.ts";
 import { type Knowledge, learntFrom, missingFor } from "../adversary/knowledge.ts";
@@ -35,7 +35,7 @@ export interface ActionResult {
   /** The messages that were not sent because the node crashed mid-step. */
   readonly unsent: readonly number[];
   /** Set if that crash fell between file calls. */
-  readonly interrupted?: Interrupted;
+  readonly interrupted?: InterruptedRule;
   /** Those of `sends` that are lost, since their connection is broken. */
   readonly cutOff?: readonly number[];
 }

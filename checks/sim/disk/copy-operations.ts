@@ -13,7 +13,7 @@ import {
 } from "./arguments.ts";
 import { chmod, lstat, stat, utimes } from "./attribute-operations.ts";
 import { awaited, call, type Steps, unless } from "./call.ts";
-import { fail, orNull } from "./errno.ts";
+import { fail, unlessErrno } from "./errno.ts";
 import { File } from "./file.ts";
 import type { Inode } from "./inode.ts";
 import { mkdir, readlink, scan, symlink, unlink } from "./name-operations.ts";
@@ -28,7 +28,7 @@ export function* copyFile(system: System, from: unknown, to: unknown, mode?: unk
   const flags = O_WRONLY | O_CREAT | O_TRUNC | (Number(mode) & COPYFILE_EXCL ? O_EXCL : 0);
   const begin = (): readonly [Inode, number] | null => {
     const source = system.inodeOf(target);
-    const isSame = source instanceof File && source === orNull(() => system.inodeOf(dest));
+    const isSame = source instanceof File && source === unlessErrno(() => system.inodeOf(dest));
     if (isSame && !(flags & O_EXCL)) return null;
     const fd = system.open(dest, flags, source.mode);
     if (source instanceof File) system.change(fd, true).mode = source.mode;

@@ -31,7 +31,7 @@ export function fail(code: DiskErrorCode): never {
 }
 
 /** The result of a function; null if it fails with an `Errno`. */
-export const orNull = <T>(attempt: () => T): T | null => {
+export const unlessErrno = <T>(attempt: () => T): T | null => {
   try {
     return attempt();
   } catch (error) {

@@ -17,7 +17,7 @@ import {
   O_WRONLY,
 } from "./arguments.ts";
 import { Directory } from "./directory.ts";
-import { Errno, fail, orNull } from "./errno.ts";
+import { Errno, fail, unlessErrno } from "./errno.ts";
 import { File } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
 import type { RealFiles } from "./real-files.ts";
@@ -272,7 +272,9 @@ export class System {
   /** The simulated disk hides the real one. */
   #real(path: string): Inode | null {
     const inode = path === "" ? null : this.#realFiles.find(path);
-    return inode !== null && orNull(() => this.volume.find(path, false)) === null ? inode : null;
+    return inode !== null && unlessErrno(() => this.volume.find(path, false)) === null
+      ? inode
+      : null;
   }
 
   /** An `ENOENT` for a path that the host can read would be a false alarm. */

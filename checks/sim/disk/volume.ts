@@ -3,7 +3,7 @@ import { counted } from "../../base/text.ts";
 import { EPOCH, type Run, type Storage } from "../kernel/run.ts";
 import { Directory, type Edit } from "./directory.ts";
 import type { Disk } from "./disk.ts";
-import { fail, orNull } from "./errno.ts";
+import { fail, unlessErrno } from "./errno.ts";
 import { type Fate, File, keptBy, prefixesOf } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
 
@@ -115,11 +115,11 @@ export class Volume implements Disk, Storage {
   }
 
   exists(path: string): boolean {
-    return orNull(() => this.find(path)) !== null;
+    return unlessErrno(() => this.find(path)) !== null;
   }
 
   list(path: string): string[] {
-    const inode = orNull(() => this.find(path));
+    const inode = unlessErrno(() => this.find(path));
     return inode instanceof Directory ? inode.names() : [];
   }
 
@@ -181,7 +181,7 @@ export class Volume implements Disk, Storage {
   }
 
   #file(path: string): File | null {
-    const inode = orNull(() => this.find(path));
+    const inode = unlessErrno(() => this.find(path));
     return inode instanceof File ? inode : null;
   }
 }

@@ -1,7 +1,7 @@
 /** Finds the source line of an event or a problem. */
 import { locateFrame } from "../../base/host/locate.ts";
 import { shownFiles, shownPath } from "../../base/host/paths.ts";
-import { type Frame, framesIn, isOurs, isUserCode, pathOf } from "../../base/host/stack.ts";
+import { type Frame, framesIn, isOurs, isUserCode, scriptPath } from "../../base/host/stack.ts";
 
 /** It wraps every call of `fs` for many packages, so its lines say nothing. */
 const WRAPPER = "/node_modules/graceful-fs/";
@@ -63,7 +63,7 @@ const readFrames = (error: Error): readonly Sited[] => {
 };
 
 const frameOf = (site: NodeJS.CallSite): Sited => ({
-  file: pathOf(site.getFileName() ?? ""),
+  file: scriptPath(site.getFileName() ?? ""),
   line: site.getLineNumber() ?? 0,
   site,
 });

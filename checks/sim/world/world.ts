@@ -1,7 +1,7 @@
 /** The definition of a world: hosts and properties. This module loads nothing of the simulator. */
 import { basename, extname, isAbsolute, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { callersOf, pathOf } from "../../base/host/stack.ts";
+import { callersOf, scriptPath } from "../../base/host/stack.ts";
 import type {
   Call,
   CheckHistoryOptions,
@@ -146,6 +146,6 @@ export const isWorld = (value: unknown): value is World =>
 /** The file that calls `callee`. Code without one, as of `node -e`, is in the current folder. */
 export const callerFile = (callee: (...args: never) => unknown): string => {
   const [name = ""] = callersOf(1, callee) ?? [];
-  const file = pathOf(name.replace(/\?.*$/, ""));
+  const file = scriptPath(name.replace(/\?.*$/, ""));
   return isAbsolute(file) ? file : join(process.cwd(), "world.js");
 };

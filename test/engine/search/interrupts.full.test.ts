@@ -6,7 +6,7 @@ import { Interrupted, OutOfMemory } from "../../../checks/base/errors.ts";
 import type { SearchLimits } from "../../../checks/engine/search/limits.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import type { Watching } from "../../../checks/engine/search/search.ts";
-import type { Host } from "../../../checks/base/host/host.ts";
+import type { Platform } from "../../../checks/base/host/host.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
 import { election, observe } from "../../semantics/adversary/signed-toys.ts";
@@ -18,7 +18,7 @@ const PLACES = 2 * BRANCHING + 1;
 const NONE = { maxStates: Infinity, maxDepth: Infinity, maxMemory: Infinity, timeout: Infinity };
 
 /** A fake runtime whose clock advances by one second at every read. */
-const slow = (memory = 0): Host => {
+const slow = (memory = 0): Platform => {
   let time = 0;
   return {
     now: () => time++,
@@ -32,7 +32,7 @@ const slow = (memory = 0): Host => {
 const searchOf = (
   model: Model,
   limits: Partial<SearchLimits>,
-  host: Host,
+  host: Platform,
   quiescent: (row: number) => void = () => {},
 ): CheckingSearch => {
   const instance = instanceOf(model, {});

@@ -6,7 +6,7 @@ import type { Loss, NodeEvent } from "../../../../impl/adapter.ts";
 import type { Send } from "../../../../models/language/protocol.ts";
 import { grouped } from "../../../base/text.ts";
 import { isRecord } from "../../../base/values.ts";
-import { described } from "../../../model/schema/print.ts";
+import { describeValue } from "../../../model/schema/print.ts";
 import type { ChoicePoint } from "../../../sim/kernel/choices.ts";
 import { currentIncarnation } from "../../../sim/kernel/context.ts";
 import { kill } from "../../../sim/kernel/lifecycle.ts";
@@ -114,7 +114,7 @@ export class SimulatedNode {
       this.#call(name, start, (node) => {
         if (!isNode(node)) {
           const message = `${name} must give a node with take() and state()`;
-          return this.#report(`${message}, but gives ${described(node)}`, null);
+          return this.#report(`${message}, but gives ${describeValue(node)}`, null);
         }
         this.#node = node;
         this.#add(node.sent);

@@ -5,7 +5,7 @@ import { unknownName } from "../../../base/names.ts";
 import { truncated } from "../../../base/text.ts";
 import { fieldNamesOf } from "../../../model/faults/restarts.ts";
 import type { Node } from "../../../model/instance.ts";
-import { described } from "../../../model/schema/print.ts";
+import { describeValue } from "../../../model/schema/print.ts";
 import { isPlainObject, type StructShape } from "../../../model/schema/shape.ts";
 import {
   LOGGER_FIELDS,
@@ -69,7 +69,7 @@ const unknownTag = (
 };
 
 const wrong = (path: string, expected: string, actual: unknown): UsageError =>
-  new UsageError(`${path}: expected ${expected}, actual ${truncated(described(actual), 80)}`);
+  new UsageError(`${path}: expected ${expected}, actual ${truncated(describeValue(actual), 80)}`);
 
 const objectAt = (path: string, value: unknown): LogFields => {
   if (!isPlainObject(value)) throw wrong(path, "an object", value);

@@ -2,7 +2,7 @@
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
 import { truncated } from "../../../base/text.ts";
-import { described } from "../../../model/schema/print.ts";
+import { describeValue } from "../../../model/schema/print.ts";
 import { isPlainObject, type Shape, type StructShape } from "../../../model/schema/shape.ts";
 
 export type LogFields = Readonly<Record<string, unknown>>;
@@ -40,7 +40,7 @@ export const convertFields = (
 export const checkedValueOf = (shape: Shape, json: unknown, names: Names, path: string) => {
   const value = valueOf(shape, json, names);
   if (value !== undefined) return value;
-  const actual = truncated(described(json), 80);
+  const actual = truncated(describeValue(json), 80);
   throw new UsageError(`${path}: expected ${kindOf(shape)}, actual ${actual}`);
 };
 
@@ -111,7 +111,7 @@ const kindOf = (shape: Shape): string => {
     case "string":
       return "text";
     case "literal":
-      return `a value such as ${described(shape.values[0])}`;
+      return `a value such as ${describeValue(shape.values[0])}`;
     case "node":
       return "the name of a node";
     case "list":

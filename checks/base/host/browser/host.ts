@@ -1,7 +1,7 @@
 /** Replaces `../host.ts` in a page, which has no source locations or memory gauges. */
 import type * as node from "../host.ts";
 
-export const host: node.Host = {
+export const host: node.Platform = {
   now: () => performance.now() / 1000,
   memory: () => 0,
   freeMemory: () => 2 ** 31,

@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
 import { locateSite } from "../locate.ts";
 import { collectGarbage, heapLimit, host } from "../machine.ts";
-import { type CallSite, isOurs, isUserCode, pathOf, sitesBelow } from "../stack.ts";
+import { type CallSite, isOurs, isUserCode, scriptPath, sitesBelow } from "../stack.ts";
 import { startThread } from "../threads.ts";
 import {
   beginCall,
@@ -126,7 +126,7 @@ const onSample = (beat: number, isLast: boolean): void => {
 
 const sample = (beat: number, isLast: boolean): number => {
   const sites = sitesBelow(onSample, 1_000) ?? [];
-  const files = sites.map((site) => pathOf(site.getFileName() ?? ""));
+  const files = sites.map((site) => scriptPath(site.getFileName() ?? ""));
   const own = files.findIndex(isUserCode);
   const at = own >= 0 ? own : files.findIndex((file) => file.startsWith("/") && !isOurs(file));
   const inner = files.slice(0, Math.max(at, 0));

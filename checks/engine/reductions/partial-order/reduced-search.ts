@@ -3,7 +3,7 @@
  * confluent, verifies those claims as it learns more, and starts again if one is refuted. A search
  * that ends with all claims verified has the results of the full one.
  */
-import type { Host } from "../../../base/host/host.ts";
+import type { Platform } from "../../../base/host/host.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
@@ -41,7 +41,7 @@ interface Inferred extends UrgentSources {
 export const searchReduced = async (
   tables: Tables,
   properties: readonly CheckedProperty[],
-  { limits, host }: { readonly limits: SearchLimits; readonly host: Host },
+  { limits, host }: { readonly limits: SearchLimits; readonly host: Platform },
   run: (search: CheckingSearch) => Promise<void>,
 ): Promise<ReducedSearch> => {
   let inferred = inferredFor(tables, properties, applicabilityOf(tables.instance, properties));
@@ -129,7 +129,7 @@ export class ReducedSearch extends CheckingSearch {
     inferred: Inferred,
     properties: readonly CheckedProperty[],
     limits: SearchLimits,
-    host: Host,
+    host: Platform,
     earlier: number,
   ) {
     const { tables, dead, confluent } = inferred;

@@ -4,7 +4,7 @@ import { isRecord } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { fromJson } from "../../../model/schema/json.ts";
-import { described } from "../../../model/schema/print.ts";
+import { describeValue } from "../../../model/schema/print.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { Counterexample, Json } from "../../../results/trace.ts";
 import { changedBy } from "../../../semantics/explanation/step-effects.ts";
@@ -52,7 +52,7 @@ const ownMarksOf = (instance: Instance, id: string, json: Json): readonly Mark[]
   return callModel(() => {
     const shown = view(fromJson(shape, instance.setting.everyone, json) as object, context);
     if (!isRecord(shown) || shown instanceof Promise)
-      throw new InvalidModel(`expected { label: value }, actual ${described(shown)}`, place);
+      throw new InvalidModel(`expected { label: value }, actual ${describeValue(shown)}`, place);
     const arrays = Object.entries(shown).flatMap(([label, value]) =>
       value instanceof Set ? [] : [[label, value instanceof Map ? "map" : "list"] as const],
     );
