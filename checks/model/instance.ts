@@ -175,10 +175,15 @@ export interface Choice {
 
 /**
  * Validates a model and applies a scenario, a bug and parameters to it.
+ * @param trace a trace that must be a run of the instance, with its reductions and its timing.
  * @throws UsageError for an unknown name or an invalid value.
  * @throws InvalidModel for a model that cannot be run.
  */
-export const instanceOf = (model: Model, choice: Choice): Instance => {
+export const instanceOf = (
+  model: Model,
+  choice: Choice,
+  trace: Pick<Choice, "without" | "timing"> = choice,
+): Instance => {
   validateModel(model);
   const bug = choice.bug === undefined ? null : named("bug", model.bugs, choice.bug, model);
   if (choice.bug !== undefined) validateBug(model, choice.bug);
@@ -191,7 +196,7 @@ export const instanceOf = (model: Model, choice: Choice): Instance => {
     parametersOf(model, scenario.parameters, choice.parameters ?? {}),
   ) as Record<string, unknown>;
   const chosen = { model, scenarioName, bugName: choice.bug ?? null, bug, parameters };
-  return instanceWithout({ ...chosen, timing: choice.timing ?? {} }, choice.without ?? []);
+  return instanceWithout({ ...chosen, timing: trace.timing ?? {} }, trace.without ?? []);
 };
 
 /** Instantiates a model with exactly the given state-space reductions of its scenario disabled. */

@@ -221,21 +221,19 @@ const assertTraitors = (model: Model, known: readonly string[], options: GridOpt
     );
 };
 
-const blankOf = (size: NodeCounts, parameters: object, expected: Cell["expected"]): Cell => {
-  return {
-    ...size,
-    parameters: toJsonRecord(parameters),
-    verdict: "n/a",
-    expected,
-    method: null,
-    states: 0,
-    seconds: 0,
-    lies: null,
-    length: null,
-    property: null,
-    strategies: null,
-  };
-};
+const blankOf = (size: NodeCounts, parameters: object, expected: Cell["expected"]): Cell => ({
+  ...size,
+  parameters: toJsonRecord(parameters),
+  verdict: "n/a",
+  expected,
+  method: null,
+  states: 0,
+  seconds: 0,
+  lies: null,
+  length: null,
+  property: null,
+  strategies: null,
+});
 
 /** Extracts the results that a parameter sweep shows, except the verdict, from a check report. */
 export const cellFieldsOf = ({

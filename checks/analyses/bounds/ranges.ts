@@ -1,14 +1,15 @@
 /** Builds the axes of a parameter sweep from integer ranges: `3..7`, `4`, or lists of these. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidParameter } from "../../base/errors.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { choicesOf, rangesOf } from "../../model/instance/parameters.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
 
 export interface CountRange {
-  readonly least: number;
-  readonly most: number;
+  readonly min: number;
+  readonly max: number;
 }
 
 /** The values that a parameter takes in a sweep: an integer range, or a list of literals. */
@@ -46,15 +47,7 @@ export const axesOf = (
   Object.keys(axes).length === 0
     ? (parameterAxes(model, { nodes, traitors }, others) ??
       nodeTraitorAxes(model, { nodes, traitors }, others))
-    : chosenAxes(
-        model,
-        {
-          ...(nodes !== undefined && { nodes }),
-          ...(traitors !== undefined && { traitors }),
-          ...axes,
-        },
-        others,
-      );
+    : chosenAxes(model, { ...withoutUndefined({ nodes, traitors }), ...axes }, others);
 
 interface Sizes {
   readonly nodes: string | number | undefined;
@@ -83,15 +76,14 @@ const parameterAxes = (model: Model, { nodes, traitors }: Sizes, others: Values)
 const nodeTraitorAxes = (model: Model, typed: Sizes, others: Values): Axes => {
   const declared = allowedRange(model, "nodes", others);
   const nodes = rangeOf("nodes", typed.nodes, declared, NODES_SPAN);
-  const allowedTraitors = allowedRange(model, "traitors", { ...others, nodes: nodes.most });
+  const allowedTraitors = allowedRange(model, "traitors", { ...others, nodes: nodes.max });
   // The traitor count may exceed the parameter `nodes`, which may count only one role's nodes.
-  const totalNodes =
-    allowedTraitors.most > nodes.most ? totalNodesAt(model, nodes.most, others) : 0;
-  const most = Math.min(allowedTraitors.most, Math.max(nodes.most, totalNodes));
+  const totalNodes = allowedTraitors.max > nodes.max ? totalNodesAt(model, nodes.max, others) : 0;
+  const max = Math.min(allowedTraitors.max, Math.max(nodes.max, totalNodes));
   const traitors = rangeOf(
     "traitors",
     typed.traitors,
-    { least: allowedTraitors.least, most },
+    { min: allowedTraitors.min, max },
     DEFAULT_SPAN,
   );
   return new Map([
@@ -129,10 +121,10 @@ const chosenAxes = (
 };
 
 export const valuesOf = (axis: Axis): readonly Literal[] =>
-  "least" in axis ? valuesBetween(axis) : axis;
+  "min" in axis ? valuesBetween(axis) : axis;
 
-const valuesBetween = ({ least, most }: CountRange): readonly number[] =>
-  Array.from({ length: most - least + 1 }, (_, index) => least + index);
+const valuesBetween = ({ min, max }: CountRange): readonly number[] =>
+  Array.from({ length: max - min + 1 }, (_, index) => min + index);
 
 /** Parses a comma-separated list of ranges and numbers, such as `10,25,40`. @throws UsageError */
 export const rangesOfList = (
@@ -147,19 +139,19 @@ export const rangesOfList = (
 const rangeOf = (
   name: string,
   typed: string | number | undefined,
-  { least, most }: CountRange,
+  { min, max }: CountRange,
   span: number,
 ): CountRange => {
-  const usual = { least, most: Math.min(most, least + span) };
+  const usual = { min, max: Math.min(max, min + span) };
   if (typed === undefined) return usual;
   const text = String(typed);
   const [, first, last = first] = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text) ?? [];
-  const range = { least: Number(first), most: Number(last) };
-  if (range.least >= least && range.least <= range.most && range.most <= most) return range;
-  const within = most === Infinity ? `from ${least} upwards` : `within ${least}..${most}`;
+  const range = { min: Number(first), max: Number(last) };
+  if (range.min >= min && range.min <= range.max && range.max <= max) return range;
+  const within = max === Infinity ? `from ${min} upwards` : `within ${min}..${max}`;
   throw new InvalidParameter(
     name,
-    `: expected a range ${within} such as ${least}..${usual.most}, actual ${quote(text)}`,
+    `: expected a range ${within} such as ${min}..${usual.max}, actual ${quote(text)}`,
   );
 };
 
@@ -178,5 +170,5 @@ export const allowedRange = (
     const value = known[end] ?? (end === "" ? Number.NaN : Number(end));
     return typeof value === "number" && !Number.isNaN(value) ? value : otherwise;
   };
-  return { least: Math.max(0, bound(first, 0)), most: bound(last, Infinity) };
+  return { min: Math.max(0, bound(first, 0)), max: bound(last, Infinity) };
 };

@@ -3,6 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { fileOf } from "../../base/host/host.ts";
 import { commandLine } from "../../base/text.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
 import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
@@ -35,11 +36,7 @@ export const suggestedAxes = (
   const { bug, axes = {}, parameters = {}, traitors } = requested;
   // A parameter sweep always includes the node count, even if it has a single value.
   const { nodes = requested.nodes, ...others } = parameters;
-  const typed: Values = {
-    ...(nodes !== undefined && { nodes }),
-    ...(traitors !== undefined && { traitors }),
-    ...axes,
-  };
+  const typed: Values = { ...withoutUndefined({ nodes, traitors }), ...axes };
   const names = namesToVary(model, typed, others);
   if (names.length === 0) return null;
   const known: Record<string, unknown> = { ...defaultParameters(model), ...others };
@@ -49,10 +46,8 @@ export const suggestedAxes = (
       text === undefined
         ? [rangeNear(model, name, known)]
         : rangesOfList(name, text, allowedRange(model, name, known));
-    known[name] = Math.max(...ranges.map(({ most }) => most));
-    const shown = ranges
-      .map(({ least, most }) => (least === most ? `${most}` : `${least}..${most}`))
-      .join();
+    known[name] = Math.max(...ranges.map(({ max }) => max));
+    const shown = ranges.map(({ min, max }) => (min === max ? `${max}` : `${min}..${max}`)).join();
     return name === "nodes" ? ["--nodes", shown] : ["--param", `${name}=${shown}`];
   });
   const fixed = Object.entries(others).flatMap(([name, value]) => [
@@ -99,15 +94,15 @@ const isRelated = (model: Model, name: string): boolean =>
  * longer than the scenario, unless the scenario names a node that would be missing.
  */
 const rangeNear = (model: Model, name: string, known: Values): CountRange => {
-  const { least, most } = allowedRange(model, name, known);
+  const { min, max } = allowedRange(model, name, known);
   const declared = rangesOf(model).find((one) => one.name === name)?.range ?? "";
   // A parameter bounded by another, such as a quorum size, is varied from its minimum.
-  if (!/\.\.\d*$/.test(declared)) return { least, most: Math.min(most, least + DEFAULT_SPAN) };
-  const usual = Number(known[name] ?? least);
+  if (!/\.\.\d*$/.test(declared)) return { min, max: Math.min(max, min + DEFAULT_SPAN) };
+  const usual = Number(known[name] ?? min);
   const isDownwards = model.predicts === undefined && fitsScenario(model, { [name]: usual - 1 });
   const first = isDownwards ? usual - 1 : usual;
-  const start = Math.max(least, Math.min(first, most - 1));
-  return { least: start, most: Math.min(most, start + 1) };
+  const start = Math.max(min, Math.min(first, max - 1));
+  return { min: start, max: Math.min(max, start + 1) };
 };
 
 const fitsScenario = (model: Model, parameters: Values): boolean => {

@@ -13,7 +13,31 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import type { NotReducible } from "../../model/reductions.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Decision } from "./decide.ts";
-import { assuming } from "./second-search.ts";
+import type { PartialReport } from "./task.ts";
+
+/** Adds assumptions that a report does not have yet. */
+export const withAssumptions = <Report extends Pick<CheckReport, "assumptions">>(
+  report: Report,
+  more: Iterable<string>,
+): Report => {
+  const { assumptions = [] } = report;
+  const added = [...more].filter((text) => !assumptions.includes(text));
+  return added.length === 0 ? report : { ...report, assumptions: [...assumptions, ...added] };
+};
+
+const forHolding = (assumption: string): string => `${assumption} (for the properties that hold)`;
+
+/** Whether a result claims that something holds or is unreachable, which more runs could refute. */
+export const claimsAbsence = ({ verdict, properties = [] }: PartialReport): boolean =>
+  verdict === "holds-within-bounds" || properties.some(({ status }) => status === "holds");
+
+/** Adds an assumption to whatever holds in a result. */
+export const assuming = (result: PartialReport, assumption: string): PartialReport => {
+  if (!claimsAbsence(result)) return result;
+  const isDecided = result.verdict === "holds-within-bounds" || result.verdict === "vacuous";
+  const text = isDecided ? assumption : forHolding(assumption);
+  return withAssumptions(result, [text]);
+};
 
 /** @param violated the violated property that determines the verdict, if any. */
 export const caveatsOf = (
@@ -48,7 +72,7 @@ export const caveatsOf = (
     ...violationAssumptions,
     ...holdingAssumptions
       .filter((text) => !violationAssumptions.includes(text))
-      .map((text) => (holds ? text : `${text} (for the properties that hold)`)),
+      .map((text) => (holds ? text : forHolding(text))),
   ];
   const fallbacks = liveness.flatMap((one) => one.fallbacks);
   const { runs, repeated } = tables.steps.repeats;
@@ -83,8 +107,6 @@ const assumedFairness = (
     ? [`fairness is strong for ${stronglyFair.join(", ")}`]
     : [];
 
-type Report = Partial<CheckReport>;
-
 /** What a pass rests on if the reduction has runs that the model without it lacks. */
 const WITHOUT: Partial<Readonly<Record<NotReducible["reduction"], string>>> = {
   countsVotes: "votes arrive one by one",
@@ -98,8 +120,8 @@ const WITHOUT: Partial<Readonly<Record<NotReducible["reduction"], string>>> = {
 export const qualifyPasses = (
   model: Model,
   { reduction, violated, instead }: NotReducible,
-  report: Report,
-): Report => {
+  report: PartialReport,
+): PartialReport => {
   const { properties = [] } = report;
   const isUnsafe = properties.some(
     ({ kind, status }) =>
@@ -122,7 +144,10 @@ export const qualifyPasses = (
  * The rules that decline every single vote. One may wait for a quorum in flight, which a reduced
  * search that was abandoned early has not shown.
  */
-const decliningRules = ({ votes = {} }: Model, { rules = [] }: Report): readonly string[] => {
+const decliningRules = (
+  { votes = {} }: Model,
+  { rules = [] }: PartialReport,
+): readonly string[] => {
   const names = new Set(
     Object.entries(votes).flatMap(([role, tags]) =>
       Object.keys(tags).map((tag) => `${role}.${tag}`),

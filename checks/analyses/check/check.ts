@@ -8,19 +8,18 @@ import { instanceOf, instanceWithout, type Instance } from "../../model/instance
 import { propertiesOf, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 import { withUnchecked } from "../../model/validation/checkable.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
-import { qualifyPasses } from "./caveats.ts";
+import { qualifyPasses, withAssumptions } from "./caveats.ts";
 import { verifyConnections } from "./connections.ts";
 import { decideStatuses } from "./decide.ts";
-import { defectOf, reportIdentityOf, selectionOf } from "./identity.ts";
+import { unlessDefective, reportIdentityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
 import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
-import { hasCountedStrategies, planCheck } from "./plan.ts";
+import { exceedsStrategies, planCheck } from "./plan.ts";
 import { BLANK, composedReportOf, report, unexplored } from "./report.ts";
 import { assertSymmetric, hasSymmetricStart, search } from "./search.ts";
 import type { Recheck } from "./second-search.ts";
@@ -37,8 +36,7 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
   let chosen = {};
   let instance: Instance | undefined;
   const checked = async (): Promise<CheckReport> => {
-    const { without, timing } = options.from?.counterexample ?? {};
-    instance = instanceOf(model, { ...selectionOf(options), without, timing });
+    instance = instanceOf(model, selectionOf(options), options.from?.counterexample);
     const properties = propertiesFor(instance, options);
     chosen = { parameters: toJsonRecord(instance.parameters) };
     const first = await checkWithFallbacks(instance, properties, options);
@@ -46,38 +44,27 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     const selected = options.seek === undefined ? options.properties : [options.seek];
     const reports = withUnchecked(model, selected, result.properties ?? []);
     const warnings = collectWarnings(instance, result);
-    const assumptions = [
-      ...(result.assumptions ?? []),
-      ...(options.checkpoints?.assumptions ?? []),
-    ];
-    const caveats = { ...(assumptions.length > 0 && { assumptions }), ...warnings };
-    return { ...named, ...BLANK, ...chosen, ...result, properties: reports, ...caveats };
+    const whole = { ...named, ...BLANK, ...chosen, ...result, properties: reports, ...warnings };
+    return withAssumptions(whole, options.checkpoints?.assumptions ?? []);
   };
-  try {
-    return await unlessStuck(options.timeout, checked);
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-    const seconds = host.now() - since;
-    const defect = defectOf(model, options.bug, error);
+  return unlessDefective(model, options, checked, (defect, error) => {
     const warnings = instance === undefined ? [] : emptyRolesOfError(instance, error);
-    return { ...named, ...BLANK, ...chosen, seconds, ...defect, warnings };
-  }
+    return { ...named, ...BLANK, ...chosen, seconds: host.now() - since, ...defect, warnings };
+  });
 };
 
 const recheck: Recheck = (instance, options) =>
   checkWithFallbacks(instance, propertiesFor(instance, options), options);
 
 const propertiesFor = (instance: Instance, options: CheckOptions): readonly CheckedProperty[] => {
-  const { seek, properties, parameters } = options;
-  if (seek === undefined) return propertiesOf(instance, properties, hasOverrides(parameters));
+  const { seek, properties, parameters = {} } = options;
+  const hasOverrides = Object.keys(parameters).length > 0;
+  if (seek === undefined) return propertiesOf(instance, properties, hasOverrides);
   return propertiesOf(instance, [seek], true).map((property) => ({
     ...property,
     outOfReach: true,
   }));
 };
-
-const hasOverrides = (parameters: object | undefined): boolean =>
-  parameters !== undefined && Object.keys(parameters).length > 0;
 
 /** Runs the check, and restarts it without any reduction that proves unsound for the model. */
 const checkWithFallbacks = async (
@@ -131,14 +118,13 @@ const checkInstance = async (
   assertSymmetric(instance, properties);
   const limits = limitsOf(options, host);
   const plan = planCheck(instance, options.method);
-  const { strategies = 0 } = hasCountedStrategies(instance) ? (plan.adversary ?? {}) : {};
   if (plan.method === "composition") {
     options.checkpoints?.note("no checkpoints are written: composition visits no states");
     const composition = await compose(instance, properties, limits, host, options);
     const memoryLimit = memoryLimitOf(limits, composition.stopped);
     return { ...plan, ...composedReportOf(instance, composition), memoryLimit };
   }
-  if ((strategies ?? Infinity) > (options.maxStrategies ?? Infinity))
+  if (exceedsStrategies(instance, plan, options.maxStrategies ?? Infinity))
     return { ...plan, ...unexplored(instance, properties), stopped: "strategies" };
   const task = { instance, properties, limits, options };
   const explored = withConfirmedVacuity(task, await search(task));

@@ -9,15 +9,15 @@ import { instanceWithout, type Instance, type Node } from "../../model/instance.
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { CRASH_KEYS } from "../../results/faults.ts";
-import type { CheckOptions, CheckReport } from "../../results/report.ts";
-import { assuming, claimsAbsence, searchAgain, type Recheck } from "./second-search.ts";
-
-type Result = Partial<CheckReport>;
+import type { CheckOptions } from "../../results/report.ts";
+import { assuming, claimsAbsence } from "./caveats.ts";
+import { searchAgain, type Recheck } from "./second-search.ts";
+import type { PartialReport } from "./task.ts";
 
 interface Default {
   readonly field: keyof Connections;
   /** Returns what a pass assumes; null if the default cannot affect it. */
-  readonly assumption: (instance: Instance, result: Result) => string | null;
+  readonly assumption: (instance: Instance, result: PartialReport) => string | null;
   /** The change of the scenario that has the runs which the default leaves out. */
   readonly otherwise: (roles: readonly string[], scenario: Scenario) => Partial<Scenario>;
 }
@@ -55,7 +55,7 @@ const crashingUnnoticed = (instance: Instance): readonly Node[] => {
 };
 
 /** Whether a property holds that asks where runs end, or what they eventually do. */
-const claimsProgress = ({ properties = [] }: Result): boolean =>
+const claimsProgress = ({ properties = [] }: PartialReport): boolean =>
   Object.entries(KINDS)
     .filter(([, { scope }]) => scope !== "state" && scope !== "step")
     .some(([name]) => properties.some(({ kind, status }) => kind === name && status === "holds"));
@@ -137,11 +137,11 @@ const instanceWith = (instance: Instance, change: Partial<Scenario>): Instance |
 const BOUNDED = `no node has more than ${MAX_BROKEN} broken connections to one peer at once`;
 
 export const verifyConnections = async (
-  first: Result,
+  first: PartialReport,
   given: Instance,
   options: CheckOptions,
   recheck: Recheck,
-): Promise<Result> => {
+): Promise<PartialReport> => {
   if (!claimsAbsence(first)) return first;
   const roles = Object.keys(given.model.vocabulary.roles);
   let [result, instance] = [first, given];

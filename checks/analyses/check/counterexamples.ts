@@ -5,6 +5,7 @@
 import { Interrupted, unlessInterrupted } from "../../base/errors.ts";
 import { isAtStart } from "../../engine/evaluation/property-monitor.ts";
 import type { WorkMeter } from "../../engine/memos/work-meter.ts";
+import { shrinkPath } from "../../engine/reductions/partial-order/plain-path.ts";
 import { cheapest, cheapestOf, type Cheapest } from "../../engine/search/cheapest.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Watching } from "../../engine/search/search.ts";
@@ -21,7 +22,6 @@ import { isSameAction } from "../../semantics/actions.ts";
 import { traceShape } from "../../semantics/explanation/shape.ts";
 import { minRounds, MAX_ROUNDS } from "../../semantics/rounds/run.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
-import { shrunkViolation } from "./partial-order.ts";
 import type { CounterexampleRequest, FoundViolation } from "./task.ts";
 
 /** The maximum number of paths compared when looking for causally distinct counterexamples. */
@@ -59,17 +59,19 @@ export const findCounterexamples = async (
   const property = firstViolated(properties, search);
   if (property === undefined) return null;
   const settled = search.monitor.settled.get(property)!;
-  const replayer = replayerOf(search.tables, properties);
-  if (isAtStart(property, settled)) {
-    const start = search.found.pathTo(settled.row);
-    const counterexample = counterexampleOf(replayer, start, {
+  const { tables, found: states } = search;
+  if (isAtStart(property, settled))
+    return violationAlong(tables, states.pathTo(settled.row), {
       property,
       properties,
       minimal: true,
     });
-    return { property, counterexample, notLeast: null, others: [] };
+  // Partial-order reduction loses shortest paths, so the path is only shrunk until it is 1-minimal.
+  if (tables.urgent !== null) {
+    const path = search.pathTo(settled.row);
+    const short = shrinkPath(tables, path, states.starts[path.initial]!, property);
+    return violationAlong(tables, short, { property, properties, minimal: false });
   }
-  if (search.tables.urgent !== null) return shrunkViolation(search, properties, property);
   // The search for the fewest lies begins in the initial states, and would ignore a given trace.
   if (hasCountedLies(instance) && request.watching.from === undefined)
     return minimiseLies(instance, properties, property, search, request);
@@ -78,6 +80,7 @@ export const findCounterexamples = async (
   // step (`countsVotes`) does not minimise the number of their votes.
   const minimal = !search.continuesTrace && instance.traitors === 0;
   const shown = { property, properties, minimal };
+  const replayer = replayerOf(tables, properties);
   const shape = (path: Path): string => traceShape(instance, replayer.traceOf(path));
   const pathsTo = (depth: number): AsyncGenerator<Path> =>
     minimalPaths(search, property, depth, () => search.isOver(watching));
@@ -91,6 +94,15 @@ export const findCounterexamples = async (
   const [counterexample, ...others] = paths.map((path) => counterexampleOf(replayer, path, shown));
   const notLeast = found.isInterrupted ? "limit" : isKnown ? null : "size";
   return { property, counterexample: counterexample!, notLeast, others };
+};
+
+const violationAlong = (
+  tables: Tables,
+  path: Path,
+  shown: Parameters<typeof counterexampleOf>[2],
+): FoundViolation => {
+  const counterexample = counterexampleOf(replayerOf(tables, shown.properties), path, shown);
+  return { property: shown.property, counterexample, notLeast: null, others: [] };
 };
 
 interface DistinctPaths {
@@ -155,11 +167,8 @@ const minimiseLies = async (
   const best = instance.inRounds
     ? await minimiseInRounds(tables, properties, search.found.depthOf(settled), { stop, meter })
     : await minimiseByActions(tables, properties, path, { stop, meter, states: search.states });
-  if (best === null) {
-    const shown = { property, properties, minimal: false };
-    const counterexample = counterexampleOf(replayerOf(search.tables, properties), path, shown);
-    return { property, counterexample, notLeast: null, others: [] };
-  }
+  if (best === null)
+    return violationAlong(search.tables, path, { property, properties, minimal: false });
   const { found, minimal, within } = best;
   const replayer = replayerOf(tables, properties);
   const shown = ({ path }: Cheapest): Counterexample =>

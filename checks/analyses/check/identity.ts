@@ -3,10 +3,10 @@
  * is invalid or stuck.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import type { InvalidModel } from "../../base/errors.ts";
+import { InvalidModel } from "../../base/errors.ts";
 import { digestOf, locateRules } from "../../base/host/host.ts";
-import { isRecord } from "../../base/values.ts";
-import { Stuck } from "../../model/stuck.ts";
+import { isRecord, withoutUndefined } from "../../base/values.ts";
+import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import type { CheckOptions } from "../../results/report.ts";
@@ -14,11 +14,8 @@ import type { CheckOptions } from "../../results/report.ts";
 type Selection = Pick<CheckOptions, "scenario" | "bug" | "parameters">;
 
 /** Picks `scenario`, `bug` and `parameters` from the options, omitting undefined ones. */
-export const selectionOf = ({ scenario, bug, parameters }: Selection) => ({
-  ...(scenario !== undefined && { scenario }),
-  ...(bug !== undefined && { bug }),
-  ...(parameters !== undefined && { parameters }),
-});
+export const selectionOf = ({ scenario, bug, parameters }: Selection) =>
+  withoutUndefined({ scenario, bug, parameters });
 
 /**
  * Report fields that identify the check. The scenario defaults to the bug's, or the model's first.
@@ -56,8 +53,26 @@ const textOf = (model: Model): string => {
   }
 };
 
+/**
+ * Runs an analysis of a model.
+ * @param report builds the report instead if the model proves invalid, or a call of it never returns.
+ */
+export const unlessDefective = async <Report>(
+  model: Model,
+  { bug, timeout }: { readonly bug?: string | undefined; readonly timeout?: number | undefined },
+  analyse: () => Promise<Report>,
+  report: (defect: ReturnType<typeof defectOf>, error: InvalidModel) => Report,
+): Promise<Report> => {
+  try {
+    return await unlessStuck(timeout, analyse);
+  } catch (error) {
+    if (!(error instanceof InvalidModel)) throw error;
+    return report(defectOf(model, bug, error), error);
+  }
+};
+
 /** The fields of a report that an error of the model sets, with the source of the rule at fault. */
-export const defectOf = (model: Model, bug: string | undefined, error: InvalidModel) => {
+const defectOf = (model: Model, bug: string | undefined, error: InvalidModel) => {
   const problem = problemOf(model, bug, error);
   if (!(error instanceof Stuck)) return { verdict: "invalid-model", problem } as const;
   const { stopped, source } = error;

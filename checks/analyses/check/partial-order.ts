@@ -1,17 +1,14 @@
 /** The parts of `check` that concern partial-order reduction (`reduce`). */
 import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
-import { shrinkPath } from "../../engine/reductions/partial-order/plain-path.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import { replayerOf } from "../../engine/states/path-replayer.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
-import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { PARTIAL_ORDER } from "../../results/constants.ts";
-import { counterexampleOf } from "../../semantics/traces/replayer.ts";
+import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import { missedWitnesses } from "./statuses.ts";
-import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
+import type { CheckTask, FinishedSearch } from "./task.ts";
 
 export const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
   reduce ?? scenario.reduce === true;
@@ -56,18 +53,4 @@ export const reductionsOf = (
   const { messages, fallbacks } = search.applicability;
   const reduced = PARTIAL_ORDER.filter((reduction) => messages[reduction].size > 0);
   return { reduced, ...(fallbacks.length > 0 && { fallbacks }) };
-};
-
-/** Returns a 1-minimal counterexample of a property that a reduced search found violated. */
-export const shrunkViolation = (
-  search: CheckingSearch,
-  properties: readonly CheckedProperty[],
-  property: CheckedProperty,
-): FoundViolation => {
-  const { tables, monitor, found } = search;
-  const path = search.pathTo(monitor.settled.get(property)!.row);
-  const short = shrinkPath(tables, path, found.starts[path.initial]!, property);
-  const shown = { property, properties, minimal: false };
-  const counterexample = counterexampleOf(replayerOf(tables, properties), short, shown);
-  return { property, counterexample, notLeast: null, others: [] };
 };

@@ -1,15 +1,15 @@
 /** Chooses between state search and compositional checking, and counts adversary strategies. */
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import { countStrategies as strategiesOfRun } from "../../semantics/rounds/strategy-count.ts";
-import { largestMenu } from "../../semantics/adversary/forgeries.ts";
+import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { recursionOf, refusalOf, rolesOf } from "../../engine/composition/recursion.ts";
 import {
   readsOf,
   strategiesOf as strategiesOfRecursion,
 } from "../../engine/composition/strategies.ts";
-import { InvalidModel, UsageError } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Adversary, Method } from "../../results/report.ts";
+import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
+import { largestMenu } from "../../semantics/adversary/forgeries.ts";
+import { countStrategies as strategiesOfRun } from "../../semantics/rounds/strategy-count.ts";
 
 /** Above this many adversary strategies, compositional checking is preferred to search. */
 export const MAX_SEARCHED_STRATEGIES = 2_000_000;
@@ -75,8 +75,14 @@ const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
  * Whether adversary strategies can be counted in advance, to estimate the cost of a search. In
  * asynchronous models, or with signatures, a traitor's options depend on the run so far.
  */
-export const hasCountedStrategies = ({ inRounds, signatures }: Instance): boolean =>
+const hasCountedStrategies = ({ inRounds, signatures }: Instance): boolean =>
   inRounds && signatures.isEmpty;
+
+/** Whether there are more strategies than a limit. A null count means that runs never end. */
+export const exceedsStrategies = (instance: Instance, { adversary }: CheckPlan, limit: number) => {
+  const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};
+  return (strategies ?? Infinity) > limit;
+};
 
 /** Counts adversary strategies: by formula for a recursive model, else along a traitor-free run. */
 const strategiesOf = (instance: Instance): number | null => {

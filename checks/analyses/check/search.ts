@@ -14,8 +14,8 @@ import {
   readsHistory,
 } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
-import type { CheckOptions, Progress } from "../../results/report.ts";
 import type { Reduction } from "../../results/constants.ts";
+import type { CheckOptions, Progress } from "../../results/report.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { Lookout } from "./lookout.ts";
@@ -90,7 +90,11 @@ const searches = (task: CheckTask, lookout: Lookout): FinishedSearch["searchWith
     const plain = tables.instance;
     const limits = reductions.length === 0 ? task.limits : lookout.limitsLeft;
     const run = (search: CheckingSearch, saver?: Saver): Promise<void> =>
-      search.run(watching(search, options), startFor(plain, properties, search, options), saver);
+      search.run(
+        withChannelWarning(search, options),
+        startFor(plain, properties, search, options),
+        saver,
+      );
     if (wantsReduction(plain, options)) {
       options.checkpoints?.note(UNSAVED_REDUCTION);
       return searchReduced(tables, properties, { limits, host }, run);
@@ -148,7 +152,10 @@ export const hasSymmetricStart = (instance: Instance): boolean => {
 /** Seconds of searching after which to look for an unbounded channel and warn about it. */
 const WARN_AFTER_SECONDS = 3;
 
-const watching = (search: CheckingSearch, { onPile, ...options }: CheckOptions): Watching => {
+const withChannelWarning = (
+  search: CheckingSearch,
+  { onPile, ...options }: CheckOptions,
+): Watching => {
   if (onPile === undefined) return options;
   let hasLooked = false;
   const onProgress = (progress: Progress): void => {

@@ -6,12 +6,12 @@ import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { grouped } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { CheckOptions, CheckReport, Fallback } from "../../results/report.ts";
-
-type Result = Partial<CheckReport>;
+import type { CheckOptions, Fallback } from "../../results/report.ts";
+import { assuming } from "./caveats.ts";
+import type { PartialReport } from "./task.ts";
 
 /** Checks the selected properties on another instance of the same scenario. */
-export type Recheck = (instance: Instance, options: CheckOptions) => Promise<Result>;
+export type Recheck = (instance: Instance, options: CheckOptions) => Promise<PartialReport>;
 
 export interface SecondSearch {
   /** Has every run of the first instance, and those that the simplification leaves out. */
@@ -25,28 +25,16 @@ export interface SecondSearch {
 /** A second search may take this many states, or twice as many as the first if that is more. */
 const MIN_STATES = 50_000;
 
-/** Whether a result claims that something holds or is unreachable, which more runs could refute. */
-export const claimsAbsence = ({ verdict, properties = [] }: Result): boolean =>
-  verdict === "holds-within-bounds" || properties.some(({ status }) => status === "holds");
-
-/** Adds an assumption to whatever holds in a result. */
-export const assuming = (result: Result, assumption: string): Result => {
-  if (!claimsAbsence(result)) return result;
-  const isDecided = result.verdict === "holds-within-bounds" || result.verdict === "vacuous";
-  const text = isDecided ? assumption : `${assumption} (for the properties that hold)`;
-  return { ...result, assumptions: [...new Set([...(result.assumptions ?? []), text])] };
-};
-
 /**
  * Returns the violation that the second search finds; else the first result, with an assumption
  * unless the second search was complete.
  */
 export const searchAgain = async (
-  first: Result,
+  first: PartialReport,
   { instance, fallback, assumption }: SecondSearch,
   options: CheckOptions,
   recheck: Recheck,
-): Promise<Result> => {
+): Promise<PartialReport> => {
   const isOpen = first.verdict === "holds-within-bounds" || first.verdict === "vacuous";
   if (!isOpen || options.from !== undefined) return assuming(first, assumption);
   const since = host.now();
@@ -65,7 +53,7 @@ export const searchAgain = async (
 
 /** The options of a second search, within what the first has left of the limits. */
 export const optionsAfter = (
-  { states = 0, seconds = 0 }: Result,
+  { states = 0, seconds = 0 }: PartialReport,
   options: CheckOptions,
 ): CheckOptions => {
   const { checkpoints: _checkpoints, onGraph: _onGraph, onPile: _onPile, ...rest } = options;
@@ -79,13 +67,13 @@ export const optionsAfter = (
 };
 
 /** The further runs may leave the model's schemas, which its author sized without them. */
-export const asUndecided = (error: unknown): Result => {
+export const asUndecided = (error: unknown): PartialReport => {
   if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
   return { verdict: "invalid-model", warnings: [error.message] };
 };
 
 /** Why the second search decided nothing; null if it was complete. */
-const doubtOf = ({ verdict, stopped, states = 0, warnings = [] }: Result): string | null => {
+const doubtOf = ({ verdict, stopped, states = 0, warnings = [] }: PartialReport): string | null => {
   if (verdict === "invalid-model") return `otherwise the model is invalid: ${warnings.join("; ")}`;
   if (verdict !== "budget-exceeded") return null;
   return stopped === "states"

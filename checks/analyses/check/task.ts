@@ -4,9 +4,12 @@ import type { SearchLimits } from "../../engine/search/limits.ts";
 import type { Watching } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import type { Reduction } from "../../results/constants.ts";
+import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import type { Lookout } from "./lookout.ts";
+
+/** The fields of a report that the phases so far have set. */
+export type PartialReport = Partial<CheckReport>;
 
 /** The inputs of every phase of a check. */
 export interface CheckTask {

@@ -342,7 +342,7 @@ const messageCostOf = (
   return { messages, chain: Math.max(0, ...chainAt.values()) };
 };
 
-export interface ByzantineTolerance {
+interface ByzantineTolerance {
   /** The number of Byzantine servers tolerated; null if unknown. Most models have no traitors. */
   readonly mayLie: number | "not-modelled" | null;
   /** Unverified assumptions behind the number of Byzantine servers tolerated; absent if none. */

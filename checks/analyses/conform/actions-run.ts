@@ -1,21 +1,21 @@
 /** Runs an asynchronous model and all nodes of its implementation in lockstep. */
 import type { Adapter, Loss } from "../../../impl/adapter.ts";
 import type { Outcome } from "../../../models/language/protocol.ts";
+import type { Instance, Node } from "../../model/instance.ts";
 import { type FaultWith, stopsNode } from "../../results/faults.ts";
-import { traceOf } from "../../semantics/traces/counterexample.ts";
+import type { Counterexample } from "../../results/report.ts";
+import type { Action } from "../../semantics/actions.ts";
 import { EnabledActions } from "../../semantics/interpreter/enabled.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import type { GlobalState } from "../../semantics/interpreter/world.ts";
-import type { Action } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined } from "../../semantics/network/inbox.ts";
-import type { Instance, Node } from "../../model/instance.ts";
-import type { Counterexample } from "../../results/report.ts";
+import { traceOf } from "../../semantics/traces/counterexample.ts";
 import { eventOfAction } from "./actions-walk.ts";
 import { Cores } from "./cores.ts";
 import { type ArrivingEvents, type Interruption, interruptionsOf } from "./interruptions.ts";
-import type { Situation } from "./test-case-runner.ts";
 import type { ModelMemos } from "./sources.ts";
+import type { Situation } from "./test-case-runner.ts";
 
 /**
  * An event whose rule is disabled in the model. It is delivered to the implementation, which must
@@ -68,7 +68,7 @@ const LOSSES: Readonly<Record<FaultWith<{ step: object; stopsNode: true }>, Loss
 export class LockstepActions {
   readonly cores: Cores;
   /** All steps so far, up to the first difference between model and implementation. */
-  readonly steps: LockstepStep[] = [];
+  readonly taken: LockstepStep[] = [];
   readonly #instance: Instance;
   readonly #interpreter: Interpreter;
   readonly #enabled: EnabledActions;
@@ -110,7 +110,7 @@ export class LockstepActions {
     if (this.cores.found !== null) return;
     if (action.leaving !== undefined) this.cores.stop(node!, "nothing");
     else if (stopsNode(action.kind)) this.cores.stop(node!, LOSSES[action.kind]);
-    this.steps.push(action);
+    this.taken.push(action);
     this.#actions.push(action);
     this.#world = this.#interpreter.take(this.#world, action).world;
   }
@@ -123,7 +123,7 @@ export class LockstepActions {
   deliverDeclined(node: Node): void {
     if (this.cores.found !== null) return;
     const { declined } = this.#enabledActions(node);
-    for (const event of declined) this.steps.push({ kind: "aside", node: node.index, event });
+    for (const event of declined) this.taken.push({ kind: "aside", node: node.index, event });
     this.cores.deliverDeclined(node, declined, this.#actions.length);
   }
 
@@ -136,13 +136,13 @@ export class LockstepActions {
     const interruptions = isPossible
       ? interruptionsOf(cores.sources, arrivals, event, overlaps)
       : [];
-    return { situation, interruptions, steps: this.steps.length };
+    return { situation, interruptions, steps: this.taken.length };
   }
 
   /** Compares an interruption. If it differs, the steps after its checkpoint are removed. */
   interrupt({ situation, steps }: Checkpoint, interruption: Interruption): void {
     this.cores.interrupt(situation, interruption);
-    if (this.cores.found !== null) this.steps.length = steps;
+    if (this.cores.found !== null) this.taken.length = steps;
   }
 
   #arrivals(node: Node): ArrivingEvents {
@@ -167,7 +167,7 @@ export class LockstepActions {
       if (action !== undefined) this.take({ ...action, ...leavingOf(step) });
     } else if (this.#enabledActions(node!).declined.includes(step.event)) {
       this.cores.deliver(node!, step.event, this.#actions.length, true);
-      if (this.cores.found === null) this.steps.push(step);
+      if (this.cores.found === null) this.taken.push(step);
     }
   }
 

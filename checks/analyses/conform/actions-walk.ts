@@ -241,7 +241,7 @@ export const eventOfAction = ({ kind, subject }: Action): number | null =>
     .exhaustive();
 
 /** A node's local state, and the event history that led to it. */
-export interface ReplayedNode {
+interface ReplayedNode {
   readonly local: number;
   readonly past: EventHistory;
 }

@@ -4,7 +4,7 @@
  */
 import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { pathFrom } from "../../engine/states/path.ts";
@@ -14,14 +14,13 @@ import { withAtomicRules } from "../../model/faults/file-crashes.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import { refuseTimeAndBreaks } from "../../model/validation/unsupported.ts";
 import type { ConformResult, Difference } from "../../results/conform-report.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { defectOf } from "../check/identity.ts";
+import { unlessDefective } from "../check/identity.ts";
 import { assertFits, assertNeedsNoHost, isAsync, validateAdapter } from "./adapter.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { Comparer } from "./comparer.ts";
@@ -80,13 +79,9 @@ export const conform = async (
     const gaps = isPass && { unchecked: uncheckedBy(adapter) };
     return { ...blank, ...chosen, ...outcome, ...gaps, scenario, seconds: host.now() - since };
   };
-  try {
-    return await unlessStuck(options.timeout, conformed);
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-    const defect = defectOf(model, undefined, error);
+  return unlessDefective(model, options, conformed, (defect) => {
     return { ...blank, ...chosen, scenario, seconds: host.now() - since, ...defect };
-  }
+  });
 };
 
 const PASSES = new Set<ConformResult["verdict"] | undefined>([

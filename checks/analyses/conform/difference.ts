@@ -23,7 +23,7 @@ export const reportDifference = (
   { node, past, event, at, local, step, mismatch, overlap }: Divergence,
   { traitors, initial, down, apart, sent, steps: path }: Counterexample,
 ): Difference => {
-  const told = (number: number): DeliveredEvent => {
+  const delivered = (number: number): DeliveredEvent => {
     const { kind, tag, from, round, fields } = comparer.eventOf(node, number);
     return { kind, tag, from, round, payload: toJson(fields) };
   };
@@ -31,17 +31,17 @@ export const reportDifference = (
   const written = handler === null ? null : writtenOf(handler);
   return {
     node: node.id,
-    event: event === null ? null : told(event),
+    event: event === null ? null : delivered(event),
     rule: handler?.name ?? null,
     enabled: step !== NONE,
     section: handler?.rule.section ?? null,
     source: written === null ? null : (locateRules([written])[0] ?? null),
     before: toJson(steps.state(node.index, local)),
     ...mismatch,
-    ...(overlap !== undefined && { overlap: { ...overlap, event: told(overlap.event) } }),
+    ...(overlap !== undefined && { overlap: { ...overlap, event: delivered(overlap.event) } }),
     told: eventsOf(past)
       .filter((one) => one.at === at || one.isOffPath === true)
-      .map((one) => told(one.event)),
+      .map((one) => delivered(one.event)),
     traitors,
     initial,
     ...(down !== undefined && { down }),

@@ -5,10 +5,8 @@
  * all events that are disabled in the model.
  */
 import * as fc from "fast-check";
-import { ddminAsync } from "../../base/ddmin.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
-import type { Difference } from "../../results/conform-report.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import {
@@ -19,10 +17,9 @@ import {
   type LockstepStep,
 } from "./actions-run.ts";
 import { eventOfAction } from "./actions-walk.ts";
-import { differenceKindOf } from "./difference.ts";
 import { type Implementation, resolveComparison } from "./implementation.ts";
 import {
-  differenceIn,
+  shrinkDifference,
   hasDiverged,
   roughDifferenceIn,
   type RandomRun,
@@ -75,7 +72,7 @@ export const randomActions = (
   });
   const play = (schedule: Schedule) => {
     const run = new LockstepActions(emptyMemos(instance), adapter, chosen(schedule));
-    return { run, ...played(run, instance, schedule, simulation?.overlaps === true) };
+    return { run, ...playSchedule(run, instance, schedule, simulation?.overlaps === true) };
   };
   return {
     valueOf: (steps) =>
@@ -90,7 +87,17 @@ export const randomActions = (
     play,
     explain: async (schedule) => {
       const { run } = await resolveComparison(implementation, () => play(schedule), hasDiverged);
-      return shrunk(run, implementation, chosen(schedule));
+      if (run.cores.found === null) return null;
+      const last = divergingStepOf(run.cores, chosen(schedule));
+      const replay = (steps: readonly LockstepStep[]): LockstepActions => {
+        const other = new LockstepActions(run.cores.sources, adapter, chosen(schedule));
+        for (const step of [...steps, last]) if (other.cores.found === null) other.follow(step);
+        return other;
+      };
+      // Events that are disabled in the model are needed to reproduce the failure only if the
+      // implementation wrongly changed its state on one.
+      const actions = run.taken.filter((step) => step.kind !== "aside");
+      return shrinkDifference(implementation, run.cores, replay, [actions, run.taken]);
     },
   };
 };
@@ -138,7 +145,7 @@ const mutableNames = ({ nodes, partitions }: Instance): string[] => {
   return [...new Set(inputs.map(({ name }) => name)), ...possible];
 };
 
-const played = (
+const playSchedule = (
   run: LockstepActions,
   { nodes }: Instance,
   { muted, choices, ...start }: Schedule,
@@ -188,38 +195,4 @@ const interrupt = (
 const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string => {
   if (leaving !== undefined) return MID_STEP;
   return kind === "timer" || kind === "request" ? node!.inputs[subject]!.name : kind;
-};
-
-/**
- * Shrinks a failing run until it is 1-minimal: without any one of its steps, the mismatch between
- * implementation and model disappears.
- */
-const shrunk = async (
-  run: LockstepActions,
-  implementation: Implementation,
-  start: RunStart,
-): Promise<Difference | null> => {
-  const { sources, found } = run.cores;
-  if (found === null) return null;
-  const [kind, last] = [differenceKindOf(sources.steps, found), divergingStepOf(run.cores, start)];
-  const again = (steps: readonly LockstepStep[]): LockstepActions | null => {
-    const other = new LockstepActions(sources, implementation.adapter, start);
-    const { cores } = other;
-    for (const step of [...steps, last]) if (cores.found === null) other.follow(step);
-    return cores.found !== null && differenceKindOf(sources.steps, cores.found) === kind
-      ? other
-      : null;
-  };
-  const actions = run.steps.filter((step) => step.kind !== "aside");
-  // Events that are disabled in the model are needed to reproduce the failure only if the
-  // implementation wrongly changed its state on one.
-  const confirmed = (steps: readonly LockstepStep[]): Promise<LockstepActions | null> =>
-    resolveComparison(implementation, () => again(steps), hasDiverged);
-  const first = (await confirmed(actions)) ?? (await confirmed(run.steps));
-  if (first === null) return null;
-  const least = await ddminAsync(first.steps, (steps) =>
-    resolveComparison(implementation, () => again(steps)?.steps ?? null),
-  );
-  const shortest = await confirmed(least);
-  return differenceIn(shortest ?? first);
 };

@@ -4,16 +4,13 @@
  * towards honest behaviour.
  */
 import * as fc from "fast-check";
-import { ddminAsync } from "../../base/ddmin.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Difference } from "../../results/conform-report.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import { differenceKindOf } from "./difference.ts";
 import { type Implementation, resolveComparison } from "./implementation.ts";
-import { differenceIn, hasDiverged, type RandomRun } from "./random-run.ts";
+import { differenceIn, hasDiverged, type RandomRun, shrinkDifference } from "./random-run.ts";
 import {
   LockstepRounds,
   type RoundsStart,
@@ -80,7 +77,13 @@ export const randomRounds = (
     },
     explain: async (strategy) => {
       const run = await resolveComparison(implementation, () => runOf(strategy, []), hasDiverged);
-      return shrunk(run, implementation, setupOf(strategy));
+      const { sources, found } = run.cores;
+      const replay = (lies: readonly LinkLie[]): LockstepRounds => {
+        const other = new LockstepRounds(sources, implementation.adapter, setupOf(strategy));
+        other.play((link) => lies.filter((lie) => isOnLink(sources, lie, link)));
+        return other;
+      };
+      return found && shrinkDifference(implementation, run.cores, replay, [run.taken]);
     },
   };
 };
@@ -153,28 +156,6 @@ const lieOf = (
     .map(number)
     .filter((one) => !said.includes(one));
   return adding(drop, others[other % others.length]);
-};
-
-/** Shrinks a failing run until it is 1-minimal: removing any one lie loses the difference. */
-const shrunk = async (
-  run: LockstepRounds,
-  implementation: Implementation,
-  setup: RoundsStart,
-): Promise<Difference | null> => {
-  const { sources, found } = run.cores;
-  if (found === null) return null;
-  const kind = differenceKindOf(sources.steps, found);
-  const again = (lies: readonly LinkLie[]): LockstepRounds | null => {
-    const other = new LockstepRounds(sources, implementation.adapter, setup);
-    other.play((link) => lies.filter((lie) => isOnLink(sources, lie, link)));
-    const { found } = other.cores;
-    return found !== null && differenceKindOf(sources.steps, found) === kind ? other : null;
-  };
-  const least = await ddminAsync(run.lies, (lies) =>
-    resolveComparison(implementation, () => again(lies)?.lies ?? null),
-  );
-  const shortest = await resolveComparison(implementation, () => again(least), hasDiverged);
-  return shortest === null ? null : differenceIn(shortest);
 };
 
 const isOnLink = (

@@ -50,7 +50,7 @@ export class LockstepRounds {
   readonly #outcomes: readonly Outcome<object>[];
   readonly cores: Cores;
   /** The lies that traitors have sent in this run. */
-  readonly lies: LinkLie[] = [];
+  readonly taken: LinkLie[] = [];
   readonly #traitors: readonly number[];
   readonly #said: Said[] = [];
   readonly #signatures: HeardSignatures;
@@ -159,7 +159,7 @@ export class LockstepRounds {
     for (const next of source({ ...place, signatures })) {
       const lie = typeof next === "function" ? next(said) : next;
       if (lie === null || !isPossible(lie, said)) continue;
-      this.lies.push(lie);
+      this.taken.push(lie);
       said = afterLie(lie, said);
     }
     for (const envelope of said)

@@ -1,6 +1,7 @@
 /** Plays named moves in one scenario of a model, until one is impossible or reaches the goal. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { CannotHappen, UsageError } from "../../base/errors.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import { textToParameter } from "../../model/instance/parameters.ts";
 import { KINDS } from "../../model/kinds.ts";
@@ -64,11 +65,8 @@ export class Game {
       name,
       textToParameter(model, name, text),
     ]);
-    this.options = {
-      ...(scenario !== undefined && { scenario }),
-      ...(bug !== undefined && { bug }),
-      ...(values.length > 0 && { parameters: Object.fromEntries(values) }),
-    };
+    const given = values.length > 0 && { parameters: Object.fromEntries(values) };
+    this.options = { ...withoutUndefined({ scenario, bug }), ...given };
     const instance = (this.instance = instanceOf(model, this.options));
     if (hasTooFewLoyal(instance)) throw new UsageError(TOO_FEW_LOYAL);
     const chosen = property === undefined ? undefined : [property];

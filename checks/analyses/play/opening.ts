@@ -108,11 +108,11 @@ export class Opening implements PlayedRun {
   nextIn({ traitors, initial, sent }: Counterexample): string {
     const { nodes } = this.#instance;
     const coalition = this.#coalitions.size > 1 ? [part("betray with", traitors.join(", "))] : [];
-    const alike = nodes.map(({ id, index }) =>
+    const equal = nodes.map(({ id, index }) =>
       [...this.#outcomes[index]!].filter(([, { state }]) => sameJson(toJson(state), initial[id]!)),
     );
     // Initial states may be equal, and differ only in what they send.
-    for (const picked of combinations(alike)) {
+    for (const picked of combinations(equal)) {
       const parts = picked.filter((_, node) => this.#outcomes[node]!.size > 1);
       const name = joined([START, ...coalition, ...parts.map(([one]) => one)]);
       const outcomes = picked.map(([, outcome]) => outcome);

@@ -146,10 +146,10 @@ const caseOf = (
   };
 };
 
-export type Vote = Required<Scenes>["vote"];
+type Vote = Required<Scenes>["vote"];
 
 /** The traitors, commander's order and votes of a finished run, with nodes identified by id. */
-export type RunOutcome = {
+type RunOutcome = {
   readonly traitors: ReadonlySet<string>;
   /** The commander's order; null if a commander is a traitor. */
   readonly order: Observed;

@@ -95,7 +95,7 @@ const saidIn = (run: RoundRun, envelope: number | null): Read["message"] => {
   return { tag, payload };
 };
 
-export interface ChosenChain {
+interface ChosenChain {
   readonly scenes: readonly (StrategyPrefix & { readonly scene: number })[];
   /**
    * Whether the indistinguishability chain is proved to have the fewest lies of all shortest ones.

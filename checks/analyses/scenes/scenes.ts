@@ -20,7 +20,7 @@ import { uncheckableNames } from "../../model/validation/checkable.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
-import { hasCountedStrategies, MAX_SEARCHED_STRATEGIES, planCheck } from "../check/plan.ts";
+import { exceedsStrategies, MAX_SEARCHED_STRATEGIES, planCheck } from "../check/plan.ts";
 import { casesOf } from "./cases.ts";
 import { chainOf, chainWithFewestLies } from "./chain-report.ts";
 import { shortestLayers } from "./chains.ts";
@@ -46,11 +46,9 @@ export const scenes = async (model: Model, options: ScenesOptions = {}): Promise
     readers: table.readers.map(({ id }) => id),
   };
   if (hasTooFewLoyal(instance)) return { ...named, outcome: "vacuous", verdict: "vacuous" };
-  const { adversary } = planCheck(instance, undefined);
-  // A null count of adversary strategies means that the loyal nodes never terminate, so there are
-  // no final states.
-  const { strategies = 0 } = hasCountedStrategies(instance) ? (adversary ?? {}) : {};
-  if ((strategies ?? Infinity) > (options.maxStrategies ?? MAX_SEARCHED_STRATEGIES))
+  const plan = planCheck(instance, undefined);
+  const { adversary } = plan;
+  if (exceedsStrategies(instance, plan, options.maxStrategies ?? MAX_SEARCHED_STRATEGIES))
     return { ...named, adversary, stopped: "strategies" };
   return { ...named, adversary, ...(await searchScenes(instance, table, options)) };
 };

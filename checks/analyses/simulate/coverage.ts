@@ -8,6 +8,7 @@ import {
   selectedProperties,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
+import { MAX_STATES } from "../../results/constants.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type {
   NotChecked,
@@ -15,7 +16,6 @@ import type {
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
-import { MAX_STATES } from "../../results/constants.ts";
 import { unfiredRules } from "../check/coverage.ts";
 import { isLivenessProperty } from "./liveness.ts";
 
@@ -76,7 +76,7 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
 };
 
 /** What the schedules of a simulation have found. */
-export interface Sample extends Pick<SimulateReport, "stopped"> {
+export interface SampledRuns extends Pick<SimulateReport, "stopped"> {
   readonly counts: ScheduleCounts;
   /** Shrinks and explains the violation; null if there is none. */
   readonly explain: (() => ExplainedViolation) | null;

@@ -1,18 +1,16 @@
 /** Random simulation: runs random schedules of a model until one violates a property. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { withDeadline } from "../../base/pacer.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { unlessStuck } from "../../model/stuck.ts";
 import type {
   RunCoverage,
   SimulateOptions,
   SimulateReport,
 } from "../../results/simulate-report.ts";
-import { defectOf, reportIdentityOf, selectionOf } from "../check/identity.ts";
+import { unlessDefective, reportIdentityOf, selectionOf } from "../check/identity.ts";
 import {
   inThisProcess,
   sampleGuided,
@@ -93,13 +91,9 @@ export const simulateModel = async (
       seconds: host.now() - since,
     };
   };
-  try {
-    return await unlessStuck(options.timeout, simulated);
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-    const seconds = host.now() - since;
-    return { ...named, ...defectOf(model, options.bug, error), seconds };
-  }
+  return unlessDefective(model, options, simulated, (defect) => {
+    return { ...named, ...defect, seconds: host.now() - since };
+  });
 };
 
 /** The seconds after the timeout for which a violation is still shrunk and explained. */

@@ -7,15 +7,15 @@ import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { isRetransmitting } from "../../engine/states/quiescence.ts";
 import type { Instance } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
+import { MAX_STATES } from "../../results/constants.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { firedBy } from "../../semantics/traces/counterexample.ts";
-import { MAX_STATES } from "../../results/constants.ts";
 import { unfiredRules } from "../check/coverage.ts";
 import {
   countIn,
   type ExplainedViolation,
   noCounts,
-  type Sample,
+  type SampledRuns,
   SimulatedProperties,
 } from "./coverage.ts";
 import { drawSchedule } from "./draw.ts";
@@ -45,10 +45,10 @@ export class Simulation {
   async sample(
     { seed, runs, steps }: Omit<SimulateReport["random"], "done">,
     { timeout = Infinity, maxMemory = Infinity, signal, onRuns }: SimulateOptions,
-  ): Promise<Sample> {
+  ): Promise<SampledRuns> {
     const counts = this.#counts;
     const pacer = new Pacer(host, { timeout, maxMemory: maxMemory * 2 ** 20, signal });
-    let [explain, stopped]: [Sample["explain"], Sample["stopped"]] = [null, null];
+    let [explain, stopped]: [SampledRuns["explain"], SampledRuns["stopped"]] = [null, null];
     while (explain === null && counts.schedules < runs) {
       if (pacer.shouldYield) {
         onRuns?.(counts.schedules, pacer.seconds);
@@ -65,7 +65,7 @@ export class Simulation {
   }
 
   /** Runs a schedule, which prefers states that no earlier one has visited. */
-  #play(random: Random, steps: number): Sample["explain"] {
+  #play(random: Random, steps: number): SampledRuns["explain"] {
     const walker = this.#walker;
     let violated: CheckedProperty | undefined;
     const met = new Set<CheckedProperty>();

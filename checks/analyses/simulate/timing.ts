@@ -33,8 +33,8 @@ export const nearestInTime = (
   enabled: readonly Action[],
 ): number => {
   const distances = enabled.map((action) => timeApart(envelopes, wanted, action));
-  const least = Math.min(...distances);
-  return least === Infinity ? -1 : distances.indexOf(least);
+  const nearest = Math.min(...distances);
+  return nearest === Infinity ? -1 : distances.indexOf(nearest);
 };
 
 /**

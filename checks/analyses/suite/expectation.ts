@@ -1,7 +1,7 @@
 /**
  * Derives the expected result of a check from the model, and compares the actual result with it.
  */
-import type { Model, Prediction } from "../../../models/language/protocol.ts";
+import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { callModel } from "../../model/apply.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
@@ -25,6 +25,8 @@ export interface Expectation {
    */
   readonly of: string;
 }
+
+const HOLDS: Expectation = { verdict: "holds-within-bounds", counts: {}, of: "" };
 
 export interface ExpectationRequest {
   readonly options: CheckOptions;
@@ -52,7 +54,7 @@ export const expectationOf = (
   const selected = options.properties;
   const settled = expected.property ?? expected.missed;
   if (settled !== undefined && selected?.some((name) => isNamed(name, settled)) === false)
-    return { verdict: "holds-within-bounds", counts: {}, of: "" };
+    return HOLDS;
   if (overridden || (selected ?? []).length > 0) return { ...expected, counts: {} };
   const isReduced = model.scenarios[scenarioName]?.reduce === true;
   if ((options.reduce ?? isReduced) === isReduced) return expected;
@@ -71,12 +73,10 @@ export const withPinnedSize = (progress: Progress, { counts: { states } }: Expec
  * otherwise that all properties hold.
  */
 const afterTrace = ({ property }: NonNullable<CheckOptions["from"]>): Expectation =>
-  property === undefined
-    ? { verdict: "holds-within-bounds", counts: {}, of: "" }
-    : { verdict: "violated", property, counts: {}, of: "" };
+  property === undefined ? HOLDS : { verdict: "violated", property, counts: {}, of: "" };
 
 const ofScenario = (model: Model, name: string, overridden: boolean): Expectation => {
-  if (overridden) return { verdict: "holds-within-bounds", counts: {}, of: "" };
+  if (overridden) return HOLDS;
   const of = ` of scenario ${name}`;
   const expect = model.scenarios[name]?.expect ?? { verdict: "holds-within-bounds" };
   if (expect.verdict === "violated") {
@@ -177,21 +177,15 @@ const statusIn = ({ properties }: CheckReport, property: string): string =>
 
 const PREDICTIONS: ReadonlySet<unknown> = new Set(["holds", "violated", "n/a"]);
 
-const predictionOf = (model: Model, parameters: object): Prediction | null => {
-  const predicted: unknown =
-    callModel(() => model.predicts?.(parameters), { rule: "predicts" }) ?? null;
-  if (predicted !== null && !PREDICTIONS.has(predicted))
-    throw new UsageError(
-      `predicts of ${model.name}: expected holds, violated or n/a, actual ${print(predicted)}`,
-    );
-  return predicted as Prediction | null;
-};
-
 /**
  * Returns the verdict that theory predicts, as by n > 3m; null if the model's `predicts` gives none.
  * @throws UsageError if `predicts` returns an invalid value.
  */
 export const predictedOf = (model: Model, parameters: object): Cell["expected"] => {
-  const predicted = predictionOf(model, parameters);
+  const predicted = callModel(() => model.predicts?.(parameters), { rule: "predicts" }) ?? null;
+  if (predicted !== null && !PREDICTIONS.has(predicted))
+    throw new UsageError(
+      `predicts of ${model.name}: expected holds, violated or n/a, actual ${print(predicted)}`,
+    );
   return predicted === "holds" ? "holds-within-bounds" : predicted;
 };

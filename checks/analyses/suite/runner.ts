@@ -2,12 +2,12 @@
  * Runs the checks of a suite: sequentially by default, or with a runner that the caller supplies.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { check } from "../check/check.ts";
 import { collectGarbage, host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { partOfMemory } from "../../engine/search/limits.ts";
 import type { CacheMarks } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import { check } from "../check/check.ts";
 
 /** One check in a suite: a model and the options to check it with. */
 export interface SuiteCheck {
@@ -57,7 +57,7 @@ const collectIfNeeded = (): void => {
 };
 
 /** Runs one check in this process, and records its peak memory. */
-export const runSuiteCheck = async (
+const runSuiteCheck = async (
   { model, options }: SuiteCheck,
   signal: AbortSignal | undefined,
 ): Promise<CheckOutcome> => {

@@ -1,16 +1,14 @@
 /** Trace validation: whether a run of a model explains the logs of a running system. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { unlessStuck } from "../../model/stuck.ts";
-import type { Logs, LogSource } from "../../results/log.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
+import type { Logs, LogSource } from "../../results/log.ts";
 import type { Stop } from "../../results/report.ts";
 import type { RuleUse, ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
-import { defectOf, reportIdentityOf } from "../check/identity.ts";
+import { unlessDefective, reportIdentityOf } from "../check/identity.ts";
 import { assumptionsOf, omissionsOf } from "./explanation/assumptions.ts";
 import { rejectionOf } from "./explanation/rejection.ts";
 import { violationExcerpt } from "./explanation/violation.ts";
@@ -42,26 +40,21 @@ export const validateSources = async (
     const result = await new Validation(setup, sources, options).run();
     return { ...named, parameters, ...result, problem: null, seconds: host.now() - since };
   };
-  try {
-    return await unlessStuck(options.timeout, validated);
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-    return {
-      ...named,
-      parameters: {},
-      assumptions: [],
-      lines: { read: 0, explained: 0, undone: 0, skipped: 0 },
-      nodes: [],
-      rules: [],
-      properties: [],
-      violation: null,
-      rejection: null,
-      excerpt: null,
-      ...UNSTOPPED,
-      ...defectOf(model, bug, error),
-      seconds: host.now() - since,
-    };
-  }
+  return unlessDefective(model, options, validated, (defect) => ({
+    ...named,
+    parameters: {},
+    assumptions: [],
+    lines: { read: 0, explained: 0, undone: 0, skipped: 0 },
+    nodes: [],
+    rules: [],
+    properties: [],
+    violation: null,
+    rejection: null,
+    excerpt: null,
+    ...UNSTOPPED,
+    ...defect,
+    seconds: host.now() - since,
+  }));
 };
 
 class Validation {

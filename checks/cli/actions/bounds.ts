@@ -131,9 +131,8 @@ const checkGrid = async (
     const failures = report.cells.map((cell) => {
       const trace = reports.get(placeOf(cell.parameters))?.counterexample ?? null;
       if (trace === null) return null;
-      const { without, timing } = trace;
       const parameters = parametersFromJson(model, cell.parameters);
-      return { trace, instance: instanceOf(model, { parameters, without, timing, ...bug }) };
+      return { trace, instance: instanceOf(model, { parameters, ...bug }, trace) };
     });
     return { report, failures };
   } catch (error) {

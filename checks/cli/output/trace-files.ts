@@ -83,11 +83,7 @@ const instanceIn = (
   model: Model,
   { scenario, bug, parameters }: Pick<CheckReport, "scenario" | "bug" | "parameters">,
   trace: Pick<Counterexample, "without" | "timing">,
-): Instance =>
-  instanceOf(model, {
-    without: trace.without,
-    timing: trace.timing,
-    scenario,
-    ...(bug !== null && { bug }),
-    parameters: parametersFromJson(model, parameters),
-  });
+): Instance => {
+  const choice = { scenario, ...(bug !== null && { bug }) };
+  return instanceOf(model, { ...choice, parameters: parametersFromJson(model, parameters) }, trace);
+};

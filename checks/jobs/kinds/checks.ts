@@ -1,4 +1,5 @@
 /** The checks of a suite as jobs. */
+import { withAssumptions } from "../../analyses/check/caveats.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import {
   type CheckOutcome,
@@ -73,12 +74,8 @@ export const checkRunnerFor = (
       onPile: (index, pile) => all[index]?.options.onPile?.(pile),
       onAssumption: (text) => assumed.add(text),
     });
-    for await (const outcome of outcomes) {
-      const assumptions = [...(outcome.report.assumptions ?? []), ...assumed];
-      yield assumed.size === 0
-        ? outcome
-        : { ...outcome, report: { ...outcome.report, assumptions } };
-    }
+    for await (const outcome of outcomes)
+      yield { ...outcome, report: withAssumptions(outcome.report, assumed) };
   };
 
 /** Names a check in a message, with the parameters that tell the cells of a grid apart. */

@@ -139,11 +139,7 @@ const findingOf = (
 ): FindingView => {
   // The analyses annotate copies of a counterexample, which share its initial states.
   const found = checks.find(({ report }) => report.counterexample?.initial === run.initial)!;
-  const instance = instanceOf(found.model, {
-    scenario: found.report.scenario,
-    without: run.without,
-    timing: run.timing,
-  });
+  const instance = instanceOf(found.model, { scenario: found.report.scenario }, run);
   return { title: words.title, run: traceView(run, instance, words), bounds: checkedBounds(found) };
 };
 

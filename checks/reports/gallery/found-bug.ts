@@ -41,11 +41,7 @@ export const foundBug = (
   const choice = choiceOf(famous);
   return {
     famous,
-    instance: instanceOf(model, {
-      ...choice,
-      without: counterexample.without,
-      timing: counterexample.timing,
-    }),
+    instance: instanceOf(model, choice, counterexample),
     property,
     propertyDoc: propertyComment(counterexample.why?.source ?? "", property),
     changes: changesOf(model, famous.shown, sound),

@@ -48,13 +48,8 @@ interface ReplayOutcome {
 export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
   const { scenario, bug = null, property, properties, counterexample } = trace;
   const parameters = parametersFromJson(model, trace.parameters);
-  const instance = instanceOf(model, {
-    scenario,
-    parameters,
-    without: counterexample.without,
-    timing: counterexample.timing,
-    ...(bug !== null && { bug }),
-  });
+  const choice = { scenario, parameters, ...(bug !== null && { bug }) };
+  const instance = instanceOf(model, choice, counterexample);
   const checked = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
   const checkedProperties = propertiesOf(
     instance,

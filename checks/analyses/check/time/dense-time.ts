@@ -20,15 +20,14 @@ import { driftsOf, MAX_UNITS, passingText } from "../../../model/instance/time.t
 import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
-import type { CheckReport, Fallback } from "../../../results/report.ts";
+import type { Fallback } from "../../../results/report.ts";
+import { assuming } from "../caveats.ts";
 import { decideStatuses } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
 import { search } from "../search.ts";
-import { assuming, optionsAfter, searchAgain, type Recheck } from "../second-search.ts";
-import type { CheckTask } from "../task.ts";
+import { optionsAfter, searchAgain, type Recheck } from "../second-search.ts";
+import type { CheckTask, PartialReport } from "../task.ts";
 import { stoppingTimers } from "./timer-limits.ts";
-
-type Result = Partial<CheckReport>;
 
 /** A finer search has a successor for each unit of the longest duration, so it may have this many. */
 const MAX_REFINED_UNITS = 1_000;
@@ -38,11 +37,11 @@ const FEW_STATES = 5_000;
 const DRIFT = "the budget of drift";
 
 export const verifyDenseTime = (
-  first: Result,
+  first: PartialReport,
   task: CheckTask,
   tables: Tables,
   recheck: Recheck,
-): Promise<Result> => {
+): Promise<PartialReport> => {
   const { scenario, timing, time } = task.instance;
   if (scenario.discrete === true || timing.isLast === true) return Promise.resolve(first);
   // Only a trace that is continued has a fraction as its unit.
@@ -53,13 +52,13 @@ export const verifyDenseTime = (
 
 const SAMPLED = "dense time: the model's functions were called at some instants between two units";
 
-const withSampling = (result: Result): Result =>
+const withSampling = (result: PartialReport): PartialReport =>
   result.verdict === "holds-within-bounds"
     ? { ...result, sampled: [...new Set([...(result.sampled ?? []), SAMPLED])] }
     : result;
 
 class DenseTime {
-  readonly #first: Result;
+  readonly #first: PartialReport;
   readonly #task: CheckTask;
   readonly #recheck: Recheck;
   readonly #unit: number;
@@ -67,7 +66,7 @@ class DenseTime {
   readonly #open: readonly CheckedProperty[];
   readonly #pacer: Pacer;
 
-  constructor(first: Result, task: CheckTask, recheck: Recheck) {
+  constructor(first: PartialReport, task: CheckTask, recheck: Recheck) {
     const { instance, properties, limits, options } = task;
     this.#first = first;
     this.#task = task;
@@ -78,7 +77,7 @@ class DenseTime {
     this.#pacer = new Pacer(host, { timeout, signal: options.signal });
   }
 
-  async verify(tables: Tables): Promise<Result> {
+  async verify(tables: Tables): Promise<PartialReport> {
     const thresholds = await this.#thresholds(tables);
     if (thresholds.unit < this.#unit) return this.#refined(thresholds);
     const result = await this.#betweenUnits(tables);
@@ -87,7 +86,7 @@ class DenseTime {
     return assuming(result, `all thresholds are multiples of ${this.#unit} ${IN_PART}`);
   }
 
-  async #betweenUnits(tables: Tables): Promise<Result> {
+  async #betweenUnits(tables: Tables): Promise<PartialReport> {
     // Digitization preserves runs, but not what is possible after them, nor what they leave enabled.
     const { stronglyFair = [] } = this.#task.instance.scenario;
     const branching = this.#open.find(
@@ -112,7 +111,7 @@ class DenseTime {
   }
 
   /** Checks again in a unit that skips no threshold. That check verifies its own pass. */
-  #refined({ unit, reader }: { unit: number; reader: string }): Promise<Result> {
+  #refined({ unit, reader }: { unit: number; reader: string }): Promise<PartialReport> {
     if (!this.#mayRefineTo(unit)) return this.#refuted(reader, 0);
     const [instance, assumption] = [this.#instanceIn(unit), this.#assumption(reader)];
     const second = { instance, fallback: fallbackOf(unit, reader), assumption };
@@ -183,7 +182,7 @@ class DenseTime {
    * Looks for a violation in halves, quarters and so on; without one, the unit is assumed.
    * @param few the most states of a search that is followed by a finer one.
    */
-  async #refuted(reader: string, few: number): Promise<Result> {
+  async #refuted(reader: string, few: number): Promise<PartialReport> {
     const assumption = this.#assumption(reader);
     const finest = this.#unit / (few === Infinity ? 16 : 4);
     for (let unit = this.#unit / 2; unit >= finest && this.#mayRefineTo(unit); unit /= 2) {
@@ -217,12 +216,12 @@ class DenseTime {
   }
 
   /** The first result, with the time that its verification has taken so far. */
-  #timed(): Result {
+  #timed(): PartialReport {
     return { ...this.#first, seconds: (this.#first.seconds ?? 0) + this.#pacer.seconds };
   }
 }
 
-const statusIn = ({ properties = [] }: Result, name: string): string | undefined =>
+const statusIn = ({ properties = [] }: PartialReport, name: string): string | undefined =>
   properties.find((one) => one.name === name)?.status;
 
 const isSettled = (status: string | undefined): boolean =>

@@ -11,11 +11,9 @@ import { retimed, type Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { TimeOverrides } from "../../../model/instance/time.ts";
 import { propertyScope } from "../../../model/properties/checked-property.ts";
-import type { CheckReport, Fallback } from "../../../results/report.ts";
+import type { Fallback } from "../../../results/report.ts";
 import { asUndecided, optionsAfter, searchAgain, type Recheck } from "../second-search.ts";
-import type { CheckTask } from "../task.ts";
-
-type Result = Partial<CheckReport>;
+import type { CheckTask, PartialReport } from "../task.ts";
 
 /** The timers that may have stopped time in a search, since their limits were used up. */
 export const stoppingTimers = ({ instance, time, environment }: Tables): readonly string[] => {
@@ -29,16 +27,16 @@ export const stoppingTimers = ({ instance, time, environment }: Tables): readonl
 
 /** `isSettled` tells whether a second search was conclusive. It has then verified dense time too. */
 export const verifyTimerLimits = async (
-  first: Result,
+  first: PartialReport,
   { instance, options }: CheckTask,
   timers: readonly string[],
   recheck: Recheck,
-): Promise<{ readonly result: Result; readonly isSettled: boolean }> => {
+): Promise<{ readonly result: PartialReport; readonly isSettled: boolean }> => {
   const [since, names] = [host.now(), listed(timers)];
   const assumption = limitEndsRunsText(timers.join(" or "));
-  const isAssumed = ({ assumptions = [] }: Result): boolean =>
+  const isAssumed = ({ assumptions = [] }: PartialReport): boolean =>
     assumptions.some((one) => one.startsWith(assumption));
-  const again = (timing: TimeOverrides, reason: string): Promise<Result> => {
+  const again = (timing: TimeOverrides, reason: string): Promise<PartialReport> => {
     const spent = { ...first, seconds: (first.seconds ?? 0) + host.now() - since };
     const fallback = fallbackOf(reason);
     const second = { instance: retimed(instance, timing), fallback, assumption };
@@ -62,11 +60,11 @@ export const verifyTimerLimits = async (
  * `noDeadlock`, or leave liveness undecided. Returns the pass that time going on gives; else null.
  */
 export const passBeyondLimits = async (
-  first: Result,
+  first: PartialReport,
   { instance, properties, options }: CheckTask,
   timers: readonly string[],
   recheck: Recheck,
-): Promise<Result | null> => {
+): Promise<PartialReport | null> => {
   const violated = properties.find(({ name }) => name === first.property);
   const isAtEnd = violated !== undefined && ["final", "deadlock"].includes(propertyScope(violated));
   if (options.from !== undefined || !(isAtEnd || first.verdict === "vacuous")) return null;
@@ -82,14 +80,14 @@ const fallbackOf = (reason: string): Fallback => ({ reduction: "limits", propert
 const overdueText = (timers: readonly string[]): string =>
   `${listed(timers)} may stay overdue once it is used up`;
 
-const isNew = (result: Result, first: Result): boolean =>
+const isNew = (result: PartialReport, first: PartialReport): boolean =>
   result.verdict === "violated" && first.verdict !== "violated";
 
 /** Whether the roles with these timers have no part in a violation, so that it is real unless refuted. */
 const isBystander = (
   { model, nodes }: Instance,
   timers: readonly string[],
-  { property, counterexample }: Result,
+  { property, counterexample }: PartialReport,
 ): boolean => {
   const { kind, observation } = model.properties[declaredName(model, property!)]!;
   const owners = nodes.filter(({ inputs }) => inputs.some(({ tag }) => timers.includes(tag)));

@@ -5,18 +5,18 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";
 import { MAX_UNITS } from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
-import type { CheckReport } from "../../../results/report.ts";
-import { assuming, claimsAbsence, type Recheck } from "../second-search.ts";
-import type { CheckTask } from "../task.ts";
+import { assuming, claimsAbsence } from "../caveats.ts";
+import type { Recheck } from "../second-search.ts";
+import type { CheckTask, PartialReport } from "../task.ts";
 import { fallbackOf, verifyDenseTime } from "./dense-time.ts";
 import { passBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer-limits.ts";
 
 export const verifyTime = async (
-  first: Partial<CheckReport>,
+  first: PartialReport,
   task: CheckTask,
   tables: Tables,
   recheck: Recheck,
-): Promise<Partial<CheckReport>> => {
+): Promise<PartialReport> => {
   if (task.instance.time === null) return first;
   const finer =
     first.verdict === "violated" ? await withSkippedDeadlines(first, task, tables, recheck) : null;
@@ -41,11 +41,11 @@ const CUT = "runs end where a due timer would exceed caps or within";
  * that unit; null if the resolution skips nothing that matters.
  */
 const withSkippedDeadlines = async (
-  { seconds = 0, properties: reports = [] }: Partial<CheckReport>,
+  { seconds = 0, properties: reports = [] }: PartialReport,
   { instance, properties, options }: CheckTask,
   tables: Tables,
   recheck: Recheck,
-): Promise<Partial<CheckReport> | null> => {
+): Promise<PartialReport | null> => {
   const { resolution, longest } = instance.time!;
   const isFixed = instance.scenario.discrete ?? instance.timing.isLast ?? options.from;
   if (resolution <= 1 || isFixed !== undefined) return null;

@@ -323,7 +323,7 @@ const isThenable = (value: unknown): value is PromiseLike<unknown> =>
 const isNode = (value: unknown): value is AsyncNode =>
   isRecord(value) && typeof value["take"] === "function" && typeof value["state"] === "function";
 
-export interface HeldTimer {
+interface HeldTimer {
   readonly event: SimEvent;
   /** The duration, in ms. */
   readonly ms: number;

@@ -158,7 +158,7 @@ const unobservedPaths = (
   return paths;
 };
 
-export interface NodeRun {
+interface NodeRun {
   readonly setup: NodeSetup;
   readonly moves: readonly NodeMove[];
   /** One for each move, up to the first in which the node throws. */

@@ -70,11 +70,11 @@ export class FairCycles {
   /**
    * Returns the length of the prefix before a fair cycle that ends in the last state, or -1. The
    * longest cycle is tested first: if it starves a weak class, so do all shorter ones.
-   * @param least the least length of the prefix.
+   * @param minLength the minimal length of the prefix.
    */
-  loopFrom(least: number): number {
+  loopFrom(minLength: number): number {
     const last = this.#ids.length - 1;
-    let begin = this.#ids.indexOf(this.#ids[last]!, least - this.#first);
+    let begin = this.#ids.indexOf(this.#ids[last]!, minLength - this.#first);
     if (begin === last) return -1;
     while (this.#accounted <= last) this.#account(this.#accounted++);
     for (; begin < last; begin = this.#ids.indexOf(this.#ids[last]!, begin + 1)) {

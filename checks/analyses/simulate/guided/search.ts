@@ -196,7 +196,7 @@ export class GuidedSearch {
 }
 
 /** A path as a linked list of its states, the last one first. */
-export interface Trail extends RunPosition {
+interface Trail extends RunPosition {
   readonly before: Trail | null;
   /** The number of the last action; without one, the index of the initial state. */
   readonly number: number;
@@ -271,7 +271,7 @@ export class Explorer {
   constructor(instance: Instance, properties: readonly CheckedProperty[]) {
     const tables = tablesOf(instance, readsHistory(instance, properties));
     this.properties = properties;
-    // Only in synchronous rounds must lies be told from truths while a path is drawn. Elsewhere
+    // Only in synchronous rounds must lies be distinguished from truths while a path is drawn. Elsewhere
     // that is done for the counterexample alone, which saves the steps of traitors' loyal copies.
     this.tables = instance.inRounds ? countingTables(tables) : tables;
     this.starts = distinctStarts(this.tables);

@@ -14,7 +14,7 @@ import {
   addCounts,
   type ScheduleCounts,
   noCounts,
-  type Sample,
+  type SampledRuns,
   SimulatedProperties,
 } from "../coverage.ts";
 import { explainFound } from "./counterexample.ts";
@@ -29,7 +29,7 @@ export type SearchOptions = Pick<
 > &
   Omit<SimulateReport["random"], "done">;
 
-export interface GuidedLimits extends Limits {
+interface GuidedLimits extends Limits {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: (schedules: number) => void;
 }
@@ -131,7 +131,7 @@ export const sampleGuided = async (
   searcher: GuidedSearcher,
   given: Pick<SimulateOptions, "timeout" | "maxMemory" | "signal" | "onRuns">,
   runner: SearchRunner,
-): Promise<Sample> => {
+): Promise<SampledRuns> => {
   const { count, options } = searcher;
   const [since, counts] = [host.now(), noCounts()];
   const { timeout, maxMemory } = limitsOf(given, host);

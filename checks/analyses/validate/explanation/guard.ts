@@ -1,4 +1,4 @@
-/** Asks the rule of a step again, to say where it is written and why it was not enabled. */
+/** Calls the rule of a step again, to say where it is written and why it was not enabled. */
 import { locateRules } from "../../../base/host/host.ts";
 import { type AnyRule, applyRule } from "../../../model/apply.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
@@ -42,15 +42,15 @@ export const guardOf = (instance: Instance, node: Node, taken: Taken): Guard => 
   const unexplained = isEnabled ? null : { text: `${handler!.tag} is not enabled`, source: null };
   if (handler === null || !isEvent(handler)) return { fields: [], refusal: unexplained };
   const rules = rulesOf(instance, node);
-  const ask = (rule: AnyRule, state: object) =>
+  const call = (rule: AnyRule, state: object) =>
     applyRule(rule, state, event, node.context, { rule: handler.name });
   // A step counts as enabled if only `BeforeMessage` is, although the message's own rule refuses.
   const hook = precedingRule(instance.model.vocabulary.roles[node.role]!, rules);
-  const state = (handler.kind === "message" && hook ? ask(hook, before)?.state : null) ?? before;
+  const state = (handler.kind === "message" && hook ? call(hook, before)?.state : null) ?? before;
   const rule = rules[handler.tag]!;
   const watched = watchReads(rule, { "": state, [handler.tag]: event }, node.context);
   const fields = fieldsRead(watched, "");
-  if (ask(rule, state) !== null) return { fields, refusal: unexplained };
+  if (call(rule, state) !== null) return { fields, refusal: unexplained };
   const last = watched.result === null ? watched.reads.slice(-100) : [];
   const reads = last
     .filter(

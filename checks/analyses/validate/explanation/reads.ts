@@ -60,8 +60,8 @@ export const watchReads = (
     });
   };
   const watched = Object.entries(given).map(([of, value]) => watch(value, of, null));
-  const ask = () => call(...([...watched, context] as never[]));
-  const result = unlessThrown(() => callModel(ask, { rule: "" }));
+  const callWatched = () => call(...([...watched, context] as never[]));
+  const result = unlessThrown(() => callModel(callWatched, { rule: "" }));
   return { result, reads: [...reads.values()], locate };
 };
 
@@ -78,9 +78,9 @@ export const fieldsRead = ({ reads }: WatchedCall, name: string): readonly strin
  * Calls the user's code on a state that it may not expect. Undefined if the model or the mapping
  * throws, since that must not hide the verdict.
  */
-export const unlessThrown = <T>(ask: () => T): T | undefined => {
+export const unlessThrown = <T>(call: () => T): T | undefined => {
   try {
-    return ask();
+    return call();
   } catch (error) {
     if (error instanceof InvalidModel || error instanceof UsageError) return undefined;
     throw error;

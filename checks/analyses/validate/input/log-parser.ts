@@ -195,7 +195,7 @@ const whyDamaged = (text: string): string => {
 // Container logs: what a program has printed is recovered from the records of Docker, CRI and journald.
 
 /** A record holds a line of the program's output, or a part of one. */
-export interface Printed {
+interface Printed {
   /** The parts of a line are consecutive only among the records of their stream. */
   readonly stream: string;
   readonly text: string;
@@ -260,7 +260,7 @@ const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const TOKEN = new RegExp(String.raw`\s*(${STRING}|[{}[\],:]|-?\d[\d.eE+-]*|true|false|null)`, "y");
 
 /** A text and the number of the line on which it begins. */
-export type Numbered = readonly [text: string, number: number];
+type Numbered = readonly [text: string, number: number];
 
 /** Whether a trimmed line begins a list of objects, or an object of several lines. */
 const beginsBlock = (text: string): boolean => /^(?:[[{]$|\[\s*\{\s*(?:"|$))/.test(text);
