@@ -138,7 +138,7 @@ const pruned = (some: readonly PartialPath[]): readonly PartialPath[] => {
   });
 };
 
-export interface ActionMultiset {
+interface ActionMultiset {
   readonly number: number;
   readonly faults: number;
   /** The number of distinct nodes that act, receive or fail. */

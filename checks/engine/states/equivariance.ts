@@ -361,7 +361,7 @@ const keyOf = (tag: string, value: unknown): string => `${tag} ${textOf(value as
 // the set of successors to be permuted. Whatever a scenario says by name separates groups.
 
 /** For each action, the indices of all in its group, in ascending order. */
-export type Groups = readonly (readonly number[])[];
+type Groups = readonly (readonly number[])[];
 
 const groupsOf = (keys: readonly string[]): Groups => {
   const byKey = groupedBy([...keys.keys()], (at) => keys[at]!);

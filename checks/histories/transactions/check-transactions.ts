@@ -55,7 +55,7 @@ export const transactions = (
  * @param findings receives anomalies as they are found, so that they outlast a limit.
  * @throws UsageError if the history is empty, or writes a value twice
  */
-export function* analyse(history: TxnHistory, findings: TxnFindings): Work {
+function* analyse(history: TxnHistory, findings: TxnFindings): Work {
   if (history.size === 0) throw new UsageError("no transactions in this history");
   const graph = new Dependencies(history);
   const analyseKeys = history.hasRegisters ? analyseRegisters : analyseLists;

@@ -122,7 +122,7 @@ const evaluateWatched = (
 
 // Records how a property's predicate reads its input, which has one list of node values per role.
 
-export interface ListReads {
+interface ListReads {
   /** The roles whose nodes a property's predicate read. */
   readonly read: Set<string>;
   /**
