@@ -2,7 +2,7 @@
 import type { Operation } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Incarnation } from "../kernel/run.ts";
-import type { HistoryOptions, RecordedCall } from "./world.ts";
+import type { HistoryOptions, KeyedCall } from "./world.ts";
 
 /** The calls whose response has a value. That of any other call is ignored. */
 const ANSWERING = new Set(["read", "get", "dequeue", "compare-and-set", "increment", "txn"]);
@@ -24,7 +24,7 @@ export class RunHistory {
   async record<T>(
     incarnation: Incarnation,
     client: string,
-    { key, ...call }: RecordedCall,
+    { key, ...call }: KeyedCall,
     perform: () => T,
   ): Promise<Awaited<T>> {
     if (!this.isDeclared)

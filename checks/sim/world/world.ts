@@ -45,7 +45,7 @@ export interface WorldBuilder {
    * Performs a client's call and records it in the history. If it rejects, or its host crashes, it
    * may or may not have taken effect.
    */
-  readonly record: <T>(client: string, call: RecordedCall, perform: () => T) => Promise<Awaited<T>>;
+  readonly record: <T>(client: string, call: KeyedCall, perform: () => T) => Promise<Awaited<T>>;
 }
 
 export type HistoryOptions = Pick<CheckHistoryOptions, "guarantee" | "initial"> & {
@@ -53,7 +53,7 @@ export type HistoryOptions = Pick<CheckHistoryOptions, "guarantee" | "initial"> 
 };
 
 /** A call such as `{ do: "put", key: "x", value: 1 }`. */
-export type RecordedCall = Call & { readonly key?: string };
+export type KeyedCall = Call & { readonly key?: string };
 
 /** Checks the logs of a finished run. */
 export interface LogCheck {
