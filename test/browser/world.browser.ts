@@ -15,7 +15,7 @@ const htmlOf = async (world: World, replay: string): Promise<string> => {
     commands: [],
     options: {},
   });
-  return files.find(({ name }) => name === "trace.html")!.text;
+  return files!.html;
 };
 
 describe("the page of a world", () => {

@@ -186,12 +186,12 @@ describe("the steps in the terminal", () => {
 describe("the test file of a world", () => {
   it("keeps a long command on one line", () => {
     const command = `npx strategos simulate shop.ts --replay '1${"; net ann>db #2=5".repeat(9)}'`;
-    const [, test] = worldFiles(oversold, {
+    const files = worldFiles(oversold, {
       module: "./shop.ts",
       commands: [command],
       options: {},
     });
-    expect(test?.text).toContain(`\n// Found by: ${command}\n`);
+    expect(files?.["test.ts"]).toContain(`\n// Found by: ${command}\n`);
   });
 });
 
@@ -200,13 +200,13 @@ describe("the user's text", () => {
     const text = '\u001b[2J\u202e"\n%%{init}\u2028</script>*/';
     const report = await simulate(echoing(text), { replay: "1" });
     const files = worldFiles(report, { module: text, commands: [text], options: {} });
-    const [diagram, test, page] = files.map((file) => file.text);
+    const { mmd: diagram, "test.ts": test, html: page } = files!;
     const terminal = worldText(report, { again: [text] });
     for (const output of [terminal, diagram, test]) {
       expect(output).toContain("2J");
       expect(output).not.toMatch(/[^\P{C}\n]|\u2028|^%%/mu);
     }
     expect(diagram).not.toContain("%%");
-    expect(page?.split("</script>")).toHaveLength(3);
+    expect(page.split("</script>")).toHaveLength(3);
   });
 });

@@ -25,7 +25,7 @@ describe.concurrent("in a user's project", () => {
         `${kind}/shop.ts`,
         `import { shop } from "../worlds.js";\nexport default shop("${kind}");`,
       );
-      for (const { name, text } of files) project.write(`${kind}/${name}`, text);
+      for (const [end, text] of Object.entries(files!)) project.write(`${kind}/trace.${end}`, text);
     }
     const [ran] = await project.run(["NO_COLOR=1 npx vitest run --maxWorkers=1"]);
     expect(ran?.text).toMatch(/FAIL +racy\/trace.test.ts/);

@@ -124,16 +124,13 @@ const outcomeOf = (
     conclusion: conclusionOf(report.verdict),
     document: documentIn(""),
     files: (folder) => {
-      const files = worldFiles(report, {
+      const texts = worldFiles(report, {
         module: specifierOf(folder, module),
         exported,
         commands,
         options,
       });
-      if (files.length === 0) return "no counterexample";
-      const texts = Object.fromEntries(
-        files.map(({ name, text }) => [name.replace("trace.", ""), text]),
-      );
+      if (texts === null) return "no counterexample";
       return { schema: "world", document: documentIn(folder), texts };
     },
     errors: report.problem === null ? [] : [`${report.world}: ${worldProblemText(report)}`],

@@ -10,7 +10,12 @@ import { itfText } from "../../reports/trace/itf.ts";
 import { mermaidText } from "../../reports/trace/mermaid.ts";
 import { shivizText } from "../../reports/trace/shiviz/shiviz.ts";
 import { testFileText } from "../../reports/trace/test-file.ts";
-import { pageOfCheck, pageOfTrace, type TraceSubject } from "../../reports/trace/trace-page.ts";
+import {
+  pageOfCheck,
+  pageOfTrace,
+  type TraceSubject,
+  type TraceViewOptions,
+} from "../../reports/trace/trace-page.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { recordedOf, type ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { type OutFiles, specifierOf } from "./out-folder.ts";
@@ -62,7 +67,7 @@ export const witnessFiles = (
   model: Model,
   subject: TraceSubject,
   trace: Counterexample,
-  words: Parameters<typeof pageOfTrace>[3],
+  words: Omit<TraceViewOptions, "isBad">,
   end: string,
 ): OutFiles["texts"] => {
   const instance = instanceIn(model, subject, trace);

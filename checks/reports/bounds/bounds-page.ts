@@ -6,8 +6,8 @@ import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { strategiesText } from "../check/bounds-text.ts";
 import { secondsText, statesText } from "../render/numbers.ts";
-import type { BoundsPage, CellView, ScenesPage, TraceView } from "../render/page-document.ts";
-import { excerptsIn, traceView } from "../trace/trace-page.ts";
+import type { BoundsPage, CellView, ScenesPage } from "../render/page-document.ts";
+import { excerptsIn, traceView, violationWords } from "../trace/trace-page.ts";
 import { type CellTexts, type Grid, gridTexts } from "./grid.ts";
 
 /**
@@ -29,8 +29,22 @@ export const pageOfGrid = (
   cases: readonly (ScenesPage | null)[] = [],
 ): BoundsPage => {
   const grid = gridTexts(drawn);
-  const traces = new Map(grid.cells.map((cell, at) => [cell, traceOf(cell, failures[at] ?? null)]));
-  const casesByCell = new Map(grid.cells.map((cell, at) => [cell, cases[at] ?? null]));
+  const viewOf = (cell: CellTexts): CellView => {
+    const { verdict, place, word, difference, property, command } = cell;
+    const at = grid.cells.indexOf(cell);
+    const failure = failures[at] ?? null;
+    return {
+      verdict,
+      place,
+      word,
+      details: detailsOf(cell),
+      difference,
+      counterexample:
+        failure && traceView(failure.trace, failure.instance, violationWords(property, command)),
+      cases: cases[at] ?? null,
+    };
+  };
+  const views = new Map(grid.cells.map((cell) => [cell, viewOf(cell)]));
   const differing = grid.differing.map(({ place, difference }) => `${place}: ${difference}`);
   return {
     kind: "bounds",
@@ -41,32 +55,14 @@ export const pageOfGrid = (
     columns: grid.columns,
     rows: grid.rows.map(({ values, cells }) => ({
       values,
-      cells: cells.map((cell) => ({
-        ...cellView(cell),
-        counterexample: traces.get(cell) ?? null,
-        cases: casesByCell.get(cell) ?? null,
-      })),
+      cells: cells.map((cell) => views.get(cell)!),
     })),
     resilience: grid.resilience,
     legend: grid.legend,
     summary: [grid.time, grid.agreement, ...differing],
     metrics: grid.metrics,
-    excerpts: excerptsIn([...traces.values()].flatMap((trace) => trace ?? [])),
+    excerpts: excerptsIn([...views.values()].flatMap(({ counterexample }) => counterexample ?? [])),
   };
-};
-
-const traceOf = (cell: CellTexts, failure: Failure | null): TraceView | null =>
-  failure &&
-  traceView(failure.trace, failure.instance, {
-    title: "counterexample",
-    end: `violates ${cell.property ?? "nothing"}`,
-    isBad: true,
-    commands: [cell.command],
-  });
-
-const cellView = (cell: CellTexts): Omit<CellView, "counterexample" | "cases"> => {
-  const { verdict, place, word, difference } = cell;
-  return { verdict, place, word, details: detailsOf(cell), difference };
 };
 
 const detailsOf = ({

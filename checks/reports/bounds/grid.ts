@@ -4,7 +4,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { type BoundsOptions, defaultTimeout } from "../../analyses/bounds/bounds.ts";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { groupedBy } from "../../base/collections.ts";
-import { commandLine, counted, grouped, listed } from "../../base/text.ts";
+import { commandLine, counted, grouped, listed, optionWords } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { boundsOf } from "../check/bounds-text.ts";
@@ -99,6 +99,7 @@ export const tableTexts = <C extends Cell>(
 export interface CellTexts extends Cell {
   /** The parameter values of this check, such as `nodes 3, traitors 1`. */
   readonly place: string;
+  /** The verdict in a word: `holds`, `violated: 1 lie`. */
   readonly word: string;
   /** Summary of the counterexample, such as `ic2, 1 lie, 2 messages`; null if there is none. */
   readonly failure: string | null;
@@ -128,6 +129,7 @@ export interface GridTexts extends TableTexts<CellTexts> {
   /** All cells of the table of verdicts, row by row. */
   readonly cells: readonly CellTexts[];
   readonly failures: readonly FailureTexts[];
+  /** Tables of the metrics that the model computes from its parameters. */
   readonly metrics: readonly MetricTable[];
 }
 
@@ -344,9 +346,11 @@ export const cellCommand = (
   const assigned = others.map((axis): Assignment => [axis, print(parameters[axis])]);
   return commandLine(
     ...words,
-    ...(open.includes("nodes") ? ["--nodes", String(nodes)] : []),
-    ...(open.includes("traitors") ? ["--traitors", String(traitors)] : []),
+    ...optionWords({
+      nodes: open.includes("nodes") && nodes,
+      traitors: open.includes("traitors") && traitors,
+    }),
     ...assignmentWords([...assigned, ...given]),
-    ...(bug === undefined ? [] : ["--bug", bug]),
+    ...optionWords({ bug }),
   );
 };

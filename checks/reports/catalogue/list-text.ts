@@ -3,82 +3,36 @@ import type { Scenario } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { boundsText, parametersText, type ScenarioNetwork } from "../check/bounds-text.ts";
+import type { ListDocument } from "../documents/catalogue-documents.ts";
 import { lengthUnit } from "../render/numbers.ts";
 import {
-  aligned,
   lengthOf,
   paint,
   paragraphs,
+  rowStarts,
   sanitizeDeep,
   widthMax,
   wrapped,
 } from "../render/terminal.ts";
 
-export interface ModelEntry {
-  readonly name: string;
-  readonly source: string;
-  /** The first sentence of the model's header comment; absent if there is none. */
-  readonly summary?: string;
-  /** The title and the purpose of this family of protocols; absent if a single model is listed. */
-  readonly group?: string;
-  readonly purpose?: string;
-  readonly parameters: readonly {
-    readonly name: string;
-    readonly range: string;
-    /** Whether the parameter has a default, which may be computed from other parameters. */
-    readonly default: boolean;
-    /** The comment above the parameter in the model; absent if there is none. */
-    readonly meaning?: string;
-  }[];
-  readonly roles: readonly {
-    readonly name: string;
-    /** The reason why the role's nodes are not symmetric; null if they are interchangeable. */
-    readonly ordered: string | null;
-  }[];
-  readonly scenarios: readonly {
-    readonly name: string;
-    readonly parameters: object;
-    readonly network: ScenarioNetwork;
-    readonly lossy?: true;
-    readonly delay?: number | string;
-    readonly timely?: "eventually";
-    /** The unit in which time passes; absent if the scenario has no time. */
-    readonly resolution?: number;
-    readonly faults: NonNullable<Scenario["faults"]>;
-    /** Nodes that are down at the start; absent if there are none. */
-    readonly down?: readonly string[];
-    /** Nodes that start out partitioned from all others; absent if there are none. */
-    readonly apart?: readonly string[];
-    readonly resetsLinks: boolean;
-    readonly perfect: readonly string[];
-    readonly silence: readonly string[];
-    readonly unfair?: readonly string[];
-    readonly stronglyFair?: readonly string[];
-    readonly caps: NonNullable<Scenario["caps"]>;
-    readonly limits: NonNullable<Scenario["limits"]>;
-    readonly outOfReach: readonly string[];
-    readonly nightly?: true;
-    /** Whether the scenario declares an expected result. If not, `expect` defaults to "holds". */
-    readonly pinned: boolean;
-    readonly expect: NonNullable<Scenario["expect"]>;
-  }[];
-  readonly properties: readonly {
-    readonly name: string;
-    readonly kind: string;
-    readonly forEach?: readonly string[];
-  }[];
-  readonly bugs: readonly {
-    readonly name: string;
-    readonly breaks: string;
-    readonly in: string;
-    readonly length: number;
-    readonly nightly?: true;
-  }[];
+type Listed = (typeof ListDocument.Type)["models"][number];
+
+/** A model as `list --json` prints it, except that an unlimited budget is still `Infinity`. */
+export interface ModelEntry extends Omit<Listed, "roles" | "scenarios"> {
+  /** `ordered` says why the role's nodes are not symmetric; null if they are interchangeable. */
+  readonly roles: NonNullable<Listed["roles"]>;
+  /** Unless a scenario is `pinned`, it declares no result, and `expect` defaults to "holds". */
+  readonly scenarios: readonly (Omit<Listed["scenarios"][number], keyof Declared> & Declared)[];
+}
+
+interface Declared extends Required<Pick<Scenario, "faults" | "caps" | "limits" | "expect">> {
+  readonly network: ScenarioNetwork;
+  readonly nightly?: true;
 }
 
 export const catalogueText = (entries: readonly ModelEntry[]): string => {
   const listed = sanitizeDeep(entries);
-  const starts = startsOf(
+  const starts = rowStarts(
     listed.map(({ name, scenarios, bugs }) => [
       paint("strong", name),
       counted(scenarios.length, "scenario"),
@@ -127,14 +81,10 @@ export const modelText = (listed: ModelEntry): string => {
 const summaryLines = ({ summary }: ModelEntry): readonly string[] =>
   summary === undefined ? [] : [wrapped("  ", summary)];
 
-/** Aligns rows, and pads each to where one more column would start. */
-const startsOf = (rows: readonly (readonly string[])[]): readonly string[] =>
-  aligned(rows.map((row) => [...row, "|"])).map((line) => line.slice(0, -1));
-
 /** Renders rows under a title. The last cell of a row may wrap within its column. */
 const section = (title: string, rows: readonly (readonly string[])[]): readonly string[] => {
   if (rows.length === 0) return [];
-  const starts = startsOf(rows.map((row) => row.slice(0, -1)));
+  const starts = rowStarts(rows.map((row) => row.slice(0, -1)));
   const lines = rows.map((row, index) => wrapped(`  ${starts[index]}`, row.at(-1) ?? "").trimEnd());
   return [paint("faint", title), ...lines];
 };
@@ -181,5 +131,5 @@ const bugRow = (bug: ModelEntry["bugs"][number], { scenarios }: ModelEntry): rea
   return [bug.name, `${violation}${nightlyText(bug)}`];
 };
 
-const nightlyText = ({ nightly }: { readonly nightly?: true }): string =>
+const nightlyText = ({ nightly }: { readonly nightly?: true | undefined }): string =>
   nightly ? "; nightly" : "";

@@ -14,9 +14,9 @@ import { namedDuration, passingText, withDurations } from "../../model/instance/
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
+import { DURATION, EXTRA_STEPS, REDUCTIONS } from "../../results/constants.ts";
 import { type FaultKey, faultNames, faultRow, FAULTS } from "../../results/faults.ts";
-import type { Adversary, CheckReport, Fallback } from "../../results/report.ts";
-import { REDUCTIONS, DURATION, EXTRA_STEPS } from "../../results/constants.ts";
+import type { Adversary, CheckReport, Fallback, LimitOptions } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
 import { filledRows, type Row, type Summary } from "../render/summary.ts";
@@ -284,8 +284,7 @@ const EXACT = 1e6;
 export const strategiesText = (strategies: number | null): string => {
   if (strategies === null)
     return "unboundedly many strategies: runs may have any length or any delivery order";
-  if (strategies < EXACT)
-    return strategies === 1 ? "1 strategy" : `${grouped(strategies)} strategies`;
+  if (strategies < EXACT) return counted(strategies, "strategy");
   if (!Number.isFinite(strategies)) return "more than 2^1000 strategies";
   return `about 2^${Math.round(Math.log2(strategies))} strategies`;
 };
@@ -326,18 +325,29 @@ export const instanceTitle = ({
   return `${model.name}, scenario ${scenarioName}${other}${variant}`;
 };
 
+export type CheckSubject = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters">;
+
+/** What the text of a model's report needs to know, and the report does not contain. */
+export interface ReportContext {
+  /** Network, faults and limits of the scenario. */
+  readonly bounds: readonly string[];
+  /**
+   * Whether the nodes act in synchronous rounds. Search depth then counts single nodes' steps, and
+   * trace lengths count messages.
+   */
+  readonly inRounds: boolean;
+  /** Whether parameters of the scenario were overridden. */
+  readonly hasOtherParameters?: boolean;
+  /** Limits that were set for the search. */
+  readonly limits: LimitOptions;
+  /** Command lines that reproduce the result. */
+  readonly again: readonly string[];
+}
+
 /** The head of a report on one scenario of a model. */
 export const scenarioHead = (
-  {
-    model,
-    scenario,
-    bug,
-    parameters,
-  }: Pick<CheckReport, "model" | "scenario" | "bug" | "parameters">,
-  {
-    bounds,
-    hasOtherParameters = false,
-  }: { readonly bounds: readonly string[]; readonly hasOtherParameters?: boolean },
+  { model, scenario, bug, parameters }: CheckSubject,
+  { bounds, hasOtherParameters }: Pick<ReportContext, "bounds" | "hasOtherParameters">,
 ): Pick<Required<Summary>, "title" | "subtitle" | "bounds"> => ({
   title: model,
   subtitle: `, scenario ${scenario}${hasOtherParameters ? " with other parameters" : ""}${bugText(bug)}`,

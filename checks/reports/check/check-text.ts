@@ -6,7 +6,6 @@ import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type {
   CheckReport,
   Coverage,
-  LimitOptions,
   Problem,
   PropertyReport,
   RuleReport,
@@ -39,21 +38,16 @@ import {
 import { tracesText } from "../trace/counterexample-text.ts";
 import { specificationText } from "../trace/refinement-view.ts";
 import { adviceText, explosionCauses, type Remedies } from "./advice-text.ts";
-import { adversaryRows, isVacuousForLoyalty, scenarioHead } from "./bounds-text.ts";
+import {
+  adversaryRows,
+  isVacuousForLoyalty,
+  type ReportContext,
+  scenarioHead,
+} from "./bounds-text.ts";
 import { caveatNotes, qualifiersOf } from "./caveats.ts";
 import { stopText } from "./stop-text.ts";
 
-/** Rendering options, and context that the check report does not contain. */
-export interface CheckTextOptions {
-  /** Network, faults and limits of the scenario. */
-  readonly bounds: readonly string[];
-  /**
-   * Whether the nodes act in synchronous rounds. Search depth then counts single nodes' steps, and
-   * trace lengths count messages.
-   */
-  readonly inRounds: boolean;
-  /** Whether parameters of the scenario were overridden. */
-  readonly hasOtherParameters: boolean;
+export interface CheckTextOptions extends ReportContext {
   /** Whether the search continued from the end of a trace. */
   readonly continuesTrace: boolean;
   /**
@@ -69,10 +63,6 @@ export interface CheckTextOptions {
   readonly asExpected: string;
   /** Lines that point to other scenarios, and to famous bugs of the model. */
   readonly hints: readonly string[];
-  /** Limits that were set for the search. */
-  readonly limits: LimitOptions;
-  /** Command lines that reproduce the traces. */
-  readonly again: readonly string[];
   /** The number of states that the scenario declares for this search. */
   readonly pinnedStates?: number;
   /** What to recommend if the search ran out of budget. */

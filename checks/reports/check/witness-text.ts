@@ -1,28 +1,17 @@
 /** Renders the reports that consist of one trace: of `witness`, and of `replay --path`. */
 import type { Followed } from "../../analyses/simulate/follow.ts";
 import { counted, grouped } from "../../base/text.ts";
-import type { LimitOptions, WitnessReport } from "../../results/report.ts";
+import type { WitnessReport } from "../../results/report.ts";
 import { lengthUnit, secondsText } from "../render/numbers.ts";
 import { againLines, headLines, rowLines, summaryText } from "../render/summary-text.ts";
 import { verdictSummary, type Wording } from "../render/summary.ts";
 import { paint, paragraphs, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
-import { scenarioHead } from "./bounds-text.ts";
+import { type ReportContext, scenarioHead } from "./bounds-text.ts";
 import { assumingText, caveatNotes } from "./caveats.ts";
 import { stopText } from "./stop-text.ts";
 
-/** Rendering options, and context that the witness report does not contain. */
-interface WitnessTextOptions {
-  readonly inRounds: boolean;
-  /** Network, faults and limits of the scenario. */
-  readonly bounds: readonly string[];
-  /** Limits that were set for the search. */
-  readonly limits: LimitOptions;
-  /** Command lines that reproduce the witness. */
-  readonly again: readonly string[];
-}
-
-export const witnessText = (found: WitnessReport, options: WitnessTextOptions): string => {
+export const witnessText = (found: WitnessReport, options: ReportContext): string => {
   const { property, status, states, depth, seconds, witness } = found;
   const words = { title: "witness", end: paint("good", `meets ${sanitize(property)}`) };
   return summaryText(
@@ -48,7 +37,7 @@ export const witnessText = (found: WitnessReport, options: WitnessTextOptions): 
   );
 };
 
-const wordingOf = (found: WitnessReport, { inRounds, limits }: WitnessTextOptions): Wording => {
+const wordingOf = (found: WitnessReport, { inRounds, limits }: ReportContext): Wording => {
   const { property, witness } = found;
   switch (found.status) {
     case "met":
@@ -71,7 +60,7 @@ const wordingOf = (found: WitnessReport, { inRounds, limits }: WitnessTextOption
 
 // Renders the trace of `replay --path` for a terminal.
 
-interface PathTextOptions extends Pick<WitnessTextOptions, "inRounds" | "bounds"> {
+interface PathTextOptions extends Pick<ReportContext, "inRounds" | "bounds"> {
   /** Why a search gave up. */
   readonly gaveUp?: string;
 }

@@ -8,9 +8,14 @@ import { instanceOf } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { ComparedRow, ComparisonPage, FindingView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
-import { excerptsIn, traceView } from "../trace/trace-page.ts";
-import { assumptionsIn, checkedBounds, partitionBounds } from "./compare-text.ts";
+import {
+  excerptsIn,
+  traceView,
+  type TraceViewOptions,
+  violationWords,
+} from "../trace/trace-page.ts";
 import * as compare from "./compare-text.ts";
+import { assumptionsIn, checkedBounds, partitionBounds } from "./compare-text.ts";
 import * as split from "./split-brain-text.ts";
 
 const BOUNDED = "Each name leads to its runs, and to the bounds within which its results hold.";
@@ -61,7 +66,7 @@ export const pageOfSideBySide = (
   command: string,
 ): ComparisonPage => {
   const rows = sides.map(({ title, scenario, statuses, violated, run }, at): ComparedRow => {
-    const commands = [commandLine("check", model, "--scenario", scenario, "--continue")];
+    const again = commandLine("check", model, "--scenario", scenario, "--continue");
     const summary = properties.map((name, column) => `${name}: ${statuses[column]}`).join("; ");
     return {
       name: title,
@@ -74,12 +79,7 @@ export const pageOfSideBySide = (
       findings: [
         run === null
           ? { title: "no counterexample", run: summary, bounds: checkedBounds(checks[at]!) }
-          : findingOf(run, checks, {
-              title: "counterexample",
-              end: `violates ${violated}`,
-              isBad: true,
-              commands,
-            }),
+          : findingOf(run, checks, violationWords(violated, again)),
       ],
     };
   });
@@ -135,7 +135,7 @@ const electionRow = ({ result, checks }: Analysed<PartitionedElection>): Compare
 const findingOf = (
   run: Counterexample,
   checks: readonly CheckedVariant[],
-  words: Parameters<typeof traceView>[2],
+  words: TraceViewOptions,
 ): FindingView => {
   // The analyses annotate copies of a counterexample, which share its initial states.
   const found = checks.find(({ report }) => report.counterexample?.initial === run.initial)!;

@@ -13,8 +13,8 @@ import type {
   Reaction,
   Suspension,
 } from "../../results/conform-report.ts";
-import type { Json, LimitOptions } from "../../results/report.ts";
-import { parametersText } from "../check/bounds-text.ts";
+import type { Json } from "../../results/report.ts";
+import { parametersText, type ReportContext } from "../check/bounds-text.ts";
 import { uncheckedText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";
@@ -34,14 +34,9 @@ import { describeAction, openingText } from "../trace/steps-text.ts";
 import { swimlane } from "../trace/swimlane/swimlane.ts";
 import { turnDescriber } from "../trace/turns-text.ts";
 
-/** Rendering options, and context that the conformance result does not contain. */
-export interface ConformTextOptions {
-  /** Network and faults of the scenario. */
-  readonly bounds: readonly string[];
-  readonly inRounds: boolean;
+export interface ConformTextOptions extends Pick<ReportContext, "bounds" | "inRounds" | "limits"> {
   /** Length of the longest scenario name, to align the rows. */
   readonly width: number;
-  readonly limits: LimitOptions;
   /** The command line that reproduces the result. */
   readonly again: string;
 }

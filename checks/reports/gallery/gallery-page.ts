@@ -3,7 +3,7 @@ import { KINDS } from "../../model/kinds.ts";
 import type { Step } from "../../results/trace.ts";
 import { FAULT_KINDS } from "../../semantics/actions.ts";
 import type { BugKinds, FamousBugView, GalleryPage } from "../render/page-document.ts";
-import { excerptsIn, traceView } from "../trace/trace-page.ts";
+import { excerptsIn, traceView, violationWords } from "../trace/trace-page.ts";
 import { changedLines, changeTitles } from "./changes.ts";
 import type { FoundBug } from "./found-bug.ts";
 
@@ -37,12 +37,7 @@ const viewOf = (found: FoundBug): FamousBugView => {
         { title: fixed, ...change.mended, changed: added },
       ];
     }),
-    counterexample: traceView(counterexample, instance, {
-      title: "counterexample",
-      end: `violates ${property}`,
-      isBad: true,
-      commands: [command],
-    }),
+    counterexample: traceView(counterexample, instance, violationWords(property, command)),
   };
 };
 

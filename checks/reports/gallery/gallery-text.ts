@@ -5,6 +5,7 @@ import {
   paint,
   paragraphs,
   sanitizeReport,
+  transpose,
   widthMax,
   wrapped,
 } from "../render/terminal.ts";
@@ -50,11 +51,7 @@ const changeText = (
 ): readonly string[] => {
   const left = [paint("bad", bad), ...passageText(faulty)];
   const right = [paint("good", good), ...passageText(mended)];
-  const rows = Array.from({ length: Math.max(left.length, right.length) }, (_, row) => [
-    left[row] ?? "",
-    right[row] ?? "",
-  ]);
-  return aligned(rows, " │ ");
+  return aligned(transpose([left, right]), " │ ");
 };
 
 const passageText = ({ source, text }: ModelChange["faulty"]): readonly string[] => [

@@ -5,12 +5,12 @@ import type { FaultPeriod } from "../../harness/nemesis/schedule.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
 import { drawingText } from "../histories/history-report.ts";
-import { timeAxisOf, type TimeAxis } from "../histories/time-axis.ts";
+import { type ConflictView, timeAxisOf } from "../histories/time-axis.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
-import { excerpt, historyOf, type AnyRun } from "./run-summary.ts";
+import { type AnyRun, excerpt, historyOf } from "./run-summary.ts";
 
 export interface RunConflict {
-  readonly reason: { readonly sentence: string; readonly axis: TimeAxis } | Anomaly;
+  readonly reason: ConflictView | Anomaly;
   readonly calls: readonly NamedCall[];
   /** The calls as a table, with its heading in the first row. */
   readonly table: readonly (readonly string[])[];

@@ -15,7 +15,7 @@ import {
   verdictText,
 } from "../histories/history-report.ts";
 import { filledRows, type Row, type Summary, type Wording } from "../render/summary.ts";
-import { sanitize } from "../render/terminal.ts";
+import { firstFew, sanitize } from "../render/terminal.ts";
 
 /** The run of a program, or that of the library, which sees no messages and no logs. */
 export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" | "logs">> {
@@ -32,14 +32,12 @@ const MAX_REASONS = 5;
 export const runSummary = (report: AnyReport): Summary => {
   const { workload, program = [] } = report;
   const [headline, ...sentences] = wordingOf(report);
-  const more = report.reasons.length - MAX_REASONS;
-  const reasons = [
+  const reasons = firstFew(
     // Beside a conflict, they must not read as its explanation.
-    ...report.reasons
-      .slice(0, MAX_REASONS)
-      .map((reason) => (report.conflict.length > 0 ? `besides, ${reason}` : reason)),
-    ...(more > 0 ? [`--json lists ${counted(more, "further reason")}`] : []),
-  ];
+    report.reasons.map((reason) => (report.conflict.length > 0 ? `besides, ${reason}` : reason)),
+    MAX_REASONS,
+    (more) => `--json lists ${counted(more, "further reason")}`,
+  );
   return {
     title: excerpt(
       [workload, ...(program.length > 0 ? [program.map(quoted).join(" ")] : [])].join(": "),

@@ -3,7 +3,7 @@ import type { RunProgress } from "../../harness/run/run-workload.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
 import { junitText } from "../render/junit.ts";
 import { rowLines, summaryText } from "../render/summary-text.ts";
-import { aligned, hanging, paint, plain, widthMax } from "../render/terminal.ts";
+import { hanging, paint, plain, rowStarts, widthMax } from "../render/terminal.ts";
 import { columnOf, type Lanes, lanesWidth } from "../trace/swimlane/lanes.ts";
 import { drawCut, drawSends } from "../trace/swimlane/marks.ts";
 import { anomalyText } from "../transactions/transactions-text.ts";
@@ -39,17 +39,12 @@ const quotedLines = (line: string): readonly string[] =>
   );
 
 const conflictParts = ({ reason, table, faults }: RunConflict): readonly (readonly string[])[] => {
-  const starts = aligned(table.map((row) => [...row.slice(0, -1), "."]));
+  const starts = rowStarts(table.map((row) => row.slice(0, -1)));
   return [
     ...("axis" in reason
-      ? [
-          [hanging("", reason.sentence)],
-          timeAxisText(reason.axis, widthMax - INDENT.length).map((line) =>
-            `${INDENT}${line}`.trimEnd(),
-          ),
-        ]
+      ? [[hanging("", reason.sentence)], timeAxisText(reason.axis, widthMax, INDENT)]
       : [anomalyText(reason)]),
-    table.map((row, at) => hanging(INDENT + starts[at]!.slice(0, -1), row.at(-1)!)),
+    table.map((row, at) => hanging(INDENT + starts[at]!, row.at(-1)!)),
     faults.map((text, at) => hanging(INDENT + (at === 0 ? "faults  " : "        "), text)),
   ];
 };

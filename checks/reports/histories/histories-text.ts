@@ -49,7 +49,7 @@ const linesOf = (report: HistoryReport): readonly string[] => {
     "",
     wrapped("", drawingText(report)),
     "",
-    ...timeAxisText(axis, widthMax - INDENT.length).map((line) => `${INDENT}${line}`.trimEnd()),
+    ...timeAxisText(axis, widthMax, INDENT),
     "",
     ...aligned(rows).map((line) => `${INDENT}${line}`),
     "",

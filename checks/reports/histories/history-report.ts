@@ -2,13 +2,14 @@
 import { counted } from "../../base/text.ts";
 import type { Ignored } from "../../histories/formats/event.ts";
 import type {
-  Guarantee,
   CheckHistoryResult,
+  Guarantee,
   HistoryAnomaly,
   ObjectKind,
 } from "../../histories/linearizability/history.ts";
 import { valueSeenBy } from "../../histories/linearizability/values.ts";
 import { assumingText } from "../check/caveats.ts";
+import { firstFew } from "../render/terminal.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
 
@@ -114,13 +115,10 @@ const ignoredOf = ({ ignored }: HistoryReport): readonly string[] => {
 export const furtherAnomaliesOf = ({ anomalies = [] }: CheckHistoryResult): readonly string[] =>
   anomalies.slice(1).map(anomalyText);
 
-export const historyNotes = ({ notes = [] }: CheckHistoryResult): readonly string[] => {
-  const more = notes.length - MAX_NOTES;
-  return [
-    ...notes.slice(0, MAX_NOTES).map(sentenceText),
-    ...(more > 0 ? [`--json lists ${counted(more, "further note")}`] : []),
-  ];
-};
+export const historyNotes = ({ notes = [] }: CheckHistoryResult): readonly string[] =>
+  firstFew(notes, MAX_NOTES, (more) => `--json lists ${counted(more, "further note")}`).map(
+    sentenceText,
+  );
 
 const MAX_NOTES = 6;
 

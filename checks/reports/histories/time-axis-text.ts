@@ -1,4 +1,5 @@
 /** Draws calls on a time axis with one line for each client: `ann  ├ write 3 ─┤`. */
+import { clip } from "../render/terminal.ts";
 import type { PlacedCall, TimeAxis } from "./time-axis.ts";
 
 /** Minimum columns between two events on the time axis, so that adjacent calls do not touch. */
@@ -10,22 +11,22 @@ const MAX_NAME_LENGTH = 16;
  * Draws a timeline of calls. If their labels do not fit `width`, call numbers replace them. A
  * drawing that is still too wide wraps onto further lines.
  */
-export const timeAxisText = (axis: TimeAxis, width: number): readonly string[] => {
+export const timeAxisText = (axis: TimeAxis, width: number, indent = ""): readonly string[] => {
   const clients = axis.clients.map(widen);
   const { calls } = axis;
   const nameWidth = Math.min(MAX_NAME_LENGTH, Math.max(...clients.map(({ length }) => length)));
-  const available = width - nameWidth - MIN_GAP;
+  const available = width - indent.length - nameWidth - MIN_GAP;
   const drawings = [
     drawingOf(axis, ({ text }) => widen(text)),
     drawingOf(axis, (call) => String(call.index ?? calls.indexOf(call) + 1)),
   ] as const;
   const { lanes, columns } =
     drawings.find((drawing) => drawing.columns <= available) ?? drawings[1];
-  const names = clients.map((client) => shorten(client, nameWidth).padEnd(nameWidth + MIN_GAP));
+  const names = clients.map((client) => clip(client, nameWidth).padEnd(nameWidth + MIN_GAP));
   return Array.from({ length: Math.ceil(columns / available) }, (_, part) => [
     ...(part === 0 ? [] : [""]),
     ...lanes.map((lane, at) =>
-      `${names[at]}${lane.slice(part * available, (part + 1) * available)}`
+      `${indent}${names[at]}${lane.slice(part * available, (part + 1) * available)}`
         .replaceAll(FILLER, "")
         .trimEnd(),
     ),
@@ -93,6 +94,3 @@ const laneText = (
   }
   return line;
 };
-
-const shorten = (name: string, length: number): string =>
-  name.length > length ? `${name.slice(0, length - 1)}…` : name;

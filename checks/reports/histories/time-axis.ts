@@ -11,6 +11,12 @@ export interface TimeAxis {
   readonly moments: number;
 }
 
+/** Calls that cannot be ordered, with the sentence that says why. */
+export interface ConflictView {
+  readonly sentence: string;
+  readonly axis: TimeAxis;
+}
+
 export interface PlacedCall {
   readonly client: string;
   /** Label of the call: `write 3`, `read: 3`, or `[x] get: 3` if there are several keys. */

@@ -1,5 +1,5 @@
 /** Builds command lines that repeat a check. */
-import { commandLine } from "../../base/text.ts";
+import { commandLine, optionWords } from "../../base/text.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 
@@ -55,10 +55,9 @@ export interface Choices extends ParameterFlags {
  * @param more command-specific options, inserted before the properties.
  */
 export const choiceWords = (flags: Choices, more: readonly string[] = []): readonly string[] => [
-  ...(flags.scenario === undefined ? [] : ["--scenario", flags.scenario]),
-  ...(flags.bug === undefined ? [] : ["--bug", flags.bug]),
+  ...optionWords({ scenario: flags.scenario, bug: flags.bug }),
   ...more,
-  ...(flags.property ?? []).flatMap((property) => ["--property", property]),
+  ...optionWords({ property: flags.property }),
   ...assignmentWords(assignmentsOf(flags)),
 ];
 

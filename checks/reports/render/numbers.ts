@@ -3,10 +3,7 @@ import { counted, grouped } from "../../base/text.ts";
 import type { Method, SizeEstimate } from "../../results/report.ts";
 
 /** Formats a number of lies: `no lies`, `1 lie`, `2 lies`. */
-export const liesText = (lies: number): string => {
-  if (lies === 0) return "no lies";
-  return lies === 1 ? "1 lie" : `${grouped(lies)} lies`;
-};
+export const liesText = (lies: number): string => (lies === 0 ? "no lies" : counted(lies, "lie"));
 
 /**
  * Formats a number of states or, for compositional verification, of "outcome vectors": possible

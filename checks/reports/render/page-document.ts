@@ -3,14 +3,15 @@
  * consists of plain values. Its sentences are the same as in the terminal output.
  */
 import type { Completion } from "../../harness/run/recorder.ts";
-import type { Cell } from "../../results/bounds-report.ts";
 import type { Scene } from "../../results/scenes-report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Flight } from "../../semantics/explanation/in-flight.ts";
-import type { GridLayout, MetricTable } from "../bounds/layout.ts";
+import type { CellTexts, GridTexts } from "../bounds/grid.ts";
+import type { GridLayout } from "../bounds/layout.ts";
+import type { Leader } from "../harness/cluster-text.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
-import type { TimeAxis } from "../histories/time-axis.ts";
+import type { ConflictView } from "../histories/time-axis.ts";
 import type { Description } from "../trace/stage/description.ts";
 import type { OwnView } from "../trace/stage/own-view.ts";
 import type { AnomalyView } from "../transactions/anomaly-view.ts";
@@ -48,34 +49,21 @@ export interface TracePage extends Page {
 }
 
 /** Data of the HTML report of `bounds`: verdicts over a grid of parameter values. */
-export interface BoundsPage extends Page, GridLayout<CellView> {
+export interface BoundsPage
+  extends Page, GridLayout<CellView>, Pick<GridTexts, "resilience" | "legend" | "metrics"> {
   readonly kind: "bounds";
-  /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
-  readonly resilience: string | null;
-  /** Legend of the words and marks in the table of verdicts. */
-  readonly legend: readonly string[];
   /** Summary lines: number of checks and run time, then the comparison with predicted verdicts. */
   readonly summary: readonly string[];
-  /** Tables of the metrics that the model computes from its parameters. */
-  readonly metrics: readonly MetricTable[];
   /** Source excerpts for all counterexamples of the parameter sweep. */
   readonly excerpts: Excerpts;
 }
 
-export interface CellView extends Pick<Cell, "verdict"> {
-  /** The verdict as the terminal shows it: `holds`, `violated: 1 lie`. */
-  readonly word: string;
-  /**
-   * The parameter values of this check, such as `nodes 3, traitors 1`; unique within the report.
-   */
-  readonly place: string;
+export interface CellView extends Pick<CellTexts, "verdict" | "word" | "place" | "difference"> {
   /**
    * Details of the check: counterexample summary, state count, checking method, traitor strategies,
    * run time.
    */
   readonly details: readonly string[];
-  /** Mismatch with the predicted verdict: `expected violated, actual vacuous`; null if none. */
-  readonly difference: string | null;
   readonly counterexample: TraceView | null;
   /**
    * All traitor behaviours, if the properties hold and there are few enough to list; otherwise
@@ -266,8 +254,7 @@ export interface FileVerdict extends Pick<Summary, "conclusion" | "headline"> {
 export interface HistoryView extends FileVerdict {
   /** Further anomalies, what was skipped or not checked, and options that may change the verdict. */
   readonly remarks: readonly string[];
-  /** Calls that cannot be ordered, with an explanatory sentence; null if there are none. */
-  readonly conflict: { readonly sentence: string; readonly axis: TimeAxis } | null;
+  readonly conflict: ConflictView | null;
 }
 
 export interface TransactionsView extends FileVerdict {
@@ -284,7 +271,7 @@ export interface RunPage extends Summary {
   readonly stderr: readonly string[];
   readonly conflict:
     | (Omit<RunConflict, "calls" | "reason"> & {
-        readonly reason: NonNullable<HistoryView["conflict"]> | AnomalyView;
+        readonly reason: ConflictView | AnomalyView;
       })
     | null;
   readonly diagram: MessageDiagram | null;
@@ -332,7 +319,7 @@ export interface ClusterPage extends Page {
 }
 
 export interface ClusterState {
-  readonly leader: { readonly node: number; readonly term: number | null } | null;
+  readonly leader: Leader | null;
   readonly nodes: readonly NodeState[];
 }
 
@@ -389,7 +376,7 @@ export interface TraceView {
   /** Command lines that reproduce the trace. */
   readonly commands: readonly string[];
   /** If the history of clients violates its guarantee, the calls that cannot be ordered. */
-  readonly conflict?: NonNullable<HistoryView["conflict"]>;
+  readonly conflict?: ConflictView;
   /** Set if the trace violates a refinement. */
   readonly refinement?: RefinementView;
   /** Absent for worlds and logs, whose stage is derived from the trace alone. */

@@ -63,6 +63,28 @@ export const aligned = (rows: readonly (readonly string[])[], gap = "  "): reado
   );
 };
 
+/** Aligns rows, and pads each to where one more column would start. */
+export const rowStarts = (rows: readonly (readonly string[])[]): readonly string[] =>
+  aligned(rows.map((row) => [...row, "|"])).map((line) => line.slice(0, -1));
+
+/** Turns columns of lines into rows. A column that has ended gives empty cells. */
+export const transpose = (lists: readonly (readonly string[])[]): readonly string[][] =>
+  Array.from({ length: Math.max(...lists.map(({ length }) => length)) }, (_, at) =>
+    lists.map((lines) => lines[at] ?? ""),
+  );
+
+/** Limits a text to `width` columns, the ellipsis included. */
+export const clip = (text: string, width: number): string =>
+  text.length <= width ? text : `${text.slice(0, width - 1)}…`;
+
+/** The first `most` items, then one that counts the others, if there are any. */
+export const firstFew = (
+  items: readonly string[],
+  most: number,
+  others = (count: number) => `… ${count} more`,
+): readonly string[] =>
+  items.length <= most ? items : [...items.slice(0, most), others(items.length - most)];
+
 /** No-break space: `wrapped` breaks no line here, and turns it into a plain space. */
 export const NO_BREAK_SPACE = "\u00a0";
 
@@ -115,6 +137,10 @@ export const folded = (text: string, hang: number, width: number): readonly stri
   });
   return wrapped("", words.join(" "), hang, width).split("\n");
 };
+
+/** Like `folded`, for a text that is indented by two columns. */
+export const indented = (text: string, hang: number, width: number): readonly string[] =>
+  folded(text, hang, width - 2).map((line) => `  ${line}`);
 
 /** Like `wrapped`, but also breaks words that are too long. */
 export const hanging = (start: string, text: string): string =>

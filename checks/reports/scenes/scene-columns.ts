@@ -3,7 +3,7 @@
  * too narrow.
  */
 import type { SceneView } from "../render/page-document.ts";
-import { paint, widthMax, wrapped } from "../render/terminal.ts";
+import { paint, transpose, widthMax, wrapped } from "../render/terminal.ts";
 
 /** A text, and the indentation of its continuation lines once it is wrapped. */
 interface Line {
@@ -80,9 +80,7 @@ const rowsOf = (
   width: number,
   painted: (text: string) => string = (text) => text,
 ): readonly string[] =>
-  Array.from({ length: Math.max(...columns.map(({ length }) => length)) }, (_, at) =>
-    columns.map((lines) => painted((lines[at] ?? "").padEnd(width))).join(BETWEEN),
-  );
+  transpose(columns).map((row) => row.map((text) => painted(text.padEnd(width))).join(BETWEEN));
 
 const stacked = (
   titles: readonly (readonly string[])[],

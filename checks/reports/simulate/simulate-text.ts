@@ -1,10 +1,9 @@
 /** Renders the report of `simulate` for a terminal. */
 import { counted, grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
-import type { LimitOptions } from "../../results/report.ts";
 import { MAX_STATES, NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
-import { scenarioHead } from "../check/bounds-text.ts";
+import { type ReportContext, scenarioHead } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { firedText, secondsText } from "../render/numbers.ts";
@@ -19,21 +18,11 @@ import {
 import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 
-/** Rendering options, and context that the simulation report does not contain. */
-interface SimulateTextOptions {
-  readonly inRounds: boolean;
+interface SimulateTextOptions extends ReportContext {
   /** Whether the scenario has a state constraint (`within`) at which schedules can end. */
   readonly isBounded: boolean;
-  /** Whether parameters of the scenario were overridden. */
-  readonly hasOtherParameters: boolean;
-  /** Network, faults and limits of the scenario. */
-  readonly bounds: readonly string[];
-  /** The memory limit, if one was given. */
-  readonly limits: Pick<LimitOptions, "maxMemory">;
   /** The property that the scenario or bug is expected to violate, if any. */
   readonly expected: string | null;
-  /** Command lines that reproduce the result. */
-  readonly again: readonly string[];
 }
 
 export const simulateText = (report: SimulateReport, options: SimulateTextOptions): string => {

@@ -3,15 +3,12 @@ import type { Operation } from "../../histories/linearizability/history.ts";
 import { print } from "../../model/schema/print.ts";
 import type { ClientEvent, Counterexample } from "../../results/trace.ts";
 import { timeAxisText } from "../histories/time-axis-text.ts";
-import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
+import { type ConflictView, type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
 import { wrapped } from "../render/terminal.ts";
 import { clientEventText, isNamedCall, type TracedCall, tracedCalls } from "./client-text.ts";
 
 /** The event that violates the guarantee, and the calls up to it; null if the property is another. */
-export const clientConflictOf = ({
-  steps,
-  why,
-}: Counterexample): { readonly sentence: string; readonly axis: TimeAxis } | null => {
+export const clientConflictOf = ({ steps, why }: Counterexample): ConflictView | null => {
   if (!why?.seen.some(({ node }) => node === null)) return null;
   const calls = tracedCalls(steps);
   const culprit = calls.find(({ to, last }) => to === steps.length && last.expected !== undefined);
@@ -30,8 +27,10 @@ export const clientConflictOf = ({
 export const clientConflictText = (trace: Counterexample, width: number): readonly string[] => {
   const conflict = clientConflictOf(trace);
   if (conflict === null) return [];
-  const lanes = timeAxisText(conflict.axis, width - 4).map((line) => `    ${line}`.trimEnd());
-  return [wrapped("  ", conflict.sentence, 4, width), ...lanes];
+  return [
+    wrapped("  ", conflict.sentence, 4, width),
+    ...timeAxisText(conflict.axis, width, "    "),
+  ];
 };
 
 const reasonText = ({ to, last }: TracedCall): string => {

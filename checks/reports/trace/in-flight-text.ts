@@ -1,7 +1,7 @@
 /** Renders messages in flight, grouping receivers and senders that have the same messages. */
 import { groupedBy } from "../../base/collections.ts";
 import type { Message, Vanished } from "../../results/trace.ts";
-import { unbrokenIfShort } from "../render/terminal.ts";
+import { firstFew, unbrokenIfShort } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
 import { MAX_NAMED, nodeRanges } from "./swimlane/lanes.ts";
 
@@ -67,6 +67,5 @@ const inboxText = (
       return unbrokenIfShort(`${text} from ${who}${count === "1" ? "" : ` (${count} times)`}`);
     });
   });
-  const left = texts.length - MAX_LISTED;
-  return [...texts.slice(0, MAX_LISTED), ...(left > 0 ? [`… ${left} more`] : [])].join("; ");
+  return firstFew(texts, MAX_LISTED).join("; ");
 };

@@ -15,23 +15,19 @@ export const literal = (value: unknown, indent = 0, taken: number = indent): str
   if (taken + short.length + 1 <= WIDTH || typeof value !== "object" || value === null)
     return short;
   const inner = " ".repeat(indent + 2);
-  const lines = isList(value)
+  const lines = Array.isArray(value)
     ? value.map((item) => literal(item, indent + 2))
     : Object.entries(value).map(([name, item]) => {
         const start = `${keyText(name)}: `;
         return start + literal(item, indent + 2, indent + 2 + start.length);
       });
-  const [open, close] = isList(value) ? ["[", "]"] : ["{", "}"];
+  const [open, close] = Array.isArray(value) ? ["[", "]"] : ["{", "}"];
   const body = lines.map((line) => `${inner}${line},\n`).join("");
   return `${open}\n${body}${" ".repeat(indent)}${close}`;
 };
 
 /** Renders a string literal. Line breaks, quotes and invisible characters are escaped. */
-export const stringLiteral = (text: string): string =>
-  JSON.stringify(text).replace(
-    /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu,
-    (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`,
-  );
+export const stringLiteral = (text: string): string => sanitize(JSON.stringify(text));
 
 /** Renders a sentence as lines of a comment. */
 export const comment = (sentence: string): readonly string[] =>
@@ -43,7 +39,7 @@ export const comment = (sentence: string): readonly string[] =>
 export const inline = (value: unknown): string => {
   if (typeof value === "string") return stringLiteral(value);
   if (typeof value !== "object" || value === null) return String(value);
-  if (isList(value)) return `[${value.map(inline).join(", ")}]`;
+  if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
   const fields = Object.entries(value).map(([name, item]) => `${keyText(name)}: ${inline(item)}`);
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
 };
@@ -53,5 +49,3 @@ const keyText = (name: string): string => {
   if (name === "__proto__") return `["${name}"]`;
   return /^[A-Za-z_]\w*$/.test(name) ? name : stringLiteral(name);
 };
-
-const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);

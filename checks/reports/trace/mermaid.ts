@@ -6,17 +6,17 @@ import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { longestWithin, printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, strikes } from "../../results/faults.ts";
-import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import { isWorldStep, isWorldTrace } from "../../results/narrowing.ts";
+import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import type { WorldStep } from "../../results/world-report.ts";
 import { interruptedText } from "../../semantics/explanation/step-effects.ts";
-import { sanitize, breakable } from "../render/terminal.ts";
-import { observedChanges, leftOutText, timeText } from "../world/world-steps.ts";
+import { breakable, clip, sanitize } from "../render/terminal.ts";
+import { leftOutText, observedChanges, timeText } from "../world/world-steps.ts";
 import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
-import { changesText, sideEffectsOf, partnersText } from "./phrases.ts";
-import { chosenTexts, doingOf, sentenceOf, wordsOf } from "./steps-text.ts";
+import { changesText, partnersText, sideEffectsOf } from "./phrases.ts";
+import { chosenTexts, doingOf, sentenceOf, stepWordsOf } from "./steps-text.ts";
 import { expiriesOf, timeTexts } from "./time-text.ts";
 
 /** Maximum length of a message or of a changed value, to keep the diagram readable. */
@@ -114,8 +114,7 @@ const eventOf = (
   chart: Chart,
 ): readonly string[] => {
   const { node, from, message, text, deviations, notes, skipped } = step;
-  const cut = (line: string): string =>
-    line.length <= MAX_TEXT ? line : `${line.slice(0, MAX_TEXT - 1)}…`;
+  const cut = (line: string): string => clip(line, MAX_TEXT);
   const says = (what: string): string => `${number}. ${timeText(step)}: ${cut(what)}`;
   const details = [...deviations, ...notes, ...(changes === null ? [] : [breakable(changes)])].map(
     cut,
@@ -176,7 +175,7 @@ const actionOf = (step: Step, label: string, chart: Chart): readonly string[] =>
   }
   if (isFaultAction(action)) {
     const { sentence, note: describe = sentence } = faultStep(action);
-    const text = describe(wordsOf(step, what, `${what} from ${from}`));
+    const text = describe(stepWordsOf(step, what, `${what} from ${from}`));
     return strikes(action, "sides") ? everywhere(text) : note(text);
   }
   return match(action)
@@ -216,15 +215,11 @@ const readText = ({ message, lie, truth }: Read): string => {
 
 const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => {
   const { node, state, partners, unsent, vanished = [] } = step;
-  const changed =
-    node === null ? null : changesText(before[node] ?? null, state, arrays?.[node], MAX_TEXT);
+  const changesOfNode = (name: string, after: Json) =>
+    changesText(before[name] ?? null, after, arrays?.[name], MAX_TEXT);
+  const changed = node === null ? null : changesOfNode(node, state);
   const others = partners.flatMap((partner) => {
-    const change = changesText(
-      before[partner.node] ?? null,
-      partner.state,
-      arrays?.[partner.node],
-      MAX_TEXT,
-    );
+    const change = changesOfNode(partner.node, partner.state);
     return change === null ? [] : [breakable(`${partner.node}: ${change}`)];
   });
   const lost = (unsent ?? []).map((one) => `${shortMessageText(one)} to ${one.to}`);

@@ -2,24 +2,22 @@
  * Phrases that describe a trace step, shared by several renderers: sends, state changes and source
  * locations.
  */
+import { groupedBy } from "../../base/collections.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
-import { sanitize, unbrokenIfShort } from "../render/terminal.ts";
-import { valueDifferences, type ValueDifference } from "./differences.ts";
+import { firstFew, sanitize, unbrokenIfShort } from "../render/terminal.ts";
+import { type ValueDifference, valueDifferences } from "./differences.ts";
 import { messageText } from "./message-text.ts";
 
 /** Groups sends by message, so that a broadcast is shown once with all its receivers. */
 export const broadcastsOf = (
   sends: Step["sends"],
-): readonly (readonly [message: string, receivers: string])[] => {
-  const receivers = new Map<string, string[]>();
-  for (const send of sends) {
-    const text = messageText(send);
-    receivers.set(text, [...(receivers.get(text) ?? []), send.to]);
-  }
-  return [...receivers].map(([text, to]) => [text, to.join(", ")]);
-};
+): readonly (readonly [message: string, receivers: string])[] =>
+  [...groupedBy(sends, messageText)].map(([text, some]) => [
+    text,
+    some.map(({ to }) => to).join(", "),
+  ]);
 
 export const sendTexts = (sends: Step["sends"]): readonly string[] =>
   broadcastsOf(sends).map(([message, to]) => unbrokenIfShort(`sends ${message} to ${to}`));
@@ -78,9 +76,7 @@ const changeText = (
   ];
   if (members.length === 0)
     return `${name}: ${valueText(before, most)} -> ${valueText(after, most)}`;
-  const shown = members.slice(0, MAX_MEMBERS).join(", ");
-  const more = members.length - MAX_MEMBERS;
-  return `${name}: ${shown}${more > 0 ? `, … ${more} more` : ""}`;
+  return `${name}: ${firstFew(members, MAX_MEMBERS).join(", ")}`;
 };
 
 const valueText = (value: Json | undefined, most: number): string =>

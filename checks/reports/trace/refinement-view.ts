@@ -4,7 +4,15 @@ import { printShort } from "../../model/schema/truncate.ts";
 import type { AbstractRun, AbstractStep, Counterexample, Step } from "../../results/trace.ts";
 import { parametersText } from "../check/bounds-text.ts";
 import type { RefinementView } from "../render/page-document.ts";
-import { aligned, breakable, folded, paint, sanitize } from "../render/terminal.ts";
+import {
+  aligned,
+  breakable,
+  folded,
+  indented,
+  paint,
+  sanitize,
+  transpose,
+} from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
 import { changesText } from "./phrases.ts";
 import { sentenceOf } from "./steps-text.ts";
@@ -112,7 +120,7 @@ export const refinementText = (
     ...lines.map((line) => `  ${line}`),
     "",
     view.heading,
-    ...view.instead.flatMap((text) => folded(text, 4, width - 2).map((line) => `  ${line}`)),
+    ...view.instead.flatMap((text) => indented(text, 4, width)),
   ];
 };
 
@@ -128,9 +136,5 @@ const linesOf = (
     ...named.map((line) => (isUnmatched ? paint("bad", line) : line)),
     ...changes.flatMap((text) => folded(text, 2, rightWidth - 2).map((line) => indent + line)),
   ];
-  return Array.from({ length: Math.max(left.length, right.length) }, (_, at) => [
-    at === 0 && step > 0 ? `${step}` : "",
-    left[at] ?? "",
-    right[at] ?? "",
-  ]);
+  return transpose([step > 0 ? [`${step}`] : [], left, right]);
 };

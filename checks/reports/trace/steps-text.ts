@@ -152,7 +152,7 @@ export const doingOf = (step: Step): string => {
   const aged = step.age === undefined ? "" : ` (age${NO_BREAK_SPACE}${step.age})`;
   const late = step.late === undefined ? "" : " (late, on a broken connection)";
   const whose = `${what} from${NO_BREAK_SPACE}${from ?? "nobody"}${aged}${late}`;
-  if (isFaultAction(action)) return faultStep(action).sentence(wordsOf(step, what, whose));
+  if (isFaultAction(action)) return faultStep(action).sentence(stepWordsOf(step, what, whose));
   return match(action)
     .with("deliver", () => (step.notice ? noticeText(step) : `receives ${whose}`))
     .with("discard", () => `discards ${whose}`)
@@ -168,7 +168,7 @@ export const doingOf = (step: Step): string => {
 };
 
 /** The parts of a step that the sentence of a fault may name. */
-export const wordsOf = (step: Step, what: string, whose: string): StepWords => ({
+export const stepWordsOf = (step: Step, what: string, whose: string): StepWords => ({
   what,
   whose,
   side: step.side.join(", "),

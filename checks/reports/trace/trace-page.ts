@@ -2,12 +2,19 @@
 import { capitalised, listed } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
-import type { CheckReport, Counterexample, Json, Why } from "../../results/report.ts";
+import type { Counterexample, Json, Why } from "../../results/report.ts";
+import type { Step } from "../../results/trace.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
+import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
-import { boundsOf, parametersText, instanceTitle } from "../check/bounds-text.ts";
+import {
+  boundsOf,
+  type CheckSubject,
+  instanceTitle,
+  parametersText,
+} from "../check/bounds-text.ts";
 import { assumingText, caveatNotes, type Caveats } from "../check/caveats.ts";
 import type { Excerpts, TracePage, TraceStepView, TraceView } from "../render/page-document.ts";
 import { breakable, plain, sanitize, sanitizeReport } from "../render/terminal.ts";
@@ -59,7 +66,7 @@ export const pageOfTrace = (
   subject: TraceSubject,
   trace: Counterexample,
   instance: Instance,
-  words: { readonly title: string; readonly end: string; readonly commands: readonly string[] },
+  words: Omit<TraceViewOptions, "isBad">,
 ): TracePage => pageOf(subject, instance, [traceView(trace, instance, { ...words, isBad: false })]);
 
 const pageOf = (
@@ -78,7 +85,7 @@ const pageOf = (
   traces,
 });
 
-export type TraceSubject = Pick<CheckReport, "model" | "scenario" | "bug" | "parameters"> & Caveats;
+export type TraceSubject = CheckSubject & Caveats;
 
 /**
  * Returns source excerpts of all rules that fire in the traces, and of the properties that the
@@ -94,7 +101,7 @@ export const placesIn = (traces: readonly TraceView[]): readonly string[] =>
 
 // Builds the data from which an HTML report renders one trace.
 
-interface TraceViewOptions extends TraceCaptions, Pick<TraceView, "isBad" | "commands"> {}
+export interface TraceViewOptions extends TraceCaptions, Pick<TraceView, "isBad" | "commands"> {}
 
 export const traceView = (
   found: Counterexample,
@@ -134,6 +141,24 @@ export const traceView = (
     description: descriptionOf(instance),
     ...(instance.model.view && { ownView: ownViewOf(instance, found) }),
   };
+};
+
+/** The captions of a counterexample that a command line finds again. */
+export const violationWords = (property: string | null, command: string): TraceViewOptions => ({
+  title: "counterexample",
+  end: `violates ${property ?? "nothing"}`,
+  isBad: true,
+  commands: [command],
+});
+
+/** The flight that ends in a step of a world or a log, whose `cause` is the step that sent it. */
+export const flightsTo = (
+  { from, node, message, cause, action }: Step & { readonly cause: number | null },
+  at: number,
+): readonly Flight[] => {
+  if (from === null || node === null || message === null) return [];
+  const fate = action === "discard" ? "discarded" : "delivered";
+  return [{ from, to: node, ...message, sent: cause, since: cause, ended: at + 1, fate, ...PLAIN }];
 };
 
 /** Returns the explanation of a lasso or an unreachable goal as capitalised sentences. */

@@ -14,18 +14,18 @@ import {
   isPartitionedAfter,
   pausedBy,
 } from "../../semantics/explanation/step-effects.ts";
-import { folded, NO_BREAK_SPACE } from "../render/terminal.ts";
+import { firstFew, folded, indented, NO_BREAK_SPACE } from "../render/terminal.ts";
 import { clientConflictText } from "./client-conflict.ts";
 import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
 import { livenessTexts } from "./liveness-text.ts";
 import { refinementText } from "./refinement-view.ts";
 import { nodeRanges } from "./swimlane/lanes.ts";
 import {
-  timelineText,
-  faultTexts,
   causalPastTexts,
+  faultTexts,
   lieTexts,
   MAX_LISTED,
+  timelineText,
 } from "./why-sentences.ts";
 
 /**
@@ -107,12 +107,7 @@ const faultsAndLiesText = (
   const block = (title: string, items: readonly string[]): readonly string[] =>
     items.length === 0
       ? []
-      : [
-          "",
-          title,
-          ...items.slice(0, MAX_FAULTS).flatMap((one) => below(one, width)),
-          ...(items.length > MAX_FAULTS ? [`  … ${items.length - MAX_FAULTS} more`] : []),
-        ];
+      : ["", title, ...firstFew(items, MAX_FAULTS).flatMap((one) => below(one, width))];
   return [
     ...block("faults:", faultTexts(steps)),
     ...(inRounds ? block("lies:", lieTexts(steps)) : []),
@@ -153,8 +148,7 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
   ];
 };
 
-const below = (text: string, width: number): readonly string[] =>
-  folded(text, 4, width - 2).map((line) => `  ${line}`);
+const below = (text: string, width: number): readonly string[] => indented(text, 4, width);
 
 /** Aligns texts in a column beside their names. A name that is too long takes a line of its own. */
 const table = (

@@ -1,13 +1,12 @@
 /** Builds the page of `validate`: the verdict, its reasons, and the excerpt as a trace. */
 import type { LimitOptions } from "../../results/report.ts";
 import type { ExcerptStep, LogExcerpt, ValidateReport } from "../../results/validate-report.ts";
-import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
 import type { TraceStepView, TraceView, ValidatePage } from "../render/page-document.ts";
 import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { placesOfRules } from "../trace/phrases.ts";
 import { refinementView } from "../trace/refinement-view.ts";
-import { excerptsIn } from "../trace/trace-page.ts";
+import { excerptsIn, flightsTo } from "../trace/trace-page.ts";
 import { timelinesOf } from "../trace/why-sentences.ts";
 import {
   excerptHeading,
@@ -67,12 +66,4 @@ const shortPlace = (step: ExcerptStep, { steps }: LogExcerpt): string => {
     .map((_, at) => folders.slice(0, at + 1).join(""))
     .findLast((folder) => files.every((file) => file.startsWith(folder)));
   return logPlaceText(step).slice(shared?.length ?? 0);
-};
-
-const flightsTo = ({ from, node, message, cause, action }: ExcerptStep, at: number): Flight[] => {
-  if (from === null || message === null) return [];
-  const fate = action === "discard" ? "discarded" : "delivered";
-  return [
-    { from, to: node!, ...message, sent: cause, since: cause, ended: at + 1, fate, ...PLAIN },
-  ];
 };

@@ -12,7 +12,7 @@ import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { mermaidText } from "../trace/mermaid.ts";
 import { worldTestFileText } from "../trace/test-file.ts";
-import { placesIn } from "../trace/trace-page.ts";
+import { flightsTo, placesIn } from "../trace/trace-page.ts";
 import { timelinesOf } from "../trace/why-sentences.ts";
 import { conflictView, leftOutText, observedChanges, sizeText, timeText } from "./world-steps.ts";
 
@@ -27,26 +27,19 @@ export interface WorldFilesOptions {
   readonly options: WorldOptions;
 }
 
-/** The names of the files, in the order of `worldFiles`. */
-const WORLD_FILE_NAMES = ["trace.mmd", "trace.test.ts", "trace.html"] as const;
-
-/** Returns no files if the report has no violation. */
+/** The texts by the extension of their file; null if the report has no violation. */
 export const worldFiles = (
   report: WorldReport,
   { module, exported = "default", commands, options }: WorldFilesOptions,
-): readonly { readonly name: string; readonly text: string }[] => {
+): Readonly<Record<"mmd" | "test.ts" | "html", string>> | null => {
   const { world, property, schedule, counterexample } = report;
-  if (property === null || schedule === null || counterexample === null) return [];
+  if (property === null || schedule === null || counterexample === null) return null;
   const pinned = { world, module, exported, property, command: commands[0] ?? "" };
-  const texts = {
-    "trace.mmd": mermaidText(counterexample, world, `violates ${property}`),
-    "trace.test.ts": worldTestFileText({
-      ...pinned,
-      options: replayOptions(options, schedule.token),
-    }),
-    "trace.html": htmlOf(pageOfWorld(report, counterexample, commands)),
+  return {
+    mmd: mermaidText(counterexample, world, `violates ${property}`),
+    "test.ts": worldTestFileText({ ...pinned, options: replayOptions(options, schedule.token) }),
+    html: htmlOf(pageOfWorld(report, counterexample, commands)),
   };
-  return WORLD_FILE_NAMES.map((name) => ({ name, text: texts[name] }));
 };
 
 // Builds the page of a world's counterexample.
@@ -113,22 +106,7 @@ const stepsOf = (trace: WorldTrace): readonly TraceStepView[] => {
 };
 
 const flightsOf = ({ steps, pending, pendingSince }: WorldTrace): readonly Flight[] => [
-  ...steps.flatMap(({ action, from, node, message, cause }, at): readonly Flight[] =>
-    from === null || node === null || message === null
-      ? []
-      : [
-          {
-            from,
-            to: node,
-            ...message,
-            sent: cause,
-            since: cause,
-            ended: at + 1,
-            fate: action === "discard" ? "discarded" : "delivered",
-            ...PLAIN,
-          },
-        ],
-  ),
+  ...steps.flatMap(flightsTo),
   ...pending.map((message, at): Flight => {
     const sent = pendingSince[at]!;
     return { ...message, sent, since: sent, ended: null, fate: "pending", ...PLAIN };

@@ -4,7 +4,7 @@ import type { Guarantee } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { conflictText } from "../histories/history-report.ts";
-import { type TimeAxis, timeAxisOf } from "../histories/time-axis.ts";
+import { type ConflictView, timeAxisOf } from "../histories/time-axis.ts";
 import { changesText } from "../trace/phrases.ts";
 
 /** Whole milliseconds: the fractions come from immediates, and only order the steps. */
@@ -33,11 +33,7 @@ export const sizeText = ({ steps }: WorldTrace, deviations: number): string => {
 };
 
 /** The conflicting calls of a history, as `linearize` shows them. */
-export const conflictView = ({
-  guarantee,
-  isFewest,
-  calls,
-}: WorldConflict): { readonly sentence: string; readonly axis: TimeAxis } => {
+export const conflictView = ({ guarantee, isFewest, calls }: WorldConflict): ConflictView => {
   const conflict = calls.map((call) => ({
     ...call,
     answer: call.end === null ? undefined : call.answer,

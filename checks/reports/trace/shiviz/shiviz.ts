@@ -115,9 +115,6 @@ class EventLog {
   }
 }
 
-// Renders a trace as a log for ShiViz, which draws the happens-before relation from vector clocks:
-// https://bestchai.bitbucket.io/shiviz. An event is two lines, as ShiViz parses them by default.
-
 /** Default regular expression of ShiViz for events. */
 const PARSER = String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`;
 /** ShiViz's separator between executions; empty, since the log has only one. */

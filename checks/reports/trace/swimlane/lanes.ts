@@ -1,4 +1,5 @@
 /** Lays out a swimlane diagram: which nodes have a lane, the gap between lanes, and the heading. */
+import { clip } from "../../render/terminal.ts";
 
 /** Layout of a swimlane diagram. Nodes that take no part have no lane. */
 export interface Lanes {
@@ -77,7 +78,7 @@ export const headingOf = (
       : [...staggeredPrefixes(prefixes), ...verticalNumbers(numbers)];
   return rows.map((row) => {
     const placed = row.map((text, at) => (at < row.length - 1 ? text.padEnd(gap) : text));
-    return cut(`${" ".repeat(start + 1)}${placed.join("")}`.trimEnd(), width);
+    return clip(`${" ".repeat(start + 1)}${placed.join("")}`.trimEnd(), width);
   });
 };
 
@@ -99,9 +100,6 @@ const verticalNumbers = (numbers: readonly string[]): readonly (readonly string[
 };
 
 const prefixOf = (node: string): string => node.replace(/\d+$/, "");
-
-const cut = (line: string, width: number): string =>
-  line.length <= width ? line : `${line.slice(0, width - 1)}…`;
 
 /** Maximum number of consecutively numbered names to list; more are shown as `first ... last`. */
 export const MAX_NAMED = 3;

@@ -5,12 +5,13 @@
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
 import { changedBy, downBy, pausedBy } from "../../../semantics/explanation/step-effects.ts";
 import {
+  breakable,
   folded,
+  indented,
   lengthOf,
+  nonBreaking,
   paint,
   plain,
-  nonBreaking,
-  breakable,
   type Style,
   widthMax,
   wrapped,
@@ -18,7 +19,7 @@ import {
 import { tracedCalls } from "../client-text.ts";
 import { LOOP_HEADING } from "../message-text.ts";
 import { timeTexts } from "../time-text.ts";
-import { headingOf, lanesFor, nodeRanges, type Lanes } from "./lanes.ts";
+import { headingOf, type Lanes, lanesFor, nodeRanges } from "./lanes.ts";
 import { drawInitialPartition, drawLanes, drawStep, type Standing } from "./marks.ts";
 
 /** Description of a step: a sentence, further clauses, and the source locations of its rules. */
@@ -61,6 +62,8 @@ interface Row {
   readonly after: Standing;
 }
 
+const IDLE_TURNS = "Turns in which nothing happens are left out.";
+
 export const swimlane = (
   trace: Drawn,
   describe: StepDescriber,
@@ -69,7 +72,7 @@ export const swimlane = (
 ): readonly string[] => {
   const rows = rowsOf(trace, describe);
   if (rows.length === 0) return [];
-  const all = nodesOf(trace.initial, rows);
+  const all = [...new Set([...Object.keys(trace.initial), ...activeIn(rows)])];
   const active = new Set([...activeIn(rows), ...(trace.apart ?? [])]);
   const idle = all.filter((node) => !active.has(node));
   const elapsed = timeTexts(trace.steps);
@@ -87,14 +90,7 @@ export const swimlane = (
   );
   const past = trace.why === null ? null : new Set(trace.why.past);
   const isBeside = rows.some(({ number }) => past !== null && !past.has(number));
-  const others = wrapped("  others: ", idleText(idle, trace.down), 4, width);
-  const aside = wrapped(
-    "  ",
-    "~ marks a step on which the outcome does not causally depend.",
-    4,
-    width,
-  );
-  const idleTurns = wrapped("  ", "Turns in which nothing happens are left out.", 4, width);
+  const remark = (text: string): string => wrapped("  ", text, 4, width);
   let round: number | null = null;
   return [
     ...headingOf(lanes, trace.traitors, width),
@@ -111,9 +107,9 @@ export const swimlane = (
       const isPast = past === null || past.has(row.number);
       return [...heading, ...linesOf(row, lanes, isPast, times[at]!.padStart(margin))];
     }),
-    ...(idle.length === 0 ? [] : [others]),
-    ...(rows.length < trace.steps.length && !timeline && !elapsed ? [idleTurns] : []),
-    ...(isBeside ? [aside] : []),
+    ...(idle.length === 0 ? [] : [wrapped("  others: ", idleText(idle, trace.down), 4, width)]),
+    ...(rows.length < trace.steps.length && !timeline && !elapsed ? [remark(IDLE_TURNS)] : []),
+    ...(isBeside ? [remark("~ marks a step on which the outcome does not causally depend.")] : []),
     ...(rows.some(({ after }) => after.calling.size > 0) ? ["  ┃ marks a pending call."] : []),
   ];
 };
@@ -126,10 +122,8 @@ const initialPartitionRow = ({ apart }: Drawn, lanes: Lanes): readonly string[] 
 
 /** Lists the nodes that have no lane: idle ones, and those that are down throughout the trace. */
 const idleText = (idle: readonly string[], down: readonly string[] = []): string => {
-  const [up, never] = [
-    idle.filter((node) => !down.includes(node)),
-    idle.filter((node) => down.includes(node)),
-  ];
+  const up = idle.filter((node) => !down.includes(node));
+  const never = idle.filter((node) => down.includes(node));
   return [
     ...(up.length === 0 ? [] : [`${nodeRanges(up)} (idle)`]),
     ...(never.length === 0 ? [] : [`${nodeRanges(never)} (down)`]),
@@ -164,10 +158,6 @@ const activeIn = (rows: readonly Row[]): ReadonlySet<string> =>
     ]),
   );
 
-const nodesOf = (initial: Drawn["initial"], rows: readonly Row[]): readonly string[] => [
-  ...new Set([...Object.keys(initial), ...activeIn(rows)]),
-];
-
 const headingAbove = (
   { before }: Row,
   text: string,
@@ -196,12 +186,8 @@ const linesOf = (row: Row, lanes: Lanes, isPast: boolean, time: string): readonl
   return lines.map((line) => (isPast ? line : paint("faint", plain(line))).trimEnd());
 };
 
-const DETAIL = "  ";
-
 const detailLines = (details: readonly string[], textWidth: number): readonly string[] =>
-  details.flatMap((detail) =>
-    folded(detail, 2, textWidth - DETAIL.length).map((line) => DETAIL + line),
-  );
+  details.flatMap((detail) => indented(detail, 2, textWidth));
 
 const descriptionLines = (
   { sentence, details, places }: StepDescription,
@@ -213,8 +199,5 @@ const descriptionLines = (
   if (shown === "") return lines;
   return lengthOf(last) + 2 + lengthOf(shown) <= textWidth
     ? [...lines.slice(0, -1), `${last}  ${paint("faint", breakable(shown))}`]
-    : [
-        ...lines,
-        ...folded(shown, 2, textWidth - DETAIL.length).map((line) => DETAIL + paint("faint", line)),
-      ];
+    : [...lines, ...folded(shown, 2, textWidth - 2).map((line) => `  ${paint("faint", line)}`)];
 };
