@@ -80,7 +80,7 @@ export interface ModelSource {
   readonly text: string;
 }
 
-export interface Update extends ChangedCount {
+interface Update extends ChangedCount {
   readonly file: string;
   /**
    * Source line of the expected count; null if no unambiguous number literal was found, so that it
@@ -110,10 +110,7 @@ export const readModelSource = (
  * Rewrites the changed expected counts in a model's source, in one atomic write. Counts that cannot
  * be located are returned with `line: null`.
  */
-export const update = (
-  { file, text }: ModelSource,
-  pins: readonly ChangedCount[],
-): readonly Update[] => {
+const update = ({ file, text }: ModelSource, pins: readonly ChangedCount[]): readonly Update[] => {
   const found = pins.map((pin) => ({ pin, place: locatePin(text, pin) }));
   let next = text;
   const located = found.flatMap(({ pin, place }) => (place === null ? [] : { pin, ...place }));

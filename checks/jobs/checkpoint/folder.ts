@@ -221,7 +221,7 @@ const publish = (draft: string, file: string): void => {
 const lockText = (pid: number): string => `${pid} ${hostname()}\n`;
 
 /** Takes a lock and returns null, or returns the id of the process that has it. @throws Error */
-export const lock = (file: string): number | null => {
+const lock = (file: string): number | null => {
   const text = textAt(file);
   const pid = Number.parseInt(text ?? "");
   if (text === lockText(pid) && pid !== process.pid && isRunning(pid) && isOfThisBoot(file))

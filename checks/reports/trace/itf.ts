@@ -141,7 +141,7 @@ const NOTHING: Itf = { "#tup": [] };
  * Encodes every integer as an ITF `#bigint`, so that parsers need not handle two forms. ITF has no
  * form for a fraction of a unit of time.
  */
-export const itfInteger = (value: number): Itf =>
+const itfInteger = (value: number): Itf =>
   Number.isInteger(value)
     ? { "#bigint": String(BigInt(value)) }
     : { "#unserializable": String(value) };

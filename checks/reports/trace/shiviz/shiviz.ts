@@ -13,7 +13,7 @@ import { startText, eventDescriber, type EventTexts } from "./event-texts.ts";
 /** The hosts of the events that belong to no node. */
 const OTHER_HOSTS = ["network", "time", "connections"] as const;
 
-export interface ShivizEvent {
+interface ShivizEvent {
   /** Index of the event's host, among the nodes followed by `OTHER_HOSTS`. */
   readonly host: number;
   /** The host's own vector clock entry: the number of its events up to and including this one. */
