@@ -9,8 +9,9 @@ const SEED = 1;
 
 export const testLaws = (laws: readonly Law[]): void => {
   it.each(laws.map((law) => [law.statement, law] as const))("%s", async (_, law) => {
+    const all = law.quickModels;
     // A short run tries too few models to meet every case that the law is about.
-    const models = IS_SHORT_RUN ? Math.ceil(law.quickModels / 4) : law.quickModels;
+    const models = IS_SHORT_RUN ? Math.ceil(Math.max(all / 4, Math.min(all, 15))) : all;
     const cases = await runLaw(law, SEED, models);
     if (IS_SHORT_RUN) expect(cases.size).toBeGreaterThan(0);
     else expect([...cases.keys()]).toEqual(expect.arrayContaining([...law.covers]));

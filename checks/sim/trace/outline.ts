@@ -101,7 +101,7 @@ const marksOf = (log: RunLog): ReadonlyMap<number, readonly string[]> => {
 // Groups the entries of a log into the steps of a trace.
 
 /** The indices of some entries of one host. The first names the step. */
-export type Group = readonly [number, ...number[]];
+type Group = readonly [number, ...number[]];
 
 /**
  * An immediate joins the latest step of its host, or the disk call that it answers.

@@ -99,7 +99,7 @@ export class GuidedSearcher {
 }
 
 /** The searches of one simulation. */
-export interface Searches {
+interface Searches {
   readonly count: number;
   /** What another process needs in order to run one. */
   readonly options: SearchOptions;
