@@ -24,6 +24,22 @@ const invalid = write(
   "});",
 );
 
+describe("check --dump", () => {
+  it("may name a file in the folder that --out creates", async () => {
+    const out = join(folder, "new");
+    const words = ["two-phase-commit", "--bug", "decides-on-first-vote"];
+    const { status } = await strategos([
+      "check",
+      ...words,
+      "--out",
+      out,
+      "--dump",
+      join(out, "graph.dot"),
+    ]);
+    expect([status, existsSync(join(out, "graph.dot"))]).toEqual([0, true]);
+  });
+});
+
 describe("check --dump without a state graph", () => {
   it.each([
     [["oral-messages", "--method", "composition"], "composition builds none; use --method search"],

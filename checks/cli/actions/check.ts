@@ -38,9 +38,11 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
     throw new UsageError("--force is for --out and --dump only");
   const loaded = await loadModel(name);
   const { model } = loaded;
-  const drawing = flags.dump === undefined ? null : prepareDrawing(flags.dump, !!force);
-  let options: CheckOptions = { ...(await optionsOf(loaded, name, flags)), ...drawing?.options };
+  const given = await optionsOf(loaded, name, flags);
   return execute(flags.out === undefined ? unforced : flags, TRACES, async (session) => {
+    // The file may lie in the folder of `--out`, which exists only now.
+    const drawing = flags.dump === undefined ? null : prepareDrawing(flags.dump, !!force);
+    let options: CheckOptions = { ...given, ...drawing?.options };
     if (flags.checkpoint !== undefined)
       options = (await import("../../jobs/checkpoint/checkpoints.ts")).withFolder(
         loaded,
