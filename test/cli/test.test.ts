@@ -10,6 +10,7 @@ describe("test", () => {
     ["-w raft", "--workload: expected one of echo, unique-ids"],
     ["--nemesis partition,crsh", 'unknown fault "crsh"; did you mean "crash"?'],
     ["--nemesis partition crash", '"crash" would go to the program: list it in --fault'],
+    ["--fault partition oneWay", '"oneWay" would go to the program'],
     ["--nemesis drop kill,pause -- x", '"kill,pause" would go to the program'],
     ["-w txn-rw-register --consistency-models pl-2 serializable", "in --consistency,"],
     ["--force stale-reads serializable -- crash", "--force is for --out only"],

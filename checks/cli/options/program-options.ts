@@ -5,15 +5,13 @@ import type { ProgramOptions } from "../../harness/maelstrom/test-program.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
 import { levelNamed, LEVELS } from "../../histories/transactions/levels.ts";
 import { quote } from "../../model/schema/print.ts";
-import { faultNames } from "../../results/faults.ts";
+import { findFault } from "../../results/faults.ts";
 import type { TestFlags } from "../commands/real-code.ts";
 import type { ClusterFlags } from "../commands/running.ts";
 import { randomGiven } from "./given.ts";
 
 /** The flags that define any run under faults. */
 export type RunFlags = TestFlags | ClusterFlags;
-
-const FAULTS = [...faultNames("harness"), "kill"];
 
 /** Larger values are mistakes that would exhaust the machine's processes or memory. */
 const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 86_400 };
@@ -64,14 +62,13 @@ export const runOptions = (flags: RunFlags, nodeCount: number) => ({
 
 /** After a space in place of a comma, a fault or a level would go to the program, and not be tested. */
 export const refuseStrayNames = (args: readonly string[], flags: TestFlags): void => {
-  const lists: readonly (readonly [string, readonly string[]])[] = [
-    ["--fault", FAULTS],
-    ["--consistency", flags.consistency === undefined ? [] : LEVELS],
+  const levels: readonly string[] = flags.consistency === undefined ? [] : LEVELS;
+  const lists: readonly (readonly [string, (name: string) => boolean])[] = [
+    ["--fault", (name) => [name, name.toLowerCase()].some((one) => findFault(one, "harness"))],
+    ["--consistency", (name) => levels.includes(name.toLowerCase())],
   ];
-  for (const [option, names] of lists) {
-    const stray = args.find((arg) =>
-      arg.split(",").some((name) => names.includes(name.toLowerCase())),
-    );
+  for (const [option, isName] of lists) {
+    const stray = args.find((arg) => arg.split(",").some(isName));
     if (stray !== undefined)
       throw new UsageError(
         `${quote(stray)} would go to the program: list it in ${option}, with commas and no spaces, or put it after --`,
