@@ -2,6 +2,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { check } from "../../checks/analyses/check/check.ts";
+import { splitOwn } from "../../checks/analyses/compare/own-election.ts";
+import { loadModel } from "../../checks/io/loaders/load-model.ts";
 import type { ComparisonPage } from "../../checks/reports/render/page-document.ts";
 import { pageIn } from "../pages/page-in.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
@@ -51,6 +54,15 @@ const withServers = (command: string, state: string, events: string, rest: reado
 };
 
 describe("split-brain FILE", () => {
+  it("finds no election safe if a limit hid whether any node ever leads", async () => {
+    const { model } = await loadModel("chang-roberts");
+    const exports = { election: { leads: { node: () => false } } };
+    const { divisions } = await splitOwn({ path: "mine.ts", model, exports }, (variant, options) =>
+      check(variant, options.seek === "leads" ? { ...options, maxStates: 1 } : options),
+    );
+    expect(divisions.map(({ leaders }) => leaders)).toEqual([null, null, null, null]);
+  });
+
   it("also separates the first two nodes", async () => {
     const { out } = await withServers("split-brain", "{ leads: S.Boolean }", "", [
       `const Silent = (_, { peer }, { self }) => self + peer === "server2server1" ? become({ leads: true }) : null;`,

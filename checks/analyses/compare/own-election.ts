@@ -41,10 +41,20 @@ export const splitOwn = async (
       );
   }
   // A predicate that is never true, or bounds too tight for an election, would pass for a safe one.
-  for (const size of sizes)
-    if ((await findWitness(runCheck, among(size), "leads")).status === "not-met")
+  const undecided = new Set<number>();
+  for (const size of sizes) {
+    const { status } = await findWitness(runCheck, among(size), "leads");
+    if (status === "not-met")
       throw refusal(path, `none of ${size} nodes ever leads, even without a partition`);
-  return checkSplitBrain(model, election, runCheck, "any");
+    if (status === "unknown") undecided.add(size);
+  }
+  const found = await checkSplitBrain(model, election, runCheck, "any");
+  const divisions = found.divisions.map((one) =>
+    one.leaders === 0 && undecided.has(one.sides[0] + one.sides[1])
+      ? { ...one, leaders: null }
+      : one,
+  );
+  return { ...found, divisions };
 };
 
 const refusal = (path: string, why: string): UsageError =>
