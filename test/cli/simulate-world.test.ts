@@ -178,6 +178,10 @@ describe("a saved trace of a world", () => {
     const { status, out } = await run("replay", "out/trace.json");
     expect(out).toMatch(/\nstill violates at most two\n$/);
     expect(status).toBe(0);
+    await run("replay", "out/trace.json", "--out", "again");
+    expect(JSON.parse(readFileSync(join(cwd, "again/trace.json"), "utf8")).conclusion).toBe(
+      "failed",
+    );
   });
 
   it("no longer violates once the code is fixed", async () => {

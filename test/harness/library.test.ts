@@ -75,6 +75,7 @@ describe("a run of the library", () => {
     saveRun(run, folder);
     const read = (name: string): string => readFileSync(join(folder, name), "utf8");
     expect(JSON.parse(read("test.json")).conflict).toEqual(run.report.conflict);
+    expect(JSON.parse(read("test.json")).conclusion).toBe("failed");
     expect(read("test.html")).toContain("violated: not linearizable");
     const { out } = await strategos(["linearize", folder]);
     expect(out).toContain("not linearizable");

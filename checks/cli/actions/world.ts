@@ -120,8 +120,9 @@ const outcomeOf = (
     module: relative(folder, module),
     exported,
   });
+  const conclusion = conclusionOf(report.verdict);
   return {
-    conclusion: conclusionOf(report.verdict),
+    conclusion,
     document: documentIn(""),
     files: (folder) => {
       const texts = worldFiles(report, {
@@ -131,7 +132,8 @@ const outcomeOf = (
         options,
       });
       if (texts === null) return "no counterexample";
-      return { schema: "world", document: documentIn(folder), texts };
+      // The file has the conclusion of its verdict, also if a replay passes by reproducing it.
+      return { schema: "world", document: { ...documentIn(folder), conclusion }, texts };
     },
     errors: report.problem === null ? [] : [`${report.world}: ${worldProblemText(report)}`],
   };

@@ -23,6 +23,7 @@ export const saveRun = (run: WorkloadRun, folder: string): void => {
   const command = `runWorkload({ ...options, seed: ${run.report.bounds.seed} })`;
   mkdirSync(folder, { recursive: true });
   write("history.jsonl", [...historyLines(run.calls)].join(""));
-  write("test.json", `${JSON.stringify(run.report, null, 2)}\n`);
+  const conclusion = conclusionOf(run.report.verdict);
+  write("test.json", `${JSON.stringify({ ...run.report, conclusion }, null, 2)}\n`);
   write("test.html", htmlOf(pageOfRun(run, command)));
 };
