@@ -1,8 +1,8 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
+import { filesBeyondQuickTier } from "./test/support/tier-files.ts";
 
 /** Lets Node load the project's own code natively: see `test/support/native-source.mjs`. */
 const asNodeImportsIt = {
@@ -23,17 +23,9 @@ const tierOf = (mode: string): string =>
 /** The JSON report of a run of the quick tier, whose tests this run does not repeat. */
 const QUICK_REPORT = process.env["STRATEGOS_QUICK_REPORT"];
 
-/** The test files of which the quick tier runs nothing, or only a part. */
-const beyondQuickTier = (): string[] =>
-  readdirSync("test", { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".test.ts"))
-    .map((name) => `test/${name}`)
-    .filter((file) => file.includes(".full.") || PARTLY_QUICK.test(readFileSync(file, "utf8")));
-const PARTLY_QUICK = /\bIS_QUICK\b|\bdescribeModel\b/;
-
 export default defineConfig(({ mode }) => ({
   test: {
-    include: QUICK_REPORT === undefined ? ["test/**/*.test.ts"] : beyondQuickTier(),
+    include: QUICK_REPORT === undefined ? ["test/**/*.test.ts"] : filesBeyondQuickTier(),
     setupFiles: QUICK_REPORT === undefined ? [] : ["test/support/skip-passed.ts"],
     exclude: tierOf(mode) === "quick" ? ["**/*.full.test.ts"] : [],
     // The worlds of `examples` must use the same copy of the simulator as the tests that run them.

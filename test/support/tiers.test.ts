@@ -1,8 +1,11 @@
 /** Tests which scenarios and bugs the tiers include. */
+import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { describe, expect, it } from "vitest";
 import { catalogue } from "../../models/index.ts";
 import { avoids, graph } from "./toys.ts";
 import { cachedCheck } from "./cached-check.ts";
+import { filesBeyondQuickTier } from "./tier-files.ts";
 import {
   IS_QUICK,
   IS_SHORT_RUN,
@@ -76,4 +79,22 @@ it.each(Object.entries(SLOW_CHECKS))(
 
 it("samples cases only in a short run", () => {
   expect(sampled([1, 2, 3, 4], 3)).toEqual(IS_SHORT_RUN ? [1, 4] : [1, 2, 3, 4]);
+});
+
+it("runs a file again in CI if a module that it imports chooses cases by tier", () => {
+  const files = readdirSync("test", { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".ts"))
+    .map((name) => ({ file: `test/${name}`, text: readFileSync(`test/${name}`, "utf8") }));
+  const helpers = files
+    .filter(({ file }) => !file.endsWith(".test.ts") && !/^test.support./.test(file))
+    .filter(({ text }) => /\b(?:IS_QUICK|isInThisRun)\b/.test(text))
+    .map(({ file }) => `/${basename(file)}"`);
+  const users = files
+    .filter(
+      ({ file, text }) => file.endsWith(".test.ts") && helpers.some((one) => text.includes(one)),
+    )
+    .map(({ file }) => file);
+  const again = filesBeyondQuickTier();
+  expect(users).not.toEqual([]);
+  expect(users.filter((file) => !again.includes(file))).toEqual([]);
 });
