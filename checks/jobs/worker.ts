@@ -1,6 +1,6 @@
 /** Entry point of a worker process, which runs the jobs that its parent sends. */
 import { shownFiles } from "../base/host/paths.ts";
-import { startThread } from "../base/host/threads.ts";
+import { startThread } from "../base/host/helper-thread.ts";
 import { watchParent } from "../base/host/watchdog/programs.ts";
 import { watchdogMemory } from "../base/host/watchdog/stuck-calls.ts";
 import { readsSoFar, RECORDING } from "../io/modules/reads.ts";

@@ -1,7 +1,6 @@
-/** Threads: workers for searches, and helpers that start from source text. */
-import type { createRequire } from "node:module";
+/** The worker threads of searches. */
 import { pathToFileURL } from "node:url";
-import { type TransferListItem, Worker } from "node:worker_threads";
+import { Worker } from "node:worker_threads";
 import { builtFile, moduleFile } from "./paths.ts";
 
 export interface Thread {
@@ -45,29 +44,5 @@ const threadOf = (worker: Worker): Thread => {
     .on("error", ({ message }: Error) => (thread.failure ??= message))
     .on("exit", (status) => (thread.failure ??= `it exited with status ${status}`))
     .unref();
-  return thread;
-};
-
-/**
- * Starts a helper from source text, so that it needs no file in the sources or in a build. It does
- * not keep the process alive, and loads none of the user's `--import` modules.
- * @param main must use nothing but its arguments and globals. So must `next`, which it is given.
- */
-export const startThread = <Data, Next = undefined>(
-  main: (data: Data, load: ReturnType<typeof createRequire>, next: Next) => unknown,
-  workerData: Data,
-  { transferList = [], next }: { transferList?: TransferListItem[]; next?: Next } = {},
-): Worker => {
-  // Compilers that keep the names of functions wrap them in calls of `__name`.
-  const source = `const __name = (named) => named;
-    (${String(main)})(require("node:worker_threads").workerData, require, ${String(next)});`;
-  const thread = new Worker(source, {
-    eval: true,
-    workerData,
-    transferList,
-    execArgv: [],
-    env: {},
-  });
-  thread.unref();
   return thread;
 };

@@ -1,6 +1,5 @@
 /** The result of testing a program that speaks Maelstrom's protocol. */
-import type { StderrTail } from "../processes/logs.ts";
-import type { ProgramProblem } from "../processes/supervisor.ts";
+import type { ProgramProblem, StderrTail } from "../processes/problem.ts";
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall } from "../run/recorder.ts";
 import type { Latencies, RunReport } from "../run/report.ts";

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { truncated } from "../../base/text.ts";
 import { LOG_FLOOD, MAX_LOG, megabytes } from "./limits.ts";
 import { Lines } from "./lines.ts";
+import type { StderrTail } from "./problem.ts";
 
 /** The bytes at the end of a log that reports show. */
 const TAIL = 32_768;
@@ -16,14 +17,6 @@ export interface StderrLogOptions {
   readonly onLog?: ((node: string, line: string) => void) | undefined;
   /** The bytes of a log that are kept. */
   readonly maxLog?: number | undefined;
-}
-
-/** The end of a log. */
-export interface StderrTail {
-  readonly node: string;
-  readonly file: string;
-  readonly text: string;
-  readonly isCut: boolean;
 }
 
 /** The standard error of one node, through all its restarts. */

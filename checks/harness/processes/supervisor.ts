@@ -3,6 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { megabytes } from "./limits.ts";
 import { StderrLog, type StderrLogOptions } from "./logs.ts";
+import type { ProgramProblem } from "./problem.ts";
 import { type ProcessGroup, startGroup } from "./process-group.ts";
 
 /** One process of a node, from its start to its exit. */
@@ -77,15 +78,6 @@ export class Supervisor {
 }
 
 const sendSigterm = ({ signal }: ProcessGroup): void => (signal("SIGTERM"), signal("SIGCONT"));
-
-export interface ProgramProblem {
-  readonly node: string;
-  /** The line of the node's standard output, from 1; null if no line is at fault. */
-  readonly line: number | null;
-  readonly message: string;
-  /** The last lines of the node's standard error. */
-  readonly stderr: readonly string[];
-}
 
 export interface TestSupervisorOptions extends StderrLogOptions {
   readonly names: readonly string[];

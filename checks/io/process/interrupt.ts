@@ -1,6 +1,6 @@
 /** Turns Ctrl-C into an abort signal, and lets it reach a rule that never returns. */
 import { once } from "node:events";
-import { startThread } from "../../base/host/threads.ts";
+import { startThread } from "../../base/host/helper-thread.ts";
 import { forwardInterrupts, sharedFlag, watch } from "../../base/host/watchdog/programs.ts";
 import { hasStopped, watchdogMemory } from "../../base/host/watchdog/stuck-calls.ts";
 import { exitWith, INTERRUPTED } from "./process-exit.ts";

@@ -1,7 +1,7 @@
 /** `crypto.subtle`: computed at once and delivered by an event. Secret keys are seeded. */
 import { webcrypto } from "node:crypto";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
-import { startThread } from "../../base/host/threads.ts";
+import { startThread } from "../../base/host/helper-thread.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { ADVICE, refuseUnseeded } from "./crypto.ts";

@@ -6,7 +6,7 @@ import { createRequire } from "node:module";
 import process from "node:process";
 import { threadId } from "node:worker_threads";
 import { throwLocation } from "../../base/host/host.ts";
-import { startThread } from "../../base/host/threads.ts";
+import { startThread } from "../../base/host/helper-thread.ts";
 import { createWatched, SIGNALS, watch } from "../../base/host/watchdog/programs.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { stepBeat } from "../kernel/driver.ts";

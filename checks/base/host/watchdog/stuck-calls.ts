@@ -9,7 +9,7 @@ import { getHeapStatistics } from "node:v8";
 import { locateSite } from "../locate.ts";
 import { collectGarbage, heapLimit, host } from "../machine.ts";
 import { type CallSite, isOurs, isUserCode, scriptPath, sitesBelow } from "../stack.ts";
-import { startThread } from "../threads.ts";
+import { startThread } from "../helper-thread.ts";
 import {
   beginCall,
   endCall,
