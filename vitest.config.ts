@@ -33,7 +33,8 @@ export default defineConfig(({ mode }) => ({
     globalSetup: "test/support/folders.ts",
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",
-    maxWorkers: availableParallelism(),
+    // Tests of clusters, queues and servers mostly wait, and one more worker uses that time.
+    maxWorkers: availableParallelism() + (tierOf(mode) === "quick" ? 0 : 1),
     isolate: false,
     // Watch mode needs Vitest's own module system, which tracks the dependents of a change.
     ...(process.argv.includes("run") && asNodeImportsIt),

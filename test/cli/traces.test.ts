@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { pageIn } from "../pages/page-in.ts";
 import { strategosHere as strategos, temporaryFolder } from "./strategos.ts";
-import { IS_QUICK } from "../support/tiers.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 
 describe("the traces of check", () => {
   it("include several causally distinct counterexamples on request", async () => {
@@ -15,7 +15,7 @@ describe("the traces of check", () => {
     expect(out.match(/^ {2}npx strategos replay /gm)).toHaveLength(3);
   });
 
-  it.skipIf(IS_QUICK)(
+  it.skipIf(IS_SHORT_RUN)(
     "come with a note if there are fewer counterexamples than requested",
     async () => {
       const args = ["check", "presumed-abort", "--bug", "commits-when-uncertain", "--property"];

@@ -7,7 +7,7 @@ import { scenesText } from "../../checks/reports/scenes/scenes-text.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { highlightAfter } from "../../pages/scenes/highlight.ts";
 import signals from "../analyses/scenes/signals.ts";
-import { IS_QUICK } from "../support/tiers.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 import { documentIn } from "./page-in.ts";
 
 const COMMAND = "npx strategos scenes oral-messages";
@@ -78,7 +78,7 @@ describe("the page of an indistinguishability chain", () => {
     ]);
   });
 
-  it.skipIf(IS_QUICK)("has exactly the sentences of the terminal", async () => {
+  it.skipIf(IS_SHORT_RUN)("has exactly the sentences of the terminal", async () => {
     const report = await reportOf({ nodes: 7, traitors: 2, m: 1 });
     const page = pageOfScenes({ ...report, minimal: false }, {}, COMMAND);
     const text = scenesText({ ...report, minimal: false }, {}).replaceAll(/\s+/g, " ");

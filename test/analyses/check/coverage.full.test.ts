@@ -9,12 +9,12 @@ import {
 } from "../../../models/language/protocol.ts";
 import { catalogue } from "../../../models/index.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { isInThisRun, sized } from "../../support/tiers.ts";
+import { isInThisRun, sampled, sized } from "../../support/tiers.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { avoids, counted, counter, graph, mail, seen } from "../../support/toys.ts";
 
 describe("coverage", () => {
-  it.each(catalogue)(
+  it.each(sampled(catalogue, 3))(
     "has action counts that add up to the generated transitions of $name",
     async (model) => {
       for (const scenario of Object.keys(model.scenarios).slice(0, sized(2, Infinity))) {

@@ -10,7 +10,10 @@ import { GENERATORS } from "./generators.ts";
 import { expectSameWhenResumed, withScenario } from "./resumed.ts";
 
 describe("a resumed check has the report of an uninterrupted one", () => {
-  it.each(Object.entries(GENERATORS))("on random models with %s", async (_, draw) => {
+  // Most random models are not symmetric, so it takes long to draw some that are.
+  const kinds = Object.entries(GENERATORS).filter(([kind]) => !IS_SHORT_RUN || kind !== "symmetry");
+
+  it.each(kinds)("on random models with %s", async (_, draw) => {
     const wanted = sized(5, 300, 2);
     let resumes = 0;
     for (let run = 1; resumes < wanted && run <= 50 * wanted; run++) {

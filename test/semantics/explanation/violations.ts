@@ -3,7 +3,7 @@ import type { CheckReport, Counterexample } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { cachedCheck } from "../../support/cached-check.ts";
-import { isInThisRun } from "../../support/tiers.ts";
+import { IS_QUICK, isInThisRun, sampled } from "../../support/tiers.ts";
 
 export type Choice = { readonly bug: string } | { readonly scenario: string };
 
@@ -17,11 +17,14 @@ const choicesOf = (model: Model): readonly Choice[] => {
   return choices.filter((choice) => isInThisRun(model, choice));
 };
 
-export const violations = catalogue.flatMap((model) =>
+const all = catalogue.flatMap((model) =>
   choicesOf(model).map(
     (choice) => [`${model.name} ${Object.values(choice).join()}`, model, choice] as const,
   ),
 );
+
+/** The quick tier has all small ones, so CI adds only a sample. */
+export const violations = IS_QUICK ? all : sampled(all, 4);
 
 interface Found {
   readonly report: CheckReport;
