@@ -34,7 +34,7 @@ export default defineConfig(({ mode }) => ({
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",
     // Tests of clusters, queues and servers mostly wait, and one more worker uses that time.
-    maxWorkers: availableParallelism() + (tierOf(mode) === "quick" ? 0 : 1),
+    maxWorkers: availableParallelism() + (mode === "ci" || mode === "full" ? 1 : 0),
     isolate: false,
     // Watch mode needs Vitest's own module system, which tracks the dependents of a change.
     ...(process.argv.includes("run") && asNodeImportsIt),
