@@ -56,7 +56,7 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Interactio
   ["split brain", "split-brain zen-discovery", COMPARISON],
 ];
 
-describe.each(sampled(PAGES, 3))("the page of %s", (_, command, interactions) => {
+describe.each(sampled(PAGES, 5))("the page of %s", (_, command, interactions) => {
   let html = "";
   beforeAll(async () => {
     html = await written(...command.split(" "));

@@ -249,39 +249,42 @@ describe("the playground of the catalogue", () => {
 describe("the playground of a watched model", () => {
   const open = useBrowser();
 
-  it("shows the same run under the changed rules, as far as it is possible", async (test) => {
-    const fenced = LOCK.replace(
-      "lease < node.fence ? node :",
-      "isStale(lease, node.fence) ? node :",
-    );
-    write(cwd, "lock.ts", `import { isStale } from "./stale.js";`, fenced);
-    const rule = (body: string) =>
-      write(cwd, "stale.ts", `export const isStale = (a: number, b: number) => ${body};`);
-    rule("a < b");
-    const { url } = await exploring(test, ["lock.ts"], cwd);
-    const { page } = await open(url);
-    expect(await outlookOf(page)).toContain("fenced cannot be violated");
-    await press(page, "request Lock at client1");
-    await press(page, "deliver Acquire from client1 to server");
-    await press(page, "timer LeaseEnd at server");
-    const moves = movesOf(page);
-    const shows = (text: string | RegExp) => page.getByText(text).waitFor({ timeout: 60_000 });
+  it.skipIf(IS_SHORT_RUN)(
+    "shows the same run under the changed rules, as far as it is possible",
+    async (test) => {
+      const fenced = LOCK.replace(
+        "lease < node.fence ? node :",
+        "isStale(lease, node.fence) ? node :",
+      );
+      write(cwd, "lock.ts", `import { isStale } from "./stale.js";`, fenced);
+      const rule = (body: string) =>
+        write(cwd, "stale.ts", `export const isStale = (a: number, b: number) => ${body};`);
+      rule("a < b");
+      const { url } = await exploring(test, ["lock.ts"], cwd);
+      const { page } = await open(url);
+      expect(await outlookOf(page)).toContain("fenced cannot be violated");
+      await press(page, "request Lock at client1");
+      await press(page, "deliver Acquire from client1 to server");
+      await press(page, "timer LeaseEnd at server");
+      const moves = movesOf(page);
+      const shows = (text: string | RegExp) => page.getByText(text).waitFor({ timeout: 60_000 });
 
-    rule("a <");
-    await shows(/The page shows the last model that loaded.*stale\.ts:1:\d+/);
+      rule("a <");
+      await shows(/The page shows the last model that loaded.*stale\.ts:1:\d+/);
 
-    rule("a < b");
-    write(cwd, "lock.ts", LOCK.replace("(node.held ? become(", "(false ? become("));
-    await shows('The run stops before move 3: "timer LeaseEnd at server" is not enabled.');
-    expect(movesOf(page)).toEqual(moves);
-    expect(await page.locator(".history s").allInnerTexts()).toEqual([moves[2]]);
-    expect(await page.locator(".controls .count").innerText()).toBe("step 2 of 3");
+      rule("a < b");
+      write(cwd, "lock.ts", LOCK.replace("(node.held ? become(", "(false ? become("));
+      await shows('The run stops before move 3: "timer LeaseEnd at server" is not enabled.');
+      expect(movesOf(page)).toEqual(moves);
+      expect(await page.locator(".history s").allInnerTexts()).toEqual([moves[2]]);
+      expect(await page.locator(".controls .count").innerText()).toBe("step 2 of 3");
 
-    write(
-      cwd,
-      "lock.ts",
-      LOCK.replace("server, client, store }", "server, client, store: unfenced }"),
-    );
-    await shows("fenced can be violated in 6 steps.");
-  });
+      write(
+        cwd,
+        "lock.ts",
+        LOCK.replace("server, client, store }", "server, client, store: unfenced }"),
+      );
+      await shows("fenced can be violated in 6 steps.");
+    },
+  );
 });

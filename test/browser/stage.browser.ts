@@ -3,7 +3,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { htmlOf } from "../../checks/reports/render/html.ts";
 import { ringTrace, syntheticPage } from "../pages/synthetic.ts";
-import { sampled } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 import { violationsIn } from "./axe.ts";
 import { DESKTOP, PHONE, usePages, ZOOMED } from "./browser.ts";
 import { flawsIn } from "./first-screen.ts";
@@ -129,7 +129,7 @@ describe("the stage shows", () => {
     expect(await textsOf(page, ".letter.is-wall")).toEqual(["partition"]);
   });
 
-  it.each(sampled(["light", "dark"] as const, 2))(
+  it.skipIf(IS_SHORT_RUN).each(sampled(["light", "dark"] as const, 2))(
     "all of these accessibly: %s",
     async (colorScheme) => {
       for (const html of [figure8, splitBrain, lasso]) {

@@ -50,7 +50,7 @@ describe("shards of one run", () => {
     },
   );
 
-  it("span the models of the catalogue", async () => {
+  it.skipIf(IS_SHORT_RUN)("span the models of the catalogue", async () => {
     const checks = catalogue
       .flatMap(({ scenarios, bugs }) => [...Object.values(scenarios), ...Object.values(bugs)])
       .filter(({ nightly }) => !nightly).length;

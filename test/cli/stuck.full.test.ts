@@ -1,7 +1,7 @@
 /** Tests that `--timeout` and Ctrl-C stop and name a function of the user that never returns. */
 import { describe, it } from "vitest";
 import { Project } from "../docs/project.ts";
-import { sampled } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
 /** Blocks as a loop does, but leaves the cores to other tests. */
@@ -128,7 +128,7 @@ describe.concurrent("--timeout", () => {
     expect(JSON.parse(out)).toHaveProperty("version", 1);
   });
 
-  it("is no pass even if it is expected", async ({ expect }) => {
+  it.skipIf(IS_SHORT_RUN)("is no pass even if it is expected", async ({ expect }) => {
     const { status } = await run("rule", BLOCK, "check m.ts --timeout 2 --expect budget-exceeded");
     expect(status).toBe(3);
   });
@@ -159,7 +159,7 @@ describe.concurrent("Ctrl-C", () => {
     expect([status, JSON.parse(out).stopped]).toEqual([3, "interrupt"]);
   });
 
-  it("stops a module that never loads", async ({ expect }) => {
+  it.skipIf(IS_SHORT_RUN)("stops a module that never loads", async ({ expect }) => {
     const { status, out, err } = await run("load", PRESS, "check m.ts");
     expect(err).toContain(`m.ts:4: the module's top-level code: ${INTERRUPTED}\n`);
     expect({ status, out }).toEqual({ status: 130, out: "" });

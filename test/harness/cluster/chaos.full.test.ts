@@ -81,8 +81,10 @@ const raftWith = (start: string): string =>
   );
 
 describe("the traces of cluster --chaos", () => {
-  it("show where a follower first acknowledges entries without a sync", async () => {
-    const hasty = raftWith(`{
+  it.skipIf(IS_SHORT_RUN)(
+    "show where a follower first acknowledges entries without a sync",
+    async () => {
+      const hasty = raftWith(`{
       const started = raft().start(boot);
       const take = started.core.take.bind(started.core);
       started.core.take = (input, now) => {
@@ -92,13 +94,14 @@ describe("the traces of cluster --chaos", () => {
       };
       return started;
     }`);
-    const { out } = await chaos(hasty, `--nemesis pause --time-limit 1 --rate 30 ${PATIENT}`);
-    const validated = await runNode([main, "validate", "raft-open", out, "--json"]);
-    const { file, line, reasons } = (JSON.parse(validated.out) as ValidateReport).rejection!;
-    const lines = readFileSync(file, "utf8").split("\n");
-    const first = lines.findIndex((text) => /"later":.*"entries".*"appended"/.test(text)) + 1;
-    expect([validated.status, line, reasons[0]!.rule]).toEqual([1, first, "server.Acknowledge"]);
-  });
+      const { out } = await chaos(hasty, `--nemesis pause --time-limit 1 --rate 30 ${PATIENT}`);
+      const validated = await runNode([main, "validate", "raft-open", out, "--json"]);
+      const { file, line, reasons } = (JSON.parse(validated.out) as ValidateReport).rejection!;
+      const lines = readFileSync(file, "utf8").split("\n");
+      const first = lines.findIndex((text) => /"later":.*"entries".*"appended"/.test(text)) + 1;
+      expect([validated.status, line, reasons[0]!.rule]).toEqual([1, first, "server.Acknowledge"]);
+    },
+  );
 });
 
 describe.concurrent("after the last restart, cluster --chaos", () => {
@@ -118,19 +121,22 @@ describe.concurrent("after the last restart, cluster --chaos", () => {
     expect(report.problem?.message).toContain("defect.ts:2 ended the process");
   });
 
-  it("knows why a node failed that is killed before it has stopped", async ({ expect }) => {
-    const take = `() => {
+  it.skipIf(IS_SHORT_RUN)(
+    "knows why a node failed that is killed before it has stopped",
+    async ({ expect }) => {
+      const take = `() => {
       queueMicrotask(() => process.kill(process.pid, "SIGKILL"));
       throw new Error("broken");
     }`;
-    const broken = raftWith(`{
+      const broken = raftWith(`{
       const started = raft().start(boot);
       if (boot.incarnation > 1) started.core.take = ${take};
       return started;
     }`);
-    const { status, report } = await chaos(broken, `${short} ${PATIENT}`);
-    expect([status, report.problem?.message]).toEqual([2, expect.stringMatching(/KILL.*broken/)]);
-  });
+      const { status, report } = await chaos(broken, `${short} ${PATIENT}`);
+      expect([status, report.problem?.message]).toEqual([2, expect.stringMatching(/KILL.*broken/)]);
+    },
+  );
 
   it("fails a cluster that does not recover", async ({ expect }) => {
     const lonely = "{ ...boot, peers: [0, 1, 2], records: [] }";

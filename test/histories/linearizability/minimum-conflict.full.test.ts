@@ -7,7 +7,7 @@ import {
   type HistorySpec,
 } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, KINDS, normalOf, ORDERS, specOf, subsetsOf } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";
 
@@ -54,7 +54,7 @@ const expectFewest = async (histories: fc.Arbitrary<Operations>, spec: HistorySp
 };
 
 describe("the reported conflict has minimum size across all keys", () => {
-  describe.each(ORDERS)("%s", (guarantee) => {
+  describe.each(sampled(ORDERS, 2))("%s", (guarantee) => {
     it.each(KINDS)("%s", (object) =>
       expectFewest(historyOf(object, { most: 6, clients: 3 }), specOf(object, guarantee)),
     );

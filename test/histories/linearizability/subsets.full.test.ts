@@ -16,7 +16,7 @@ import {
   type Operation,
 } from "../../../checks/histories/linearizability/history.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 import {
   holdsByBruteForce,
   type Kind,
@@ -58,7 +58,7 @@ const forSubsets = (
     { numRuns: sized(1_500, 50_000) },
   );
 
-describe.each(KINDS)("a subset of a %s history", (object) => {
+describe.each(sampled(KINDS, 2))("a subset of a %s history", (object) => {
   it.each(ORDERS)(
     "is %s together with its supporting operations if the whole history is",
     (guarantee) => {

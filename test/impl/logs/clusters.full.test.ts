@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { mappingOf, MAPPINGS } from "../../../impl/logs/index.ts";
 import type { TraceLine } from "../../../impl/trace.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 import { mutate, type Mutation } from "../defects/defect.ts";
 import { runOf, SUBJECTS } from "./clusters.ts";
 
@@ -138,7 +138,7 @@ const textOf = (line: TraceLine | undefined): string =>
   JSON.stringify(line, (key, value: unknown) => (RANDOM.has(key) ? undefined : value));
 
 describe("validate rejects the first line that differs from the correct core's, if", () => {
-  it.each(DEFECTS)("$of $name", async (defect) => {
+  it.each(sampled(DEFECTS, 2))("$of $name", async (defect) => {
     const [subject, linesMax] = [SUBJECTS[defect.of], defect.of === "pbft" ? 600 : 3_000];
     const correct = await runOf(subject, 0, { linesMax });
     const { lines, validate } = await runOf(subject, 0, { linesMax, impl: planted(defect) });

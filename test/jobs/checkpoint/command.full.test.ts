@@ -68,27 +68,30 @@ describe("a search with checkpoints", () => {
     },
   );
 
-  it("is refused without --resume, with other options, and after an edit", async () => {
-    const cwd = temporaryFolder();
-    const file = write(cwd, "counter.ts", ...counter());
-    const run = (...more: readonly string[]) =>
-      strategos(["check", "counter.ts", "--checkpoint", "saved", ...more], { cwd });
-    const refusal = async (...more: readonly string[]) => {
-      const { status, err } = await run(...more);
-      return [status, err.replace(/;.*\n$/, "")];
-    };
-    expect((await run("--max-states", "2")).err).toContain("--resume continues from 2 states");
-    expect(await refusal()).toEqual([2, "strategos: saved has checkpoints"]);
-    expect(await refusal("--resume", "--scenario", "three")).toEqual([
-      2,
-      "strategos: saved: cannot resume: it was written with --scenario few",
-    ]);
-    appendFileSync(file, "// edited\n");
-    expect(await refusal("--resume")).toEqual([
-      2,
-      "strategos: saved: cannot resume: the model, or a file it imports, has changed",
-    ]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "is refused without --resume, with other options, and after an edit",
+    async () => {
+      const cwd = temporaryFolder();
+      const file = write(cwd, "counter.ts", ...counter());
+      const run = (...more: readonly string[]) =>
+        strategos(["check", "counter.ts", "--checkpoint", "saved", ...more], { cwd });
+      const refusal = async (...more: readonly string[]) => {
+        const { status, err } = await run(...more);
+        return [status, err.replace(/;.*\n$/, "")];
+      };
+      expect((await run("--max-states", "2")).err).toContain("--resume continues from 2 states");
+      expect(await refusal()).toEqual([2, "strategos: saved has checkpoints"]);
+      expect(await refusal("--resume", "--scenario", "three")).toEqual([
+        2,
+        "strategos: saved: cannot resume: it was written with --scenario few",
+      ]);
+      appendFileSync(file, "// edited\n");
+      expect(await refusal("--resume")).toEqual([
+        2,
+        "strategos: saved: cannot resume: the model, or a file it imports, has changed",
+      ]);
+    },
+  );
 
   it("is refused if a property reads an environment variable that has changed", async () => {
     const cwd = temporaryFolder();

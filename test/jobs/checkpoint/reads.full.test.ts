@@ -77,7 +77,7 @@ describe("a checkpoint", () => {
     },
   );
 
-  it.each([
+  it.skipIf(IS_SHORT_RUN).each([
     ["takes from env", DESTRUCTURED],
     ...sized(
       [],
