@@ -2,7 +2,13 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { findCycles, findForbiddenImports, findHostAccess, findNodeInPages } from "./imports.ts";
 import { isProgram, readSources, toCode, type Code } from "./source.ts";
-import { findBannedWords, findRetiredWords, findMachinePaths } from "./words.ts";
+import {
+  findAmbiguousNames,
+  findBannedWords,
+  findRetiredTypes,
+  findRetiredWords,
+  findMachinePaths,
+} from "./words.ts";
 import { findOldActions } from "./workflows.ts";
 
 const sources = readSources(fileURLToPath(new URL("../..", import.meta.url)));
@@ -44,6 +50,19 @@ describe("this repository", () => {
 
   it("uses standard terms in its comments", () => {
     expect(findRetiredWords(programs)).toEqual([]);
+  });
+
+  it("uses standard terms in the names of its types", () => {
+    expect(findRetiredTypes(programs)).toEqual([]);
+    expect(findRetiredTypes([file("checks/sim/a.ts", "class Life {}")])).toHaveLength(1);
+  });
+
+  it("exports each name from one file of checks", () => {
+    expect(findAmbiguousNames(programs)).toEqual([]);
+    const twice = ["checks/a.ts", "checks/b.ts"].map((path) => file(path, "export type Move = 1;"));
+    expect(findAmbiguousNames(twice)).toEqual([
+      "checks/b.ts:1 Move is also exported by checks/a.ts",
+    ]);
   });
 
   it("contains no paths or addresses of a developer's machine", () => {

@@ -79,6 +79,40 @@ export function findRetiredWords(files: readonly Code[]): string[] {
   });
 }
 
+const EXPORTED = /^export (?:async |abstract )?(?:const|function\*?|class|type|interface) (\w+)/gm;
+
+/** Both are public, each in its own entry point. */
+const PUBLIC_TWICE = "simulate";
+
+/** Finds names that two files of `checks` export. A browser's module repeats the one it replaces. */
+export function findAmbiguousNames(files: readonly Code[]): string[] {
+  const homes = new Map<string, string>();
+  return files
+    .filter(({ path }) => /^checks\/(?!base\/host\/browser\/)/.test(path))
+    .flatMap((file) =>
+      [...file.code.matchAll(EXPORTED)].flatMap(({ 1: name = "", index }) => {
+        const home = homes.get(name) ?? file.path;
+        homes.set(name, home);
+        if (home === file.path || name === PUBLIC_TWICE) return [];
+        return [at(file, index, `${name} is also exported by ${home}`)];
+      }),
+    );
+}
+
+const RETIRED_TYPES =
+  /\b(?:class|type|interface) (Life|Site|Scrutiny|Played|Searched|Watching|Drawing|Asked|Tally)\b(?= *[<={]| extends| implements)/g;
+
+/** Finds types of `checks` whose names are private words. Entry points keep them as aliases. */
+export function findRetiredTypes(files: readonly Code[]): string[] {
+  return files
+    .filter(({ path }) => /^checks\/.*\//.test(path))
+    .flatMap((file) =>
+      [...file.code.matchAll(RETIRED_TYPES)].map(({ 1: name, index }) =>
+        at(file, index, `${name}: say what it is`),
+      ),
+    );
+}
+
 // These patterns are written so that this file does not match them.
 const MACHINE: readonly (readonly [RegExp, string])[] = [
   [/\/(?:work|root)\//g, "a machine-specific path"],

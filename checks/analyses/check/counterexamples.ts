@@ -8,7 +8,7 @@ import type { WorkMeter } from "../../engine/memos/work-meter.ts";
 import { shrinkPath } from "../../engine/reductions/partial-order/plain-path.ts";
 import { cheapest, cheapestOf, type Cheapest } from "../../engine/search/cheapest.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Watching } from "../../engine/search/search.ts";
+import type { SearchRunOptions } from "../../engine/search/search.ts";
 import { minimalPaths } from "../../engine/shortest/minimal.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
@@ -133,7 +133,7 @@ const causallyDistinct = async (
 };
 
 /** Expands further BFS levels while the search stays small enough to enumerate shortest paths. */
-const deepened = async (search: CheckingSearch, watching: Watching): Promise<boolean> => {
+const deepened = async (search: CheckingSearch, watching: SearchRunOptions): Promise<boolean> => {
   if (search.tables.symmetry !== null) return false;
   const before = search.found.levels.length;
   while (search.generated * 2 < MAX_COMPARED && (await search.deepen(watching)));

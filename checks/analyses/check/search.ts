@@ -3,7 +3,7 @@ import { OutsideSchema } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { searchReduced } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Saver, Watching } from "../../engine/search/search.ts";
+import type { Saver, SearchRunOptions } from "../../engine/search/search.ts";
 import { distinctStarts, type Start } from "../../engine/states/starts.ts";
 import { tablesOf, type Tables } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
@@ -155,7 +155,7 @@ const WARN_AFTER_SECONDS = 3;
 const withChannelWarning = (
   search: CheckingSearch,
   { onPile, ...options }: CheckOptions,
-): Watching => {
+): SearchRunOptions => {
   if (onPile === undefined) return options;
   let hasLooked = false;
   const onProgress = (progress: Progress): void => {

@@ -1,7 +1,7 @@
 /** The values that the phases of `check` share: its inputs, its search, and the violation found. */
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { SearchLimits } from "../../engine/search/limits.ts";
-import type { Watching } from "../../engine/search/search.ts";
+import type { SearchRunOptions } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Reduction } from "../../results/constants.ts";
@@ -41,5 +41,5 @@ export interface FoundViolation {
 export interface CounterexampleRequest {
   /** The number of causally distinct counterexamples to find. */
   readonly count: number;
-  readonly watching: Watching & Pick<CheckOptions, "from">;
+  readonly watching: SearchRunOptions & Pick<CheckOptions, "from">;
 }

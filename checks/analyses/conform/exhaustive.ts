@@ -4,7 +4,7 @@
  */
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
-import { Search, type Watching } from "../../engine/search/search.ts";
+import { Search, type SearchRunOptions } from "../../engine/search/search.ts";
 import type { Platform } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
@@ -30,7 +30,7 @@ export const exhaustive = async (
   implementation: Implementation,
   options: Pick<CheckOptions, "maxStates" | "maxMemory" | "timeout">,
   host: Platform,
-  watching: Watching,
+  watching: SearchRunOptions,
 ): Promise<ConformOutcome> => {
   const { maxStates, maxMemory, timeout = Infinity } = options;
   const onPause = (): void => watching.onProgress?.(comparison.progress(host));

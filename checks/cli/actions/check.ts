@@ -24,7 +24,7 @@ import type { CheckOptions, CheckReport, Counterexample } from "../../results/re
 import type { CheckFlags } from "../commands/checking.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { configurationGiven, limitsGiven } from "../options/given.ts";
-import { prepareDrawing } from "../output/drawing.ts";
+import { prepareGraphFile } from "../output/graph-file.ts";
 import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts";
@@ -41,7 +41,7 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
   const given = await optionsOf(loaded, name, flags);
   return execute(flags.out === undefined ? unforced : flags, TRACES, async (session) => {
     // The file may lie in the folder of `--out`, which exists only now.
-    const drawing = flags.dump === undefined ? null : prepareDrawing(flags.dump, !!force);
+    const drawing = flags.dump === undefined ? null : prepareGraphFile(flags.dump, !!force);
     let options: CheckOptions = { ...given, ...drawing?.options };
     if (flags.checkpoint !== undefined)
       options = (await import("../../jobs/checkpoint/checkpoints.ts")).withFolder(

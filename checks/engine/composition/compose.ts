@@ -16,7 +16,7 @@ import { guardedContext } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { SearchLimits } from "../search/limits.ts";
-import type { Watching } from "../search/search.ts";
+import type { SearchRunOptions } from "../search/search.ts";
 import { Outcomes, type RecursiveCall, type ReachableOutcomes } from "./outcomes.ts";
 import { type Roles, rolesOf, type Starts, commanderStartsOf, votingOf } from "./recursion.ts";
 import { readsOf } from "./strategies.ts";
@@ -85,7 +85,7 @@ export const compose = async (
   properties: readonly CheckedProperty[],
   limits: Omit<SearchLimits, "maxDepth">,
   host: Platform,
-  watching: Watching = {},
+  watching: SearchRunOptions = {},
 ): Promise<Composition> => {
   rejectUnsupported(properties);
   const roles = rolesOf(instance);
@@ -183,7 +183,7 @@ class LimitedRun {
     outcomes: Outcomes,
     { maxStates, maxMemory, timeout }: Omit<SearchLimits, "maxDepth">,
     host: Platform,
-    { signal, onProgress }: Watching,
+    { signal, onProgress }: SearchRunOptions,
   ) {
     this.#outcomes = outcomes;
     this.#maxStates = maxStates;

@@ -29,7 +29,7 @@ export interface ReachableOutcome {
   /** The command, such as "attack", that the commander sends to each loyal receiver. */
   readonly sent: readonly number[];
   /** The receivers' votes after all relays; null if they decide without any relay. */
-  readonly tally: RelayTally | null;
+  readonly tally: RelayCounts | null;
 }
 export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
 
@@ -37,11 +37,11 @@ export type ReachableOutcomes = ReadonlyMap<string, ReachableOutcome>;
  * The vote tallies of OM(m)'s loyal receivers after some have relayed the commander's order. Loyal
  * receivers relay first, sorted by initial state; the traitors follow.
  */
-export interface RelayTally {
+export interface RelayCounts {
   /** Sorted, so that receivers that have not yet relayed the commander's order come first. */
   readonly receiverStates: readonly number[];
   readonly lies: number;
-  readonly before: RelayTally | null;
+  readonly before: RelayCounts | null;
   /**
    * The order (such as attack) that each receiver got from the last relay, indexed like
    * `before.receiverStates`; -1 for the relaying node.
@@ -165,10 +165,10 @@ export class Outcomes {
   }
 
   /** Computes all possible vote tallies after every receiver has relayed the commander's order. */
-  *#tallies(sent: readonly number[], part: RecursiveCall): Steps<readonly RelayTally[]> {
+  *#tallies(sent: readonly number[], part: RecursiveCall): Steps<readonly RelayCounts[]> {
     const receiverStates = this.receiverStatesAmong(part.loyal + part.traitors);
     const first = sent.map((own) => receiverStates.first(own)).toSorted(ascending);
-    let tallies: readonly RelayTally[] = [
+    let tallies: readonly RelayCounts[] = [
       { receiverStates: first, lies: 0, before: null, said: [] },
     ];
     const smaller = yield* this.#smaller(sent, part);
@@ -244,7 +244,7 @@ const keyOfPart = ({ commander, loyal, traitors, relays, order }: RecursiveCall)
 class BestTallies {
   /** The number of vote tallies added since the caller last reset this counter. */
   uncounted = 0;
-  readonly #best = new Map<string, RelayTally>();
+  readonly #best = new Map<string, RelayCounts>();
   readonly #receiverStates: ReceiverStates;
   readonly #orders: number;
   /**
@@ -258,7 +258,7 @@ class BestTallies {
     this.#isLoyal = isLoyal;
   }
 
-  get tallies(): readonly RelayTally[] {
+  get tallies(): readonly RelayCounts[] {
     return [...this.#best.values()];
   }
 
@@ -266,7 +266,7 @@ class BestTallies {
    * Extends a vote tally by the result of one recursive call of OM(m), trying every assignment of
    * its decisions to the receivers.
    */
-  add(before: RelayTally, { outcome, lies }: ReachableOutcome): void {
+  add(before: RelayCounts, { outcome, lies }: ReachableOutcome): void {
     const { receiverStates } = before;
     const left = range(this.#orders).map((order) => outcome.filter((o) => o === order).length);
     const said = receiverStates.map(() => -1);
@@ -285,7 +285,7 @@ class BestTallies {
     distribute(first);
   }
 
-  #keepCheapest(before: RelayTally, said: readonly number[], lies: number): void {
+  #keepCheapest(before: RelayCounts, said: readonly number[], lies: number): void {
     const receiverStates = receiverStatesAfter(
       this.#receiverStates,
       before.receiverStates,

@@ -15,7 +15,7 @@ import {
   receiverStatesAfter,
   smallerOfLoyal,
   smallerOfTraitor,
-  type RelayTally,
+  type RelayCounts,
 } from "./outcomes.ts";
 import { callRecursion, recursionPlace, type Roles, type Starts } from "./recursion.ts";
 
@@ -166,11 +166,11 @@ const replay = (
   outcomes: Outcomes,
   { loyal, traitors }: RecursiveCall,
   sent: readonly number[],
-  last: RelayTally,
+  last: RelayCounts,
 ) => {
   const receiverStates = outcomes.receiverStatesAmong(loyal + traitors);
-  const tallies: RelayTally[] = [];
-  for (let tally: RelayTally | null = last; tally !== null; tally = tally.before)
+  const tallies: RelayCounts[] = [];
+  for (let tally: RelayCounts | null = last; tally !== null; tally = tally.before)
     tallies.unshift(tally);
   let places = sent.map((_, place) => place);
   let before = tallies[0]!.receiverStates;

@@ -22,7 +22,7 @@ import { FoundStates } from "./found.ts";
 import { ESTIMATED_FROM, estimateSize, statesByLevel } from "./levels.ts";
 import type { SearchLimits } from "./limits.ts";
 
-export type Watching = Pick<
+export type SearchRunOptions = Pick<
   CheckOptions,
   "onProgress" | "signal" | "goOn" | "workers" | "workersAfter"
 >;
@@ -136,7 +136,7 @@ export class Search {
    * Searches until all states are explored, a BFS level has a violation, or a limit is reached.
    * @param from replaces the initial states.
    */
-  async run(watching: Watching, from?: Start, saver: Saver | null = null): Promise<void> {
+  async run(watching: SearchRunOptions, from?: Start, saver: Saver | null = null): Promise<void> {
     const isOver = (): boolean =>
       watching.goOn !== true && this.#observers.some(({ hasSeenEnough }) => hasSeenEnough);
     await this.#work(watching, async (yieldNow) => {
@@ -153,7 +153,7 @@ export class Search {
   }
 
   /** Expands one more BFS level after a violation has ended the search; false if none is left. */
-  async deepen(watching: Watching): Promise<boolean> {
+  async deepen(watching: SearchRunOptions): Promise<boolean> {
     if (!this.#canContinue) return false;
     this.#widen();
     await this.#work(watching, (yieldNow) => this.#expandLevel(yieldNow));
@@ -169,7 +169,7 @@ export class Search {
    * Runs a part of the search. Afterwards it reruns a sample of the memoised calls, to detect
    * nondeterministic rules.
    */
-  async #work(watching: Watching, body: (yieldNow: Yield) => Promise<void>): Promise<void> {
+  async #work(watching: SearchRunOptions, body: (yieldNow: Yield) => Promise<void>): Promise<void> {
     const { onProgress, signal } = watching;
     const yieldNow = async (): Promise<void> => {
       onProgress?.(this.#progress());
@@ -282,7 +282,7 @@ export class Search {
    * Whether post-processing, such as minimising a counterexample, must stop at a limit. Call it
    * often: it also yields to the event loop.
    */
-  async isOver({ signal, onProgress }: Watching): Promise<boolean> {
+  async isOver({ signal, onProgress }: SearchRunOptions): Promise<boolean> {
     if (!this.#pacer.shouldYield) return false;
     await this.#nextSlice(async () => {
       onProgress?.(this.#progress());
@@ -294,7 +294,7 @@ export class Search {
 
   /** Runs post-processing. If a limit aborts it, returns null and marks the search as stopped. */
   async finish<T>(
-    watching: Watching,
+    watching: SearchRunOptions,
     work: (isOver: () => Promise<boolean>) => Promise<T>,
   ): Promise<T | null> {
     this.#pacer.begin();

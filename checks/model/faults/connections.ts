@@ -111,10 +111,10 @@ export const endsOf = (
     closesFirst === undefined
       ? dialling(model, nodes)
       : (role: string) => closesFirst.includes(role);
-  const isEndless = (...faults: readonly string[]): boolean =>
+  const isUnlimited = (...faults: readonly string[]): boolean =>
     budgets.pools.some((pool) => faults.includes(pool.unusedName) && pool.amount === Infinity);
   const breaksForever =
-    isEndless("disconnect") || (isEndless("crash", "crashMidStep") && isEndless("restart"));
+    isUnlimited("disconnect") || (isUnlimited("crash", "crashMidStep") && isUnlimited("restart"));
   const pairs = new Set(connections.flatMap(({ ends: [a, b] }) => [`${a} ${b}`, `${b} ${a}`]));
   return nodes.map(({ index, role }) =>
     nodes

@@ -25,7 +25,10 @@ const Bounds = S.Struct({
   concurrency: described(count, "The number of clients."),
   nodes: Texts,
   faults: Texts,
-  interval: described(S.NonNegative, "The mean seconds of a fault, and of the calm before it."),
+  interval: described(
+    S.NonNegative,
+    "The mean seconds of a fault, and of the quiet period before it.",
+  ),
 });
 
 const Fault = S.Struct({

@@ -45,13 +45,13 @@ const widen = (text: string): string => text.replaceAll(WIDE, `$&${FILLER}`);
 
 type LabelOf = (call: PlacedCall) => string;
 
-interface Drawing {
+interface TimeAxisText {
   readonly lanes: readonly string[];
   /** Width of the longest line of the drawing. */
   readonly columns: number;
 }
 
-const drawingOf = ({ clients, calls, moments }: TimeAxis, labelOf: LabelOf): Drawing => {
+const drawingOf = ({ clients, calls, moments }: TimeAxis, labelOf: LabelOf): TimeAxisText => {
   const columns = columnsOf(calls, moments, labelOf);
   const lanes = clients.map((client) =>
     laneText(

@@ -3,7 +3,7 @@ import { validateInteger } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import { fdOf, modeOf, type Options, pathOf, timeOf } from "./arguments.ts";
 import { call, type Steps } from "./call.ts";
 import { Directory } from "./directory.ts";
-import { fail } from "./errno.ts";
+import { throwErrno } from "./errno.ts";
 import { type Inode, S_IFMT } from "./inode.ts";
 import { type Stats, statsOf } from "./stats.ts";
 import type { System, Target } from "./system.ts";
@@ -32,7 +32,7 @@ export function* access(system: System, file: unknown, mode?: unknown): Steps {
   const perform = (): void => {
     const inode = system.inodeOf(path);
     const isExecutable = inode instanceof Directory || (inode.mode & 0o111) !== 0;
-    if (Number(mode) & X_OK && !isExecutable) fail("EACCES");
+    if (Number(mode) & X_OK && !isExecutable) throwErrno("EACCES");
   };
   yield* call({ name: "access", target: path, effect: "reads", perform });
 }

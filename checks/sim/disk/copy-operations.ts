@@ -13,7 +13,7 @@ import {
 } from "./arguments.ts";
 import { chmod, lstat, stat, utimes } from "./attribute-operations.ts";
 import { awaited, call, type Steps, unless } from "./call.ts";
-import { fail, unlessErrno } from "./errno.ts";
+import { throwErrno, unlessErrno } from "./errno.ts";
 import { File } from "./file.ts";
 import type { Inode } from "./inode.ts";
 import { mkdir, readlink, scan, symlink, unlink } from "./name-operations.ts";
@@ -44,7 +44,7 @@ export function* copyFile(system: System, from: unknown, to: unknown, mode?: unk
   if (opened === null) return;
   const [source, fd] = opened;
   const perform = (): number =>
-    source instanceof File ? system.write(fd, source.view(), 0) : fail("EISDIR");
+    source instanceof File ? system.write(fd, source.view(), 0) : throwErrno("EISDIR");
   try {
     yield* call({ ...copying, effect: "grows", perform });
   } catch (error) {

@@ -25,7 +25,7 @@ export class Errno {
   }
 }
 
-export function fail(code: DiskErrorCode): never {
+export function throwErrno(code: DiskErrorCode): never {
   // oxlint-disable-next-line only-throw-error
   throw new Errno(code);
 }

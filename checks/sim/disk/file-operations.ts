@@ -19,7 +19,7 @@ import {
   viewOf,
 } from "./arguments.ts";
 import { awaited, call, shownData, type Steps } from "./call.ts";
-import { fail } from "./errno.ts";
+import { throwErrno } from "./errno.ts";
 import type { System } from "./system.ts";
 
 export function* open(system: System, file: unknown, how?: unknown, mode?: unknown): Steps<number> {
@@ -49,7 +49,7 @@ const syncing = (name: string) =>
       target: fd,
       effect: "grows",
       perform: () => system.fsync(fd),
-      performFailing: (code) => (system.failFsync(fd), fail(code)),
+      performFailing: (code) => (system.failFsync(fd), throwErrno(code)),
     });
   };
 
@@ -115,7 +115,7 @@ function* writeBytes(system: System, fd: number, bytes: Buffer, at: number | nul
     effect: "grows",
     perform: () => system.write(fd, bytes, at),
     performFailing: (code) =>
-      code === "ENOSPC" ? system.writeToFullDisk(fd, bytes, at) : fail(code),
+      code === "ENOSPC" ? system.writeToFullDisk(fd, bytes, at) : throwErrno(code),
     detail: () => shownData(bytes) + (at === null ? "" : ` at ${at}`),
     shows: (written: number) =>
       written < bytes.length ? `only ${written} of ${bytes.length} bytes` : "",

@@ -10,7 +10,7 @@ import { type DiskFault, faultsOf } from "../kernel/faults.ts";
 import { hold, Killed } from "../kernel/lifecycle.ts";
 import { Refusal, type Task, TICK } from "../kernel/run.ts";
 import type { SystemCall, Steps } from "./call.ts";
-import { type DiskErrorCode, Errno, fail } from "./errno.ts";
+import { type DiskErrorCode, Errno, throwErrno } from "./errno.ts";
 import type { System } from "./system.ts";
 
 type Result = { readonly error: unknown } | { readonly value: unknown };
@@ -68,7 +68,7 @@ export class Runner {
     try {
       if (fault === null || "delay" in fault) return { value: call.perform() };
       const code = this.#needsSpace(call) ? fault.code : "EIO";
-      return { value: (call.performFailing ?? fail)(code) };
+      return { value: (call.performFailing ?? throwErrno)(code) };
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       this.system.incarnation.run.mixData(error.code);

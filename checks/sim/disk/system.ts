@@ -17,7 +17,7 @@ import {
   O_WRONLY,
 } from "./arguments.ts";
 import { Directory } from "./directory.ts";
-import { Errno, fail, unlessErrno } from "./errno.ts";
+import { Errno, throwErrno, unlessErrno } from "./errno.ts";
 import { File } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
 import type { RealFiles } from "./real-files.ts";
@@ -78,7 +78,7 @@ export class System {
 
   directoryAt(path: string): Directory {
     const inode = this.inodeOf(path);
-    return inode instanceof Directory ? inode : fail("ENOTDIR");
+    return inode instanceof Directory ? inode : throwErrno("ENOTDIR");
   }
 
   realpath(path: string): string {
@@ -91,7 +91,7 @@ export class System {
 
   readlink(path: string): string {
     const inode = this.inodeOf(path, false);
-    return inode instanceof Symlink ? inode.target : fail("EINVAL");
+    return inode instanceof Symlink ? inode.target : throwErrno("EINVAL");
   }
 
   open(path: string, flags: number, mode: number): number {
@@ -99,12 +99,12 @@ export class System {
       this.incarnation.refuse(`the device ${path} is not simulated`);
     const real = isWriting(flags) || flags & O_CREAT ? null : this.#real(path);
     const inode = real ?? this.#openInode(path, flags, mode);
-    if (flags & O_DIRECTORY && !(inode instanceof Directory)) fail("ENOTDIR");
-    if (inode instanceof Symlink) fail("ELOOP");
+    if (flags & O_DIRECTORY && !(inode instanceof Directory)) throwErrno("ENOTDIR");
+    if (inode instanceof Symlink) throwErrno("ELOOP");
     if (!(inode.mode & (isWriting(flags) ? 0o200 : 0o400)))
       this.incarnation.run.assumptions.add(NO_DENIAL);
     if (inode instanceof Directory && (isWriting(flags) || flags & (O_CREAT | O_TRUNC)))
-      fail("EISDIR");
+      throwErrno("EISDIR");
     if (inode instanceof File && flags & O_TRUNC && real === null) this.#resize(inode, 0);
     const free = this.#open.indexOf(undefined);
     const index = free === -1 ? this.#open.length : free;
@@ -120,8 +120,8 @@ export class System {
   /** Returns a view, which later writes change. With no position it advances that of the file. */
   read(fd: number, length: number, position: number | null): Buffer {
     const file = this.#opened(fd);
-    if (file.flags & O_WRONLY) fail("EBADF");
-    if (!(file.inode instanceof File)) fail("EISDIR");
+    if (file.flags & O_WRONLY) throwErrno("EBADF");
+    if (!(file.inode instanceof File)) throwErrno("EISDIR");
     const start = position ?? file.position;
     const bytes = file.inode.view(start, start + length);
     if (position === null) file.position += bytes.length;
@@ -131,10 +131,10 @@ export class System {
   write(fd: number, bytes: Uint8Array, position: number | null): number {
     const file = this.#opened(fd);
     const { inode, flags, isFull } = file;
-    if (!isWriting(flags) || !(inode instanceof File)) fail("EBADF");
+    if (!isWriting(flags) || !(inode instanceof File)) throwErrno("EBADF");
     if (bytes.length === 0) return 0;
     file.isFull = false;
-    if (isFull) fail("ENOSPC");
+    if (isFull) throwErrno("ENOSPC");
     const start = flags & O_APPEND ? inode.size : (position ?? file.position);
     this.#assertFits(start + bytes.length);
     this.incarnation.run.mixData(bytes);
@@ -149,7 +149,7 @@ export class System {
   writeToFullDisk(fd: number, bytes: Uint8Array, position: number | null): number {
     const { run, machine } = this.incarnation;
     if (bytes.length < 2 || run.outcome(`write ${machine.name}`, ["fails", "short"]) === "fails")
-      fail("ENOSPC");
+      throwErrno("ENOSPC");
     const written = this.write(fd, bytes.subarray(0, bytes.length >> 1), position);
     this.#opened(fd).isFull = true;
     return written;
@@ -157,7 +157,7 @@ export class System {
 
   ftruncate(fd: number, size: number): void {
     const { inode, flags } = this.#opened(fd);
-    if (!isWriting(flags) || !(inode instanceof File)) fail("EINVAL");
+    if (!isWriting(flags) || !(inode instanceof File)) throwErrno("EINVAL");
     this.#resize(inode, size);
   }
 
@@ -199,11 +199,11 @@ export class System {
       this.#addDirectory(place, mode);
       first ??= prefix;
     }
-    return this.volume.find(path) instanceof Directory ? first : fail("EEXIST");
+    return this.volume.find(path) instanceof Directory ? first : throwErrno("EEXIST");
   }
 
   symlink(target: string, path: string): void {
-    if (target === "") fail("ENOENT");
+    if (target === "") throwErrno("ENOENT");
     this.#add(this.#vacancy(path, false), new Symlink(this.volume.nextIno(), target, this.#now()));
   }
 
@@ -211,41 +211,41 @@ export class System {
     if (this.isReal(existing)) this.#refuseChange(existing);
     const inode = this.volume.find(existing, false);
     const place = this.#vacancy(path, false);
-    if (inode instanceof Directory) fail("EPERM");
+    if (inode instanceof Directory) throwErrno("EPERM");
     this.#add(place, inode);
   }
 
   unlink(path: string): void {
     const { directory, name, inode, hasSlash } = this.#placeToChange(path);
-    if (inode === undefined) fail("ENOENT");
-    if (inode instanceof Directory) fail("EISDIR");
-    if (hasSlash) fail("ENOTDIR");
+    if (inode === undefined) throwErrno("ENOENT");
+    if (inode instanceof Directory) throwErrno("EISDIR");
+    if (hasSlash) throwErrno("ENOTDIR");
     this.volume.edit([[directory, name, null]], this.#now());
   }
 
   rmdir(path: string): void {
     const { directory, name, inode } = this.#placeToChange(path);
-    if (name === "" || name === ".") fail(name === "" ? "EBUSY" : "EINVAL");
-    if (inode === undefined) fail("ENOENT");
-    if (!(inode instanceof Directory)) fail("ENOTDIR");
-    if (inode.entries.size > 0) fail("ENOTEMPTY");
+    if (name === "" || name === ".") throwErrno(name === "" ? "EBUSY" : "EINVAL");
+    if (inode === undefined) throwErrno("ENOENT");
+    if (!(inode instanceof Directory)) throwErrno("ENOTDIR");
+    if (inode.entries.size > 0) throwErrno("ENOTEMPTY");
     this.volume.edit([[directory, name, null]], this.#now());
   }
 
   rename(oldPath: string, newPath: string): void {
     const [from, to] = [this.#placeToChange(oldPath), this.#placeToChange(newPath)];
     const [moved, replaced] = [from.inode, to.inode];
-    if ([from, to].some(({ name }) => /^\.{0,2}$/.test(name))) fail("EBUSY");
-    if (moved === undefined) fail("ENOENT");
+    if ([from, to].some(({ name }) => /^\.{0,2}$/.test(name))) throwErrno("EBUSY");
+    if (moved === undefined) throwErrno("ENOENT");
     const isDirectory = moved instanceof Directory;
-    if (replaced instanceof Directory && replaced.contains(from.directory)) fail("ENOTEMPTY");
-    if (!isDirectory && (from.hasSlash || to.hasSlash)) fail("ENOTDIR");
-    if (isDirectory && moved.contains(to.directory)) fail("EINVAL");
+    if (replaced instanceof Directory && replaced.contains(from.directory)) throwErrno("ENOTEMPTY");
+    if (!isDirectory && (from.hasSlash || to.hasSlash)) throwErrno("ENOTDIR");
+    if (isDirectory && moved.contains(to.directory)) throwErrno("EINVAL");
     if (moved === replaced) return;
     if (replaced instanceof Directory) {
-      if (!isDirectory) fail("EISDIR");
-      if (replaced.entries.size > 0) fail("ENOTEMPTY");
-    } else if (replaced !== undefined && isDirectory) fail("ENOTDIR");
+      if (!isDirectory) throwErrno("EISDIR");
+      if (replaced.entries.size > 0) throwErrno("ENOTEMPTY");
+    } else if (replaced !== undefined && isDirectory) throwErrno("ENOTDIR");
     const removal = [from.directory, from.name, null] as const;
     this.volume.edit([removal, [to.directory, to.name, moved]], this.#now());
   }
@@ -257,8 +257,8 @@ export class System {
       return this.volume.find(path, followsLast);
     }
     const place = this.#placeToChange(path, followsLast && !(flags & O_EXCL));
-    if (place.hasSlash) fail("EISDIR");
-    if (place.inode !== undefined) return flags & O_EXCL ? fail("EEXIST") : place.inode;
+    if (place.hasSlash) throwErrno("EISDIR");
+    if (place.inode !== undefined) return flags & O_EXCL ? throwErrno("EEXIST") : place.inode;
     const file = new File(this.volume.nextIno(), mode & 0o7777 & ~UMASK, this.#now());
     this.#add(place, file);
     return file;
@@ -266,7 +266,7 @@ export class System {
 
   #opened(fd: number): OpenFile {
     if (fd <= 2) this.incarnation.refuse(`the standard stream ${fd} is not simulated as a file`);
-    return this.#open[fd - FIRST_FD] ?? fail("EBADF");
+    return this.#open[fd - FIRST_FD] ?? throwErrno("EBADF");
   }
 
   /** The simulated disk hides the real one. */
@@ -297,8 +297,8 @@ export class System {
 
   #vacancy(path: string, isForDirectory: boolean): PathPlace {
     const place = this.#placeToChange(path);
-    if (place.inode !== undefined) fail("EEXIST");
-    if (place.hasSlash && !isForDirectory) fail("ENOENT");
+    if (place.inode !== undefined) throwErrno("EEXIST");
+    if (place.hasSlash && !isForDirectory) throwErrno("ENOENT");
     return place;
   }
 

@@ -3,7 +3,7 @@ import { counted } from "../../base/text.ts";
 import { EPOCH, type Run, type Storage } from "../kernel/run.ts";
 import { Directory, type Edit } from "./directory.ts";
 import type { Disk } from "./disk.ts";
-import { fail, unlessErrno } from "./errno.ts";
+import { throwErrno, unlessErrno } from "./errno.ts";
 import { type Fate, File, keptBy, prefixesOf } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
 
@@ -150,8 +150,8 @@ export class Volume implements Disk, Storage {
    */
   find(path: string, followsLast = true): Inode {
     const { inode, hasSlash } = this.locate(path, followsLast || path.endsWith("/"));
-    if (inode === undefined) fail("ENOENT");
-    if (hasSlash && !(inode instanceof Directory)) fail("ENOTDIR");
+    if (inode === undefined) throwErrno("ENOENT");
+    if (hasSlash && !(inode instanceof Directory)) throwErrno("ENOTDIR");
     return inode;
   }
 
@@ -160,7 +160,7 @@ export class Volume implements Disk, Storage {
    * @param stopsAtSlash whether it does not after a final slash, as when a file is to be created.
    */
   locate(path: string, followsLast = false, stopsAtSlash = false): PathPlace {
-    if (path === "") fail("ENOENT");
+    if (path === "") throwErrno("ENOENT");
     const ahead = componentsOf(path);
     let hasSlash = path.endsWith("/");
     let directory = this.root;
@@ -170,13 +170,13 @@ export class Volume implements Disk, Storage {
       const inode = entryOf(directory, name);
       const follows = !isLast || (followsLast && !(stopsAtSlash && hasSlash));
       if (inode instanceof Symlink && follows) {
-        if (++links > MAX_SYMLINKS) fail("ELOOP");
+        if (++links > MAX_SYMLINKS) throwErrno("ELOOP");
         if (inode.target.startsWith("/")) directory = this.root;
         hasSlash ||= isLast && inode.target.endsWith("/");
         ahead.push(...componentsOf(inode.target));
       } else if (isLast) return { directory, name, inode, hasSlash };
       else if (inode instanceof Directory) directory = inode;
-      else fail(inode === undefined ? "ENOENT" : "ENOTDIR");
+      else throwErrno(inode === undefined ? "ENOENT" : "ENOTDIR");
     }
   }
 
@@ -197,6 +197,6 @@ const entryOf = (directory: Directory, name: string): Inode | undefined => {
   if (name === "" || name === ".") return directory;
   if (name === "..") return directory.parent;
   const inode = directory.entries.get(name);
-  if (inode === undefined && Buffer.byteLength(name) > MAX_NAME_BYTES) fail("ENAMETOOLONG");
+  if (inode === undefined && Buffer.byteLength(name) > MAX_NAME_BYTES) throwErrno("ENAMETOOLONG");
   return inode;
 };

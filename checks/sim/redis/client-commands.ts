@@ -1,5 +1,5 @@
 /** The commands on connections, transactions and channels. */
-import { type Command, type Commands, fail, integer, matches, optionsOf } from "./command.ts";
+import { type Command, type Commands, fail, integer, matches, parseOptions } from "./command.ts";
 import { unsupported, wrongArity } from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { ErrorReply, NO_ARRAY, OK, type Reply, status } from "./resp.ts";
@@ -21,7 +21,7 @@ const hello = (client: Client, ...words: string[]): Reply => {
   const protocol = Number(words.shift() ?? client.protocol);
   if (protocol !== 2 && protocol !== 3)
     return new ErrorReply("NOPROTO unsupported protocol version");
-  client.name = optionsOf(words, { auth: 2, setname: 1 }).get("setname")?.[0] ?? client.name;
+  client.name = parseOptions(words, { auth: 2, setname: 1 }).get("setname")?.[0] ?? client.name;
   client.protocol = protocol;
   const server = { server: "redis", version: VERSION, proto: protocol, id: client.id };
   const value = Object.entries({ ...server, mode: "standalone", role: "master", modules: [] });

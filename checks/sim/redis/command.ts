@@ -57,7 +57,7 @@ export const pairsOf = (words: readonly string[]): [string, string][] | null =>
  * Parses options into their values, by lower-case name.
  * @param known the number of values of each option.
  */
-export const optionsOf = <Name extends string>(
+export const parseOptions = <Name extends string>(
   words: readonly string[],
   known: Readonly<Record<Name, number>>,
 ): Map<Name, string[]> => {

@@ -1,7 +1,7 @@
 /** The commands on sorted sets. */
 import { remove } from "./collections.ts";
 import { between, type Command, type Commands, countOf, fail, float, integer } from "./command.ts";
-import { optionsOf, pairsOf, syntaxError, unsupported } from "./command.ts";
+import { parseOptions, pairsOf, syntaxError, unsupported } from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { double, type Reply } from "./resp.ts";
 
@@ -67,7 +67,7 @@ const zrange = (...implied: string[]): Command => [
   -4,
   (db, key, from, to, ...words) => {
     const known = { byscore: 0, rev: 0, limit: 2, withscores: 0 };
-    const options = optionsOf([...implied, ...words], known);
+    const options = parseOptions([...implied, ...words], known);
     const [offset = 0, count = -1] = options.get("limit")?.map(integer) ?? [];
     if (options.has("limit") && !options.has("byscore")) unsupported("LIMIT without BYSCORE");
     const all = (options.has("byscore") ? byScore : byRank)(
@@ -102,7 +102,7 @@ const zpop = (isReversed: boolean): Command => [
 const zrank = (isReversed: boolean): Command => [
   -3,
   (db, key, member, ...words) => {
-    optionsOf(words, {});
+    parseOptions(words, {});
     const rank = sorted(db, key, isReversed).findIndex(([other]) => other === member);
     return rank === -1 ? null : rank;
   },

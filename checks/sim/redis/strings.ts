@@ -1,6 +1,6 @@
 /** The commands on strings, and on keys of any type. */
 import { type Command, type Commands, fail, int64, integer, matches } from "./command.ts";
-import { optionsOf, pairsOf, sum, syntaxError, wrongArity } from "./command.ts";
+import { parseOptions, pairsOf, sum, syntaxError, wrongArity } from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { OK, type Reply, status } from "./resp.ts";
 
@@ -34,7 +34,7 @@ const store = (db: Keyspace, key: string, value: string, expiresAt = Infinity): 
 };
 
 const set = (db: Keyspace, key: string, value: string, ...words: string[]): Reply => {
-  const options = optionsOf(words, { nx: 0, xx: 0, get: 0, keepttl: 0, ...EXPIRY });
+  const options = parseOptions(words, { nx: 0, xx: 0, get: 0, keepttl: 0, ...EXPIRY });
   if (options.has("nx") && options.has("xx")) syntaxError();
   const expiresAt = expiryIn("set", options, "keepttl") ?? Infinity;
   const old = options.has("get") ? db.read(key, "string") : null;
@@ -46,7 +46,7 @@ const set = (db: Keyspace, key: string, value: string, ...words: string[]): Repl
 };
 
 const getex = (db: Keyspace, key: string, ...words: string[]): Reply => {
-  const options = optionsOf(words, { persist: 0, ...EXPIRY });
+  const options = parseOptions(words, { persist: 0, ...EXPIRY });
   if (options.size > 1) syntaxError();
   const value = db.read(key, "string");
   if (value === null) return null;
@@ -88,7 +88,7 @@ const getdel = (db: Keyspace, key: string): Reply => {
 const expire = (unit: Expiry): Command => [
   -3,
   (db, key, amount, ...words) => {
-    const options = optionsOf(words, { nx: 0, xx: 0, gt: 0, lt: 0 });
+    const options = parseOptions(words, { nx: 0, xx: 0, gt: 0, lt: 0 });
     if (options.has("nx") && options.size > 1)
       fail("NX and XX, GT or LT options at the same time are not compatible");
     if (options.has("gt") && options.has("lt"))
@@ -129,7 +129,7 @@ const rename = (db: Keyspace, from: string, to: string): Reply => {
 
 /** Returns all keys at once, as Redis may. */
 const scan = (db: Keyspace, _cursor: string, ...words: string[]): Reply => {
-  const [pattern = "*"] = optionsOf(words, { match: 1, count: 1 }).get("match") ?? [];
+  const [pattern = "*"] = parseOptions(words, { match: 1, count: 1 }).get("match") ?? [];
   return ["0", db.keys().filter((key) => matches(pattern, key))];
 };
 

@@ -5,7 +5,7 @@ import { findCounterexamples } from "../../../checks/analyses/check/counterexamp
 import { Interrupted, OutOfMemory } from "../../../checks/base/errors.ts";
 import type { SearchLimits } from "../../../checks/engine/search/limits.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
-import type { Watching } from "../../../checks/engine/search/search.ts";
+import type { SearchRunOptions } from "../../../checks/engine/search/search.ts";
 import type { Platform } from "../../../checks/base/host/host.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
@@ -93,14 +93,14 @@ describe("counterexample minimisation", () => {
   const violating = new Set(["b,c", "a,d", "d,a"]);
   const holds = always(seen, ({ walker }) => !violating.has(walker.join()));
   const model = graph({ a: ["b", "c"], c: ["d"] }, { walkers: 2, properties: { holds } });
-  const foundWith = async (watching: Watching, violating: Model = model) => {
+  const foundWith = async (watching: SearchRunOptions, violating: Model = model) => {
     const instance = instanceOf(violating, {});
     const claims = propertiesOf(instance, undefined, true);
     const search = new CheckingSearch(instance, claims, NONE, slow());
     await search.run({});
     return (await findCounterexamples(instance, claims, search, { count: 1, watching }))!;
   };
-  const shownWith = async (watching: Watching) => {
+  const shownWith = async (watching: SearchRunOptions) => {
     const { notLeast, counterexample } = await foundWith(watching);
     return [notLeast, counterexample.steps.map(({ node }) => node)];
   };

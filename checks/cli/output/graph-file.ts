@@ -11,14 +11,14 @@ import { MAX_DRAWN } from "../../results/constants.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import type { StateGraph } from "../../results/state-graph.ts";
 
-interface Drawing {
+interface GraphFile {
   readonly options: Pick<CheckOptions, "onGraph">;
   /** @throws UsageError if there is no state graph, or it is too large to draw. */
   readonly write: (report: CheckReport) => void;
 }
 
 /** Checks that the file can be written, before the search starts. @throws UsageError */
-export const prepareDrawing = (file: string, force: boolean): Drawing => {
+export const prepareGraphFile = (file: string, force: boolean): GraphFile => {
   if (!file.endsWith(".dot")) throw new UsageError(`--dump: expected FILE.dot, actual "${file}"`);
   if (existsSync(file) && !force)
     throw new UsageError(`--dump: ${file} exists; --force replaces it`);
