@@ -138,13 +138,13 @@ describe("the exit status of bounds", () => {
 describe("the axes of bounds", () => {
   it("default to the smallest values that the model allows", () => {
     expect(Object.fromEntries(axesOf(oralMessages, {}, {}))).toEqual({
-      nodes: { least: 3, most: 7 },
-      traitors: { least: 0, most: 2 },
+      nodes: { min: 3, max: 7 },
+      traitors: { min: 0, max: 2 },
     });
     const typed = { nodes: "9", traitors: "0..9" };
     expect(Object.fromEntries(axesOf(oralMessages, typed, {}))).toEqual({
-      nodes: { least: 9, most: 9 },
-      traitors: { least: 0, most: 9 },
+      nodes: { min: 9, max: 9 },
+      traitors: { min: 0, max: 9 },
     });
   });
 
@@ -152,9 +152,9 @@ describe("the axes of bounds", () => {
     const exchange = ["show-of-hands", "oral", "signed"];
     expect(Object.fromEntries(axesOf(tenGenerals, { traitors: "2..4" }, {}))).toEqual({
       exchange,
-      traitors: { least: 2, most: 4 },
+      traitors: { min: 2, max: 4 },
     });
-    const usual = { nodes: { least: 3, most: 7 }, traitors: { least: 0, most: 2 } };
+    const usual = { nodes: { min: 3, max: 7 }, traitors: { min: 0, max: 2 } };
     expect(Object.fromEntries(axesOf(tenGenerals, {}, { exchange: "oral" }))).toEqual(usual);
     expect(Object.fromEntries(axesOf(tenGenerals, { nodes: "3..7" }, {}))).toEqual(usual);
   });
