@@ -1,11 +1,16 @@
 import { defineConfig } from "vitest/config";
 
+/** CI has no time for all files. These cover the parts that pages share, and hostile input. */
+const IN_CI =
+  "{accessible,check,explore,hostile,hostile-reports,run,self-contained,stage,stepping}";
+
 export default defineConfig(({ mode }) => ({
   test: {
-    include: ["test/browser/*.browser.ts"],
+    include: [`test/browser/${mode === "ci" ? IN_CI : "*"}.browser.ts`],
     // `--mode ci` samples pages and screens: see `test/support/tiers.ts`.
     env: { STRATEGOS_TIER: mode === "ci" ? "ci" : "full" },
     pool: "forks",
+    isolate: false,
     // Each test file launches its own browser, which consists of several processes.
     maxWorkers: 2,
     testTimeout: 60_000,

@@ -33,7 +33,7 @@ import {
 } from "../../checks/reports/documents/compare-document.ts";
 import { TestDocument } from "../../checks/reports/documents/test-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
-import { sized } from "../support/tiers.ts";
+import { sampled, sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
 const published: readonly [string, Schema.Schema.AnyNoContext][] = [
@@ -81,16 +81,21 @@ describe("the output of --json matches its schema:", () => {
   const twoPhase = "test/reference/two-phase.ts";
   const generals = "models/traitors/oral-messages.ts";
 
-  it.each([
-    [["two-phase-commit"]],
-    [["two-phase-commit", "--scenario", "coordinator-crashes"]],
-    [["two-phase-commit", "--max-states", "5"]],
-    [[twoPhase, "--bug", "commits-when-one-is-prepared"]],
-    [[generals]],
-    [[generals, "--nodes", "3", "--traitors", "2"]],
-    [[generals, "--nodes", "7", "--traitors", "2"]],
-    [[generals, "--nodes", "6", "--traitors", "2", "--method", "composition"]],
-  ])("check %j", async (args) => {
+  it.each(
+    sampled(
+      [
+        [["two-phase-commit"]],
+        [["two-phase-commit", "--scenario", "coordinator-crashes"]],
+        [["two-phase-commit", "--max-states", "5"]],
+        [[twoPhase, "--bug", "commits-when-one-is-prepared"]],
+        [[generals]],
+        [[generals, "--nodes", "3", "--traitors", "2"]],
+        [[generals, "--nodes", "7", "--traitors", "2"]],
+        [[generals, "--nodes", "6", "--traitors", "2", "--method", "composition"]],
+      ],
+      3,
+    ),
+  )("check %j", async (args) => {
     expect(faultsOf("check", await document(["check", ...args]))).toBeNull();
   });
 

@@ -7,6 +7,7 @@ import { fixedModelOf } from "../../checks/reports/gallery/found-bug.ts";
 import { gallery } from "../../models/gallery.ts";
 import { catalogue } from "../../models/index.ts";
 import { cachedCheck } from "../support/cached-check.ts";
+import { sampled } from "../support/tiers.ts";
 import { root, strategosHere as strategos } from "./strategos.ts";
 
 const modelOf = (name: string) => catalogue.find((model) => model.name === name)!;
@@ -27,20 +28,23 @@ describe("the gallery", () => {
     expect(years).toEqual(years.toSorted((one, other) => one - other));
   });
 
-  it.for(gallery)("has a model that reproduces the bug: $name", async ({ model: name, shown }) => {
-    const model = modelOf(name);
-    if ("bug" in shown) {
-      const { breaks, length } = model.bugs[shown.bug]!;
-      const report = await cachedCheck(model, { bug: shown.bug });
-      expect(report).toMatchObject({ property: breaks, counterexample: { length } });
-    } else {
-      const { counterexample, property } = await cachedCheck(model, { scenario: shown.fails });
-      const length = counterexample?.length;
-      expect(model.scenarios[shown.fails]!.expect).toMatchObject({ property, length });
-      const { verdict } = await cachedCheck(modelOf(shown.of ?? name), { scenario: shown.holds });
-      expect(verdict).toBe("holds-within-bounds");
-    }
-  });
+  it.for(sampled(gallery, 4))(
+    "has a model that reproduces the bug: $name",
+    async ({ model: name, shown }) => {
+      const model = modelOf(name);
+      if ("bug" in shown) {
+        const { breaks, length } = model.bugs[shown.bug]!;
+        const report = await cachedCheck(model, { bug: shown.bug });
+        expect(report).toMatchObject({ property: breaks, counterexample: { length } });
+      } else {
+        const { counterexample, property } = await cachedCheck(model, { scenario: shown.fails });
+        const length = counterexample?.length;
+        expect(model.scenarios[shown.fails]!.expect).toMatchObject({ property, length });
+        const { verdict } = await cachedCheck(modelOf(shown.of ?? name), { scenario: shown.holds });
+        expect(verdict).toBe("holds-within-bounds");
+      }
+    },
+  );
 
   it.for(gallery)("shows the faulty and the fixed source: $name", (famous) => {
     const { model: name, shown } = famous;

@@ -15,7 +15,7 @@ import {
 } from "./merge-fixtures.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 import { folder, run, timeless } from "./reporter-fixtures.ts";
-import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 
 describe("shards of one run", () => {
   it("are balanced, and interleave to the original order of checks", () => {
@@ -32,7 +32,7 @@ describe("shards of one run", () => {
       }
   });
 
-  it.each([[1], [2], [3], [4], [5]])(
+  it.each(sampled([[1], [2], [3], [4], [5]], 3))(
     "cover each check of a model exactly once, for a count of %i",
     async (count) => {
       const named = (document: Document) =>

@@ -152,13 +152,16 @@ describe("a summary that is too long for GitHub", () => {
     return out;
   };
 
-  it("omits counterexamples first, and gives the commands that show them", async () => {
-    const out = await summaryOf(1_500, 10);
-    const [shown, left] = [/<summary>/g, /^The counterexample is left out, since GitHub drops/gm];
-    expect(out.match(shown)!.length + out.match(left)!.length).toBe(1_500);
-    expect(out.match(/^npx strategos check counter.ts --scenario /gm)).toHaveLength(1_500);
-    expect(out.match(/^\| `\d+-x+` \|/gm)).toHaveLength(1_500);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "omits counterexamples first, and gives the commands that show them",
+    async () => {
+      const out = await summaryOf(1_500, 10);
+      const [shown, left] = [/<summary>/g, /^The counterexample is left out, since GitHub drops/gm];
+      expect(out.match(shown)!.length + out.match(left)!.length).toBe(1_500);
+      expect(out.match(/^npx strategos check counter.ts --scenario /gm)).toHaveLength(1_500);
+      expect(out.match(/^\| `\d+-x+` \|/gm)).toHaveLength(1_500);
+    },
+  );
 
   it.skipIf(IS_SHORT_RUN)(
     "is truncated as a last resort, with a pointer to the full report",

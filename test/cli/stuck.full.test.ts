@@ -133,7 +133,7 @@ describe.concurrent("--timeout", () => {
     expect(status).toBe(3);
   });
 
-  it.for(sampled([1, 2], 2))(
+  it.skipIf(IS_SHORT_RUN).for(sampled([1, 2], 2))(
     "lets the other checks finish, with %i jobs",
     async (jobs, { expect }) => {
       const command = `check --all m.ts --jobs ${jobs} --timeout 5`;

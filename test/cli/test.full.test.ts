@@ -91,10 +91,13 @@ describe.concurrent("test", () => {
     ]);
   });
 
-  it("calls a run vacuous in which the node supports nothing", async ({ expect }) => {
-    const { status, out } = await inFolder().test("echo.mjs", "-w unique-ids");
-    expect([status, out]).toEqual([1, expect.stringContaining("vacuous")]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "calls a run vacuous in which the node supports nothing",
+    async ({ expect }) => {
+      const { status, out } = await inFolder().test("echo.mjs", "-w unique-ids");
+      expect([status, out]).toEqual([1, expect.stringContaining("vacuous")]);
+    },
+  );
 
   it("reports a program that cannot start with status 2", async ({ expect }) => {
     const { status, out } = await inFolder().test("missing.mjs", "-w echo");

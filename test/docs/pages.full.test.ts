@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";
+import { sampled } from "../support/tiers.ts";
 import { blocksOf, pageAt, executePage } from "./page.ts";
 import { Project } from "./project.ts";
 
@@ -30,10 +31,13 @@ const excerpts: Readonly<Record<string, number>> = {
 };
 
 describe("a page with commands", () => {
-  it.concurrent.for(pages)("shows their actual output: $path", async (one, { expect }) => {
-    const { path, page, project } = one;
-    await expect(await executePage(page, project)).toMatchFileSnapshot(join(root, path));
-  });
+  it.concurrent.for(sampled(pages, 3))(
+    "shows their actual output: $path",
+    async (one, { expect }) => {
+      const { path, page, project } = one;
+      await expect(await executePage(page, project)).toMatchFileSnapshot(join(root, path));
+    },
+  );
 
   it.for(pages)("has no code block that is never run: $path", ({ path, page }) => {
     // A cluster runs until it is stopped, so its commands and their output are only shown.

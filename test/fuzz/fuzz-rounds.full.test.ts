@@ -8,7 +8,7 @@ import { FEATURES } from "./rounds/features.ts";
 import type { Recipe } from "./rounds/recipe.ts";
 import type { ReferenceResult } from "./rounds/reference.ts";
 import { runAll } from "./rounds/runs.ts";
-import { sized } from "../support/tiers.ts";
+import { sampled, sized } from "../support/tiers.ts";
 import { textOf } from "./rounds/text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(80, 2_000), engine: check };
@@ -47,10 +47,13 @@ describe("random synchronous models", () => {
     expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
-  it.each(Object.entries(bugs))("expose a buggy reference that %s", async (_, reference) => {
-    const { difference } = await runAll({ ...RUNS, reference });
-    expect(difference).not.toBeNull();
-    const { recipe } = difference!;
-    expect(await differencesIn(recipe, referenceResult(recipe)!, check)).toEqual([]);
-  });
+  it.each(sampled(Object.entries(bugs), 4))(
+    "expose a buggy reference that %s",
+    async (_, reference) => {
+      const { difference } = await runAll({ ...RUNS, reference });
+      expect(difference).not.toBeNull();
+      const { recipe } = difference!;
+      expect(await differencesIn(recipe, referenceResult(recipe)!, check)).toEqual([]);
+    },
+  );
 });

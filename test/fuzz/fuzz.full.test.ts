@@ -7,7 +7,7 @@ import { FEATURES } from "./features.ts";
 import { randomByzantineRecipe } from "./models.ts";
 import { cellOf } from "./semantics/arena.ts";
 import type { Action, World } from "./semantics.ts";
-import { sized } from "../support/tiers.ts";
+import { sampled, sized } from "../support/tiers.ts";
 import { textOf } from "./text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(90, 2_000), engine: check };
@@ -102,13 +102,15 @@ describe("random models", () => {
     expect(features.get("one traitor")).toBeLessThan(compared);
   });
 
-  it.each(Object.entries(bugs).filter((_, at) => sized(at % 2 === 1, true)))(
-    "expose a buggy reference that %s",
-    async (_, bug) => {
-      const { difference } = await runAll({ ...RUNS, bug });
-      expect(difference).not.toBeNull();
-      const withoutIt = await compare(difference!.recipe, check);
-      expect(withoutIt.differences).toEqual([]);
-    },
-  );
+  it.each(
+    sampled(
+      Object.entries(bugs).filter((_, at) => sized(at % 2 === 1, true)),
+      3,
+    ),
+  )("expose a buggy reference that %s", async (_, bug) => {
+    const { difference } = await runAll({ ...RUNS, bug });
+    expect(difference).not.toBeNull();
+    const withoutIt = await compare(difference!.recipe, check);
+    expect(withoutIt.differences).toEqual([]);
+  });
 });

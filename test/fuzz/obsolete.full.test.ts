@@ -5,7 +5,7 @@ import { modelOf } from "./interpret.ts";
 import { randomRecipe, randomByzantineRecipe } from "./models.ts";
 import { withObsolete } from "./obsolete.ts";
 import type { Recipe } from "./recipe.ts";
-import { sized } from "../support/tiers.ts";
+import { sampled, sized } from "../support/tiers.ts";
 
 const KINDS = [
   ["", randomRecipe],
@@ -38,7 +38,7 @@ const summaryOf = (report: CheckReport) => {
 };
 
 describe("pruning obsolete messages", () => {
-  it.each(KINDS)(
+  it.each(sampled(KINDS, 2))(
     `changes no verdict, length or status of ${RUNS} random models%s`,
     async (_, draw) => {
       let [compared, smaller] = [0, 0];

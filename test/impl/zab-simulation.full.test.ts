@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import zab, { type ZabOptions } from "../../impl/consensus/zab.ts";
 import { prngOf } from "../fuzz/prng.ts";
-import { sampled, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 import { runRandomSchedule } from "./random-schedule.ts";
 
 const RUNS = sized(10, 1_000);
@@ -16,17 +16,12 @@ const SMALL = {
 };
 
 describe("simulated ZAB servers", () => {
-  it.each<[number, Partial<ZabOptions>]>(
-    sampled(
-      [
-        [3, {}],
-        [3, SMALL],
-        [4, { ...SMALL, windowLengthMax: 1, tailLength: 500 }],
-        [5, SMALL],
-      ],
-      3,
-    ),
-  )("stay safe under faults, and converge afterwards: %d with %j", (size, options) => {
+  it.skipIf(IS_SHORT_RUN).each<[number, Partial<ZabOptions>]>([
+    [3, {}],
+    [3, SMALL],
+    [4, { ...SMALL, windowLengthMax: 1, tailLength: 500 }],
+    [5, SMALL],
+  ])("stay safe under faults, and converge afterwards: %d with %j", (size, options) => {
     const runs = Array.from({ length: RUNS }, (_, run) =>
       runRandomSchedule(zab(options), prngOf(size, run), { size, ticks: 600 }),
     );

@@ -8,7 +8,7 @@ describe("the built program", () => {
   const model = `${root}test/reference/two-phase.ts`;
   const words = ["check", model, "--scenario", "rms-7", "--json"];
 
-  it("prints the same document with --workers", async () => {
+  it.skipIf(IS_SHORT_RUN)("prints the same document with --workers", async () => {
     const documents = [];
     for (const workers of ["1", "3"]) {
       const { out, status } = await strategos([...words, "--workers", workers]);

@@ -70,7 +70,9 @@ describe("the checking method", () => {
     expect(composed.method).toBe("composition");
   });
 
-  it.each(Object.entries(model.bugs).filter(([, { recursion }]) => recursion !== undefined))(
+  it
+    .skipIf(IS_SHORT_RUN)
+    .each(Object.entries(model.bugs).filter(([, { recursion }]) => recursion !== undefined))(
     "gives the same result by search and by composition for bug %s",
     async (bug) => {
       for (const size of sizes([3, 4, 5]).filter((it) => strategies(it) <= sized(500, 2_000))) {

@@ -24,14 +24,14 @@ import { modelOf } from "../fuzz/interpret.ts";
 import { randomByzantineRecipe, randomRecipe } from "../fuzz/models.ts";
 import { prngOf, type Prng } from "../fuzz/prng.ts";
 import { randomTimedRecipe } from "../fuzz/time.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 import { election } from "./adversary/signed-toys.ts";
 
 const STEPS = 12;
 const OF_TIME = ["disconnect", "elapse", "stabilise", "drift", "pause", "resume"];
 
 describe("the enabled actions are those that the interpreter accepts and the engine lists", () => {
-  it("in generated models with faults and joint steps", () => {
+  it.skipIf(IS_SHORT_RUN)("in generated models with faults and joint steps", () => {
     const seen = generated(randomRecipe, sized(120, 2_000));
     const kinds = ACTION_KINDS.filter((kind) => kind !== "turn" && !OF_TIME.includes(kind));
     expect(seen).toEqual(new Set([...kinds, "mid-step", "stuttering"]));

@@ -51,7 +51,7 @@ describe("the nightly flag", () => {
     [{ scenario: "large" }, !IS_QUICK],
     [{ scenario: "huge" }, !IS_SHORT_RUN],
     [{ scenario: "deep" }, !IS_QUICK],
-    [{ bug: "quick" }, !IS_QUICK],
+    [{ bug: "quick" }, !IS_SHORT_RUN],
   ])("is absent from %j, which this tier includes: %s", (selection, expected) => {
     expect(isInThisRun(model, selection)).toBe(expected);
   });
@@ -72,7 +72,7 @@ it.each(Object.entries(SLOW_CHECKS))(
     for (const check of slow) {
       expect(Object.keys({ ...known.scenarios, ...known.bugs })).toContain(check);
       const selection = check in known.bugs ? { bug: check } : { scenario: check };
-      expect(isInThisRun(known, selection)).toBe("bug" in selection ? !IS_QUICK : !IS_SHORT_RUN);
+      expect(isInThisRun(known, selection)).toBe(!IS_SHORT_RUN);
     }
   },
 );

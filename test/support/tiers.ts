@@ -11,7 +11,7 @@ const TIER = process.env["STRATEGOS_TIER"] ?? "quick";
 export const IS_QUICK = TIER === "quick";
 export const IS_SHORT_RUN = IS_QUICK || TIER === "ci";
 
-/** Scenarios that expect more states than this are left out of the `ci` tier. Their bugs are not. */
+/** Scenarios that expect more states than this are left out of the `ci` tier, with their bugs. */
 const MAX_CI_STATES = 5_000;
 
 /** Scenarios that expect more states than this are left out of `npm test`, with their bugs. */
@@ -59,13 +59,12 @@ export const isNightly = ({ scenarios, bugs }: Model, { scenario = "", bug }: Se
 
 /** Whether a short run leaves out a search that is not marked `nightly`. */
 const isLarge = ({ name, scenarios, bugs }: Model, { scenario = "", bug }: Selection): boolean => {
-  if (bug !== undefined && !IS_QUICK) return false;
   if (SLOW_CHECKS[name]?.includes(bug ?? scenario)) return true;
   const { nightly = false, expect } = scenarios[bugs[bug ?? ""]?.in ?? scenario] ?? {};
   const pinned: { readonly verdict?: string; readonly states?: number; readonly length?: number } =
     expect ?? {};
   const states = pinned.states ?? 0;
-  if (!IS_QUICK) return states > MAX_CI_STATES;
+  if (!IS_QUICK) return nightly || states > MAX_CI_STATES;
   const length = bugs[bug ?? ""]?.length ?? pinned.length ?? 0;
   return nightly || states > MAX_QUICK_STATES || length > MAX_QUICK_LENGTH;
 };

@@ -8,7 +8,7 @@ import { follow, replay, simulate } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { catalogue } from "../../../models/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 
 const named = (name: string): Model => catalogue.find((one) => one.name === name)!;
 
@@ -28,20 +28,23 @@ const BUGS: readonly (readonly [model: string, bug: string])[] = [
 ];
 
 describe("guided simulation", () => {
-  it.each(BUGS)("finds in %s the bug %s, with a short trace that replays", async (name, bug) => {
-    const model = named(name);
-    const { breaks: property, length } = model.bugs[bug]!;
-    const report = await simulate(model, { bug, guided: true });
-    expect(report).toMatchObject({ verdict: "violated", property });
-    const counterexample = report.counterexample!;
-    expect(replay(model, { ...report, counterexample }).outcome).toBe("violates");
-    expect(follow(model, counterexample.path!, { bug })).toMatchObject({
-      outcome: "violates",
-      property,
-    });
-    if (model.vocabulary.synchronous !== true)
-      expect(counterexample.length).toBeLessThanOrEqual(2 * length + 2);
-  });
+  it.each(sampled(BUGS, 2))(
+    "finds in %s the bug %s, with a short trace that replays",
+    async (name, bug) => {
+      const model = named(name);
+      const { breaks: property, length } = model.bugs[bug]!;
+      const report = await simulate(model, { bug, guided: true });
+      expect(report).toMatchObject({ verdict: "violated", property });
+      const counterexample = report.counterexample!;
+      expect(replay(model, { ...report, counterexample }).outcome).toBe("violates");
+      expect(follow(model, counterexample.path!, { bug })).toMatchObject({
+        outcome: "violates",
+        property,
+      });
+      if (model.vocabulary.synchronous !== true)
+        expect(counterexample.length).toBeLessThanOrEqual(2 * length + 2);
+    },
+  );
 });
 
 describe("a guided search", () => {

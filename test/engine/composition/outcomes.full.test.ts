@@ -3,7 +3,7 @@ import { decisionsKey, Outcomes } from "../../../checks/engine/composition/outco
 import { slotsOf as slotCount } from "../../../checks/engine/composition/strategies.ts";
 import { rebuild } from "../../../checks/engine/composition/strategy.ts";
 import { multisets } from "../../../checks/engine/composition/vote-automaton.ts";
-import { sized } from "../../support/tiers.ts";
+import { sampled, sized } from "../../support/tiers.ts";
 import {
   fewestLies,
   liesOf,
@@ -56,7 +56,7 @@ const VOTES: readonly (readonly [string, Vote, number])[] = [
   ["the only order that others say, of three", stubborn, 8],
 ];
 
-describe.each(VOTES)("composition with the voting rule: %s", (_, vote, slots) => {
+describe.each(sampled(VOTES, 2))("composition with the voting rule: %s", (_, vote, slots) => {
   it("finds the same outcomes and minimal lie counts as brute-force enumeration", () => {
     const trees = small(vote, slots);
     expect(trees.length).toBeGreaterThan(50);

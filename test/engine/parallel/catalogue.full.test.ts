@@ -21,7 +21,7 @@ const checks = catalogue.flatMap((model) => {
   );
 });
 
-it.each(sampled(checks, 5))("%s", async (_, model, options) => {
+it.each(sampled(checks, 9))("%s", async (_, model, options) => {
   const { report } = await checkOnThreads(model, options, { chunkBits: 4 });
   const plain = await cachedCheck(model, options);
   expect({ ...JSON.parse(JSON.stringify(report)), seconds: 0 }).toEqual({ ...plain, seconds: 0 });

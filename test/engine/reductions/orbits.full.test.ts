@@ -227,15 +227,18 @@ describe("a large group", () => {
     expect(fallbacks?.[0]?.reason).toMatch(/^property rare distinguishes /);
   });
 
-  it("names the assumption if the orbits of rules and properties are too large to verify", async () => {
-    const queues = graphs({ nodes: 10, degree: 0, isMutual: false }, { limits: { Tell: 0 } });
-    const waiting = observe({ history: ({ queue }) => queue });
-    const properties = { short: always(waiting, ({ history }) => history.length <= 10) };
-    const { verdict, states, assumptions } = await check({ ...queues, properties });
-    expect([verdict, states]).toEqual(["holds-within-bounds", 11]);
-    expect(assumptions?.map((text) => text.split(" (")[0]).toSorted()).toEqual([
-      "the properties are symmetric",
-      "the rules are symmetric",
-    ]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "names the assumption if the orbits of rules and properties are too large to verify",
+    async () => {
+      const queues = graphs({ nodes: 10, degree: 0, isMutual: false }, { limits: { Tell: 0 } });
+      const waiting = observe({ history: ({ queue }) => queue });
+      const properties = { short: always(waiting, ({ history }) => history.length <= 10) };
+      const { verdict, states, assumptions } = await check({ ...queues, properties });
+      expect([verdict, states]).toEqual(["holds-within-bounds", 11]);
+      expect(assumptions?.map((text) => text.split(" (")[0]).toSorted()).toEqual([
+        "the properties are symmetric",
+        "the rules are symmetric",
+      ]);
+    },
+  );
 });

@@ -138,7 +138,7 @@ describe.concurrent("after the last restart, cluster --chaos", () => {
     },
   );
 
-  it("fails a cluster that does not recover", async ({ expect }) => {
+  it.skipIf(IS_SHORT_RUN)("fails a cluster that does not recover", async ({ expect }) => {
     const lonely = "{ ...boot, peers: [0, 1, 2], records: [] }";
     const stuck = raftWith(`raft().start(boot.incarnation > 1 ? ${lonely} : boot)`);
     const { status, text } = await chaos(stuck, `${short} --recovery 0`);

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { WORKLOAD_NAMES, type WorkloadName } from "../../../checks/harness/maelstrom/names.ts";
 import { assumptionsOfCheck } from "../../../checks/harness/run/assumptions.ts";
+import { sampled } from "../../support/tiers.ts";
 import { broker, byKey, error, type Fields, runOn, type Server, SERVERS } from "./servers.ts";
 
 /** Handles a request in place of the correct server, to which `apply` passes it on. */
@@ -98,7 +99,7 @@ const inTurn = (codes: readonly number[]): (() => Fields) => {
 };
 
 describe("an error", () => {
-  it.each(WRITES)(
+  it.each(sampled(WRITES, 3))(
     "that is definite is wrong if the call took effect: %s %s",
     async (name, type) => {
       for (const code of DEFINITE)

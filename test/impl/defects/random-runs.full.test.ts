@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../cli/strategos.ts";
 import { argumentsFor, conform } from "./conform.ts";
 import type { Shows } from "./defect.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import { TABLES } from "./tables.ts";
 
 const folder = temporaryFolder();
@@ -18,8 +18,11 @@ const kindOf = (shows: Shows | null) =>
     differs: shows.differs,
   };
 
-const drawn = Object.entries(TABLES).filter(([, table]) =>
-  table.some((defect) => defect.drawn !== undefined),
+/** Their runs are long. A short run finds the same defects exhaustively, in `defects.full.test.ts`. */
+const SLOW = IS_SHORT_RUN ? ["chang-roberts", "two-phase-commit"] : [];
+
+const drawn = Object.entries(TABLES).filter(
+  ([model, table]) => !SLOW.includes(model) && table.some((defect) => defect.drawn !== undefined),
 );
 
 describe.each(drawn)("an implementation of %s", (model, table) => {

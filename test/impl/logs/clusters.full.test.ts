@@ -12,7 +12,7 @@ import { runOf, SUBJECTS } from "./clusters.ts";
 type Name = keyof typeof SUBJECTS;
 
 describe("under random faults, a model explains the traces of", () => {
-  it.each(Object.keys(SUBJECTS) as Name[])("%s", async (name) => {
+  it.each(sampled(Object.keys(SUBJECTS) as Name[], 2))("%s", async (name) => {
     for (let seed = 0; seed < sized(name === "pbft" ? 1 : 3, 100); seed++) {
       const { lines, failure, validate } = await runOf(SUBJECTS[name], seed);
       const { verdict, rejection, lines: counts } = await validate();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
-import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import { mutate } from "../defects/defect.ts";
 import { SEEDED_DEFECTS } from "../defects/seeded.ts";
 import { type Store, storeWorld } from "./store-world.ts";
@@ -36,7 +36,7 @@ const searches = Object.entries(STORES).flatMap(([name, store]) =>
 /** `npm run nightly` runs this file in parts. */
 const [part = 1, parts = 1] = (process.env["STRATEGOS_PART"] ?? "1/1").split("/").map(Number);
 
-it.each(sampled(searches, 8).filter((_, at) => at % parts === part - 1))(
+it.skipIf(IS_SHORT_RUN).each(searches.filter((_, at) => at % parts === part - 1))(
   "the store on %s loses no write on %s, with seed %i",
   async (_name, _power, seed, store) => {
     const report = await search(store, sized(12, 1_000), seed);

@@ -44,7 +44,7 @@ describe.each(sampled([false, true], 2))("with lossy: %s, a replay", (lossy) => 
     expect(replay(backlog(notes, 0, lossy), await traceOf(notes)).outcome).toBe("violates");
   });
 
-  it("gives up on a queue that grows without bound", async () => {
+  it.skipIf(IS_SHORT_RUN)("gives up on a queue that grows without bound", async () => {
     const trace = await traceOf([0]);
     expect(() => replay(backlog([0], 2, lossy), trace)).toThrow(
       /^done: .* or they hold more than 20,000,000 messages in all/,
