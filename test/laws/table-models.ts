@@ -217,7 +217,12 @@ export const modelOf = (spec: Spec): Model => {
       ...(tables["joint.Meet"] && { Meet: { ...joint, role: hub, with: node, rule: Meet } }),
     },
     ...(spec.obsoleteAt !== undefined && { obsolete: { [node]: { Pong: isObsolete } } }),
-    history: { initial: { marked: false }, record: { [node]: marks } },
+    // Verifying the history's symmetry would also catch an asymmetric joint step, and so hide a
+    // defect in the verification of joint steps.
+    history: {
+      initial: { marked: false },
+      record: favours?.part === "joint.Meet" ? {} : { [node]: marks },
+    },
     properties: {
       ...Object.fromEntries(
         spec.properties.map((property, at) => [
