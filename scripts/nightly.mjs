@@ -2,7 +2,7 @@
 // A failed stage does not stop the others, but makes the exit status 1.
 //
 //     npm run nightly                      all stages (nightly-stages.mjs)
-//     npm run nightly -- --list            the names of their parts, each of at most an hour
+//     npm run nightly -- --list            the names of their parts
 //     npm run nightly -- fuzz laws-3       all of one stage, and one part of another
 //     npm run nightly -- fuzz --shard 2/8  the second of eight parts
 //     npm run nightly -- --smoke           each stage at a tiny size, as a smoke test
@@ -24,57 +24,51 @@ const PARTS = Object.entries(STAGES).flatMap(([stage, { parts = 1 }]) =>
   })),
 );
 
-/** Returns the chosen parts, each with its arguments for Node. @throws Error for bad arguments. */
-const plan = () => {
-  const { values, positionals } = parseArgs({
-    options: { smoke: { type: "boolean" }, list: { type: "boolean" }, shard: { type: "string" } },
-    allowPositionals: true,
-  });
-  const isChosen = (/** @type {string} */ name) =>
-    positionals.length === 0 || positionals.includes(name);
-  const unknown = positionals.find((typed) =>
+/** @param {readonly string[]} names of stages or parts; none means all. */
+const partsNamed = (names) => {
+  const unknown = names.find((typed) =>
     PARTS.every(({ stage, name }) => typed !== stage && typed !== name),
   );
   if (unknown !== undefined)
     throw new Error(`expected a stage (${Object.keys(STAGES).join(", ")}), actual "${unknown}"`);
-  let parts = PARTS.filter(({ stage, name }) => isChosen(stage) || isChosen(name));
-  if (values.shard !== undefined || values.smoke) {
-    const typed = values.shard ?? "1/1";
-    const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(typed)?.slice(1).map(Number) ?? [];
-    if (index < 1 || index > count)
-      throw new Error(`--shard: expected K/N with K from 1 to N, actual "${typed}"`);
-    const stages = [...new Set(parts.map(({ stage }) => stage))];
-    parts = stages.map((stage) => ({ stage, name: stage, index, count }));
-  }
-  if (values.list) {
-    console.log(parts.map(({ name }) => name).join("\n"));
-    process.exit(0);
-  }
-  return parts.map(({ stage, name, index, count }) => {
+  return PARTS.filter(
+    ({ stage, name }) => names.length === 0 || names.includes(stage) || names.includes(name),
+  );
+};
+
+/** Returns one shard of each stage of `parts`. @param {typeof PARTS} parts @param {string} shard */
+const shardsOf = (parts, shard) => {
+  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
+  if (index < 1 || index > count)
+    throw new Error(`--shard: expected I/N with I from 1 to N, actual "${shard}"`);
+  const stages = [...new Set(parts.map(({ stage }) => stage))];
+  return stages.map((stage) => ({ stage, name: stage, index, count }));
+};
+
+/** Returns the chosen parts, each with its arguments for Node. @throws Error for bad arguments. */
+const readArguments = () => {
+  const { values, positionals } = parseArgs({
+    options: { smoke: { type: "boolean" }, list: { type: "boolean" }, shard: { type: "string" } },
+    allowPositionals: true,
+  });
+  const named = partsNamed(positionals);
+  const chosenShard = values.shard ?? (values.smoke ? "1/1" : undefined);
+  const chosen = chosenShard === undefined ? named : shardsOf(named, chosenShard);
+  const parts = chosen.map(({ stage, name, index, count }) => {
     const { args, smoke, shard } = /** @type {(typeof STAGES)[string]} */ (STAGES[stage]);
     if (shard === undefined && count > 1) throw new Error(`--shard: ${name} has no parts`);
     const part = shard?.(index, count) ?? [];
     const env = { ...process.env, STRATEGOS_PART: `${index}/${count}` };
     return { name, env, args: [...args, ...part, ...(values.smoke ? smoke : [])] };
   });
+  return { parts, isListing: values.list === true };
 };
-
-const planOrExit = () => {
-  try {
-    return plan();
-  } catch (error) {
-    console.error(`nightly: ${/** @type {Error} */ (error).message}`);
-    return process.exit(2);
-  }
-};
-
-const stages = planOrExit();
 
 /** @param {number} since */
-const minutesSince = (since) => `${((performance.now() - since) / 60_000).toFixed(1)} min`;
+const minutesSince = (since) => (performance.now() - since) / 60_000;
 
-const began = performance.now();
-const failed = stages.filter(({ name, args, env }) => {
+/** Returns whether it passed. @param {ReturnType<typeof readArguments>["parts"][number]} part */
+const runPart = ({ name, args, env }) => {
   console.log(`\n$ node ${args.join(" ")}`);
   const since = performance.now();
   const { status, signal, error } = spawnSync(process.execPath, args, {
@@ -83,12 +77,29 @@ const failed = stages.filter(({ name, args, env }) => {
     stdio: "inherit",
   });
   const outcome = error?.message ?? signal ?? `exit status ${status}`;
-  console.log(`nightly: ${name}: ${outcome} after ${minutesSince(since)}`);
-  if (performance.now() - since > MAX_MINUTES * 60_000)
+  const minutes = minutesSince(since);
+  console.log(`nightly: ${name}: ${outcome} after ${minutes.toFixed(1)} min`);
+  if (minutes > MAX_MINUTES)
     console.log(`nightly: ${name} took more than an hour: give its stage more parts`);
-  return status !== 0;
-});
+  return status === 0;
+};
 
-const passed = stages.length - failed.length;
-console.log(`\nnightly: ${passed} of ${stages.length} passed in ${minutesSince(began)}`);
-process.exitCode = failed.length === 0 ? 0 : 1;
+const main = () => {
+  const { parts, isListing } = readArguments();
+  if (isListing) {
+    for (const { name } of parts) console.log(name);
+    return 0;
+  }
+  const since = performance.now();
+  const passed = parts.filter(runPart).length;
+  const minutes = minutesSince(since).toFixed(1);
+  console.log(`\nnightly: ${passed} of ${parts.length} passed in ${minutes} min`);
+  return passed === parts.length ? 0 : 1;
+};
+
+try {
+  process.exitCode = main();
+} catch (error) {
+  console.error(`nightly: ${/** @type {Error} */ (error).message}`);
+  process.exitCode = 2;
+}

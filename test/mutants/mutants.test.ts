@@ -125,7 +125,7 @@ describe("npm run mutants", () => {
     expect(selected("--from", second!.name)).toEqual(MUTANTS.slice(1));
     const parts = ["1/3", "2/3", "3/3"].map((part) => selected("--shard", part));
     expect(parts.flat()).toEqual(MUTANTS);
-    expect(selected("--shard", "4/3")).toMatch(/^--shard: expected K\/N/);
+    expect(selected("--shard", "4/3")).toMatch(/^--shard: expected I\/N/);
     expect(selected("--from", "nobody")).toMatch(/^unknown mutant "nobody"/);
     expect(selected("--quick")).toMatch(/^Unknown option '--quick'[^\n]*$/);
   });

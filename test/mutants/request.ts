@@ -1,6 +1,7 @@
 /** Parses the command line of `npm run mutants`. */
 import { parseArgs } from "node:util";
 import { closest } from "fastest-levenshtein";
+import { parseShard } from "../../checks/analyses/suite/shards.ts";
 import type { Mutant } from "./mutant.ts";
 import { HELP, listing } from "./text.ts";
 
@@ -37,9 +38,7 @@ export const readArguments = (
     if (unknown !== undefined)
       return `unknown mutant "${unknown}"; did you mean "${closest(unknown, names)}"? (see --list)`;
     const rest = from === undefined ? all : all.slice(names.indexOf(from));
-    const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
-    if (index < 1 || index > count)
-      return `--shard: expected K/N with K from 1 to N, actual "${shard}"`;
+    const { index, count } = parseShard(shard);
     const chosen = rest.filter(({ name }) => only?.includes(name) ?? true);
     // Neighbours have the same tests, whose run without a mutant they share.
     const mutants = chosen.filter(

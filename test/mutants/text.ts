@@ -9,7 +9,7 @@ Usage: npm run mutants -- [options]
 
   --only NAME  only this mutant; repeatable
   --from NAME  this mutant and all after it, to resume a run
-  --shard K/N  the Kth of N parts
+  --shard I/N  part I of N
   --list       list the mutants
   --json       one JSON document
   --help       this text

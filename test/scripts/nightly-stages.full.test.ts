@@ -33,8 +33,8 @@ it.skipIf(IS_SHORT_RUN)(
 it.each([
   [["fuss"], /^nightly: expected a stage \(.*fuzz.*\), actual "fuss"\n$/],
   [["--fast"], /^nightly: Unknown option '--fast'/],
-  [["fuzz", "--shard", "3/2"], /^nightly: --shard: expected K\/N .*, actual "3\/2"\n$/],
-  [["fuzz", "--shard", "2"], /^nightly: --shard: expected K\/N .*, actual "2"\n$/],
+  [["fuzz", "--shard", "3/2"], /^nightly: --shard: expected I\/N .*, actual "3\/2"\n$/],
+  [["fuzz", "--shard", "2"], /^nightly: --shard: expected I\/N .*, actual "2"\n$/],
   [["fuzz", "bench", "--shard", "1/2"], /^nightly: --shard: bench has no parts\n$/],
 ])("rejects %j", async (args, message) => {
   expect(await nightly(...args)).toEqual({
