@@ -20,6 +20,8 @@ const asNodeImportsIt = {
 const tierOf = (mode: string): string =>
   ["ci", "full", "nightly"].includes(mode) ? mode : "quick";
 
+const HOUR_MS = 3_600_000;
+
 /** The JSON report of a run of the quick tier, whose tests this run does not repeat. */
 const QUICK_REPORT = process.env["STRATEGOS_QUICK_REPORT"];
 
@@ -41,7 +43,7 @@ export default defineConfig(({ mode }) => ({
     // Output is compared without colours, whatever the terminal supports.
     env: { FORCE_COLOR: "0", STRATEGOS_TIER: tierOf(mode) },
     // Long enough to catch only hangs, even on a busy machine.
-    testTimeout: TEST_TIMEOUT_MS,
+    testTimeout: mode === "nightly" ? HOUR_MS : TEST_TIMEOUT_MS,
     hookTimeout: TEST_TIMEOUT_MS,
     coverage: { include: ["models/**/*.ts", "checks/**/*.ts"], reporter: ["text-summary", "html"] },
   },

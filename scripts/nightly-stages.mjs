@@ -20,7 +20,22 @@ const MODELS = { fuzz: 20_000, laws: 10_000 };
 const SEED_OF_THE_DAY = Math.floor(Date.now() / 86_400_000) * 1_000;
 
 const VITEST = ["node_modules/vitest/vitest.mjs", "run"];
-/** The simulated store takes hours, so it is a stage of its own. */
+const NIGHTLY_TESTS = [...VITEST, "--mode", "nightly"];
+/**
+ * The tests that read the reports of the catalogue's nightly checks. They are one stage, so that
+ * `cachedCheck` runs each of these searches once.
+ */
+const CATALOGUE = [
+  "test/models/kit/catalogue.test.ts",
+  "test/analyses/check/coverage.full.test.ts",
+  "test/analyses/simulate/follow.test.ts",
+  "test/docs/printed-traces.full.test.ts",
+  "test/pages/",
+  "test/reports/test-file.full.test.ts",
+  "test/reports/trace-formats.test.ts",
+  "test/semantics/explanation/catalogue.test.ts",
+];
+/** The simulated store is slow enough for a stage of its own. */
 const STORE = "test/impl/simulated/";
 /** The folders of `test` in each part of the stage `tests`. One more part has all others. */
 const FOLDERS = [
@@ -31,6 +46,9 @@ const FOLDERS = [
   ["examples", "histories", "sim"],
 ];
 
+/** @param {string} path of a file, or of a folder with a slash at its end. */
+const excluding = (path) => `--exclude=${path.endsWith("/") ? `${path}**` : path}`;
+
 /** @param {number} index @param {number} count */
 const byShard = (index, count) => [`--shard=${index}/${count}`];
 
@@ -38,12 +56,15 @@ const byShard = (index, count) => [`--shard=${index}/${count}`];
 const byFolder = (index, count) => {
   if (count !== FOLDERS.length + 1) return byShard(index, count);
   const own = FOLDERS[index - 1]?.map((folder) => `test/${folder}/`);
-  return own ?? FOLDERS.flat().map((folder) => `--exclude=test/${folder}/**`);
+  return own ?? FOLDERS.flat().map((folder) => excluding(`test/${folder}/`));
 };
 
 /** @type {Readonly<Record<string, Stage>>} */
 export const STAGES = {
-  catalogue: { args: [...CHECK, "--all", "--nightly"], smoke: ["le-lann"] },
+  catalogue: {
+    args: [...NIGHTLY_TESTS, ...CATALOGUE],
+    smoke: ["--testNamePattern", "^le-lann matches"],
+  },
   "two-phase": {
     args: [...CHECK, "test/reference/two-phase.ts", "--scenario", "rms-9"],
     smoke: FEW_STATES,
@@ -54,13 +75,13 @@ export const STAGES = {
   },
   // The normal tests with larger sizes (test/support/tiers.ts).
   tests: {
-    args: [...VITEST, "--mode", "nightly", `--exclude=${STORE}**`],
+    args: [...NIGHTLY_TESTS, ...[...CATALOGUE, STORE].map(excluding)],
     smoke: ["test/support/tiers.test.ts"],
     parts: FOLDERS.length + 1,
     shard: byFolder,
   },
   store: {
-    args: [...VITEST, "--mode", "nightly", STORE],
+    args: [...NIGHTLY_TESTS, STORE],
     smoke: ["--testNamePattern", "^has a known schedule"],
     parts: 5,
     // Its test file reads the part from the environment.

@@ -17,8 +17,6 @@ const KNOWN: Readonly<Record<string, string>> = JSON.parse(
 const STALE =
   "after a change to the store, the full tier shows the tokens for known-schedules.json";
 
-const HOUR = 3_600_000;
-
 const search = (store: Store, runs: number, seed = 1) =>
   simulate(storeWorld(store), { deviations: 0, runs, seed });
 
@@ -45,7 +43,6 @@ it.skipIf(IS_SHORT_RUN).each(searches.filter((_, at) => at % parts === part - 1)
       "nothing-found",
     );
   },
-  HOUR,
 );
 
 it("has a known schedule for each seeded defect", () => {
