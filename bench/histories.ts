@@ -1,10 +1,8 @@
 /** Measures `strategos linearize` on long histories: the whole process, from start to exit. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  SEARCHED_OBJECTS,
-  type SearchedKind,
-} from "../checks/histories/linearizability/history.ts";
+import type { SearchedKind } from "../checks/histories/linearizability/history.ts";
+import { SEARCHED_OBJECTS } from "../checks/results/constants.ts";
 import { jsonLinesOf, simulated } from "../test/histories/linearizability/simulated.ts";
 import { type ProcessTiming, withHistoryFile } from "./history-file.ts";
 

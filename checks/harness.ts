@@ -2,7 +2,8 @@
 export { validateRun } from "./io/logs/validate-run.ts";
 export { runWorkload, type RunOptions, type WorkloadRun } from "./harness/run/library.ts";
 export type { Caller, Invoke } from "./harness/run/clients.ts";
-export type { Fault, FaultPeriod } from "./harness/nemesis/schedule.ts";
+export type { Fault } from "./harness/nemesis/schedule.ts";
+export type { FaultPeriod } from "./results/test-report.ts";
 export {
   Failed,
   Recorder,
@@ -16,7 +17,7 @@ export type { RunProgress } from "./harness/run/run-workload.ts";
 export type { CallGenerator, Workload } from "./harness/run/workload.ts";
 export { bank, type BankCall, type BankOptions } from "./harness/workloads/bank.ts";
 export { counter, type CounterCall, type CounterOptions } from "./harness/workloads/counter.ts";
-export { echo, type EchoCall } from "./harness/workloads/stateless.ts";
+export { echo, type EchoCall, uniqueIds } from "./harness/workloads/stateless.ts";
 export {
   keyValue,
   type KeyValueCall,
@@ -31,7 +32,6 @@ export {
   type TransactionCall,
   type TransactionOptions,
 } from "./harness/workloads/transactions.ts";
-export { uniqueIds } from "./harness/workloads/stateless.ts";
-export type { Level } from "./histories/transactions/levels.ts";
+export type { Level } from "./results/levels.ts";
 export { assertPassed, saveRun } from "./reports/harness/run-outputs.ts";
 export { runText } from "./reports/harness/run-text.ts";

@@ -63,10 +63,9 @@ export type {
 } from "./results/scenes-report.ts";
 export {
   transactions,
-  type Anomaly,
   type TransactionsOptions,
-  type TransactionsReport,
 } from "./histories/transactions/check-transactions.ts";
+export type { Anomaly, TransactionsReport } from "./results/transactions-report.ts";
 export { validate } from "./analyses/validate/validate.ts";
 export type {
   LineContext,

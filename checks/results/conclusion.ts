@@ -5,9 +5,11 @@
 import type { Cell } from "./bounds-report.ts";
 import type { CheckAllReport } from "./check-all-report.ts";
 import type { ConformResult } from "./conform-report.ts";
+import type { HistoryReport } from "./linearize-report.ts";
 import type { CheckReport, Verdict, WitnessReport } from "./report.ts";
 import type { ScenesReport } from "./scenes-report.ts";
 import type { SimulateReport } from "./simulate-report.ts";
+import type { TransactionsReport } from "./transactions-report.ts";
 import type { ValidateVerdict } from "./validate-report.ts";
 import type { WorldReport } from "./world-report.ts";
 
@@ -25,9 +27,8 @@ export type AnyVerdict =
   | ValidateVerdict
   | WitnessReport["status"]
   | ScenesReport["outcome"]
-  // Of `linearize` and `transactions`, whose types are in a higher layer.
-  | ("yes" | "no" | "unknown")
-  | ("possible" | "excluded");
+  | HistoryReport["verdict"]
+  | NonNullable<TransactionsReport["verdict"]>;
 
 /** A pass is `exhaustive` if the search was complete within its bounds, and else `sampled`. */
 const MEANINGS: Readonly<

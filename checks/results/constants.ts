@@ -118,3 +118,27 @@ export type WorldEvent = (typeof WORLD_EVENTS)[number];
 /** The events that the simulator injects. */
 export const isInjectedEvent = (event: WorldEvent): boolean =>
   ["crash", "power-loss", "pause", "partition", "one-way", "clock"].includes(event);
+
+/** The objects whose histories are checked by searching for an order of the operations. */
+export const SEARCHED_OBJECTS = [
+  "register",
+  "store",
+  "queue",
+  "lock",
+  "mutex",
+  "counter",
+  "multi-register",
+] as const;
+export const OBJECTS = [...SEARCHED_OBJECTS, "set", "bank", "log", "echo", "ids"] as const;
+
+/** The guarantees that demand an order of the operations. */
+export const ORDER_GUARANTEES = [
+  "linearizable",
+  "sequential",
+  "read-your-writes",
+  "monotonic-reads",
+  "monotonic-writes",
+  "writes-follow-reads",
+] as const;
+/** `eventual` is for a set or a counter; `invariants` is the only one of a bank, log, echo or ids. */
+export const GUARANTEES = [...ORDER_GUARANTEES, "eventual", "invariants"] as const;

@@ -11,6 +11,7 @@ import {
 import {
   LinearizeDocument,
   TransactionsDocument,
+  TestDocument,
 } from "../../checks/reports/documents/history-documents.ts";
 import {
   BoundsDocument,
@@ -31,7 +32,6 @@ import {
   CompareDocument,
   SplitBrainDocument,
 } from "../../checks/reports/documents/compare-document.ts";
-import { TestDocument } from "../../checks/reports/documents/test-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { sampled, sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";

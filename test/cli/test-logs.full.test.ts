@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { TestDocument } from "../../checks/reports/documents/test-document.ts";
+import { TestDocument } from "../../checks/reports/documents/history-documents.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 /** An echo node. The first is a coordinator, and the others log the event of the argument. */

@@ -6,11 +6,11 @@ import type { ObjectKind } from "../../checks/histories/linearizability/history.
 import { LinearizeDocument } from "../../checks/reports/documents/history-documents.ts";
 import { pageOfHistories } from "../../checks/reports/histories/histories-page.ts";
 import { historiesText } from "../../checks/reports/histories/histories-text.ts";
-import type { HistoryReport } from "../../checks/reports/histories/history-report.ts";
 import { valueText } from "../../checks/reports/histories/shortened.ts";
 import { historiesTestText } from "../../checks/reports/histories/test-file.ts";
 import { timeAxisOf } from "../../checks/reports/histories/time-axis.ts";
 import { jsonText, plain } from "../../checks/reports/render/terminal.ts";
+import type { HistoryReport } from "../../checks/results/linearize-report.ts";
 import type { Json } from "../../checks/results/trace.ts";
 import {
   checkAll,

@@ -4,12 +4,10 @@
  */
 import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
 import type { PartitionedElection } from "../../checks/analyses/compare/split-brain.ts";
-import type { TransactionsReport } from "../../checks/histories/transactions/check-transactions.ts";
 import type {
   CompareDocument,
   SplitBrainDocument,
 } from "../../checks/reports/documents/compare-document.ts";
-import type { TransactionsDocument } from "../../checks/reports/documents/history-documents.ts";
 import type { CheckReport, Json } from "../../checks/results/report.ts";
 
 /** Exact type equality: the two generic function types match only if A and B are identical. */
@@ -29,16 +27,11 @@ export const compared: {
     PartitionedElection,
     (typeof SplitBrainDocument.Type)["elections"][number]
   >;
-  readonly transactions: Same<
-    TransactionsReport,
-    Omit<(typeof TransactionsDocument.Type)["histories"][number], "file">
-  >;
   readonly compare: Same<ComparedProtocol, (typeof CompareDocument.Type)["protocols"][number]>;
   /** Negative control: even one extra optional field counts as a difference. */
   readonly control: Same<CheckReport, CheckReport & { readonly more?: string }>;
 } = {
   splitBrain: true,
-  transactions: true,
   compare: true,
   control: false,
 };

@@ -5,21 +5,17 @@ import { isRecord, withoutUndefined } from "../../base/values.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkValidHistory } from "../../histories/linearizability/check-history.ts";
-import {
-  type CheckHistoryOptions,
-  GUARANTEES,
-  OBJECTS,
-  takesInitial,
-} from "../../histories/linearizability/history.ts";
+import { type CheckHistoryOptions, takesInitial } from "../../histories/linearizability/history.ts";
 import { validateOperations } from "../../histories/linearizability/validate.ts";
 import { inFile } from "../../io/files/errors.ts";
 import { readAll, readHistoryFile, runReportOf } from "../../io/files/history-file.ts";
 import { pageOfHistories } from "../../reports/histories/histories-page.ts";
 import { historiesText } from "../../reports/histories/histories-text.ts";
-import type { HistoryReport } from "../../reports/histories/history-report.ts";
 import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
+import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
+import type { HistoryReport } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
 import type { LinearizeFlags } from "../commands/histories.ts";
 import { type CommandSession, execute, EXIT_STATUSES, type ExitStatus } from "../execute.ts";

@@ -7,7 +7,6 @@ import {
   CHECK_INTERRUPTED,
   LimitedCheck,
 } from "../../histories/transactions/check-transactions.ts";
-import { type Level, levelNamed } from "../../histories/transactions/levels.ts";
 import { inFile } from "../../io/files/errors.ts";
 import { readAll, readTransactionFile, runReportOf } from "../../io/files/history-file.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
@@ -16,6 +15,7 @@ import { secondsText } from "../../reports/render/numbers.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { type FileReport, transactionsText } from "../../reports/transactions/transactions-text.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
+import { type Level, levelNamed } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
 import type { TransactionsFlags } from "../commands/histories.ts";
 import { execute, type ExitStatus } from "../execute.ts";

@@ -1,6 +1,6 @@
 /** The commands that check recorded histories. */
 import { INTERPRETATIONS } from "../../histories/formats/event.ts";
-import { GUARANTEES, OBJECTS } from "../../histories/linearizability/history.ts";
+import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
 import { type DeclaredCommand, flag, type FlagsOf, noted, option } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 import { asTyped, choice } from "../options/values.ts";

@@ -1,28 +1,11 @@
 /** The result of testing a program that speaks Maelstrom's protocol. */
-import type { ProgramProblem, StderrTail } from "../processes/problem.ts";
+import type { ProgramFacts, StderrTail } from "../../results/test-report.ts";
 import type { Json } from "../../results/trace.ts";
 import type { RecordedCall } from "../run/recorder.ts";
-import type { Latencies, RunReport } from "../run/report.ts";
+import type { RunReport } from "../run/report.ts";
 
 /** What `strategos test --json` prints. */
-export interface ProgramReport extends RunReport {
-  /** The program and its arguments. */
-  readonly program: readonly string[];
-  /** How the program broke the protocol, if the verdict is `invalid-model`. */
-  readonly problem: ProgramProblem | null;
-  readonly messages: {
-    /** All messages, those of clients included. */
-    readonly all: number;
-    /** Those between nodes and services; Maelstrom's `:servers`. */
-    readonly servers: number;
-    /** `servers` for each call; null without calls. */
-    readonly perOperation: number | null;
-    /** Messages that a fault dropped. */
-    readonly lost: number;
-  };
-  /** For sets and broadcast: the time from an add until all later reads include it. */
-  readonly stableLatency: Latencies | null;
-}
+export interface ProgramReport extends RunReport, ProgramFacts {}
 
 /** A message on the network. Times are in ms, on the clock of the recorded calls. */
 export interface JournalEntry {

@@ -1,6 +1,7 @@
 /** The schedule of the nemesis: faults one after another, at times that a seed determines. */
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
+import type { FaultPeriod } from "../../results/test-report.ts";
 import { abortableSleep } from "../processes/sleep.ts";
 
 type Heal = () => unknown;
@@ -17,15 +18,6 @@ export type FaultRandom = Pick<Random, "next" | "below">;
  * @param random for choices such as the victim, so that a seed repeats them.
  */
 export type Fault = (random: FaultRandom) => Heal | Injected | Promise<Heal | Injected>;
-
-export interface FaultPeriod {
-  readonly name: string;
-  /** Such as `n0 n1 | n2 n3 n4`; empty if the fault gave none. */
-  readonly description: string;
-  /** Milliseconds on the recorder's clock: before the injection, and after the healing. */
-  readonly from: number;
-  readonly to: number;
-}
 
 export interface NemesisOptions {
   readonly faults: Readonly<Record<string, Fault>>;

@@ -2,9 +2,9 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { truncated } from "../../base/text.ts";
+import type { StderrTail } from "../../results/test-report.ts";
 import { LOG_FLOOD, MAX_LOG, megabytes } from "./limits.ts";
 import { Lines } from "./lines.ts";
-import type { StderrTail } from "./problem.ts";
 
 /** The bytes at the end of a log that reports show. */
 const TAIL = 32_768;

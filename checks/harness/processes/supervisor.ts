@@ -1,9 +1,9 @@
 /** The supervisor of the nodes' processes: starts, pauses and ends them, and notices their exits. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { ProgramProblem } from "../../results/test-report.ts";
 import { megabytes } from "./limits.ts";
 import { StderrLog, type StderrLogOptions } from "./logs.ts";
-import type { ProgramProblem } from "./problem.ts";
 import { type ProcessGroup, startGroup } from "./process-group.ts";
 
 /** One process of a node, from its start to its exit. */

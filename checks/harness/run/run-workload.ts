@@ -1,13 +1,14 @@
 /** Runs a workload against a real system: calls under faults, healing, final reads, the check. */
 import { setMaxListeners } from "node:events";
 import { Random } from "../../base/random.ts";
+import type { CallCounts } from "../../results/test-report.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
 import { abortableSleep } from "../processes/sleep.ts";
 import { assumptionsOfRun } from "./assumptions.ts";
 import { checkRun, WORKLOAD_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
 import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
-import type { CallCounts, RunReport } from "./report.ts";
+import type { RunReport } from "./report.ts";
 import { countsOf } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
 

@@ -1,7 +1,8 @@
 /** Counts and latencies of recorded calls. */
 import { groupedBy } from "../../base/collections.ts";
+import type { CallCounts, Latencies } from "../../results/test-report.ts";
 import type { RecordedCall } from "./recorder.ts";
-import type { CallCounts, Latencies, RunReport } from "./report.ts";
+import type { RunReport } from "./report.ts";
 
 const MAX_ERRORS = 10;
 

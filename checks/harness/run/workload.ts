@@ -1,7 +1,7 @@
 /** A workload: which calls clients make, and what their history must satisfy. */
 import type { Random } from "../../base/random.ts";
 import type { CheckHistoryOptions } from "../../histories/linearizability/history.ts";
-import type { Level } from "../../histories/transactions/levels.ts";
+import type { Level } from "../../results/levels.ts";
 import type { Completion, Request } from "./recorder.ts";
 
 /** @typeParam R the calls that it makes, as a union of type aliases; `invoke` receives them. */

@@ -1,6 +1,6 @@
 /** Workloads of transactions, as Elle checks them: over lists, or over read-write registers. */
 import { isListOf, oneOf, type Rule, validatedOptions, whole } from "../../base/options.ts";
-import { type Level, LEVELS } from "../../histories/transactions/levels.ts";
+import { type Level, LEVELS } from "../../results/levels.ts";
 import type { Workload } from "../run/workload.ts";
 import { KEY_RULES, type KeyOptions, Keys } from "./keys.ts";
 

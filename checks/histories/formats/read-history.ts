@@ -1,12 +1,12 @@
 /** Reads a history as the operations that `checkHistory` takes, and infers their object. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
+import { OBJECTS } from "../../results/constants.ts";
 import type { Json } from "../../results/trace.ts";
 import {
   byInvocation,
   type Call,
   type ObjectKind,
-  OBJECTS,
   type Operation,
   type OwnObject,
 } from "../linearizability/history.ts";

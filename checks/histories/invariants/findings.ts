@@ -1,11 +1,11 @@
 /** What the checks without search share: their findings and verdict, failed writes, final reads. */
 import { counted, truncated } from "../../base/text.ts";
+import type { HistoryAnomaly } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
 import {
   byInvocation,
   type CheckHistoryOptions,
   type CheckHistoryResult,
-  type HistoryAnomaly,
   type Operation,
 } from "../linearizability/history.ts";
 import { sortedJson } from "../linearizability/values.ts";

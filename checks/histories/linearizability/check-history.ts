@@ -2,6 +2,7 @@
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
+import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
 import type { Json } from "../../results/trace.ts";
 import { checkInvariants, defaultGuarantee } from "../invariants/check-invariants.ts";
 import { smallestConflict } from "./conflicts/smallest.ts";
@@ -12,9 +13,7 @@ import {
   byInvocation,
   type CheckHistoryOptions,
   type CheckHistoryResult,
-  GUARANTEES,
   type HistorySpec,
-  OBJECTS,
   type Operation,
   takesInitial,
 } from "./history.ts";

@@ -2,19 +2,18 @@
 import { Interrupted, OutOfMemory, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
+import { type Level, levelNamed } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
+import type { TransactionsReport } from "../../results/transactions-report.ts";
 import type { Consumed, Consumer } from "../formats/event.ts";
 import { readTransactionRecords } from "../formats/read-events.ts";
 import { findCycles } from "./cycle-anomalies.ts";
 import { Dependencies, type Work } from "./dependencies.ts";
 import { TxnFindings } from "./finding.ts";
 import { TxnHistory } from "./history.ts";
-import { type Level, levelNamed } from "./levels.ts";
 import { analyseLists } from "./list-dependencies.ts";
 import { analyseRegisters } from "./register-dependencies.ts";
-import { transactionsReport, type TransactionsReport } from "./report.ts";
-
-export type { Anomaly, TransactionsReport } from "./report.ts";
+import { transactionsReport } from "./report.ts";
 
 export interface TransactionsOptions {
   /** The isolation level that must hold. Default: serializable. */

@@ -1,4 +1,6 @@
 /** Finds anomalies that are dependency cycles: G0, G1c, G-single, G2 and their variants. */
+import { type AnomalyName, type Isolation, levelsFrom, type Order } from "../../results/levels.ts";
+import type { Dependency } from "../../results/transactions-report.ts";
 import {
   type Cycle,
   cyclicPart,
@@ -9,9 +11,8 @@ import {
   wholeOf,
 } from "./cycles.ts";
 import type { Dependencies, TxnEdge, Explain, EdgeKind, Work } from "./dependencies.ts";
-import type { Dependency, TxnFinding, TxnFindings } from "./finding.ts";
+import type { TxnFinding, TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
-import { type AnomalyName, type Isolation, levelsFrom, type Order } from "./levels.ts";
 
 const moves = (from: number, to: number, ...kinds: readonly EdgeKind[]): readonly PatternMove[] =>
   kinds.map((kind) => ({ from, kind, to }));

@@ -1,5 +1,6 @@
 /** Finds a shortest dependency cycle that matches a pattern of edge kinds. */
 import { componentsOf, type Graph } from "../../base/scc.ts";
+import { type Order, ORDERS } from "../../results/levels.ts";
 import {
   type Dependencies,
   type TxnEdge,
@@ -7,7 +8,6 @@ import {
   EDGE_KINDS,
   type Work,
 } from "./dependencies.ts";
-import { type Order, ORDERS } from "./levels.ts";
 
 /** An automaton over edge kinds that describes a class of dependency cycles. */
 export interface Pattern {

@@ -5,8 +5,8 @@
  * of edges linear where many transactions all precede many others.
  */
 import { firstIndex } from "../../base/collections.ts";
+import { type Order, ORDERS } from "../../results/levels.ts";
 import { Column, type TxnHistory, MISSING } from "./history.ts";
-import { type Order, ORDERS } from "./levels.ts";
 
 /**
  * The kinds of edge from transaction T1 to T2:

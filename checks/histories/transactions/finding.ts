@@ -6,16 +6,8 @@ import {
   LEVELS,
   levelsFrom,
   strengthOf,
-} from "./levels.ts";
-
-export const DEPENDENCIES = ["ww", "wr", "rw", "process", "real-time"] as const;
-
-/** An edge of a dependency cycle. */
-export interface Dependency {
-  readonly kind: (typeof DEPENDENCIES)[number];
-  /** The key that causes it; null for process and real-time order. */
-  readonly key: string | null;
-}
+} from "../../results/levels.ts";
+import type { Dependency } from "../../results/transactions-report.ts";
 
 export interface TxnFinding {
   readonly name: AnomalyName;

@@ -1,5 +1,6 @@
 /** Analyses a list-append history: the anomalies within each list, and the edges that it causes. */
 import { cached } from "../../base/collections.ts";
+import { LEVELS, strengthOf } from "../../results/levels.ts";
 import {
   type Dependencies,
   type TxnEdge,
@@ -9,7 +10,6 @@ import {
 } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import type { TxnHistory } from "./history.ts";
-import { LEVELS, strengthOf } from "./levels.ts";
 import { findingsInReads, internalFindings, type List, indexList } from "./lists.ts";
 import { listText, nameText, wholeList } from "./steps.ts";
 

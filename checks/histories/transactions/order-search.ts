@@ -5,9 +5,9 @@
  * Biswas and Enea, "On the Complexity of Checking Transactional Consistency" (2019): if no write
  * may hide a version that is still to be read, a state is just the set of events so far.
  */
+import { levelsFrom, type Order, ORDERS } from "../../results/levels.ts";
 import type { TxnFindings } from "./finding.ts";
 import { MISSING } from "./history.ts";
-import { levelsFrom, type Order, ORDERS } from "./levels.ts";
 import type { Evidence } from "./version-order.ts";
 
 const MAX_STEPS = 1000;

@@ -1,9 +1,9 @@
 /** Analyses a history of registers: the anomalies within each, and the edges that it causes. */
 import { cached } from "../../base/collections.ts";
+import { levelsFrom, type Order, ORDERS } from "../../results/levels.ts";
 import { type Dependencies, type TxnEdge, type KeyAnalysis, type Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
-import { levelsFrom, type Order, ORDERS } from "./levels.ts";
 import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
 import { type Name, nameText } from "./steps.ts";

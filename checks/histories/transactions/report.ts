@@ -1,71 +1,11 @@
-/** The result of checking a history of transactions against one isolation level. */
+/** Reports what the anomalies of a history mean for one isolation level. */
 import { counted } from "../../base/text.ts";
-import type { Consumed, Ignored } from "../formats/event.ts";
+import { ANOMALIES, type Level, LEVELS, strengthOf, USUAL_LEVELS } from "../../results/levels.ts";
+import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
+import type { Consumed } from "../formats/event.ts";
 import { assumptionsOfReading } from "../linearizability/history.ts";
-import { type Dependency, type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
+import { type TxnFinding, type TxnFindings, forbiddenBy } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
-import {
-  ANOMALIES,
-  type AnomalyName,
-  type Level,
-  LEVELS,
-  strengthOf,
-  USUAL_LEVELS,
-} from "./levels.ts";
-
-export const VERDICTS = ["possible", "excluded", "vacuous", "unknown"] as const;
-
-export interface TransactionsReport {
-  /** The isolation level that was checked. */
-  readonly level: Level;
-  /** Only `possible` is a pass. `vacuous`: no commit or no read succeeded. `unknown`: a limit was reached. */
-  readonly verdict?: (typeof VERDICTS)[number];
-  /** Why the history was not checked, or not in full. */
-  readonly reason?: string;
-  /** Whether the history violates the checked isolation level. */
-  readonly isExcluded: boolean;
-  /**
-   * Of the five usual levels and `level`, those that the history does not rule out, weakest first;
-   * none if there is a `reason`.
-   */
-  readonly possible: readonly Level[];
-  readonly excluded: readonly Level[];
-  /** The other levels that the history rules out. Checking one of them shows its anomaly. */
-  readonly alsoExcluded?: readonly Level[];
-  readonly committed: number;
-  readonly aborted: number;
-  /** The number of indeterminate transactions, which may or may not have committed. */
-  readonly unknown: number;
-  /** The records that were skipped, counted by kind. */
-  readonly ignored?: Ignored;
-  /** What this history cannot show. */
-  readonly notes?: readonly string[];
-  /** What the verdict `possible` rests on, if anything. Each completes "assuming that". */
-  readonly assumptions?: readonly string[];
-  /** One example of each kind found: those that exclude `level` first, then by severity. */
-  readonly anomalies: readonly Anomaly[];
-}
-
-export interface Anomaly {
-  readonly name: AnomalyName;
-  readonly title: string;
-  /** The weakest isolation level that forbids every anomaly of this kind. Stronger ones do too. */
-  readonly excludes: Level;
-  /** All levels that forbid this example. */
-  readonly forbiddenBy?: readonly Level[];
-  /** The transactions involved in the anomaly, which `why` calls T1, T2 and so on. */
-  readonly transactions: readonly {
-    /** The index of the transaction's completion in the history. */
-    readonly operation: number;
-    readonly steps: readonly string[];
-  }[];
-  readonly why: readonly string[];
-  /**
-   * The edges from T1 to T2, from T2 to T3, and so on back to T1, if the anomaly is a cycle. Further
-   * transactions are evidence for its edges.
-   */
-  readonly cycle?: readonly Dependency[];
-}
 
 export interface Analysis extends Omit<Consumed<unknown>, "result"> {
   readonly history: TxnHistory;

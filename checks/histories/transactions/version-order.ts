@@ -5,9 +5,9 @@
  * A version is the last write of a transaction, and has that transaction's number.
  */
 import { firstIndex } from "../../base/collections.ts";
+import type { Order } from "../../results/levels.ts";
 import type { Dependencies } from "./dependencies.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
-import type { Order } from "./levels.ts";
 import type { Register } from "./registers.ts";
 
 /** The version before all writes. */

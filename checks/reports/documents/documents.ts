@@ -39,7 +39,7 @@ const fileFields = {
 };
 
 /** A report as its command prints it, and as `--out` writes it. */
-const documentOf = <Fields extends S.Struct.Fields>(fields: Fields) =>
+export const documentOf = <Fields extends S.Struct.Fields>(fields: Fields) =>
   S.Struct({ ...schemaField, ...fields, ...conclusionField });
 
 /** JSON output of `check`, and the file that its `--out` writes. */

@@ -2,8 +2,8 @@
 import { groupedBy } from "../../base/collections.ts";
 import { counted, grouped } from "../../base/text.ts";
 import type { RankedMessage } from "../../harness/maelstrom/report.ts";
-import type { FaultPeriod } from "../../harness/nemesis/schedule.ts";
 import { print } from "../../model/schema/print.ts";
+import type { FaultPeriod } from "../../results/test-report.ts";
 import { nodeRanges } from "../trace/swimlane/lanes.ts";
 import { clockText, faultText, type NamedCall } from "./run-conflict.ts";
 import { excerpt, type AnyRun } from "./run-summary.ts";

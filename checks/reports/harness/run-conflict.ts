@@ -1,9 +1,9 @@
 /** The calls that violate a run's guarantee together: where they went, when, under which faults. */
 import { grouped, listed } from "../../base/text.ts";
 import { explainedCalls } from "../../harness/maelstrom/report.ts";
-import type { FaultPeriod } from "../../harness/nemesis/schedule.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
-import type { Anomaly } from "../../histories/transactions/check-transactions.ts";
+import type { FaultPeriod } from "../../results/test-report.ts";
+import type { Anomaly } from "../../results/transactions-report.ts";
 import { drawingText } from "../histories/history-report.ts";
 import { type ConflictView, timeAxisOf } from "../histories/time-axis.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";

@@ -4,13 +4,14 @@ import { capitalised, counted, grouped, listed, quoted, truncated } from "../../
 import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
 import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
-import type { CallCounts, Latencies, RunReport } from "../../harness/run/report.ts";
+import type { RunReport } from "../../harness/run/report.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
+import type { HistoryReport } from "../../results/linearize-report.ts";
+import type { CallCounts, Latencies } from "../../results/test-report.ts";
 import {
   caveatText,
   furtherAnomaliesOf,
   historyNotes,
-  type HistoryReport,
   unwrittenOf,
   verdictText,
 } from "../histories/history-report.ts";

@@ -1,7 +1,8 @@
 /** Builds the pages of `linearize` and `transactions`: a verdict for each history, and why. */
 import { counted } from "../../base/text.ts";
-import { LEVELS } from "../../histories/transactions/levels.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
+import { LEVELS } from "../../results/levels.ts";
+import type { HistoryReport } from "../../results/linearize-report.ts";
 import type {
   FileVerdict,
   HistoriesPage,
@@ -16,14 +17,7 @@ import {
   transactionCounts,
   transactionsVerdict,
 } from "../transactions/transactions-text.ts";
-import {
-  caveatText,
-  drawingText,
-  type HistoryReport,
-  remarksOf,
-  subjectText,
-  verdictText,
-} from "./history-report.ts";
+import { caveatText, drawingText, remarksOf, subjectText, verdictText } from "./history-report.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { timeAxisOf } from "./time-axis.ts";
 

@@ -1,16 +1,10 @@
 /** Renders the results of `linearize` for a terminal. */
 import { counted } from "../../base/text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
+import type { HistoryReport } from "../../results/linearize-report.ts";
 import { TONES } from "../render/summary.ts";
 import { aligned, nonBreaking, paint, sanitize, widthMax, wrapped } from "../render/terminal.ts";
-import {
-  caveatText,
-  drawingText,
-  type HistoryReport,
-  remarksOf,
-  subjectText,
-  verdictText,
-} from "./history-report.ts";
+import { caveatText, drawingText, remarksOf, subjectText, verdictText } from "./history-report.ts";
 import { sentenceText } from "./shortened.ts";
 import { timeAxisText } from "./time-axis-text.ts";
 import { callTable, timeAxisOf } from "./time-axis.ts";

@@ -1,33 +1,16 @@
-/** The result of checking a client history for consistency, and the wording of its verdict. */
+/** The wording of the verdict on a client history. */
 import { counted } from "../../base/text.ts";
-import type { Ignored } from "../../histories/formats/event.ts";
+import type { Guarantee } from "../../histories/linearizability/history.ts";
+import { valueSeenBy } from "../../histories/linearizability/values.ts";
 import type {
   CheckHistoryResult,
-  Guarantee,
   HistoryAnomaly,
-  ObjectKind,
-} from "../../histories/linearizability/history.ts";
-import { valueSeenBy } from "../../histories/linearizability/values.ts";
+  HistoryReport,
+} from "../../results/linearize-report.ts";
 import { assumingText } from "../check/caveats.ts";
 import { firstFew } from "../render/terminal.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
-
-export interface HistoryReport extends CheckHistoryResult {
-  readonly file: string;
-  readonly object: ObjectKind | "own";
-  /** The module that exports the user's own object, relative to the current folder. */
-  readonly module?: string;
-  readonly guarantee: Guarantee;
-  /** Number of calls that were checked; failed calls that did not take effect are excluded. */
-  readonly calls: number;
-  readonly clients: number;
-  /** Number of ambiguous responses that were ignored, such as reads of nil or failed CAS. */
-  readonly skipped: number;
-  readonly ignored?: Ignored;
-  /** The reader's guesses, each after its line. A terminal shows them on standard error. */
-  readonly warnings?: readonly string[];
-}
 
 interface Words {
   readonly yes: string;

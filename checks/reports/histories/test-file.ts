@@ -2,8 +2,9 @@
  * Renders the calls that make a history inconsistent as Vitest tests, which fail if the verdict on
  * those calls changes.
  */
+import type { HistoryReport } from "../../results/linearize-report.ts";
 import { comment, literal, stringLiteral } from "../trace/literal.ts";
-import { conflictText, verdictText, type HistoryReport } from "./history-report.ts";
+import { conflictText, verdictText } from "./history-report.ts";
 
 /**
  * @param command the command line that found the consistency violations.

@@ -1,7 +1,6 @@
 /** An anomaly as the terminal and the page show it: long cycles and transactions are shortened. */
 import { counted } from "../../base/text.ts";
-import type { Dependency } from "../../histories/transactions/finding.ts";
-import type { Anomaly } from "../../histories/transactions/report.ts";
+import type { Dependency, Anomaly } from "../../results/transactions-report.ts";
 import { sanitizeDeep } from "../render/terminal.ts";
 
 export interface TransactionView {

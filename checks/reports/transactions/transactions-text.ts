@@ -1,6 +1,6 @@
 /** Renders which isolation levels a history excludes, and the anomalies that exclude them. */
 import { counted, grouped } from "../../base/text.ts";
-import type { Anomaly, TransactionsReport } from "../../histories/transactions/report.ts";
+import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
 import { assumingText } from "../check/caveats.ts";
 import { rowLines, verdictLines } from "../render/summary-text.ts";
 import { filledRows, type VerdictSummary, verdictSummary } from "../render/summary.ts";

@@ -6,11 +6,8 @@ import {
   isQueueLinearizable,
   isRegisterLinearizable,
 } from "../../../checks/histories/linearizability/fast-paths.ts";
-import {
-  type Call,
-  ORDER_GUARANTEES,
-  type Operation,
-} from "../../../checks/histories/linearizability/history.ts";
+import type { Call, Operation } from "../../../checks/histories/linearizability/history.ts";
+import { ORDER_GUARANTEES } from "../../../checks/results/constants.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import { sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, isLinearizable, specOf, STEPS, verdictOf } from "./orders.ts";

@@ -2,13 +2,11 @@
  * Bounds the cost of checking long histories in steps and bytes, which are more stable than time.
  */
 import { describe, expect, it } from "vitest";
-import {
-  SEARCHED_OBJECTS,
-  type Operation,
-} from "../../../checks/histories/linearizability/history.ts";
+import type { Operation } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
 import { orderSearch } from "../../../checks/histories/linearizability/dispatch.ts";
 import { byKey } from "../../../checks/histories/linearizability/values.ts";
+import { SEARCHED_OBJECTS } from "../../../checks/results/constants.ts";
 import type { Json } from "../../../checks/results/trace.ts";
 import { inTurn, simulated, withEqualValues } from "./simulated.ts";
 

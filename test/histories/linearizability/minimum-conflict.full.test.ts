@@ -1,12 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Subsets } from "../../../checks/histories/linearizability/conflicts/subsets.ts";
-import {
-  ORDER_GUARANTEES,
-  type Operation,
-  type HistorySpec,
-} from "../../../checks/histories/linearizability/history.ts";
+import type { Operation, HistorySpec } from "../../../checks/histories/linearizability/history.ts";
 import { checkHistory } from "../../../checks/histories/linearizability/check-history.ts";
+import { ORDER_GUARANTEES } from "../../../checks/results/constants.ts";
 import { sampled, sized } from "../../support/tiers.ts";
 import { holdsByBruteForce, KINDS, normalOf, ORDERS, specOf, subsetsOf } from "./orders.ts";
 import { historyOf, inStore, onlyReadsAndWrites } from "./random.ts";

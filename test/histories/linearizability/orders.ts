@@ -1,13 +1,13 @@
 /** Brute-force reference checker: tries every order of a small history. */
-import {
-  type Call,
-  type Guarantee,
-  type HistorySpec,
-  type Operation,
-  type OwnObject,
-  SEARCHED_OBJECTS,
+import type {
+  Call,
+  Guarantee,
+  HistorySpec,
+  Operation,
+  OwnObject,
 } from "../../../checks/histories/linearizability/history.ts";
 import { normalFormOf } from "../../../checks/histories/linearizability/normal-form.ts";
+import { SEARCHED_OBJECTS } from "../../../checks/results/constants.ts";
 import { holdsByDefinition } from "./sessions.ts";
 
 type Step = (state: unknown, operation: Operation) => { readonly state: unknown } | null;

@@ -1,12 +1,8 @@
 /** Compares cycle detection with brute force on random transaction histories. */
 import { describe, expect, it } from "vitest";
 import { Random } from "../../../checks/base/random.ts";
-import {
-  type Isolation,
-  levelsFrom,
-  ORDERS,
-} from "../../../checks/histories/transactions/levels.ts";
 import { transactions } from "../../../checks/index.ts";
+import { type Isolation, levelsFrom, ORDERS } from "../../../checks/results/levels.ts";
 import { sized } from "../../support/tiers.ts";
 import {
   isReadCommitted,

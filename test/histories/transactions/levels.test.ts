@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { levelNamed } from "../../../checks/histories/transactions/levels.ts";
 import { transactions } from "../../../checks/index.ts";
+import { levelNamed } from "../../../checks/results/levels.ts";
 import { committed, inSession, inTurn, operation } from "./notation.ts";
 
 describe("levels", () => {

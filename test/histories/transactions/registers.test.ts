@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { LEVELS } from "../../../checks/histories/transactions/levels.ts";
 import { transactions } from "../../../checks/index.ts";
+import { LEVELS } from "../../../checks/results/levels.ts";
 import { committed, inSession, inTurn, operation, type Operation } from "./notation.ts";
 
 /** The weakest isolation level that a history violates, followed by the names of all anomalies. */

@@ -1,10 +1,10 @@
 /** Runs with fixed times, whose verdicts come from the real checkers. */
 import type { RankedMessage, ProgramRun } from "../../../checks/harness/maelstrom/report.ts";
-import type { FaultPeriod } from "../../../checks/harness/nemesis/schedule.ts";
 import { checkRun } from "../../../checks/harness/run/check-run.ts";
 import { Recorder, type Request } from "../../../checks/harness/run/recorder.ts";
 import { statisticsOf } from "../../../checks/harness/run/statistics.ts";
 import type { Workload } from "../../../checks/harness/run/workload.ts";
+import type { FaultPeriod } from "../../../checks/results/test-report.ts";
 
 /** A call that takes 10 ms. An error as its answer is thrown. */
 type Scripted = readonly [at: number, client: string, node: string, Request, answer?: unknown];

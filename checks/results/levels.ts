@@ -1,6 +1,6 @@
 /** Isolation levels, and the anomalies that each of them forbids. */
-import { UsageError } from "../../base/errors.ts";
-import { unknownName } from "../../base/names.ts";
+import { UsageError } from "../base/errors.ts";
+import { unknownName } from "../base/names.ts";
 
 /** What a level forbids among dependencies, weakest first: G0, G1, G-nonadjacent, G2. */
 const ISOLATIONS = ["writes", "reads", "snapshots", "serial"] as const;

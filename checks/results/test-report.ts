@@ -1,26 +1,30 @@
-/** Schema of the JSON document of `test`. */
+/** The result of `test`: a run of a workload against a real system. */
 import { Schema as S } from "@effect/schema";
-import { recordOf, count, described, optional, Texts } from "../../results/fields.ts";
-import { caveatFields } from "../../results/report.ts";
-import { conclusionField, schemaField, ValidateDocument } from "./documents.ts";
-import { LinearizeDocument, TransactionsDocument } from "./history-documents.ts";
+import { recordOf, count, type Decoded, described, optional, struct, Texts } from "./fields.ts";
+import { historyReportFields } from "./linearize-report.ts";
+import { caveatFields } from "./report.ts";
+import { type TransactionsReport, transactionsReportFields } from "./transactions-report.ts";
 
 const Counts = S.Struct({
   ok: count,
   failed: described(count, "Calls that certainly had no effect."),
   unknown: described(count, "Calls that may or may not have taken effect."),
 }).annotations({ identifier: "CallCounts" });
+export type CallCounts = typeof Counts.Type;
 
-const Latencies = S.Struct({
+const Quantiles = S.Struct({
   median: S.NonNegative,
   p95: S.NonNegative,
   p99: S.NonNegative,
   max: S.NonNegative,
 }).annotations({ identifier: "Latencies", description: "Quantiles in ms." });
+export type Latencies = typeof Quantiles.Type;
 
 const Bounds = S.Struct({
+  /** Repeats the faults, not the run: real processes are not deterministic. */
   seed: described(S.Number, "Repeats the faults, not the whole run."),
   seconds: described(S.NonNegative, "How long the clients were to make calls."),
+  /** Calls a second; null if unlimited. */
   rate: described(S.NullOr(S.NonNegative), "Calls a second; null if unlimited."),
   concurrency: described(count, "The number of clients."),
   nodes: Texts,
@@ -31,12 +35,15 @@ const Bounds = S.Struct({
   ),
 });
 
-const Fault = S.Struct({
+const periodFields = {
   name: S.String,
+  /** Such as `n0 n1 | n2 n3 n4`; empty if the fault gave none. */
   description: S.String,
+  /** Milliseconds on the recorder's clock: before the injection, and after the healing. */
   from: described(S.NonNegative, "In ms, like the times of history.jsonl."),
   to: S.NonNegative,
-});
+};
+export interface FaultPeriod extends Decoded<typeof periodFields> {}
 
 const Problem = S.Struct({
   node: S.String,
@@ -47,6 +54,7 @@ const Problem = S.Struct({
   message: S.String,
   stderr: described(Texts, "The last lines of the node's standard error."),
 });
+export type ProgramProblem = typeof Problem.Type;
 
 const Messages = S.Struct({
   all: described(count, "All messages, those of clients included."),
@@ -55,67 +63,84 @@ const Messages = S.Struct({
   lost: described(count, "Messages that a fault dropped."),
 });
 
-const { guarantee } = LinearizeDocument.fields.histories.value.fields;
-
 const History = S.Struct({
-  ...LinearizeDocument.fields.histories.value.omit("file", "calls", "clients", "skipped").fields,
-  guarantee: optional(guarantee),
+  ...S.Struct(historyReportFields).omit("file", "calls", "clients", "skipped").fields,
+  guarantee: optional(historyReportFields.guarantee),
 });
 
-/** JSON output of `test`, and the report in the folder of a run. */
-export const TestDocument = S.Struct({
-  ...schemaField,
+export const testReportFields = {
   version: S.Literal(1),
   workload: S.String,
   program: described(Texts, "The program and its arguments."),
+  /**
+   * `nothing-found` is a pass. `vacuous`: some kind of call never succeeded. `budget-exceeded`: the
+   * run was interrupted, a final read got no response, or the checker reached a limit.
+   * `invalid-model`: the program or the client broke its protocol.
+   */
   verdict: described(
     S.Literal("nothing-found", "violated", "vacuous", "budget-exceeded", "invalid-model"),
     "Only nothing-found is a pass. vacuous: some kind of call never succeeded. " +
       "budget-exceeded: the run or its check is incomplete. invalid-model: see `problem`.",
   ),
+  /** Why the verdict is no pass, where `history`, `transactions` and `validation` do not say it. */
   reasons: described(
     Texts,
     "Why the verdict is no pass, where `history`, `transactions` and `validation` do not say it.",
   ),
+  /** What a reader should know about a pass, such as a fault that was never injected. */
   warnings: Texts,
+  /** For a pass: what it rests on, such as the faults that were not tried. */
   assumptions: caveatFields.assumptions,
   problem: described(S.NullOr(Problem), "How the program broke the protocol."),
   bounds: Bounds,
+  /** The calls before the final reads, in all and for each kind. */
   calls: described(
     S.Struct({ ...Counts.fields, byKind: recordOf(Counts) }),
     "The calls before the final reads, in all and for each kind.",
   ),
   finalReads: Counts,
+  /** The errors of calls and their counts, the most frequent first; at most 10. */
   errors: described(
     S.Array(S.Struct({ error: S.String, count })),
     "The errors of calls, the most frequent first; at most 10.",
   ),
-  latency: described(S.NullOr(Latencies), "Of successful calls."),
+  /** Quantiles in ms, of successful calls; null if there is none. */
+  latency: described(S.NullOr(Quantiles), "Of successful calls."),
   stableLatency: described(
-    S.NullOr(Latencies),
+    S.NullOr(Quantiles),
     "For sets and broadcast: the time from an add until all later reads include it.",
   ),
+  /** The fraction of calls that succeeded, and the fraction that had to. */
   availability: described(
     S.Struct({ actual: S.NonNegative, required: S.NullOr(S.NonNegative) }),
     "The fraction of calls that succeeded, and the fraction that had to.",
   ),
   messages: Messages,
-  faults: S.Array(Fault),
+  faults: S.Array(struct<FaultPeriod>(periodFields)),
   history: described(
     S.NullOr(History),
     "The result as `linearize` gives it; null for transactions, or if nothing was checked.",
   ),
+  /** One result for each required isolation level. */
   transactions: described(
-    S.Array(TransactionsDocument.fields.histories.value.omit("file")),
+    S.Array(struct<TransactionsReport>(transactionsReportFields)),
     "The result as `transactions` gives it, for each required isolation level.",
   ),
+  /** The calls that violate the guarantee together, by the position of their invocations. */
   conflict: described(
     S.Array(count),
     "The calls that violate the guarantee together, by the position of their invocations, from 0.",
   ),
-  validation: optional(
-    ValidateDocument,
-    "With --model: the result as `validate` gives it for the logs of the nodes.",
-  ),
-  ...conclusionField,
-});
+};
+export interface TestReport extends Decoded<typeof testReportFields> {}
+
+/** What a report has only if the harness started the nodes itself. */
+export type ProgramFacts = Pick<TestReport, "program" | "problem" | "messages" | "stableLatency">;
+
+/** The end of a log. */
+export interface StderrTail {
+  readonly node: string;
+  readonly file: string;
+  readonly text: string;
+  readonly isCut: boolean;
+}

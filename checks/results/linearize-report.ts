@@ -1,0 +1,146 @@
+/** The public result types of `checkHistory` and `linearize`, and the operations that they cite. */
+import { Schema as S } from "@effect/schema";
+import { GUARANTEES, OBJECTS } from "./constants.ts";
+import {
+  recordOf,
+  count,
+  type Decoded,
+  described,
+  type Json,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
+import { caveatFields } from "./report.ts";
+
+export interface Call {
+  readonly do: string;
+  readonly [field: string]: Json;
+}
+const CallSchema: S.Schema<Call> = S.Struct({ do: S.String }, { key: S.String, value: JsonValue });
+
+const operationFields = {
+  /** The invoking client (Jepsen's process). A client runs one operation at a time. */
+  client: S.String,
+  /** The key that the operation accesses. Null for all operations if the object has no keys. */
+  key: described(Text, "The key of the operation; null if the history is of a single object."),
+  /**
+   * The function invoked, with its arguments. Register: `read`, `write` (value), `compare-and-set`
+   * (from, to), `delete`, `increment` (amount). Store: the same with `get` and `put`, and `append`
+   * (value, a string). Queue: `enqueue` (value), `dequeue`. Lock and mutex: `acquire`, `release`.
+   * Counter: `add` (amount), `increment`, `read`. Multi-register: `txn` (value, a list of steps).
+   */
+  call: CallSchema,
+  answer: optional(JsonValue).annotations({
+    description:
+      "The response; absent if the call is pending, and may or may not have taken effect.",
+  }),
+  /** Positions of the invocation and the response in the history; `end` is null if pending. */
+  start: described(count, "Position of the invocation among all invocations and responses."),
+  end: S.NullOr(count),
+  /** The line of the invocation in the history file, for messages. */
+  line: described(count, "Line of the invocation in the history file."),
+  /** Jepsen's `:index` of the invocation, if the history has one. */
+  index: optional(S.Number, "Jepsen's index of the invocation, if the history has one."),
+  /** The server that the call was sent to, if the history says so. */
+  node: optional(S.String, "The server that the call was sent to, if the history says so."),
+  /** Whether it is a final read: one made after all faults were healed and replicas converged. */
+  isFinal: optional(
+    S.Boolean,
+    "Whether it is a final read, made after the replicas had time to converge.",
+  ),
+  /** Whether it did not take effect. It then has no answer, and `end` is where it failed. */
+  isFailed: optional(S.Boolean, "Whether the call is known not to have taken effect."),
+};
+/** An operation in a history: a client's invocation and its response. */
+export interface Operation extends Omit<Decoded<typeof operationFields>, "answer"> {
+  /**
+   * The response: a value for `read`, `get` and `dequeue` (null if the queue was empty), success as
+   * a boolean or a `CasRefusal` for `compare-and-set`, the new value for `increment`, the steps with
+   * the values read for `txn`, otherwise null. Undefined if the operation is pending: it may take
+   * effect at any time after its invocation, or never.
+   */
+  readonly answer: Json | undefined;
+}
+const OperationSchema = struct<Operation>(operationFields).annotations({ identifier: "Operation" });
+
+const anomalyFields = {
+  name: S.String,
+  count,
+  /** Why the example is a violation. */
+  explanation: described(S.String, "Why the first case is a violation."),
+  /** The calls of the example, in invocation order. */
+  calls: described(S.Array(OperationSchema), "The calls of the first case."),
+};
+/** A kind of violation, such as `lost`, with one example. */
+export interface HistoryAnomaly extends Decoded<typeof anomalyFields> {}
+
+const resultFields = {
+  /** `vacuous`: there is no violation, but no operation succeeded that could have shown one. */
+  verdict: S.Literal("yes", "no", "unknown", "vacuous"),
+  /**
+   * If the history is inconsistent: the smallest set of operations found that has no valid order,
+   * in invocation order. For linearizability, which is checked per key, they all have the same key.
+   */
+  conflict: described(
+    S.NullOr(S.Array(OperationSchema)),
+    "For the verdict no: the smallest set of calls found that cannot be ordered.",
+  ),
+  /** If the history is inconsistent: whether the counterexample is proved to be of minimum size. */
+  isFewest: optional(
+    S.Boolean,
+    "For the verdict no: whether `conflict` is known to be of minimal size.",
+  ),
+  /**
+   * If the verdict is "unknown": the limit that was hit and on which key, or why the check does not
+   * apply. If it is "vacuous": why.
+   */
+  reason: described(Text, "Why the verdict is unknown or vacuous."),
+  /** For a check without search: the kinds of violation, the gravest first. */
+  anomalies: optional(
+    S.Array(struct<HistoryAnomaly>(anomalyFields)),
+    "For a check without search: the kinds of violation. `conflict` has the calls of the first.",
+  ),
+  /** For a check without search: what was assumed, tolerated or left unchecked. */
+  notes: optional(
+    Texts,
+    "For a check without search: what was assumed, tolerated or left unchecked.",
+  ),
+  /** For the verdict "yes": what it rests on, if anything. Each completes "assuming that". */
+  assumptions: caveatFields.assumptions,
+};
+export interface CheckHistoryResult
+  extends Decoded<typeof resultFields>, Pick<HistoryReport, "initial"> {}
+
+export const historyReportFields = {
+  file: S.String,
+  object: S.Literal(...OBJECTS, "own"),
+  module: optional(S.String, "For an object of the user's own: the module that exports it."),
+  guarantee: S.Literal(...GUARANTEES),
+  /**
+   * For registers, stores and banks: the initial value that was assumed. Pass it when rechecking a
+   * sub-history, for which the default may differ.
+   */
+  initial: optional(JsonValue).annotations({
+    description: "The assumed initial value of a register, a key-value store or a bank.",
+  }),
+  calls: described(count, "Number of calls, excluding failed calls that did not take effect."),
+  clients: count,
+  skipped: described(
+    count,
+    "Number of ambiguous responses that were ignored: see --failed-cas and --reads-of-nil.",
+  ),
+  ignored: optional(
+    recordOf(count),
+    "What else the file has that is not among the calls, counted by kind.",
+  ),
+  warnings: optional(
+    Texts,
+    "Guesses in reading the file that the verdict depends on, each after its line.",
+  ),
+  ...resultFields,
+};
+/** The result of `linearize` for one file. */
+export interface HistoryReport extends Decoded<typeof historyReportFields> {}
