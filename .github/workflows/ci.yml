@@ -20,10 +20,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest]
-        node: [20, 22, 24]
         include:
-          - { os: macos-latest, node: 20 }
+          - { os: ubuntu-latest, node: 20, flags: "" }
+          - { os: ubuntu-latest, node: 22, flags: --tests-only }
+          - { os: ubuntu-latest, node: 24, flags: --tests-only }
+          - { os: macos-latest, node: 20, flags: --tests-only }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -32,7 +33,7 @@ jobs:
           cache: npm
       - run: brew install spin redis etcd postgresql@17 && brew link --force postgresql@17
         if: ${{ runner.os == 'macOS' }}
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.flags }}
 
   package:
     name: The package, installed
