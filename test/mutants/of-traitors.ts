@@ -57,7 +57,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "random-run-has-no-traitors",
     class: "outcome dropped",
-    file: "checks/analyses/conform/random-actions.ts",
+    file: "checks/analyses/conform/random-run.ts",
     find: "traitors: coalitions[coalition]!,",
     replace: "traitors: [],",
     tests: AT_RANDOM,

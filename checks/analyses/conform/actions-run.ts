@@ -1,7 +1,6 @@
 /** Runs an asynchronous model and all nodes of its implementation in lockstep. */
-import type { Adapter, Loss } from "../../../impl/adapter.ts";
-import type { Outcome } from "../../../models/language/protocol.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import type { Loss } from "../../../impl/adapter.ts";
+import type { Node } from "../../model/instance.ts";
 import { type FaultWith, stopsNode } from "../../results/faults.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { Action } from "../../semantics/actions.ts";
@@ -12,10 +11,11 @@ import { NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined } from "../../semantics/network/inbox.ts";
 import { traceOf } from "../../semantics/traces/counterexample.ts";
 import { eventOfAction } from "./actions-walk.ts";
-import { Cores } from "./cores.ts";
-import { type ArrivingEvents, type Interruption, interruptionsOf } from "./interruptions.ts";
-import type { ModelMemos } from "./sources.ts";
-import type { Situation } from "./test-case-runner.ts";
+import { InvalidResult } from "./call-results.ts";
+import type { Comparer } from "./comparer.ts";
+import { compareInterruption, type Interruption, interruptionsOf } from "./interruptions.ts";
+import { Lockstep, type RunStart } from "./lockstep.ts";
+import { firstDivergence, type Situation, withEvents } from "./test-cases.ts";
 
 /**
  * An event whose rule is disabled in the model. It is delivered to the implementation, which must
@@ -33,7 +33,7 @@ interface InterruptedEvent extends Pick<Interruption, "first" | "second"> {
   readonly node: number;
 }
 
-export type LockstepStep = Action | OffPathEvent | InterruptedEvent;
+type LockstepStep = Action | OffPathEvent | InterruptedEvent;
 
 /** A node just before an event, from where the event can be interrupted later. */
 export interface Checkpoint {
@@ -41,12 +41,6 @@ export interface Checkpoint {
   readonly interruptions: readonly Interruption[];
   /** The number of steps before it. */
   readonly steps: number;
-}
-
-/** The initial configuration of a run: each node's initial state, and the set of traitors. */
-export interface RunStart {
-  readonly outcomes: readonly Outcome<object>[];
-  readonly traitors: readonly number[];
 }
 
 /**
@@ -65,37 +59,41 @@ const LOSSES: Readonly<Record<FaultWith<{ step: object; stopsNode: true }>, Loss
   "power-loss": "unsynced",
 };
 
-export class LockstepActions {
-  readonly cores: Cores;
-  /** All steps so far, up to the first difference between model and implementation. */
-  readonly taken: LockstepStep[] = [];
-  readonly #instance: Instance;
+export class LockstepActions extends Lockstep<LockstepStep> {
   readonly #interpreter: Interpreter;
   readonly #enabled: EnabledActions;
-  readonly #start: RunStart;
   readonly #cached: (CachedActions | undefined)[] = [];
   readonly #actions: Action[] = [];
   #world: GlobalState;
 
-  constructor(sources: ModelMemos, adapter: Adapter, start: RunStart) {
-    const { outcomes, traitors } = start;
-    this.#instance = sources.instance;
-    this.#start = start;
-    const states = outcomes.map(({ state }) => state);
-    this.cores = new Cores(sources, adapter, states);
-    this.#interpreter = new Interpreter(sources.instance, false, sources.envelopes);
+  constructor(comparer: Comparer, start: RunStart) {
+    super(comparer, start);
+    const { instance, envelopes } = comparer.sources;
+    this.#interpreter = new Interpreter(instance, false, envelopes);
     this.#enabled = new EnabledActions(
-      sources.instance,
-      sources.envelopes,
-      (_, node, event) => this.cores.step(node, event) !== NONE,
+      instance,
+      envelopes,
+      (_, node, event) => this.step(node, event) !== NONE,
     );
-    this.#world = this.#interpreter.start(outcomes, traitors);
+    this.#world = this.#interpreter.start(start.outcomes, start.traitors);
   }
 
-  /** Returns the first `count` actions of the run as a trace. */
   trace(count: number): Counterexample {
-    const actions = this.#actions.slice(0, count).map(unmarked);
-    return traceOf(this.#interpreter, { ...this.#start, actions });
+    // Nothing is marked as a lie: the run does not track what a traitor would have sent if honest.
+    const actions = this.#actions.slice(0, count).map(({ said: _, ...action }) => action);
+    return traceOf(this.#interpreter, { ...this.start, actions });
+  }
+
+  replay(steps: readonly LockstepStep[]): LockstepActions {
+    const other = new LockstepActions(this.comparer, this.start);
+    for (const step of [...steps, this.#divergingStep()])
+      if (other.found === null) other.#follow(step);
+    return other;
+  }
+
+  /** Disabled events matter only if the implementation wrongly changed its state on one. */
+  attempts(): readonly (readonly LockstepStep[])[] {
+    return [this.taken.filter((step) => step.kind !== "aside"), this.taken];
   }
 
   /** Returns a node's enabled actions in canonical order; for null, partitions and heals. */
@@ -105,70 +103,103 @@ export class LockstepActions {
 
   take(action: Action): void {
     const event = eventOfAction(action);
-    const node = this.#instance.nodes[action.node];
-    if (event !== null) this.cores.deliver(node!, event, this.#actions.length);
-    if (this.cores.found !== null) return;
-    if (action.leaving !== undefined) this.cores.stop(node!, "nothing");
-    else if (stopsNode(action.kind)) this.cores.stop(node!, LOSSES[action.kind]);
+    const node = this.sources.instance.nodes[action.node];
+    if (event !== null) this.deliver(node!, event);
+    if (this.found !== null) return;
+    if (action.leaving !== undefined) this.#stop(node!, "nothing");
+    else if (stopsNode(action.kind)) this.#stop(node!, LOSSES[action.kind]);
     this.taken.push(action);
-    this.#actions.push(action);
+    this.at = this.#actions.push(action);
     this.#world = this.#interpreter.take(this.#world, action).world;
   }
 
   /**
    * Delivers to a node every event that is currently disabled in the model. Calling this before
    * each action of the node suffices: an event that is disabled between two of its actions is also
-   * disabled just before the second.
+   * disabled just before the second. The node must ignore them, so they are checked as a batch, and
+   * individually only if the batch fails.
    */
   deliverDeclined(node: Node): void {
-    if (this.cores.found !== null) return;
+    if (this.found !== null) return;
     const { declined } = this.#enabledActions(node);
     for (const event of declined) this.taken.push({ kind: "aside", node: node.index, event });
-    this.cores.deliverDeclined(node, declined, this.#actions.length);
+    const pair = this.byNode[node.index]!;
+    if (declined.length === 0 || pair.core === null || pair.core instanceof InvalidResult) return;
+    this.pairs += declined.length;
+    this.nodes.add(node.id);
+    pair.past = withEvents(pair.past, declined, this.at, true);
+    const stimuli = declined.map((event) => ({ event }));
+    if (this.comparer.ignores(pair.core, node, pair.local, stimuli)) return;
+    this.found = firstDivergence(this.comparer, this.situation(node), pair.past);
+    // A nondeterministic bug may not recur on replay, so redeliver to the running node.
+    for (const event of declined) if (this.found === null) this.deliver(node, event, true);
   }
 
   /** Lists what may interrupt an event that a running node is about to get. */
   checkpoint(node: Node, event: number, overlaps: boolean): Checkpoint {
-    const { cores } = this;
-    const situation = cores.situation(node, this.#actions.length);
-    const arrivals = this.#arrivals(node);
-    const isPossible = cores.comparer.isCompared(node) && arrivals.events.includes(event);
+    const situation = this.situation(node);
+    const { actions, declined } = this.#enabledActions(node);
+    const enabled = actions.flatMap((one) =>
+      one.kind === "restart" ? [] : (eventOfAction(one) ?? []),
+    );
+    const events = [...new Set([...enabled, ...declined])];
+    const arrivals = { ...situation, inbox: this.#world.inboxes[node.index]!, events };
+    const isPossible = this.comparer.isCompared(node) && events.includes(event);
     const interruptions = isPossible
-      ? interruptionsOf(cores.sources, arrivals, event, overlaps)
+      ? interruptionsOf(this.sources, arrivals, event, overlaps)
       : [];
     return { situation, interruptions, steps: this.taken.length };
   }
 
   /** Compares an interruption. If it differs, the steps after its checkpoint are removed. */
   interrupt({ situation, steps }: Checkpoint, interruption: Interruption): void {
-    this.cores.interrupt(situation, interruption);
-    if (this.cores.found !== null) this.taken.length = steps;
+    const compared = compareInterruption(this.comparer, situation, interruption);
+    this.interrupted.push(compared);
+    this.found = compared.found;
+    if (this.found !== null) this.taken.length = steps;
   }
 
-  #arrivals(node: Node): ArrivingEvents {
-    const { actions, declined } = this.#enabledActions(node);
-    const enabled = actions.flatMap((one) =>
-      one.kind === "restart" ? [] : (eventOfAction(one) ?? []),
-    );
-    const events = [...new Set([...enabled, ...declined])];
-    const inbox = this.#world.inboxes[node.index]!;
-    return { node, local: this.cores.locals[node.index]!, inbox, events };
+  /** Crashes a node. The implementation receives no events until the node restarts. */
+  #stop(node: Node, loss: Loss): void {
+    const pair = this.byNode[node.index]!;
+    if (loss === "unsynced") pair.local = this.sources.steps.afterLoss(node, pair.local);
+    pair.loss = loss;
   }
 
-  /** Replays a step of another run if it is enabled in this run. Used for shrinking. */
-  follow(step: LockstepStep): void {
-    const node = this.#instance.nodes[step.node] ?? null;
+  /** Replays a step of another run if it is enabled in this run. */
+  #follow(step: LockstepStep): void {
+    const node = this.sources.instance.nodes[step.node] ?? null;
     if (step.kind === "interrupted") {
       const checkpoint = this.checkpoint(node!, step.first, true);
       const interruption = checkpoint.interruptions.find(({ second }) => second === step.second);
       if (interruption !== undefined) this.interrupt(checkpoint, interruption);
     } else if (step.kind !== "aside") {
+      const { leaving } = step;
       const action = this.enabledAt(node).find((one) => isSimilar(one, step));
-      if (action !== undefined) this.take({ ...action, ...leavingOf(step) });
+      if (action !== undefined) this.take(leaving === undefined ? action : { ...action, leaving });
     } else if (this.#enabledActions(node!).declined.includes(step.event)) {
-      this.cores.deliver(node!, step.event, this.#actions.length, true);
-      if (this.cores.found === null) this.taken.push(step);
+      this.deliver(node!, step.event, true);
+      if (this.found === null) this.taken.push(step);
     }
+  }
+
+  /** Returns the step at which the implementation diverged from the model. */
+  #divergingStep(): LockstepStep {
+    const { envelopes } = this.sources;
+    const { node: diverged, event, step } = this.found!;
+    const { index: node, inputs } = diverged;
+    const interruption = this.interrupted.at(-1);
+    if (interruption !== undefined) return { kind: "interrupted", node, ...interruption };
+    const [subject, isMessage] = [event! >> 1, (event! & 1) === 0];
+    if (step !== NONE)
+      return { kind: isMessage ? "deliver" : inputs[subject]!.kind, node, subject };
+    const isDiscarded =
+      isMessage &&
+      discardsDeclined(envelopes.kind(subject)) &&
+      !this.start.traitors.includes(envelopes.sender(subject));
+    return isDiscarded
+      ? { kind: "discard", node, subject }
+      : { kind: "aside", node, event: event! };
   }
 
   #enabledActions(node: Node): CachedActions {
@@ -203,33 +234,3 @@ const isSimilar = (a: Action, b: Action): boolean =>
   (a.leaving === undefined) === (b.leaving === undefined);
 
 const baseKind = (kind: Action["kind"]): Action["kind"] => (kind === "suspect" ? "timer" : kind);
-
-const leavingOf = ({ leaving }: Action): Pick<Action, "leaving"> =>
-  leaving === undefined ? {} : { leaving };
-
-/**
- * Strips the flag that marks a traitor's message as a lie: a conformance run does not track what
- * the traitor would have sent if honest.
- */
-const unmarked = (action: Action): Action => {
-  const { said: _, ...rest } = action;
-  return rest;
-};
-
-/** Returns the step at which the implementation diverged from the model. */
-export const divergingStepOf = (
-  { sources, found, interrupted }: Cores,
-  { traitors }: RunStart,
-): LockstepStep => {
-  const { envelopes } = sources;
-  const { node, event, step } = found!;
-  const [interruption] = interrupted.at(-1) ?? [];
-  if (interruption !== undefined) return { kind: "interrupted", node: node.index, ...interruption };
-  const [index, subject] = [node.index, (event ?? 0) >> 1];
-  const isMessage = ((event ?? 0) & 1) === 0;
-  const isDiscarded = (): boolean =>
-    discardsDeclined(envelopes.kind(subject)) && !traitors.includes(envelopes.sender(subject));
-  if (step === NONE && isMessage && isDiscarded()) return { kind: "discard", node: index, subject };
-  if (step === NONE) return { kind: "aside", node: index, event: event ?? 0 };
-  return { kind: isMessage ? "deliver" : node.inputs[subject]!.kind, node: index, subject };
-};

@@ -23,30 +23,22 @@ import {
   noEvents,
   type Situation,
   type TestCase,
-} from "./test-case-runner.ts";
-
-/**
- * A traversal of the explored states. `visit` yields the conformance test cases that no earlier
- * state has covered.
- */
-export interface TestCaseWalk {
-  readonly visit: (row: number) => Iterable<TestCase>;
-}
+} from "./test-cases.ts";
 
 /** What may interrupt the events of a node in one situation. */
-export interface InterruptionCase extends Situation {
+interface InterruptionCase extends Situation {
   readonly interruptions: readonly Interruption[];
 }
 
 /** A node in a state, with the events that can reach it there. */
 interface Reached extends Pick<Situation, "node" | "local"> {
   readonly cell: number;
-  /** The node's event history, or null to derive it from the path. */
-  readonly past: ReplayedNode["past"] | null;
+  /** The node's event history, unless it is that of the path. */
+  readonly past?: EventHistory;
   readonly stimuli: readonly Stimulus[];
 }
 
-export class ActionsWalk implements TestCaseWalk {
+export class ActionsWalk {
   readonly #search: Search;
   /**
    * Per node, the visited (local state, inbox) pairs; if the model has signatures, each is paired
@@ -61,20 +53,20 @@ export class ActionsWalk implements TestCaseWalk {
   readonly #covered: readonly Readonly<Record<Loss, PairMap>>[];
   /** The interruptions already covered. */
   readonly #interrupted = new Set<string>();
-  readonly #votes: SingleVotes;
 
   constructor(search: Search) {
     this.#search = search;
-    this.#votes = new SingleVotes(search.tables);
     const { nodes } = search.tables.instance;
     this.#visited = nodes.map(() => ({ nothing: new PairMap(), unsynced: new PairMap() }));
     this.#covered = nodes.map(() => ({ nothing: new PairMap(), unsynced: new PairMap() }));
   }
 
+  /** Yields the test cases of an explored state that no earlier state has covered. */
   *visit(row: number): Generator<TestCase> {
     for (const reached of this.#reached(row)) {
       const expectations = this.#uncovered(reached);
-      if (expectations.length > 0) yield { ...this.#situation(row, reached), expectations };
+      if (expectations.length > 0)
+        yield { ...this.#pathTo(row, reached.node), ...reached, expectations };
     }
   }
 
@@ -95,7 +87,8 @@ export class ActionsWalk implements TestCaseWalk {
           const key = [node.index, local, one.first, one.second, one.isReversible].join();
           return !this.#interrupted.has(key) && this.#interrupted.add(key);
         });
-      if (interruptions.length > 0) yield { ...this.#situation(row, reached), interruptions };
+      if (interruptions.length > 0)
+        yield { ...this.#pathTo(row, reached.node), ...reached, interruptions };
     }
   }
 
@@ -112,15 +105,16 @@ export class ActionsWalk implements TestCaseWalk {
       const visited = this.#visited[node.index]![loss];
       // The messages that traitors can forge depend on the signatures they have collected.
       const environmentColumn = instance.signatures.isEmpty ? 0 : columns[instance.nodes.length]!;
-      if (visited.get(cell, environmentColumn) >= 0) continue;
-      visited.set(cell, environmentColumn, 1);
+      if (!addPair(visited, cell, environmentColumn)) continue;
       const { known } = environment.value(environmentColumn);
-      const stimuli = isUp ? this.#stimuli(node, cell, known) : restartsOf(node, loss);
+      const stimuli = isUp
+        ? this.#stimuli(node, cell, known)
+        : inputsOf(node, true).map(({ event }) => ({ event, loss }));
       const countsVotes = node.receives.some(({ votes }) => votes !== null);
       const locals = countsVotes
         ? this.#withVotes(row, node, cell)
-        : [{ local: cells[node.index]!.local(cell), past: null }];
-      for (const { local, past } of locals) reached.push({ node, cell, local, past, stimuli });
+        : [{ local: cells[node.index]!.local(cell) }];
+      for (const replayed of locals) reached.push({ node, cell, stimuli, ...replayed });
     }
     return reached;
   }
@@ -145,9 +139,7 @@ export class ActionsWalk implements TestCaseWalk {
   #uncovered({ node, local, stimuli }: Reached): readonly ExpectedStep[] {
     const { steps } = this.#search.tables;
     return stimuli.flatMap(({ event, ...loss }) => {
-      const entry = this.#covered[node.index]![loss.loss ?? "nothing"];
-      if (entry.get(local, event) >= 0) return [];
-      entry.set(local, event, 1);
+      if (!addPair(this.#covered[node.index]![loss.loss ?? "nothing"], local, event)) return [];
       // A step that makes the model invalid is unreachable, or the search would have reported it.
       const step = attempt(() => steps.step(node.index, local, event));
       // Skip restarts that are disabled in the model.
@@ -156,16 +148,30 @@ export class ActionsWalk implements TestCaseWalk {
     });
   }
 
-  /** Yields the local states that a node passes through when it receives votes one at a time. */
+  /**
+   * Undoes the vote-counting reduction, which delivers a quorum of votes in one step. An
+   * implementation receives and stores votes one at a time, so it has intermediate states that the
+   * reduction skips. Yields the node after its events on the path, and then after each further vote.
+   */
   *#withVotes(row: number, node: Node, cell: number): Generator<ReplayedNode> {
     const { tables, found } = this.#search;
-    const { actions, outcomes } = found.pathTo(row);
+    const { initial, past, at: end } = this.#pathTo(row, node);
     const rows = found.rowsTo(row);
-    const cellAt = (at: number): number => found.columns(rows[at]!)[node.index]!;
-    const initial = tables.steps.internState(node.index, outcomes[node.index]!.state);
-    const replayed = this.#votes.replay(node, initial, pastOf(node, actions), cellAt);
-    yield replayed;
-    yield* this.#votes.counting(node, cell, replayed, actions.length);
+    let start: ReplayedNode = { local: initial, past: noEvents };
+    for (const { prev: _, at, ...stimulus } of eventsOf(past)) {
+      const before = found.columns(rows[at]!)[node.index]!;
+      for (const event of singleEvents(tables, node, before, stimulus.event))
+        start = afterEvent(tables, node, start, { ...stimulus, event, at }) ?? start;
+    }
+    yield start;
+    for (const votes of votesSentTo(tables, node, cell)) {
+      let replayed: ReplayedNode | null = start;
+      for (const vote of votes) {
+        replayed = afterEvent(tables, node, replayed, { event: messageEvent(vote), at: end });
+        if (replayed === null) break;
+        yield replayed;
+      }
+    }
   }
 
   /**
@@ -174,36 +180,30 @@ export class ActionsWalk implements TestCaseWalk {
    */
   #lossBefore(row: number, { index, faults }: Node): Loss {
     if (faults.powerLoss < 0) return "nothing";
-    const { cells } = this.#search.tables;
-    let [at, parent] = [row, this.#search.found.parentOf(row)];
-    while (parent >= 0 && !cells[index]!.isUp(this.#search.found.columns(parent)[index]!))
-      [at, parent] = [parent, this.#search.found.parentOf(parent)];
-    const left = (of: number): number => this.#remainingBudgets(of)[faults.powerLoss]!;
+    const { found, tables } = this.#search;
+    const { cells, environment, instance } = tables;
+    let [at, parent] = [row, found.parentOf(row)];
+    while (parent >= 0 && !cells[index]!.isUp(found.columns(parent)[index]!))
+      [at, parent] = [parent, found.parentOf(parent)];
+    const left = (of: number): number =>
+      environment.value(found.columns(of)[instance.nodes.length]!).left[faults.powerLoss]!;
     return parent >= 0 && left(at) < left(parent) ? "unsynced" : "nothing";
   }
 
-  /** Returns how many more faults and other bounded actions may happen from an explored state. */
-  #remainingBudgets(row: number): readonly number[] {
-    const { environment, instance } = this.#search.tables;
-    return environment.value(this.#search.found.columns(row)[instance.nodes.length]!).left;
-  }
-
-  #situation(row: number, { node, local, past }: Reached): Situation {
-    const { steps } = this.#search.tables;
+  /** Returns a node's initial state, and the events it received on the path to a stored state. */
+  #pathTo(row: number, node: Node): Pick<Situation, "initial" | "past" | "at"> {
     const { actions, outcomes } = this.#search.found.pathTo(row);
-    return {
-      node,
-      local,
-      initial: steps.internState(node.index, outcomes[node.index]!.state),
-      past: past ?? pastOf(node, actions),
-      at: actions.length,
-    };
+    const initial = this.#search.tables.steps.internState(node.index, outcomes[node.index]!.state);
+    return { initial, past: pastOf(node, actions), at: actions.length };
   }
 }
 
-/** Returns a node's restart events, each tagged with the data lost in the crash. */
-const restartsOf = (node: Node, loss: Loss): readonly Stimulus[] =>
-  inputsOf(node, true).map(({ event }) => ({ event, loss }));
+/** Adds a pair to a set of pairs, and returns whether it is new. */
+export const addPair = (pairs: PairMap, first: number, second: number): boolean => {
+  if (pairs.get(first, second) >= 0) return false;
+  pairs.set(first, second, 1);
+  return true;
+};
 
 const inputsOf = ({ inputs }: Node, areRestarts: boolean): readonly Stimulus[] =>
   inputs.flatMap(({ kind }, input) =>
@@ -241,83 +241,29 @@ export const eventOfAction = ({ kind, subject }: Action): number | null =>
     .exhaustive();
 
 /** A node's local state, and the event history that led to it. */
-interface ReplayedNode {
-  readonly local: number;
-  readonly past: EventHistory;
-}
+type ReplayedNode = Pick<Situation, "local" | "past">;
 
 /**
- * Undoes the vote-counting reduction, which delivers a quorum of votes in one step. An
- * implementation receives and stores votes one at a time, so it has intermediate states that the
- * reduction skips.
+ * Expands an action into single events: if the vote-counting reduction delivers a vote together
+ * with others in one step, the other votes come first.
  */
-class SingleVotes {
-  readonly #tables: Tables;
+const singleEvents = (tables: Tables, node: Node, cell: number, event: number): number[] => {
+  const { voteGroups, cells, envelopes } = tables;
+  const isVote = (event & 1) === 0 && node.receives[envelopes.tag(event >> 1)]!.votes !== null;
+  if (!isVote) return [event];
+  const sent = cells[node.index]!.messagesOf(cell).slice();
+  const votes = voteGroups.matching(event >> 1, sent, traitorsOfCell(tables, node, cell));
+  return votes.slice(0, votes.indexOf(event >> 1) + 1).map(messageEvent);
+};
 
-  constructor(tables: Tables) {
-    this.#tables = tables;
-  }
-
-  /**
-   * Replays a node's events with quorum votes delivered one at a time, and returns the resulting
-   * state.
-   * @param cellAt returns the node's local state and inbox before the action at an index.
-   */
-  replay(
-    node: Node,
-    initial: number,
-    past: EventHistory,
-    cellAt: (at: number) => number,
-  ): ReplayedNode {
-    let replayed: ReplayedNode = { local: initial, past: noEvents };
-    for (const { prev: _, at, ...stimulus } of eventsOf(past))
-      for (const event of this.#eventsIn(node, cellAt(at), stimulus.event))
-        replayed = this.#after(node, replayed, { ...stimulus, event }, at) ?? replayed;
-    return replayed;
-  }
-
-  /**
-   * Yields a node's intermediate state after each vote, for every set of votes that the
-   * vote-counting reduction delivers in one step.
-   */
-  *counting(node: Node, cell: number, start: ReplayedNode, at: number): Generator<ReplayedNode> {
-    for (const votes of votesSentTo(this.#tables, node, cell)) {
-      let replayed: ReplayedNode | null = start;
-      for (const vote of votes) {
-        replayed = this.#after(node, replayed, { event: messageEvent(vote) }, at);
-        if (replayed === null) break;
-        yield replayed;
-      }
-    }
-  }
-
-  /**
-   * Expands an action into single events: if the vote-counting reduction delivers a vote together
-   * with others in one step, the other votes come first.
-   */
-  #eventsIn(node: Node, cell: number, event: number): readonly number[] {
-    const { voteGroups, cells, envelopes } = this.#tables;
-    const isVote = (event & 1) === 0 && node.receives[envelopes.tag(event >> 1)]!.votes !== null;
-    if (!isVote) return [event];
-    const table = cells[node.index]!;
-    const sent = table.messagesOf(cell).slice();
-    const votes = voteGroups.matching(event >> 1, sent, traitorsOfCell(this.#tables, node, cell));
-    return votes.slice(0, votes.indexOf(event >> 1) + 1).map(messageEvent);
-  }
-
-  /**
-   * Applies an event to a node. Returns null if the event is disabled, such as a duplicate vote.
-   */
-  #after(
-    node: Node,
-    { local, past }: ReplayedNode,
-    stimulus: Stimulus,
-    at: number,
-  ): ReplayedNode | null {
-    const { steps } = this.#tables;
-    const now = stimulus.loss === "unsynced" ? steps.afterLoss(node, local) : local;
-    const step = steps.step(node.index, now, stimulus.event);
-    if (step === NONE) return null;
-    return { local: steps.after(step), past: { prev: past, ...stimulus, at } };
-  }
-}
+/** Applies an event to a node. Returns null if the event is disabled, such as a duplicate vote. */
+const afterEvent = (
+  { steps }: Tables,
+  node: Node,
+  { local, past }: ReplayedNode,
+  next: Omit<EventHistory, "prev">,
+): ReplayedNode | null => {
+  const now = next.loss === "unsynced" ? steps.afterLoss(node, local) : local;
+  const step = steps.step(node.index, now, next.event);
+  return step === NONE ? null : { local: steps.after(step), past: { prev: past, ...next } };
+};

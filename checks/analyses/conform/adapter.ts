@@ -1,5 +1,5 @@
 /** Validates adapters at run time, since user code may not be type-checked. */
-import type { Adapter, StartNode } from "../../../impl/adapter.ts";
+import type { Adapter } from "../../../impl/adapter.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
@@ -82,10 +82,20 @@ const assertRoles = ({ name, vocabulary }: Model, { roles }: Adapter): void => {
 export const assertFits = (instance: Instance, adapter: Adapter): void => {
   assertRoles(instance.model, adapter);
   const outcomes = initialOutcomes(instance);
-  for (const role of Object.keys(adapter.roles)) {
+  for (const [role, player] of Object.entries(adapter.roles)) {
     const node = instance.nodes.find((one) => one.role === role);
-    if (node !== undefined)
-      assertHasMethods(instance, adapter, node, outcomes[node.index]![0]!.state);
+    if (node === undefined || player === "model") continue;
+    const encode = () => node.state.encode(outcomes[node.index]![0]!.state);
+    const bytes = insideSchema("state", { rule: `initial.${role}` }, encode);
+    const initial = deepFreeze(node.state.decode(bytes) as object);
+    let started: unknown;
+    try {
+      started = callUser(() => startNode(player, node, initial), IMPLEMENTATION);
+    } catch {
+      // The comparison reports this as a difference.
+      continue;
+    }
+    assertHasMethods(instance, node, started);
   }
 };
 
@@ -109,19 +119,10 @@ export const assertNeedsNoHost = (
     throw undeclaredAsync(`the implementation of role ${role} takes a host`);
 };
 
-const assertHasMethods = (
-  instance: Instance,
-  adapter: Adapter,
-  node: Node,
-  initial: object,
-): void => {
+const assertHasMethods = (instance: Instance, node: Node, started: unknown): void => {
   const { role } = node;
-  const player = implementationOf(adapter, role);
-  if (player === null) return;
-  const started = startOf(player, node, initial);
   if (isPromise(started))
     throw undeclaredAsync(`the implementation of role ${role} returns a promise`);
-  if (started === FAILED) return;
   const lacks = (method: string, why = ""): UsageError =>
     new UsageError(`the implementation of role ${role} has no ${method}()${why}`);
   if (!isRecord(started))
@@ -150,21 +151,4 @@ const assertDeterministicRestart = (instance: Instance, node: Node): void => {
       `role ${node.role} can restart in ${natural} states, but an implementation only in one: ` +
         `make the fields that differ durable, or leave the role to the model`,
     );
-};
-
-/**
- * Sentinel for a node that throws on startup. The conformance test later reports this as a
- * difference.
- */
-const FAILED = Symbol("failed");
-
-const startOf = (player: StartNode, node: Node, initial: object): unknown => {
-  const { role, state } = node;
-  const bytes = insideSchema("state", { rule: `initial.${role}` }, () => state.encode(initial));
-  const frozen = deepFreeze(state.decode(bytes) as object);
-  try {
-    return callUser(() => startNode(player, node, frozen), IMPLEMENTATION);
-  } catch {
-    return FAILED;
-  }
 };

@@ -6,7 +6,7 @@ import type { Adapter, Loss, RunningNode, StartNode } from "../../../impl/adapte
 import type { Send } from "../../../models/language/protocol.ts";
 import { OutsideSchema, UsageError } from "../../base/errors.ts";
 import { callUser, throwLocation } from "../../base/host/host.ts";
-import { isPromise } from "../../base/values.ts";
+import { isCompound, isPromise } from "../../base/values.ts";
 import { firstDifference } from "../../model/determinism.ts";
 import type { Node } from "../../model/instance.ts";
 import { describeValue, print } from "../../model/schema/print.ts";
@@ -93,27 +93,19 @@ export const sendsIn = (result: unknown): readonly Send[] => {
 };
 
 const isSend = (send: unknown): send is Send =>
-  typeof send === "object" &&
-  send !== null &&
-  "to" in send &&
-  Array.isArray(send.to) &&
-  "tag" in send &&
-  typeof send.tag === "string" &&
+  isCompound(send) &&
+  Array.isArray(Reflect.get(send, "to")) &&
+  typeof Reflect.get(send, "tag") === "string" &&
   "payload" in send;
 
 /** Returns the path of the first difference in each field, such as `state.votes[0]`. */
 export const fieldsThatDiffer = (what: string, a: object, b: object): readonly string[] => {
   const [left, right] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
   const names = new Set([...left.keys(), ...right.keys()]);
-  return [...names].flatMap((name) => {
-    const found = firstDifference(left.get(name), right.get(name), `${what}.${name}`);
-    return found === null ? [] : [found];
-  });
+  return [...names].flatMap(
+    (name) => firstDifference(left.get(name), right.get(name), `${what}.${name}`) ?? [],
+  );
 };
-
-/** Returns an object with the named fields only, in their original order. */
-export const pickFields = (names: readonly string[], of: object): object =>
-  Object.fromEntries(Object.entries(of).filter(([name]) => names.includes(name)));
 
 /** Returns the implementation of a role; null if only the model plays the role. */
 export const implementationOf = ({ roles }: Adapter, role: string): StartNode | null => {
@@ -140,20 +132,13 @@ export const restartNode = (
   field: "durable" | null,
 ): RunningNode => {
   const again: unknown = callImplementation(field, () => running.restarted!(loss));
-  if (isRunning(again)) return again;
-  const actual = typeof again === "object" && again !== null ? "an object" : print(again);
+  if (hasMethods<RunningNode>(again, "take", "state", "restarted")) return again;
+  const actual = isCompound(again) ? "an object" : print(again);
   throw new InvalidResult(
     `restarted() must return a node with take(), state() and restarted(), but returns ${actual}`,
     field,
   );
 };
 
-const isRunning = (value: unknown): value is RunningNode =>
-  typeof value === "object" &&
-  value !== null &&
-  "take" in value &&
-  typeof value.take === "function" &&
-  "state" in value &&
-  typeof value.state === "function" &&
-  "restarted" in value &&
-  typeof value.restarted === "function";
+export const hasMethods = <T>(value: unknown, ...names: (keyof T)[]): value is T =>
+  isCompound(value) && names.every((name) => typeof Reflect.get(value, name) === "function");

@@ -4,7 +4,8 @@
  */
 import type { Adapter, Loss, NodeEvent, RunningNode } from "../../../impl/adapter.ts";
 import type { Outcome, Send } from "../../../models/language/protocol.ts";
-import { InvalidModel } from "../../base/errors.ts";
+import { cached } from "../../base/collections.ts";
+import { caught, InvalidModel } from "../../base/errors.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Node } from "../../model/instance.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
@@ -21,12 +22,11 @@ import {
   fieldsThatDiffer,
   implementationOf,
   InvalidResult,
-  pickFields,
   restartNode,
   sendsIn,
   startNode,
 } from "./call-results.ts";
-import { Disks, durableOf } from "./disks.ts";
+import { durableOf, recoveryOf } from "./disks.ts";
 import { PlaybackNode, UNOBSERVED } from "./playback.ts";
 import type { ModelMemos } from "./sources.ts";
 
@@ -63,16 +63,18 @@ export interface Expected {
 }
 
 export class Comparer {
-  readonly #sources: ModelMemos;
+  readonly sources: ModelMemos;
   readonly #adapter: Adapter;
-  readonly #events: readonly Map<number, NamedEvent>[];
-  readonly #disks: Disks;
+  /** Memoised functions, by node. */
+  readonly #events: readonly ((event: number) => NamedEvent)[];
+  readonly #recoveries: readonly ((local: number) => number)[];
 
   constructor(sources: ModelMemos, adapter: Adapter) {
-    this.#sources = sources;
+    const { nodes } = sources.instance;
+    this.sources = sources;
     this.#adapter = adapter;
-    this.#events = sources.instance.nodes.map(() => new Map());
-    this.#disks = new Disks(sources);
+    this.#events = nodes.map((node) => cached((event) => deepFreeze(this.#decoded(node, event))));
+    this.#recoveries = nodes.map((node) => recoveryOf(sources, node));
   }
 
   /** Whether the adapter implements the node's role instead of leaving it to the model. */
@@ -82,7 +84,7 @@ export class Comparer {
 
   /** Starts a node of the implementation. @throws InvalidResult */
   start(node: Node, initial: number): Core {
-    const state = this.#sources.steps.state(node.index, initial);
+    const state = this.sources.steps.state(node.index, initial);
     const player = implementationOf(this.#adapter, node.role)!;
     return { running: callImplementation(null, () => startNode(player, node, state)) };
   }
@@ -99,63 +101,45 @@ export class Comparer {
     return sendsIn(core.running.sent ?? []);
   }
 
-  /**
-   * Returns the local state in which an event is handled: a power loss first rolls back unsynced
-   * fields.
-   */
-  before(node: Node, local: number, { loss }: Stimulus): number {
-    return loss === "unsynced" ? this.#sources.steps.afterLoss(node, local) : local;
-  }
-
-  /**
-   * Whether an implementation node matches a local state of the model, both now and in its durable
-   * fields after a restart.
-   * @throws InvalidResult
-   */
-  isAt(core: Core, node: Node, local: number): boolean {
-    return this.#stateMatches(core, node, local) && this.#durableMatches(core, node, local);
-  }
-
   /** Whether an implementation node's `state()` equals the given local state of the model. */
   #stateMatches(core: Core, node: Node, local: number): boolean {
     const found = callImplementation("state", () => core.running.state());
     if (found === UNOBSERVED) return true;
     const bytes = encodeState(node, found, "state");
-    return compareBytes(bytes, this.#sources.steps.stateBytes(node.index, local)) === 0;
+    return compareBytes(bytes, this.sources.steps.stateBytes(node.index, local)) === 0;
   }
 
   /**
    * Whether a node ignores all the given events: it sends nothing and its state is unchanged after
    * each. Durable state is compared only after the last event.
    */
-  ignores(core: () => Core, node: Node, local: number, events: Iterable<Stimulus>): boolean {
-    try {
-      const one = core();
-      for (const event of events)
-        if (this.deliver(one, node, event).length > 0 || !this.#stateMatches(one, node, local))
-          return false;
-      return this.#durableMatches(one, node, local);
-    } catch (error) {
-      if (error instanceof InvalidResult) return false;
-      throw error;
-    }
+  ignores(core: Core | InvalidResult, node: Node, local: number, events: readonly Stimulus[]) {
+    if (core instanceof InvalidResult) return false;
+    const isIgnored = (event: Stimulus): boolean =>
+      this.deliver(core, node, event).length === 0 && this.#stateMatches(core, node, local);
+    const areIgnored = () => events.every(isIgnored) && this.#durableMatches(core, node, local);
+    return caught(InvalidResult, areIgnored) === true;
   }
 
-  /** Compares a freshly started node with the model. Returns null if they agree. */
-  compareStart(core: Core, node: Node, local: number, outcome: Outcome<object>) {
-    const { instance, envelopes } = this.#sources;
+  /** Starts a node and compares it with the model. Returns null if they agree. */
+  compareStart(node: Node, local: number, outcome: Outcome<object>): Mismatch | null {
+    const { instance, envelopes } = this.sources;
+    const core = caught(InvalidResult, () => this.start(node, local));
+    if (core instanceof InvalidResult) return this.#failed(node, { local, sends: [] }, core);
     const place = { rule: `initial.${node.role}` };
     const sends = envelopesOf(instance, envelopes.intern, node.index, outcome, place);
     return this.#compared(node, { local, sends }, 0, core, () => sendsIn(core.running.sent ?? []));
   }
 
   /**
-   * Delivers an event to an implementation node and compares the result with `step`, the model's
-   * transition from `local` (`NONE` if disabled). Returns null if they agree.
+   * Delivers an event to an implementation node, unless it failed earlier, and compares the result
+   * with `step`, the model's transition from `local` (`NONE` if disabled). Null if they agree.
    */
-  compare(core: Core, node: Node, local: number, stimulus: Stimulus, step: number) {
-    const { instance } = this.#sources;
-    const expected = this.#expected(local, step);
+  compare(core: Core | InvalidResult, node: Node, local: number, stimulus: Stimulus, step: number) {
+    const { instance, steps } = this.sources;
+    const expected =
+      step === NONE ? { local, sends: [] } : { local: steps.after(step), sends: steps.sends(step) };
+    if (core instanceof InvalidResult) return this.#failed(node, expected, core);
     const round = instance.inRounds ? this.eventOf(node, stimulus.event).round + 1 : 0;
     return this.#compared(node, expected, round, core, () => this.deliver(core, node, stimulus));
   }
@@ -166,22 +150,13 @@ export class Comparer {
     return this.#compared(node, expected, 0, { running }, sent);
   }
 
-  /** Returns the mismatch for an implementation that threw or returned an invalid result. */
-  failed(node: Node, local: number, step: number, { message, field }: InvalidResult): Mismatch {
-    return this.#withError(node, this.#expected(local, step), message, field);
-  }
-
-  /** Decodes an event id into the form that adapters receive. Memoised. */
+  /** Decodes an event id into the form that adapters receive. */
   eventOf(node: Node, event: number): NamedEvent {
-    const known = this.#events[node.index]!.get(event);
-    if (known !== undefined) return known;
-    const made = deepFreeze(this.#eventOf(node, event));
-    this.#events[node.index]!.set(event, made);
-    return made;
+    return this.#events[node.index]!(event);
   }
 
-  #eventOf(node: Node, event: number): NamedEvent {
-    const { instance, envelopes, steps } = this.#sources;
+  #decoded(node: Node, event: number): NamedEvent {
+    const { instance, envelopes, steps } = this.sources;
     const number = event >> 1;
     const { tag } = steps.handler(node, event);
     if ((event & 1) === 0)
@@ -198,13 +173,6 @@ export class Comparer {
     return { kind, tag, from: null, round: 0, fields: payload as Record<string, unknown> };
   }
 
-  #expected(local: number, step: number): Expected {
-    const { steps } = this.#sources;
-    return step === NONE
-      ? { local, sends: [] }
-      : { local: steps.after(step), sends: steps.sends(step) };
-  }
-
   #compared(
     node: Node,
     expected: Expected,
@@ -216,19 +184,20 @@ export class Comparer {
       const given = sent();
       const sends = given === UNOBSERVED ? expected.sends : this.#internSends(node, given, round);
       const agrees =
-        areSameSends(sends, expected.sends, this.#sources.envelopes) &&
-        this.isAt(core, node, expected.local);
+        areSameSends(sends, expected.sends, this.sources.envelopes) &&
+        this.#stateMatches(core, node, expected.local) &&
+        this.#durableMatches(core, node, expected.local);
       return agrees ? null : this.#explained(core, node, expected, sends);
     } catch (error) {
       if (!(error instanceof InvalidResult)) throw error;
-      return this.#withError(node, expected, error.message, error.field);
+      return this.#failed(node, expected, error);
     }
   }
 
   /** Interns sent messages, so that their payloads are compared by canonical bytes. */
   #internSends(node: Node, sends: readonly Send[], round: number): readonly number[] {
     if (sends.length === 0) return [];
-    const { instance, envelopes } = this.#sources;
+    const { instance, envelopes } = this.sources;
     const place = { rule: "sends" };
     try {
       const intern = envelopes.internIn(round);
@@ -241,33 +210,33 @@ export class Comparer {
 
   /** Whether the implementation's durable fields after a restart would equal the model's. */
   #durableMatches(core: Core, node: Node, local: number): boolean {
-    const { steps } = this.#sources;
-    const wanted = this.#disks.kept(node, local);
-    if (wanted === NONE) return true;
-    const kept = this.#afterRestart(core, node, steps.state(node.index, wanted));
-    if (kept === null) return true;
-    const bytes = encodeState(node, kept, "durable");
-    return compareBytes(bytes, steps.stateBytes(node.index, wanted)) === 0;
+    const disk = this.#afterRestart(core, node, local);
+    if (disk === null) return true;
+    const bytes = encodeState(node, disk.kept, "durable");
+    return compareBytes(bytes, this.sources.steps.stateBytes(node.index, disk.wanted)) === 0;
   }
 
   /**
-   * Restarts a copy of the node and returns `state` with the copy's durable fields; null if the
-   * role has no durable fields.
+   * Restarts a copy of the node. Returns the model's local state after a restart, and that state with
+   * the copy's durable fields; null if there is nothing to compare.
    */
-  #afterRestart(core: Core, { role }: Node, state: object): object | null {
-    const fields = durableOf(this.#sources.instance, role);
-    if (fields.length === 0) return null;
+  #afterRestart(core: Core, node: Node, local: number): { wanted: number; kept: object } | null {
+    const { instance, steps } = this.sources;
+    const wanted = this.#recoveries[node.index]!(local);
+    const fields = durableOf(instance, node.role);
+    if (wanted === NONE || fields.length === 0) return null;
     const again = restartNode(core.running, "nothing", "durable");
     const found: unknown = callImplementation("durable", () => again.state());
     if (found === UNOBSERVED) return null;
     if (typeof found !== "object" || found === null)
       throw new InvalidResult("its state after a restart is not an object", "durable");
     const given = new Map<string, unknown>(Object.entries(found));
-    return { ...state, ...Object.fromEntries(fields.map((name) => [name, given.get(name)])) };
+    const durable = Object.fromEntries(fields.map((name) => [name, given.get(name)]));
+    return { wanted, kept: { ...steps.state(node.index, wanted), ...durable } };
   }
 
   #explained(core: Core, node: Node, expected: Expected, sends: readonly number[]): Mismatch {
-    const { steps } = this.#sources;
+    const { steps } = this.sources;
     const wanted = steps.state(node.index, expected.local);
     const shown = callImplementation("state", () => core.running.state());
     const found = canonicalState(node, shown, "state");
@@ -276,45 +245,45 @@ export class Comparer {
     return {
       expected: this.#reaction(node, expected),
       actual: { state: toJson(found), sends: this.#messages(sends) },
-      durable: durable.fields.length === 0 ? null : durable.shown,
+      durable: durable?.shown ?? null,
       fields: [
         ...fieldsThatDiffer("state", wanted, found),
-        ...(areSameSends(sends, expected.sends, this.#sources.envelopes) ? [] : ["sends"]),
-        ...durable.fields,
+        ...(areSameSends(sends, expected.sends, this.sources.envelopes) ? [] : ["sends"]),
+        ...(durable?.fields ?? []),
       ],
       ...(timers.length > 0 && { timers }),
     };
   }
 
+  /** Null if the durable fields agree. */
   #explainedDisk(core: Core, node: Node, local: number) {
-    const { instance, steps } = this.#sources;
-    const after = this.#disks.kept(node, local);
-    const wanted = steps.state(node.index, after === NONE ? local : after);
-    const left = after === NONE ? null : this.#afterRestart(core, node, wanted);
-    const kept = canonicalState(node, left ?? wanted, "durable");
+    const { instance, steps } = this.sources;
+    const disk = this.#afterRestart(core, node, local);
+    if (disk === null) return null;
+    const wanted = steps.state(node.index, disk.wanted);
+    const kept = canonicalState(node, disk.kept, "durable");
+    const fields = fieldsThatDiffer("durable", wanted, kept);
     const names = durableOf(instance, node.role);
-    return {
-      fields: fieldsThatDiffer("durable", wanted, kept),
-      shown: {
-        expected: toJson(pickFields(names, wanted)),
-        actual: toJson(pickFields(names, kept)),
-      },
-    };
+    const show = (state: object) =>
+      toJson(Object.fromEntries(Object.entries(state).filter(([name]) => names.includes(name))));
+    const shown = { expected: show(wanted), actual: show(kept) };
+    return fields.length === 0 ? null : { fields, shown };
   }
 
-  #withError(node: Node, expected: Expected, error: string, field: string | null): Mismatch {
+  /** The mismatch for an implementation that threw or returned an invalid result. */
+  #failed(node: Node, expected: Expected, { message: error, field }: InvalidResult): Mismatch {
     const fields = field === null ? [] : [field];
     return { expected: this.#reaction(node, expected), actual: { error }, durable: null, fields };
   }
 
   #reaction({ index }: Node, { local, sends }: Expected): Reaction {
-    const state = toJson(this.#sources.steps.state(index, local));
+    const state = toJson(this.sources.steps.state(index, local));
     return { state, sends: this.#messages(sends) };
   }
 
   #messages(sends: readonly number[]): Reaction["sends"] {
     return sends.map((envelope) => {
-      const { to, tag, payload } = messageOf(this.#sources, envelope);
+      const { to, tag, payload } = messageOf(this.sources, envelope);
       return { to, tag, payload };
     });
   }

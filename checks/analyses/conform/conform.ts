@@ -16,6 +16,7 @@ import { type Instance, instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import { refuseTimeAndBreaks } from "../../model/validation/unsupported.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import type { ConformResult, Difference } from "../../results/conform-report.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { CheckOptions } from "../../results/report.ts";
@@ -28,7 +29,7 @@ import { reportDifference } from "./difference.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { type Implementation, isFound, resolveComparison } from "./implementation.ts";
 import { emptyMemos } from "./sources.ts";
-import { TestCaseRunner } from "./test-case-runner.ts";
+import { startDivergence } from "./test-cases.ts";
 
 export type ConformOptions = Pick<
   CheckOptions,
@@ -74,20 +75,14 @@ export const conform = async (
     );
     refuseTimeAndBreaks("conform", instance);
     chosen = { parameters: toJsonRecord(instance.parameters) };
-    const outcome = await compared(instance, adapter, options);
-    const isPass = PASSES.has(outcome.verdict);
-    const gaps = isPass && { unchecked: uncheckedBy(adapter) };
-    return { ...blank, ...chosen, ...outcome, ...gaps, scenario, seconds: host.now() - since };
+    const result = { ...blank, ...chosen, ...(await compared(instance, adapter, options)) };
+    const gaps = conclusionOf(result.verdict) === "passed" && { unchecked: uncheckedBy(adapter) };
+    return { ...result, ...gaps, scenario, seconds: host.now() - since };
   };
   return unlessDefective(model, options, conformed, (defect) => {
     return { ...blank, ...chosen, scenario, seconds: host.now() - since, ...defect };
   });
 };
-
-const PASSES = new Set<ConformResult["verdict"] | undefined>([
-  "conforms-within-bounds",
-  "no-difference-found",
-]);
 
 const uncheckedBy = ({ roles }: Adapter | AsyncAdapter): readonly string[] => [
   ...Object.entries(roles).flatMap(([role, player]) =>
@@ -132,7 +127,7 @@ const comparedWith = async (
   implementation: Implementation,
   options: ConformOptions,
 ): Promise<Partial<ConformResult>> => {
-  const { timeout = Infinity } = options;
+  const { timeout = Infinity, signal } = options;
   const { adapter } = implementation;
   assertFits(instance, adapter);
   if (hasTooFewLoyal(instance))
@@ -145,13 +140,11 @@ const comparedWith = async (
     isFound,
   );
   if (difference !== null) return { verdict: "differs", nodes: [difference.node], difference };
-  if (options.random === undefined)
-    return exhaustive(instance, implementation, options, host, options);
+  if (options.random === undefined) return exhaustive(instance, implementation, options);
   // Imported lazily: fast-check is slow to load and rarely needed.
   const { random } = await import("./random.ts");
   const steps = instance.inRounds ? DEFAULT_DEVIATIONS : DEFAULT_STEPS;
-  const chosen = { seed: 1, steps, timeout, ...options.random };
-  return random(instance, implementation, chosen, host, options.signal);
+  return random(instance, implementation, { seed: 1, steps, timeout, signal, ...options.random });
 };
 
 /**
@@ -184,17 +177,15 @@ const blank = {
  * Tests every initial state of every node. Returns the first difference from the model, or null.
  */
 const startDifference = (instance: Instance, adapter: Adapter): Difference | null => {
-  const sources = emptyMemos(instance);
-  const comparer = new Comparer(sources, adapter);
-  const runner = new TestCaseRunner(sources, comparer);
+  const comparer = new Comparer(emptyMemos(instance), adapter);
   const outcomes = initialOutcomes(instance);
   const compared = instance.nodes.filter((one) => comparer.isCompared(one) && !one.startsDown);
   for (const node of compared)
     for (const outcome of outcomes[node.index]!) {
-      const found = runner.checkStart(node, outcome);
+      const found = startDivergence(comparer, node, outcome);
       if (found === null) continue;
       const chosen = outcomes.map((some, index) => (index === node.index ? outcome : some[0]!));
-      return reportDifference(sources, comparer, found, emptyTrace(instance, chosen));
+      return reportDifference(comparer, found, emptyTrace(instance, chosen));
     }
   return null;
 };

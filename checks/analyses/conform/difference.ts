@@ -3,32 +3,30 @@
  * reproduce it.
  */
 import { locateRules } from "../../base/host/host.ts";
-import type { StepMemo } from "../../engine/memos/steps.ts";
-import type { AnyRule, Handler } from "../../model/apply.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Difference, DeliveredEvent } from "../../results/conform-report.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import type { Comparer } from "./comparer.ts";
-import type { ModelMemos } from "./sources.ts";
-import { type Divergence, eventsOf } from "./test-case-runner.ts";
+import { type Divergence, eventsOf } from "./test-cases.ts";
 
 /**
  * Builds the report of a difference between implementation and model. The trace must lead up to the
  * event on which they differ.
  */
 export const reportDifference = (
-  { steps }: ModelMemos,
   comparer: Comparer,
   { node, past, event, at, local, step, mismatch, overlap }: Divergence,
   { traitors, initial, down, apart, sent, steps: path }: Counterexample,
 ): Difference => {
+  const { steps } = comparer.sources;
   const delivered = (number: number): DeliveredEvent => {
     const { kind, tag, from, round, fields } = comparer.eventOf(node, number);
     return { kind, tag, from, round, payload: toJson(fields) };
   };
   const handler = event === null ? null : steps.handler(node, event);
-  const written = handler === null ? null : writtenOf(handler);
+  // Restart handlers are engine wrappers around the rule that the user wrote, if there is one.
+  const written = handler && (handler.written === undefined ? handler.rule : handler.written);
   return {
     node: node.id,
     event: event === null ? null : delivered(event),
@@ -52,18 +50,11 @@ export const reportDifference = (
 };
 
 /**
- * Returns the user-written rule behind a handler, to locate its source. Restart handlers are engine
- * wrappers around such a rule.
- */
-const writtenOf = (handler: Handler): AnyRule | null =>
-  handler.written === undefined ? handler.rule : handler.written;
-
-/**
  * Returns a key that identifies a kind of difference: the role, the rule, the differing fields,
  * whether the rule was enabled, whether the implementation raised an error, and what interrupted
  * it. Shrinking keeps the key, so that it does not slip to a different bug.
  */
-export const differenceKindOf = (steps: StepMemo, found: Divergence): string => {
+export const differenceKindOf = ({ sources: { steps } }: Comparer, found: Divergence): string => {
   const { node, event, step, mismatch, overlap } = found;
   const { actual, fields, crashed } = mismatch;
   const rule = event === null ? null : steps.handler(node, event).name;

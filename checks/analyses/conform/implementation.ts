@@ -30,3 +30,5 @@ export const resolveComparison = async <T>(
 ): Promise<T> => (simulation === null ? compare() : simulation.resolve(compare, differs));
 
 export const isFound = (result: unknown): boolean => result !== null;
+
+export const hasDiverged = ({ found }: { readonly found: unknown }): boolean => isFound(found);

@@ -4,7 +4,7 @@
  * crash at the first send must find the event's durable fields on the disk.
  */
 import type { NodeEvent } from "../../../impl/adapter.ts";
-import { attempt, InvalidModel } from "../../base/errors.ts";
+import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { deliverable, discardsDeclined, type Inbox, leave } from "../../semantics/network/inbox.ts";
@@ -12,7 +12,13 @@ import type { Comparer, Expected } from "./comparer.ts";
 import { durableOf } from "./disks.ts";
 import type { PlaybackNode } from "./playback.ts";
 import type { ModelMemos } from "./sources.ts";
-import { type Divergence, type Situation, TestCaseRunner } from "./test-case-runner.ts";
+import {
+  type Divergence,
+  firstDivergence,
+  replayedTo,
+  type Situation,
+  withEvents,
+} from "./test-cases.ts";
 
 /** An event, and what happens while the node handles it. */
 export interface Interruption {
@@ -23,6 +29,13 @@ export interface Interruption {
   readonly isReversible: boolean;
 }
 
+export interface ComparedInterruption extends Interruption {
+  /** The suspension points that were compared. */
+  readonly interleavings: number;
+  /** The first divergence from the model, or null. */
+  readonly found: Divergence | null;
+}
+
 /** How many interruptions were compared. */
 export class InterruptionCounts {
   overlaps = 0;
@@ -30,7 +43,7 @@ export class InterruptionCounts {
   crashes = 0;
 
   /** An event without suspension points cannot be overlapped, and does not count. */
-  add({ second }: Interruption, interleavings: number): void {
+  add({ second, interleavings }: ComparedInterruption): void {
     if (second === NONE) this.crashes++;
     else if (interleavings > 0) this.overlaps++;
     this.interleavings += interleavings;
@@ -92,97 +105,67 @@ const eventsAfter = (
 };
 
 /** Returns null for a step that makes the model invalid, and is therefore beyond its bounds. */
-const stepOf = ({ steps }: ModelMemos, node: Node, local: number, event: number): number | null => {
-  const step = attempt(() => steps.step(node.index, local, event));
-  return step instanceof InvalidModel ? null : step;
+const stepOf = ({ steps }: ModelMemos, node: Node, local: number, event: number): number | null =>
+  unlessThrows(InvalidModel, () => steps.step(node.index, local, event));
+
+/** Compares an interruption on a copy of the node. The comparer's adapter must be a playback. */
+export const compareInterruption = (
+  comparer: Comparer,
+  situation: Situation,
+  interruption: Interruption,
+): ComparedInterruption => {
+  const { node, local, past, at } = situation;
+  const { first, second, isReversible } = interruption;
+  const events = second === NONE ? [first] : [first, second];
+  const named = (event: number) => comparer.eventOf(node, event) as NodeEvent;
+  const expectedOf = (some: readonly number[]) => resultOf(comparer.sources, situation, some);
+  let interleavings = 0;
+  const result = (how: Pick<Divergence, "mismatch" | "overlap"> | null): ComparedInterruption => {
+    if (how === null) return { ...interruption, interleavings, found: null };
+    // If the events also differ one after the other, the interruption is not the cause.
+    const plain = firstDivergence(comparer, situation, withEvents(past, events, at));
+    const step = stepOf(comparer.sources, node, local, first)!;
+    const found = plain ?? { ...situation, event: first, step, ...how };
+    return { ...interruption, interleavings, found };
+  };
+
+  const inOrder = expectedOf(events);
+  const reversed = isReversible && first !== second ? expectedOf([second, first]) : undefined;
+  if (inOrder === null || reversed === null) return result(null);
+  const start = replayedTo(comparer, situation).running as PlaybackNode;
+  if (second === NONE) {
+    const mismatch = comparer.compareOutcome(start.crashedIn(named(first)), node, inOrder);
+    return result(mismatch && { mismatch: { ...mismatch, crashed: true } });
+  }
+
+  const [event, other] = [named(first), named(second)];
+  // A timer's callback never shares a step of the event loop with another event.
+  const hasTimer = event.kind === "timer" || other.kind === "timer";
+  const points = start.after({ kind: "survey", event }).observation?.points ?? [];
+  for (const point of points.filter(({ steps }) => steps > 0 || !hasTimer)) {
+    const running = start.after({ kind: "overlap", event, second: other, point });
+    if (running.observation?.isPossible === false) continue;
+    interleavings++;
+    const mismatch = comparer.compareOutcome(running, node, inOrder);
+    if (mismatch === null) continue;
+    const swapped = reversed && comparer.compareOutcome(running, node, reversed);
+    if (swapped === null) continue;
+    const suspension = running.observation!.suspension!;
+    const overlap = { event: second, suspension, reversed: swapped?.expected ?? null };
+    return result({ mismatch, overlap });
+  }
+  return result(null);
 };
 
-/** Compares interruptions in one situation. The comparer's adapter must be a playback. */
-export class InterruptionRunner {
-  /** The suspension points that the latest call of `run` has compared. */
-  interleavings = 0;
-  readonly #sources: ModelMemos;
-  readonly #comparer: Comparer;
-  readonly #runner: TestCaseRunner;
-  readonly #situation: Situation;
-
-  constructor(sources: ModelMemos, comparer: Comparer, situation: Situation) {
-    this.#sources = sources;
-    this.#comparer = comparer;
-    this.#runner = new TestCaseRunner(sources, comparer);
-    this.#situation = situation;
+/** The model's result of some events in a row; null if they lead beyond its bounds. */
+const resultOf = (sources: ModelMemos, { node, local }: Situation, events: readonly number[]) => {
+  const { steps } = sources;
+  let result: Expected = { local, sends: [] };
+  for (const event of events) {
+    const step = stepOf(sources, node, result.local, event);
+    if (step === null) return null;
+    if (step !== NONE)
+      result = { local: steps.after(step), sends: [...result.sends, ...steps.sends(step)] };
   }
-
-  /** Returns the first divergence from the model, or null. */
-  run(interruption: Interruption): Divergence | null {
-    const { first, second } = interruption;
-    this.interleavings = 0;
-    const found = second === NONE ? this.#crash(first) : this.#overlap(interruption);
-    if (found === null) return null;
-    // If the events also differ one after the other, the interruption is not the cause.
-    const { past, at } = this.#situation;
-    const one = { prev: past, event: first, at };
-    const both = second === NONE ? one : { prev: one, event: second, at };
-    return this.#runner.firstDivergence(this.#situation, both) ?? found;
-  }
-
-  #crash(event: number): Divergence | null {
-    const running = this.#replayed().crashedIn(this.#named(event));
-    const { node } = this.#situation;
-    const mismatch = this.#comparer.compareOutcome(running, node, this.#expected([event])!);
-    return mismatch && this.#divergence(event, { mismatch: { ...mismatch, crashed: true } });
-  }
-
-  #overlap({ first, second, isReversible }: Interruption): Divergence | null {
-    const { node } = this.#situation;
-    const inOrder = this.#expected([first, second]);
-    const reversed = isReversible && first !== second ? this.#expected([second, first]) : undefined;
-    if (inOrder === null || reversed === null) return null;
-    const [start, event, other] = [this.#replayed(), this.#named(first), this.#named(second)];
-    // A timer's callback never shares a step of the event loop with another event.
-    const hasTimer = event.kind === "timer" || other.kind === "timer";
-    const points = start.after({ kind: "survey", event }).observation?.points ?? [];
-    for (const point of points.filter(({ steps }) => steps > 0 || !hasTimer)) {
-      const running = start.after({ kind: "overlap", event, second: other, point });
-      if (running.observation?.isPossible === false) continue;
-      this.interleavings++;
-      const mismatch = this.#comparer.compareOutcome(running, node, inOrder);
-      if (mismatch === null) continue;
-      const swapped = reversed && this.#comparer.compareOutcome(running, node, reversed);
-      if (swapped === null) continue;
-      const suspension = running.observation!.suspension!;
-      const overlap = { event: second, suspension, reversed: swapped?.expected ?? null };
-      return this.#divergence(first, { mismatch, overlap });
-    }
-    return null;
-  }
-
-  /** The model's result of some events in a row; null if they lead beyond its bounds. */
-  #expected(events: readonly number[]): Expected | null {
-    const { steps } = this.#sources;
-    const sends: number[] = [];
-    let { local } = this.#situation;
-    for (const event of events) {
-      const step = stepOf(this.#sources, this.#situation.node, local, event);
-      if (step === null) return null;
-      if (step === NONE) continue;
-      local = steps.after(step);
-      sends.push(...steps.sends(step));
-    }
-    return { local, sends };
-  }
-
-  #replayed(): PlaybackNode {
-    return this.#runner.replayed(this.#situation).running as PlaybackNode;
-  }
-
-  #named(event: number): NodeEvent {
-    return this.#comparer.eventOf(this.#situation.node, event) as NodeEvent;
-  }
-
-  #divergence(event: number, parts: Pick<Divergence, "mismatch" | "overlap">): Divergence {
-    const { node, past, at, local } = this.#situation;
-    const step = stepOf(this.#sources, node, local, event)!;
-    return { node, past, event, at, local, step, ...parts };
-  }
-}
+  return result;
+};

@@ -5,6 +5,7 @@
  */
 import type { Loss, NodeEvent, RunningNode } from "../../../impl/adapter.ts";
 import type { Send } from "../../../models/language/protocol.ts";
+import { getOrCreate } from "../../base/collections.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Suspension } from "../../results/conform-report.ts";
 
@@ -59,20 +60,14 @@ export class MoveHistory {
   }
 
   after(move: NodeMove): MoveHistory {
-    const key = keyOf(move);
-    let child = this.children.get(key);
-    if (child === undefined) this.children.set(key, (child = new MoveHistory(move)));
-    return child;
+    const key = move.kind === "take" ? printed(move.event) : print(move);
+    return getOrCreate(this.children, key, () => new MoveHistory(move));
   }
 }
 
-const keyOf = (move: NodeMove): string =>
-  move.kind === "take" ? printed(move.event) : print(move);
-
 const texts = new WeakMap<NodeEvent, string>();
 
-const printed = (event: NodeEvent): string =>
-  texts.get(event) ?? texts.set(event, print(event)).get(event)!;
+const printed = (event: NodeEvent): string => getOrCreate(texts, event, () => print(event));
 
 export class PlaybackNode implements RunningNode {
   #position: MoveHistory;

@@ -5,26 +5,13 @@
  * all events that are disabled in the model.
  */
 import * as fc from "fast-check";
-import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { Action } from "../../semantics/actions.ts";
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
-import {
-  LockstepActions,
-  divergingStepOf,
-  type Checkpoint,
-  type RunStart,
-  type LockstepStep,
-} from "./actions-run.ts";
+import { type Checkpoint, LockstepActions } from "./actions-run.ts";
 import { eventOfAction } from "./actions-walk.ts";
-import { type Implementation, resolveComparison } from "./implementation.ts";
-import {
-  shrinkDifference,
-  hasDiverged,
-  roughDifferenceIn,
-  type RandomRun,
-  type RandomRunResult,
-} from "./random-run.ts";
+import { Comparer } from "./comparer.ts";
+import type { Implementation } from "./implementation.ts";
+import { type RandomRun, type RandomStart, randomStartsOf } from "./random-run.ts";
 import { emptyMemos } from "./sources.ts";
 
 /**
@@ -32,11 +19,7 @@ import { emptyMemos } from "./sources.ts";
  * still sent.
  */
 type Choice = readonly [slot: number, pick: number, leaving: number];
-interface Schedule {
-  /** Selects which nodes are Byzantine, as an index into all possible sets of traitors. */
-  readonly coalition: number;
-  /** Per node, the index of its initial state. */
-  readonly starts: readonly number[];
+interface Schedule extends RandomStart {
   /**
    * Kinds of action that this run never takes (swarm testing). Otherwise nearly all schedules would
    * consist of timeouts and faults, and make no progress.
@@ -61,43 +44,24 @@ const MAX_INTERRUPTIONS = 4;
 
 export const randomActions = (
   instance: Instance,
-  implementation: Implementation,
+  { adapter, simulation }: Implementation,
 ): RandomRun<Schedule> => {
-  const { adapter, simulation } = implementation;
-  const outcomes = initialOutcomes(instance);
-  const coalitions = coalitionsOf(instance).map((members) => [...members]);
-  const chosen = ({ coalition, starts }: Schedule): RunStart => ({
-    outcomes: outcomes.map((some, node) => some[starts[node]!]!),
-    traitors: coalitions[coalition]!,
-  });
-  const play = (schedule: Schedule) => {
-    const run = new LockstepActions(emptyMemos(instance), adapter, chosen(schedule));
-    return { run, ...playSchedule(run, instance, schedule, simulation?.overlaps === true) };
-  };
+  const { coalitions, starts, chosen } = randomStartsOf(instance);
   return {
     valueOf: (steps) =>
       fc.record({
         // Without traitors, draw no random number here, so that existing seeds yield the same runs.
-        coalition: coalitions.length > 1 ? fc.nat(coalitions.length - 1) : fc.constant(0),
-        starts: fc.tuple(...outcomes.map(({ length }) => fc.nat(length - 1))),
+        coalition: coalitions > 1 ? fc.nat(coalitions - 1) : fc.constant(0),
+        starts,
         muted: fc.subarray(mutableNames(instance)),
         choices: fc.array(choiceOf(instance), { maxLength: steps, size: "max" }),
         ...(simulation !== null && { interruption: fc.tuple(fc.nat(), fc.nat()) }),
       }),
-    play,
-    explain: async (schedule) => {
-      const { run } = await resolveComparison(implementation, () => play(schedule), hasDiverged);
-      if (run.cores.found === null) return null;
-      const last = divergingStepOf(run.cores, chosen(schedule));
-      const replay = (steps: readonly LockstepStep[]): LockstepActions => {
-        const other = new LockstepActions(run.cores.sources, adapter, chosen(schedule));
-        for (const step of [...steps, last]) if (other.cores.found === null) other.follow(step);
-        return other;
-      };
-      // Events that are disabled in the model are needed to reproduce the failure only if the
-      // implementation wrongly changed its state on one.
-      const actions = run.taken.filter((step) => step.kind !== "aside");
-      return shrinkDifference(implementation, run.cores, replay, [actions, run.taken]);
+    play: (schedule) => {
+      const comparer = new Comparer(emptyMemos(instance), adapter);
+      const run = new LockstepActions(comparer, chosen(schedule));
+      const choices = playSchedule(run, instance, schedule, simulation?.overlaps === true);
+      return { run, effective: { ...schedule, muted: [], choices } };
     },
   };
 };
@@ -145,13 +109,13 @@ const mutableNames = ({ nodes, partitions }: Instance): string[] => {
   return [...new Set(inputs.map(({ name }) => name)), ...possible];
 };
 
+/** Returns the choices that had an effect, as indices into all enabled actions. */
 const playSchedule = (
   run: LockstepActions,
   { nodes }: Instance,
-  { muted, choices, ...start }: Schedule,
+  { muted, choices, interruption }: Schedule,
   overlaps: boolean,
-): RandomRunResult<Schedule> => {
-  const { cores } = run;
+): readonly Choice[] => {
   const taken: Choice[] = [];
   const checkpoints: Checkpoint[] = [];
   for (const [slot, pick, leaving] of choices) {
@@ -161,17 +125,16 @@ const playSchedule = (
     const action = actions[pick % actions.length];
     if (action === undefined) continue;
     if (node !== null) run.deliverDeclined(node);
-    if (cores.found !== null) break;
+    if (run.found !== null) break;
     taken.push([slot, all.indexOf(action), leaving]);
-    const event = start.interruption === undefined ? null : eventOfAction(action);
+    const event = interruption === undefined ? null : eventOfAction(action);
     if (event !== null) checkpoints.push(run.checkpoint(node!, event, overlaps));
     run.take(action.leaving === undefined ? action : { ...action, leaving });
-    if (cores.found !== null) break;
+    if (run.found !== null) break;
   }
   for (const node of nodes) run.deliverDeclined(node);
-  if (cores.found === null && start.interruption) interrupt(run, checkpoints, start.interruption);
-  const effective = { ...start, muted: [], choices: taken };
-  return { cores, effective, difference: () => roughDifferenceIn(run) };
+  if (run.found === null && interruption) interrupt(run, checkpoints, interruption);
+  return taken;
 };
 
 const interrupt = (
@@ -184,7 +147,7 @@ const interrupt = (
   if (checkpoint === undefined) return;
   const { interruptions } = checkpoint;
   const count = Math.min(interruptions.length, MAX_INTERRUPTIONS);
-  for (let at = by; at < by + count && run.cores.found === null; at++)
+  for (let at = by; at < by + count && run.found === null; at++)
     run.interrupt(checkpoint, interruptions[at % interruptions.length]!);
 };
 

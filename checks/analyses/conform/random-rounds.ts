@@ -4,20 +4,14 @@
  * towards honest behaviour.
  */
 import * as fc from "fast-check";
-import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance } from "../../model/instance.ts";
-import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { forgeriesBy } from "../../semantics/adversary/signing.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import { type Implementation, resolveComparison } from "./implementation.ts";
-import { differenceIn, hasDiverged, type RandomRun, shrinkDifference } from "./random-run.ts";
-import {
-  LockstepRounds,
-  type RoundsStart,
-  type LieSource,
-  type LinkLie,
-  type RoundLink,
-} from "./rounds-run.ts";
+import { Comparer } from "./comparer.ts";
+import type { Implementation } from "./implementation.ts";
+import type { RunStart } from "./lockstep.ts";
+import { type RandomRun, type RandomStart, randomStartsOf } from "./random-run.ts";
+import { type LieSource, type LinkLie, LockstepRounds, type RoundLink } from "./rounds-run.ts";
 import { emptyMemos, type ModelMemos } from "./sources.ts";
 
 /** A change to the messages that one traitor sends to one loyal node in one round. */
@@ -33,10 +27,7 @@ interface Deviation {
   readonly other: number;
 }
 
-interface RandomStrategy {
-  readonly coalition: number;
-  /** Per node, the index of its initial state. */
-  readonly starts: readonly number[];
+interface RandomStrategy extends RandomStart {
   readonly deviations: readonly Deviation[];
 }
 
@@ -48,42 +39,18 @@ const PICKS = 1 << 12;
 
 export const randomRounds = (
   instance: Instance,
-  implementation: Implementation,
+  { adapter }: Implementation,
 ): RandomRun<RandomStrategy> => {
-  const outcomes = initialOutcomes(instance);
-  const coalitions = coalitionsOf(instance);
-  const setupOf = ({ coalition, starts }: RandomStrategy): RoundsStart => ({
-    outcomes: outcomes.map((some, node) => some[starts[node]!]!),
-    traitors: coalitions[coalition]!,
-  });
-  const runOf = (strategy: RandomStrategy, effective: Deviation[]): LockstepRounds => {
-    const [sources, setup] = [emptyMemos(instance), setupOf(strategy)];
-    const run = new LockstepRounds(sources, implementation.adapter, setup);
-    run.play(liesOf(sources, setup, strategy.deviations, effective));
-    return run;
-  };
+  const { coalitions, starts, chosen } = randomStartsOf(instance);
+  const coalition = fc.nat(coalitions - 1);
   return {
-    valueOf: (steps) =>
-      fc.record({
-        coalition: fc.nat(coalitions.length - 1),
-        starts: fc.tuple(...outcomes.map(({ length }) => fc.nat(length - 1))),
-        deviations: deviationsOf(instance, steps),
-      }),
+    valueOf: (steps) => fc.record({ coalition, starts, deviations: deviationsOf(instance, steps) }),
     play: (strategy) => {
+      const [sources, start] = [emptyMemos(instance), chosen(strategy)];
       const deviations: Deviation[] = [];
-      const run = runOf(strategy, deviations);
-      const effective = { ...strategy, deviations };
-      return { cores: run.cores, effective, difference: () => differenceIn(run) };
-    },
-    explain: async (strategy) => {
-      const run = await resolveComparison(implementation, () => runOf(strategy, []), hasDiverged);
-      const { sources, found } = run.cores;
-      const replay = (lies: readonly LinkLie[]): LockstepRounds => {
-        const other = new LockstepRounds(sources, implementation.adapter, setupOf(strategy));
-        other.play((link) => lies.filter((lie) => isOnLink(sources, lie, link)));
-        return other;
-      };
-      return found && shrinkDifference(implementation, run.cores, replay, [run.taken]);
+      const run = new LockstepRounds(new Comparer(sources, adapter), start);
+      run.play(liesOf(sources, start, strategy.deviations, deviations));
+      return { run, effective: { ...strategy, deviations } };
     },
   };
 };
@@ -108,11 +75,11 @@ const deviationsOf = (instance: Instance, steps: number): fc.Arbitrary<readonly 
  */
 const liesOf = (
   sources: ModelMemos,
-  { traitors }: RoundsStart,
+  { traitors: disloyal }: RunStart,
   deviations: readonly Deviation[],
   effective: Deviation[],
 ): LieSource => {
-  const disloyal = [...traitors];
+  const traitors = new Set(disloyal);
   const loyal = sources.instance.nodes.map(({ index }) => index).filter((at) => !traitors.has(at));
   return (link) =>
     deviations
@@ -156,17 +123,4 @@ const lieOf = (
     .map(number)
     .filter((one) => !said.includes(one));
   return adding(drop, others[other % others.length]);
-};
-
-const isOnLink = (
-  { envelopes }: ModelMemos,
-  { drop, add }: LinkLie,
-  { round, from, to }: RoundLink,
-) => {
-  const one = (drop ?? add)!;
-  return (
-    envelopes.round(one) === round &&
-    envelopes.sender(one) === from &&
-    envelopes.receiver(one) === to
-  );
 };

@@ -3,137 +3,108 @@
  * determines the runs. A failing run is shrunk until no step can be removed.
  */
 import * as fc from "fast-check";
-import { Pacer } from "../../base/pacer.ts";
-import type { Platform } from "../../base/host/host.ts";
+import { ddminAsync } from "../../base/ddmin.ts";
+import { host } from "../../base/host/host.ts";
+import { Pacer, type PacerOptions } from "../../base/pacer.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Implementation, Simulated } from "./implementation.ts";
-import { hasDiverged, type RandomRun, type RandomRunResult } from "./random-run.ts";
-import type { ConformResult } from "../../results/conform-report.ts";
+import type { ConformResult, Difference, RandomRuns } from "../../results/conform-report.ts";
+import { differenceKindOf, reportDifference } from "./difference.ts";
+import { hasDiverged, type Implementation, isFound, resolveComparison } from "./implementation.ts";
+import type { Lockstep } from "./lockstep.ts";
 import { randomActions } from "./random-actions.ts";
 import { randomRounds } from "./random-rounds.ts";
+import type { RandomRunResult, RandomRun } from "./random-run.ts";
+import { noEvents } from "./test-cases.ts";
 
-export interface RandomOptions {
-  readonly runs: number;
-  readonly seed: number;
-  readonly steps: number;
-  /** The time limit, in seconds. */
-  readonly timeout: number;
+interface RandomOptions extends Omit<RandomRuns, "done">, Pick<PacerOptions, "timeout" | "signal"> {
   readonly onRuns?: (done: number, seconds: number) => void;
 }
-
-type ConformOutcome = Pick<
-  ConformResult,
-  "verdict" | "states" | "pairs" | "nodes" | "stopped" | "difference" | "random"
->;
 
 export const random = (
   instance: Instance,
   implementation: Implementation,
   options: RandomOptions,
-  host: Platform,
-  signal: AbortSignal | undefined,
-): Promise<ConformOutcome> => {
-  const run = <T>(randomRun: RandomRun<T>): Promise<ConformOutcome> =>
-    new Runs(randomRun, implementation.simulation, options, host, signal).run();
-  return instance.inRounds
-    ? run(randomRounds(instance, implementation))
-    : run(randomActions(instance, implementation));
-};
+) =>
+  instance.inRounds
+    ? runAll(randomRounds(instance, implementation), implementation, options)
+    : runAll(randomActions(instance, implementation), implementation, options);
 
-class Runs<T> {
-  readonly #randomRun: RandomRun<T>;
-  readonly #simulation: Simulated | null;
-  readonly #options: RandomOptions;
-  readonly #pacer: Pacer;
-  readonly #nodes = new Set<string>();
+const runAll = async <T>(
+  { valueOf, play }: RandomRun<T>,
+  implementation: Implementation,
+  { runs, seed, steps, timeout, signal, onRuns }: RandomOptions,
+): Promise<Partial<ConformResult>> => {
+  const nodes = new Set<string>();
+  let [done, pairs] = [0, 0];
+  const pacer = new Pacer(host, { timeout, signal, onPause: (seconds) => onRuns?.(done, seconds) });
   /** The smallest failing run so far. */
-  #best: RandomRunResult<T> | null = null;
-  /** An error thrown by the model or the simulator, as opposed to the implementation. */
-  #modelError: Error | null = null;
-  #pairs = 0;
-  #done = 0;
-
-  constructor(
-    randomRun: RandomRun<T>,
-    simulation: Simulated | null,
-    options: RandomOptions,
-    host: Platform,
-    signal?: AbortSignal,
-  ) {
-    this.#randomRun = randomRun;
-    this.#simulation = simulation;
-    this.#options = options;
-    this.#pacer = new Pacer(host, {
-      timeout: options.timeout,
-      signal,
-      onPause: (seconds) => options.onRuns?.(this.#done, seconds),
-    });
-  }
-
-  async run(): Promise<ConformOutcome> {
-    const { runs, seed, steps } = this.#options;
-    await this.#check({ seed, numRuns: runs, endOnFailure: true }, (played) => this.#count(played));
-    // Shrinking by fast-check takes thousands of runs, too many to simulate; `explain` shrinks too.
-    if (this.#best !== null && this.#simulation === null)
-      await this.#check({ seed, numRuns: 1, examples: [[this.#best.effective]] });
-    const { stopped } = this.#pacer;
-    const found = stopped === null ? "no-difference-found" : "budget-exceeded";
-    return {
-      verdict: this.#best === null ? found : "differs",
-      states: null,
-      pairs: this.#pairs,
-      nodes: [...this.#nodes],
-      stopped,
-      random: { seed, runs, done: this.#done, steps },
-      difference: await this.#difference(),
-    };
-  }
+  let best: RandomRunResult<T> | undefined;
+  const differs = ({ run }: RandomRunResult<T>): boolean => hasDiverged(run);
+  const resolved = (value: T) => resolveComparison(implementation, () => play(value), differs);
 
   /** Runs fast-check on generated values or, given `examples`, shrinks those examples. */
-  async #check(
-    parameters: fc.Parameters<[T]>,
-    played: (run: RandomRunResult<T>) => void = () => {},
-  ) {
-    const property = fc.asyncProperty(
-      this.#randomRun.valueOf(this.#options.steps),
-      async (value) => {
-        // On timeout, stop fast-check: a failure ends generation, and passing ends shrinking.
-        if (await this.#pacer.isOver()) return this.#best !== null;
-        const run = await this.#play(value);
-        if (run === null) return false;
-        played(run);
-        if (run.cores.found !== null) this.#best = run;
-        return run.cores.found === null;
-      },
+  const check = async (parameters: fc.Parameters<[T]>, onPlayed?: (run: Lockstep) => void) => {
+    // An error of the model or the simulator, which fast-check would treat as a failing test.
+    let thrown: Error | undefined;
+    const property = fc.asyncProperty(valueOf(steps), async (value) => {
+      // On timeout, stop fast-check: a failure ends generation, and passing ends shrinking.
+      if (await pacer.isOver()) return best !== undefined;
+      try {
+        const played = await resolved(value);
+        onPlayed?.(played.run);
+        if (differs(played)) best = played;
+        return !differs(played);
+      } catch (error) {
+        thrown ??= error instanceof Error ? error : new Error(String(error));
+        return false;
+      }
+    });
+    await fc.check(property, { ...parameters, seed, unbiased: true });
+    if (thrown !== undefined) throw thrown;
+  };
+
+  await check({ numRuns: runs, endOnFailure: true }, (run) => {
+    done++;
+    pairs += run.pairs;
+    for (const one of run.interrupted) implementation.simulation?.counts.add(one);
+    for (const node of run.nodes) nodes.add(node);
+  });
+  // Shrinking by fast-check takes thousands of runs, too many to simulate; ddmin follows anyway.
+  if (best !== undefined && implementation.simulation === null)
+    await check({ numRuns: 1, examples: [[best.effective]] });
+  const { stopped } = pacer;
+  const counts = { states: null, pairs, nodes: [...nodes], random: { seed, runs, done, steps } };
+  const verdict = stopped === null ? "no-difference-found" : "budget-exceeded";
+  if (best === undefined) return { ...counts, stopped, verdict };
+  const smallest = await shrunk(implementation, (await resolved(best.effective)).run);
+  const difference = differenceIn(smallest ?? best.run, smallest !== null);
+  return { ...counts, stopped, verdict: "differs", difference };
+};
+
+/** Shrinks a run by delta debugging, keeping the kind of its difference. Null if none recurs. */
+const shrunk = async (implementation: Implementation, run: Lockstep): Promise<Lockstep | null> => {
+  if (run.found === null) return null;
+  const kind = differenceKindOf(run.comparer, run.found);
+  const again = (steps: readonly unknown[]): Lockstep | null => {
+    const other = run.replay(steps);
+    return other.found && differenceKindOf(run.comparer, other.found) === kind ? other : null;
+  };
+  const confirm = (steps: readonly unknown[]) =>
+    resolveComparison(implementation, () => again(steps), isFound);
+  for (const attempt of run.attempts()) {
+    const first = await confirm(attempt);
+    if (first === null) continue;
+    const minimal = await ddminAsync(first.taken, (steps) =>
+      resolveComparison(implementation, () => again(steps)?.taken ?? null),
     );
-    await fc.check(property, { ...parameters, unbiased: true });
-    if (this.#modelError !== null) throw this.#modelError;
+    return (await confirm(minimal)) ?? first;
   }
+  return null;
+};
 
-  /**
-   * Executes a run and saves any exception, which fast-check would otherwise treat as a failing
-   * test.
-   */
-  async #play(value: T): Promise<RandomRunResult<T> | null> {
-    const play = (): RandomRunResult<T> => this.#randomRun.play(value);
-    try {
-      return this.#simulation === null ? play() : await this.#simulation.resolve(play, hasDiverged);
-    } catch (error) {
-      this.#modelError ??= error instanceof Error ? error : new Error(String(error));
-      return null;
-    }
-  }
-
-  #count({ cores }: RandomRunResult<T>): void {
-    this.#done++;
-    this.#pairs += cores.pairs;
-    for (const one of cores.interrupted) this.#simulation?.counts.add(...one);
-    for (const node of cores.nodes) this.#nodes.add(node);
-  }
-
-  /** Reports the smallest failing run: shrunk if it reproduces, otherwise as found. */
-  async #difference(): Promise<ConformOutcome["difference"]> {
-    if (this.#best === null) return null;
-    return (await this.#randomRun.explain(this.#best.effective)) ?? this.#best.difference();
-  }
-}
+const differenceIn = (run: Lockstep, isShrunk: boolean): Difference => {
+  const found = run.found!;
+  // Before shrinking, an asynchronous run has too many disabled events to read.
+  const past = isShrunk || run.comparer.sources.instance.inRounds ? found.past : noEvents;
+  return reportDifference(run.comparer, { ...found, past }, run.trace(found.at));
+};

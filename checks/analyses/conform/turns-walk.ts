@@ -2,6 +2,7 @@
  * Generates conformance test cases from the state space of a synchronous model: every message that
  * a node can receive in a round.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { TurnOutcome } from "../../engine/rounds/turns.ts";
 import type { Search } from "../../engine/search/search.ts";
@@ -9,15 +10,16 @@ import type { Tables } from "../../engine/states/tables.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Menu } from "../../semantics/adversary/menus.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
-import type { TestCaseWalk } from "./actions-walk.ts";
+import { addPair } from "./actions-walk.ts";
 import {
   type EventHistory,
   type ExpectedStep,
   noEvents,
   type TestCase,
-} from "./test-case-runner.ts";
+  withEvents,
+} from "./test-cases.ts";
 
-export class TurnsWalk implements TestCaseWalk {
+export class TurnsWalk {
   readonly #search: Search;
   readonly #testCases: TurnTestCases;
   /** Per node, the (local state, inbox) pairs already visited. */
@@ -32,6 +34,7 @@ export class TurnsWalk implements TestCaseWalk {
     this.#visited = tables.instance.nodes.map(() => new Set());
   }
 
+  /** Yields the test cases of an explored state that no earlier state has covered. */
   *visit(row: number): Generator<TestCase> {
     const { found } = this.#search;
     if (found.isOutside(row)) return;
@@ -48,44 +51,34 @@ export class TurnsWalk implements TestCaseWalk {
   /** Returns the node that steps next in the synchronous round; undefined at the end of a run. */
   #nextIn(columns: readonly number[]): Node | undefined {
     const { instance, envelopes, cells } = this.#search.tables;
-    return instance.nodes.find(({ index }) => {
-      const table = cells[index]!;
-      return table.messagesOf(columns[index]!).some(envelopes.isTurn);
-    });
+    return instance.nodes.find(({ index }) =>
+      cells[index]!.messagesOf(columns[index]!).some(envelopes.isTurn),
+    );
   }
 
   /** Returns the transition (one node's step in a round) into a state from its BFS parent. */
   #turnTo(row: number, parent: number): TurnOutcome {
-    const known = this.#taken.get(row);
-    if (known !== undefined) return known;
     const { found, tables } = this.#search;
     const { to, begin } = found.edges(parent);
     const columns = found.columns(parent);
     const node = this.#nextIn(columns)!;
-    const turn = tables.turns.of(node, columns[node.index]!)[to.indexOf(row, begin) - begin]!;
-    this.#taken.set(row, turn);
-    return turn;
+    return tables.turns.of(node, columns[node.index]!)[to.indexOf(row, begin) - begin]!;
   }
 
   /** Returns a node's initial state, and the events it received on the path to a stored state. */
   #pathTo(row: number, node: Node): Pick<TestCase, "initial" | "past" | "at"> {
     const { found, tables } = this.#search;
-    const turns: TurnOutcome[] = [];
-    let start = row;
-    for (let parent = found.parentOf(row); parent >= 0; parent = found.parentOf(start)) {
-      turns.push(this.#turnTo(start, parent));
-      start = parent;
-    }
     const { steps } = tables;
-    const { state } = found.starts[start]!.outcomes[node.index]!;
+    const rows = found.rowsTo(row);
     let past = noEvents;
-    for (const [at, turn] of turns.toReversed().entries())
-      if (turn.node === node.index)
-        past = turn.fires.reduce<EventHistory>(
-          (prev, step) => ({ prev, event: steps.event(step), at }),
-          past,
-        );
-    return { initial: steps.internState(node.index, state), past, at: turns.length };
+    for (const [at, next] of rows.slice(1).entries()) {
+      const turn = getOrCreate(this.#taken, next, () => this.#turnTo(next, rows[at]!));
+      if (turn.node !== node.index) continue;
+      const events = turn.fires.map((step) => steps.event(step));
+      past = withEvents(past, events, at);
+    }
+    const { state } = found.starts[rows[0]!]!.outcomes[node.index]!;
+    return { initial: steps.internState(node.index, state), past, at: rows.length - 1 };
   }
 }
 
@@ -101,13 +94,13 @@ interface TurnPosition extends Pick<TestCase, "node" | "initial" | "at"> {
   readonly known: readonly number[];
 }
 
-export /**
+/**
  * Generates conformance test cases for one node's step in a synchronous round: the messages of
  * loyal nodes, any subset of each traitor's possible messages, and then the `Round` event. Each
  * event is tested in every local state that the node can have at that point. The implementation
  * must ignore events that are disabled in the model.
  */
-class TurnTestCases {
+export class TurnTestCases {
   readonly #tables: Tables;
   /** Whether the state search was complete, so that every transition is cached. */
   readonly #isComplete: boolean;
@@ -163,7 +156,7 @@ class TurnTestCases {
     const next = new Map<number, EventHistory>();
     for (const [local, past] of frontier) {
       const step = this.#step(place.node, local, event);
-      if (this.#isNew(place.node, local, event))
+      if (addPair(this.#covered[place.node.index]!, local, event))
         yield { ...place, local, past, expectations: [{ event, step }] };
       const after = step === NONE ? local : steps.after(step);
       if (next.has(after)) continue;
@@ -194,11 +187,10 @@ class TurnTestCases {
         const step = effects[at]![index]!;
         const after = step === NONE ? some[at]! : steps.after(step);
         if (histories.has(after)) continue;
-        histories.set(after, {
-          prev: histories.get(some[at]!)!,
-          event: messageEvent(envelope),
-          at: place.at,
-        });
+        histories.set(
+          after,
+          withEvents(histories.get(some[at]!)!, [messageEvent(envelope)], place.at),
+        );
         some.push(after);
         effects.push(yield* this.#coverOffers(place, menu, index + 1, after, histories));
       }
@@ -223,21 +215,13 @@ class TurnTestCases {
     const expectations: ExpectedStep[] = [];
     for (const { envelope } of menu.offers.slice(first, end)) {
       const event = messageEvent(envelope);
-      if (this.#isNew(place.node, local, event))
+      if (addPair(this.#covered[place.node.index]!, local, event))
         expectations.push({ event, step: this.#step(place.node, local, event) });
     }
     if (known < 0 || first < known) coveredFrom.set(local, menu.key, first);
     if (expectations.length > 0)
       yield { ...place, local, past: histories.get(local)!, expectations };
     return this.#tables.effects.of(place.node, local, menu);
-  }
-
-  /** Marks a (local state, event) pair as covered, and returns whether it was new. */
-  #isNew({ index }: Node, local: number, event: number): boolean {
-    const covered = this.#covered[index]!;
-    if (covered.get(local, event) >= 0) return false;
-    covered.set(local, event, 1);
-    return true;
   }
 
   #step({ index }: Node, local: number, event: number): number {

@@ -8,7 +8,6 @@ import type {
   ConformResult,
   DeliveredEvent,
   Difference,
-  Overlap,
   RandomRuns,
   Reaction,
   Suspension,
@@ -19,7 +18,7 @@ import { uncheckedText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";
 import { againLines, rowLines } from "../render/summary-text.ts";
-import { TONES } from "../render/summary.ts";
+import { filledRows, TONES } from "../render/summary.ts";
 import {
   nonBreaking,
   paint,
@@ -189,42 +188,34 @@ const divergenceText = (difference: Difference): readonly string[] => {
   const { node, event, told, before, expected, actual, durable, fields, enabled } = difference;
   const { overlap, crashed, timers } = difference;
   const happens = event === null ? "starts" : doingOf(event);
-  const also = told.map((one) => `after receiving ${eventText(one)}`).join(", ");
-  const sentence = [`${sanitize(node)} ${happens}`, also].filter((part) => part !== "").join(", ");
+  const also = told.map((one) => `after receiving ${eventText(one)}`);
+  const sentence = [`${sanitize(node)} ${happens}`, ...also].join(", ");
   const place = placesOf([difference])
     .map((one) => paint("faint", nonBreaking(one)))
     .join(", ");
   const isIgnored = !enabled && event !== null && overlap === undefined;
-  const rows: readonly (readonly [string, string])[] = [
-    ...(overlap === undefined ? [] : [["and meanwhile", overlapText(overlap)] as const]),
-    ...(crashed ? [["and crashes", "right after its first send"] as const] : []),
+  const pending = overlap === undefined && durable === null ? (timers ?? []) : [];
+  const rows = filledRows([
+    [
+      "and meanwhile",
+      overlap && `${doingOf(overlap.event)}, ${suspensionText(overlap.suspension)}`,
+    ],
+    ["and crashes", crashed && "right after its first send"],
     ["before", stateText(before)],
     ["model", `${isIgnored ? "ignores it: " : ""}${reactionText(expected)}`],
-    ...(overlap?.reversed ? [["  or, reversed", reactionText(overlap.reversed)] as const] : []),
+    ["  or, reversed", overlap?.reversed && reactionText(overlap.reversed)],
     ["implementation", "error" in actual ? sanitize(actual.error) : reactionText(actual)],
-    ...(timers !== undefined && overlap === undefined && durable === null
-      ? [["  not yet fired", timers.map((ms) => `a timer of ${ms} ms`).join(", ")] as const]
-      : []),
-    ...(durable === null
-      ? []
-      : ([
-          ["after a restart", `model ${stateText(durable.expected)}`],
-          ["", `implementation ${stateText(durable.actual)}`],
-        ] as const)),
-    [
-      "differs in",
-      fields.length === 0 ? "whether the event is handled" : sanitize(fields.join(", ")),
-    ],
-  ];
+    ["  not yet fired", pending.map((ms) => `a timer of ${ms} ms`).join(", ")],
+    ["after a restart", durable && `model ${stateText(durable.expected)}`],
+    ["", durable && `implementation ${stateText(durable.actual)}`],
+    ["differs in", sanitize(fields.join(", ")) || "whether the event is handled"],
+  ]);
   return [
     "",
     wrapped("", `${paint("bad", "then")} ${sentence}${place === "" ? "" : `  ${place}`}`, 2),
     ...rows.map(([name, text]) => wrapped(`  ${name.padEnd(15)}  `, text)),
   ];
 };
-
-const overlapText = ({ event, suspension }: Overlap): string =>
-  `${doingOf(event)}, ${suspensionText(suspension)}`;
 
 const suspensionText = ({ steps, turns, isSlow, awaits, source }: Suspension): string => {
   if (steps === 0) return turns === 0 ? "in the same tick" : `${counted(turns, "await")} later`;
@@ -249,11 +240,7 @@ const eventText = ({ tag, payload, from, kind, round }: DeliveredEvent): string 
 };
 
 const reactionText = ({ state, sends }: Reaction): string => {
-  const sent = sends.map(({ to, tag, payload }) => ({
-    to: sanitize(to),
-    tag: sanitize(tag),
-    payload,
-  }));
+  const sent = sends.map((one) => ({ ...one, to: sanitize(one.to), tag: sanitize(one.tag) }));
   const said = sent.length === 0 ? ["sends nothing"] : sendTexts(sent);
   return [stateText(state), ...said].join(", ");
 };

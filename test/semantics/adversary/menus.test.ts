@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { ActionsWalk } from "../../../checks/analyses/conform/actions-walk.ts";
-import { noEvents } from "../../../checks/analyses/conform/test-case-runner.ts";
+import { noEvents } from "../../../checks/analyses/conform/test-cases.ts";
 import { TurnTestCases } from "../../../checks/analyses/conform/turns-walk.ts";
 import { host } from "../../../checks/base/host/host.ts";
 import { MenuEffects } from "../../../checks/engine/rounds/memos.ts";

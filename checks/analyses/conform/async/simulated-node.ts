@@ -7,6 +7,7 @@ import type { Send } from "../../../../models/language/protocol.ts";
 import { grouped } from "../../../base/text.ts";
 import { isRecord } from "../../../base/values.ts";
 import { describeValue } from "../../../model/schema/print.ts";
+import { isPlainObject } from "../../../model/schema/shape.ts";
 import type { ChoicePoint } from "../../../sim/kernel/choices.ts";
 import { currentIncarnation } from "../../../sim/kernel/context.ts";
 import { kill } from "../../../sim/kernel/lifecycle.ts";
@@ -17,6 +18,7 @@ import { Scheduler } from "../../../sim/kernel/scheduler.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
 import { hostOf } from "../../../sim/world/host.ts";
 import type { Host } from "../../../sim/world/world.ts";
+import { hasMethods } from "../call-results.ts";
 import type { NodeMove, Observation, SuspensionPoint } from "../playback.ts";
 import type { AsyncNode, NodeHost } from "./async-adapter.ts";
 
@@ -92,7 +94,7 @@ export class SimulatedNode {
   }
 
   *#make(move: NodeMove): Steps {
-    if (move.kind === "start") this.#begin("starting", () => this.#setup.start(this.#host));
+    if (move.kind === "start") this.#begin();
     else if (move.kind === "restart") this.#restart(move.loss);
     else if (move.kind === "overlap") yield* this.#overlap(move.event, move.second, move.point);
     else if (move.kind === "survey") yield* this.#survey(move.event);
@@ -109,7 +111,7 @@ export class SimulatedNode {
     observation.failure &&= { ...observation.failure, isOfState: true };
   }
 
-  #begin(name: string, start: () => unknown): void {
+  #begin(name = "starting", start = (): unknown => this.#setup.start(this.#host)): void {
     this.#step(() =>
       this.#call(name, start, (node) => {
         if (!isNode(node)) {
@@ -128,7 +130,7 @@ export class SimulatedNode {
     if (loss === "unsynced") machine.disk?.losePower("all");
     this.#calls.clear();
     this.#incarnation = new NodeIncarnation(machine, this.#setup.shortSleep);
-    if (old.restarted === undefined) this.#begin("starting", () => this.#setup.start(this.#host));
+    if (old.restarted === undefined) this.#begin();
     else this.#begin("restarted()", () => old.restarted!(loss));
   }
 
@@ -212,7 +214,7 @@ export class SimulatedNode {
     };
     try {
       const result = call();
-      if (!isThenable(result)) return onResult(result);
+      if (!hasMethods<PromiseLike<unknown>>(result, "then")) return onResult(result);
       const pending = { name };
       this.#calls.add(pending);
       result.then((value) => this.#calls.delete(pending) && onResult(value), fail);
@@ -317,9 +319,6 @@ const blankObservation = (sends: readonly Send[]): Observation => ({
   suspension: null,
 });
 
-const isThenable = (value: unknown): value is PromiseLike<unknown> =>
-  typeof value === "object" && value !== null && typeof Reflect.get(value, "then") === "function";
-
 const isNode = (value: unknown): value is AsyncNode =>
   isRecord(value) && typeof value["take"] === "function" && typeof value["state"] === "function";
 
@@ -385,7 +384,6 @@ const copied = (value: object, copy: (part: unknown) => unknown): unknown => {
   if (Array.isArray(value)) return value.map(copy);
   if (value instanceof Set) return new Set(Array.from(value, copy));
   if (value instanceof Map) return new Map(Array.from(value, ([k, v]) => [copy(k), copy(v)]));
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, copy(part)]));
 };

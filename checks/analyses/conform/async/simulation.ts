@@ -1,6 +1,8 @@
 /** Runs an asynchronous implementation in the simulator, as far as a comparison asks for it. */
 import type { Adapter, StartNode } from "../../../../impl/adapter.ts";
+import { getOrCreate } from "../../../base/collections.ts";
 import { UsageError } from "../../../base/errors.ts";
+import { orNull } from "../../../base/values.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { print } from "../../../model/schema/print.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
@@ -52,8 +54,6 @@ class Simulation implements Simulated {
   readonly playback: Adapter;
   readonly overlaps: boolean;
   readonly counts = new InterruptionCounts();
-  readonly #file: string;
-  readonly #shortSleep: number;
   /** What the current comparison has asked for. */
   readonly #tries = new Map<string, Trie>();
   /** The earliest runs: if they change, a node has left state behind. */
@@ -62,10 +62,10 @@ class Simulation implements Simulated {
 
   constructor({ roles, file }: AsyncAdapter, shortSleep: number, overlaps: boolean) {
     this.overlaps = overlaps;
-    this.#file = file;
-    this.#shortSleep = shortSleep;
+    const common = { file, shortSleep, search: this };
     const entries = Object.entries(roles).map(
-      ([role, start]) => [role, start === "model" ? start : this.#playbackOf(start)] as const,
+      ([role, start]) =>
+        [role, start === "model" ? start : this.#playbackOf(start, common)] as const,
     );
     this.playback = { roles: Object.fromEntries(entries) };
   }
@@ -103,20 +103,13 @@ class Simulation implements Simulated {
     return played;
   }
 
-  #playbackOf(start: StartAsyncNode): StartNode {
+  #playbackOf(start: StartAsyncNode, common: Omit<NodeSetup, "id" | "start">): StartNode {
     return (context, initial) => {
-      const key = `${context.self} ${print(initial)}`;
-      if (!this.#tries.has(key)) {
-        const setup: NodeSetup = {
-          id: context.self,
-          start: (host) => start(context, initial, host),
-          file: this.#file,
-          shortSleep: this.#shortSleep,
-          search: this,
-        };
-        this.#tries.set(key, { setup, root: new MoveHistory({ kind: "start" }) });
-      }
-      return new PlaybackNode(this.#tries.get(key)!.root).succeeded();
+      const { root } = getOrCreate(this.#tries, `${context.self} ${print(initial)}`, () => ({
+        setup: { ...common, id: context.self, start: (host) => start(context, initial, host) },
+        root: new MoveHistory({ kind: "start" }),
+      }));
+      return new PlaybackNode(root).succeeded();
     };
   }
 }
@@ -216,12 +209,8 @@ const playAgain = async (first: NodeRun): Promise<NodeRun> => {
 
 const textOf = ({ state, sends, failure }: Observation): string => {
   if (failure !== null) return `throws ${String(failure.error)}`;
-  try {
-    return JSON.stringify(toJson({ state, sends }));
-  } catch {
-    // The comparer reports a result that is not data.
-    return "an invalid result";
-  }
+  // The comparer reports a result that is not data.
+  return orNull(() => JSON.stringify(toJson({ state, sends }))) ?? "an invalid result";
 };
 
 /** Names at most this many of the moves that lead to a problem. */
