@@ -22,6 +22,10 @@ export const listed = (items: readonly string[], joint = "and"): string =>
     ? items.join("")
     : `${items.slice(0, -1).join(", ")} ${joint} ${items.at(-1) ?? ""}`;
 
+/** Leaves out what is not a text, or is empty, so that a list can have `condition && text`. */
+export const filled = (texts: readonly (string | false | null | undefined)[]): readonly string[] =>
+  texts.filter((text): text is string => Boolean(text));
+
 export const capitalised = (text: string): string =>
   text.replace(/^[a-z]/, (first) => first.toUpperCase());
 

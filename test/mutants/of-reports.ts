@@ -83,7 +83,7 @@ export const REPORTS: readonly Mutant[] = [
   {
     name: "lie-has-no-send-event",
     class: "lie not counted",
-    file: "checks/reports/trace/shiviz/shiviz.ts",
+    file: "checks/reports/trace/shiviz.ts",
     find: "const event = log.enter(node, [...follows, ...heard, ...lasts], text);",
     replace: "const event = log.enter(node, [...follows, ...lasts], text);",
     tests: LOGS,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check, type Counterexample } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
-import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
+import { shivizText } from "../../checks/reports/trace/shiviz.ts";
 import { ACTION_KINDS } from "../../checks/results/constants.ts";
 import type { Step } from "../../checks/results/trace.ts";
 import twoPhaseCommit from "../../models/commit/two-phase-commit.ts";

@@ -4,7 +4,7 @@ import type { Counterexample } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { toJson } from "../../checks/model/schema/to-json.ts";
 import { itfText } from "../../checks/reports/trace/itf.ts";
-import { shivizText } from "../../checks/reports/trace/shiviz/shiviz.ts";
+import { shivizText } from "../../checks/reports/trace/shiviz.ts";
 import { changedBy } from "../../checks/semantics/explanation/step-effects.ts";
 import { violations, found } from "../semantics/explanation/violations.ts";
 import { faultsOf, valueOf } from "./itf-grammar.ts";

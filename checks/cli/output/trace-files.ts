@@ -8,7 +8,7 @@ import { instanceTitle } from "../../reports/check/bounds-text.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import { itfText } from "../../reports/trace/itf.ts";
 import { mermaidText } from "../../reports/trace/mermaid.ts";
-import { shivizText } from "../../reports/trace/shiviz/shiviz.ts";
+import { shivizText } from "../../reports/trace/shiviz.ts";
 import { testFileText } from "../../reports/trace/test-file.ts";
 import {
   pageOfCheck,

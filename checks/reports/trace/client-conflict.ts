@@ -27,10 +27,8 @@ export const clientConflictOf = ({ steps, why }: Counterexample): ConflictView |
 export const clientConflictText = (trace: Counterexample, width: number): readonly string[] => {
   const conflict = clientConflictOf(trace);
   if (conflict === null) return [];
-  return [
-    wrapped("  ", conflict.sentence, 4, width),
-    ...timeAxisText(conflict.axis, width, "    "),
-  ];
+  const { sentence, axis } = conflict;
+  return [wrapped("  ", sentence, 4, width), ...timeAxisText(axis, width, "    ")];
 };
 
 const reasonText = ({ to, last }: TracedCall): string => {

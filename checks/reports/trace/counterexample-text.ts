@@ -1,5 +1,5 @@
 /** Renders a trace for a terminal: headline, swimlane diagram, and the states at its end. */
-import { counted } from "../../base/text.ts";
+import { counted, filled } from "../../base/text.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../render/numbers.ts";
 import { plain, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
@@ -77,10 +77,7 @@ export const headlineOf = (trace: Counterexample, inRounds: boolean): string =>
   inRounds ? roundsHeadline(trace) : actionsHeadline(trace);
 
 const actionsHeadline = ({ length, faults, lies, steps }: Counterexample): string => {
-  const extras = [
-    ...(faults > 0 ? [counted(faults, "fault")] : []),
-    ...(lies > 0 ? [liesText(lies)] : []),
-  ];
+  const extras = filled([faults > 0 && counted(faults, "fault"), lies > 0 && liesText(lies)]);
   const among = extras.length === 0 ? "" : `, including ${extras.join(" and ")}`;
   const time = timeIn(steps);
   return `${counted(length, "action")}${time === 0 ? "" : ` in ${durationText(time)}`}${among}`;

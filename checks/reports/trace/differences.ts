@@ -1,4 +1,5 @@
 /** Diffs two JSON values field by field, to show how a step changes the state of a node. */
+import { range } from "../../base/collections.ts";
 import { isRecord } from "../../base/values.ts";
 import { isList } from "../../model/schema/to-json.ts";
 import type { ArrayKinds, Json } from "../../results/trace.ts";
@@ -49,10 +50,15 @@ const diffAt = (
   if (before === undefined || after === undefined) return whole;
   if (textOf(before) === textOf(after)) return [];
   const [fields, changed] = [fieldsOf(place, before), fieldsOf(place, after)];
-  if (fields !== null && changed !== null) return diffFields(place, fields, changed);
+  if (fields !== null && changed !== null)
+    return [...new Set([...fields.keys(), ...changed.keys()])].flatMap((name) => {
+      const child = childPath(place, name, path === "" ? name : `.${name}`);
+      return diffAt(child, fields.get(name), changed.get(name));
+    });
   if (!isList(before) || !isList(after)) return whole;
-  if (kindAt(place) === "list") return diffList(place, before, after) ?? whole;
-  const members = queueChange(before, after) ?? setChange(before, after);
+  const queued = queueChange(before, after);
+  if (queued === null && kindAt(place) === "list") return diffList(place, before, after) ?? whole;
+  const members = queued ?? setChange(before, after);
   return members === null ? whole : [{ path, before, after, ...members }];
 };
 
@@ -65,39 +71,20 @@ const childPath = (place: ValuePath, name: string, path: string): ValuePath => {
   return { ...place, path: place.path + path, pattern };
 };
 
-const diffFields = (
-  place: ValuePath,
-  before: ReadonlyMap<string, Json>,
-  after: ReadonlyMap<string, Json>,
-): readonly ValueDifference[] =>
-  [...new Set([...before.keys(), ...after.keys()])].flatMap((name) =>
-    diffAt(
-      childPath(place, name, place.path === "" ? name : `.${name}`),
-      before.get(name),
-      after.get(name),
-    ),
-  );
-
 /**
  * Returns the entries of a record, or of a map, which is an array of pairs; null for other values.
  */
 const fieldsOf = (place: ValuePath, value: Json): ReadonlyMap<string, Json> | null => {
   if (isRecord(value)) return new Map(Object.entries(value));
-  const isMap = kindAt(place) === "map";
-  const mayBe = isMap || (place.kinds === undefined && isList(value) && value.length > 0);
-  if (!isList(value) || !mayBe) return null;
-  const pairs = value.flatMap((item) => {
-    if (!isList(item)) return [];
-    const [key, held, ...more] = item;
-    const isPair = isKey(key) && held !== undefined && more.length === 0;
-    return isPair ? [[String(key), held] as const] : [];
-  });
-  const fields = new Map(pairs);
+  if (!isList(value)) return null;
+  const mayBeMap = place.kinds === undefined ? value.length > 0 : kindAt(place) === "map";
+  if (!mayBeMap) return null;
+  const fields = new Map(value.filter(isPair).map(([key, held]) => [String(key), held]));
   return fields.size === value.length ? fields : null;
 };
 
-const isKey = (key: Json | undefined): key is string | number =>
-  typeof key === "string" || typeof key === "number";
+const isPair = (item: Json): item is readonly [key: string | number, value: Json] =>
+  isList(item) && item.length === 2 && ["string", "number"].includes(typeof item[0]);
 
 /**
  * Diffs two lists index by index. Returns null if more than half of the items differ: the list then
@@ -108,9 +95,7 @@ const diffList = (
   before: readonly Json[],
   after: readonly Json[],
 ): readonly ValueDifference[] | null => {
-  const members = queueChange(before, after);
-  if (members !== null) return [{ path: place.path, before, after, ...members }];
-  const places = Array.from({ length: Math.max(before.length, after.length) }, (_, at) => at);
+  const places = range(Math.max(before.length, after.length));
   const changed = places.filter((at) => textOf(before[at]) !== textOf(after[at]));
   if (changed.length * 2 > places.length) return null;
   return changed.flatMap((at) =>
@@ -118,10 +103,7 @@ const diffList = (
   );
 };
 
-interface Members {
-  readonly added: readonly Json[];
-  readonly removed: readonly Json[];
-}
+type Members = Pick<ValueDifference, "added" | "removed">;
 
 /**
  * Returns the items that were appended to a list, or taken from its head; null for other changes.
@@ -147,12 +129,11 @@ const setChange = (before: readonly Json[], after: readonly Json[]): Members | n
   const stayed = was.filter((text) => now.has(text));
   const kept = is.filter((text) => old.has(text));
   if (stayed.length === 0 && before.length > 0 && after.length > 0) return null;
-  return stayed.every((text, at) => text === kept[at])
-    ? {
-        added: after.filter((_, at) => !old.has(is[at] ?? "")),
-        removed: before.filter((_, at) => !now.has(was[at] ?? "")),
-      }
-    : null;
+  if (stayed.some((text, at) => text !== kept[at])) return null;
+  return {
+    added: after.filter((_, at) => !old.has(is[at]!)),
+    removed: before.filter((_, at) => !now.has(was[at]!)),
+  };
 };
 
 /** Serialises a value for comparison: the engine writes equal values as equal JSON. */

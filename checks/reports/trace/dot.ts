@@ -1,4 +1,5 @@
 /** Renders a small state graph in DOT, the language of Graphviz. */
+import { filled } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { GraphState, StateGraph } from "../../results/state-graph.ts";
 import { sanitize } from "../render/terminal.ts";
@@ -40,11 +41,11 @@ const entryText = (entry: GraphState["nodes"][number]["inbox"][number]): string 
  * the first to violate a property or satisfy a witness.
  */
 const styleOf = ({ isInitial, isOutside, settles }: GraphState): string => {
-  const styles = [
-    ...(isInitial ? ["bold"] : []),
-    ...(isOutside ? ["dashed"] : []),
-    ...(settles.length > 0 ? ["filled"] : []),
-  ];
+  const styles = filled([
+    isInitial && "bold",
+    isOutside && "dashed",
+    settles.length > 0 && "filled",
+  ]);
   return styles.length === 0 ? "" : `, style=${quoted([styles.join(",")])}`;
 };
 

@@ -1,4 +1,5 @@
 /** Reads source excerpts for HTML reports: the code of a rule, with the comment above it. */
+import { cached } from "../../base/collections.ts";
 import { sourceShownAs } from "../../base/host/sources.ts";
 import type { Excerpt, Excerpts } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";
@@ -11,11 +12,10 @@ const MAX_COMMENT = 6;
 
 /** Returns source excerpts by location, such as `lock.ts:21`. Unreadable files are skipped. */
 export const excerptsOf = (places: Iterable<string>, select = excerptFrom): Excerpts => {
-  const texts = new Map<string, readonly string[] | null>();
+  const linesOf = cached((path: string) => sourceShownAs(path)?.split(/\r?\n/) ?? []);
   const excerpts = [...new Set(places)].flatMap((place) => {
     const { path, line } = placeOf(place);
-    if (!texts.has(path)) texts.set(path, linesOf(path));
-    const excerpt = select(texts.get(path) ?? [], line);
+    const excerpt = select(linesOf(path), line);
     return excerpt === null ? [] : [[sanitize(place), excerpt] as const];
   });
   return Object.fromEntries(excerpts);
@@ -31,11 +31,8 @@ export const surroundingsOf = (places: Iterable<string>): Excerpts =>
   excerptsOf(places, (lines, line) => {
     if (lines[line - 1] === undefined) return null;
     const start = Math.max(1, line - AROUND);
-    const shown = lines.slice(start - 1, line + AROUND);
-    return {
-      line: start,
-      text: dedent(shown.map((text) => text.slice(0, MAX_WIDTH).replaceAll("\t", "  "))),
-    };
+    const shown = lines.slice(start - 1, line + AROUND).map((text) => text.slice(0, MAX_WIDTH));
+    return { line: start, text: dedent(shown.map((text) => text.replaceAll("\t", "  "))) };
   });
 
 /**
@@ -52,9 +49,6 @@ const placeOf = (place: string): { readonly path: string; readonly line: number 
   const [, path = "", line = ""] = /^(.*):(\d+)$/s.exec(place) ?? [];
   return { path, line: Number(line) };
 };
-
-const linesOf = (path: string): readonly string[] | null =>
-  sourceShownAs(path)?.split(/\r?\n/) ?? null;
 
 /**
  * Returns the excerpt that begins at `line`: all lines that are indented further, and the brackets

@@ -2,7 +2,7 @@
  * Renders a trace in Apalache's Informal Trace Format (ITF): the initial state, and one per step.
  */
 import { isRecord } from "../../base/values.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import type { Instance } from "../../model/instance.ts";
 import { propertiesOf, readsHistory } from "../../model/properties/checked-property.ts";
 import { memberOf } from "../../model/schema/json.ts";
 import { shapeOf } from "../../model/schema/read.ts";
@@ -23,7 +23,10 @@ type Variables = Readonly<Record<string, Itf>>;
 /** Renders a trace as ITF JSON. `description` is free text for its metadata. */
 export const itfText = (instance: Instance, trace: Counterexample, description: string): string => {
   const [first = {}, ...others] = statesOf(instance, trace);
-  const states = [{ ...parametersOf(instance), ...first }, ...others];
+  const { model, parameters } = instance;
+  // The parameters are one record, since their names could clash with those of variables.
+  const given = itfOf(shapeOf(model.vocabulary.parameters, parameters), toJsonRecord(parameters));
+  const states = [{ parameters: given, ...first }, ...others];
   return jsonText(
     {
       "#meta": {
@@ -31,7 +34,7 @@ export const itfText = (instance: Instance, trace: Counterexample, description: 
         "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
         description,
       },
-      params: Object.keys(parametersOf(instance)),
+      params: ["parameters"],
       vars: Object.keys(first),
       ...(trace.loop !== undefined && { loop: trace.loop }),
       states: states.map((state, index) => ({ "#meta": { index }, ...state })),
@@ -40,17 +43,10 @@ export const itfText = (instance: Instance, trace: Counterexample, description: 
   );
 };
 
-/** Encodes all parameters as one record, since their names could clash with those of variables. */
-const parametersOf = ({ model, parameters }: Instance): Variables => ({
-  parameters: itfOf(shapeOf(model.vocabulary.parameters, parameters), toJsonRecord(parameters)),
-});
-
 const statesOf = (instance: Instance, trace: Counterexample): readonly Variables[] => {
   const actions = [START, ...trace.steps.map((step) => actionOf(instance, step))];
   const locals = localsOf(instance, trace);
-  const environments = instance.inRounds
-    ? actions.map(() => ({}))
-    : environmentsOf(instance, trace);
+  const environments = instance.inRounds ? [] : environmentsOf(instance, trace);
   const hasTraitors = instance.inRounds || trace.traitors.length > 0;
   let time = 0;
   return actions.map((action, at) => ({
@@ -60,7 +56,7 @@ const statesOf = (instance: Instance, trace: Counterexample): readonly Variables
     }),
     action,
     nodes: locals[at]!,
-    ...environments[at]!,
+    ...environments[at],
     ...(hasTraitors && { traitors: setOf(trace.traitors) }),
   }));
 };
@@ -73,13 +69,10 @@ const localsOf = ({ nodes }: Instance, { initial, steps }: Counterexample): read
     return shape === undefined ? {} : itfOf(shape, state);
   };
   const now = new Map(Object.entries(initial).map(([node, state]) => [node, local(node, state)]));
-  return [
-    mapOf([...now]),
-    ...steps.map((step) => {
-      for (const { node, state } of changedBy(step)) now.set(node, local(node, state));
-      return mapOf([...now]);
-    }),
-  ];
+  return [[], ...steps.map(changedBy)].map((changes) => {
+    for (const { node, state } of changes) now.set(node, local(node, state));
+    return mapOf([...now]);
+  });
 };
 
 /**
@@ -148,9 +141,7 @@ const itfInteger = (value: number): Itf =>
 
 const setOf = (members: readonly Itf[]): Itf => ({ "#set": members });
 
-const mapOf = (pairs: readonly (readonly [key: Itf, value: Itf])[]): Itf => ({
-  "#map": pairs,
-});
+const mapOf = (pairs: readonly (readonly [key: Itf, value: Itf])[]): Itf => ({ "#map": pairs });
 
 const tupleOf = (items: readonly Itf[]): Itf => ({ "#tup": items });
 
@@ -207,18 +198,16 @@ const plainOf = (json: Json): Itf => {
   if (typeof json === "number") return itfInteger(json);
   if (typeof json !== "object") return json;
   if (isList(json)) return json.map(plainOf);
-  return recordOf(Object.entries(json).map(([name, item]) => [name, plainOf(item)]));
+  return structOf([], json);
 };
 
-const structOf = (fields: readonly Field[], json: Json): Itf => {
-  const shapes = new Map(fields.map(({ name, shape }) => [name, shape]));
-  return recordOf(
+const structOf = (fields: readonly Field[], json: Json): Itf =>
+  recordOf(
     Object.entries(isRecord(json) ? json : {}).map(([name, item]) => {
-      const shape = shapes.get(name);
+      const shape = fields.find((field) => field.name === name)?.shape;
       return [name, shape === undefined ? plainOf(item) : itfOf(shape, item)];
     }),
   );
-};
 
 const listOf = (json: Json): readonly Json[] => (isList(json) ? json : []);
 
@@ -235,92 +224,60 @@ const pairsOf = (isARecord: boolean, json: Json): readonly (readonly [Json, Json
 /** The value of the ITF variable `action` in the initial state. */
 const START: Itf = variantOf("init", NOTHING);
 
-type Tagged = { readonly tag: string; readonly payload: Json };
-type Fields = readonly (readonly [name: string, value: Itf])[];
-
 /**
  * Encodes a trace step as a variant in Apalache's trace format, tagged with the type of action and
  * with only that type's fields.
  */
 const actionOf = (instance: Instance, step: Step): Itf => {
-  const { action, node, from, side, unsent } = step;
-  const partners = step.duration === undefined ? step.partners : [];
-  const sent = (some: readonly Sent[]): Itf => some.map((one) => sentOf(instance, one));
-  const fields: Fields = [
-    ...field("node", node),
-    ...field("from", from),
-    ...field("message", step.message && eventOf(instance, step, step.message)),
-    ...turnOf(instance, step),
-    ...(side.length === 0 ? [] : field("side", setOf(side))),
-    ...(partners.length === 0 ? [] : field("partners", setOf(partners.map((one) => one.node)))),
-    ...(["duration", "drift"] as const).flatMap((name) => amount(name, step[name])),
-    ...(actsOnMessage(action) ? ageOf(instance, step.age ?? 0) : []),
-    ...(node === null ? [] : field("sends", sent(step.sends))),
-    ...field("unsent", unsent && sent(unsent)),
-  ];
-  return variantOf(action, recordOf(fields));
+  const { action, node, from, message, round, side, partners, duration, drift, unsent } = step;
+  const read = ({ from, message, lie }: Read): Itf => ({
+    from,
+    message: message === null ? NOTHING : eventOf(instance, node, "receives", message),
+    lie,
+  });
+  const sent = (one: Sent): Itf => sentOf(instance, one);
+  const table = actsOnMessage(action) ? "receives" : "inputs";
+  const others = duration === undefined ? partners.map((one) => one.node) : [];
+  return variantOf(action, {
+    ...(node !== null && { node }),
+    ...(from !== null && { from }),
+    ...(message !== null && { message: eventOf(instance, node, table, message) }),
+    ...(round !== null && { round: itfInteger(round), reads: step.reads.map(read) }),
+    ...(side.length > 0 && { side: setOf(side) }),
+    ...(others.length > 0 && { partners: setOf(others) }),
+    ...(duration !== undefined && { duration: itfInteger(duration) }),
+    ...(drift !== undefined && { drift: itfInteger(drift) }),
+    ...(actsOnMessage(action) && ageOf(instance, step.age ?? 0)),
+    ...(node !== null && { sends: step.sends.map(sent) }),
+    ...(unsent !== null && { unsent: unsent.map(sent) }),
+  });
 };
 
 /** Encodes a message in flight as an ITF record. */
-const messageOf = (instance: Instance, message: Message, age: number): Itf =>
-  recordOf([
-    ["from", message.from],
-    ["to", message.to],
-    ["message", receivedOf(instance, message.to, message)],
-    ...ageOf(instance, age),
-  ]);
+const messageOf = (instance: Instance, message: Message, age: number): Itf => ({
+  from: message.from,
+  ...sentOf(instance, message),
+  ...ageOf(instance, age),
+});
 
-const amount = (name: string, value: number | undefined): Fields =>
-  value === undefined ? [] : [[name, itfInteger(value)]];
+const ageOf = ({ scenario }: Instance, age: number): Variables =>
+  scenario.delay === undefined ? {} : { age: itfInteger(age) };
 
-const ageOf = ({ scenario }: Instance, age: number): Fields =>
-  scenario.delay === undefined ? [] : amount("age", age);
-
-const field = (name: string, value: Itf | null): Fields => (value === null ? [] : [[name, value]]);
-
-const turnOf = (instance: Instance, { round, node, reads }: Step): Fields => {
-  if (round === null) return [];
-  const read = ({ from, message, lie }: Read): Itf =>
-    recordOf([
-      ["from", from],
-      ["message", message === null ? NOTHING : receivedOf(instance, node, message)],
-      ["lie", lie],
-    ]);
-  return [
-    ["round", itfInteger(round)],
-    ["reads", reads.map(read)],
-  ];
-};
-
-const sentOf = (instance: Instance, sent: Sent): Itf =>
-  recordOf([
-    ["to", sent.to],
-    ["message", receivedOf(instance, sent.to, sent)],
-  ]);
+const sentOf = (instance: Instance, sent: Sent): Variables => ({
+  to: sent.to,
+  message: eventOf(instance, sent.to, "receives", sent),
+});
 
 /**
- * Encodes what triggers a trace step: a message, timer, request or atomic action of several nodes.
+ * Encodes a message, timer or request by the schema that its node declares for it. An atomic action
+ * of several nodes has neither payload nor schema.
  */
-const eventOf = (instance: Instance, { action, node }: Step, tagged: Tagged): Itf => {
-  if (actsOnMessage(action)) return receivedOf(instance, node, tagged);
-  const inputs = nodeOf(instance, node)?.inputs ?? [];
-  return typed(tagged, inputs.find(({ tag }) => tag === tagged.tag)?.shape);
+const eventOf = (
+  { nodes, indexOf }: Instance,
+  node: string | null,
+  table: "receives" | "inputs",
+  { tag, payload }: Pick<Sent, "tag" | "payload">,
+): Itf => {
+  const declared = nodes[indexOf.get(node ?? "") ?? -1]?.[table].find((one) => one.tag === tag);
+  return variantOf(tag, itfOf(declared?.shape ?? { kind: "struct", fields: [] }, payload));
 };
-
-/**
- * Encodes a message in Apalache's trace format, using the schema that its receiver declares for it.
- */
-const receivedOf = (instance: Instance, to: string | null, tagged: Tagged): Itf => {
-  const receives = nodeOf(instance, to)?.receives ?? [];
-  return typed(tagged, receives.find(({ tag }) => tag === tagged.tag)?.shape);
-};
-
-const nodeOf = ({ nodes, indexOf }: Instance, name: string | null): Node | undefined =>
-  nodes[indexOf.get(name ?? "") ?? -1];
-
-/**
- * Encodes an event's payload by its schema. An atomic action of several nodes has neither payload
- * nor schema.
- */
-const typed = ({ tag, payload }: Tagged, shape: Node["shape"] | undefined): Itf =>
-  variantOf(tag, itfOf(shape ?? { kind: "struct", fields: [] }, payload));

@@ -18,8 +18,8 @@ export const livenessTexts = ({ steps, loop, trap }: Counterexample): readonly s
   if (loop !== undefined) return [loopText(loop, steps.length)];
   if (trap === undefined) return [];
   const { goesOn, wayOut, escape = "unknown" } = trap;
-  const others = goesOn.length > MAX_LISTED ? [`${goesOn.length - MAX_LISTED + 1} others`] : [];
-  const rules = [...goesOn.slice(0, others.length > 0 ? MAX_LISTED - 1 : MAX_LISTED), ...others];
+  const others = goesOn.length - MAX_LISTED + 1;
+  const rules = others > 1 ? [...goesOn.slice(0, MAX_LISTED - 1), `${others} others`] : goesOn;
   const still =
     goesOn.length === 0 ? "" : `, though these rules can fire forever: ${listed(rules)}`;
   return [`${ESCAPES[escape]}${still}`, ...(wayOut === null ? [] : [lastPathText(wayOut)])];

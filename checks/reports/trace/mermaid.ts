@@ -9,13 +9,13 @@ import { faultStep, isFaultAction, strikes } from "../../results/faults.ts";
 import { isWorldStep, isWorldTrace } from "../../results/narrowing.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/report.ts";
 import type { WorldStep } from "../../results/world-report.ts";
-import { interruptedText } from "../../semantics/explanation/step-effects.ts";
+import { changedBy, interruptedText } from "../../semantics/explanation/step-effects.ts";
 import { breakable, clip, sanitize } from "../render/terminal.ts";
 import { leftOutText, observedChanges, timeText } from "../world/world-steps.ts";
 import { clientTexts } from "./client-text.ts";
 import { inFlightTexts, vanishedTexts } from "./in-flight-text.ts";
 import { messageText } from "./message-text.ts";
-import { changesText, partnersText, sideEffectsOf } from "./phrases.ts";
+import { changesText, sideEffectsOf } from "./phrases.ts";
 import { chosenTexts, doingOf, sentenceOf, stepWordsOf } from "./steps-text.ts";
 import { expiriesOf, timeTexts } from "./time-text.ts";
 
@@ -38,12 +38,10 @@ export const mermaidText = (trace: Counterexample, title: string | null, end: st
     before: { ...trace.initial },
     arrays: trace.arrays,
   };
+  const roleOf = (node: string): string => (trace.traitors.includes(node) ? " (traitor)" : "");
   const head = [
     ...(title === null ? [] : [`title ${escapeMermaid(title)}`]),
-    ...nodes.map((node, at) => {
-      const isTraitor = trace.traitors.includes(node);
-      return `participant p${at} as ${escapeMermaid(node)}${isTraitor ? " (traitor)" : ""}`;
-    }),
+    ...nodes.map((node, at) => `participant p${at} as ${escapeMermaid(node)}${roleOf(node)}`),
     ...chosenTexts(trace.chosen).map((text) => over(chart.all, breakable(text))),
     ...(trace.down ?? []).map((node) => over(chart.id(node), "initially down")),
     ...(trace.apart === undefined
@@ -99,9 +97,8 @@ const stepsOf = (trace: Counterexample, chart: Chart): readonly StepLines[] => {
     if (isWorldStep(step))
       return [{ round: null, lines: eventOf(step, at + 1, changes[at] ?? null, chart) }];
     const label = `${at + 1}.${times === null ? "" : ` ${times[at]}:`}`;
-    const lines = step.action === "turn" ? turnOf(step, chart) : actionOf(step, label, chart);
-    for (const { node, state } of [step, ...step.partners])
-      if (node !== null) chart.before[node] = state;
+    const lines = actionOf(step, label, chart);
+    for (const { node, state } of changedBy(step)) chart.before[node] = state;
     return lines.length === 0 ? [] : [{ round: step.round, lines }];
   });
 };
@@ -116,19 +113,12 @@ const eventOf = (
   const { node, from, message, text, deviations, notes, skipped } = step;
   const cut = (line: string): string => clip(line, MAX_TEXT);
   const says = (what: string): string => `${number}. ${timeText(step)}: ${cut(what)}`;
-  const details = [...deviations, ...notes, ...(changes === null ? [] : [breakable(changes)])].map(
-    cut,
-  );
+  const details = [...deviations, ...notes, ...(changes === null ? [] : [breakable(changes)])];
   const here = node === null ? chart.all : chart.id(node);
-  return [
-    ...(skipped === undefined ? [] : [over(chart.all, leftOutText(skipped))]),
-    ...(from === null
-      ? [over(here, says(text), ...details)]
-      : [
-          `${chart.id(from)}->>${here}: ${escapeMermaid(says(message?.tag ?? ""))}`,
-          ...(details.length === 0 ? [] : [over(here, ...details)]),
-        ]),
-  ];
+  const gap = skipped === undefined ? [] : [over(chart.all, leftOutText(skipped))];
+  if (from === null) return [...gap, over(here, says(text), ...details.map(cut))];
+  const arrival = arrow(chart.id(from), "->>", here, says(message?.tag ?? ""));
+  return [...gap, arrival, ...overIfAny(here, details.map(cut))];
 };
 
 /** Joins the lines of all steps, with a Mermaid `loop` box around the cycle of a lasso. */
@@ -152,59 +142,33 @@ const boxedByRound = (steps: readonly StepLines[], all: string): readonly string
     return ["rect rgba(127, 127, 127, 0.12)", ...inside, "end"];
   });
 
+/** There are no lines for a step of a synchronous round that receives and changes nothing. */
 const actionOf = (step: Step, label: string, chart: Chart): readonly string[] => {
-  const { action, node, from, message, partners } = step;
+  const { action, from, message, reads, partners } = step;
   const what = message === null ? "something" : shortMessageText(message);
-  const clauses = changesOf(step, chart);
-  const says = (doing: string): string => `${label} ${doing}`;
-  const note = (doing: string): readonly string[] => [
-    over(chart.id(node), says(doing), ...clauses),
-  ];
-  const everywhere = (doing: string): readonly string[] => [
-    over(chart.all, says(doing), ...clauses),
-  ];
-  const lost = (how: string): readonly string[] => [
-    `${chart.id(from)}-x${chart.id(node)}: ${escapeMermaid(says(`${what} (${how})`))}`,
-  ];
-  const lieMark = step.lie ? " (LIE)" : "";
-  if (step.notice) return note(doingOf(step));
-  if (action === "drop") return lost("dropped");
-  if (strikes(action, "connection")) {
-    const ends = `${chart.id(node)},${chart.id(partners[0]?.node ?? null)}`;
-    return [over(ends, says(sentenceOf(step)), ...clauses)];
-  }
+  const [here, clauses] = [chart.id(step.node), changesOf(step, chart)];
+  const note = (ids: string, doing: string) => [over(ids, `${label} ${doing}`, ...clauses)];
+  const arrival = (head: string, remark: string): string =>
+    arrow(chart.id(from), head, here, `${label} ${what}${remark}`);
+  const readArrow = (read: Read): string =>
+    arrow(chart.id(read.from), read.message === null ? "-x" : "->>", here, readText(read));
+  if (step.notice) return note(here, doingOf(step));
+  if (action === "drop") return [arrival("-x", " (dropped)")];
+  if (strikes(action, "connection"))
+    return note(`${here},${chart.id(partners[0]?.node ?? null)}`, sentenceOf(step));
   if (isFaultAction(action)) {
     const { sentence, note: describe = sentence } = faultStep(action);
     const text = describe(stepWordsOf(step, what, `${what} from ${from}`));
-    return strikes(action, "sides") ? everywhere(text) : note(text);
+    return note(strikes(action, "sides") ? chart.all : here, text);
   }
   return match(action)
-    .with("deliver", () => [
-      `${chart.id(from)}->>${chart.id(node)}: ${escapeMermaid(says(what + lieMark))}`,
-      ...(clauses.length === 0 ? [] : [over(chart.id(node), ...clauses)]),
-    ])
-    .with("discard", () => lost("discarded"))
-    .with("timer", () => note(`on expiry of ${what}`))
-    .with("request", () => note(`on request ${what}`))
-    .with("joint", () => note(`takes step ${what} ${partnersText(partners)}`))
-    .with("heal", () => everywhere("all links are restored"))
-    .with("elapse", "stabilise", () => everywhere(sentenceOf(step)))
-    .with("resume", () => note(doingOf(step)))
-    .with("turn", () => [])
+    .with("deliver", () => [arrival("->>", step.lie ? " (LIE)" : ""), ...overIfAny(here, clauses)])
+    .with("turn", () => [...reads.map(readArrow), ...overIfAny(here, clauses)])
+    .with("discard", () => [arrival("-x", " (discarded)")])
+    .with("timer", "request", "joint", "resume", () => note(here, doingOf(step, shortMessageText)))
+    .with("heal", () => note(chart.all, "all links are restored"))
+    .with("elapse", "stabilise", () => note(chart.all, sentenceOf(step)))
     .exhaustive();
-};
-
-/** Renders one node's step of a synchronous round; no lines if it receives and changes nothing. */
-const turnOf = (step: Step, chart: Chart): readonly string[] => {
-  const clauses = changesOf(step, chart);
-  const id = chart.id(step.node);
-  return [
-    ...step.reads.map((read) => {
-      const arrow = read.message === null ? "-x" : "->>";
-      return `${chart.id(read.from)}${arrow}${id}: ${escapeMermaid(readText(read))}`;
-    }),
-    ...(clauses.length === 0 ? [] : [over(id, ...clauses)]),
-  ];
 };
 
 const readText = ({ message, lie, truth }: Read): string => {
@@ -214,21 +178,17 @@ const readText = ({ message, lie, truth }: Read): string => {
 };
 
 const changesOf = (step: Step, { before, arrays }: Chart): readonly string[] => {
-  const { node, state, partners, unsent, vanished = [] } = step;
-  const changesOfNode = (name: string, after: Json) =>
-    changesText(before[name] ?? null, after, arrays?.[name], MAX_TEXT);
-  const changed = node === null ? null : changesOfNode(node, state);
-  const others = partners.flatMap((partner) => {
-    const change = changesOfNode(partner.node, partner.state);
-    return change === null ? [] : [breakable(`${partner.node}: ${change}`)];
+  const { unsent, vanished = [] } = step;
+  const changes = changedBy(step).flatMap(({ node, state }) => {
+    const text = changesText(before[node] ?? null, state, arrays?.[node], MAX_TEXT);
+    return text === null ? [] : [breakable(node === step.node ? text : `${node}: ${text}`)];
   });
   const lost = (unsent ?? []).map((one) => `${shortMessageText(one)} to ${one.to}`);
   const crash = lost.length === 0 ? "crashes" : `crashes before it sends ${lost.join(", ")}`;
   return [
     ...sideEffectsOf(step).map(breakable),
     ...expiriesOf(step, before, arrays),
-    ...(changed === null ? [] : [breakable(changed)]),
-    ...others,
+    ...changes,
     ...clientTexts(step, MAX_TEXT),
     ...(unsent === null
       ? []
@@ -245,6 +205,12 @@ const shortMessageText = (said: { readonly tag: string; readonly payload: Json }
 /** Renders a Mermaid note over one participant, or over a range of participants. */
 const over = (ids: string, ...lines: readonly string[]): string =>
   `Note over ${ids}: ${lines.map(escapeMermaid).join("<br/>")}`;
+
+const overIfAny = (ids: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [over(ids, ...lines)];
+
+const arrow = (from: string, head: string, to: string, text: string): string =>
+  `${from}${head}${to}: ${escapeMermaid(text)}`;
 
 /**
  * Escapes text for Mermaid: characters that could end a statement, or begin a comment, a directive

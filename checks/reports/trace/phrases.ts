@@ -3,6 +3,7 @@
  * locations.
  */
 import { groupedBy } from "../../base/collections.ts";
+import { filled } from "../../base/text.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Json, Step } from "../../results/report.ts";
 import type { ArrayKinds } from "../../results/trace.ts";
@@ -33,10 +34,6 @@ export const sideEffectsOf = ({ lost = [], counted = [] }: Step): readonly strin
     ...(counted.length === 0 ? [] : [`with the votes of ${counted.join(", ")}`]),
   ].map(unbrokenIfShort);
 
-/** Names the other nodes of a joint (multi-node atomic) step: `with node2, node3`. */
-export const partnersText = (partners: Step["partners"]): string =>
-  partners.length === 0 ? "alone" : `with ${partners.map(({ node }) => node).join(", ")}`;
-
 /** Describes what a node learns from a notice, after its name. */
 export const noticeText = ({ message, from, late }: Step): string =>
   message?.tag === "Reconnected"
@@ -65,22 +62,18 @@ export const changesText = (
   return changes.length === 0 ? null : changes.join("; ");
 };
 
-const changeText = (
-  { path, before, after, added, removed }: ValueDifference,
-  most: number,
-): string => {
+const changeText = (change: ValueDifference, most: number): string => {
+  const { path, before, after, added, removed } = change;
   const name = path === "" ? "state" : sanitize(path);
+  const valueText = (value: Json | undefined): string =>
+    value === undefined ? "nothing" : printShort(value, most);
   const members = [
     ...added.map((member) => unbrokenIfShort(`+ ${printShort(member, most)}`)),
     ...removed.map((member) => unbrokenIfShort(`- ${printShort(member, most)}`)),
   ];
-  if (members.length === 0)
-    return `${name}: ${valueText(before, most)} -> ${valueText(after, most)}`;
+  if (members.length === 0) return `${name}: ${valueText(before)} -> ${valueText(after)}`;
   return `${name}: ${firstFew(members, MAX_MEMBERS).join(", ")}`;
 };
-
-const valueText = (value: Json | undefined, most: number): string =>
-  value === undefined ? "nothing" : printShort(value, most);
 
 /** Returns the distinct source locations of rules. */
 export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly string[] => [
@@ -89,9 +82,8 @@ export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly 
 
 /** Returns the distinct source locations of rules, each with the paper section that it cites. */
 export const placesOf = (rules: readonly Pick<Step, "source" | "section">[]): readonly string[] => {
-  const places = rules.map(({ source, section }) => {
-    const cited = section === null ? null : `(cites ${section})`;
-    return [source, cited].filter((part) => part !== null).join(" ");
-  });
-  return [...new Set(places)].filter((place) => place !== "");
+  const places = rules.map(({ source, section }) =>
+    filled([source, section !== null && `(cites ${section})`]).join(" "),
+  );
+  return filled([...new Set(places)]);
 };

@@ -3,8 +3,9 @@ import { match } from "ts-pattern";
 import { groupedBy } from "../../base/collections.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import { faultStep, isFaultAction, type StepWords } from "../../results/faults.ts";
-import type { Counterexample, Json, Step } from "../../results/report.ts";
+import type { Counterexample, Step } from "../../results/report.ts";
 import {
+  changedBy,
   finalStates,
   interruptedText,
   stretchesOfTime,
@@ -18,15 +19,12 @@ import {
   changesText,
   noticeText,
   sideEffectsOf,
-  partnersText,
   placesOf,
   sendTexts,
 } from "./phrases.ts";
 import { nodeRanges } from "./swimlane/lanes.ts";
 import type { StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
 import { driftText, elapseText, expiriesOf, timeIn } from "./time-text.ts";
-
-type States = Readonly<Record<string, Json>>;
 
 type Opening = Pick<Counterexample, "chosen" | "down" | "apart" | "sent" | "initial">;
 
@@ -69,11 +67,10 @@ const RULES_FIRE: ReadonlySet<Step["action"]> = new Set([
 
 export const describeAction = (
   step: Step,
-  before: States,
+  before: Counterexample["initial"],
   arrays: Counterexample["arrays"],
 ): StepDescription => {
-  const own = step.node === null ? [] : [{ node: step.node, state: step.state }];
-  const details = [...own, ...step.partners].flatMap(({ node, state }) => {
+  const details = changedBy(step).flatMap(({ node, state }) => {
     const changes = changesText(before[node] ?? null, state, arrays?.[node]);
     if (changes === null) return [];
     return [step.partners.length === 0 ? changes : `${node} ${changes}`];
@@ -86,9 +83,8 @@ export const describeAction = (
     ...(step.unsent === null ? [] : [`and ${crashText(step)}`]),
   ];
   const isIdle = RULES_FIRE.has(step.action) && clauses.length + details.length === 1;
-  const ends = [...clauses, ...(isIdle ? ["changes nothing"] : [])];
   return {
-    sentence: ends.join(", "),
+    sentence: clauses.join(", ") + (isIdle ? ", changes nothing" : ""),
     details: [
       ...details,
       ...clientTexts(step),
@@ -118,16 +114,10 @@ export const foldingDescriber = (trace: Counterexample): StepDescriber => {
     const partners = Object.entries(finalStates({ initial: before, steps: some })).map(
       ([node, state]) => ({ node, state }),
     );
-    const whole = describeAction(
-      { ...some[0]!, duration: timeIn(some), partners },
-      before,
-      trace.arrays,
-    );
-    for (const step of some) folded.set(step, null);
-    folded.set(some.at(-1)!, {
-      ...whole,
-      sentence: `${whole.sentence} (steps ${from + 1} to ${to})`,
-    });
+    const merged = { ...some[0]!, duration: timeIn(some), partners };
+    const whole = describeAction(merged, before, trace.arrays);
+    const sentence = `${whole.sentence} (steps ${from + 1} to ${to})`;
+    for (const step of some) folded.set(step, step === some.at(-1) ? { ...whole, sentence } : null);
   }
   return (step, before, arrays) =>
     folded.has(step) ? folded.get(step)! : describeAction(step, before, arrays);
@@ -146,19 +136,20 @@ const crashText = ({ unsent, interrupted }: Step): string => {
     : `${crash}${interrupted ? "," : ""} before it sends ${lost.join(" and ")}`;
 };
 
-export const doingOf = (step: Step): string => {
+export const doingOf = (step: Step, textOf = messageText): string => {
   const { action, message, from, partners } = step;
-  const what = message === null ? "something" : messageText(message);
+  const what = message === null ? "something" : textOf(message);
   const aged = step.age === undefined ? "" : ` (age${NO_BREAK_SPACE}${step.age})`;
   const late = step.late === undefined ? "" : " (late, on a broken connection)";
   const whose = `${what} from${NO_BREAK_SPACE}${from ?? "nobody"}${aged}${late}`;
+  const others = partners.map(({ node }) => node).join(", ");
   if (isFaultAction(action)) return faultStep(action).sentence(stepWordsOf(step, what, whose));
   return match(action)
     .with("deliver", () => (step.notice ? noticeText(step) : `receives ${whose}`))
     .with("discard", () => `discards ${whose}`)
     .with("timer", () => `on expiry of ${what}`)
     .with("request", () => `on request ${what}`)
-    .with("joint", () => `takes step ${what} ${partnersText(partners)}`)
+    .with("joint", () => `takes step ${what} ${others === "" ? "alone" : `with ${others}`}`)
     .with("heal", () => "heals: all links are restored")
     .with("elapse", () => elapseText(step))
     .with("stabilise", () => "stabilises: from now on, messages arrive within the delay")

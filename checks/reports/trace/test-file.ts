@@ -23,12 +23,19 @@ export interface Pinned {
 }
 
 export const testFileText = (pinned: Pinned): string => {
-  const { module, trace, length, inRounds } = pinned;
-  const property = trace.property ?? "";
+  const { model, module, trace, length, inRounds, command } = pinned;
+  const [property, bug] = [trace.property ?? "", trace.bug ?? null];
+  const where = `the scenario ${trace.scenario}${bug === null ? "" : ` with the bug ${bug}`}`;
   const unit = lengthUnit(inRounds);
   const these = length === 1 ? `this ${unit}` : `these ${counted(length, unit)}`;
   return [
-    ...headerOf(pinned, `${property} of ${pinned.model}`, these),
+    ...comment(`${property} of ${model} is violated by ${these} in ${where}.`),
+    foundBy(command),
+    ...comment(
+      "The test fails for as long as these steps violate it. It passes once the property holds " +
+        "after them, or they cannot happen any more.",
+    ),
+    ...(bug === null ? [] : comment("Without the line `bug`, it tests the unmodified model.")),
     'import { replay, type Trace } from "strategos";',
     'import { expect, it } from "vitest";',
     `import model from ${stringLiteral(module)};`,
@@ -78,25 +85,6 @@ export const worldTestFileText = (pinned: PinnedSchedule): string => {
     "});",
     "",
   ].join("\n");
-};
-
-const headerOf = (
-  { trace, command }: Pinned,
-  property: string,
-  these: string,
-): readonly string[] => {
-  const bug = trace.bug ?? null;
-  const variant = bug === null ? "" : ` with the bug ${bug}`;
-  const sentences = [
-    "The test fails for as long as these steps violate it. It passes once the property holds " +
-      "after them, or they cannot happen any more.",
-    ...(bug === null ? [] : ["Without the line `bug`, it tests the unmodified model."]),
-  ];
-  return [
-    ...comment(`${property} is violated by ${these} in the scenario ${trace.scenario}${variant}.`),
-    foundBy(command),
-    ...sentences.flatMap(comment),
-  ];
 };
 
 /** On one line however long, so that the command can be copied. */

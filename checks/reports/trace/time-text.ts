@@ -1,6 +1,7 @@
 /** Describes time and its faults in the trace of a model. Time has no unit but the model's own. */
 import { counted, grouped, listed } from "../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../results/trace.ts";
+import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { sanitize } from "../render/terminal.ts";
 import { valueDifferences } from "./differences.ts";
 
@@ -17,12 +18,12 @@ export const driftText = (step: Step): string =>
 
 /** Names the countdowns that reach 0 as clocks advance: `client1.lease runs out`. */
 export const expiriesOf = (
-  { action, node, state, partners }: Step,
+  step: Step,
   before: Readonly<Record<string, Json>>,
   arrays: Counterexample["arrays"],
 ): readonly string[] => {
-  if (action !== "elapse" && action !== "drift") return [];
-  const names = [...(node === null ? [] : [{ node, state }]), ...partners].flatMap((one) =>
+  if (step.action !== "elapse" && step.action !== "drift") return [];
+  const names = changedBy(step).flatMap((one) =>
     valueDifferences(before[one.node] ?? null, one.state, arrays?.[one.node])
       .filter(({ after }) => after === 0)
       .map(({ path }) => `${one.node}.${sanitize(path)}`),

@@ -37,24 +37,20 @@ import {
   timelineText,
 } from "./why-sentences.ts";
 
-/** Returns the command lines that reproduce a trace. */
-export type ReplayCommands = (trace: Counterexample) => readonly string[];
-
-/** Builds the page of a violation: its counterexample, and others if the report has any. */
+/**
+ * Builds the page of a violation: its counterexample, and others if the report has any.
+ * @param again returns the command lines that reproduce a trace.
+ */
 export const pageOfCheck = (
   report: ReportedViolation,
   counterexample: Counterexample,
   instance: Instance,
-  again: ReplayCommands,
+  again: (trace: Counterexample) => readonly string[],
 ): TracePage => {
   const { others = [], property } = report;
+  const end = `violates ${property ?? "nothing"}${assumingText(report)}`;
   const view = (trace: Counterexample, title: string): TraceView =>
-    traceView(trace, instance, {
-      title,
-      end: `violates ${property ?? "nothing"}${assumingText(report)}`,
-      isBad: true,
-      commands: again(trace),
-    });
+    traceView(trace, instance, { title, end, isBad: true, commands: again(trace) });
   return pageOf(report, instance, [
     view(counterexample, "counterexample"),
     ...others.map((trace) => view(trace, "another counterexample")),
@@ -114,6 +110,7 @@ export const traceView = (
   const { why } = trace;
   const { inRounds } = instance;
   const conflict = clientConflictOf(trace);
+  const liveness = livenessTexts(trace).map((text) => `${capitalised(text)}.`);
   return {
     heading: `${title}: ${headlineOf(trace, inRounds)}`,
     end: sanitize(end),
@@ -126,17 +123,14 @@ export const traceView = (
       tag: sanitize(flight.tag),
     })),
     steps: stepsOf(trace, inRounds),
-    why: why === null ? null : bare([whyText(why, trace), ...livenessSentences(trace)].join(" ")),
-    propertyDoc:
-      found.why === null ? null : propertyComment(found.why.source ?? "", found.why.property),
+    why: why && bare([whyText(why, trace), ...liveness].join(" ")),
+    propertyDoc: found.why && propertyComment(found.why.source ?? "", found.why.property),
     timelines: timelinesOf(trace),
     faults: faultTexts(trace.steps).map(bare),
     lies: inRounds ? lieTexts(trace.steps).map(bare) : [],
     heard: why === null ? [] : causalPastTexts(trace, why).map(bare),
     commands: commands.map(sanitize),
-    ...(conflict !== null && {
-      conflict: { ...conflict, sentence: capitalised(conflict.sentence) },
-    }),
+    ...(conflict && { conflict: { ...conflict, sentence: capitalised(conflict.sentence) } }),
     ...(why?.refinement && { refinement: refinementView(why.refinement, trace.steps) }),
     description: descriptionOf(instance),
     ...(instance.model.view && { ownView: ownViewOf(instance, found) }),
@@ -161,14 +155,8 @@ export const flightsTo = (
   return [{ from, to: node, ...message, sent: cause, since: cause, ended: at + 1, fate, ...PLAIN }];
 };
 
-/** Returns the explanation of a lasso or an unreachable goal as capitalised sentences. */
-const livenessSentences = (trace: Counterexample): readonly string[] =>
-  livenessTexts(trace).map((text) => `${capitalised(text)}.`);
-
-const stepsOf = (
-  { initial, arrays, steps }: Counterexample,
-  inRounds: boolean,
-): readonly TraceStepView[] => {
+const stepsOf = (trace: Counterexample, inRounds: boolean): readonly TraceStepView[] => {
+  const { initial, arrays, steps } = trace;
   const states: Record<string, Json> = { ...initial };
   // The HTML report lists traitors' lies separately, so the step text does not mark them.
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;

@@ -27,31 +27,20 @@ export const turnDescriber = (
   return (step, before, arrays) => {
     const node = step.node ?? "";
     const changes = changesText(before[node] ?? null, step.state, arrays?.[node]);
-    const readClauses = marks === "with-lies" ? readsOf(step.reads) : readsWithoutMarks(step.reads);
-    const clauses = clausesOf(step, changes, readClauses);
-    const [first, ...details] = clauses;
+    const [first, ...details] = clausesOf(step, changes, marks === "with-lies");
     if (first === undefined) return null;
     const places = placesOf([...step.reads, step]);
     const isNew = !shown.has(places.join());
     shown.add(places.join());
-    return {
-      sentence: `${step.node ?? "nobody"} ${first}`,
-      details,
-      places: isNew ? places : [],
-    };
+    return { sentence: `${step.node ?? "nobody"} ${first}`, details, places: isNew ? places : [] };
   };
 };
 
-const clausesOf = (
-  step: Step,
-  changes: string | null,
-  readClauses: readonly string[],
-): readonly string[] => {
-  const done = [...(changes === null ? [] : [changes]), ...sentOf(step.sends)];
-  if (done.length + readClauses.length === 0) return [];
-  if (readClauses.length === 0)
-    return [...sentOf(step.sends), ...(changes === null ? [] : [changes])];
-  return [...readClauses, ...(done.length === 0 ? ["changes nothing"] : done)];
+const clausesOf = (step: Step, changes: string | null, marksLies: boolean): readonly string[] => {
+  const [changed, sent] = [changes === null ? [] : [changes], sentOf(step.sends)];
+  if (step.reads.length === 0) return [...sent, ...changed];
+  const done = [...changed, ...sent];
+  return [...readsOf(step.reads, marksLies), ...(done.length === 0 ? ["changes nothing"] : done)];
 };
 
 const sentOf = (sends: Step["sends"]): readonly string[] => {
@@ -61,22 +50,14 @@ const sentOf = (sends: Step["sends"]): readonly string[] => {
   return [`sends ${grouped(sends.length)} messages, the first of them ${message} to ${to}`];
 };
 
-const readsOf = (reads: readonly Read[]): readonly string[] => {
-  if (reads.length <= MAX_LISTED) return reads.map(readText);
-  const lies = reads.filter(({ lie }) => lie);
+const readsOf = (reads: readonly Read[], marksLies: boolean): readonly string[] => {
+  const shown = marksLies ? reads : reads.map((read) => ({ ...read, lie: false }));
+  if (reads.length <= MAX_LISTED) return shown.map(readText);
+  const lies = shown.filter(({ lie }) => lie);
   return lies.length === 0
     ? [countText(reads)]
     : [`${countText(reads)}:`, ...lies.map((lie) => `  ${readText(lie)}`)];
 };
-
-/**
- * Describes the messages that a node receives in a synchronous round, without marking traitors'
- * lies.
- */
-const readsWithoutMarks = (reads: readonly Read[]): readonly string[] =>
-  reads.length <= MAX_LISTED
-    ? reads.map((read) => readText({ ...read, lie: false }))
-    : [countText(reads)];
 
 const countText = (reads: readonly Read[]): string => {
   const lies = reads.filter(({ lie }) => lie).length;

@@ -30,10 +30,7 @@ export const timelineText = (holds: readonly boolean[], kind: string): string =>
   if (others.length === 0 && !isFirst) return `${yes} from step ${only} on`;
   const clauses = changes.map((at) => `${say(holds[at] ?? false)} from step ${at}`);
   const left = clauses.length - MAX_CHANGES;
-  const short =
-    left > 0
-      ? [...clauses.slice(0, MAX_CHANGES - 1), `… ${left} more`, ...clauses.slice(-1)]
-      : clauses;
+  const short = left > 0 ? clauses.toSpliced(MAX_CHANGES - 1, left, `… ${left} more`) : clauses;
   return `${[`${say(isFirst)} initially`, ...short].join(", ")} on`;
 };
 
@@ -90,16 +87,12 @@ export const causalPastTexts = (
       );
       const senders = sendersBefore(steps, { ...heard[node], [node]: steps.length });
       const unheard = clock.flatMap(([other, step]) => (step === 0 ? [other] : []));
+      const early = unheard.filter((other) => senders.has(other));
+      const silent = unheard.filter((other) => !senders.has(other));
       const clauses = [
         ...clock.flatMap(([other, step]) => (step === 0 ? [] : [`${other} up to step ${step}`])),
-        ...ofAll(
-          unheard.filter((other) => senders.has(other)),
-          "only the initial messages",
-        ),
-        ...ofAll(
-          unheard.filter((other) => !senders.has(other)),
-          "nothing",
-        ),
+        ...ofAll(early, "only the initial messages"),
+        ...ofAll(silent, "nothing"),
       ];
       return clauses.length === 0 ? [] : [`causal past of ${node}: ${clauses.join(", ")}`];
     });

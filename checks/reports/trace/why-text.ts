@@ -14,6 +14,7 @@ import {
   isPartitionedAfter,
   pausedBy,
 } from "../../semantics/explanation/step-effects.ts";
+import type { Row } from "../render/summary.ts";
 import { firstFew, folded, indented, NO_BREAK_SPACE } from "../render/terminal.ts";
 import { clientConflictText } from "./client-conflict.ts";
 import { inFlightTexts, noticeTexts } from "./in-flight-text.ts";
@@ -44,13 +45,16 @@ export const endText = (
   const { why } = trace;
   const loyal = trace.traitors.length === 0 ? "the nodes" : "the loyal nodes";
   const states = statesText(trace, inRounds, width);
-  const faultsAndLies = faultsAndLiesText(trace, inRounds, width);
+  const faultsAndLies = [
+    ...listText("faults:", faultTexts(trace.steps), width),
+    ...listText("lies:", inRounds ? lieTexts(trace.steps) : [], width),
+  ];
   if (why === null) return [`${end}, with ${loyal} in these states:`, ...states, ...faultsAndLies];
   return [
     ...outcomeText(why, end, width),
     ...clientConflictText(trace, width),
     ...refinementText(trace, width),
-    ...livenessTexts(trace).flatMap((one) => below(one, width)),
+    ...below(livenessTexts(trace), width),
     ...truthsText(why, width),
     ...faultsAndLies,
     "",
@@ -62,57 +66,31 @@ export const endText = (
 /**
  * Renders the property that a trace violates or satisfies, and the final values that it observes.
  */
-export const outcomeText = (why: Why, end: string, width: number): readonly string[] => [
-  ...folded(`${end}${sourceText(why)}${involvedText(why)}`, 2, width),
-  ...seenText(why, width),
-];
-
-const sourceText = ({ source }: Why): string => (source === null ? "" : ` (${source})`);
-
-const involvedText = ({ nodes, kind, seen }: Why): string => {
+export const outcomeText = (why: Why, end: string, width: number): readonly string[] => {
+  const { source, nodes, kind, seen } = why;
   const verb = isWitnessKind(kind) ? "met by" : "involving";
+  const where = source === null ? "" : ` (${source})`;
   const who = nodes.length === 0 ? "" : `, ${verb} ${listed(nodes)}`;
-  return `${who}${seen.length === 0 ? "" : ":"}`;
+  const values = seen.map(({ node, value }): Row => [
+    node ?? "history variable",
+    printShort(value, MAX_STATE),
+  ]);
+  const headline = `${end}${where}${who}${seen.length === 0 ? "" : ":"}`;
+  return [...folded(headline, 2, width), ...table(values, width)];
 };
 
-const seenText = ({ seen }: Why, width: number): readonly string[] =>
-  table(
-    seen.map(({ node, value }) => [node ?? "history variable", printShort(value, MAX_STATE)]),
-    width,
-  );
-
 const truthsText = ({ truths, property }: Why, width: number): readonly string[] => {
-  const items = truths.filter(
-    (truth) => truth.property === property || truth.holds.includes(!truth.holds[0]),
-  );
-  if (items.length === 0) return [];
-  return [
-    "",
-    "properties, step by step:",
-    ...table(
-      items.map((truth) => [truth.property, timelineText(truth.holds, truth.kind)]),
-      width,
-    ),
-  ];
+  const rows = truths
+    .filter((truth) => truth.property === property || truth.holds.includes(!truth.holds[0]))
+    .map((truth): Row => [truth.property, timelineText(truth.holds, truth.kind)]);
+  return rows.length === 0 ? [] : ["", "properties, step by step:", ...table(rows, width)];
 };
 
 /** Maximum number of faults, and of lies, to list; the swimlane diagram shows all. */
 const MAX_FAULTS = 12;
 
-const faultsAndLiesText = (
-  { steps }: Counterexample,
-  inRounds: boolean,
-  width: number,
-): readonly string[] => {
-  const block = (title: string, items: readonly string[]): readonly string[] =>
-    items.length === 0
-      ? []
-      : ["", title, ...firstFew(items, MAX_FAULTS).flatMap((one) => below(one, width))];
-  return [
-    ...block("faults:", faultTexts(steps)),
-    ...(inRounds ? block("lies:", lieTexts(steps)) : []),
-  ];
-};
+const listText = (title: string, items: readonly string[], width: number): readonly string[] =>
+  items.length === 0 ? [] : ["", title, ...below(firstFew(items, MAX_FAULTS), width)];
 
 const statesText = (trace: Counterexample, inRounds: boolean, width: number): readonly string[] => {
   const { traitors, why } = trace;
@@ -131,30 +109,22 @@ const statesText = (trace: Counterexample, inRounds: boolean, width: number): re
     (rows) => rows.length > MAX_LISTED,
   );
   const inGroups = new Set(groups.flat());
-  return [
-    ...table(
-      states.filter((row) => !inGroups.has(row)),
-      width,
-    ),
-    ...groups.flatMap((rows) =>
-      below(`${nodeRanges(rows.map(([node]) => node))}: ${rows[0]![1]}`, width),
-    ),
-    ...(isPartitionedAfter(trace) ? ["  (the network is partitioned)"] : []),
-    ...noticeTexts(trace.notices ?? []).flatMap((one) => below(one, width)),
-    ...inFlightTexts(trace.pending, states.length).flatMap((one) =>
-      below(`in flight ${one}`, width),
-    ),
-    ...(why === null ? [] : causalPastTexts(trace, why).flatMap((one) => below(one, width))),
+  const singles = states.filter((row) => !inGroups.has(row));
+  const remarks = [
+    ...groups.map((rows) => `${nodeRanges(rows.map(([node]) => node))}: ${rows[0]![1]}`),
+    ...(isPartitionedAfter(trace) ? ["(the network is partitioned)"] : []),
+    ...noticeTexts(trace.notices ?? []),
+    ...inFlightTexts(trace.pending, states.length).map((one) => `in flight ${one}`),
+    ...(why === null ? [] : causalPastTexts(trace, why)),
   ];
+  return [...table(singles, width), ...below(remarks, width)];
 };
 
-const below = (text: string, width: number): readonly string[] => indented(text, 4, width);
+const below = (texts: readonly string[], width: number): readonly string[] =>
+  texts.flatMap((text) => indented(text, 4, width));
 
 /** Aligns texts in a column beside their names. A name that is too long takes a line of its own. */
-const table = (
-  rows: readonly (readonly [name: string, text: string])[],
-  width: number,
-): readonly string[] => {
+const table = (rows: readonly Row[], width: number): readonly string[] => {
   const widest = Math.max(0, ...rows.map(([name]) => name.length));
   const column = Math.min(widest, Math.floor(width / 2));
   const hang = column + 4;

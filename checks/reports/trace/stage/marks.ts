@@ -1,5 +1,5 @@
 /** Turns a node's state into the labelled marks that the stage draws, in words instead of JSON. */
-import { isRecord } from "../../../base/values.ts";
+import { isCompound, isRecord } from "../../../base/values.ts";
 import { quote } from "../../../model/schema/print.ts";
 import { isList } from "../../../model/schema/to-json.ts";
 import type { ArrayKinds, Json } from "../../../results/trace.ts";
@@ -62,8 +62,6 @@ export const fieldTexts = (value: Json): readonly string[] =>
         return text === NOTHING ? [] : [`${wordsOf(name)} ${text}`];
       })
     : [wordsOf(value)].filter((text) => text !== NOTHING);
-
-const isCompound = (value: Json): boolean => typeof value === "object" && value !== null;
 
 /** An item has little room, so a record shows only its values; its term first, if it has one. */
 const itemText = (item: Json): string => {

@@ -1,5 +1,5 @@
 /** Runs a model's own `view` of its nodes. Pages hold the marks, since they cannot run the model. */
-import { InvalidModel } from "../../../base/errors.ts";
+import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { isRecord } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
 import type { Instance } from "../../../model/instance.ts";
@@ -21,21 +21,15 @@ export interface OwnView {
 /** A defect in the view must not cost the reader the trace, so it is reported on the page. */
 export const ownViewOf = (instance: Instance, { initial, steps }: Counterexample): OwnView => {
   const first = Object.entries(initial).map(([node, state]) => ({ node, state }));
-  try {
-    return {
-      marks: [first, ...steps.map(changedBy)].map((changes) =>
-        Object.fromEntries(
-          changes.flatMap(({ node, state }) => {
-            const marks = ownMarksOf(instance, node, state);
-            return marks === null ? [] : [[sanitize(node), marks]];
-          }),
-        ),
-      ),
-    };
-  } catch (error) {
-    if (!(error instanceof InvalidModel)) throw error;
-    return { marks: [], problem: sanitize(`${error.rule} is not used: ${error.message}`) };
-  }
+  const shown = ({ node, state }: (typeof first)[number]) => {
+    const own = ownMarksOf(instance, node, state);
+    return own === null ? [] : [[sanitize(node), own] as const];
+  };
+  const marks = attempt(() =>
+    [first, ...steps.map(changedBy)].map((changes) => Object.fromEntries(changes.flatMap(shown))),
+  );
+  if (!(marks instanceof InvalidModel)) return { marks };
+  return { marks: [], problem: sanitize(`${marks.rule} is not used: ${marks.message}`) };
 };
 
 /**

@@ -109,14 +109,12 @@ export const nodeRanges = (nodes: readonly string[]): string => {
   const runs: string[][] = [];
   for (const node of nodes) {
     const run = runs.at(-1);
-    const last = run?.at(-1);
-    if (run !== undefined && last !== undefined && follows(last, node)) run.push(node);
+    if (run !== undefined && follows(run.at(-1)!, node)) run.push(node);
     else runs.push([node]);
   }
-  const names = runs.flatMap((run) =>
-    run.length > MAX_NAMED ? [`${run[0] ?? ""} ... ${run.at(-1) ?? ""}`] : run,
-  );
-  return names.join(", ");
+  return runs
+    .flatMap((run) => (run.length > MAX_NAMED ? [`${run[0]} ... ${run.at(-1)}`] : run))
+    .join(", ");
 };
 
 const follows = (node: string, next: string): boolean =>

@@ -6,9 +6,6 @@ import { isWorldStep } from "../../../results/narrowing.ts";
 import { paint } from "../../render/terminal.ts";
 import { columnOf, lanesWidth, type Lanes } from "./lanes.ts";
 
-/** A row of a swimlane diagram, with one glyph for each terminal column. */
-type Picture = string[];
-
 const MARKS = {
   lane: "│",
   calling: "┃",
@@ -31,21 +28,14 @@ const STANDINGS = ["down", "paused", "calling"] as const;
 
 /** Draws a swimlane row without a step. */
 export const drawLanes = (lanes: Lanes, standing: Standing): string =>
-  emptyPicture(lanes, standing).join("");
+  new Picture(lanes, standing).text();
 
 /** Draws the initial network partition as a swimlane row. */
-export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): string => {
-  const picture = emptyPicture(lanes);
-  drawPartition(picture, lanes, side, markOf("partition"));
-  return picture.join("");
-};
+export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): string =>
+  new Picture(lanes).partition(side, markOf("partition")).text();
 
 /** Draws a dashed line across all lanes. */
-export const drawCut = (lanes: Lanes): string => {
-  const picture = emptyPicture(lanes);
-  drawAcross(picture, lanes, "╌", "╌");
-  return picture.join("");
-};
+export const drawCut = (lanes: Lanes): string => new Picture(lanes).across("╌", "╌").text();
 
 /** Draws messages that one node sends at once. Nodes are given by the index of their lanes. */
 export const drawSends = (
@@ -53,11 +43,10 @@ export const drawSends = (
   from: number,
   sends: readonly { readonly to: number; readonly isLost: boolean }[],
 ): string => {
-  const picture = emptyPicture(lanes);
-  const sender = columnOf(from, lanes.gap);
+  const picture = new Picture(lanes);
   for (const { to, isLost } of sends)
-    drawArrow(picture, sender, columnOf(to, lanes.gap), isLost ? "drop" : "reaches");
-  return picture.join("");
+    picture.arrow(lanes.nodes[from]!, lanes.nodes[to]!, isLost ? "drop" : "reaches");
+  return picture.text();
 };
 
 /**
@@ -65,62 +54,49 @@ export const drawSends = (
  * @param standing that of the nodes before the step.
  */
 export const drawStep = (step: Step, lanes: Lanes, standing: Standing): string => {
-  const { node, from, side, partners } = step;
-  const picture = emptyPicture(lanes, standing);
-  const column = (name: string | null): number | null => {
-    const at = name === null ? -1 : lanes.nodes.indexOf(name);
-    return at === -1 ? null : columnOf(at, lanes.gap);
-  };
-  const [here, sender] = [column(node), column(from)];
-  const carry = (head: ArrowHead): void => drawArrow(picture, sender, here, head);
+  const { node, from, side } = step;
+  const partners = step.partners.map((partner) => partner.node);
+  const picture = new Picture(lanes, standing);
   const drawFault = (fault: FaultAction): void => {
     // A world shows a pause as a false suspicion.
     const mark = markOf(isWorldStep(step) && step.event === "pause" ? "pause" : fault);
-    if (strikes(fault, "message")) carry(fault);
-    else if (strikes(fault, "sides")) drawPartition(picture, lanes, side, mark);
-    else if (strikes(fault, "connection"))
-      drawBreak(picture, here, column(partners[0]?.node ?? null), mark);
-    else if (strikes(fault, "clock") && step.duration !== undefined) {
-      drawTime(picture, lanes);
-      put(picture, here, MARKS.slow);
-    } else put(picture, here, mark);
+    if (strikes(fault, "message")) picture.arrow(from, node, fault);
+    else if (strikes(fault, "sides")) picture.partition(side, mark);
+    else if (strikes(fault, "connection")) picture.join([node, ...partners], "╌", "┼", mark);
+    else if (strikes(fault, "clock") && step.duration !== undefined)
+      picture.time().mark(node, MARKS.slow);
+    else picture.mark(node, mark);
   };
   match(step.action)
     .when(isFaultAction, drawFault)
     .with("deliver", () => {
-      if (!step.notice) carry("reaches");
-      if (step.lie && sender !== here) put(picture, sender, paint("bad", MARKS.lie));
-      put(picture, here, MARKS.acts);
+      if (!step.notice) picture.arrow(from, node, "reaches");
+      if (step.lie) picture.mark(from, paint("bad", MARKS.lie));
+      picture.mark(node, MARKS.acts);
     })
-    .with("discard", () => carry("ignored"))
-    .with("timer", "request", () => put(picture, here, MARKS.acts))
-    .with("joint", () =>
-      drawJointStep(picture, [node, ...partners.map((partner) => partner.node)].map(column)),
-    )
-    .with("heal", () => drawAcross(picture, lanes, "─", "┼"))
-    .with("elapse", () => drawTime(picture, lanes))
-    .with("stabilise", () => drawAcross(picture, lanes, "━", "┿"))
-    .with("resume", () => put(picture, here, MARKS.resume))
-    .with("turn", () => {
-      drawReads(picture, step.reads, here, column);
-      put(picture, here, MARKS.acts);
-    })
+    .with("discard", () => picture.arrow(from, node, "ignored"))
+    .with("timer", "request", () => picture.mark(node, MARKS.acts))
+    .with("joint", () => picture.join([node, ...partners], "═", "╪", MARKS.joint))
+    .with("heal", () => picture.across("─", "┼"))
+    .with("elapse", () => picture.time())
+    .with("stabilise", () => picture.across("━", "┿"))
+    .with("resume", () => picture.mark(node, MARKS.resume))
+    .with("turn", () => drawTurn(picture, step))
     .exhaustive();
-  if (step.unsent !== null && here !== null) drawCrash(picture, here);
-  return picture.join("");
+  if (step.unsent !== null) picture.markBeside(node, markOf("crash"));
+  return picture.text();
 };
 
-const emptyPicture = ({ nodes, gap }: Lanes, standing?: Standing): Picture => {
-  const picture: Picture = Array.from({ length: lanesWidth(nodes, gap) }, () => " ");
-  for (const [at, node] of nodes.entries()) {
-    const kind = STANDINGS.find((one) => standing?.[one].has(node)) ?? "lane";
-    put(picture, columnOf(at, gap), MARKS[kind]);
-  }
-  return picture;
-};
-
-const put = (picture: Picture, column: number | null, glyph: string): void => {
-  if (column !== null) picture[column] = glyph;
+/**
+ * Draws the arrows of all messages that a node receives in a synchronous round. Marks can overlap,
+ * so the more important ones are drawn last: accepted over ignored, and lies over honest messages.
+ */
+const drawTurn = (picture: Picture, { node, reads }: Step): void => {
+  const isIgnored = ({ rule, message }: Read): boolean => rule === null && message !== null;
+  for (const read of reads) if (isIgnored(read)) picture.arrow(read.from, node, "ignored");
+  for (const read of reads) if (!isIgnored(read)) picture.arrow(read.from, node, "reaches");
+  for (const { lie, from } of reads) if (lie) picture.mark(from, paint("bad", MARKS.lie));
+  picture.mark(node, MARKS.acts);
 };
 
 /** The fate of a message, which selects the arrowhead drawn next to the receiver's lane. */
@@ -132,99 +108,73 @@ const headOf = (head: ArrowHead, isRightward: boolean): string =>
     .with("ignored", () => (isRightward ? "▷" : "◁"))
     .otherwise(markOf);
 
-/**
- * Draws the arrow of a message. Only its head is drawn if it has no sender, or goes from a node to
- * itself.
- */
-const drawArrow = (
-  picture: Picture,
-  from: number | null,
-  to: number | null,
-  head: ArrowHead,
-): void => {
-  if (to === null) return;
-  const isRightward = from === null || from <= to;
-  if (from !== null && from !== to) {
-    drawLine(picture, from, to, "─", "┼");
-    put(picture, from, MARKS.sent);
-  }
-  put(picture, isRightward ? to - 1 : to + 1, headOf(head, isRightward));
-};
-
-/**
- * Draws the arrows of all messages that a node receives in a synchronous round. Marks can overlap,
- * so the more important ones are drawn last: accepted over ignored, and lies over honest messages.
- */
-const drawReads = (
-  picture: Picture,
-  reads: readonly Read[],
-  here: number | null,
-  column: (node: string) => number | null,
-): void => {
-  const isIgnored = ({ rule, message }: Read): boolean => rule === null && message !== null;
-  for (const read of reads)
-    if (isIgnored(read)) drawArrow(picture, column(read.from), here, "ignored");
-  for (const read of reads)
-    if (!isIgnored(read)) drawArrow(picture, column(read.from), here, "reaches");
-  for (const { lie, from } of reads) if (lie) put(picture, column(from), paint("bad", MARKS.lie));
-};
-
 const LINES: ReadonlySet<string> = new Set([MARKS.lane, MARKS.paused, MARKS.calling]);
 
-/** Draws a horizontal line between two columns, crossing lanes but keeping existing marks. */
-const drawLine = (picture: Picture, a: number, b: number, line: string, crossing: string): void => {
-  for (let at = Math.min(a, b) + 1; at < Math.max(a, b); at++) {
-    if (LINES.has(picture[at]!)) picture[at] = crossing;
-    else if (picture[at] === " " || picture[at] === MARKS.down) picture[at] = line;
+/** A row of a swimlane diagram. Nothing is drawn at a node that has no lane. */
+class Picture {
+  /** One for each terminal column. */
+  readonly #glyphs: string[];
+  readonly #columns: ReadonlyMap<string | null, number>;
+
+  constructor({ nodes, gap }: Lanes, standing?: Standing) {
+    this.#glyphs = Array.from({ length: lanesWidth(nodes, gap) }, () => " ");
+    this.#columns = new Map(nodes.map((node, at) => [node, columnOf(at, gap)]));
+    for (const node of nodes)
+      this.mark(node, MARKS[STANDINGS.find((one) => standing?.[one].has(node)) ?? "lane"]);
   }
-};
 
-const drawJointStep = (picture: Picture, columns: readonly (number | null)[]): void => {
-  const known = columns.filter((column) => column !== null);
-  // If none of the step's nodes has a lane in the diagram, `Math.min` and `Math.max` are infinite,
-  // and `drawLine` would loop forever.
-  if (known.length === 0) return;
-  drawLine(picture, Math.min(...known), Math.max(...known), "═", "╪");
-  for (const column of known) put(picture, column, MARKS.joint);
-};
+  text(): string {
+    return this.#glyphs.join("");
+  }
 
-const drawBreak = (
-  picture: Picture,
-  one: number | null,
-  other: number | null,
-  mark: string,
-): void => {
-  if (one === null || other === null) return;
-  drawLine(picture, one, other, "╌", "┼");
-  for (const end of [one, other]) put(picture, end, mark);
-};
+  mark(node: string | null, glyph: string): void {
+    const at = this.#columns.get(node);
+    if (at !== undefined) this.#glyphs[at] = glyph;
+  }
 
-/** Draws the passing of time: dots between the lanes, which keep their own marks. */
-const drawTime = (picture: Picture, { nodes, gap }: Lanes): void => {
-  for (let at = 0; at <= columnOf(nodes.length - 1, gap) + 1; at++)
-    if (picture[at] === " ") picture[at] = "┈";
-};
+  /** One side is free, since a step that a crash interrupts never has arrows from both sides. */
+  markBeside(node: string | null, glyph: string): void {
+    const at = this.#columns.get(node);
+    if (at !== undefined) this.#glyphs[this.#glyphs[at + 1] === " " ? at + 1 : at - 1] = glyph;
+  }
 
-/** Draws a horizontal line across a swimlane diagram, with the same mark at each node. */
-const drawAcross = (picture: Picture, { nodes, gap }: Lanes, line: string, mark: string): void => {
-  drawLine(picture, columnOf(0, gap), columnOf(nodes.length - 1, gap), line, line);
-  for (const at of nodes.keys()) put(picture, columnOf(at, gap), mark);
-};
+  /** Only the head is drawn if the message has no sender, or goes from a node to itself. */
+  arrow(from: string | null, to: string | null, head: ArrowHead): void {
+    const end = this.#columns.get(to);
+    if (end === undefined) return;
+    const start = this.#columns.get(from) ?? end;
+    this.join([from, to], "─", "┼");
+    if (start !== end) this.mark(from, MARKS.sent);
+    this.#glyphs[start <= end ? end - 1 : end + 1] = headOf(head, start <= end);
+  }
 
-const drawPartition = (
-  picture: Picture,
-  lanes: Lanes,
-  side: readonly string[],
-  others: string,
-): void => {
-  drawAcross(picture, lanes, "╌", others);
-  for (const [at, node] of lanes.nodes.entries())
-    if (side.includes(node)) put(picture, columnOf(at, lanes.gap), MARKS.side);
-};
+  /** Draws a line through the nodes' lanes, which crosses other lanes but keeps existing marks. */
+  join(nodes: readonly (string | null)[], line: string, crossing: string, mark?: string): void {
+    const columns = nodes.flatMap((node) => this.#columns.get(node) ?? []);
+    const end = Math.max(...columns);
+    for (let at = Math.min(...columns) + 1; at < end; at++) {
+      const glyph = this.#glyphs[at]!;
+      if (LINES.has(glyph)) this.#glyphs[at] = crossing;
+      else if (glyph === " " || glyph === MARKS.down) this.#glyphs[at] = line;
+    }
+    if (mark !== undefined) for (const node of nodes) this.mark(node, mark);
+  }
 
-/**
- * Draws a crash beside the mark of the step that it interrupts. One side is free, since such a step
- * never has arrows from both sides.
- */
-const drawCrash = (picture: Picture, column: number): void =>
-  put(picture, picture[column + 1] === " " ? column + 1 : column - 1, markOf("crash"));
+  across(line: string, mark: string): this {
+    this.join([...this.#columns.keys()], line, line, mark);
+    return this;
+  }
+
+  partition(side: readonly string[], others: string): this {
+    this.across("╌", others);
+    for (const node of side) this.mark(node, MARKS.side);
+    return this;
+  }
+
+  /** Draws the passing of time: dots between the lanes, which keep their own marks. */
+  time(): this {
+    const end = Math.max(...this.#columns.values()) + 1;
+    for (let at = 0; at <= end; at++) if (this.#glyphs[at] === " ") this.#glyphs[at] = "┈";
+    return this;
+  }
+}

@@ -2,6 +2,7 @@
  * Renders a trace as a swimlane diagram: a lane for each node, and a row with a sentence for each
  * step.
  */
+import { filled } from "../../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
 import { changedBy, downBy, pausedBy } from "../../../semantics/explanation/step-effects.ts";
 import {
@@ -72,8 +73,10 @@ export const swimlane = (
 ): readonly string[] => {
   const rows = rowsOf(trace, describe);
   if (rows.length === 0) return [];
-  const all = [...new Set([...Object.keys(trace.initial), ...activeIn(rows)])];
-  const active = new Set([...activeIn(rows), ...(trace.apart ?? [])]);
+  const involved = rows.flatMap(({ step }) => nodesIn(step));
+  const all = [...new Set([...Object.keys(trace.initial), ...involved])];
+  const active = new Set([...involved, ...(trace.apart ?? [])]);
+  const drawn = all.filter((node) => active.has(node));
   const idle = all.filter((node) => !active.has(node));
   const elapsed = timeTexts(trace.steps);
   const times = rows.map(({ number }) => {
@@ -82,28 +85,22 @@ export const swimlane = (
   });
   // With fractions of a unit, the last time need not be the longest.
   const margin = Math.max(...(timeline ? times.slice(-1) : times).map(({ length }) => length));
-  const lanes = lanesFor(
-    all.filter((node) => active.has(node)),
-    trace.steps.length,
-    width,
-    margin,
-  );
+  const lanes = lanesFor(drawn, trace.steps.length, width, margin);
   const past = trace.why === null ? null : new Set(trace.why.past);
   const isBeside = rows.some(({ number }) => past !== null && !past.has(number));
   const remark = (text: string): string => wrapped("  ", text, 4, width);
-  let round: number | null = null;
   return [
     ...headingOf(lanes, trace.traitors, width),
     ...initialPartitionRow(trace, lanes),
     ...rows.flatMap((row, at) => {
       const gap = timeline?.gapBetween(rows[at - 1]?.number ?? 0, row.number) ?? null;
-      const isNew = row.step.round !== round;
-      round = row.step.round;
-      const heading = [
-        ...(gap === null ? [] : [headingAbove(row, gap, lanes, "faint")]),
-        ...(isNew && round !== null ? [headingAbove(row, `round ${round}`, lanes)] : []),
-        ...(row.number === (trace.loop ?? -1) + 1 ? [headingAbove(row, LOOP_HEADING, lanes)] : []),
-      ];
+      const { round } = row.step;
+      const isNewRound = round !== null && round !== rows[at - 1]?.step.round;
+      const heading = filled([
+        gap !== null && headingAbove(row, gap, lanes, "faint"),
+        isNewRound && headingAbove(row, `round ${round}`, lanes),
+        row.number - 1 === trace.loop && headingAbove(row, LOOP_HEADING, lanes),
+      ]);
       const isPast = past === null || past.has(row.number);
       return [...heading, ...linesOf(row, lanes, isPast, times[at]!.padStart(margin))];
     }),
@@ -124,10 +121,8 @@ const initialPartitionRow = ({ apart }: Drawn, lanes: Lanes): readonly string[] 
 const idleText = (idle: readonly string[], down: readonly string[] = []): string => {
   const up = idle.filter((node) => !down.includes(node));
   const never = idle.filter((node) => down.includes(node));
-  return [
-    ...(up.length === 0 ? [] : [`${nodeRanges(up)} (idle)`]),
-    ...(never.length === 0 ? [] : [`${nodeRanges(never)} (down)`]),
-  ].join(", ");
+  const [ups, downs] = [nodeRanges(up), nodeRanges(never)];
+  return filled([ups && `${ups} (idle)`, downs && `${downs} (down)`]).join(", ");
 };
 
 /** Describes each step together with the standing of the nodes before and after it. */
@@ -147,27 +142,18 @@ const rowsOf = (trace: Drawn, describe: StepDescriber): readonly Row[] => {
   });
 };
 
-const activeIn = (rows: readonly Row[]): ReadonlySet<string> =>
-  new Set(
-    rows.flatMap(({ step: { node, from, reads, side, partners } }) => [
-      ...(node === null ? [] : [node]),
-      ...(from === null ? [] : [from]),
-      ...reads.map((read) => read.from),
-      ...side,
-      ...partners.map((partner) => partner.node),
-    ]),
-  );
+const nodesIn = ({ node, from, reads, side, partners }: Step): readonly string[] => [
+  ...[node, from].filter((one) => one !== null),
+  ...reads.map((read) => read.from),
+  ...side,
+  ...partners.map((partner) => partner.node),
+];
 
-const headingAbove = (
-  { before }: Row,
-  text: string,
-  lanes: Lanes,
-  style: Style = "strong",
-): string => {
+const headingAbove = (row: Row, text: string, lanes: Lanes, style: Style = "strong"): string => {
   const title = paint(style, text);
   return lanes.isBelow
     ? `  ${title}`
-    : `${" ".repeat(lanes.start)}${drawLanes(lanes, before)}${title}`;
+    : `${" ".repeat(lanes.start)}${drawLanes(lanes, row.before)}${title}`;
 };
 
 const linesOf = (row: Row, lanes: Lanes, isPast: boolean, time: string): readonly string[] => {

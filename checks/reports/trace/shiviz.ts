@@ -2,13 +2,20 @@
  * Renders a trace as a log for ShiViz, which draws the happens-before relation from vector clocks:
  * https://bestchai.bitbucket.io/shiviz. An event is two lines, as ShiViz parses them by default.
  */
-import type { Instance } from "../../../model/instance.ts";
-import type { Counterexample, Step } from "../../../results/trace.ts";
-import { clocksOf } from "../../../semantics/explanation/causal-past.ts";
-import { actorsOf, causesOf, carriesNothing } from "../../../semantics/explanation/causality.ts";
-import { circumstancesOf } from "../../../semantics/explanation/circumstances.ts";
-import { sanitize } from "../../render/terminal.ts";
-import { startText, eventDescriber, type EventTexts } from "./event-texts.ts";
+import { counted } from "../../base/text.ts";
+import type { Instance } from "../../model/instance.ts";
+import { printShort } from "../../model/schema/truncate.ts";
+import type { Counterexample, Json, Read, Step } from "../../results/trace.ts";
+import { clocksOf } from "../../semantics/explanation/causal-past.ts";
+import { actorsOf, causesOf, carriesNothing } from "../../semantics/explanation/causality.ts";
+import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
+import { changedBy } from "../../semantics/explanation/step-effects.ts";
+import { liesText } from "../render/numbers.ts";
+import { breakable, plain, sanitize, sanitizeReport } from "../render/terminal.ts";
+import { messageText } from "./message-text.ts";
+import { describeAction } from "./steps-text.ts";
+import { nodeRanges } from "./swimlane/lanes.ts";
+import { turnDescriber } from "./turns-text.ts";
 
 /** The hosts of the events that belong to no node. */
 const OTHER_HOSTS = ["network", "time", "connections"] as const;
@@ -28,14 +35,14 @@ const shivizEvents = (instance: Instance, trace: Counterexample): readonly Shivi
   const steps = [...nodes.map((node) => startOf(trace, node)), ...trace.steps];
   const circumstances = circumstancesOf(instance, steps);
   const { predecessors } = causesOf({ ...trace, sent: [], steps }, circumstances);
-  const describe = eventDescriber(trace);
+  const texts = stepTexts(trace);
   const log = new EventLog(nodes);
   for (const node of nodes) log.enter(node, [], startText(trace, node));
   const last = nodes.map((_, at) => [at + 1] as readonly number[]);
-  for (const [index, step] of trace.steps.entries()) {
+  for (const index of trace.steps.keys()) {
     const follows = predecessors[nodes.length + index]!.flatMap((earlier) => last[earlier - 1]!);
-    const texts = describe(step, index);
-    last.push(texts === null ? follows : enterStep(log, step, texts, follows));
+    const text = texts[index] ?? null;
+    last.push(text === null ? follows : enterStep(log, trace, index, text, follows));
   }
   return log.events;
 };
@@ -46,18 +53,27 @@ const shivizEvents = (instance: Instance, trace: Counterexample): readonly Shivi
  */
 const enterStep = (
   log: EventLog,
-  step: Step,
-  { text, said, joined }: EventTexts,
+  { steps, traitors }: Counterexample,
+  index: number,
+  sentence: string,
   follows: readonly number[],
 ): readonly number[] => {
-  const { partners } = step;
+  const [step, about] = [steps[index]!, `step ${index + 1}`];
+  const { reads, partners } = step;
+  const [text, actor] = [lineOf(about, sentence), step.node ?? "nobody"];
   if (carriesNothing(step))
     return [log.enter(null, [], text, step.action === "disconnect" ? "connections" : "time")];
   const [node = null] = actorsOf(step);
-  const heard = said.map((one) => log.enter(one.traitor, [], one.text));
+  const heard = traitors.flatMap((traitor) => {
+    const said = reads.filter(({ from, message }) => from === traitor && message !== null);
+    if (said.length === 0) return [];
+    return log.enter(traitor, [], lineOf(about, `${traitor} says ${saidText(said)} to ${actor}`));
+  });
   const lasts = partners.map((partner) => log.lastOf(partner.node));
   const event = log.enter(node, [...follows, ...heard, ...lasts], text);
-  const others = partners.map((partner, at) => log.enter(partner.node, [event], joined[at]!));
+  const others = partners.map(({ node }) =>
+    log.enter(node, [event], lineOf(about, `${node} takes part in the joint step of ${actor}`)),
+  );
   return others.length === 0 ? [event] : others;
 };
 
@@ -152,3 +168,53 @@ const hostsFor = (names: readonly string[]): readonly string[] => {
   }
   return hosts;
 };
+
+// The text of an event is one line, which names its step.
+
+/** Maximum printed length of a node's initial state. */
+const MAX_STATE = 240;
+/** Maximum number of messages to list in one log entry; the rest are only counted. */
+const MAX_LISTED = 6;
+
+const startText = (trace: Counterexample, node: string): string => {
+  const sent = trace.sent
+    .filter(({ from }) => from === node)
+    .map((message) => `${messageText(message)} to ${message.to} is in flight`);
+  const isDown = trace.down?.includes(node) === true;
+  const start = trace.traitors.includes(node)
+    ? `${node} is a traitor`
+    : `${node} is ${isDown ? "down: " : ""}${printShort(trace.initial[node] ?? null, MAX_STATE)}`;
+  const { apart = [] } = trace;
+  const others = Object.keys(trace.initial).filter((one) => !apart.includes(one));
+  const partition = apart.includes(node) ? [`partitioned from ${nodeRanges(others)}`] : [];
+  return lineOf("initial state", [start, ...partition, ...sent].join("; "));
+};
+
+/** Describes each step; null if its node does nothing in a synchronous round. */
+const stepTexts = (trace: Counterexample): readonly (string | null)[] => {
+  const { initial, steps, arrays } = sanitizeReport(trace);
+  const before: Record<string, Json> = { ...initial };
+  const describeTurn = turnDescriber();
+  return steps.map((step) => {
+    const told = (step.action === "turn" ? describeTurn : describeAction)(step, before, arrays);
+    for (const { node, state } of changedBy(step)) before[node] = state;
+    return told && [told.sentence, ...told.details].map(unformatted).join("; ");
+  });
+};
+
+/** Drops colours, indentation, and the double space that marks a lie on a terminal. */
+const unformatted = (text: string): string =>
+  breakable(plain(text)).trim().replace("  << LIE:", " << LIE:");
+
+const saidText = (reads: readonly Read[]): string => {
+  const lies = reads.filter(({ lie }) => lie).length;
+  if (reads.length > MAX_LISTED)
+    return `${counted(reads.length, "message")}, with ${liesText(lies)},`;
+  return reads.map((one) => `${messageText(one.message!)}${one.lie ? " (a lie)" : ""}`).join(", ");
+};
+
+/**
+ * Renders one line. ShiViz takes a word followed by braces for a host with its clock, so `about`
+ * must have two words: then no node name can make the line look like that.
+ */
+const lineOf = (about: string, what: string): string => sanitize(`${about}: ${what}`);
