@@ -3,7 +3,7 @@
  * in the catalogue, with example runs.
  */
 import { fileURLToPath } from "node:url";
-import { measureProtocol, type ComparedProtocol } from "../checks/analyses/compare/compare.ts";
+import { measureProtocol } from "../checks/analyses/compare/compare.ts";
 import { sideBySide } from "../checks/analyses/compare/side-by-side.ts";
 import { commandLine } from "../checks/base/text.ts";
 import { check } from "../checks/index.ts";
@@ -16,6 +16,7 @@ import {
   sideBySideText,
 } from "../checks/reports/compare/compare-text.ts";
 import { block, markdownTable } from "../checks/reports/render/markdown.ts";
+import type { ComparedProtocol } from "../checks/results/compare-report.ts";
 import { agreements, capAndBase, leftOut } from "../models/compare.ts";
 import { catalogue, groups } from "../models/index.ts";
 import { GENERATED } from "./protocol-page/page.ts";

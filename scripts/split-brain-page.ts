@@ -4,10 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import {
-  checkSplitBrain,
-  type PartitionedElection,
-} from "../checks/analyses/compare/split-brain.ts";
+import { checkSplitBrain } from "../checks/analyses/compare/split-brain.ts";
 import { check, type CheckReport } from "../checks/index.ts";
 import { leadersText, partitionRunText } from "../checks/reports/compare/split-brain-text.ts";
 import { block, prose, markdownTable } from "../checks/reports/render/markdown.ts";
@@ -16,6 +13,7 @@ import bullyWithEpochs from "../models/elections/bully-with-epochs.ts";
 import bullyWithPoll from "../models/elections/bully-with-poll.ts";
 import bullyWithQuorum from "../models/elections/bully-with-quorum.ts";
 import failover from "../models/elections/failover.ts";
+import type { PartitionedElection } from "../checks/results/compare-report.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
 import { elections } from "../models/split-brain.ts";

@@ -9,29 +9,27 @@ import {
   GalleryDocument,
 } from "../../checks/reports/documents/catalogue-documents.ts";
 import {
+  AllDocument,
+  BoundsDocument,
+  CheckDocument,
+  CompareDocument,
+  ConformDocument,
+  InitDocument,
+  PathDocument,
+  ReplayDocument,
+  ScenesDocument,
+  SimulateDocument,
+  SplitBrainDocument,
+  ValidateDocument,
+  WitnessDocument,
+  WorldDocument,
+} from "../../checks/reports/documents/documents.ts";
+import {
   LinearizeDocument,
   TransactionsDocument,
   TestDocument,
 } from "../../checks/reports/documents/history-documents.ts";
-import {
-  BoundsDocument,
-  AllDocument,
-  CheckDocument,
-  PathDocument,
-  ReplayDocument,
-  ScenesDocument,
-  WitnessDocument,
-  InitDocument,
-  ConformDocument,
-  SimulateDocument,
-  ValidateDocument,
-  WorldDocument,
-} from "../../checks/reports/documents/documents.ts";
 import { LogLineDocument } from "../../checks/reports/documents/log-document.ts";
-import {
-  CompareDocument,
-  SplitBrainDocument,
-} from "../../checks/reports/documents/compare-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
 import { sampled, sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PartitionedElection } from "../../checks/analyses/compare/split-brain.ts";
+import type { PartitionedElection } from "../../checks/results/compare-report.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 
 describe("split-brain", () => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { check } from "../../checks/analyses/check/check.ts";
-import type { ComparedProtocol } from "../../checks/analyses/compare/compare.ts";
 import { evidenceOf } from "../../checks/reports/compare/compare-text.ts";
+import type { ComparedProtocol } from "../../checks/results/compare-report.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 
 it.each([

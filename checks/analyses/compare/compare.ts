@@ -8,61 +8,12 @@ import { groupedBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
 import { instanceOf } from "../../model/instance.ts";
+import type { ComparedProtocol, Remaining } from "../../results/compare-report.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./derived-models.ts";
 import { assertValid, findWitness, type RunCheck, withoutSource } from "./run-check.ts";
 
 type Server = readonly string[];
-
-/** A set of surviving servers, and whether they can decide once all other servers have crashed. */
-export interface Remaining {
-  readonly servers: readonly Server[];
-  /** Entry i: whether a survivor can decide if the others crash after step i; null if unknown. */
-  readonly decide: readonly (boolean | null)[];
-}
-
-/**
- * What a network partition breaks: nothing, the ability of a side to reach a decision, or
- * agreement.
- */
-export type Loss = "nothing" | "smaller-side" | "side-without-leader" | "any-side" | "agreement";
-
-/** A run in which the two sides decide differently, after a partition that follows step `after`. */
-interface Disagreement {
-  readonly after: number;
-  readonly run: Counterexample;
-}
-
-export interface ComparedProtocol extends ByzantineTolerance {
-  readonly model: string;
-  readonly because: string;
-  /**
-   * Each server's nodes. The server that takes the first step is the leader, and is listed first.
-   */
-  readonly servers: readonly Server[];
-  /**
-   * A shortest fault-free run to a decision; null if none was found, in which case its message
-   * counts are null too.
-   */
-  readonly run: Counterexample | null;
-  /** The number of inter-server messages in the run; `chain` is their longest causal chain. */
-  readonly messages: number | null;
-  readonly chain: number | null;
-  /**
-   * The number of messages needed to decide a second value after the first, under the same leader
-   * if any; null if unknown.
-   */
-  readonly next: number | null;
-  /** The outcome for each non-empty proper subset of surviving servers, smallest first. */
-  readonly remaining: readonly Remaining[];
-  /** The number of crashes tolerated, of any servers and at any step; null if unknown. */
-  readonly mayStop: number | null;
-  /** Whether the other servers can decide whenever the leader crashes; null if unknown. */
-  readonly withoutLeader: boolean | null;
-  /** The worst effect of partitioning off any one server at any step; null if unknown. */
-  readonly loss: Loss | null;
-  readonly disagreement: Disagreement | null;
-}
 
 const UNKNOWN = {
   servers: [],
@@ -296,7 +247,10 @@ const partitionLoss = async (
   return { loss: isKnown ? lossOfDecisions(partitions, leader) : null, disagreement: null };
 };
 
-const lossOfDecisions = (partitions: readonly Partition[], leader: Server): Loss | null => {
+const lossOfDecisions = (
+  partitions: readonly Partition[],
+  leader: Server,
+): ComparedProtocol["loss"] => {
   const larger = allTrue(partitions.map(({ othersDecide }) => othersDecide));
   const smaller = allTrue(partitions.map(({ isolatedDecides }) => isolatedDecides));
   const leading = allTrue(
@@ -342,15 +296,6 @@ const messageCostOf = (
   return { messages, chain: Math.max(0, ...chainAt.values()) };
 };
 
-interface ByzantineTolerance {
-  /** The number of Byzantine servers tolerated; null if unknown. Most models have no traitors. */
-  readonly mayLie: number | "not-modelled" | null;
-  /** Unverified assumptions behind the number of Byzantine servers tolerated; absent if none. */
-  readonly assumptions?: readonly string[];
-  /** A run in which two loyal servers disagree, with one more traitor than is tolerated. */
-  readonly betrayal: { readonly traitors: number; readonly run: Counterexample } | null;
-}
-
 /**
  * Finds how many Byzantine servers a protocol tolerates before two loyal servers disagree.
  * @param model the protocol, restricted to the traitor-free scenario that it declares for the
@@ -361,7 +306,7 @@ export const toleratedTraitors = async (
   agreement: Agreement,
   servers: number,
   runCheck: RunCheck,
-): Promise<ByzantineTolerance> => {
+): Promise<Pick<ComparedProtocol, "mayLie" | "assumptions" | "betrayal">> => {
   const { scenario, lies } = agreement;
   if (model.traitors === undefined) return { mayLie: "not-modelled", betrayal: null };
   if (typeof model.traitors !== "string")

@@ -13,7 +13,8 @@ import {
   table,
   text,
 } from "../../model/validation/validators.ts";
-import { measureProtocol, type ComparedProtocol } from "./compare.ts";
+import type { ComparedProtocol } from "../../results/compare-report.ts";
+import { measureProtocol } from "./compare.ts";
 import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
 import type { RunCheck } from "./run-check.ts";
 

@@ -5,9 +5,10 @@ import { callModel } from "../../model/apply.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
 import { callable, each, maybe, record, text } from "../../model/validation/validators.ts";
+import type { PartitionedElection } from "../../results/compare-report.ts";
 import { defaultScenario, givenScenario, type OwnModule, strictly } from "./own-model.ts";
 import { findWitness, type RunCheck } from "./run-check.ts";
-import { checkSplitBrain, type PartitionedElection, SIDES } from "./split-brain.ts";
+import { checkSplitBrain, SIDES } from "./split-brain.ts";
 
 type Given = Pick<Election, "leads"> & Partial<Pick<Election, "because" | "among">>;
 

@@ -1,32 +1,13 @@
 /** Checks the same properties in several scenarios of one model, for a side-by-side table. */
 import type { Model } from "../../../models/language/protocol.ts";
-import type { PropertyReport } from "../../results/report.ts";
-import type { Counterexample } from "../../results/trace.ts";
+import type { SideBySide } from "../../results/compare-report.ts";
 import type { RunCheck } from "./run-check.ts";
 
-interface Side {
-  readonly scenario: string;
-  readonly title: string;
+interface ScenarioComparison extends Omit<SideBySide, "sides"> {
+  readonly sides: readonly Pick<CheckedSide, "scenario" | "title">[];
 }
 
-interface ScenarioComparison {
-  readonly model: string;
-  readonly about: string;
-  readonly properties: readonly string[];
-  readonly sides: readonly Side[];
-}
-
-interface CheckedSide extends Side {
-  /** The status of each property in this scenario, in the order of `properties`. */
-  readonly statuses: readonly PropertyReport["status"][];
-  /** The property that the counterexample `run` violates; both are null if all properties hold. */
-  readonly violated: string | null;
-  readonly run: Counterexample | null;
-}
-
-export interface SideBySide extends ScenarioComparison {
-  readonly sides: readonly CheckedSide[];
-}
+type CheckedSide = SideBySide["sides"][number];
 
 export const sideBySide = async (
   model: Model,

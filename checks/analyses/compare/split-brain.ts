@@ -1,37 +1,15 @@
 /** Checks a leader election for split brain: how many nodes can lead in a partitioned network. */
 import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
+import type { PartitionedElection, PartitionResult } from "../../results/compare-report.ts";
 import { predecessorsOf } from "../../semantics/explanation/causality.ts";
 import { finalClocks } from "../../semantics/explanation/causal-past.ts";
-import type { Counterexample, Json } from "../../results/report.ts";
+import type { Counterexample } from "../../results/report.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { type RunCheck, findWitness } from "./run-check.ts";
 
 /** The number of nodes on each side of a partition. */
 type Sides = readonly [number, number];
-
-export interface PartitionResult {
-  readonly sides: Sides;
-  /**
-   * The model's parameters; `limits` caps how often its timers, requests and atomic multi-node
-   * steps fire.
-   */
-  readonly parameters: Readonly<Record<string, Json>>;
-  readonly limits: Readonly<Record<string, number>>;
-  /** The maximum number of simultaneous leaders, where 2 means two or more; null if unknown. */
-  readonly leaders: 0 | 1 | 2 | null;
-  /** A shortest run with the most simultaneous leaders; null if no leader is elected. */
-  readonly run: Counterexample | null;
-  /** The state count of the last search, which is exhaustive if it found fewer than two leaders. */
-  readonly states: number;
-}
-
-export interface PartitionedElection {
-  readonly model: string;
-  readonly because: string;
-  readonly setting?: string;
-  readonly divisions: readonly PartitionResult[];
-}
 
 /** The partitions to try: majority against minority for 3, 4 and 5 nodes, and an even split. */
 export const SIDES: readonly Sides[] = [

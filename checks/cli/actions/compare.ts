@@ -11,7 +11,7 @@ import { splitOwn } from "../../analyses/compare/own-election.ts";
 import type { OwnModule } from "../../analyses/compare/own-model.ts";
 import type { Analysed, CheckedVariant, RunCheck } from "../../analyses/compare/run-check.ts";
 import { sideBySide } from "../../analyses/compare/side-by-side.ts";
-import { checkSplitBrain, type PartitionedElection } from "../../analyses/compare/split-brain.ts";
+import { checkSplitBrain } from "../../analyses/compare/split-brain.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { commandLine } from "../../base/text.ts";
@@ -35,6 +35,7 @@ import {
 import { dividedElectionText, splitBrainText } from "../../reports/compare/split-brain-text.ts";
 import type { ComparisonPage } from "../../reports/render/page-document.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
+import type { PartitionedElection } from "../../results/compare-report.ts";
 import type { ComparisonFlags } from "../commands/catalogue.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { limitsGiven } from "../options/given.ts";

@@ -2,11 +2,15 @@
  * Renders the reports of `compare`: protocols by cost and fault tolerance, or the scenarios of one
  * model side by side.
  */
-import type { ComparedProtocol, Loss, Remaining } from "../../analyses/compare/compare.ts";
 import type { CheckedVariant } from "../../analyses/compare/run-check.ts";
-import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
-import { type PartitionResult, scenarioNameOf } from "../../analyses/compare/split-brain.ts";
+import { scenarioNameOf } from "../../analyses/compare/split-brain.ts";
 import { commandLine, counted } from "../../base/text.ts";
+import type {
+  ComparedProtocol,
+  PartitionResult,
+  Remaining,
+  SideBySide,
+} from "../../results/compare-report.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
 import {
@@ -51,7 +55,7 @@ export const COLUMNS: readonly (readonly [head: string, meaning: string])[] = [
 
 export const HEADS: readonly string[] = ["protocol", ...COLUMNS.map(([head]) => head)];
 
-const LOSSES: Readonly<Record<Loss, string>> = {
+const LOSSES: Readonly<Record<NonNullable<ComparedProtocol["loss"]>, string>> = {
   nothing: "nothing",
   "smaller-side": "smaller side",
   "side-without-leader": "leaderless side",

@@ -1,10 +1,12 @@
 /** Builds the pages of `compare` and `split-brain`: a table whose cells lead to runs. */
-import type { ComparedProtocol } from "../../analyses/compare/compare.ts";
 import type { Analysed, CheckedVariant } from "../../analyses/compare/run-check.ts";
-import type { SideBySide } from "../../analyses/compare/side-by-side.ts";
-import type { PartitionedElection } from "../../analyses/compare/split-brain.ts";
 import { capitalised, commandLine } from "../../base/text.ts";
 import { instanceOf } from "../../model/instance.ts";
+import type {
+  ComparedProtocol,
+  PartitionedElection,
+  SideBySide,
+} from "../../results/compare-report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { ComparedRow, ComparisonPage, FindingView } from "../render/page-document.ts";
 import { sanitize } from "../render/terminal.ts";

@@ -1,6 +1,6 @@
 /** Renders the report of `split-brain`: how many leaders are elected under a network partition. */
-import type { PartitionedElection, PartitionResult } from "../../analyses/compare/split-brain.ts";
 import { commandLine, counted } from "../../base/text.ts";
+import type { PartitionedElection, PartitionResult } from "../../results/compare-report.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
 import {
   aligned,

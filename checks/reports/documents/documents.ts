@@ -6,10 +6,17 @@
 import { Schema as S } from "@effect/schema";
 import { boundsReportFields } from "../../results/bounds-report.ts";
 import { checkAllReportFields } from "../../results/check-all-report.ts";
+import { ComparedSchema, ElectionSchema, SideBySideSchema } from "../../results/compare-report.ts";
 import { CONCLUSIONS } from "../../results/conclusion.ts";
 import { ConformResultSchema } from "../../results/conform-report.ts";
-import { recordOf, count, described, optional, Text, Texts } from "../../results/fields.ts";
-import { reportFields, subjectFields, witnessReportFields } from "../../results/report.ts";
+import { count, described, optional, recordOf, Text, Texts } from "../../results/fields.ts";
+import {
+  caveatFields,
+  reportFields,
+  subjectFields,
+  Unchecked,
+  witnessReportFields,
+} from "../../results/report.ts";
 import { scenesReportFields } from "../../results/scenes-report.ts";
 import { simulateReportFields } from "../../results/simulate-report.ts";
 import { CounterexampleSchema } from "../../results/trace.ts";
@@ -111,4 +118,23 @@ export const InitDocument = S.Struct({
     recordOf(S.String),
     "Scripts added to package.json; empty if a script of that name already exists.",
   ),
+});
+
+/** JSON output of `compare`. */
+export const CompareDocument = S.Struct({
+  version: S.Literal(1),
+  protocols: S.Array(ComparedSchema),
+  assumptions: caveatFields.assumptions,
+  unchecked: Unchecked,
+  sideBySide: optional(SideBySideSchema),
+  ...conclusionField,
+});
+
+/** JSON output of `split-brain`. */
+export const SplitBrainDocument = S.Struct({
+  version: S.Literal(1),
+  assumptions: caveatFields.assumptions,
+  unchecked: Unchecked,
+  elections: S.Array(ElectionSchema),
+  ...conclusionField,
 });

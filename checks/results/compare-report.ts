@@ -1,6 +1,6 @@
-/** Schemas of the JSON documents that `compare` and `split-brain` print. */
+/** The results of `compare` and `split-brain`. Scripts rely on these JSON fields. */
 import { Schema as S } from "@effect/schema";
-import { STATUSES } from "../../results/constants.ts";
+import { STATUSES } from "./constants.ts";
 import {
   recordOf,
   count,
@@ -10,27 +10,26 @@ import {
   optional,
   Text,
   Texts,
-} from "../../results/fields.ts";
-import { caveatFields, Unchecked } from "../../results/report.ts";
-import { CounterexampleSchema } from "../../results/trace.ts";
-import { conclusionField } from "./documents.ts";
+} from "./fields.ts";
+import { caveatFields } from "./report.ts";
+import { CounterexampleSchema } from "./trace.ts";
 
-const Server = Texts;
-
-const Remaining = S.Struct({
-  servers: S.Array(Server),
+const RemainingSchema = S.Struct({
+  servers: S.Array(Texts),
   decide: described(
     S.Array(S.NullOr(S.Boolean)),
     "Whether these servers can decide if all others crash after 0, 1, 2, ... steps of the run. " +
       "Null if unknown.",
   ),
 }).annotations({ identifier: "Remaining" });
+/** A set of surviving servers, and whether they can decide once all other servers have crashed. */
+export type Remaining = typeof RemainingSchema.Type;
 
-const Compared = S.Struct({
+export const ComparedSchema = S.Struct({
   model: S.String,
   because: S.String,
   servers: described(
-    S.Array(Server),
+    S.Array(Texts),
     "The nodes that make up each server; the first server is the leader.",
   ),
   run: described(
@@ -46,7 +45,8 @@ const Compared = S.Struct({
     S.NullOr(count),
     "Number of messages for the next decision, under the same leader if there is one.",
   ),
-  remaining: S.Array(Remaining),
+  /** For each non-empty proper subset of the servers, smallest first. */
+  remaining: S.Array(RemainingSchema),
   mayStop: described(
     S.NullOr(count),
     "Number of crashes tolerated: the other servers can still decide.",
@@ -75,8 +75,9 @@ const Compared = S.Struct({
     "A run that violates agreement with one more Byzantine server; null if there is none.",
   ),
 }).annotations({ identifier: "Compared" });
+export type ComparedProtocol = typeof ComparedSchema.Type;
 
-const SideBySide = described(
+export const SideBySideSchema = described(
   S.Struct({
     model: S.String,
     about: S.String,
@@ -96,20 +97,12 @@ const SideBySide = described(
   }),
   "Set only by `compare cap-register`, which compares scenarios instead of protocols.",
 );
-
-/** JSON output of `compare`. */
-export const CompareDocument = S.Struct({
-  version: S.Literal(1),
-  protocols: S.Array(Compared),
-  assumptions: caveatFields.assumptions,
-  unchecked: Unchecked,
-  sideBySide: optional(SideBySide),
-  ...conclusionField,
-});
+export type SideBySide = typeof SideBySideSchema.Type;
 
 const Division = S.Struct({
   sides: described(S.Tuple(count, count), "The number of nodes on each side of the partition."),
   parameters: defaulted(recordOf(JsonValue), {}),
+  /** How often the timers, requests and atomic multi-node steps may fire. */
   limits: defaulted(recordOf(count), {}),
   leaders: described(
     S.NullOr(S.Literal(0, 1, 2)),
@@ -119,21 +112,15 @@ const Division = S.Struct({
     S.NullOr(CounterexampleSchema),
     "A shortest run with that many leaders; null if no leader is elected.",
   ),
+  /** Of the last search, which is exhaustive if it found fewer than two leaders. */
   states: count,
 }).annotations({ identifier: "Division" });
+export type PartitionResult = typeof Division.Type;
 
-/** JSON output of `split-brain`. */
-export const SplitBrainDocument = S.Struct({
-  version: S.Literal(1),
-  assumptions: caveatFields.assumptions,
-  unchecked: Unchecked,
-  elections: S.Array(
-    S.Struct({
-      model: S.String,
-      because: S.String,
-      setting: optional(S.String),
-      divisions: S.Array(Division),
-    }),
-  ),
-  ...conclusionField,
+export const ElectionSchema = S.Struct({
+  model: S.String,
+  because: S.String,
+  setting: optional(S.String),
+  divisions: S.Array(Division),
 });
+export type PartitionedElection = typeof ElectionSchema.Type;
