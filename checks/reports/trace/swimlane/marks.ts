@@ -34,8 +34,12 @@ export const drawLanes = (lanes: Lanes, standing: Standing): string =>
 export const drawInitialPartition = (lanes: Lanes, side: readonly string[]): string =>
   new Picture(lanes).partition(side, markOf("partition")).text();
 
+/** Names the lanes by their indexes, since names that were shortened may be equal. */
+const numbered = (lanes: Lanes): Lanes => ({ ...lanes, nodes: Object.keys(lanes.nodes) });
+
 /** Draws a dashed line across all lanes. */
-export const drawCut = (lanes: Lanes): string => new Picture(lanes).across("╌", "╌").text();
+export const drawCut = (lanes: Lanes): string =>
+  new Picture(numbered(lanes)).across("╌", "╌").text();
 
 /** Draws messages that one node sends at once. Nodes are given by the index of their lanes. */
 export const drawSends = (
@@ -43,9 +47,9 @@ export const drawSends = (
   from: number,
   sends: readonly { readonly to: number; readonly isLost: boolean }[],
 ): string => {
-  const picture = new Picture(lanes);
+  const picture = new Picture(numbered(lanes));
   for (const { to, isLost } of sends)
-    picture.arrow(lanes.nodes[from]!, lanes.nodes[to]!, isLost ? "drop" : "reaches");
+    picture.arrow(`${from}`, `${to}`, isLost ? "drop" : "reaches");
   return picture.text();
 };
 
