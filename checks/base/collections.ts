@@ -21,6 +21,10 @@ export const getOrCreate = <Key, Value>(
   return value;
 };
 
+/** Adds to the count under a key, which starts at 0. */
+export const increase = <Key>(counts: Map<Key, number>, key: Key, by = 1): void =>
+  void counts.set(key, (counts.get(key) ?? 0) + by);
+
 /** Memoises a function of one argument, which is compared by identity. */
 export const cached = <T, V>(compute: (value: V) => T): ((value: V) => T) => {
   const known = new Map<V, T>();

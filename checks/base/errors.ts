@@ -123,10 +123,10 @@ export const withoutStackTraces = <T>(run: () => T): T => {
 /** Returns the result of `run`, or the `InvalidModel` error that it throws. */
 export const attempt = <T>(run: () => T): T | InvalidModel => caught(InvalidModel, run);
 
-type ErrorClass<E extends Error> = new (...parts: never[]) => E;
+type ErrorClass<E extends object> = new (...parts: never[]) => E;
 
 /** Like `attempt`, for errors of another class. */
-export const caught = <T, E extends Error>(kind: ErrorClass<E>, run: () => T): T | E => {
+export const caught = <T, E extends object>(kind: ErrorClass<E>, run: () => T): T | E => {
   try {
     return run();
   } catch (error) {
