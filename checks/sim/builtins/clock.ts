@@ -10,20 +10,18 @@ export const uptimeOf = ({ machine, started }: Incarnation): number =>
 
 const nanosecondsOf = ({ machine }: Incarnation): number => Math.round(machine.monotonic() * 1e6);
 
+const hrtime = (incarnation: Incarnation, [seconds, nanoseconds]: [number, number] = [0, 0]) => {
+  const elapsed = nanosecondsOf(incarnation) - seconds * 1e9 - nanoseconds;
+  const whole = Math.floor(elapsed / 1e9);
+  return [whole, elapsed - whole * 1e9];
+};
+
 export const patchClocks = (patches: Patches): void => {
   patchDate(patches);
   patchFormats(patches);
   patches.method(process, "uptime", (incarnation) => uptimeOf(incarnation) / 1000);
   patches.method(process.hrtime, "bigint", (incarnation) => BigInt(nanosecondsOf(incarnation)));
-  patches.method(
-    process,
-    "hrtime",
-    (incarnation, [seconds, nanoseconds] = [0, 0] as [number, number]) => {
-      const elapsed = nanosecondsOf(incarnation) - seconds * 1e9 - nanoseconds;
-      const whole = Math.floor(elapsed / 1e9);
-      return [whole, elapsed - whole * 1e9];
-    },
-  );
+  patches.method(process, "hrtime", hrtime);
 };
 
 const patchDate = (patches: Patches): void => {

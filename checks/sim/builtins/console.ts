@@ -7,10 +7,19 @@ import type { Incarnation } from "../kernel/run.ts";
 
 const METHODS = Object.keys(Console.prototype);
 
+/** A new stream that prints what is written to it. */
+export const outputOf = (incarnation: Incarnation): Writable =>
+  new Writable({ write: (chunk, _, done) => (incarnation.print(chunk), done()) });
+
 /** Each incarnation has its own counters, timers and groups. */
-const consoleOf = (incarnation: Incarnation): Console => {
-  const stdout = new Writable({ write: (chunk, _, done) => (incarnation.print(chunk), done()) });
-  return new Console({ stdout, colorMode: false, ignoreErrors: false });
+const consoleOf = (incarnation: Incarnation): Console =>
+  new Console({ stdout: outputOf(incarnation), colorMode: false, ignoreErrors: false });
+
+const write = (incarnation: Incarnation, chunk: string | Uint8Array, ...rest: unknown[]): true => {
+  incarnation.print(chunk);
+  const done = rest.at(-1);
+  if (typeof done === "function") process.nextTick(done);
+  return true;
 };
 
 export const patchConsole = (patches: Patches): void => {
@@ -20,17 +29,7 @@ export const patchConsole = (patches: Patches): void => {
       patches.method(target, name, (incarnation, ...args: unknown[]) => {
         if (incarnation.isHeard) Reflect.get(incarnation.extension(consoleOf), name)(...args);
       });
-  for (const stream of [process.stdout, process.stderr])
-    patches.method(
-      stream,
-      "write",
-      (incarnation, chunk: string | Uint8Array, ...rest: unknown[]) => {
-        incarnation.print(chunk);
-        const done = rest.at(-1);
-        if (typeof done === "function") process.nextTick(done);
-        return true;
-      },
-    );
+  for (const stream of [process.stdout, process.stderr]) patches.method(stream, "write", write);
   patches.method(process, "emitWarning", (incarnation, warning: string | Error) =>
     incarnation.print(`${typeof warning === "string" ? "Warning: " : ""}${String(warning)}\n`),
   );

@@ -60,12 +60,9 @@ const assertRepeatable = (incarnation: Incarnation, key: unknown): void => {
   const { asymmetricKeyType: type } =
     inner instanceof crypto.KeyObject ? inner : crypto.createPrivateKey(key as string);
   const isPss = padding === crypto.constants.RSA_PKCS1_PSS_PADDING;
+  const what = `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`;
   if (isPss || !["rsa", "ed25519", "ed448", undefined].includes(type))
-    refuseUnseeded(
-      incarnation,
-      `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`,
-      ADVICE.signature,
-    );
+    refuseUnseeded(incarnation, what, ADVICE.signature);
 };
 
 export const patchCrypto = (patches: Patches): void => {
@@ -88,12 +85,10 @@ const patchSignatures = (patches: Patches): void => {
     return signature;
   };
   for (const [name, compute] of Object.entries({ sign, verify: outside("verify") }))
-    patches.method(crypto, name, (incarnation, ...args: unknown[]) =>
-      (typeof args.at(-1) === "function" ? callingBack(name, compute) : compute)(
-        incarnation,
-        ...args,
-      ),
-    );
+    patches.method(crypto, name, (incarnation, ...args: unknown[]) => {
+      const form = typeof args.at(-1) === "function" ? callingBack(name, compute) : compute;
+      return form(incarnation, ...args);
+    });
   patches.wrap(crypto.Sign.prototype, "sign", (incarnation, real, ...args: unknown[]) => {
     const signature = real(...args);
     assertRepeatable(incarnation, args[0]);

@@ -5,20 +5,16 @@ import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { uptimeOf } from "./clock.ts";
 
+type EntryType = "mark" | "measure";
+
 class Entry {
   readonly name: string;
-  readonly entryType: "mark" | "measure";
+  readonly entryType: EntryType;
   readonly startTime: number;
   readonly duration: number;
   readonly detail: unknown;
 
-  constructor(
-    name: unknown,
-    type: Entry["entryType"],
-    start: number,
-    end: number,
-    detail: unknown,
-  ) {
+  constructor(name: unknown, type: EntryType, start: number, end: number, detail: unknown) {
     this.name = String(name);
     this.entryType = type;
     this.startTime = start;
@@ -43,11 +39,6 @@ interface Span {
 
 const timeline = (): Set<Entry> => new Set();
 
-const record = (incarnation: Incarnation, entry: Entry): Entry => (
-  incarnation.extension(timeline).add(entry),
-  entry
-);
-
 const entriesOf = (incarnation: Incarnation, name?: string, type?: string): Entry[] =>
   [...incarnation.extension(timeline)].filter(
     (entry) => entry.name === (name ?? entry.name) && entry.entryType === (type ?? entry.entryType),
@@ -68,39 +59,31 @@ const timeOf = (incarnation: Incarnation, moment: Moment): number | undefined =>
   throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
 };
 
-const mark = (
-  incarnation: Incarnation,
-  name: string,
-  options?: { startTime?: number; detail?: unknown },
-) => {
+const record = (incarnation: Incarnation, entry: Entry): Entry => {
+  incarnation.extension(timeline).add(entry);
+  return entry;
+};
+
+const mark = (incarnation: Incarnation, name: string, options?: Partial<Entry>): Entry => {
   const time = options?.startTime ?? uptimeOf(incarnation);
   return record(incarnation, new Entry(name, "mark", time, time, options?.detail));
 };
 
-const measure = (
-  incarnation: Incarnation,
-  name: string,
-  from?: Span | string,
-  to?: string,
-): Entry => {
+const measure = (incarnation: Incarnation, name: string, from?: Span | string, to?: string) => {
   const span: Span = typeof from === "object" ? { end: to, ...from } : { start: from, end: to };
   const { duration, detail } = span;
   const start = timeOf(incarnation, span.start);
   const isByDuration = start !== undefined && duration !== undefined;
   const end =
     timeOf(incarnation, span.end) ?? (isByDuration ? start + duration : uptimeOf(incarnation));
-  return record(
-    incarnation,
-    new Entry(name, "measure", start ?? end - (duration ?? end), end, detail),
-  );
+  const startTime = start ?? end - (duration ?? end);
+  return record(incarnation, new Entry(name, "measure", startTime, end, detail));
 };
 
+type Usage = { readonly idle: number };
+
 /** Code takes no virtual time, so the event loop is always idle and never late. */
-const utilization = (
-  incarnation: Incarnation,
-  one?: { idle: number },
-  earlier?: { idle: number },
-): object => {
+const utilization = (incarnation: Incarnation, one?: Usage, earlier?: Usage): object => {
   const idle = earlier && one ? one.idle - earlier.idle : uptimeOf(incarnation) - (one?.idle ?? 0);
   return { idle, active: 0, utilization: 0 };
 };

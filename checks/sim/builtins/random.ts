@@ -49,9 +49,8 @@ const answer = (
 ): unknown => {
   if (done === undefined) return result;
   validateCallback(done);
-  return deliver(incarnation, `crypto.${name}`, () =>
-    done(name === "randomInt" ? undefined : null, result),
-  );
+  const noError = name === "randomInt" ? undefined : null;
+  return deliver(incarnation, `crypto.${name}`, () => done(noError, result));
 };
 
 /** Takes the callback off a list of arguments whose middle is optional. */
@@ -62,12 +61,7 @@ const split = (args: readonly unknown[]): [numbers: number[], done: Done | undef
 
 export const patchRandomness = (patches: Patches): void => {
   const { randomBytes, randomFillSync, randomInt } = crypto;
-  const filled = (
-    incarnation: Incarnation,
-    target: Bytes,
-    offset?: number,
-    size?: number,
-  ): Bytes => {
+  const filled: typeof fill = (incarnation, target, offset, size) => {
     within(null, () => randomFillSync(target as Uint8Array, offset, size));
     return fill(incarnation, target, offset, size);
   };

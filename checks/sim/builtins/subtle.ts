@@ -8,15 +8,11 @@ import { ADVICE, refuseUnseeded } from "./crypto.ts";
 import { promised } from "./deliver.ts";
 import { seededBytes } from "./random.ts";
 
-interface Rule {
-  /** The position of the algorithm among the arguments. */
-  readonly at: number;
-  /** The algorithms whose result is determined by their input, or can be seeded. */
-  readonly allowed: RegExp;
-  readonly advice: string;
-}
-
-const RULES: Readonly<Record<string, Rule>> = {
+/**
+ * The position of the algorithm among the arguments, and the algorithms whose result is determined
+ * by their input, or can be seeded.
+ */
+const RULES: Readonly<Record<string, { at: number; allowed: RegExp; advice: string }>> = {
   generateKey: { at: 0, allowed: /^(?:AES-|HMAC$)/i, advice: ADVICE.key },
   sign: { at: 0, allowed: /^(?:HMAC$|KMAC|Ed\d|RSASSA-)/i, advice: ADVICE.signature },
   encrypt: { at: 0, allowed: /^(?:AES|ChaCha20)-/i, advice: ADVICE.encryption },
@@ -25,11 +21,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   encapsulateKey: { at: 0, allowed: /^$/, advice: ADVICE.encryption },
 };
 
-const assertRepeatable = (
-  incarnation: Incarnation,
-  method: string,
-  args: readonly unknown[],
-): void => {
+const assertRepeatable = (incarnation: Incarnation, method: string, args: unknown[]): void => {
   const rule = RULES[method];
   if (rule === undefined) return;
   const algorithm = args[rule.at];

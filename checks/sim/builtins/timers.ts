@@ -19,10 +19,6 @@ const durationOf = (delay: unknown): number => {
 /** The timers of an incarnation that were converted to numbers. */
 const numbered = (): Map<string, Timer> => new Map();
 
-/** The timer that was converted to this number. */
-const timerOf = (incarnation: Incarnation, id: number | string): Timer | undefined =>
-  incarnation.extension(numbered).get(String(id));
-
 /** As an `AsyncResource`, a timer keeps the user's `AsyncLocalStorage` context. */
 export class Timer extends AsyncResource implements Task {
   readonly kind: "timer" | "immediate";
@@ -220,7 +216,7 @@ const clearing =
     const incarnation = currentIncarnation();
     const isNumbered =
       incarnation !== null && (typeof timer === "number" || typeof timer === "string");
-    const found = isNumbered ? timerOf(incarnation, timer) : timer;
+    const found = isNumbered ? incarnation.extension(numbered).get(String(timer)) : timer;
     if (!(found instanceof Timer)) real(found as never);
     else if (found.kind === kind) found.close();
   };

@@ -76,9 +76,7 @@ const LINUX = { O_SYNC: 0x101000, O_DSYNC: 0x1000, O_DIRECTORY: 0x10000, O_NOFOL
 /** Shared by all incarnations, so no host may change it. */
 export const CONSTANTS = Object.freeze(Object.assign({}, LINUX, fs.constants));
 
-const { O_RDONLY, O_RDWR } = CONSTANTS;
-export const { O_WRONLY, O_CREAT, O_EXCL, O_TRUNC, O_APPEND } = CONSTANTS;
-export const { O_SYNC, O_DSYNC, O_DIRECTORY, O_NOFOLLOW } = CONSTANTS;
+const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC } = CONSTANTS;
 
 const LETTERS: Readonly<Record<string, number>> = {
   r: O_RDONLY,

@@ -19,7 +19,7 @@ const statting = (prefix: Prefix) =>
     const target = targetOf(prefix, file);
     const isBigInt = (options as Options | null | undefined)?.["bigint"] === true;
     const perform = (): Stats => statsOf(system.inodeOf(target, prefix !== "l"), isBigInt);
-    return yield* call({ name: `${prefix}stat`, target, effect: "reads", perform });
+    return yield* call(`${prefix}stat`, target, "reads", perform);
   };
 
 export const [stat, fstat, lstat] = [statting(""), statting("f"), statting("l")];
@@ -29,12 +29,11 @@ const X_OK = 1;
 export function* access(system: System, file: unknown, mode?: unknown): Steps {
   const path = pathOf(file);
   validateInteger(mode ?? 0, "mode", 0, 7);
-  const perform = (): void => {
+  yield* call("access", path, "reads", () => {
     const inode = system.inodeOf(path);
     const isExecutable = inode instanceof Directory || (inode.mode & 0o111) !== 0;
     if (Number(mode) & X_OK && !isExecutable) throwErrno("EACCES");
-  };
-  yield* call({ name: "access", target: path, effect: "reads", perform });
+  });
 }
 
 export function* exists(system: System, file: unknown): Steps<boolean> {
@@ -54,8 +53,7 @@ const setting = (
 ) =>
   function* (system: System, file: unknown, first: unknown, second?: unknown): Steps {
     const [target, set] = [targetOf(prefix, file), setterOf(first, second)];
-    const perform = (): void => set(system.change(target, prefix !== "l"));
-    yield* call({ name: prefix + name, target, effect: "changes", perform });
+    yield* call(prefix + name, target, "changes", () => set(system.change(target, prefix !== "l")));
   };
 
 const settingMode = (prefix: Prefix) =>

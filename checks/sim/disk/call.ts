@@ -31,8 +31,14 @@ export type Steps<T = void> = Generator<SystemCall | PromiseLike<unknown>, T, un
 
 export type FsOperation = (system: System, ...args: unknown[]) => Steps<unknown>;
 
-export function* call<T>(request: SystemCall<T>): Steps<T> {
-  return (yield request) as T;
+export function* call<T>(
+  name: string,
+  target: Target,
+  effect: SystemCall["effect"],
+  perform: () => T,
+  more?: Partial<SystemCall<T>>,
+): Steps<T> {
+  return (yield { name, target, effect, perform, ...more }) as T;
 }
 
 export function* awaited<T>(value: T | Promise<T>): Steps<T> {

@@ -29,13 +29,3 @@ export function throwErrno(code: DiskErrorCode): never {
   // oxlint-disable-next-line only-throw-error
   throw new Errno(code);
 }
-
-/** The result of a function; null if it fails with an `Errno`. */
-export const unlessErrno = <T>(attempt: () => T): T | null => {
-  try {
-    return attempt();
-  } catch (error) {
-    if (error instanceof Errno) return null;
-    throw error;
-  }
-};

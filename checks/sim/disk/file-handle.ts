@@ -7,19 +7,7 @@ import { getHandleReadArgs, getHandleWriteArgs } from "@jsonjoy.com/fs-node/lib/
 import { optionsOf } from "./arguments.ts";
 import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
 import type { FsOperation, Steps } from "./call.ts";
-import {
-  appendIterable,
-  close,
-  fdatasync,
-  fsync,
-  ftruncate,
-  read,
-  readFile,
-  readv,
-  write,
-  writeIterable,
-  writev,
-} from "./file-operations.ts";
+import * as files from "./file-operations.ts";
 import type { Done, Runner } from "./runner.ts";
 
 // Node's own file streams, which make their calls through an object of our choice.
@@ -67,6 +55,41 @@ const subclassOf = <T>(real: Function, calls: object): Constructor<T> => {
   return FileStream;
 };
 
+const bare = (fields: object): object => Object.assign(Object.create(null), fields);
+
+const readCounting: FsOperation = function* (system, fd, into, ...rest) {
+  const args = getHandleReadArgs(into, ...rest);
+  return bare({ bytesRead: yield* files.read(system, fd, args), buffer: args.buffer });
+};
+
+const writeCounting: FsOperation = function* (system, fd, buffer, ...rest) {
+  const args = getHandleWriteArgs(buffer, ...rest);
+  return bare({ bytesWritten: args === null ? 0 : yield* files.write(system, fd, args), buffer });
+};
+
+const vectorCounting = (countName: string, operation: FsOperation): FsOperation =>
+  function* (system, fd, buffers, position) {
+    return bare({ [countName]: yield* operation(system, fd, buffers, position), buffers });
+  };
+
+/** The methods of a handle that run an operation on its descriptor, each with its `syscall`. */
+const METHODS: Readonly<Record<string, readonly [string, FsOperation]>> = {
+  appendFile: ["writeFile", files.appendIterable],
+  writeFile: ["writeFile", files.writeIterable],
+  readFile: ["readFile", files.readFile],
+  chmod: ["fchmod", fchmod],
+  chown: ["fchown", fchown],
+  utimes: ["futimes", futimes],
+  stat: ["fstat", fstat],
+  truncate: ["ftruncate", files.ftruncate],
+  sync: ["fsync", files.fsync],
+  datasync: ["fdatasync", files.fdatasync],
+  read: ["read", readCounting],
+  write: ["write", writeCounting],
+  readv: ["readv", vectorCounting("bytesRead", files.readv)],
+  writev: ["writev", vectorCounting("bytesWritten", files.writev)],
+};
+
 export class FileHandle extends EventEmitter {
   readonly #runner: Runner;
   readonly #streams: () => Streams;
@@ -88,60 +111,14 @@ export class FileHandle extends EventEmitter {
     return this.#fd;
   }
 
-  appendFile(data: unknown, options?: unknown): Promise<unknown> {
-    return this.#run("writeFile", appendIterable, data, options);
-  }
-
-  writeFile(data: unknown, options?: unknown): Promise<unknown> {
-    return this.#run("writeFile", writeIterable, data, options);
-  }
-
-  readFile(options?: unknown): Promise<unknown> {
-    return this.#run("readFile", readFile, options);
-  }
-
-  chmod(mode: unknown): Promise<unknown> {
-    return this.#run("fchmod", fchmod, mode);
-  }
-
-  chown(uid: unknown, gid: unknown): Promise<unknown> {
-    return this.#run("fchown", fchown, uid, gid);
-  }
-
-  utimes(atime: unknown, mtime: unknown): Promise<unknown> {
-    return this.#run("futimes", futimes, atime, mtime);
-  }
-
-  stat(options?: unknown): Promise<unknown> {
-    return this.#run("fstat", fstat, options);
-  }
-
-  truncate(length?: unknown): Promise<unknown> {
-    return this.#run("ftruncate", ftruncate, length);
-  }
-
-  sync(): Promise<unknown> {
-    return this.#run("fsync", fsync);
-  }
-
-  datasync(): Promise<unknown> {
-    return this.#run("fdatasync", fdatasync);
-  }
-
-  read(...args: unknown[]): Promise<unknown> {
-    return this.#run("read", readCounting, ...args);
-  }
-
-  write(...args: unknown[]): Promise<unknown> {
-    return this.#run("write", writeCounting, ...args);
-  }
-
-  readv(buffers: unknown, position?: unknown): Promise<unknown> {
-    return this.#run("readv", readvCounting, buffers, position);
-  }
-
-  writev(buffers: unknown, position?: unknown): Promise<unknown> {
-    return this.#run("writev", writevCounting, buffers, position);
+  static {
+    for (const [name, [syscall, operation]] of Object.entries(METHODS)) {
+      const value = function (this: FileHandle, ...args: unknown[]): Promise<unknown> {
+        return this.#run(syscall, operation, ...args);
+      };
+      Object.defineProperty(value, "name", { value: name });
+      Object.defineProperty(this.prototype, name, { value, writable: true, configurable: true });
+    }
   }
 
   createReadStream(options?: object): Readable {
@@ -165,7 +142,7 @@ export class FileHandle extends EventEmitter {
     if (this.#closing !== null) return this.#fd === -1 ? Promise.resolve() : this.#closing;
     this.#closing = new Promise((resolve) => {
       this.#onIdle = () => {
-        resolve(this.#runner.promise(close(this.#runner.system, this.#fd)));
+        resolve(this.#runner.promise(files.close(this.#runner.system, this.#fd)));
         this.#fd = -1;
       };
     });
@@ -208,23 +185,3 @@ export class FileHandle extends EventEmitter {
     }
   }
 }
-
-const readCounting: FsOperation = function* (system, fd, into, ...rest) {
-  const args = getHandleReadArgs(into, ...rest);
-  return bare({ bytesRead: yield* read(system, fd, args), buffer: args.buffer });
-};
-
-const writeCounting: FsOperation = function* (system, fd, buffer, ...rest) {
-  const args = getHandleWriteArgs(buffer, ...rest);
-  return bare({ bytesWritten: args === null ? 0 : yield* write(system, fd, args), buffer });
-};
-
-const readvCounting: FsOperation = function* (system, fd, buffers, position) {
-  return bare({ bytesRead: yield* readv(system, fd, buffers, position), buffers });
-};
-
-const writevCounting: FsOperation = function* (system, fd, buffers, position) {
-  return bare({ bytesWritten: yield* writev(system, fd, buffers, position), buffers });
-};
-
-const bare = (fields: object): object => Object.assign(Object.create(null), fields);

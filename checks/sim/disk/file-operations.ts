@@ -5,50 +5,42 @@ import {
   type ReadArgs,
   type WriteArgs,
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
+import { isCompound } from "../../base/values.ts";
 import {
   bytesOf,
   checkAborted,
+  CONSTANTS,
   fdOf,
   flagsOf,
   modeOf,
-  O_CREAT,
-  O_TRUNC,
   type Options,
   optionsOf,
   pathOf,
   viewOf,
 } from "./arguments.ts";
-import { awaited, call, shownData, type Steps } from "./call.ts";
+import { awaited, call, type FsOperation, shownData, type Steps } from "./call.ts";
 import { throwErrno } from "./errno.ts";
 import type { System } from "./system.ts";
 
 export function* open(system: System, file: unknown, how?: unknown, mode?: unknown): Steps<number> {
   const [path, flags, permissions] = [pathOf(file), flagsOf(how), modeOf(mode, 0o666)];
-  const changes = flags & O_TRUNC ? "changes" : "reads";
-  return yield* call({
-    name: "open",
-    target: path,
-    effect: flags & O_CREAT ? "creates" : changes,
-    perform: () => system.open(path, flags, permissions),
-    detail: () => `(${typeof how === "string" ? how : wordsOf(flags)})`,
-  });
+  const changes = flags & CONSTANTS.O_TRUNC ? "changes" : "reads";
+  const effect = flags & CONSTANTS.O_CREAT ? "creates" : changes;
+  const detail = (): string => `(${typeof how === "string" ? how : wordsOf(flags)})`;
+  return yield* call("open", path, effect, () => system.open(path, flags, permissions), { detail });
 }
 
 const wordsOf = (flags: number): string => (flags === 0 ? "r" : `flags 0x${flags.toString(16)}`);
 
 export function* close(system: System, file: unknown): Steps {
   const fd = fdOf(file);
-  yield* call({ name: "close", target: fd, effect: "closes", perform: () => system.close(fd) });
+  yield* call("close", fd, "closes", () => system.close(fd));
 }
 
 const syncing = (name: string) =>
   function* (system: System, file: unknown): Steps {
     const fd = fdOf(file);
-    yield* call({
-      name,
-      target: fd,
-      effect: "grows",
-      perform: () => system.fsync(fd),
+    yield* call(name, fd, "grows", () => system.fsync(fd), {
       performFailing: (code) => (system.failFsync(fd), throwErrno(code)),
     });
   };
@@ -59,14 +51,8 @@ export const fdatasync = syncing("fdatasync");
 export function* ftruncate(system: System, file: unknown, length: unknown = 0): Steps {
   validateInteger(length, "len");
   const [fd, size] = [fdOf(file), Math.max(0, length as number)];
-  const perform = (): void => system.ftruncate(fd, size);
-  yield* call({
-    name: "ftruncate",
-    target: fd,
-    effect: "changes",
-    perform,
-    detail: () => `to ${size}`,
-  });
+  const detail = (): string => `to ${size}`;
+  yield* call("ftruncate", fd, "changes", () => system.ftruncate(fd, size), { detail });
 }
 
 export function* truncate(system: System, file: unknown, length: unknown = 0): Steps {
@@ -83,8 +69,7 @@ function* readInto(system: System, fd: number, views: Buffer[], at: number | nul
     for (const view of views) copied += bytes.copy(view, 0, copied);
     return bytes;
   };
-  return (yield* call({ name: "read", target: fd, effect: "reads", perform, shows: shownData }))
-    .length;
+  return (yield* call("read", fd, "reads", perform, { shows: shownData })).length;
 }
 
 export function* read(system: System, file: unknown, args: ReadArgs): Steps<number> {
@@ -93,15 +78,10 @@ export function* read(system: System, file: unknown, args: ReadArgs): Steps<numb
   return yield* readInto(system, fd, [viewOf(buffer).subarray(offset, offset + length)], position);
 }
 
-export function* readv(
-  system: System,
-  file: unknown,
-  buffers: unknown,
-  at: unknown,
-): Steps<number> {
+export const readv: FsOperation = function* (system, file, buffers, at) {
   const [fd, position] = [fdOf(file), getVectorArgs(buffers, at)];
   return yield* readInto(system, fd, (buffers as ArrayBufferView[]).map(viewOf), position);
-}
+};
 
 /** As in Node, the bytes are not copied before the call takes effect. */
 function* writeBytes(system: System, fd: number, bytes: Buffer, at: number | null): Steps<number> {
@@ -109,11 +89,7 @@ function* writeBytes(system: System, fd: number, bytes: Buffer, at: number | nul
     system.incarnation.print(bytes);
     return bytes.length;
   }
-  return yield* call({
-    name: "write",
-    target: fd,
-    effect: "grows",
-    perform: () => system.write(fd, bytes, at),
+  return yield* call("write", fd, "grows", () => system.write(fd, bytes, at), {
     performFailing: (code) =>
       code === "ENOSPC" ? system.writeToFullDisk(fd, bytes, at) : throwErrno(code),
     detail: () => shownData(bytes) + (at === null ? "" : ` at ${at}`),
@@ -127,16 +103,11 @@ export function* write(system: System, file: unknown, args: WriteArgs): Steps<nu
   return yield* writeBytes(system, fdOf(file), buffer.subarray(offset, offset + length), position);
 }
 
-export function* writev(
-  system: System,
-  file: unknown,
-  buffers: unknown,
-  at: unknown,
-): Steps<number> {
+export const writev: FsOperation = function* (system, file, buffers, at) {
   const [fd, position] = [fdOf(file), getVectorArgs(buffers, at)];
   const views = (buffers as ArrayBufferView[]).map(viewOf);
   return views.length === 0 ? 0 : yield* writeBytes(system, fd, Buffer.concat(views), position);
-}
+};
 
 export function* readFile(system: System, file: unknown, given?: unknown): Steps<Buffer | string> {
   const { encoding, flag, signal } = optionsOf(given);
@@ -144,7 +115,7 @@ export function* readFile(system: System, file: unknown, given?: unknown): Steps
   const readAll = (fd: number): Steps<Buffer> => {
     checkAborted(signal);
     const perform = (): Buffer => Buffer.from(system.read(fd, Infinity, null));
-    return call({ name: "read", target: fd, effect: "reads", perform, shows: shownData });
+    return call("read", fd, "reads", perform, { shows: shownData });
   };
   const bytes = yield* withFile(system, file, flag ?? "r", undefined, readAll);
   return encoding ? bytes.toString(encoding as BufferEncoding) : bytes;
@@ -157,16 +128,12 @@ const writing = (defaultFlag: string, takesIterables: boolean) =>
     validateBoolean(options["flush"] ?? false, "options.flush");
     const contents = takesIterables && isIterable(data) ? data : bytesOf(data, options.encoding);
     checkAborted(options.signal);
-    yield* withFile(system, file, options["flag"] || defaultFlag, options["mode"], (fd) =>
-      writeContents(system, fd, contents, options),
-    );
+    yield* withFile(system, file, options["flag"] || defaultFlag, options["mode"], function* (fd) {
+      if (Buffer.isBuffer(contents)) yield* writeAll(system, fd, contents, options.signal);
+      else yield* writeChunks(system, fd, contents, options);
+      if (options["flush"] === true) yield* fsync(system, fd);
+    });
   };
-
-function* writeContents(system: System, fd: number, contents: Chunks, options: Options): Steps {
-  if (Buffer.isBuffer(contents)) yield* writeAll(system, fd, contents, options.signal);
-  else yield* writeChunks(system, fd, contents, options);
-  if (options["flush"] === true) yield* fsync(system, fd);
-}
 
 export const writeFile = writing("w", false);
 export const appendFile = writing("a", false);
@@ -176,8 +143,7 @@ export const appendIterable = writing("a", true);
 type Chunks = Iterable<unknown> | AsyncIterable<unknown>;
 
 const isIterable = (data: unknown): data is Chunks =>
-  typeof data === "object" &&
-  data !== null &&
+  isCompound(data) &&
   !ArrayBuffer.isView(data) &&
   (Symbol.iterator in data || Symbol.asyncIterator in data);
 

@@ -14,71 +14,40 @@ import { type FsOperation, unless } from "./call.ts";
 import { copyFile, cp } from "./copy-operations.ts";
 import { FileHandle, type Streams, streamsOn } from "./file-handle.ts";
 import * as files from "./file-operations.ts";
-import { Dir, opendir } from "./name-operations.ts";
+
 import * as names from "./name-operations.ts";
-import { type ReadsThrough, RealFiles } from "./real-files.ts";
-import { type Done, Runner } from "./runner.ts";
+import { type Done, type Runner, runnerOf } from "./runner.ts";
 import { Dirent, Stats } from "./stats.ts";
-import { System } from "./system.ts";
 
 type Fn = (...args: unknown[]) => unknown;
 type Exports = Record<string, unknown>;
 
+const pick = <Name extends string>(module: Record<NoInfer<Name>, FsOperation>, ...keys: Name[]) =>
+  Object.fromEntries(keys.map((key) => [key, module[key]]));
+
 /** The operations that exist in all three forms. */
 const ON_PATHS: Readonly<Record<string, FsOperation>> = {
-  access: attributes.access,
-  appendFile: files.appendFile,
-  chmod: attributes.chmod,
-  chown: attributes.chown,
+  ...pick(attributes, "access", "chmod", "chown", "lchown", "lstat", "lutimes", "stat", "utimes"),
+  ...pick(files, "appendFile", "open", "readFile", "truncate", "writeFile"),
+  ...pick(names, "link", "mkdir", "mkdtemp", "rename", "rm", "rmdir", "symlink", "unlink"),
+  ...pick(names, "opendir", "readdir", "readlink", "realpath"),
   copyFile,
   cp,
-  lchown: attributes.lchown,
-  link: names.link,
-  lstat: attributes.lstat,
-  lutimes: attributes.lutimes,
-  mkdir: names.mkdir,
-  mkdtemp: names.mkdtemp,
-  open: files.open,
-  readdir: names.readdir,
-  readFile: files.readFile,
-  readlink: names.readlink,
-  realpath: names.realpath,
-  rename: names.rename,
-  rm: names.rm,
-  rmdir: names.rmdir,
-  stat: attributes.stat,
-  symlink: names.symlink,
-  truncate: files.truncate,
-  unlink: names.unlink,
-  utimes: attributes.utimes,
-  writeFile: files.writeFile,
 };
 
 /** The operations whose promise forms are methods of `FileHandle`. */
 const ON_DESCRIPTORS: Readonly<Record<string, FsOperation>> = {
-  close: files.close,
-  fchmod: attributes.fchmod,
-  fchown: attributes.fchown,
-  fdatasync: files.fdatasync,
-  fstat: attributes.fstat,
-  fsync: files.fsync,
-  ftruncate: files.ftruncate,
-  futimes: attributes.futimes,
-  readv: files.readv,
-  writev: files.writev,
+  ...pick(attributes, "fchmod", "fchown", "fstat", "futimes"),
+  ...pick(files, "close", "fdatasync", "fsync", "ftruncate", "readv", "writev"),
 };
 
 /** Only the synchronous forms of `stat` can return nothing for a missing file. */
-const tolerant =
-  (stat: FsOperation): FsOperation =>
-  (system, path, options) => {
+const tolerant = (stat: FsOperation): FsOperation =>
+  function* (system, path, options) {
     const isTolerant = (options as Options | null | undefined)?.["throwIfNoEntry"] === false;
-    return isTolerant ? orUndefined(stat(system, path, options)) : stat(system, path, options);
+    const steps = stat(system, path, options);
+    return (yield* unless(isTolerant ? ["ENOENT", "ENOTDIR"] : [], steps)) ?? undefined;
   };
-
-function* orUndefined(steps: ReturnType<FsOperation>): ReturnType<FsOperation> {
-  return (yield* unless(["ENOENT", "ENOTDIR"], steps)) ?? undefined;
-}
 
 const CALLBACK_FORMS = Object.entries({ ...ON_PATHS, ...ON_DESCRIPTORS });
 
@@ -103,37 +72,18 @@ const PROMISE_FORMS = Object.entries<FsOperation>({
   writeFile: files.writeIterable,
 });
 
-/** An incarnation that imports only one of the two modules does not pay for the other. */
-const stateOf = (): { runner?: Runner; module?: Streams; promises?: object } => ({});
-
-/** The first call with an incarnation decides its `readsThrough`. */
-const runnerOf = (incarnation: Incarnation, readsThrough: ReadsThrough): Runner =>
-  (incarnation.extension(stateOf).runner ??= new Runner(
-    new System(incarnation, new RealFiles(readsThrough)),
-  ));
-
 /** `node:fs`, without its property `promises`. */
-export const fsModule = (incarnation: Incarnation, readsThrough: ReadsThrough): Streams =>
-  (incarnation.extension(stateOf).module ??= create(runnerOf(incarnation, readsThrough)));
+export const fsModule = (incarnation: Incarnation): Streams => incarnation.extension(create);
 
-/** `node:fs/promises`. */
-export const fsPromises = (incarnation: Incarnation, readsThrough: ReadsThrough): object =>
-  (incarnation.extension(stateOf).promises ??= promiseForms(
-    runnerOf(incarnation, readsThrough),
-    () => fsModule(incarnation, readsThrough),
-  ));
-
-const create = (runner: Runner): Streams => {
-  const exports: Exports = { constants: CONSTANTS, Dir, Dirent, Stats };
+const create = (incarnation: Incarnation): Streams => {
+  const runner = runnerOf(incarnation);
+  const exports: Exports = { constants: CONSTANTS, Dir: names.Dir, Dirent, Stats };
   const syncForm =
     (operation: FsOperation): Fn =>
     (...args) =>
       runner.sync(operation(runner.system, ...args));
-  const openDirectory: FsOperation = (_, path, options) => opendir(runner, path, options);
   for (const [name, operation] of SYNC_FORMS) exports[name] = syncForm(operation);
   for (const [name, operation] of CALLBACK_FORMS) exports[name] = callbackForm(runner, operation);
-  exports["opendirSync"] = syncForm(openDirectory);
-  exports["opendir"] = callbackForm(runner, openDirectory);
   (exports["realpathSync"] as Exports)["native"] = syncForm(names.nativeRealpath);
   (exports["realpath"] as Exports)["native"] = callbackForm(runner, names.nativeRealpath);
   const streams = streamsOn(exports);
@@ -211,20 +161,22 @@ const promisifiable = (form: Fn, countName: string, dataName: string): Fn =>
       }),
   });
 
-const promiseForms = (runner: Runner, module: () => Streams): Exports => {
+/** `node:fs/promises`. Only a stream of a `FileHandle` makes it pay for `node:fs` too. */
+export const fsPromises = (incarnation: Incarnation): object => {
+  const runner = runnerOf(incarnation);
   const { system } = runner;
   const promises: Exports = { constants: CONSTANTS };
   for (const [name, operation] of PROMISE_FORMS)
     promises[name] = (...args: unknown[]) => runner.promise(operation(system, ...args));
-  for (const name of ["appendFile", "readFile", "writeFile"] as const) {
+  for (const name of ["appendFile", "readFile", "writeFile"]) {
     const ofPath = promises[name] as Fn;
-    promises[name] = (file: unknown, first: unknown, second: unknown) =>
-      file instanceof FileHandle ? file[name](first, second) : ofPath(file, first, second);
+    promises[name] = (file: unknown, ...args: unknown[]) =>
+      file instanceof FileHandle
+        ? Reflect.apply(Reflect.get(file, name), file, args)
+        : ofPath(file, ...args);
   }
   const open = promises["open"] as (...args: unknown[]) => Promise<number>;
   promises["open"] = async (...args: unknown[]) =>
-    new FileHandle(runner, module, await open(...args));
-  promises["opendir"] = (path: unknown, options: unknown) =>
-    runner.promise(opendir(runner, path, options));
+    new FileHandle(runner, () => fsModule(incarnation), await open(...args));
   return promises;
 };

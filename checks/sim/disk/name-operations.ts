@@ -5,9 +5,9 @@ import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { validateBoolean } from "@jsonjoy.com/fs-node-utils/lib/validators.js";
 import { encoded, type Encoding, modeOf, type Options, optionsOf, pathOf } from "./arguments.ts";
 import { lstat } from "./attribute-operations.ts";
-import { call, type Steps, unless } from "./call.ts";
+import { call, type FsOperation, type Steps, unless } from "./call.ts";
 import type { Directory } from "./directory.ts";
-import type { Done, Runner } from "./runner.ts";
+import { type Done, type Runner, runnerOf } from "./runner.ts";
 import { Dirent } from "./stats.ts";
 import type { System } from "./system.ts";
 
@@ -21,7 +21,7 @@ export function* mkdir(system: System, file: unknown, given?: unknown): Steps<st
   const permissions = modeOf(mode, 0o777);
   const perform = (): string | undefined =>
     recursive ? system.mkdirs(path, permissions) : (system.mkdir(path, permissions), undefined);
-  return yield* call({ name: "mkdir", target: path, effect: "creates", perform });
+  return yield* call("mkdir", path, "creates", perform);
 }
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
@@ -30,16 +30,14 @@ export function* mkdtemp(system: System, given: unknown, options?: unknown): Ste
   const [prefix, { encoding }] = [pathOf(given, "prefix"), optionsOf(options)];
   const letter = (): string => LETTERS[system.incarnation.random.below(LETTERS.length)]!;
   const path = prefix + Array.from({ length: 6 }, letter).join("");
-  const perform = (): void => system.mkdir(path, 0o700);
-  yield* call({ name: "mkdtemp", target: path, effect: "creates", perform });
+  yield* call("mkdtemp", path, "creates", () => system.mkdir(path, 0o700));
   return encoded(path, encoding);
 }
 
 const ofTwoPaths = (name: "rename" | "link" | "symlink", first: string, second: string) =>
   function* (system: System, from: unknown, to: unknown): Steps {
     const [target, dest] = [pathOf(from, first), pathOf(to, second)];
-    const perform = (): void => system[name](target, dest);
-    yield* call({ name, target, dest, effect: "creates", perform });
+    yield* call(name, target, "creates", () => system[name](target, dest), { dest });
   };
 
 export const rename = ofTwoPaths("rename", "oldPath", "newPath");
@@ -48,7 +46,7 @@ export const symlink = ofTwoPaths("symlink", "target", "path");
 
 export function* unlink(system: System, file: unknown): Steps {
   const target = pathOf(file);
-  yield* call({ name: "unlink", target, effect: "changes", perform: () => system.unlink(target) });
+  yield* call("unlink", target, "changes", () => system.unlink(target));
 }
 
 export function* rmdir(system: System, file: unknown, options?: unknown): Steps {
@@ -56,7 +54,7 @@ export function* rmdir(system: System, file: unknown, options?: unknown): Steps 
   const isRecursive = optionsOf(options)["recursive"] === true;
   if (isRecursive && (yield* lstat(system, target)).isDirectory())
     return yield* removeTree(system, target);
-  yield* call({ name: "rmdir", target, effect: "changes", perform: () => system.rmdir(target) });
+  yield* call("rmdir", target, "changes", () => system.rmdir(target));
 }
 
 export function* rm(system: System, file: unknown, options?: unknown): Steps {
@@ -90,13 +88,7 @@ const shownEntries = (entries: readonly Dirent[]): string =>
 
 export function* scan(system: System, path: string, encoding: Encoding): Steps<Dirent[]> {
   const perform = (): Dirent[] => entriesOf(system.directoryAt(path), path, encoding);
-  return yield* call({
-    name: "scandir",
-    target: path,
-    effect: "reads",
-    perform,
-    shows: shownEntries,
-  });
+  return yield* call("scandir", path, "reads", perform, { shows: shownEntries });
 }
 
 /** Appends the entries of all directories below, breadth first. */
@@ -108,11 +100,7 @@ function* descend(system: System, entries: Dirent[], encoding: Encoding): Steps 
 const pathOfEntry = ({ parentPath, name }: Dirent): string =>
   posix.join(parentPath, name.toString());
 
-export function* readdir(
-  system: System,
-  file: unknown,
-  options?: unknown,
-): Steps<(Dirent | Name)[]> {
+export const readdir: FsOperation = function* (system, file, options) {
   const [path, { encoding, recursive, withFileTypes }] = [pathOf(file), optionsOf(options)];
   const entries = yield* scan(system, path, encoding);
   if (recursive) yield* descend(system, entries, encoding);
@@ -120,12 +108,11 @@ export function* readdir(
   if (!recursive) return entries.map(({ name }) => name);
   const root = posix.resolve("/", path);
   return entries.map((entry) => posix.relative(root, posix.resolve("/", pathOfEntry(entry))));
-}
+};
 
 export function* readlink(system: System, file: unknown, options?: unknown): Steps<Name> {
   const [target, { encoding }] = [pathOf(file), optionsOf(options)];
-  const perform = (): string => system.readlink(target);
-  return encoded(yield* call({ name: "readlink", target, effect: "reads", perform }), encoding);
+  return encoded(yield* call("readlink", target, "reads", () => system.readlink(target)), encoding);
 }
 
 /** Node's own `realpath` removes `..` before it follows links, and reports its errors as `lstat`. */
@@ -133,18 +120,16 @@ const resolving = (isNative: boolean) =>
   function* (system: System, file: unknown, options?: unknown): Steps<Name> {
     const [path, { encoding }] = [pathOf(file), optionsOf(options)];
     const [name, target] = isNative ? ["realpath", path] : ["lstat", posix.resolve("/", path)];
-    const perform = (): string => system.realpath(target);
-    return encoded(yield* call({ name, target, effect: "reads", perform }), encoding);
+    return encoded(yield* call(name, target, "reads", () => system.realpath(target)), encoding);
   };
 
 export const realpath = resolving(false);
 export const nativeRealpath = resolving(true);
 
-export function* opendir(runner: Runner, file: unknown, given?: unknown): Steps<Dir> {
+export function* opendir(system: System, file: unknown, given?: unknown): Steps<Dir> {
   const [path, options] = [pathOf(file), optionsOf(given)];
-  const perform = (): Directory => runner.system.directoryAt(path);
-  const directory = yield* call({ name: "opendir", target: path, effect: "reads", perform });
-  return new Dir(runner, directory, path, options);
+  const directory = yield* call("opendir", path, "reads", () => system.directoryAt(path));
+  return new Dir(runnerOf(system.incarnation), directory, path, options);
 }
 
 /** The first read lists all entries; POSIX leaves open whether later changes are seen. */
@@ -204,8 +189,7 @@ export class Dir {
     if (this.#entries === null) {
       const { encoding, recursive } = this.#options;
       const perform = (): Dirent[] => entriesOf(this.#directory, this.path, encoding);
-      const listing = { name: "readdir", target: this.path, perform, shows: shownEntries };
-      const entries = yield* call({ ...listing, effect: "reads" });
+      const entries = yield* call("readdir", this.path, "reads", perform, { shows: shownEntries });
       if (recursive) yield* descend(this.#runner.system, entries, encoding);
       this.#entries ??= entries;
     }
@@ -215,7 +199,7 @@ export class Dir {
   *#close(): Steps {
     this.#assertOpen();
     this.#isClosed = true;
-    yield* call({ name: "closedir", target: this.path, effect: "closes", perform: () => {} });
+    yield* call("closedir", this.path, "closes", () => {});
   }
 
   #assertOpen(): void {

@@ -1,35 +1,41 @@
 /** Read-only copies of real files, such as the templates that a package keeps beside its code. */
 import fs from "node:fs";
-import { posix } from "node:path";
+import { dirname, posix } from "node:path";
 import { within } from "../kernel/context.ts";
 import { EPOCH } from "../kernel/run.ts";
 import { Directory } from "./directory.ts";
 import { File } from "./file.ts";
 import type { Inode } from "./inode.ts";
 
-/** Whether an absolute path of the real disk is visible, read-only, to a host. */
-export type ReadsThrough = (path: string) => boolean;
+/** The real folders that an incarnation may read: the packages that it has loaded modules from. */
+export const readableFolders = (): Set<string> => new Set();
 
 /** Above the numbers of a simulated disk. */
 const FIRST_INO = 2 ** 31;
 
 /** Real times, owners and inode numbers differ between machines, so copies have fixed ones. */
 export class RealFiles {
-  readonly #readsThrough: ReadsThrough;
+  readonly #folders: ReadonlySet<string>;
   readonly #copies = new Map<string, Inode>();
   #inodes = 0;
 
-  constructor(readsThrough: ReadsThrough) {
-    this.#readsThrough = readsThrough;
+  constructor(folders: ReadonlySet<string>) {
+    this.#folders = folders;
   }
 
   /** Null if the path is missing or not visible. Symbolic links are followed. */
   find(given: string): Inode | null {
     const path = posix.resolve("/", given);
-    if (!this.#readsThrough(path)) return null;
+    if (!this.#isReadable(path)) return null;
     const copy = this.#copies.get(path) ?? within(null, () => this.#copy(path));
     if (copy !== null) this.#copies.set(path, copy);
     return copy;
+  }
+
+  #isReadable(path: string): boolean {
+    for (let folder = path; dirname(folder) !== folder; folder = dirname(folder))
+      if (this.#folders.has(folder)) return true;
+    return false;
   }
 
   #copy(path: string): Inode | null {

@@ -8,10 +8,10 @@ import type { ChoicePoint } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
 import { hold, Killed } from "../kernel/lifecycle.ts";
-import { Refusal, type Task, TICK } from "../kernel/run.ts";
+import { type Incarnation, Refusal, type Task, TICK } from "../kernel/run.ts";
 import type { SystemCall, Steps } from "./call.ts";
 import { type DiskErrorCode, Errno, throwErrno } from "./errno.ts";
-import type { System } from "./system.ts";
+import { System } from "./system.ts";
 
 type Result = { readonly error: unknown } | { readonly value: unknown };
 
@@ -26,8 +26,8 @@ export class Runner {
   /** The latest step with a synchronous call. */
   #syncStep = -1;
 
-  constructor(system: System) {
-    this.system = system;
+  constructor(incarnation: Incarnation) {
+    this.system = new System(incarnation);
   }
 
   sync<T>(steps: Steps<T>): T {
@@ -115,11 +115,14 @@ export class Runner {
     const { run, machine } = this.system.incarnation;
     const isRepeated = this.#syncStep === run.steps;
     this.#syncStep = run.steps;
-    if (!isRepeated || machine.disk === null || run.assumptions.has(NO_INTERLEAVING)) return;
-    for (const other of run.machines.values())
-      if (other !== machine && other.disk === machine.disk) run.assumptions.add(NO_INTERLEAVING);
+    if (!isRepeated || run.assumptions.has(NO_INTERLEAVING)) return;
+    if (machine.colocated().length > 1) run.assumptions.add(NO_INTERLEAVING);
   }
 }
+
+const createRunner = (incarnation: Incarnation): Runner => new Runner(incarnation);
+
+export const runnerOf = (incarnation: Incarnation): Runner => incarnation.extension(createRunner);
 
 /**
  * An asynchronous operation. Each of its calls takes effect in an event, and one more event answers.

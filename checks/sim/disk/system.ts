@@ -4,24 +4,15 @@
  */
 import { posix } from "node:path";
 import type { Incarnation } from "../kernel/run.ts";
-import {
-  isWriting,
-  O_APPEND,
-  O_CREAT,
-  O_DIRECTORY,
-  O_DSYNC,
-  O_EXCL,
-  O_NOFOLLOW,
-  O_SYNC,
-  O_TRUNC,
-  O_WRONLY,
-} from "./arguments.ts";
+import { CONSTANTS, isWriting } from "./arguments.ts";
 import { Directory } from "./directory.ts";
-import { Errno, throwErrno, unlessErrno } from "./errno.ts";
+import { Errno, throwErrno } from "./errno.ts";
 import { File } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
-import type { RealFiles } from "./real-files.ts";
+import { readableFolders, RealFiles } from "./real-files.ts";
 import { type PathPlace, Volume } from "./volume.ts";
+
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_SYNC, O_TRUNC } = CONSTANTS;
 
 /** A path or a file descriptor. */
 export type Target = string | number;
@@ -50,9 +41,9 @@ export class System {
   /** By descriptor, from `FIRST_FD`. */
   readonly #open: (OpenFile | undefined)[] = [];
 
-  constructor(incarnation: Incarnation, realFiles: RealFiles) {
+  constructor(incarnation: Incarnation) {
     this.incarnation = incarnation;
-    this.#realFiles = realFiles;
+    this.#realFiles = new RealFiles(incarnation.extension(readableFolders));
   }
 
   get volume(): Volume {
@@ -120,7 +111,7 @@ export class System {
   /** Returns a view, which later writes change. With no position it advances that of the file. */
   read(fd: number, length: number, position: number | null): Buffer {
     const file = this.#opened(fd);
-    if (file.flags & O_WRONLY) throwErrno("EBADF");
+    if (file.flags & CONSTANTS.O_WRONLY) throwErrno("EBADF");
     if (!(file.inode instanceof File)) throwErrno("EISDIR");
     const start = position ?? file.position;
     const bytes = file.inode.view(start, start + length);
@@ -272,9 +263,7 @@ export class System {
   /** The simulated disk hides the real one. */
   #real(path: string): Inode | null {
     const inode = path === "" ? null : this.#realFiles.find(path);
-    return inode !== null && unlessErrno(() => this.volume.find(path, false)) === null
-      ? inode
-      : null;
+    return inode !== null && this.volume.lookUp(path, false) === null ? inode : null;
   }
 
   /** An `ENOENT` for a path that the host can read would be a false alarm. */
@@ -289,10 +278,8 @@ export class System {
   }
 
   #refuseChange(path: string): never {
-    const advice = "use /tmp, or declare the path in w.disk";
-    return this.incarnation.refuse(
-      `${path} is on the real disk, which hosts can only read: ${advice}`,
-    );
+    const problem = `${path} is on the real disk, which hosts can only read`;
+    return this.incarnation.refuse(`${problem}: use /tmp, or declare the path in w.disk`);
   }
 
   #vacancy(path: string, isForDirectory: boolean): PathPlace {

@@ -1,34 +1,14 @@
 /** A simulated disk: a tree of inodes, the resolution of paths as on Linux, and power loss. */
+import { caught } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { EPOCH, type Run, type Storage } from "../kernel/run.ts";
 import { Directory, type Edit } from "./directory.ts";
 import type { Disk } from "./disk.ts";
-import { throwErrno, unlessErrno } from "./errno.ts";
+import { Errno, throwErrno } from "./errno.ts";
 import { type Fate, File, keptBy, prefixesOf } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
 
 // Chooses what a disk holds after a power loss.
-
-/** @param edited all directories that may have unsynced names, also removed ones. */
-const losePower = (
-  run: Run,
-  root: Directory,
-  edited: ReadonlySet<Directory>,
-  lost: "all" | "data",
-): void => {
-  for (const directory of edited) {
-    const { length } = directory.unsynced;
-    if (lost === "all" && hasIndependentChanges(directory)) run.assumptions.add(IN_ORDER);
-    if (lost === "data" || length === 0) directory.sync();
-    else
-      directory.sync(keptBy(choose(run, directory.path, ["kept", ...prefixesOf(length)]), length));
-  }
-  for (const { path, unsynced } of run.log === null ? [] : edited) {
-    const names = [...new Set(unsynced.flat())].join(", ");
-    if (names !== "") run.log?.note(`${path} was not fsynced, and loses its changes to ${names}`);
-  }
-  recover(run, root, new Set());
-};
 
 const IN_ORDER = "the changes to a directory reach the disk in order";
 
@@ -93,6 +73,7 @@ export interface PathPlace {
 export class Volume implements Disk, Storage {
   readonly root = new Directory(1, 0o755, EPOCH);
   readonly #run: Run;
+  /** All directories that may have unsynced names, also removed ones. */
   readonly #edited = new Set<Directory>();
   #inodes = 1;
 
@@ -106,25 +87,37 @@ export class Volume implements Disk, Storage {
   }
 
   read(path: string): string | null {
-    return this.#file(path)?.view().toString() ?? null;
+    return this.#contents(path)?.toString() ?? null;
   }
 
   bytes(path: string): Uint8Array | null {
-    const file = this.#file(path);
-    return file === null ? null : Buffer.from(file.view());
+    const bytes = this.#contents(path);
+    return bytes && Buffer.from(bytes);
   }
 
   exists(path: string): boolean {
-    return unlessErrno(() => this.find(path)) !== null;
+    return this.lookUp(path) !== null;
   }
 
   list(path: string): string[] {
-    const inode = unlessErrno(() => this.find(path));
+    const inode = this.lookUp(path);
     return inode instanceof Directory ? inode.names() : [];
   }
 
   losePower(lost: "all" | "data"): void {
-    losePower(this.#run, this.root, this.#edited, lost);
+    const run = this.#run;
+    for (const directory of this.#edited) {
+      const { length } = directory.unsynced;
+      if (lost === "all" && hasIndependentChanges(directory)) run.assumptions.add(IN_ORDER);
+      const isKept = lost === "data" || length === 0;
+      const fate = isKept ? "kept" : choose(run, directory.path, ["kept", ...prefixesOf(length)]);
+      directory.sync(keptBy(fate, length));
+    }
+    for (const { path, unsynced } of run.log === null ? [] : this.#edited) {
+      const names = [...new Set(unsynced.flat())].join(", ");
+      if (names !== "") run.log?.note(`${path} was not fsynced, and loses its changes to ${names}`);
+    }
+    recover(run, this.root, new Set());
     // A directory that did not survive is never reached again.
     this.#edited.clear();
   }
@@ -180,9 +173,15 @@ export class Volume implements Disk, Storage {
     }
   }
 
-  #file(path: string): File | null {
-    const inode = unlessErrno(() => this.find(path));
-    return inode instanceof File ? inode : null;
+  /** Like `find`, but returns null where that fails. */
+  lookUp(path: string, followsLast = true): Inode | null {
+    const found = caught(Errno, () => this.find(path, followsLast));
+    return found instanceof Errno ? null : found;
+  }
+
+  #contents(path: string): Buffer | null {
+    const inode = this.lookUp(path);
+    return inode instanceof File ? inode.view() : null;
   }
 }
 

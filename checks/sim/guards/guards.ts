@@ -49,10 +49,8 @@ const REAL_FILE = realUse("a real file", "fs");
 
 const access = (incarnation: Incarnation, real: Real, ...args: unknown[]): unknown => {
   const purpose = purposeOfAccess();
-  if (purpose === "other")
-    incarnation.refuse(
-      typeof args[0] === "string" ? realUse(`the real file ${args[0]}`, "fs") : REAL_FILE,
-    );
+  const file = typeof args[0] === "string" ? `the real file ${args[0]}` : "a real file";
+  if (purpose === "other") incarnation.refuse(realUse(file, "fs"));
   // A loader would cache a thrown error, and give it to later tests.
   if (purpose === "import") incarnation.report(REAL_IMPORT);
   return real(...args);
@@ -67,20 +65,10 @@ const guardFiles = (patches: Patches): void => {
   // Streams open their files in a later tick, when the stack no longer shows the user's code.
   // Those of a simulated disk are subclasses.
   for (const { prototype } of [fs.ReadStream, fs.WriteStream])
-    refuseInstances(
-      patches,
-      prototype,
-      "fd",
-      REAL_FILE,
-      (stream) => Object.getPrototypeOf(stream) === prototype,
-    );
+    refuseInstances(patches, prototype, "fd", REAL_FILE, { sparesSubclasses: true });
   // Blobs, directories and watchers have bindings of their own.
-  refuseCalls(
-    patches,
-    fs,
-    ["openAsBlob", "opendir", "opendirSync", "watch", "watchFile"],
-    REAL_FILE,
-  );
+  const openers = ["openAsBlob", "opendir", "opendirSync", "watch", "watchFile"];
+  refuseCalls(patches, fs, openers, REAL_FILE);
   refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);
   refuseCalls(patches, binding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
   refuseCalls(patches, native["StatWatcher"]!.prototype, ["start"], REAL_FILE);

@@ -36,13 +36,14 @@ export const refuseInstances = (
   prototype: object,
   field: string,
   message: string,
-  isReal: (instance: object) => boolean = () => true,
+  { sparesSubclasses = false } = {},
 ): void => {
   const inherited: unknown = Reflect.get(prototype, field);
   patches.accessor(prototype, field, {
     get: () => inherited,
     set(this: object, value: unknown) {
-      if (isReal(this)) currentIncarnation()?.refuse(message);
+      const isSpared = sparesSubclasses && Object.getPrototypeOf(this) !== prototype;
+      if (!isSpared) currentIncarnation()?.refuse(message);
       Object.defineProperty(this, field, { value, ...ORDINARY });
     },
   });

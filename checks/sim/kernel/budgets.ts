@@ -1,4 +1,6 @@
 /** The fault budgets that remain in a run. */
+import { increase } from "../../base/collections.ts";
+import { isCompound } from "../../base/values.ts";
 import type { WorldFault } from "../../results/constants.ts";
 import type { HostSides, WorldFaults } from "../../results/world-report.ts";
 
@@ -6,18 +8,14 @@ import type { HostSides, WorldFaults } from "../../results/world-report.ts";
 export const roleOf = (host: string): string => host.replace(/[-_]?\d+$/, "");
 
 export const isSides = (budget: unknown): budget is HostSides =>
-  typeof budget === "object" && budget !== null && Array.isArray(Reflect.get(budget, "sides"));
-
-/** A budget that several hosts may share. */
-interface Account {
-  left: number;
-}
+  isCompound(budget) && Array.isArray(Reflect.get(budget, "sides"));
 
 export class RunBudgets {
   /** How often each fault has occurred. */
   readonly used = new Map<WorldFault, number>();
   readonly #faults: WorldFaults;
-  readonly #accounts = new Map<string, Account>();
+  /** How much of each budget is spent. Several hosts may share one. */
+  readonly #spent = new Map<string, number>();
 
   constructor(faults: WorldFaults) {
     this.#faults = faults;
@@ -29,25 +27,20 @@ export class RunBudgets {
   }
 
   allows(fault: WorldFault, host: string): boolean {
-    return this.#account(fault, host).left > 0;
+    const [key, size] = this.#entry(fault, host);
+    return (this.#spent.get(`${fault} ${key}`) ?? 0) < size;
   }
 
   spend(fault: WorldFault, host: string): void {
-    this.#account(fault, host).left--;
-    this.used.set(fault, (this.used.get(fault) ?? 0) + 1);
+    const [key] = this.#entry(fault, host);
+    increase(this.#spent, `${fault} ${key}`);
+    increase(this.used, fault);
   }
 
   /** The sides that a partition may cut off; null if the budget does not list them. */
   sides(fault: WorldFault): HostSides["sides"] | null {
     const budget = this.#faults[fault];
     return isSides(budget) ? budget.sides : null;
-  }
-
-  #account(fault: WorldFault, host: string): Account {
-    const [key, left] = this.#entry(fault, host);
-    const account = this.#accounts.get(`${fault} ${key}`) ?? { left };
-    this.#accounts.set(`${fault} ${key}`, account);
-    return account;
   }
 
   /** The key and the size of the budget that applies to a host. */

@@ -4,6 +4,7 @@
  * schedule lists the exceptions, so replay, shrinking and all searches share one format.
  */
 
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 
 /** A choice that differs from the fault-free run: the `index`-th at its point, from 1. */
@@ -77,14 +78,9 @@ export class RunChoices {
     name: string,
     kind: ChoiceKind,
     menu: () => ChoiceMenu,
-    allows?: ChoicePoint["allows"],
+    allows = (value: string): boolean => menu().some((group) => group.includes(value)),
   ): ChoicePoint {
-    let point = this.#points.get(name);
-    if (point !== undefined) return point;
-    allows ??= (value) => menu().some((group) => group.includes(value));
-    point = { name, kind, menu, allows, count: 0 };
-    this.#points.set(name, point);
-    return point;
+    return getOrCreate(this.#points, name, () => ({ name, kind, menu, allows, count: 0 }));
   }
 
   /** Makes the next choice at a choice point. Returns null for the default. */

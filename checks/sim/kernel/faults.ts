@@ -9,11 +9,6 @@ import { boot, hold, kill, Killed } from "./lifecycle.ts";
 import { partition } from "./link.ts";
 import type { Incarnation, Machine, Run } from "./run.ts";
 
-export interface FaultMenus {
-  readonly outages: readonly number[];
-  readonly drift: number;
-}
-
 /** The faults of each moment. A crash follows a step, so it can also follow the last one. */
 export const FAULTS_AT = {
   before: ["pause", "partition", "oneWay", "clockJump", "clockDrift"],
@@ -47,7 +42,10 @@ export type DiskFault = { readonly delay: number } | { readonly code: "EIO" | "E
 
 export class Faults {
   budgets = new RunBudgets({});
-  menus: FaultMenus = { outages: [], drift: 0 };
+  menus: { readonly outages: readonly number[]; readonly drift: number } = {
+    outages: [],
+    drift: 0,
+  };
   readonly #run: Run;
   /** By machine id; null where no budget covers the host. */
   readonly #points: Record<Moment, (ChoicePoint | null)[]> = { before: [], after: [], io: [] };
@@ -73,15 +71,15 @@ export class Faults {
   }
 
   /**
-   * May crash a host between two synchronous calls. No more of its events run, but the current
+   * May crash a live host between two synchronous calls. No more of its events run, but the current
    * step can only be stopped by an exception.
    */
   midStep(incarnation: Incarnation): void {
-    if (incarnation.isAlive) {
-      this.after(incarnation.machine);
-      if (!incarnation.isAlive) this.#run.onMidStepCrash(incarnation.machine.name);
-    }
-    if (!incarnation.isAlive) throw new Killed(`${incarnation.machine.name} has crashed`);
+    const { machine } = incarnation;
+    this.after(machine);
+    if (incarnation.isAlive) return;
+    this.#run.onMidStepCrash(machine.name);
+    throw new Killed(`${machine.name} has crashed`);
   }
 
   /** May delay or fail a disk call. */
@@ -144,33 +142,24 @@ export class Faults {
     const downtimes = [...new Set([QUICK_RESTART, ...outages.slice(-1)])];
     const each = (values: readonly number[], ends: readonly string[]): readonly string[] =>
       values.flatMap((value) => ends.map((end) => `${value} ${end}`.trim()));
-    switch (fault) {
-      case "crash":
-        return downtimes;
-      case "powerLoss":
-        return each(downtimes, ["", "data"]);
-      case "pause":
-        return each(outages, ["", "io"]);
-      case "partition":
-        return each(outages, this.#sides(fault, host));
-      case "oneWay":
-        return each(
-          outages,
-          this.#sides(fault, host).flatMap((side) => [`from ${side}`, `to ${side}`]),
-        );
-      case "clockJump":
-        return outages.flatMap((outage) => [outage, -outage]);
-      case "clockDrift":
-        return [1 + drift, 1 - drift].map((rate) => Number(rate.toFixed(9)));
-      case "slowDisk":
-        return outages;
-      case "diskError":
-        return ["EIO", "ENOSPC"];
-    }
+    const sides = (): readonly string[] => this.#sides(fault, host);
+    const directed = (side: string): string[] => [`from ${side}`, `to ${side}`];
+    const variants = {
+      crash: () => downtimes,
+      powerLoss: () => each(downtimes, ["", "data"]),
+      pause: () => each(outages, ["", "io"]),
+      partition: () => each(outages, sides()),
+      oneWay: () => each(outages, sides().flatMap(directed)),
+      clockJump: () => outages.flatMap((outage) => [outage, -outage]),
+      clockDrift: () => [1 + drift, 1 - drift].map((rate) => Number(rate.toFixed(9))),
+      slowDisk: () => outages,
+      diskError: () => ["EIO", "ENOSPC"],
+    };
+    return variants[fault]();
   }
 
   /** The sides that contain a host, as `a+b`: those of the budget, or all up to half the hosts. */
-  #sides(fault: "partition" | "oneWay", host: string): readonly string[] {
+  #sides(fault: Injected, host: string): readonly string[] {
     const listed = this.budgets.sides(fault)?.filter((side) => side.includes(host));
     if (listed !== undefined) return listed.map((side) => side.join("+"));
     const hosts = [...this.#run.machines.values()].filter(({ main }) => main !== null);
@@ -186,12 +175,9 @@ export class Faults {
 
   /** Hosts that share a disk are processes of one machine, so all of them lose power. */
   #losePower(machine: Machine, downtime: number, keepsNames: boolean): void {
-    const { disk } = machine;
-    for (const other of this.#run.machines.values()) {
-      const isStruck = other === machine || (disk !== null && other.disk === disk);
-      if (isStruck && other.incarnation !== null) this.crash(other, "power-loss", downtime);
-    }
-    disk?.losePower(keepsNames ? "data" : "all");
+    for (const other of machine.colocated())
+      if (other.incarnation !== null) this.crash(other, "power-loss", downtime);
+    machine.disk?.losePower(keepsNames ? "data" : "all");
   }
 
   #pause(machine: Machine, duration: number, isIoFirst: boolean): void {

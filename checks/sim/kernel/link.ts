@@ -4,15 +4,8 @@
  */
 import type { ChoiceMenu, ChoicePoint } from "./choices.ts";
 import type { Origin } from "./log.ts";
-import {
-  type DeliveryGate,
-  isDelay,
-  JITTER,
-  LATENCY,
-  type Incarnation,
-  type Machine,
-} from "./run.ts";
-import { type Run, SimEvent } from "./run.ts";
+import { isDelay, JITTER, LATENCY, SimEvent } from "./run.ts";
+import type { DeliveryGate, Incarnation, Machine, Run } from "./run.ts";
 
 export interface Packet {
   /** Describes the packet for a trace: `GET /orders`. */

@@ -236,6 +236,12 @@ export class Machine {
     run.machines.set(name.toLowerCase(), this);
   }
 
+  /** This host and those that share its disk: they are processes of one machine. */
+  colocated(): Machine[] {
+    if (this.disk === null) return [this];
+    return [...this.run.machines.values()].filter(({ disk }) => disk === this.disk);
+  }
+
   /** Reads the monotonic clock, in ms. */
   monotonic(): number {
     const { run } = this;

@@ -122,12 +122,8 @@ export class Scheduler {
   #delayTimer(machine: Machine): void {
     if (machine.main === null) return;
     const { choices } = this.#run;
-    const point = (this.#latePoints[machine.id] ??= choices.point(
-      `timer ${machine.name}`,
-      "timing",
-      () => LATE_MENU,
-      isDelay,
-    ));
+    const create = () => choices.point(`timer ${machine.name}`, "timing", () => LATE_MENU, isDelay);
+    const point = (this.#latePoints[machine.id] ??= create());
     const delay = choices.choose(point);
     if (delay !== null) hold(machine, Number(delay), false);
   }

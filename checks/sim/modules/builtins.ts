@@ -3,6 +3,7 @@ import { EventEmitter } from "node:events";
 import { builtinModules, createRequire, isBuiltin } from "node:module";
 import timers from "node:timers";
 import promises from "node:timers/promises";
+import { cached, getOrCreate } from "../../base/collections.ts";
 import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/run.ts";
@@ -11,11 +12,16 @@ import { httpModule } from "../net/http-module.ts";
 import { netModule } from "../net/net-module.ts";
 import { exposerOf, type Namespace } from "./es-module.ts";
 import { osModule, processOf } from "./process.ts";
-import { type HttpModule, httpsModule, refusingModule, StandIns, tlsModule } from "./stand-ins.ts";
+import {
+  completerOf,
+  type HttpModule,
+  httpsModule,
+  refusingModule,
+  tlsModule,
+  words,
+} from "./stand-ins.ts";
 
 type Create = (incarnation: Incarnation, loader: Loader) => object;
-
-const words = (text: string): string[] => text.trim().split(/\s+/);
 
 /** Shared with the real process: they only compute, or are patched in place during a search. */
 const PURE = words(`
@@ -46,14 +52,8 @@ const UNLOADED: Readonly<Record<string, string>> = {
 };
 
 const requireReal = createRequire(import.meta.url);
-const reals = new Map<string, object>();
 
-const real = (name: string): object => {
-  let module = reals.get(name);
-  if (module === undefined)
-    reals.set(name, (module = within(null, () => requireReal(`node:${name}`) as object)));
-  return module;
-};
+const real = cached((name: string): object => within(null, () => requireReal(`node:${name}`)));
 
 /** Takes some exports from the real module. */
 const keep = (name: string, keys: string): object =>
@@ -63,8 +63,8 @@ const timerPromises = (): object => ({ ...promises });
 
 const FACADES: Readonly<Record<string, Create>> = {
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
-  fs: (incarnation, loader) => fsModule(incarnation, loader.isInPackage),
-  "fs/promises": (incarnation, loader) => fsPromises(incarnation, loader.isInPackage),
+  fs: fsModule,
+  "fs/promises": fsPromises,
   https: (_, loader) => httpsModule(loader.builtin("http") as HttpModule),
   module: (_, loader) => moduleBuiltin(loader),
   os: osModule,
@@ -108,16 +108,7 @@ const NAMES = new Map<string, string>(
 /** The key of a built-in in the table; null for any other specifier. */
 export const builtinName = (specifier: string): string | null => NAMES.get(specifier) ?? null;
 
-const standIns = new Map<string, StandIns>();
-
-const complete = (name: string, facade: object): object => {
-  let found = standIns.get(name);
-  if (found === undefined) {
-    found = within(null, () => new StandIns(`node:${name}`, real(name), facade));
-    standIns.set(name, found);
-  }
-  return found.complete(facade);
-};
+const completers = new Map<string, (facade: object) => object>();
 
 const exposers = new Map<string, (exports: unknown) => Namespace>();
 
@@ -134,8 +125,7 @@ export const createBuiltin = (name: string, incarnation: Incarnation, loader: Lo
 const exportsOf = (name: string, incarnation: Incarnation, loader: Loader): object => {
   if (name === "process") return processOf(incarnation);
   const exports = UNLOADED[name];
-  if (exports !== undefined)
-    return refusingModule(`node:${name.replace("node:", "")}`, words(exports));
+  if (exports !== undefined) return refusingModule(`node:${name.replace("node:", "")}`, exports);
   const create = FACADES[name];
   if (create === undefined && PURE.includes(name)) return real(name);
   const facade = create?.(incarnation, loader) ?? {};
@@ -145,7 +135,8 @@ const exportsOf = (name: string, incarnation: Incarnation, loader: Loader): obje
       enumerable: true,
       configurable: true,
     });
-  return complete(name, facade);
+  const completer = () => within(null, () => completerOf(`node:${name}`, real(name), facade));
+  return getOrCreate(completers, name, completer)(facade);
 };
 
 /** What built-ins need of the registry of their incarnation. */
@@ -153,7 +144,6 @@ export interface Loader {
   readonly cache: object;
   readonly builtin: (name: string) => unknown;
   readonly createRequire: (path: string | URL) => unknown;
-  readonly isInPackage: (path: string) => boolean;
 }
 
 /** `node:module` for one incarnation. */

@@ -67,23 +67,16 @@ export interface Importable {
 }
 
 /** CommonJS or JSON, as an import sees it. */
-export class SyntheticModule implements Importable {
-  readonly namespace = createNamespace();
-  readonly #require: () => unknown;
-  readonly #isHybrid: boolean;
-  #isExposed = false;
-
-  constructor(require: () => unknown, isHybrid: boolean) {
-    this.#require = require;
-    this.#isHybrid = isHybrid;
-  }
-
-  evaluate(): null {
-    if (!this.#isExposed) expose(this.namespace, this.#require(), this.#isHybrid);
-    this.#isExposed = true;
+export const syntheticModule = (require: () => unknown, isHybrid: boolean): Importable => {
+  const namespace = createNamespace();
+  let isExposed = false;
+  const evaluate = (): null => {
+    if (!isExposed) expose(namespace, require(), isHybrid);
+    isExposed = true;
     return null;
-  }
-}
+  };
+  return { namespace, evaluate };
+};
 
 export class EsModule implements Importable {
   readonly namespace = createNamespace();

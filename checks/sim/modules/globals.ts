@@ -9,9 +9,10 @@ import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { PLATFORM, processOf } from "./process.ts";
+import { words } from "./stand-ins.ts";
 
 /** The globals that Node 20 adds to the language. Hosts do not see those of later versions. */
-const NODE_GLOBALS = `
+const NODE_GLOBALS = words(`
   AbortController AbortSignal Blob BroadcastChannel Buffer ByteLengthQueuingStrategy
   CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
   DecompressionStream Event EventTarget File FormData Headers MessageChannel MessageEvent
@@ -24,9 +25,7 @@ const NODE_GLOBALS = `
   WritableStreamDefaultController WritableStreamDefaultWriter atob btoa clearImmediate
   clearInterval clearTimeout crypto fetch global performance process queueMicrotask setImmediate
   setInterval setTimeout structuredClone
-`
-  .trim()
-  .split(/\s+/);
+`);
 
 /** What a host sees of the real global object. Symbols lead to Node's own, real, `fetch` agent. */
 const VISIBLE: ReadonlySet<PropertyKey> = new Set([
@@ -101,8 +100,7 @@ const divert = (
     enumerable: real?.enumerable ?? false,
     configurable: true,
   };
-  patches.set(globalThis, name, undefined);
-  Object.defineProperty(globalThis, name, accessor);
+  patches.accessor(globalThis, name, accessor);
 };
 
 const HANDLER: ProxyHandler<Globals> = {

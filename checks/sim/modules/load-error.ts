@@ -38,10 +38,8 @@ export const loadError = (
 ): Error => {
   const error =
     code === null ? new SyntaxError(problem) : Object.assign(new Error(problem), { code });
-  if (at !== null)
-    error.stack = String(error.stack).replace(/\n {4}at |$/, (next) =>
-      [`\n    at ${at.file}:${at.line}:1`, next].join(""),
-    );
+  const frame = at === null ? "" : `\n    at ${at.file}:${at.line}:1`;
+  if (frame) error.stack = String(error.stack).replace(/\n {4}at |$/, (next) => frame + next);
   incarnation.extension(thrownIn).push(error);
   if (code === ADDON)
     incarnation.run.assumptions.add("the code works alike without its native add-ons");

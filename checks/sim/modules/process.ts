@@ -1,7 +1,8 @@
 /** `process` and `node:os` for one incarnation, independent of the real machine and of Node. */
 import { EventEmitter } from "node:events";
 import realProcess from "node:process";
-import { Readable, Writable } from "node:stream";
+import { Readable } from "node:stream";
+import { outputOf } from "../builtins/console.ts";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation } from "../kernel/run.ts";
@@ -16,22 +17,11 @@ const MEMORY = { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB };
 
 export const PLATFORM = { platform: "linux", arch: "x64", uid: 1000, cwd: "/" } as const;
 
-const REFUSED = refusingModule("process", [
-  "_linkedBinding",
-  "abort",
-  "binding",
-  "chdir",
-  "dlopen",
-  "getActiveResourcesInfo",
-  "loadEnvFile",
-  "resourceUsage",
-  "setUncaughtExceptionCaptureCallback",
-  "setegid",
-  "seteuid",
-  "setgid",
-  "setgroups",
-  "setuid",
-]);
+const REFUSED = refusingModule(
+  "process",
+  `_linkedBinding abort binding chdir dlopen getActiveResourcesInfo loadEnvFile resourceUsage
+  setUncaughtExceptionCaptureCallback setegid seteuid setgid setgroups setuid`,
+);
 
 // oxlint-disable-next-line unbound-method
 const { nextTick } = realProcess;
@@ -90,25 +80,19 @@ class HostProcess extends EventEmitter {
   reallyExit = (code: number | string = 0): never => {
     const { machine, isAlive } = this.#incarnation;
     if (isAlive) {
+      const label = `exits with code ${code}`;
       if (Number(code) === 0) machine.hasFinished = true;
-      else
-        machine.run.warnings.set(
-          `${machine.name} exits with code ${code}, and stays down`,
-          deepStack(),
-        );
-      kill(machine, "exit", `exits with code ${code}`);
+      else machine.run.warnings.set(`${machine.name} ${label}, and stays down`, deepStack());
+      kill(machine, "exit", label);
     }
     throw new Killed(`${machine.name} has exited`);
   };
 
   /** Hosts that share a disk are processes of one machine, so they see each other. */
   kill = (pid: number | string, signal: number | string = "SIGTERM"): true => {
-    const { machine, run } = this.#incarnation;
-    const exists = [...run.machines.values()].some(
-      ({ incarnation, disk }) =>
-        incarnation !== null &&
-        pidOf(incarnation) === Number(pid) &&
-        (incarnation.machine === machine || (disk !== null && disk === machine.disk)),
+    const hosts = this.#incarnation.machine.colocated();
+    const exists = hosts.some(
+      ({ incarnation }) => incarnation && pidOf(incarnation) === Number(pid),
     );
     if (!exists && Number(pid) > 0)
       throw Object.assign(new Error("kill ESRCH"), { errno: -3, code: "ESRCH", syscall: "kill" });
@@ -151,11 +135,11 @@ class HostProcess extends EventEmitter {
   }
 
   get stdout(): object {
-    return (this.#streams.stdout ??= output(this.#incarnation, 1));
+    return (this.#streams.stdout ??= Object.assign(outputOf(this.#incarnation), { fd: 1 }));
   }
 
   get stderr(): object {
-    return (this.#streams.stderr ??= output(this.#incarnation, 2));
+    return (this.#streams.stderr ??= Object.assign(outputOf(this.#incarnation), { fd: 2 }));
   }
 
   #catches(error: unknown, isRejection: boolean): boolean {
@@ -170,14 +154,6 @@ class HostProcess extends EventEmitter {
     return this.emit("uncaughtException", error, origin);
   }
 }
-
-const output = (incarnation: Incarnation, fd: number): Writable => {
-  const write = (chunk: Buffer, _: unknown, done: () => void): void => {
-    incarnation.print(chunk);
-    done();
-  };
-  return Object.assign(new Writable({ write }), { fd });
-};
 
 /** The streams are getters of the class, but also named exports. */
 const STREAMS = Object.fromEntries(

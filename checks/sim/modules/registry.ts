@@ -1,11 +1,13 @@
 /** The modules of one incarnation. `require` and `import` share them: each is evaluated once. */
-import { dirname, join, sep } from "node:path";
+import { join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
+import { readableFolders } from "../disk/real-files.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { builtinName, createBuiltin, type Loader, namespaceOf } from "./builtins.ts";
 import { decorate } from "./class-plugin.ts";
-import { EsModule, type Importable, type Namespace, SyntheticModule } from "./es-module.ts";
+import { EsModule, type Importable, type Namespace, syntheticModule } from "./es-module.ts";
 import { createGlobal } from "./globals.ts";
 import { loadError, loadErrorCount, reportsLoadError, Unloadable } from "./load-error.ts";
 import { processOf } from "./process.ts";
@@ -19,24 +21,12 @@ type CompiledModule = Extract<Compiled, { format: "module" }>;
 
 type Scope = readonly [process: unknown, global: unknown, globalThis: unknown];
 
-interface CommonJsModule {
-  readonly id: string;
-  readonly filename: string;
-  readonly path: string;
-  readonly paths: string[];
-  readonly parent: object | null;
-  readonly children: object[];
-  readonly require: (specifier: string) => unknown;
-  exports: unknown;
-  loaded: boolean;
-}
-
 /** The parent of imported CommonJS. A module without one may take itself for the main program. */
 const importer = (): object => ({ id: ".", filename: null, children: [], paths: [] });
 
 class Registry implements Loader {
   /** By file. It is `require.cache`, so a module that a host deletes from it is evaluated again. */
-  readonly cache: Record<string, CommonJsModule> = Object.create(null);
+  readonly cache: Record<string, { readonly exports: unknown }> = Object.create(null);
   readonly #incarnation: Incarnation;
   /** `process`, `global` and `globalThis`. Most modules need none, so they are created lazily. */
   #scope: Scope | null = null;
@@ -44,20 +34,11 @@ class Registry implements Loader {
   readonly #imported = new Map<Target, Importable>();
   /** What hybrid files import, where it differs; see `expose`. */
   readonly #importedByHybrids = new Map<Target, Importable>();
-  /** The folders of the packages that modules were loaded from. */
-  readonly #roots = new Set<string>();
 
   constructor(incarnation: Incarnation) {
     this.#incarnation = incarnation;
     incarnation.catches ??= (error) => reportsLoadError(incarnation, error);
   }
-
-  /** Whether a real, absolute path lies in the package of a loaded module. */
-  readonly isInPackage = (path: string): boolean => {
-    for (let folder = path; dirname(folder) !== folder; folder = dirname(folder))
-      if (this.#roots.has(folder)) return true;
-    return false;
-  };
 
   has(file: string): boolean {
     return file in this.cache || this.#imported.has(Source.of(file));
@@ -73,9 +54,7 @@ class Registry implements Loader {
   }
 
   builtin(name: string): unknown {
-    if (!this.#builtins.has(name))
-      this.#builtins.set(name, createBuiltin(name, this.#incarnation, this));
-    return this.#builtins.get(name);
+    return getOrCreate(this.#builtins, name, () => createBuiltin(name, this.#incarnation, this));
   }
 
   createRequire(path: string | URL): (specifier: string) => unknown {
@@ -119,7 +98,7 @@ class Registry implements Loader {
   #compile(source: Source): Compiled {
     const { compiled } = source;
     if (compiled instanceof Unloadable) throw loadError(this.#incarnation, compiled);
-    this.#roots.add(source.root);
+    this.#incarnation.extension(readableFolders).add(source.root);
     return compiled;
   }
 
@@ -131,7 +110,7 @@ class Registry implements Loader {
     const compiled = this.#compile(target);
     if (compiled.format === "module") return this.#requireModule(target);
     const require = this.#requireFor(target);
-    const module: CommonJsModule = {
+    const module = {
       id: file,
       filename: file,
       path: folder,
@@ -174,18 +153,17 @@ class Registry implements Loader {
     let module = imported.get(target);
     if (module === undefined && compiled.format === "module")
       module = this.#instantiate(target, compiled);
-    module ??= new SyntheticModule(() => this.#require(target, null), isDifferent);
+    module ??= syntheticModule(() => this.#require(target, null), isDifferent);
     imported.set(target, module);
     if (module instanceof EsModule) module.check();
     return module;
   }
 
   #linkBuiltin(name: string): Importable {
-    if (!this.#imported.has(name)) {
-      const namespace = namespaceOf(name, this.builtin(name));
-      this.#imported.set(name, { namespace, evaluate: () => null });
-    }
-    return this.#imported.get(name)!;
+    return getOrCreate(this.#imported, name, () => ({
+      namespace: namespaceOf(name, this.builtin(name)),
+      evaluate: () => null,
+    }));
   }
 
   #instantiate(source: Source, { factory, hasAwait, stars, isHybrid }: CompiledModule): EsModule {
@@ -204,60 +182,29 @@ class Registry implements Loader {
     };
     const { file, folder } = source;
     const run = factory(...this.#scopeOf(source));
-    const context = new ModuleContext(this, source, isHybrid);
-    const steps = isHybrid
-      ? run(
-          depend,
-          context,
-          module.namespace,
-          this.#requireFor(source),
-          module.module,
-          file,
-          folder,
-        )
-      : run(depend, context, module.namespace);
-    module.link(steps, hasAwait);
+    const context = this.#contextOf(source, isHybrid);
+    const commonJs = isHybrid ? [this.#requireFor(source), module.module, file, folder] : [];
+    module.link(run(depend, context, module.namespace, ...commonJs), hasAwait);
     return module;
   }
 
-  /** Implements `import.meta.resolve`. */
-  urlOf(specifier: string, from: Source): string {
-    if (/^\.{0,2}\//.test(specifier)) return new URL(specifier, pathToFileURL(from.file)).href;
-    const target = this.#resolve(specifier, from, "import");
-    return typeof target === "string" ? `node:${target}` : pathToFileURL(target.file).href;
-  }
-}
-
-/** The `$module` of transformed code. It stands for the keyword `import`. */
-class ModuleContext {
-  readonly decorate = decorate;
-  readonly #registry: Registry;
-  readonly #source: Source;
-  readonly #isHybrid: boolean;
-  #meta: object | undefined;
-
-  constructor(registry: Registry, source: Source, isHybrid: boolean) {
-    this.#registry = registry;
-    this.#source = source;
-    this.#isHybrid = isHybrid;
-  }
-
-  get meta(): object {
-    const { file, folder } = this.#source;
-    return (this.#meta ??= {
-      dirname: folder,
-      filename: file,
-      resolve: this.resolve.bind(this),
-      url: pathToFileURL(file).href,
-    });
-  }
-
-  resolve(specifier: string): string {
-    return this.#registry.urlOf(specifier, this.#source);
-  }
-
-  import(specifier: unknown): Promise<Namespace> {
-    return this.#registry.import(String(specifier), this.#source, this.#isHybrid);
+  /** The `$module` of transformed code. It stands for the keyword `import`. */
+  #contextOf(source: Source, isHybrid: boolean): object {
+    const { file: filename, folder: dirname } = source;
+    const resolve = (specifier: string): string => {
+      if (/^\.{0,2}\//.test(specifier)) return new URL(specifier, pathToFileURL(filename)).href;
+      const target = this.#resolve(specifier, source, "import");
+      return typeof target === "string" ? `node:${target}` : pathToFileURL(target.file).href;
+    };
+    let meta: object | undefined;
+    return {
+      decorate,
+      resolve,
+      import: (specifier: unknown) => this.import(String(specifier), source, isHybrid),
+      get meta() {
+        return (meta ??= { dirname, filename, resolve, url: pathToFileURL(filename).href });
+      },
+    };
   }
 }
 

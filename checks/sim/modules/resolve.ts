@@ -7,7 +7,9 @@ import { createRequire } from "node:module";
 import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createJiti, type Jiti } from "jiti";
+import { getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
+import { orNull } from "../../base/values.ts";
 import { Unloadable } from "./load-error.ts";
 
 /** Selects among the conditional exports of a package. */
@@ -53,19 +55,13 @@ const find = (specifier: string, from: string, condition: Condition): string => 
   }
 };
 
-const resolverOf = (from: string): Jiti => {
-  const folder = dirname(from);
-  let resolver = resolvers.get(folder);
-  if (resolver !== undefined) return resolver;
-  try {
-    resolver = createJiti(from, { fsCache: false, tsconfigPaths: !isInstalled(from) && folder });
-  } catch {
+const resolverOf = (from: string): Jiti =>
+  getOrCreate(resolvers, dirname(from), () => {
+    const create = (tsconfigPaths: string | false) =>
+      createJiti(from, { fsCache: false, tsconfigPaths });
     // Few imports need the aliases of a broken tsconfig.json, and those then fail by name.
-    resolver = createJiti(from, { fsCache: false, tsconfigPaths: false });
-  }
-  resolvers.set(folder, resolver);
-  return resolver;
-};
+    return orNull(() => create(!isInstalled(from) && dirname(from))) ?? create(false);
+  });
 
 export interface Package {
   /** The folder of the package; for a file outside of all packages, its own folder. */
@@ -86,15 +82,12 @@ export const packageOf = (file: string): Package => {
   return { root: INSTALLED.exec(file)?.[0] ?? nearest?.root ?? dirname(file), type: nearest?.type };
 };
 
-const manifestAbove = (folder: string): Package | null => {
-  let found = manifests.get(folder);
-  if (found !== undefined) return found;
-  const [file, parent] = [join(folder, "package.json"), dirname(folder)];
-  if (existsSync(file)) found = { root: folder, type: JSON.parse(readRealText(file)).type };
-  else found = parent === folder ? null : manifestAbove(parent);
-  manifests.set(folder, found);
-  return found;
-};
+const manifestAbove = (folder: string): Package | null =>
+  getOrCreate(manifests, folder, () => {
+    const [file, parent] = [join(folder, "package.json"), dirname(folder)];
+    if (existsSync(file)) return { root: folder, type: JSON.parse(readRealText(file)).type };
+    return parent === folder ? null : manifestAbove(parent);
+  });
 
 /** Reads a text file without its byte order mark. */
 export const readRealText = (file: string): string =>

@@ -2,7 +2,9 @@
 import { dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
+import { cached, getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
+import { orNull } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { stepBeat } from "../kernel/driver.ts";
 import { ADDON, type Place, Unloadable } from "./load-error.ts";
@@ -27,14 +29,7 @@ const redirectImports = (code: string): string => {
   );
 };
 
-const compiles = (code: string): boolean => {
-  try {
-    compileFunction(code);
-    return true;
-  } catch {
-    return false;
-  }
-};
+const compiles = (code: string): boolean => orNull(() => compileFunction(code)) !== null;
 
 /** Takes the values of `SCOPE`, and returns the function that runs the module. */
 type Factory = (...scope: unknown[]) => Function;
@@ -59,9 +54,9 @@ const COMMONJS = "exports, require, module, __filename, __dirname";
 const MODULE = `jitiImport, $module, ${COMMONJS}`;
 const SCRIPT = /^(?:\.[cm]?[jt]s|\.[jt]sx|)$/;
 
-const sources = new Map<string, Source>();
-
 export class Source {
+  static readonly of = cached((file: string) => new Source(file));
+
   readonly file: string;
   readonly folder: string;
   readonly #resolved: Record<Condition, Map<string, Source | Unloadable>> = {
@@ -75,12 +70,6 @@ export class Source {
   private constructor(file: string) {
     this.file = file;
     this.folder = dirname(file);
-  }
-
-  static of(file: string): Source {
-    let source = sources.get(file);
-    if (source === undefined) sources.set(file, (source = new Source(file)));
-    return source;
   }
 
   get compiled(): Compiled | Unloadable {
@@ -98,12 +87,10 @@ export class Source {
   }
 
   resolve(specifier: string, condition: Condition): Source | Unloadable {
-    let target = this.#resolved[condition].get(specifier);
-    if (target !== undefined) return target;
-    const found = outside(() => resolveFile(specifier, this.file, condition));
-    target = typeof found === "string" ? Source.of(found) : found;
-    this.#resolved[condition].set(specifier, target);
-    return target;
+    return getOrCreate(this.#resolved[condition], specifier, () => {
+      const found = outside(() => resolveFile(specifier, this.file, condition));
+      return typeof found === "string" ? Source.of(found) : found;
+    });
   }
 
   /** Where the file imports a module. Static imports run no code, so no stack trace shows it. */
@@ -155,11 +142,8 @@ const compileJson = (file: string, text: string): Compiled | Unloadable => {
   } catch (error) {
     const { message } = error as Error;
     const position = Number(/position (\d+)/.exec(message)?.[1] ?? 0);
-    return moduleSyntaxError(
-      file,
-      text.slice(0, position).split("\n").length,
-      message.split("\n")[0]!,
-    );
+    const line = text.slice(0, position).split("\n").length;
+    return moduleSyntaxError(file, line, message.split("\n")[0]!);
   }
 };
 

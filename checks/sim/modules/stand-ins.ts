@@ -3,8 +3,12 @@
  * call is refused.
  */
 import { PassThrough } from "node:stream";
+import { isCompound } from "../../base/values.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { Refusal } from "../kernel/run.ts";
+
+/** Splits a list of names at white space. */
+export const words = (text: string): string[] => text.trim().split(/\s+/);
 
 /** A function or a class that refuses. */
 const refusing = (name: string): (() => never) => {
@@ -17,8 +21,8 @@ const refusing = (name: string): (() => never) => {
 };
 
 /** A module of which every export refuses, for built-ins that have effects as soon as they load. */
-export const refusingModule = (name: string, exports: readonly string[]): object =>
-  Object.fromEntries(exports.map((key) => [key, refusing(`${name}.${key}`)]));
+export const refusingModule = (name: string, exports: string): object =>
+  Object.fromEntries(words(exports).map((key) => [key, refusing(`${name}.${key}`)]));
 
 /** Deep enough for `os.constants.signals.SIGINT`, and it ends cycles. */
 const MAX_DEPTH = 3;
@@ -26,35 +30,28 @@ const MAX_DEPTH = 3;
 /** Copies constants, and replaces the functions among them. */
 const standInFor = (name: string, real: unknown, depth: number): unknown => {
   if (typeof real === "function") return refusing(name);
-  if (typeof real !== "object" || real === null) return real;
-  if (Array.isArray(real)) return real;
+  if (!isCompound(real) || Array.isArray(real)) return real;
   const keys = depth < MAX_DEPTH ? Object.keys(real) : [];
   return Object.fromEntries(
     keys.map((key) => [key, standInFor(`${name}.${key}`, Reflect.get(real, key), depth + 1)]),
   );
 };
 
-/** The stand-ins for the exports that a facade lacks. They are shared by all incarnations. */
-export class StandIns {
-  readonly #values: [string, unknown][] = [];
-  readonly #getters: [string, PropertyDescriptor][] = [];
-
-  constructor(name: string, real: object, facade: object) {
-    for (const key of Object.keys(real)) {
-      if (key in facade) continue;
-      const create = (): unknown => standInFor(`${name}.${key}`, Reflect.get(real, key), 0);
-      if ("get" in Object.getOwnPropertyDescriptor(real, key)!)
-        this.#getters.push([key, lazily(key, create)]);
-      else this.#values.push([key, create()]);
-    }
+/** Returns a function that adds to a facade the stand-ins, shared by all, for what a sample lacks. */
+export const completerOf = (name: string, real: object, sample: object) => {
+  const values: [string, unknown][] = [];
+  const getters: PropertyDescriptorMap = {};
+  for (const key of Object.keys(real)) {
+    if (key in sample) continue;
+    const create = (): unknown => standInFor(`${name}.${key}`, Reflect.get(real, key), 0);
+    if ("get" in Object.getOwnPropertyDescriptor(real, key)!) getters[key] = lazily(key, create);
+    else values.push([key, create()]);
   }
-
-  complete(facade: object): object {
-    for (const [key, value] of this.#values) Reflect.set(facade, key, value);
-    for (const [key, getter] of this.#getters) Reflect.defineProperty(facade, key, getter);
-    return facade;
-  }
-}
+  return (facade: object): object => {
+    for (const [key, value] of values) Reflect.set(facade, key, value);
+    return Object.defineProperties(facade, getters);
+  };
+};
 
 /** Real getters load more of Node, or warn that they are deprecated. */
 const lazily = (key: string, create: () => unknown): PropertyDescriptor => {

@@ -14,12 +14,8 @@ export class RunHistory {
   readonly operations: Operation[] = [];
   /** The number of responses that could have been wrong. Writes alone always have a valid order. */
   telling = 0;
-  #position = 0;
-
   /** The number of invocations and responses so far. */
-  get length(): number {
-    return this.#position;
-  }
+  length = 0;
 
   async record<T>(
     incarnation: Incarnation,
@@ -42,7 +38,7 @@ export class RunHistory {
       client,
       key: key ?? null,
       call: jsonOf(call) as Operation["call"],
-      start: this.#position++,
+      start: this.length++,
       line: index + 1,
     };
     operations.push({ ...invoked, answer: undefined, end: null });
@@ -55,7 +51,7 @@ export class RunHistory {
       );
     if (ANSWERING.has(call.do) || call.do === "acquire") this.telling++;
     const answer = ANSWERING.has(call.do) ? jsonOf(result) : null;
-    operations[index] = { ...invoked, answer, end: this.#position++ };
+    operations[index] = { ...invoked, answer, end: this.length++ };
     incarnation.run.mixData(JSON.stringify(answer));
     incarnation.note(
       `${client}'s ${call.do} returns${answer === null ? "" : ` ${JSON.stringify(answer)}`}`,

@@ -24,12 +24,10 @@ export const hostOf = (
   },
   import: <T>(specifier: string) => importInto(incarnation, specifier, file) as Promise<T>,
   sleep: (ms) => sleep(incarnation, ms),
-  remote: <T extends object>(name: string, target: T) =>
-    remoteView(
-      incarnation,
-      { owner: remoteIncarnation(incarnation, name, target), target },
-      name,
-    ) as Remote<T>,
+  remote: <T extends object>(name: string, target: T) => {
+    const owner = remoteIncarnation(incarnation, name, target);
+    return remoteView(incarnation, { owner, target }, name) as Remote<T>;
+  },
   note: (text: unknown) => {
     incarnation.run.mixData(String(text));
     incarnation.note(String(text));

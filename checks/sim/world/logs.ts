@@ -1,4 +1,5 @@
 /** Records what the hosts of a run print, and when they crash, for a check of their logs. */
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Incarnation, Machine, Run } from "../kernel/run.ts";
 import type { CheckedLogs, LogCheck, LoggedLine } from "./world.ts";
@@ -66,8 +67,7 @@ export class HostLogs {
   }
 
   #logOf({ name }: Machine): HostLog {
-    if (!this.#logs.has(name)) this.#logs.set(name, { lines: [], entries: [], partial: "" });
-    return this.#logs.get(name)!;
+    return getOrCreate(this.#logs, name, () => ({ lines: [], entries: [], partial: "" }));
   }
 
   #endLine(log: HostLog): void {

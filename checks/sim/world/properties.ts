@@ -42,6 +42,11 @@ export class Properties implements Monitor {
     };
   }
 
+  /** The names of the `sometimes` properties. */
+  get witnesses(): readonly string[] {
+    return this.selected.filter(({ kind }) => kind === "sometimes").map(({ name }) => name);
+  }
+
   /** Returns whether the property is selected. */
   add(property: Property): boolean {
     const { name, kind, holds } = property;
@@ -85,7 +90,7 @@ export class Properties implements Monitor {
   }
 
   /** The truth of a predicate now. One that throws or returns no boolean is a problem. */
-  evaluate({ name, holds }: Property): boolean {
+  evaluate({ name, holds }: Omit<Property, "kind">): boolean {
     const { run } = this.#observer;
     try {
       const value = holds === null || within(this.#observer, holds);

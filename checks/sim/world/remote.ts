@@ -4,6 +4,8 @@
  * remotely, so connection pools and transaction callbacks work too.
  */
 import { inspect, types } from "node:util";
+import { getOrCreate } from "../../base/collections.ts";
+import { isCompound } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation } from "../kernel/run.ts";
@@ -41,8 +43,7 @@ export const remoteView = (caller: Incarnation, handle: Handle, path: string): o
       if (key === "constructor") return member;
       const name = `${path}.${key}`;
       if (typeof member === "function") return stub(caller, handle, member as Method, name);
-      const isObject = typeof member === "object" && member !== null;
-      return isObject ? remoteView(caller, { owner, target: member }, name) : member;
+      return isCompound(member) ? remoteView(caller, { owner, target: member }, name) : member;
     },
   });
   handles.set(view, handle);
@@ -147,10 +148,6 @@ class Transfer {
 
   copy(value: unknown, self?: object, name = this.#name): unknown {
     if (isPrimitive(value)) return value;
-    return this.#copyObject(value, self, name);
-  }
-
-  #copyObject(value: object, self: object | undefined, name: string): unknown {
     const [handle, owner] = [handles.get(value), this.#from];
     if (handle?.owner === this.#to) {
       this.#returned?.push(handle);
@@ -169,10 +166,8 @@ class Transfer {
 
   /** Gives the same stand-in for the same value, so that `off(listener)` finds its listener. */
   #lend(target: object, create: () => object): object {
-    const byReceiver = this.#from.extension(lent);
-    const known = byReceiver.get(this.#to) ?? new WeakMap<object, object>();
-    const standIn = known.get(target) ?? create();
-    byReceiver.set(this.#to, known.set(target, standIn));
+    const known = getOrCreate(this.#from.extension(lent), this.#to, () => new WeakMap());
+    const standIn = getOrCreate(known, target, create);
     handles.set(standIn, { owner: this.#from, target });
     return standIn;
   }

@@ -9,7 +9,7 @@ import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
 import { Properties, type Property } from "./properties.ts";
-import type { Host, HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
+import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 
 /** The machine on which the setup and the properties run. No host can have this name. */
 const OBSERVER = "the world";
@@ -107,22 +107,15 @@ export class Stage {
       observer.refuse(`start of the host ${name}: expected a time in ms, actual ${String(start)}`);
     if (disk !== undefined && !(disk instanceof Volume))
       return observer.refuse(`disk of the host ${name}: expected the result of w.disk()`);
-    const machine = new Machine(this.#run, {
-      name,
-      disk,
-      env,
-      main: (incarnation) => (this.logs.watch(incarnation), main(this.#hostOf(incarnation))),
-    });
+    const notify = (listener: () => void): void =>
+      void this.properties.evaluate({ name: "onCrash", holds: () => (listener(), true) });
+    const run = (incarnation: Incarnation): unknown => {
+      this.logs.watch(incarnation);
+      return main(hostOf(incarnation, this.#world.file, notify));
+    };
+    const machine = new Machine(this.#run, { name, disk, env, main: run });
     this.hosts.push(machine);
     const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`)) - LATENCY;
     boot(machine, start + jitter);
-  }
-
-  #hostOf(incarnation: Incarnation): Host {
-    return hostOf(incarnation, this.#world.file, (listener) => this.#notify(listener));
-  }
-
-  #notify(listener: () => void): void {
-    this.properties.evaluate({ name: "onCrash", kind: "always", holds: () => (listener(), true) });
   }
 }
