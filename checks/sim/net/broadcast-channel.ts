@@ -1,6 +1,7 @@
 /** `BroadcastChannel` among hosts, as if they were threads or tabs on one machine. */
 import { AsyncResource } from "node:async_hooks";
 import { inspect } from "node:util";
+import { getOrCreate } from "../../base/collections.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation, Machine } from "../kernel/run.ts";
@@ -83,9 +84,7 @@ export class BroadcastChannel extends EventTarget {
 
   #linkTo({ machine }: Incarnation): Link {
     const links = this.#incarnation.extension(linksOf);
-    if (!links.has(machine))
-      links.set(machine, new Link(this.#incarnation.machine, machine, "ipc"));
-    return links.get(machine)!;
+    return getOrCreate(links, machine, () => new Link(this.#incarnation.machine, machine, "ipc"));
   }
 
   #receive(data: unknown): void {

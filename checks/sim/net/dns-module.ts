@@ -1,8 +1,8 @@
 /** `node:dns` for one incarnation. It knows the hosts of the world, each with one IPv4 address. */
-import { AsyncResource } from "node:async_hooks";
 import { isIP } from "node:net";
 import { promisify } from "node:util";
-import { type Incarnation, TICK } from "../kernel/run.ts";
+import { deliver } from "../builtins/deliver.ts";
+import type { Incarnation } from "../kernel/run.ts";
 import { LOOPBACK, machineAt, resolve } from "./addresses.ts";
 import { nodeError, notFound } from "./errors.ts";
 
@@ -69,11 +69,8 @@ const ask = (
     throw nodeError("ERR_INVALID_ARG_TYPE", message, TypeError);
   }
   const answer = query(incarnation, name, options);
-  const run = AsyncResource.bind(
-    () => (answer instanceof Error ? done(answer) : done(null, answer)),
-    "SimQuery",
-  );
-  incarnation.schedule(TICK, { kind: "immediate", label: () => `DNS answers for ${name}`, run });
+  const respond = (): void => (answer instanceof Error ? done(answer) : done(null, answer));
+  deliver(incarnation, `DNS answers for ${name}`, respond);
 };
 
 const withPromise = (incarnation: Incarnation, query: Query) => (name: string, options?: unknown) =>
@@ -96,10 +93,9 @@ const withCallback = (incarnation: Incarnation, query: Query) => {
   return Object.assign(method, { [promisify.custom]: withPromise(incarnation, query) });
 };
 
-const moduleOf = (
-  incarnation: Incarnation,
-  wrap: (incarnation: Incarnation, query: Query) => unknown,
-): object => {
+type Wrap = (incarnation: Incarnation, query: Query) => unknown;
+
+const moduleOf = (incarnation: Incarnation, wrap: Wrap): object => {
   let servers: readonly string[] = [];
   let order = "verbatim";
   const methods = {
@@ -126,12 +122,8 @@ const moduleOf = (
   };
 };
 
-const createPromises = (incarnation: Incarnation): object => moduleOf(incarnation, withPromise);
-
 export const dnsPromisesModule = (incarnation: Incarnation): object =>
-  incarnation.extension(createPromises);
+  moduleOf(incarnation, withPromise);
 
-export const dnsModule = (incarnation: Incarnation): object => ({
-  ...moduleOf(incarnation, withCallback),
-  promises: dnsPromisesModule(incarnation),
-});
+/** Without its property `promises`. */
+export const dnsModule = (incarnation: Incarnation): object => moduleOf(incarnation, withCallback);

@@ -12,23 +12,16 @@ const EPHEMERAL = { first: 32_768, count: 28_232 };
 /** Linux gives up on a connection after six retransmissions of its SYN, in ms. */
 const SYN_TIMEOUT = 127_000;
 
-class Ports {
-  readonly listeners = new Set<Listener>();
-  #taken: number;
+/** A restarted process does not get the ports that its predecessor had. */
+const portsOf = ({ number }: Incarnation) => ({
+  listeners: new Set<Listener>(),
+  taken: number * 1000,
+});
 
-  /** A restarted process does not get the ports that its predecessor had. */
-  constructor({ number }: Incarnation) {
-    this.#taken = number * 1000;
-  }
-
-  ephemeral(): number {
-    const port = EPHEMERAL.first + (this.#taken++ % EPHEMERAL.count);
-    for (const { at } of this.listeners) if (at.port === port) return this.ephemeral();
-    return port;
-  }
-}
-
-const portsOf = (incarnation: Incarnation): Ports => new Ports(incarnation);
+const ephemeralPort = (incarnation: Incarnation): number => {
+  const port = EPHEMERAL.first + (incarnation.extension(portsOf).taken++ % EPHEMERAL.count);
+  return listenersOf(incarnation, port).length > 0 ? ephemeralPort(incarnation) : port;
+};
 
 /** The `_handle` of a server, so its methods have the names that `node:net` uses. */
 export class Listener extends AsyncResource {
@@ -36,19 +29,18 @@ export class Listener extends AsyncResource {
   readonly accept: (endpoint: Endpoint) => void;
   /** A Unix socket has none. */
   readonly getsockname: ((out: object) => number) | undefined;
-  readonly #ports: Ports;
+  readonly #listeners: Set<Listener>;
 
-  constructor(ports: Ports, at: Address, accept: Listener["accept"]) {
+  constructor(incarnation: Incarnation, at: Address, accept: Listener["accept"]) {
     super("SimServer", { requireManualDestroy: true });
     this.at = at;
     this.accept = accept;
     this.getsockname = at.port === NO_PORT ? undefined : (out) => describeAddress(at, out);
-    this.#ports = ports;
-    ports.listeners.add(this);
+    this.#listeners = incarnation.extension(portsOf).listeners.add(this);
   }
 
   close(): void {
-    this.#ports.listeners.delete(this);
+    this.#listeners.delete(this);
   }
 
   /** Has no effect: a host never exits because it is idle. */
@@ -75,11 +67,7 @@ const listenerAt = (
 
 /** The machine that listens at a path. Hosts that share a disk share its Unix sockets. */
 const machineWith = (from: Machine, path: Address): Machine | null =>
-  [...from.run.machines.values()].find(
-    (one) =>
-      (one === from || (from.disk !== null && one.disk === from.disk)) &&
-      listenerAt(one.incarnation, path) !== undefined,
-  ) ?? null;
+  from.colocated().find(({ incarnation }) => listenerAt(incarnation, path) !== undefined) ?? null;
 
 export const listen = (
   incarnation: Incarnation,
@@ -87,7 +75,6 @@ export const listen = (
   accept: Listener["accept"],
 ): Listener | NetErrorCode => {
   const { address, port } = at;
-  const ports = incarnation.extension(portsOf);
   const overlaps = ({ at: other }: Listener): boolean =>
     covers(other.address, address) || covers(address, other.address);
   if (port === NO_PORT) {
@@ -95,7 +82,8 @@ export const listen = (
   } else if (machineAt(incarnation.machine, address) !== incarnation.machine)
     return "EADDRNOTAVAIL";
   else if (listenersOf(incarnation, port).some(overlaps)) return "EADDRINUSE";
-  return new Listener(ports, port === 0 ? { address, port: ports.ephemeral() } : at, accept);
+  const bound = port === 0 ? { address, port: ephemeralPort(incarnation) } : at;
+  return new Listener(incarnation, bound, accept);
 };
 
 /** Connects an endpoint. Calls back in a later step, unless the endpoint is closed by then. */
@@ -120,21 +108,16 @@ export const connect = (
   const link = (client.link = new Link(machine, target, medium));
   const source = isLoopback(address) ? address : addressOf(machine);
   client.remote = { address, port: to.port };
-  client.local = isPath
-    ? to
-    : { address: source, port: incarnation.extension(portsOf).ephemeral() };
+  client.local = isPath ? to : { address: source, port: ephemeralPort(incarnation) };
   client.setTimer(SYN_TIMEOUT, "TCP times out", () => answer("ETIMEDOUT"));
   const deliver = (receiver: Incarnation | null): void => {
     // A client that has given up never completes the handshake.
     if (!client.isOpen) return;
     const listener = listenerAt(receiver, client.remote!);
     const back = new Link(target, machine, medium);
-    if (listener === undefined)
-      return back.send({
-        label: () => "connection refused",
-        deliver: () => answer("ECONNREFUSED"),
-      });
-    listener.runInAsyncScope(accept, null, listener, new Endpoint(receiver!), back);
+    const refusal = { label: () => "connection refused", deliver: () => answer("ECONNREFUSED") };
+    if (listener === undefined) back.send(refusal);
+    else listener.runInAsyncScope(accept, null, listener, new Endpoint(receiver!), back);
   };
   const accept = (listener: Listener, server: Endpoint, back: Link): void => {
     const seen = (at: Address): Address =>

@@ -24,11 +24,13 @@ class Server extends http.Server {
   }
 
   override closeAllConnections(): void {
-    this[CONNECTIONS].closeAll();
+    for (const socket of this[CONNECTIONS].open.keys()) if (socket.parser) socket.destroy();
   }
 
   override closeIdleConnections(): void {
-    this[CONNECTIONS].closeIdle();
+    for (const [socket, { request }] of this[CONNECTIONS].open)
+      if (socket.parser && request?.complete && socket._httpMessage?.writableEnded !== false)
+        socket.destroy();
   }
 }
 
@@ -96,7 +98,7 @@ interface Progress {
 class HttpConnections {
   readonly #incarnation: Incarnation;
   readonly #server: http.Server & { connectionsCheckingInterval?: number };
-  readonly #open = new Map<HttpSocket, Progress>();
+  readonly open = new Map<HttpSocket, Progress>();
   /** Scheduled only while there are connections, so that an idle server lets a run end. */
   #sweep: SimEvent | null = null;
 
@@ -115,22 +117,12 @@ class HttpConnections {
       progress.request = null;
     };
     parser.onIncoming = (request, ...rest) => onIncoming((progress.request = request), ...rest);
-    this.#open.set(socket, progress);
+    this.open.set(socket, progress);
     socket.on("close", () => {
-      this.#open.delete(socket);
-      if (this.#open.size === 0) this.stop();
+      this.open.delete(socket);
+      if (this.open.size === 0) this.stop();
     });
     if (this.#sweep === null) this.#schedule();
-  }
-
-  closeAll(): void {
-    for (const socket of this.#open.keys()) if (socket.parser) socket.destroy();
-  }
-
-  closeIdle(): void {
-    for (const [socket, { request }] of this.#open)
-      if (socket.parser && request?.complete && socket._httpMessage?.writableEnded !== false)
-        socket.destroy();
   }
 
   stop(): void {
@@ -149,13 +141,13 @@ class HttpConnections {
   #expire(): void {
     const { headersTimeout, requestTimeout } = this.#server;
     this.#sweep = null;
-    for (const [socket, { since, request }] of this.#open) {
-      if (!socket.parser) this.#open.delete(socket);
+    for (const [socket, { since, request }] of this.open) {
+      if (!socket.parser) this.open.delete(socket);
       if (!socket.parser || request?.complete) continue;
       const timeout = (request === null && headersTimeout) || requestTimeout;
       if (timeout > 0 && this.#incarnation.run.now - since >= timeout)
         socket.emit("error", nodeError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
     }
-    if (this.#open.size > 0) this.#schedule();
+    if (this.open.size > 0) this.#schedule();
   }
 }

@@ -3,7 +3,7 @@ import { addAbortListener } from "node:events";
 import type net from "node:net";
 import type { Incarnation } from "../kernel/run.ts";
 import { normalize, type SocketPlace, portOf, resolve } from "./addresses.ts";
-import type { Endpoint } from "./endpoint.ts";
+import { describeAddress, type Endpoint } from "./endpoint.ts";
 import { type Address, listenError, NO_PORT, nodeError, notFound } from "./errors.ts";
 import { listen, type Listener } from "./handshake.ts";
 import { socketClassOf } from "./socket.ts";
@@ -82,16 +82,12 @@ const accept = (server: Server, handle: Endpoint): void => {
 };
 
 const drop = (server: Server, handle: Endpoint): void => {
-  const [local, remote]: Partial<net.AddressInfo>[] = [{}, {}];
-  handle.getsockname(local!);
-  handle.getpeername(remote!);
-  server.emit("drop", {
-    localAddress: local!.address,
-    localPort: local!.port,
-    localFamily: local!.family,
-    remoteAddress: remote!.address,
-    remotePort: remote!.port,
-    remoteFamily: remote!.family,
-  });
+  const fieldsOf = (end: "local" | "remote"): object => {
+    const info: Partial<net.AddressInfo> = {};
+    describeAddress(handle[end], info);
+    const { address, port, family } = info;
+    return { [`${end}Address`]: address, [`${end}Port`]: port, [`${end}Family`]: family };
+  };
+  server.emit("drop", { ...fieldsOf("local"), ...fieldsOf("remote") });
   handle.close(() => {});
 };

@@ -28,14 +28,20 @@ const fingerprintOf = (Own: Function): unknown[] => {
 };
 
 /**
- * A constructor in the style of Node's own: it can be extended, called without `new`, and applied to
- * an existing object as `util.inherits` needs.
+ * Returns the function that gives an incarnation its own subclass. It is a constructor in the style
+ * of Node's own: it can be extended, called without `new`, and applied to an existing object as
+ * `util.inherits` needs. A class that nobody has patched is used again in the next run: with new
+ * classes V8's inline caches miss, which halves the speed of HTTP.
+ * @param Real the class that it stands for. Instances of that pass `instanceof`, since Node creates
+ *   some itself, and since its classes inherit from each other.
+ * @param Shared supplies the methods. Its constructor and field initializers never run.
  */
-class Loan<T extends Class, Args extends unknown[]> {
-  readonly Own: new (...args: Args) => InstanceType<T>;
-  readonly #fingerprint: readonly unknown[];
-
-  constructor(Real: Class, Shared: T, initialize: Initialize<InstanceType<T>, Args>) {
+export const subclass = <T extends Class, Args extends unknown[]>(
+  Real: Class,
+  Shared: T,
+  initialize: Initialize<InstanceType<T>, Args>,
+) => {
+  const create = (): new (...args: Args) => InstanceType<T> => {
     function Own(this: unknown, ...args: Args): unknown {
       const self = this instanceof Real ? this : Object.create(Own.prototype);
       initialize(self, currentIncarnation()!, ...args);
@@ -47,36 +53,20 @@ class Loan<T extends Class, Args extends unknown[]> {
     Object.setPrototypeOf(Own.prototype, Shared.prototype);
     Object.defineProperty(Own, "name", { value: Real.name });
     Object.defineProperty(Own, Symbol.hasInstance, { value: hasInstance });
-    this.Own = Object.setPrototypeOf(Own, Shared);
-    this.#fingerprint = fingerprintOf(Own);
-  }
-
-  get isPristine(): boolean {
-    return fingerprintOf(this.Own).every((part, at) => part === this.#fingerprint[at]);
-  }
-}
-
-/**
- * Returns the function that gives an incarnation its own subclass. A class that nobody has patched
- * is used again in the next run: with new classes V8's inline caches miss, which halves the speed
- * of HTTP.
- * @param Real the class that it stands for. Instances of that pass `instanceof`, since Node creates
- *   some itself, and since its classes inherit from each other.
- * @param Shared supplies the methods. Its constructor and field initializers never run.
- */
-export const subclass = <T extends Class, Args extends unknown[]>(
-  Real: Class,
-  Shared: T,
-  initialize: Initialize<InstanceType<T>, Args>,
-): ((incarnation: Incarnation) => new (...args: Args) => InstanceType<T>) => {
-  const loans: Loan<T, Args>[] = [];
-  const counter = (): { taken: number } => ({ taken: 0 });
-  const take = ({ run }: Incarnation): Loan<T, Args>["Own"] => {
-    const index = run.extension(counter).taken++;
-    if (loans[index]?.isPristine !== true) loans[index] = new Loan(Real, Shared, initialize);
-    return loans[index].Own;
+    return Object.setPrototypeOf(Own, Shared);
   };
-  return (incarnation) => incarnation.extension(take);
+  const loans: { readonly Own: ReturnType<typeof create>; readonly fingerprint: unknown[] }[] = [];
+  const counter = (): { taken: number } => ({ taken: 0 });
+  const take = ({ run }: Incarnation): ReturnType<typeof create> => {
+    const index = run.extension(counter).taken++;
+    const loan = loans[index];
+    if (loan && fingerprintOf(loan.Own).every((part, at) => part === loan.fingerprint[at]))
+      return loan.Own;
+    const Own = create();
+    loans[index] = { Own, fingerprint: fingerprintOf(Own) };
+    return Own;
+  };
+  return (incarnation: Incarnation) => incarnation.extension(take);
 };
 
 /** A subclass whose constructor does what Node's does. */

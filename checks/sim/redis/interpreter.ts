@@ -1,4 +1,5 @@
 /** A Lua interpreter whose values are copied to and from JavaScript. */
+import { range } from "../../base/collections.ts";
 import { loadFengari } from "./fengari.cjs";
 import { numberText } from "./printf.ts";
 
@@ -19,44 +20,12 @@ const MAX_DEPTH = 100;
 
 const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "latin1"));
 
-export class LuaInterpreter {
-  readonly #lua = loadFengari(numberText);
-  readonly #state = this.#lua.luaL_newstate();
-  readonly #main: number;
+/** Runs a Lua program that is given the natives and returns a function. Returns that function. */
+export const loadLua = (program: string, natives: readonly Native[]): Native => {
+  const lua = loadFengari(numberText);
+  const state = lua.luaL_newstate();
 
-  /** @param program is given the natives, and returns the function that `call` calls. */
-  constructor(program: string, natives: readonly Native[]) {
-    const [lua, state] = [this.#lua, this.#state];
-    for (const [name, open] of Object.entries(lua.libraries))
-      lua.luaL_requiref(state, bytesOf(name), open, 1);
-    lua.luaL_loadbuffer(state, bytesOf(program), program.length, bytesOf("=redis"));
-    lua.luaL_checkstack(state, natives.length, null);
-    for (const native of natives)
-      lua.lua_pushjsfunction(state, () => {
-        const length = lua.lua_gettop(state);
-        this.#push(native(...Array.from({ length }, (_, at) => this.#read(at + 1))));
-        return 1;
-      });
-    this.#invoke(natives.length);
-    this.#main = lua.luaL_ref(state, lua.LUA_REGISTRYINDEX);
-  }
-
-  call(...args: LuaValue[]): LuaValue {
-    const [lua, state] = [this.#lua, this.#state];
-    lua.lua_settop(state, 0);
-    lua.lua_rawgeti(state, lua.LUA_REGISTRYINDEX, this.#main);
-    for (const arg of args) this.#push(arg);
-    this.#invoke(args.length);
-    return this.#read(1);
-  }
-
-  #invoke(args: number): void {
-    if (this.#lua.lua_pcall(this.#state, args, 1, 0) === 0) return;
-    throw new Error(`Lua failed: ${JSON.stringify(this.#read(-1))}`);
-  }
-
-  #push(value: LuaValue): void {
-    const [lua, state] = [this.#lua, this.#state];
+  const push = (value: LuaValue): void => {
     lua.luaL_checkstack(state, 1, null);
     if (value === undefined) return lua.lua_pushnil(state);
     if (value === null) return lua.lua_pushlightuserdata(state, null);
@@ -65,15 +34,14 @@ export class LuaInterpreter {
     if (typeof value === "string") return lua.lua_pushstring(state, bytesOf(value));
     lua.lua_newtable(state);
     for (const [key, item] of value) {
-      this.#push(key);
-      this.#push(item);
+      push(key);
+      push(item);
       lua.lua_rawset(state, -3);
     }
-  }
+  };
 
   /** A function is read as nil. */
-  #read(index: number, depth = 0): LuaValue {
-    const [lua, state] = [this.#lua, this.#state];
+  const read = (index: number, depth = 0): LuaValue => {
     const type = lua.lua_type(state, index);
     if (type === lua.LUA_TLIGHTUSERDATA) return null;
     if (type === lua.LUA_TBOOLEAN) return lua.lua_toboolean(state, index);
@@ -84,7 +52,32 @@ export class LuaInterpreter {
     const [table, top] = [new Map<LuaValue, LuaValue>(), lua.lua_gettop(state)];
     lua.luaL_checkstack(state, 2, null);
     for (lua.lua_pushnil(state); lua.lua_next(state, index); lua.lua_settop(state, top + 1))
-      table.set(this.#read(top + 1, depth + 1), this.#read(top + 2, depth + 1));
+      table.set(read(top + 1, depth + 1), read(top + 2, depth + 1));
     return table;
-  }
-}
+  };
+
+  const invoke = (args: number): void => {
+    if (lua.lua_pcall(state, args, 1, 0) === 0) return;
+    throw new Error(`Lua failed: ${JSON.stringify(read(-1))}`);
+  };
+
+  for (const [name, open] of Object.entries(lua.libraries))
+    lua.luaL_requiref(state, bytesOf(name), open, 1);
+  lua.luaL_loadbuffer(state, bytesOf(program), program.length, bytesOf("=redis"));
+  lua.luaL_checkstack(state, natives.length, null);
+  for (const native of natives)
+    lua.lua_pushjsfunction(state, () => {
+      push(native(...range(lua.lua_gettop(state)).map((at) => read(at + 1))));
+      return 1;
+    });
+  invoke(natives.length);
+  const main = lua.luaL_ref(state, lua.LUA_REGISTRYINDEX);
+
+  return (...args) => {
+    lua.lua_settop(state, 0);
+    lua.lua_rawgeti(state, lua.LUA_REGISTRYINDEX, main);
+    for (const arg of args) push(arg);
+    invoke(args.length);
+    return read(1);
+  };
+};

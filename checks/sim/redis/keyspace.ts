@@ -1,4 +1,5 @@
 /** One database of Redis: typed values that may expire, and that transactions may watch. */
+import { increase } from "../../base/collections.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { ErrorReply } from "./resp.ts";
 
@@ -53,7 +54,7 @@ export class Keyspace {
 
   /** Replaces or deletes an entry. */
   put(key: string, entry: KeyEntry | undefined): void {
-    this.#versions.set(key, (this.#versions.get(key) ?? 0) + 1);
+    increase(this.#versions, key);
     if (entry === undefined) this.#entries.delete(key);
     else this.#entries.set(key, entry);
   }

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { within } from "../kernel/context.ts";
 import { unsupported } from "./command.ts";
-import { LuaInterpreter, isTable, type LuaValue, type Native, tableOf } from "./interpreter.ts";
+import { isTable, loadLua, type LuaValue, type Native, tableOf } from "./interpreter.ts";
 import { numberText, printf } from "./printf.ts";
 import { doubleText, ErrorReply, type Reply, status, untyped } from "./resp.ts";
 
@@ -183,7 +183,7 @@ end
 type Call = (words: readonly string[]) => Reply;
 
 /** Created for the first script, since fengari takes long to load. */
-let interpreter: LuaInterpreter | undefined;
+let interpret: Native | undefined;
 /** Runs a command for the script in progress. */
 let call: Call | null = null;
 
@@ -191,10 +191,10 @@ export const sha1 = (text: string): string =>
   createHash("sha1").update(text, "latin1").digest("hex");
 
 export const runScript = (source: string, keys: string[], args: string[], run: Call): Reply => {
-  interpreter ??= within(null, () => new LuaInterpreter(ENVIRONMENT, NATIVES));
+  interpret ??= within(null, () => loadLua(ENVIRONMENT, NATIVES));
   call = run;
   try {
-    return replyOf(interpreter.call(source, tableOf(keys), tableOf(args)));
+    return replyOf(interpret(source, tableOf(keys), tableOf(args)));
   } finally {
     call = null;
   }

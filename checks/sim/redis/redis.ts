@@ -1,12 +1,13 @@
 /** A small Redis as a host: reads requests from sockets, and lets blocking commands wait. */
 import type * as Net from "node:net";
+import { caught } from "../../base/errors.ts";
 import type { Host } from "../world/world.ts";
 import { CONNECTION_COMMANDS, SERVER_COMMANDS } from "./client-commands.ts";
 import { COLLECTION_COMMANDS } from "./collections.ts";
-import { type Command, type Commands, fail, integer, unsupported, wrongArity } from "./command.ts";
+import { type Commands, fail, integer, unsupported, wrongArity } from "./command.ts";
 import { LIST_COMMANDS, timeoutOf } from "./lists.ts";
 import { runScript, sha1 } from "./lua.ts";
-import { ErrorReply, NO_ARRAY, OK, type Reply, Requests, status } from "./resp.ts";
+import { ErrorReply, NO_ARRAY, OK, type Reply, status } from "./resp.ts";
 import { Client, Server } from "./server.ts";
 import { SORTED_SET_COMMANDS } from "./sorted-sets.ts";
 import { STRING_COMMANDS } from "./strings.ts";
@@ -24,13 +25,6 @@ export const redis = async (host: Host): Promise<void> => {
   net.createServer((socket) => connections.accept(socket)).listen(PORT);
 };
 
-interface Connection {
-  readonly socket: Net.Socket;
-  readonly client: Client;
-  readonly requests: Requests;
-  isClosing: boolean;
-}
-
 /** A command that waits for an item in a list. */
 interface Waiting {
   readonly name: string;
@@ -40,94 +34,85 @@ interface Waiting {
 
 class Connections {
   readonly #server = new Server();
-  readonly #open = new Set<Connection>();
   /** In the order in which they began to wait. */
-  readonly #blocked = new Map<Connection, Waiting>();
-  /** The connections that may have requests to run. */
-  readonly #ready = new Set<Connection>();
+  readonly #blocked = new Map<Client, Waiting>();
+  /** The clients that may have requests to run. */
+  readonly #ready = new Set<Client>();
 
   accept(socket: Net.Socket): void {
-    const client = new Client(this.#server);
-    const connection = { socket, client, requests: new Requests(), isClosing: false };
-    const close = (): void => this.#close(connection);
-    this.#open.add(connection);
+    const client = new Client(this.#server, socket);
+    const close = (): void => this.#close(client);
     socket.on("error", close).on("end", close).on("close", close);
     socket.on("data", (data: Buffer) => {
-      connection.requests.add(data.toString("latin1"));
-      this.#ready.add(connection);
+      client.requests.add(data.toString("latin1"));
+      this.#ready.add(client);
       this.#serve();
     });
   }
 
   /** Runs all requests that can run, and then writes the replies. */
   #serve(): void {
-    for (const connection of this.#ready) {
-      this.#ready.delete(connection);
-      while (this.#runNext(connection)) this.#wake();
+    for (const client of this.#ready) {
+      this.#ready.delete(client);
+      while (this.#runNext(client)) this.#wake();
     }
-    for (const connection of this.#open) {
-      const { socket, client, isClosing } = connection;
-      if (client.output !== "") socket.write(client.output, "latin1");
+    for (const client of this.#server.clients) {
+      if (client.output !== "") client.socket.write(client.output, "latin1");
       client.output = "";
-      if (isClosing) this.#close(connection);
+      if (client.isClosing) this.#close(client);
     }
   }
 
-  /** Returns false if the connection has no request that can run. */
-  #runNext(connection: Connection): boolean {
-    const { client, requests } = connection;
-    if (connection.isClosing || this.#blocked.has(connection)) return false;
-    const request = attempt(() => requests.next());
+  /** Returns false if the client has no request that can run. */
+  #runNext(client: Client): boolean {
+    if (client.isClosing || this.#blocked.has(client)) return false;
+    const request = caught(ErrorReply, () => client.requests.next());
     if (request === null) return false;
     if (request instanceof ErrorReply) {
       client.send(request);
-      connection.isClosing = true;
-    } else if (request.length > 0)
-      this.#run(connection, request[0]!.toLowerCase(), request.slice(1));
+      client.isClosing = true;
+    } else if (request.length > 0) this.#run(client, request[0]!.toLowerCase(), request.slice(1));
     return true;
   }
 
-  #run(connection: Connection, name: string, args: readonly string[]): void {
-    const reply = dispatch(connection.client, name, args);
-    connection.isClosing = name === "quit";
-    if (!BLOCKING.has(name) || (reply !== null && reply !== NO_ARRAY))
-      return connection.client.send(reply);
+  #run(client: Client, name: string, args: readonly string[]): void {
+    const reply = dispatch(client, name, args);
+    client.isClosing = name === "quit";
+    if (!BLOCKING.has(name) || (reply !== null && reply !== NO_ARRAY)) return client.send(reply);
     const timeout = timeoutOf(args.at(-1)!);
     const giveUp = (): void => {
-      this.#unblock(connection, NO_ARRAY);
+      this.#unblock(client, NO_ARRAY);
       this.#serve();
     };
     const timer = timeout > 0 ? setTimeout(giveUp, timeout) : undefined;
-    this.#blocked.set(connection, { name, args, timer });
+    this.#blocked.set(client, { name, args, timer });
   }
 
   /** Completes the blocking commands for which there is an item. */
   #wake(): void {
-    for (const [connection, { name, args }] of this.#blocked) {
-      const { client } = connection;
+    for (const [client, { name, args }] of this.#blocked) {
       const isPop = name.endsWith("pop");
       const key = args.slice(0, isPop ? -1 : 1).find((one) => client.db.find(one)?.type === "list");
       if (key === undefined) continue;
-      this.#unblock(connection, dispatch(client, name, isPop ? [key, "0"] : args));
+      this.#unblock(client, dispatch(client, name, isPop ? [key, "0"] : args));
       // A move may have filled a list for which an earlier client waits.
       return this.#wake();
     }
   }
 
-  #unblock(connection: Connection, reply: Reply): void {
-    clearTimeout(this.#blocked.get(connection)?.timer);
-    this.#blocked.delete(connection);
-    this.#ready.add(connection);
-    connection.client.send(reply);
+  #unblock(client: Client, reply: Reply): void {
+    clearTimeout(this.#blocked.get(client)?.timer);
+    this.#blocked.delete(client);
+    this.#ready.add(client);
+    client.send(reply);
   }
 
-  #close(connection: Connection): void {
-    if (!this.#open.delete(connection)) return;
-    clearTimeout(this.#blocked.get(connection)?.timer);
-    this.#blocked.delete(connection);
-    this.#server.clients.delete(connection.client);
-    connection.isClosing = true;
-    connection.socket.end();
+  #close(client: Client): void {
+    if (!this.#server.clients.delete(client)) return;
+    clearTimeout(this.#blocked.get(client)?.timer);
+    this.#blocked.delete(client);
+    client.isClosing = true;
+    client.socket.end();
   }
 }
 
@@ -148,7 +133,7 @@ const evalsha = (client: Client, sha: string, count: string, ...args: string[]):
   const call = ([word = "", ...rest]: readonly string[]): Reply => {
     const name = word.toLowerCase();
     if (!IN_SCRIPTS.has(name)) unsupported(`the command ${word.toUpperCase()} in a script`);
-    return attempt(() => bound(client, name, rest)());
+    return caught(ErrorReply, () => bound(client, name, rest)());
   };
   const { database } = client;
   const reply = runScript(source, args.slice(0, keys), args.slice(keys), call);
@@ -165,24 +150,19 @@ const script = (client: Client, word: string, ...args: string[]): Reply => {
   return OK;
 };
 
+const evaluate = (client: Client, source: string, count: string, ...args: string[]): Reply =>
+  evalsha(client, load(client, source), count, ...args);
+
 const SCRIPT_COMMANDS: Commands<Client> = {
-  eval: [
-    -3,
-    (client, source, count, ...args) => evalsha(client, load(client, source), count, ...args),
-  ],
+  eval: [-3, evaluate],
   evalsha: [-3, evalsha],
   script: [-2, script],
 };
 
-const IN_SCRIPTS = new Map<string, Command<Client>>([
-  ...Object.entries(SERVER_COMMANDS),
-  ...[STRING_COMMANDS, COLLECTION_COMMANDS, LIST_COMMANDS, SORTED_SET_COMMANDS]
-    .flatMap((commands) => Object.entries(commands))
-    .map(([name, [arity, run]]): [string, Command<Client>] => [
-      name,
-      [arity, ({ db }, ...args) => run(db, ...args)],
-    ]),
-]);
+const IN_SCRIPTS = new Map(Object.entries(SERVER_COMMANDS));
+for (const commands of [STRING_COMMANDS, COLLECTION_COMMANDS, LIST_COMMANDS, SORTED_SET_COMMANDS])
+  for (const [name, [arity, run]] of Object.entries(commands))
+    IN_SCRIPTS.set(name, [arity, ({ db }, ...args) => run(db, ...args)]);
 
 const COMMANDS = new Map([
   ...IN_SCRIPTS,
@@ -192,27 +172,17 @@ const COMMANDS = new Map([
 const NEVER_QUEUED = new Set(["multi", "exec", "discard", "watch", "quit"]);
 const FOR_LISTENERS = /^(?:p?(?:un)?subscribe|ping|quit)$/;
 
-/** Returns an `ErrorReply` that is thrown. */
-const attempt = <T>(run: () => T): T | ErrorReply => {
-  try {
-    return run();
-  } catch (error) {
-    if (error instanceof ErrorReply) return error;
-    throw error;
-  }
-};
-
 /** Checks the name and the arity of a command, and returns the function that runs it. */
 const bound = (client: Client, name: string, args: readonly string[]): (() => Reply) => {
   const [arity, run] = COMMANDS.get(name) ?? unsupported(`the command ${name.toUpperCase()}`);
   if (arity < 0 ? args.length + 1 < -arity : args.length + 1 !== arity) wrongArity(name);
-  return () => attempt(() => run(client, ...args));
+  return () => caught(ErrorReply, () => run(client, ...args));
 };
 
 /** Runs a command, or queues it in the client's transaction. */
 const dispatch = (client: Client, name: string, args: readonly string[]): Reply => {
   const { transaction } = client;
-  const run = attempt(() => bound(client, name, args));
+  const run = caught(ErrorReply, () => bound(client, name, args));
   if (run instanceof ErrorReply) {
     if (transaction !== null) transaction.hasFailed = true;
     return run;

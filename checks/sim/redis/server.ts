@@ -1,6 +1,7 @@
 /** The state of a Redis server and of its clients. */
+import type { Socket } from "node:net";
 import { Keyspace } from "./keyspace.ts";
-import { encode, type Reply } from "./resp.ts";
+import { encode, type Reply, Requests } from "./resp.ts";
 
 export class Server {
   readonly databases: Keyspace[] = [];
@@ -11,27 +12,26 @@ export class Server {
   connections = 0;
 }
 
-export interface Transaction {
-  readonly queued: (() => Reply)[];
-  /** Whether a command could not be queued. */
-  hasFailed: boolean;
-}
-
 export class Client {
   protocol: 2 | 3 = 2;
   name: string | null = null;
   database = 0;
-  transaction: Transaction | null = null;
+  /** It has failed if a command could not be queued. */
+  transaction: { readonly queued: (() => Reply)[]; hasFailed: boolean } | null = null;
   /** For each watched key, whether it has changed. */
   watched: (() => boolean)[] = [];
   /** The replies that have not been written to the socket yet. */
   output = "";
+  isClosing = false;
+  readonly requests = new Requests();
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
   readonly server: Server;
+  readonly socket: Socket;
   readonly id: number;
 
-  constructor(server: Server) {
+  constructor(server: Server, socket: Socket) {
+    this.socket = socket;
     this.server = server;
     this.id = ++server.connections;
     server.clients.add(this);

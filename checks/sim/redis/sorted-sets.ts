@@ -70,12 +70,8 @@ const zrange = (...implied: string[]): Command => [
     const options = parseOptions([...implied, ...words], known);
     const [offset = 0, count = -1] = options.get("limit")?.map(integer) ?? [];
     if (options.has("limit") && !options.has("byscore")) unsupported("LIMIT without BYSCORE");
-    const all = (options.has("byscore") ? byScore : byRank)(
-      db,
-      key,
-      [from, to],
-      options.has("rev"),
-    );
+    const select = options.has("byscore") ? byScore : byRank;
+    const all = select(db, key, [from, to], options.has("rev"));
     const members = offset < 0 ? [] : all.slice(offset, count < 0 ? undefined : offset + count);
     return options.has("withscores") ? withScores(members) : members.map(([member]) => member);
   },

@@ -17,15 +17,11 @@ const futureTimeOf = (command: string, unit: Expiry, text: string): number =>
     : fail(`invalid expire time in '${command}' command`);
 
 /** The expiry among some options, of which `other` excludes it; null if there is none. */
-const expiryIn = (
-  command: string,
-  options: Map<string, string[]>,
-  other: string,
-): number | null => {
-  const given = [...options].filter(([name]) => name in EXPIRY);
+const expiryIn = (name: string, options: Map<string, string[]>, other: string): number | null => {
+  const given = [...options].filter(([option]) => option in EXPIRY);
   if (given.length + Number(options.has(other)) > 1) syntaxError();
   const [unit, [text = ""] = []] = given[0] ?? [];
-  return unit === undefined ? null : futureTimeOf(command, unit as Expiry, text);
+  return unit === undefined ? null : futureTimeOf(name, unit as Expiry, text);
 };
 
 const store = (db: Keyspace, key: string, value: string, expiresAt = Infinity): Reply => {
