@@ -53,12 +53,9 @@ const pageOfWorld = (
   const { world, property, schedule, reason } = report;
   const trace = sanitizeReport(found);
   const deviations = schedule?.deviations ?? [];
-  const sentences = [
-    ...(deviations.length === 0 ? [] : [`In this run ${deviations.join("; ")}.`]),
-    ...(reason === null || found.conflict !== null
-      ? []
-      : [`${reason.startsWith("it ") ? capitalised(reason) : reason}.`]),
-  ];
+  const sentences = deviations.length === 0 ? [] : [`In this run ${deviations.join("; ")}.`];
+  if (reason !== null && found.conflict === null)
+    sentences.push(`${reason.startsWith("it ") ? capitalised(reason) : reason}.`);
   const view: TraceView = {
     heading: `counterexample: ${sizeText(trace, deviations.length)}`,
     end: sanitize(`violates ${property}${assumingText(report)}`),
@@ -96,12 +93,8 @@ const stepsOf = (trace: WorldTrace): readonly TraceStepView[] => {
       ...(changes[at] ? [breakable(changes[at])] : []),
       ...(skipped === undefined ? [] : [`(${leftOutText(skipped)} before this one)`]),
     ];
-    return {
-      sentence: text,
-      details,
-      places: source === null ? [] : [source],
-      time: timeText(step),
-    };
+    const places = source === null ? [] : [source];
+    return { sentence: text, details, places, time: timeText(step) };
   });
 };
 

@@ -51,13 +51,11 @@ const coverageRows = ({ search, coverage, seconds, warnings }: WorldReport): rea
   const unused = (logs?.rules ?? []).filter(({ times }) => times === 0).map(({ rule }) => rule);
   const counts = [counted(search.runs, "run"), counted(steps, "step")];
   const times = `${secondsText(simulatedSeconds)} of virtual time in ${secondsText(seconds)}`;
+  const met = witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`);
   return filledRows([
     ["ran", [...counts, times].join(", ")],
     ["faults", faults.map(({ fault, times }) => `${fault} ${counted(times, "time")}`).join(", ")],
-    [
-      "met",
-      witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`).join(", "),
-    ],
+    ["met", met.join(", ")],
     ["logs", logs && `${counted(logs.lines, "line")} explained`],
     ["unused", unused.join(", ")],
     ...warnings.map((warning): Row => ["warning", warning]),

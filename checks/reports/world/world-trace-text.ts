@@ -70,10 +70,8 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
     // A place that was named before is not worth a line of its own.
     const hasPlace = !named.has(step.source) || `${step.text}  ${step.source}`.length <= LINE;
     named.add(step.source);
-    descriptions.set(
-      step,
-      describe({ ...step, notes, source: hasPlace ? step.source : null }, changes[at] ?? null),
-    );
+    const source = hasPlace ? step.source : null;
+    descriptions.set(step, describe({ ...step, notes, source }, changes[at] ?? null));
   }
   return swimlane(trace, (step) => descriptions.get(step) ?? null, width, {
     timeOf: (number) => timeText(steps[number - 1]!),

@@ -1,4 +1,5 @@
 /** What some runs have shown. It is plain data, so that workers can send it. */
+import { increase } from "../../base/collections.ts";
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
 import { type RunSchedule, tokenOf } from "../kernel/choices.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -12,53 +13,39 @@ export type Finding =
   | { readonly kind: "problem"; readonly schedule: RunSchedule; readonly problem: WorldProblem }
   | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
 
-export interface RunCounts {
-  runs: number;
-  random: number;
-  steps: number;
-  /** Virtual milliseconds. */
-  time: number;
-  /** The runs in which hosts did more than start. */
-  busy: number;
-  /** The responses of the history that could have been wrong. */
-  responses: number;
-  /** The runs whose logs made a rule of the model fire, and the explained lines of all logs. */
-  exercising: number;
-  lines: number;
-  /** Runs by witness, occurrences by fault, and steps by rule of the model. */
-  readonly met: Map<string, number>;
-  readonly faults: Map<string, number>;
-  readonly rules: Map<string, number>;
-  /** The hosts whose main function was called, and those in which it returned. */
-  readonly started: Set<string>;
-  readonly finished: Set<string>;
-  /** Each warning with its place. */
-  readonly warnings: Map<string, string | null>;
-  readonly assumptions: Set<string>;
-  found: Finding | null;
-}
-
-export const emptyCounts = (): RunCounts => ({
+/** The counts that are plain sums. */
+const NO_SUMS = {
   runs: 0,
   random: 0,
   steps: 0,
+  /** Virtual milliseconds. */
   time: 0,
+  /** The runs in which hosts did more than start. */
   busy: 0,
+  /** The responses of the history that could have been wrong. */
   responses: 0,
+  /** The runs whose logs made a rule of the model fire, and the explained lines of all logs. */
   exercising: 0,
   lines: 0,
-  met: new Map(),
-  faults: new Map(),
-  rules: new Map(),
-  started: new Set(),
-  finished: new Set(),
-  warnings: new Map(),
-  assumptions: new Set(),
-  found: null,
+};
+const SUMS = Object.keys(NO_SUMS) as (keyof typeof NO_SUMS)[];
+
+export const emptyCounts = () => ({
+  ...NO_SUMS,
+  /** Runs by witness, occurrences by fault, and steps by rule of the model. */
+  met: new Map<string, number>(),
+  faults: new Map<string, number>(),
+  rules: new Map<string, number>(),
+  /** The hosts whose main function was called, and those in which it returned. */
+  started: new Set<string>(),
+  finished: new Set<string>(),
+  /** Each warning with its place. */
+  warnings: new Map<string, string | null>(),
+  assumptions: new Set<string>(),
+  found: null as Finding | null,
 });
 
-const increase = (counts: Map<string, number>, key: string, by: number): void =>
-  void counts.set(key, (counts.get(key) ?? 0) + by);
+export type RunCounts = ReturnType<typeof emptyCounts>;
 
 /** A restart counts only with a disk, from which a host may recover by synchronous calls alone. */
 const isBusy = ({ run, stage }: RunResult): boolean => {
@@ -81,7 +68,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   if (verdict === "yes") totals.exercising++;
   totals.lines += lines;
   for (const { rule, times } of rules) increase(totals.rules, rule, times);
-  for (const name of stage.properties.met) increase(totals.met, name, 1);
+  for (const name of stage.properties.met) increase(totals.met, name);
   for (const [fault, times] of faultsOf(run).budgets.used) increase(totals.faults, fault, times);
   for (const { name, hasStarted, hasFinished } of stage.hosts) {
     if (hasStarted) totals.started.add(name);
@@ -92,17 +79,6 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   for (const text of run.assumptions) totals.assumptions.add(text);
   totals.found ??= findingOf(result);
 };
-
-const SUMS = [
-  "runs",
-  "random",
-  "steps",
-  "time",
-  "busy",
-  "responses",
-  "exercising",
-  "lines",
-] as const;
 
 export const addRunCounts = (totals: RunCounts, more: RunCounts): void => {
   for (const key of SUMS) totals[key] += more[key];
@@ -128,11 +104,7 @@ export const findingOf = (result: RunResult): Finding | null => {
   return history?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };
 
-export const problemIn = (
-  schedule: RunSchedule,
-  { message, host, stack }: RunProblem,
-): Finding => ({
-  kind: "problem",
-  schedule,
-  problem: { message, host, source: placeOf(stack), token: tokenOf(schedule) },
-});
+export const problemIn = (schedule: RunSchedule, { message, host, stack }: RunProblem): Finding => {
+  const problem = { message, host, source: placeOf(stack), token: tokenOf(schedule) };
+  return { kind: "problem", schedule, problem };
+};

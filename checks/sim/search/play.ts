@@ -11,7 +11,7 @@ import { faultsOf } from "../kernel/faults.ts";
 import { RunLog } from "../kernel/log.ts";
 import { Run } from "../kernel/run.ts";
 import { Scheduler } from "../kernel/scheduler.ts";
-import { type Recording, startRecording } from "../trace/recording.ts";
+import { Recording } from "../trace/recording.ts";
 import { Stage } from "../world/stage.ts";
 import type { World } from "../world/world.ts";
 import type { DurationMenus, Settings } from "./settings.ts";
@@ -50,7 +50,7 @@ export const play = async (
   faults.budgets = new RunBudgets(settings.faults);
   faults.menus = { outages: menus.outages, drift: settings.drift };
   const stage = new Stage(world, run, settings.properties);
-  const recording = log === null ? null : startRecording(stage, log, explained);
+  const recording = log && explained !== undefined ? new Recording(stage, log, explained) : null;
   let scheduler: Scheduler | null = null;
   let endAudit = (): void => {};
   try {

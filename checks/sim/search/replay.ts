@@ -15,6 +15,10 @@ export const rerun = (
 export const isSameRun = (one: RunResult, other: RunResult): boolean =>
   one.run.digest === other.run.digest && one.property === other.property;
 
+/** Whether a schedule gives the same run once more. */
+export const recurs = async (subject: Subject, schedule: RunSchedule, run: RunResult) =>
+  isSameRun(run, await rerun(subject, schedule));
+
 /** The problem of a schedule whose runs differ. Shows the first difference, if it recurs. */
 export const nondeterminismIn = async (
   subject: Subject,
@@ -42,8 +46,9 @@ export const nondeterminismIn = async (
  */
 export const leakAfter = async (subject: Subject, first: RunResult): Promise<Finding | null> => {
   const schedule = scheduleIn(first);
-  const isSame = isSameRun(first, await rerun(subject, schedule));
-  return isSame ? null : nondeterminismIn(subject, schedule, first);
+  return (await recurs(subject, schedule, first))
+    ? null
+    : nondeterminismIn(subject, schedule, first);
 };
 
 const entryText = (entry: Entry | undefined): string => {

@@ -18,29 +18,29 @@ export interface SearchResult {
   /** Applies only if nothing was found. */
   readonly vacuity: readonly string[];
   /** The traced run of a violation, and its schedule before shrinking. */
-  readonly violation: { readonly traced: RunResult; readonly found: RunSchedule } | null;
+  readonly violation?: { readonly traced: RunResult; readonly found: RunSchedule };
 }
 
 export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
-  const { subject, baseline, totals, search, violation } = result;
+  const { subject, baseline, totals, search, violation = null } = result;
   const { settings, menus, world } = subject;
   const { found } = totals;
   const vacuity = found === null ? result.vacuity : [];
   const traced = violation?.traced ?? null;
-  const { selected } = baseline.stage.properties;
-  const witnesses = selected.filter(({ kind }) => kind === "sometimes");
+  const { selected, witnesses } = baseline.stage.properties;
+  const properties = [...selected, { name: NO_UNCAUGHT_ERROR, kind: "always" }];
+  const statusOf = (name: string, kind: string): WorldReport["properties"][number]["status"] => {
+    if (name === traced?.property) return "violated";
+    if (kind === "sometimes" && totals.met.has(name)) return "met";
+    if (found !== null || (kind === "sometimes" && search.replayed !== null)) return "unknown";
+    return kind === "sometimes" ? "not-met" : "holds";
+  };
   return {
     version: 1,
     world: world.name,
     verdict: verdictOf(result),
     property: traced?.property ?? null,
-    properties: [...selected, { name: NO_UNCAUGHT_ERROR, kind: "always" }].map(
-      ({ name, kind }) => ({
-        name,
-        kind,
-        status: statusOf(name, kind, result),
-      }),
-    ),
+    properties: properties.map(({ name, kind }) => ({ name, kind, status: statusOf(name, kind) })),
     hosts: baseline.stage.hosts.map(({ name }) => name),
     bounds: {
       faults: JSON.parse(JSON.stringify(settings.faults)),
@@ -57,7 +57,7 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
         fault,
         times: totals.faults.get(fault) ?? 0,
       })),
-      witnesses: witnesses.map(({ name }) => ({ property: name, runs: totals.met.get(name) ?? 0 })),
+      witnesses: witnesses.map((name) => ({ property: name, runs: totals.met.get(name) ?? 0 })),
       ...(baseline.stage.logs.property !== null && {
         logs: {
           lines: totals.lines,
@@ -75,18 +75,14 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
       deviations: violation.traced.run.choices.taken.map(deviationText),
       before: violation.found.deviations.length,
     },
-    reason: traced && reasonOf(traced.recording!, traced.property!, traced.history),
-    counterexample: traced && worldTraceOf(traced.recording!, traced.property!, traced.history),
+    reason: traced && reasonOf(traced.recording!, traced.history),
+    counterexample: traced && worldTraceOf(traced.recording!, traced.history),
     problem: found?.kind === "problem" ? found.problem : null,
   };
 };
 
-const verdictOf = ({
-  totals: { found },
-  vacuity,
-  search,
-}: SearchResult): WorldReport["verdict"] => {
-  if (found !== null) return VERDICTS[found.kind];
+const verdictOf = ({ totals, vacuity, search }: SearchResult): WorldReport["verdict"] => {
+  if (totals.found !== null) return VERDICTS[totals.found.kind];
   if (vacuity.length > 0) return "vacuous";
   return (search.complete ?? 0) > 0 ? "holds-within-bounds" : "nothing-found";
 };
@@ -96,14 +92,3 @@ const VERDICTS = {
   problem: "invalid-model",
   stop: "budget-exceeded",
 } as const;
-
-const statusOf = (
-  name: string,
-  kind: string,
-  { totals, violation, search }: SearchResult,
-): WorldReport["properties"][number]["status"] => {
-  if (name === violation?.traced.property) return "violated";
-  if (kind === "sometimes" && totals.met.has(name)) return "met";
-  if (totals.found !== null || (kind === "sometimes" && search.replayed !== null)) return "unknown";
-  return kind === "sometimes" ? "not-met" : "holds";
-};

@@ -2,17 +2,11 @@
 import type { Cancellation } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
 import { isSides } from "../kernel/budgets.ts";
-import { FAULT_FREE, type Deviation, following, type ChoiceKind } from "../kernel/choices.ts";
+import { FAULT_FREE, type Deviation, following } from "../kernel/choices.ts";
 import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
-import {
-  addRun,
-  emptyCounts,
-  type Finding,
-  findingOf,
-  scheduleIn,
-  type RunCounts,
-} from "./counts.ts";
+import { addRun, emptyCounts, findingOf, scheduleIn } from "./counts.ts";
+import type { Finding, RunCounts } from "./counts.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
 import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, leakAfter, nondeterminismIn, rerun } from "./replay.ts";
@@ -71,11 +65,12 @@ export class WorldSearcher {
   /** Calibrates, and runs the fault-free schedule. Must be called in a session, like `run`. */
   static async start(world: World, settings: Settings): Promise<WorldSearcher> {
     const { subject, first } = await calibrate(world, settings);
-    if (first.run.problem !== null) return new WorldSearcher(subject, unexplored(first));
+    if (first.run.problem !== null) return new WorldSearcher(subject, first);
     const schedule = { seed: settings.seed, deviations: [] };
     const before = settings.seed === 1 ? first : await rerun(subject, schedule, "traced");
-    const searcher = new WorldSearcher(subject, await explore(subject, []));
-    const { totals, baseline } = searcher;
+    const { result: baseline, branches, counts } = await explore(subject, []);
+    const searcher = new WorldSearcher(subject, baseline, branches, counts);
+    const { totals } = searcher;
     for (const [text, stack] of before.run.warnings) baseline.run.warnings.set(text, stack);
     for (const text of sharedModulesIn(before.run, world.file)) baseline.run.assumptions.add(text);
     if (before.run.problem !== null) totals.found = findingOf(before);
@@ -86,7 +81,7 @@ export class WorldSearcher {
     return searcher;
   }
 
-  private constructor(subject: Subject, { result, branches, counts }: Explored) {
+  constructor(subject: Subject, result: RunResult, branches: Branch[] = [], counts = noCounts()) {
     this.subject = subject;
     this.baseline = result;
     this.singles = branches.length;
@@ -99,8 +94,7 @@ export class WorldSearcher {
   /** Runs a job up to its first finding. */
   async run(job: Job, afterRun: AfterRun): Promise<RunCounts> {
     const totals = emptyCounts();
-    const runs = job.kind === "random" ? this.#random(job) : this.#systematic(job, totals);
-    for await (const result of runs) {
+    for await (const result of this.#runsOf(job, totals)) {
       addRun(totals, result);
       if (job.kind === "random") totals.random++;
       const isSampled = totals.runs % AUDIT_INTERVAL === (job.kind === "random" ? 1 : 0);
@@ -118,20 +112,17 @@ export class WorldSearcher {
     return isSameRun(result, again) ? null : nondeterminismIn(this.subject, scheduleIn(result));
   }
 
-  async *#random({ from, to }: Job & { kind: "random" }): AsyncGenerator<RunResult> {
+  async *#runsOf(job: Job, totals: RunCounts): AsyncGenerator<RunResult> {
+    if (job.kind === "systematic") {
+      for (const first of job.firsts)
+        yield* this.#extensions([this.#branches[first]!], job.deviations - 1, totals);
+      return;
+    }
     const { seed } = this.subject.settings;
-    for (let index = from; index < to; index++) {
+    for (let index = job.from; index < job.to; index++) {
       const strategy = randomStrategy(new Random(seed, index), index, this.#counts, this.#budgets);
       yield play(this.subject, seedOfRun(seed, index), () => strategy);
     }
-  }
-
-  async *#systematic(
-    job: Job & { kind: "systematic" },
-    totals: RunCounts,
-  ): AsyncGenerator<RunResult> {
-    for (const first of job.firsts)
-      yield* this.#extensions([this.#branches[first]!], job.deviations - 1, totals);
   }
 
   /** Delay bounding by re-execution: all ways to add `more` deviations after the given ones. */
@@ -150,35 +141,13 @@ export class WorldSearcher {
   }
 }
 
-interface Explored {
-  readonly result: RunResult;
-  /** The deviations that could follow the last one. */
-  readonly branches: readonly Branch[];
-  readonly counts: ChoiceCounts;
-  /** Whether the run was the same as its parent up to its last deviation. */
-  readonly isReached: boolean;
-}
+const noCounts = () => ({ timing: 0, outcome: 0, before: 0, after: 0, io: 0 });
 
-const noCounts = (): Record<ChoiceKind, number> => ({
-  timing: 0,
-  outcome: 0,
-  before: 0,
-  after: 0,
-  io: 0,
-});
-
-const unexplored = (result: RunResult): Explored => ({
-  result,
-  branches: [],
-  counts: noCounts(),
-  isReached: true,
-});
-
-const explore = async (
-  subject: Subject,
-  path: readonly Branch[],
-  listsBranches = true,
-): Promise<Explored> => {
+/**
+ * Runs a path of deviations. Also returns the `branches` that could follow the last one, and as
+ * `isReached` whether the run was the same as its parent up to there.
+ */
+const explore = async (subject: Subject, path: readonly Branch[], listsBranches = true) => {
   const [branches, counts, follow] = [[] as Branch[], noCounts(), following(path)];
   let taken = 0;
   let isOnPath = true;

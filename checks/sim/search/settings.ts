@@ -17,7 +17,7 @@ import {
 import { isRecord } from "../../base/values.ts";
 import { NO_UNCAUGHT_ERROR, WORLD_FAULTS } from "../../results/constants.ts";
 import { faultKeys } from "../../results/faults.ts";
-import type { WorldFaults, WorldOptions } from "../../results/world-report.ts";
+import type { WorldOptions } from "../../results/world-report.ts";
 import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { isSides, roleOf } from "../kernel/budgets.ts";
 import { JITTER } from "../kernel/run.ts";
@@ -25,41 +25,42 @@ import type { RunLimits } from "../kernel/scheduler.ts";
 import type { World } from "../world/world.ts";
 
 /** What determines the runs of a search. It can be sent to a worker process. */
-export interface Settings extends RunLimits {
-  readonly faults: WorldFaults;
+export interface Settings
+  extends
+    RunLimits,
+    Required<Pick<WorldOptions, "faults" | "drift" | "seed" | "runs" | "stepTimeout">> {
   /** Null to derive them from the timers of the fault-free run. */
   readonly delays: readonly number[] | null;
   readonly outages: readonly number[] | null;
-  readonly drift: number;
   readonly properties: readonly string[] | null;
-  readonly seed: number;
-  readonly runs: number;
   readonly deviations: number | null;
-  readonly stepTimeout: number;
 }
 
 const MILLISECONDS: Rule = ["a positive number of milliseconds", isPositive];
+const LENGTHS: Rule = [
+  "a list of whole milliseconds",
+  (all) => isListOf(all, (ms) => isWhole(ms, 1)),
+];
+
+const notEmpty = ([expected, fits]: Rule): Rule => [
+  `${expected}, not empty`,
+  (value) => fits(value) && (value as unknown[]).length > 0,
+];
 
 /** The options that a world may have itself. The others belong to one search. */
 const BOUNDS = {
   faults: ["budgets, as in { crash: 1 }", isRecord],
   duration: MILLISECONDS,
   settle: MILLISECONDS,
-  delays: ["a list of whole milliseconds", (value) => isListOf(value, (one) => isWhole(one, 1))],
-  outages: [
-    "a list of whole milliseconds, not empty",
-    (value) => isListOf(value, (one) => isWhole(one, 1)) && (value as unknown[]).length > 0,
-  ],
+  delays: LENGTHS,
+  outages: notEmpty(LENGTHS),
   drift: ["a number between 0 and 1", (value) => isPositive(value) && Number(value) < 1],
   steps: whole(1),
 } satisfies Record<string, Rule>;
 
 const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
   ...BOUNDS,
-  properties: [
-    "a list of names, not empty",
-    (value) => isListOf(value, isText) && (value as unknown[]).length > 0,
-  ],
+  properties: notEmpty(["a list of names", (value) => isListOf(value, isText)]),
   seed: whole(0),
   runs: whole(1),
   deviations: whole(0),

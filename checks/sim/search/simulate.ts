@@ -1,15 +1,15 @@
 /** Searches a world for a run that violates a property: search, shrink, trace, report. */
+import { chunks, range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isLoop } from "../guards/watchdog.ts";
-import { deviationToken, type RunSchedule, scheduleOf } from "../kernel/choices.ts";
+import { deviationToken, scheduleOf } from "../kernel/choices.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
 import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
-import type { Subject } from "./play.ts";
-import { isSameRun, leakAfter, nondeterminismIn, rerun, shrink } from "./replay.ts";
+import { leakAfter, nondeterminismIn, recurs, rerun, shrink } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
@@ -79,14 +79,9 @@ const search = async (
       done++;
     }
   const complete = isBaselineSound ? ends.filter((end) => end <= done).length : null;
-  return {
-    subject,
-    baseline,
-    totals,
-    search: { seed: settings.seed, complete, singles, replayed: null },
-    vacuity: vacuityOf(totals, baseline, settings),
-    violation: null,
-  };
+  const extent = { seed: settings.seed, complete, singles, replayed: null };
+  const vacuity = vacuityOf(totals, baseline, settings);
+  return { subject, baseline, totals, search: extent, vacuity };
 };
 
 const replayed = async (world: World, settings: Settings, token: string): Promise<SearchResult> => {
@@ -104,7 +99,7 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
     .filter((deviation) => !taken.has(deviation))
     .map((deviation) => `the deviation "${deviation}" does not occur in this world`);
   const search = { seed: schedule.seed, complete: null, singles: 0, replayed: token };
-  return { subject, baseline, totals, search, vacuity, violation: null };
+  return { subject, baseline, totals, search, vacuity };
 };
 
 /**
@@ -127,12 +122,6 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
   else return { ...result, violation: { traced, found: found.schedule } };
   return result;
 };
-
-const recurs = async (
-  subject: Subject,
-  schedule: RunSchedule,
-  result: SearchResult["baseline"],
-): Promise<boolean> => isSameRun(result, await rerun(subject, schedule));
 
 // Divides a search into jobs. Their order, and so the result, does not depend on the cores.
 
@@ -160,15 +149,9 @@ const planOf = ({ runs, deviations }: Settings, singles: number): Plan => {
   return { jobs, ends: count === singles ? [Math.max(0, 2 * ones.length - 1)] : [] };
 };
 
-const range = (length: number): readonly number[] => Array.from({ length }, (_, index) => index);
-
-const systematic = (deviations: number, firsts: readonly number[]): readonly Job[] => {
+const systematic = (deviations: number, all: readonly number[]): readonly Job[] => {
   const size = deviations === 1 ? JOB_SIZE : 1;
-  return range(Math.ceil(firsts.length / size)).map((job) => ({
-    kind: "systematic",
-    deviations,
-    firsts: firsts.slice(job * size, (job + 1) * size),
-  }));
+  return chunks(all, size).map((firsts) => ({ kind: "systematic", deviations, firsts }));
 };
 
 const random = (runs: number): readonly Job[] =>

@@ -13,10 +13,7 @@ import type { RunResult } from "./play.ts";
 import type { Settings } from "./settings.ts";
 
 /** The faults that the settings give a budget above 0. */
-export const budgetedFaults = (
-  { faults }: Settings,
-  { stage }: RunResult,
-): readonly WorldFault[] => {
+export const budgetedFaults = ({ faults }: Settings, { stage }: RunResult): WorldFault[] => {
   const budgets = new RunBudgets(faults);
   return WORLD_FAULTS.filter(
     (fault) =>
@@ -24,40 +21,29 @@ export const budgetedFaults = (
   );
 };
 
-export const vacuityOf = (
-  totals: RunCounts,
-  baseline: RunResult,
-  settings: Settings,
-): readonly string[] => {
+export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Settings): string[] => {
   const { hosts, properties, history, logs } = baseline.stage;
   if (hosts.length === 0) return ["the world has no host"];
-  const witnesses = properties.selected.filter(({ kind }) => kind === "sometimes");
-  const isStuck =
-    totals.finished.size === 0 && baseline.run.choices.isOpen && witnesses.length === 0;
-  const isIdle = totals.busy === 0;
-  return [
-    ...(isIdle
-      ? ["nothing happened: no host set a timer, sent a message or awaited its disk"]
-      : []),
-    ...(isStuck && !isIdle ? ["every host waits for something that never happens"] : []),
-    ...hosts
-      .filter(({ name }) => !totals.started.has(name))
-      .map(({ name }) => `${name} never started: its \`start\` is after the \`duration\``),
-    ...witnesses
-      .filter(({ name }) => !totals.met.has(name))
-      .map(({ name }) => `no run met "${name}"`),
-    ...(history.property !== null && totals.responses === 0
-      ? [
-          `no recorded call returned a value or a lock, so "${history.property.name}" had nothing to check`,
-        ]
-      : []),
-    ...(logs.property !== null && totals.exercising === 0
-      ? [`no printed line made a rule fire, so "${logs.property.name}" had nothing to check`]
-      : []),
-    ...budgetedFaults(settings, baseline)
-      .filter((fault) => fault !== "restart" && !totals.faults.has(fault))
-      .map((fault) => `the fault ${fault} never occurred`),
-  ];
+  const { witnesses } = properties;
+  const reasons: string[] = [];
+  if (totals.busy === 0)
+    reasons.push("nothing happened: no host set a timer, sent a message or awaited its disk");
+  else if (totals.finished.size === 0 && baseline.run.choices.isOpen && witnesses.length === 0)
+    reasons.push("every host waits for something that never happens");
+  for (const { name } of hosts)
+    if (!totals.started.has(name))
+      reasons.push(`${name} never started: its \`start\` is after the \`duration\``);
+  for (const name of witnesses) if (!totals.met.has(name)) reasons.push(`no run met "${name}"`);
+  const noteUnchecked = (why: string, property: { readonly name: string } | null): void => {
+    if (property !== null) reasons.push(`${why}, so "${property.name}" had nothing to check`);
+  };
+  if (totals.responses === 0)
+    noteUnchecked("no recorded call returned a value or a lock", history.property);
+  if (totals.exercising === 0) noteUnchecked("no printed line made a rule fire", logs.property);
+  for (const fault of budgetedFaults(settings, baseline))
+    if (fault !== "restart" && !totals.faults.has(fault))
+      reasons.push(`the fault ${fault} never occurred`);
+  return reasons;
 };
 
 /** The default duration is meant to reach every timer, so it names those that it cannot. */
@@ -101,18 +87,14 @@ const MAX_ENTRIES = 300;
  */
 export const sharedModulesIn = ({ log, machines }: Run, worldFile: string): readonly string[] => {
   const entries = log?.entries.slice(0, MAX_ENTRIES) ?? [];
+  const isModule = (file: string) => file.startsWith("/") && file !== worldFile && !isOurs(file);
   const files = new Set<string>();
   for (const { origin } of entries) {
     const host = entries[origin?.cause ?? -1]?.host;
     const machine = machines.get(host?.toLowerCase() ?? "");
     if (origin === null || !machine?.main || machine.incarnation === null) continue;
-    for (const file of filesIn(origin.stack))
-      if (
-        file.startsWith("/") &&
-        file !== worldFile &&
-        !isOurs(file) &&
-        !hasLoaded(machine.incarnation, file)
-      )
+    for (const file of filesIn(origin.stack).filter(isModule))
+      if (!hasLoaded(machine.incarnation, file))
         files.add(/^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? shownPath(file));
   }
   return [...files].map(

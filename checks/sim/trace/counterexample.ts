@@ -11,10 +11,9 @@ import { explainRun } from "./why.ts";
 
 export const worldTraceOf = (
   recording: Recording,
-  property: string,
   history: CheckHistoryResult | null,
 ): WorldTrace => {
-  if (!recording.isObservedThroughout) recording.observe(property);
+  if (!recording.isObservedThroughout) recording.observe();
   const { log, stage, observed, arrays } = recording;
   const outline = outlineOf(recording, history);
   const { entries, numbers } = outline;
@@ -42,9 +41,9 @@ export const worldTraceOf = (
     pending: pending.map(sentMessageOf),
     pendingSince: pending.map(({ origin }) => numbers.get(origin.cause)!),
     path: null,
-    why: explainRun(recording, property, outline),
+    why: explainRun(recording, outline),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
-    conflict: conflictOf(recording, history),
+    conflict: history && conflictOf(recording, history),
   };
 };
 
@@ -71,21 +70,12 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
   });
 };
 
-const conflictOf = (
-  { stage }: Recording,
-  history: CheckHistoryResult | null,
-): WorldConflict | null =>
-  history?.conflict
-    ? {
-        guarantee: stage.history.property?.options.guarantee ?? "linearizable",
-        isFewest: history.isFewest !== false,
-        calls: history.conflict.map(({ client, key, call, answer = null, start, end }) => ({
-          client,
-          key,
-          call,
-          answer,
-          start,
-          end,
-        })),
-      }
-    : null;
+const conflictOf = ({ stage }: Recording, history: CheckHistoryResult): WorldConflict | null => {
+  if (!history.conflict) return null;
+  const guarantee = stage.history.property?.options.guarantee ?? "linearizable";
+  const calls = history.conflict.map((operation) => {
+    const { client, key, call, answer = null, start, end } = operation;
+    return { client, key, call, answer, start, end };
+  });
+  return { guarantee, isFewest: history.isFewest !== false, calls };
+};

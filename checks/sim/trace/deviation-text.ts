@@ -1,7 +1,8 @@
 /** Describes a deviation in words. */
 import { grouped } from "../../base/text.ts";
-import { WORLD_FAULTS } from "../../results/constants.ts";
+import type { WorldFault } from "../../results/constants.ts";
 import type { Deviation } from "../kernel/choices.ts";
+import { FAULTS_AT } from "../kernel/faults.ts";
 import { RACE } from "../kernel/link.ts";
 
 export const deviationText = (deviation: Deviation): string => {
@@ -9,37 +10,24 @@ export const deviationText = (deviation: Deviation): string => {
   const [word, rest] = siteWords(deviation);
   const [host = "", peer] = rest.split(">");
   const nth = (noun: string): string => `${host}'s ${ordinal(index)} ${noun}`;
-  switch (word) {
-    case "start":
-      return `${host} starts ${ms(Number(value) - 1)} late`;
-    case "timer":
-      return `${nth("timer")} fires ${ms(value)} late`;
-    case "net":
-    case "ipc":
-      return value === RACE
-        ? `${nth(`message to ${peer}`)} is delayed until another one for ${peer} arrives`
-        : `${nth(`message to ${peer}`)} takes ${ms(value)}`;
-    case "disk":
-      return `${nth("disk call")} takes ${ms(value)}`;
-    case "split":
-      return `a write of ${host} to ${peer} arrives in two parts`;
-    case "merge":
-      return `two writes of ${host} to ${peer} arrive as one`;
-    case "close":
-      return `a connection of ${host} ends with ${value}`;
-    case "unsynced":
-      return `after the power loss, ${fileText(rest)} ${FATES[value] ?? `keeps its ${value} unsynced changes`}`;
-    case "write":
-      return `a write of ${host} to its full disk succeeds in part`;
-    case "fsync":
-      return `after a failed fsync of ${host}, the data can still be saved`;
-    case "before":
-    case "after":
-    case "io":
-      return faultText(host, value.split(" ")) ?? `${site} #${index}: ${value}`;
-    default:
-      return `${site} #${index}: ${value}`;
-  }
+  const delay =
+    value === RACE ? `is delayed until another one for ${peer} arrives` : `takes ${ms(value)}`;
+  const fate = FATES[value] ?? `keeps its ${value} unsynced changes`;
+  const texts: Readonly<Record<string, string>> = {
+    start: `${host} starts ${ms(Number(value) - 1)} late`,
+    timer: `${nth("timer")} fires ${ms(value)} late`,
+    net: `${nth(`message to ${peer}`)} ${delay}`,
+    ipc: `${nth(`message to ${peer}`)} ${delay}`,
+    disk: `${nth("disk call")} takes ${ms(value)}`,
+    split: `a write of ${host} to ${peer} arrives in two parts`,
+    merge: `two writes of ${host} to ${peer} arrive as one`,
+    close: `a connection of ${host} ends with ${value}`,
+    unsynced: `after the power loss, ${fileText(rest)} ${fate}`,
+    write: `a write of ${host} to its full disk succeeds in part`,
+    fsync: `after a failed fsync of ${host}, the data can still be saved`,
+  };
+  const text = word in FAULTS_AT ? faultText(host, value) : texts[word];
+  return text ?? `${site} #${index}: ${value}`;
 };
 
 const FATES: Readonly<Record<string, string>> = {
@@ -62,35 +50,23 @@ export const siteWords = ({ site }: Deviation): readonly [word: string, rest: st
   return [word, rest.join(" ")];
 };
 
-const faultText = (
-  host: string,
-  [key, amount = "", ...words]: readonly string[],
-): string | null => {
-  const fault = WORLD_FAULTS.find((known) => known === key);
+const faultText = (host: string, value: string): string | undefined => {
+  const [fault = "", amount = "", ...words] = value.split(" ");
   const side = words.at(-1)?.replaceAll("+", ", ");
-  switch (fault) {
-    case "crash":
-      return `${host} crashes`;
-    case "powerLoss":
-      return `${host} loses power${words[0] === "data" ? ", and its disk keeps new names but not their data" : ""}`;
-    case "pause":
-      return `${host} pauses for ${ms(amount)}`;
-    case "partition":
-      return `a partition cuts off ${side} for ${ms(amount)}`;
-    case "oneWay":
-      return `messages ${words[0]} ${side} are blocked for ${ms(amount)}`;
-    case "clockJump":
-      return `${host}'s clock jumps ${Number(amount) > 0 ? "forward" : "back"} by ${ms(Math.abs(Number(amount)))}`;
-    case "clockDrift":
-      return `${host}'s clock runs at ${amount} times the true speed`;
-    case "slowDisk":
-      return `a disk call of ${host} stalls for ${ms(amount)}`;
-    case "diskError":
-      return `a disk call of ${host} fails with ${amount}`;
-    case "restart":
-    case undefined:
-      return null;
-  }
+  const kept = words[0] === "data" ? ", and its disk keeps new names but not their data" : "";
+  const direction = Number(amount) > 0 ? "forward" : "back";
+  const texts: Readonly<Record<string, string>> = {
+    crash: `${host} crashes`,
+    powerLoss: `${host} loses power${kept}`,
+    pause: `${host} pauses for ${ms(amount)}`,
+    partition: `a partition cuts off ${side} for ${ms(amount)}`,
+    oneWay: `messages ${words[0]} ${side} are blocked for ${ms(amount)}`,
+    clockJump: `${host}'s clock jumps ${direction} by ${ms(Math.abs(Number(amount)))}`,
+    clockDrift: `${host}'s clock runs at ${amount} times the true speed`,
+    slowDisk: `a disk call of ${host} stalls for ${ms(amount)}`,
+    diskError: `a disk call of ${host} fails with ${amount}`,
+  } satisfies Record<Exclude<WorldFault, "restart">, string>;
+  return texts[fault];
 };
 
 const ms = (amount: string | number): string =>

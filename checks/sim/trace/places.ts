@@ -1,4 +1,5 @@
 /** Finds the source line of an event or a problem. */
+import { getOrCreate } from "../../base/collections.ts";
 import { locateFrame } from "../../base/host/locate.ts";
 import { shownFiles, shownPath } from "../../base/host/paths.ts";
 import { type Frame, framesIn, isOurs, isUserCode, scriptPath } from "../../base/host/stack.ts";
@@ -16,11 +17,8 @@ export const filesIn = (stack: Error): readonly string[] => framesOf(stack).map(
  * The place of a stack trace: the innermost line of the user's code, as `shop.ts:14`, or else that
  * of a package, as `steno/lib/index.js:84`. Null if it has neither.
  */
-export const placeOf = (stack: Error | null): string | null => {
-  if (stack === null) return null;
-  if (!places.has(stack)) places.set(stack, placeAmong(framesOf(stack)));
-  return places.get(stack) ?? null;
-};
+export const placeOf = (stack: Error | null): string | null =>
+  stack && getOrCreate(places, stack, () => placeAmong(framesOf(stack)));
 
 /** @property site is absent if the stack trace is known only as text. */
 type Sited = Frame & { readonly site?: NodeJS.CallSite };
@@ -36,10 +34,8 @@ const placeAmong = (frames: readonly Sited[]): string | null => {
   return `${path}:${frame.line}`;
 };
 
-const framesOf = (error: Error): readonly Sited[] => {
-  if (!framesByError.has(error)) framesByError.set(error, readFrames(error));
-  return framesByError.get(error)!;
-};
+const framesOf = (error: Error): readonly Sited[] =>
+  getOrCreate(framesByError, error, () => readFrames(error));
 
 /** V8 formats a stack trace when it is first read, which is the only chance to get its call sites. */
 const readFrames = (error: Error): readonly Sited[] => {

@@ -3,7 +3,7 @@ import { inspect, types } from "node:util";
 import { counted, grouped, truncated } from "../../base/text.ts";
 import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
-import type { Run } from "../kernel/run.ts";
+import type { Machine, Run } from "../kernel/run.ts";
 import { placeOf } from "./places.ts";
 import type { Recording } from "./recording.ts";
 
@@ -11,10 +11,10 @@ const MAX_TEXT = 500;
 const MAX_CALLS = 8;
 
 export const reasonOf = (
-  { stage }: Recording,
-  property: string,
+  recording: Recording,
   history: CheckHistoryResult | null,
 ): string | null => {
+  const { stage, property, declared } = recording;
   const { run } = stage.observer;
   if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) {
     const place = placeOfUncaught(run);
@@ -23,19 +23,14 @@ export const reasonOf = (
   }
   if (history?.conflict) return conflictText(history.conflict);
   if (property === stage.logs.property?.name) return stage.logs.result?.reason ?? null;
-  const { kind } = stage.properties.selected.find(({ name }) => name === property) ?? {};
-  if (kind !== "eventually") return null;
-  const waiting = stage.hosts.filter(
-    ({ incarnation, hasFinished }) => incarnation !== null && !hasFinished,
-  );
-  const down = stage.hosts.filter(({ incarnation }) => incarnation === null);
-  return [
-    waitText(run),
-    ...(waiting.length === 0
-      ? []
-      : [`not finished: ${waiting.map(({ name }) => name).join(", ")}`]),
-    ...(down.length === 0 ? [] : [`down: ${down.map(({ name }) => name).join(", ")}`]),
-  ].join("; ");
+  if (declared?.kind !== "eventually") return null;
+  const listOf = (label: string, isListed: (host: Machine) => boolean): string[] => {
+    const names = stage.hosts.filter(isListed).map(({ name }) => name);
+    return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
+  };
+  const waiting = listOf("not finished", (host) => host.incarnation !== null && !host.hasFinished);
+  const down = listOf("down", (host) => host.incarnation === null);
+  return [waitText(run), ...waiting, ...down].join("; ");
 };
 
 export const placeOfUncaught = ({ uncaught }: Run): string | null =>

@@ -4,11 +4,12 @@
  */
 import { types } from "node:util";
 import { closedOver } from "../../base/host/closures.ts";
-import type { ArrayKinds, Json } from "../../results/trace.ts";
+import type { Json } from "../../results/trace.ts";
 import { Volume } from "../disk/volume.ts";
 import type { RunLog } from "../kernel/log.ts";
+import type { Property } from "../world/properties.ts";
 import type { Stage } from "../world/stage.ts";
-import { ValueSnapshot, sourceOf, wordsIn } from "./snapshot.ts";
+import { type FoundArrays, sourceOf, ValueSnapshot, wordsIn } from "./snapshot.ts";
 
 /** Reading variables is slow, so in longer runs they are read only once more, at the end. */
 const MAX_OBSERVED = 5_000;
@@ -17,18 +18,28 @@ const MAX_OBSERVED = 5_000;
 export class Recording {
   readonly stage: Stage;
   readonly log: RunLog;
+  /** The name of the property that the run violates. */
+  readonly property: string;
   /** The variables of the explained property, wherever they have changed. */
   readonly observed = new Map<number, Readonly<Record<string, Json>>>();
-  readonly arrays: Record<string, ArrayKinds[string]> = Object.create(null);
+  readonly arrays: FoundArrays = Object.create(null);
   /** The entry after which each witness was first met. */
   readonly met = new Map<string, number>();
   /** The entry of each position in the history: an invocation or a response. */
   readonly positions: number[] = [];
   #latest = "";
 
-  constructor(stage: Stage, log: RunLog) {
+  /** Must be called before the world is set up. */
+  constructor(stage: Stage, log: RunLog, property: string) {
     this.stage = stage;
     this.log = log;
+    this.property = property;
+    log.onState = () => this.#record();
+  }
+
+  /** Undefined for an uncaught error. */
+  get declared(): Property | undefined {
+    return this.stage.properties.selected.find(({ name }) => name === this.property);
   }
 
   /** Whether the variables were read after every step. */
@@ -36,16 +47,16 @@ export class Recording {
     return this.log.entries.length <= MAX_OBSERVED;
   }
 
-  record(property: string): void {
+  #record(): void {
     const { properties, history } = this.stage;
     const index = this.log.entries.length - 1;
     for (const name of properties.met) if (!this.met.has(name)) this.met.set(name, index);
     while (this.positions.length < history.length) this.positions.push(index);
-    if (this.isObservedThroughout) this.observe(property);
+    if (this.isObservedThroughout) this.observe();
   }
 
-  observe(property: string): void {
-    const predicate = this.stage.properties.selected.find(({ name }) => name === property)?.holds;
+  observe(): void {
+    const predicate = this.declared?.holds;
     if (!predicate) return;
     const variables = variablesOf(predicate, this.arrays);
     const text = JSON.stringify(variables);
@@ -53,16 +64,6 @@ export class Recording {
     this.#latest = text;
   }
 }
-
-/**
- * Called before the world is set up.
- * @param explained the property that the run violates; undefined if only the log is needed.
- */
-export const startRecording = (stage: Stage, log: RunLog, explained?: string): Recording => {
-  const recording = new Recording(stage, log);
-  if (explained !== undefined) log.onState = () => recording.record(explained);
-  return recording;
-};
 
 // Reads what a predicate observes: the variables of its closure that its source text names, and
 // those of the helper functions that it names. The predicate is not called.
@@ -74,10 +75,7 @@ const VARIABLE = /(?<![\w$]|[^.]\.)[A-Za-z$][\w$]*/g;
 const PATH = /(?<=["'`])\/[^"'`$\\\n]*(?=["'`])/g;
 
 /** @param arrays is told which arrays are lists. */
-const variablesOf = (
-  predicate: object,
-  arrays: Record<string, ArrayKinds[string]>,
-): Readonly<Record<string, Json>> => {
+const variablesOf = (predicate: object, arrays: FoundArrays): Readonly<Record<string, Json>> => {
   const values = new Map<string, unknown>();
   const functions = new Set([predicate]);
   for (const code of functions) {
@@ -95,10 +93,8 @@ const variablesOf = (
     [...values].flatMap(([name, value]) => {
       const isDisk = !types.isProxy(value) && value instanceof Volume;
       if (isDisk && paths.length === 0) return [];
-      const copy = new ValueSnapshot(words, arrays).of(
-        isDisk ? filesOf(value, paths) : value,
-        name,
-      );
+      const shown = isDisk ? filesOf(value, paths) : value;
+      const copy = new ValueSnapshot(words, arrays).of(shown, name);
       return copy === undefined ? [] : [[name, copy]];
     }),
   );
@@ -110,10 +106,7 @@ const isPath = (value: unknown): value is string =>
   typeof value === "string" && value.startsWith("/");
 
 /** Of a disk, a predicate observes the files and directories whose paths it names. */
-const filesOf = (disk: Volume, paths: readonly string[]): object =>
-  Object.fromEntries(
-    paths.map((path) => [
-      path,
-      disk.read(path) ?? (disk.exists(path) ? new Set(disk.list(path)) : null),
-    ]),
-  );
+const filesOf = (disk: Volume, paths: readonly string[]): object => {
+  const namesIn = (path: string) => (disk.exists(path) ? new Set(disk.list(path)) : null);
+  return Object.fromEntries(paths.map((path) => [path, disk.read(path) ?? namesIn(path)]));
+};

@@ -16,16 +16,18 @@ export const sourceOf = (code: object): string => Function.prototype.toString.ca
 export const wordsIn = (code: object): readonly string[] =>
   sourceOf(code).match(/[A-Za-z_$][\w$]*/g) ?? [];
 
+/** Which arrays are lists; the others are sets. */
+export type FoundArrays = Record<string, ArrayKinds[string]>;
+
 export class ValueSnapshot {
-  /** Which arrays are lists; the others are sets. */
-  readonly arrays: Record<string, ArrayKinds[string]>;
+  readonly #arrays: FoundArrays;
   readonly #words: ReadonlySet<string>;
   #left = MAX_VALUES;
 
   /** @param words select the fields of class instances, most of which are internal. */
-  constructor(words: ReadonlySet<string>, arrays: Record<string, ArrayKinds[string]>) {
+  constructor(words: ReadonlySet<string>, arrays: FoundArrays) {
     this.#words = words;
-    this.arrays = arrays;
+    this.#arrays = arrays;
   }
 
   /**
@@ -42,14 +44,11 @@ export class ValueSnapshot {
     if (types.isSet(value)) return this.#items([...Set.prototype.values.call(value)], path, depth);
     if (types.isMap(value)) {
       const entries = [...Map.prototype.entries.call(value)];
-      return this.#fields(
-        entries.map(([key, item]) => [this.#key(key, depth), item]),
-        path,
-        depth,
-      );
+      const fields = entries.map(([key, item]): Field => [this.#key(key, depth), item]);
+      return this.#fields(fields, path, depth);
     }
     if (Array.isArray(value)) {
-      this.arrays[path] = "list";
+      this.#arrays[path] = "list";
       const own = (at: number): unknown => Object.getOwnPropertyDescriptor(value, at)?.value;
       // A log grows at its end, which a cut would hide.
       const start = Math.max(0, value.length - MAX_ITEMS);

@@ -1,4 +1,5 @@
 /** Explains the outcome of a run: what the property observes, since when, and through which steps. */
+import { range } from "../../base/collections.ts";
 import { locateRules } from "../../base/host/locate.ts";
 import { isInjectedEvent, NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { Why } from "../../results/trace.ts";
@@ -6,11 +7,11 @@ import type { Outline } from "./outline.ts";
 import { placeOfUncaught } from "./reason.ts";
 import type { Recording } from "./recording.ts";
 
-export const explainRun = (recording: Recording, property: string, outline: Outline): Why => {
-  const { stage, observed } = recording;
-  const declared = stage.properties.selected.find(({ name }) => name === property);
+export const explainRun = (recording: Recording, outline: Outline): Why => {
+  const { stage, observed, property, declared } = recording;
   const { kind = "always", holds = null } = declared ?? {};
-  const isPast = causalPast(recording, outcomesOf(recording, property, kind, outline));
+  const isPast = causalPast(recording, outcomesOf(recording, kind, outline));
+  const last = [...observed.values()].at(-1) ?? {};
   const source =
     property === NO_UNCAUGHT_ERROR
       ? placeOfUncaught(stage.observer.run)
@@ -20,11 +21,8 @@ export const explainRun = (recording: Recording, property: string, outline: Outl
     kind,
     source,
     nodes: [],
-    seen: Object.entries([...observed.values()].at(-1) ?? {}).map(([node, value]) => ({
-      node,
-      value,
-    })),
-    truths: truthsOf(recording, kind === "always" ? [property] : [], outline),
+    seen: Object.entries(last).map(([node, value]) => ({ node, value })),
+    truths: truthsOf(recording, kind, outline),
     past: outline.steps.flatMap(({ group }, at) =>
       group.some((entry) => isPast[entry]) ? [at + 1] : [],
     ),
@@ -33,12 +31,9 @@ export const explainRun = (recording: Recording, property: string, outline: Outl
 };
 
 /** The entries that make up the violation. Where they are unknown, any entry may be one. */
-const outcomesOf = (
-  { observed, isObservedThroughout }: Recording,
-  property: string,
-  kind: string,
-  { entries, conflicting }: Outline,
-): Iterable<number> => {
+const outcomesOf = (recording: Recording, kind: string, outline: Outline): Iterable<number> => {
+  const { observed, isObservedThroughout, property } = recording;
+  const { entries, conflicting } = outline;
   if (conflicting.length > 0) return conflicting;
   const hasChanges = kind === "always" && observed.size > 1 && isObservedThroughout;
   return hasChanges || property === NO_UNCAUGHT_ERROR
@@ -50,26 +45,16 @@ const outcomesOf = (
  * A run ends at the first violation of an invariant, and a witness stays met. A liveness property is
  * not evaluated after each step, so it has no timeline.
  */
-const truthsOf = (
-  { stage, met }: Recording,
-  violated: readonly string[],
-  { steps, numbers }: Outline,
-): Why["truths"] => {
-  const timeline = (holds: (step: number) => boolean): readonly boolean[] =>
-    Array.from({ length: steps.length + 1 }, (_, step) => holds(step));
-  const witnesses = stage.properties.selected.filter(({ kind }) => kind === "sometimes");
-  return [
-    ...violated.map((property) => ({
-      property,
-      kind: "always",
-      holds: timeline((step) => step < steps.length),
-    })),
-    ...witnesses.map(({ name, kind }) => {
-      const entry = met.get(name) ?? Infinity;
-      const since = entry < 0 ? 0 : (numbers.get(entry) ?? Infinity);
-      return { property: name, kind, holds: timeline((step) => step >= since) };
-    }),
-  ];
+const truthsOf = (recording: Recording, kind: string, outline: Outline): Why["truths"] => {
+  const { stage, met, property } = recording;
+  const states = range(outline.steps.length + 1);
+  const witnesses = stage.properties.witnesses.map((name) => {
+    const entry = met.get(name) ?? Infinity;
+    const since = entry < 0 ? 0 : (outline.numbers.get(entry) ?? Infinity);
+    return { property: name, kind: "sometimes", holds: states.map((step) => step >= since) };
+  });
+  if (kind !== "always") return witnesses;
+  return [{ property, kind, holds: states.map((step) => step < states.length - 1) }, ...witnesses];
 };
 
 // Finds the entries of a log on which its outcome causally depends.
