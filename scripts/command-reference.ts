@@ -40,7 +40,7 @@ export const cliPage = (): string => {
 };
 
 /** A shared option has a row only for what the command adds to its help. */
-const section = (command: DeclaredCommand): string => {
+const section = (command: (typeof commands)[number]): string => {
   const { name, operands, note = "" } = command;
   const options = shownOptions(command);
   const rows = options.flatMap((option): Row[] => {

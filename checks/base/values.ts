@@ -26,11 +26,11 @@ export const orNull = <T>(attempt: () => T): T | null => {
 /** The greatest common divisor, by Euclid's algorithm. */
 export const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
 
+type Defined<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };
+
 /** A copy without the fields that are undefined, as optional fields need under exact types. */
-export const withoutUndefined = <T extends object>(
-  fields: T,
-): { [Key in keyof T]?: Exclude<T[Key], undefined> } =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
+export const withoutUndefined = <T extends object>(fields: T): Defined<T> =>
+  Object.fromEntries(Object.entries(fields).filter(([, one]) => one !== undefined)) as Defined<T>;
 
 /** Whether a value is an array or any other object, except a function. */
 export const isCompound = (value: unknown): value is object =>

@@ -6,33 +6,25 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { isLink } from "../analyses/play/link.ts";
 import { UsageError } from "../base/errors.ts";
-import { catalogueCommands } from "./commands/catalogue.ts";
-import {
-  checkingCommands,
-  type CheckFlags,
-  OF_ALL_CHECKS,
-  OF_MODELS,
-  OF_ONE_CHECK,
-  OF_WORLDS,
-  type SimulateFlags,
-} from "./commands/checking.ts";
-import { historiesCommands } from "./commands/histories.ts";
-import { projectsCommands } from "./commands/projects.ts";
-import { realCodeCommands } from "./commands/real-code.ts";
-import { runningCommands } from "./commands/running.ts";
-import { understandingCommands, OF_PATHS, type ReplayFlags } from "./commands/understanding.ts";
-import { type DeclaredCommand, flagOf, type FlagsOf } from "./options/declaration.ts";
+import { type CommandName, DECLARED, type Flags } from "./commands/all.ts";
+import { OF_ALL_CHECKS, OF_MODELS, OF_ONE_CHECK, OF_WORLDS } from "./commands/checking.ts";
+import { OF_PATHS } from "./commands/understanding.ts";
+import { type DeclaredCommand, flagOf } from "./options/declaration.ts";
+
+/** Takes one or two operands, the flags, and `commander`'s command. Returns the exit status. */
+type Action<F> =
+  | ((operand: never, flags: F, command: Command) => Promise<number>)
+  | ((first: never, second: never, flags: F) => Promise<number>);
 
 interface Runnable {
-  readonly declared: DeclaredCommand;
-  /** Takes the flags, then each operand, then `commander`'s command. Returns the exit status. */
-  readonly run: (...parsed: never[]) => Promise<number>;
+  readonly declared: DeclaredCommand & { readonly name: string };
+  readonly load: () => Promise<(...parsed: never[]) => Promise<number>>;
 }
 
-const runs = <C extends DeclaredCommand>(
-  declared: C,
-  run: (flags: FlagsOf<C>, ...operands: never[]) => Promise<number>,
-): Runnable => ({ declared, run });
+const runs = <Name extends CommandName>(
+  name: Name,
+  load: () => Promise<Action<Flags<Name>>>,
+): Runnable => ({ declared: { name, ...DECLARED[name] }, load });
 
 /** @throws UsageError if one of the options was given. */
 const refuse = (flags: object, options: object, why: (option: string) => string): void => {
@@ -40,9 +32,9 @@ const refuse = (flags: object, options: object, why: (option: string) => string)
   if (given !== undefined) throw new UsageError(why(flagOf(given)));
 };
 
-const dispatchCheck = async (flags: CheckFlags, model?: string): Promise<number> => {
+const dispatchCheck = async (model: string | undefined, flags: Flags<"check">): Promise<number> => {
   assertCheckpointFlags(flags);
-  if (flags.watch) return dispatchWatch(flags, model);
+  if (flags.watch) return dispatchWatch(model, flags);
   if (flags.all) {
     refuse(flags, OF_ONE_CHECK, (option) => `--all cannot be combined with ${option}`);
     return (await import("./actions/check-all.ts")).runAll(model ?? null, flags);
@@ -55,14 +47,12 @@ const dispatchCheck = async (flags: CheckFlags, model?: string): Promise<number>
   return (await import("./actions/check.ts")).runCheck(model, flags);
 };
 
+const OF_CHECKPOINTS = { resume: 0, checkpointEvery: 0 };
+
 /** @throws UsageError for flags that cannot be combined. */
-const assertCheckpointFlags = (flags: CheckFlags): void => {
+const assertCheckpointFlags = (flags: Flags<"check">): void => {
   if (flags.checkpoint === undefined)
-    return refuse(
-      flags,
-      { resume: 0, checkpointEvery: 0 },
-      (one) => `${one} needs --checkpoint DIR`,
-    );
+    return refuse(flags, OF_CHECKPOINTS, (one) => `${one} needs --checkpoint DIR`);
   if (flags.checkpoint === "") throw new UsageError("--checkpoint: expected the name of a folder");
   const other = [
     flags.reduce && "--reduce, which starts again whenever it learns more",
@@ -78,7 +68,7 @@ const assertCheckpointFlags = (flags: CheckFlags): void => {
  * @throws UsageError for options that defeat watching, or write files that the next run could not
  * overwrite.
  */
-const dispatchWatch = async (flags: CheckFlags, model?: string): Promise<number> => {
+const dispatchWatch = async (model: string | undefined, flags: Flags<"check">): Promise<number> => {
   if (flags.update)
     throw new UsageError("--watch cannot be combined with --update, which would hide changes");
   const file = (["dump", "outputFile"] as const).find((name) => flags[name] !== undefined);
@@ -88,7 +78,7 @@ const dispatchWatch = async (flags: CheckFlags, model?: string): Promise<number>
   return (await import("./actions/watch.ts")).runWatch(model, again);
 };
 
-const dispatchSimulate = async (flags: SimulateFlags, name: string): Promise<number> => {
+const dispatchSimulate = async (name: string, flags: Flags<"simulate">): Promise<number> => {
   const { loadModelOrWorld } = await import("../io/loaders/load-world.ts");
   const loaded = await loadModelOrWorld(name, flags.world);
   if ("world" in loaded) {
@@ -99,7 +89,7 @@ const dispatchSimulate = async (flags: SimulateFlags, name: string): Promise<num
   return (await import("./actions/simulate.ts")).runSimulate(name, loaded, flags);
 };
 
-const dispatchReplay = async (flags: ReplayFlags, file: string): Promise<number> => {
+const dispatchReplay = async (file: string, flags: Flags<"replay">): Promise<number> => {
   const { model, path } = flags;
   if (path !== undefined) {
     if (model !== undefined)
@@ -115,78 +105,37 @@ const dispatchReplay = async (flags: ReplayFlags, file: string): Promise<number>
 /** The commands by purpose, under their headings and in the order of `strategos help`. */
 export const COMMANDS: Readonly<Record<string, readonly Runnable[]>> = {
   "Checking a model:": [
-    runs(checkingCommands.check, dispatchCheck),
-    runs(checkingCommands.simulate, dispatchSimulate),
-    runs(checkingCommands.bounds, async (flags, model: string) =>
-      (await import("./actions/bounds.ts")).runBounds(model, flags),
-    ),
+    runs("check", async () => dispatchCheck),
+    runs("simulate", async () => dispatchSimulate),
+    runs("bounds", async () => (await import("./actions/bounds.ts")).runBounds),
   ],
   "Understanding a result:": [
-    runs(understandingCommands.explore, async (flags, model?: string) =>
-      (await import("./actions/explore.ts")).runExplore(model, flags),
-    ),
-    runs(understandingCommands.replay, dispatchReplay),
-    runs(understandingCommands.witness, async (flags, model: string, property: string) =>
-      (await import("./actions/witness.ts")).runWitness(model, property, flags),
-    ),
-    runs(understandingCommands.scenes, async (flags, model: string) =>
-      (await import("./actions/scenes.ts")).runScenes(model, flags),
-    ),
+    runs("explore", async () => (await import("./actions/explore.ts")).runExplore),
+    runs("replay", async () => dispatchReplay),
+    runs("witness", async () => (await import("./actions/witness.ts")).runWitness),
+    runs("scenes", async () => (await import("./actions/scenes.ts")).runScenes),
   ],
   "Real code and recorded histories:": [
-    runs(realCodeCommands.conform, async (flags, model: string) =>
-      (await import("./actions/conform.ts")).runConform(model, flags),
-    ),
-    runs(realCodeCommands.validate, async (flags, model: string, logs: string[]) =>
-      (await import("./actions/validate.ts")).runValidate(model, logs, flags),
-    ),
-    runs(realCodeCommands.test, async (flags, args: string[], { parent }: Command) => {
-      const dashes = parent!.args.indexOf("--");
-      const literal = dashes < 0 ? 0 : parent!.args.length - dashes - 1;
-      const bare = args.slice(0, args.length - literal);
-      return (await import("./actions/test.ts")).runTest(args, flags, bare);
-    }),
-    runs(historiesCommands.linearize, async (flags, files: string[]) =>
-      (await import("./actions/linearize.ts")).runLinearize(files, flags),
-    ),
-    runs(historiesCommands.transactions, async (flags, files: string[]) =>
-      (await import("./actions/transactions.ts")).runTransactions(files, flags),
-    ),
+    runs("conform", async () => (await import("./actions/conform.ts")).runConform),
+    runs("validate", async () => (await import("./actions/validate.ts")).runValidate),
+    runs("test", async () => (await import("./actions/test.ts")).runTest),
+    runs("linearize", async () => (await import("./actions/linearize.ts")).runLinearize),
+    runs("transactions", async () => (await import("./actions/transactions.ts")).runTransactions),
   ],
   "Running a protocol:": [
-    runs(runningCommands.cluster, async (flags, protocol: string) =>
-      (await import("./actions/cluster.ts")).runCluster(protocol, flags),
-    ),
-    runs(runningCommands.serve, async (flags, folder: string) =>
-      (await import("./actions/serve.ts")).runServe(folder, flags),
-    ),
-    runs(runningCommands.node, async ({ trace = false }, protocol: string) =>
-      (await import("./actions/node.ts")).runNode(protocol, trace),
-    ),
+    runs("cluster", async () => (await import("./actions/cluster.ts")).runCluster),
+    runs("serve", async () => (await import("./actions/serve.ts")).runServe),
+    runs("node", async () => (await import("./actions/node.ts")).runNode),
   ],
   "The catalogue:": [
-    runs(catalogueCommands.list, async (flags, word?: string) =>
-      (await import("./actions/list.ts")).runList(word, flags),
-    ),
-    runs(catalogueCommands.gallery, async (flags, name?: string) =>
-      (await import("./actions/gallery.ts")).runGallery(name, flags),
-    ),
-    runs(catalogueCommands.compare, async (flags, models: string[]) =>
-      (await import("./actions/compare.ts")).runCompare(models, flags),
-    ),
-    runs(catalogueCommands.splitBrain, async (flags, models: string[]) =>
-      (await import("./actions/compare.ts")).runSplitBrain(models, flags),
-    ),
+    runs("list", async () => (await import("./actions/list.ts")).runList),
+    runs("gallery", async () => (await import("./actions/gallery.ts")).runGallery),
+    runs("compare", async () => (await import("./actions/compare.ts")).runCompare),
+    runs("split-brain", async () => (await import("./actions/compare.ts")).runSplitBrain),
   ],
   "Projects and CI:": [
-    runs(projectsCommands.init, async (flags, name?: string) =>
-      (await import("./actions/init.ts")).runInit(name, flags),
-    ),
-    runs(projectsCommands.merge, async (flags, files: string[]) =>
-      (await import("./actions/merge.ts")).runMerge(files, flags),
-    ),
-    runs(projectsCommands.worker, async (flags, modules: string[]) =>
-      (await import("./actions/worker.ts")).runWorker(modules, flags),
-    ),
+    runs("init", async () => (await import("./actions/init.ts")).runInit),
+    runs("merge", async () => (await import("./actions/merge.ts")).runMerge),
+    runs("worker", async () => (await import("./actions/worker.ts")).runWorker),
   ],
 };

@@ -9,11 +9,14 @@ import { printError } from "../io/process/print-error.ts";
 import { progressLine, type ProgressLine } from "../reports/render/progress.ts";
 import { jsonText } from "../reports/render/terminal.ts";
 import type { Conclusion } from "../results/conclusion.ts";
+import type { LimitOptions } from "../results/report.ts";
+import { limitsGiven } from "./options/given.ts";
 import {
   type OutFiles,
   type OutFlags,
-  type OutLayout,
+  pageFiles,
   prepareFolder,
+  type ReportPage,
 } from "./output/out-folder.ts";
 
 export type ExitStatus = 0 | 1 | 2 | 3;
@@ -32,6 +35,8 @@ export interface CommandSession {
   readonly signal: AbortSignal;
   /** Whether the report is printed as text, so that parts of it may be printed early. */
   readonly isText: boolean;
+  /** The limits that the flags have set. */
+  readonly limits: LimitOptions;
   /** Starts a progress line, which replaces the previous one. */
   readonly progress: (what: string) => ProgressLine;
   /** Clears the progress line, and writes to standard output. */
@@ -52,34 +57,37 @@ export interface CommandOutcome {
   readonly formats?: Readonly<Record<string, () => string>>;
   /** The files of `--out`, or why there are none, such as "no counterexample". */
   readonly files?: (folder: string) => OutFiles | string;
+  /** Instead of `files`, if a page is all that goes beside the JSON report. */
+  readonly page?: () => ReportPage;
   /** Messages for standard error, which follow the report. */
   readonly errors?: readonly string[];
   /** Runs last, so that its failure does not lose the report. */
   readonly finish?: () => void;
 }
 
-interface OutputFlags extends OutFlags {
+type Work = (session: CommandSession) => CommandOutcome | Promise<CommandOutcome>;
+
+interface OutputFlags extends OutFlags, LimitOptions {
   readonly format?: string;
 }
 
 /**
  * Runs a command's work, and reports its outcome. Load the inputs first: a process that ends while
  * it loads a module would leave an empty folder behind.
- * @param layout the files that `--out` may receive; null for a command without that flag.
+ * @param stem names the files that `--out` may receive; null for a command without that flag.
  */
 export const execute = async (
   flags: OutputFlags,
-  layout: OutLayout | null,
-  work: (session: CommandSession) => CommandOutcome | Promise<CommandOutcome>,
+  stem: string | null,
+  work: Work,
 ): Promise<ExitStatus> => {
   const { format = "text" } = flags;
-  const folder = layout && prepareFolder(layout, flags);
+  const folder = stem === null ? null : prepareFolder(stem, flags);
   const { outcome, saved } = await discardingOnError(folder, async () => {
-    const found = await inSession(format === "text", work);
-    const files = folder && found.files?.(folder.path);
+    const found = await inSession(flags, work);
+    const files = folder && filesOf(found, folder.path);
     if (!files) folder?.discard();
-    const complete = typeof files === "string" ? files : files && withDocument(files, found);
-    return { outcome: found, saved: complete ? folder?.save(complete) : undefined };
+    return { outcome: found, saved: files ? folder.save(files) : undefined };
   });
   const { conclusion, document, text, formats, errors = [] } = outcome;
   if (format === "json" && document !== undefined)
@@ -96,21 +104,16 @@ export const execute = async (
 export const withConclusion = <T extends object>(document: T, conclusion?: Conclusion): T =>
   conclusion === undefined || "conclusion" in document ? document : { ...document, conclusion };
 
-const withDocument = (
-  files: OutFiles,
-  { document, conclusion }: CommandOutcome,
-): Required<OutFiles> => ({
-  ...files,
-  document: withConclusion(files.document ?? document ?? {}, conclusion),
-});
+const filesOf = ({ files, page, document = {}, conclusion }: CommandOutcome, folder: string) => {
+  const found = page ? pageFiles(page()) : files?.(folder);
+  if (typeof found !== "object") return found;
+  return { ...found, document: withConclusion(found.document ?? document, conclusion) };
+};
 
 /** Whether the watchdog thread has received Ctrl-C, which a blocked event loop has yet to see. */
 export const isInterruptPending = (): boolean => Atomics.load(watchdogMemory.interrupted, 0) === 1;
 
-const inSession = async (
-  isText: boolean,
-  work: (session: CommandSession) => CommandOutcome | Promise<CommandOutcome>,
-): Promise<CommandOutcome> => {
+const inSession = async (flags: OutputFlags, work: Work): Promise<CommandOutcome> => {
   let interrupt: Interrupt | undefined;
   let line: ProgressLine | undefined;
   try {
@@ -118,7 +121,8 @@ const inSession = async (
       get signal() {
         return (interrupt ??= onInterrupt()).signal;
       },
-      isText,
+      isText: (flags.format ?? "text") === "text",
+      limits: limitsGiven(flags),
       progress: (what) => {
         line?.clear();
         return (line = progressLine(what));

@@ -2,7 +2,7 @@
 import { Command } from "commander";
 import { UsageError } from "../base/errors.ts";
 import { COMMANDS } from "./dispatch.ts";
-import { addCommand } from "./options/declaration.ts";
+import { describeCommand } from "./options/declaration.ts";
 
 const DESCRIPTION = "A model checker, simulator and test harness for distributed protocols.";
 
@@ -50,11 +50,12 @@ export const programOf = (version: string, done: (status: number) => void): Comm
     .exitOverride();
   for (const [heading, commands] of Object.entries(COMMANDS)) {
     program.commandsGroup(heading);
-    for (const { declared, run } of commands) {
-      const command = addCommand(program, declared);
+    for (const { declared, load } of commands) {
+      const command = describeCommand(program.command(declared.name), declared);
       command.action(async () => {
-        const parsed = [withFormat(command.opts()), ...command.processedArgs, command];
-        done(await run(...(parsed as never[])));
+        const parsed = [...command.processedArgs, withFormat(command.opts()), command];
+        const action = await load();
+        done(await action(...(parsed as never[])));
       });
     }
   }

@@ -7,17 +7,18 @@ import type { CheckOptions, CheckReport, Progress, UnboundedChannel } from "../r
 import type { CommandSession } from "./execute.ts";
 
 /**
- * Runs one check until it ends or Ctrl-C stops it.
+ * Runs one check until it ends, or a limit of the flags or Ctrl-C stops it.
  * @param what names the check in the progress line.
  * @param onStart see `progressOfChecks`.
  */
 export const checkWithProgress = async (
   session: CommandSession,
   model: Model,
-  options: CheckOptions,
+  given: CheckOptions,
   what: string,
   onStart?: () => void,
 ): Promise<CheckReport> => {
+  const options = { ...given, ...session.limits };
   const shown = progressOfChecks(session, () => what, onStart);
   // Imported late, so that a command that only words an error does not load the engine.
   const { expectationOf, withPinnedSize } = await import("../analyses/suite/expectation.ts");

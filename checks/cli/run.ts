@@ -19,26 +19,15 @@ export const run = async (typed: readonly string[]): Promise<number> => {
   }
   const args = await withCommand(typed, program);
   try {
-    return await runWatchingCalls(program, async () => {
-      await program.parseAsync(args, { from: "user" });
-      return status;
-    });
+    return (await parseWatchingCalls(program, args)) ?? status;
   } catch (error) {
-    return failed(error, program, args);
+    if (error instanceof CommanderError && error.exitCode === 0) return 0;
+    if (error instanceof CommanderError) printError(await misuseText(error, program, args));
+    else if (error instanceof InvalidParameter)
+      printError(`${flagOfParameter(error.parameter, args)}${error.fault}`);
+    else return reportError(error);
+    return 2;
   }
-};
-
-const failed = async (
-  error: unknown,
-  program: Command,
-  args: readonly string[],
-): Promise<number> => {
-  if (error instanceof CommanderError && error.exitCode === 0) return 0;
-  if (error instanceof CommanderError) printError(await misuseText(error, program, args));
-  else if (error instanceof InvalidParameter)
-    printError(`${flagOfParameter(error.parameter, args)}${error.fault}`);
-  else return reportError(error);
-  return 2;
 };
 
 /**
@@ -60,24 +49,18 @@ const flagOfParameter = (parameter: string, args: readonly string[]): string => 
 /**
  * Runs the command, and ends it if user code never returns outside of an analysis that could report
  * it: while a module loads, for example, or in a replay. That call is named in one line.
+ * @returns the exit status for such a call; null if the command has ended by itself.
  */
-const runWatchingCalls = async (program: Command, work: () => Promise<number>): Promise<number> => {
+const parseWatchingCalls = (program: Command, args: readonly string[]): Promise<number | null> => {
   let endWatch: (() => void) | undefined;
-  try {
-    return await new Promise((resolve, reject) => {
-      program.hook("preAction", (_, command) => {
-        endWatch = watchCalls({
-          timeout: command.opts<{ timeout?: number }>().timeout,
-          isFallback: true,
-          onStuck: (call) => resolve(reportStuckCall(call)),
-          onDelay,
-        });
-      });
-      work().then(resolve, reject);
+  return new Promise<number | null>((resolve, reject) => {
+    program.hook("preAction", (_, command) => {
+      const { timeout } = command.opts<{ timeout?: number }>();
+      const onStuck = (call: StuckCall): void => resolve(reportStuckCall(call));
+      endWatch = watchCalls({ timeout, isFallback: true, onStuck, onDelay });
     });
-  } finally {
-    endWatch?.();
-  }
+    program.parseAsync(args, { from: "user" }).then(() => resolve(null), reject);
+  }).finally(() => endWatch?.());
 };
 
 const reportStuckCall = async (call: StuckCall): Promise<number> => {

@@ -61,7 +61,7 @@ export interface Share {
 export type JobListener = Pick<CheckOptions, "onProgress" | "onPile">;
 
 /** Runs a job. Resolves to null if it exceeds its share of the memory, and so must run alone. */
-type Run<Job, Value> = (
+export type RunJob<Job, Value> = (
   job: Job,
   context: Share & JobListener & { readonly signal: AbortSignal },
 ) => Promise<Value | null>;
@@ -73,7 +73,7 @@ export interface JobKind<Job extends PortableJob, Value> {
    */
   readonly isRepeatable: boolean;
   /** Loads a job's module in a worker; null if that gives another model or world than the job's. */
-  readonly load: (job: Job) => Promise<Run<Job, Value> | null>;
+  readonly load: (job: Job) => Promise<RunJob<Job, Value> | null>;
   /** `final`: no later job is needed. `partial`: a limit or an interrupt has stopped the batch. */
   readonly statusOf: (value: Value) => "complete" | "final" | "partial";
   /** False if the value may depend on the moment or the machine, as after a timeout. */
@@ -88,7 +88,7 @@ export interface JobBatch<Value> {
   readonly count: number;
   readonly jobAt: (index: number) => PortableJob;
   /** Runs the job of an index in this process, where its module is loaded already. */
-  readonly runHere: Run<number, Value>;
+  readonly runHere: RunJob<number, Value>;
   /** The value of a job without a result. It must not count as a pass. */
   readonly unfinished: (index: number, stopped: Cancellation) => Promise<Value>;
   readonly nameOf: (index: number, unfinished: Value) => string;

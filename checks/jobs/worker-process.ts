@@ -7,8 +7,8 @@ import type { Progress, UnboundedChannel } from "../results/report.ts";
 import type { JobListener, PortableJob, Share } from "./job.ts";
 
 export type ToWorker =
-  | { readonly kind: "load"; readonly job: PortableJob }
-  | { readonly kind: "job"; readonly job: PortableJob; readonly share: Share }
+  /** Without a share, the worker only loads the job's module. */
+  | { readonly kind: "job"; readonly job: PortableJob; readonly share?: Share }
   | { readonly kind: "interrupt" };
 
 export type WorkerReply = {
@@ -66,7 +66,7 @@ export class WorkerProcess {
 
   /** Loads the module of a job, without running the job. */
   load(job: PortableJob): Promise<WorkerReply> {
-    return this.#request({ kind: "load", job });
+    return this.#request({ kind: "job", job });
   }
 
   run(

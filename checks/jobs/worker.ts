@@ -1,46 +1,50 @@
 /** Entry point of a worker process, which runs the jobs that its parent sends. */
+import { getOrCreate } from "../base/collections.ts";
 import { shownFiles } from "../base/host/paths.ts";
 import { startThread } from "../base/host/helper-thread.ts";
 import { watchParent } from "../base/host/watchdog/programs.ts";
 import { watchdogMemory } from "../base/host/watchdog/stuck-calls.ts";
 import { readsSoFar, RECORDING } from "../io/modules/reads.ts";
 import { recordReads } from "../io/modules/recorder.ts";
-import type { JobKind, JobOf, PortableJob } from "./job.ts";
+import type { JobKind, JobOf, PortableJob, RunJob, Share } from "./job.ts";
 import type { FromWorker, WorkerReply, ToWorker } from "./worker-process.ts";
 
-/** Loaded on demand, since a world needs no engine, and a check no simulator. */
-const KINDS = {
-  check: async () => (await import("./kinds/checks.ts")).checks,
-  search: async () => (await import("./kinds/simulations.ts")).guidedSearches,
-  simulate: async () => (await import("./kinds/simulations.ts")).unguidedSimulations,
-  world: async () => (await import("./kinds/worlds.ts")).worlds,
-} satisfies {
-  [Kind in PortableJob["kind"]]: () => Promise<{ load: (job: JobOf<Kind>) => unknown }>;
-};
+/** @param share absent if the job's module is only to be loaded. */
+type Handler<Job> = (job: Job, share?: Share) => Promise<WorkerReply>;
 
-type AnyKind = JobKind<PortableJob, unknown>;
-
-const loaded = new Map<string, ReturnType<AnyKind["load"]>>();
 const interrupt = new AbortController();
 const send = (message: FromWorker): void => void process.send?.(message);
 
-const replyTo = async (request: Exclude<ToWorker, { kind: "interrupt" }>): Promise<WorkerReply> => {
-  const { job } = request;
-  const kind = (await KINDS[job.kind]()) as unknown as AnyKind;
-  const key = `${job.kind} ${job.model} ${job.digest}`;
-  if (!loaded.has(key)) loaded.set(key, kind.load(job));
-  const run = await loaded.get(key)!;
-  if (run === null) return { kind: "different" };
-  if (request.kind === "load") return { kind: "ready" };
-  const value = await run(job, {
-    ...request.share,
-    signal: interrupt.signal,
-    onProgress: (progress) => send({ kind: "progress", progress }),
-    onPile: (pile) => send({ kind: "pile", pile }),
-  });
-  if (value === null) return { kind: "oversized" };
-  return { kind: "done", value, isLasting: kind.isLasting(value), files: [...shownFiles] };
+const handlerOf = <Job extends PortableJob, Value>(
+  importKind: () => Promise<JobKind<Job, Value>>,
+): Handler<Job> => {
+  const loaded = new Map<string, Promise<RunJob<Job, Value> | null>>();
+  return async (job, share) => {
+    const kind = await importKind();
+    const run = await getOrCreate(loaded, `${job.model} ${job.digest}`, () => kind.load(job));
+    if (run === null) return { kind: "different" };
+    if (share === undefined) return { kind: "ready" };
+    const value = await run(job, {
+      ...share,
+      signal: interrupt.signal,
+      onProgress: (progress) => send({ kind: "progress", progress }),
+      onPile: (pile) => send({ kind: "pile", pile }),
+    });
+    if (value === null) return { kind: "oversized" };
+    return { kind: "done", value, isLasting: kind.isLasting(value), files: [...shownFiles] };
+  };
 };
+
+/** Imported on demand, since a world needs no engine, and a check no simulator. */
+const HANDLERS: { readonly [Kind in PortableJob["kind"]]: Handler<JobOf<Kind>> } = {
+  check: handlerOf(async () => (await import("./kinds/checks.ts")).checks),
+  search: handlerOf(async () => (await import("./kinds/simulations.ts")).guidedSearches),
+  simulate: handlerOf(async () => (await import("./kinds/simulations.ts")).unguidedSimulations),
+  world: handlerOf(async () => (await import("./kinds/worlds.ts")).worlds),
+};
+
+const replyTo = <Kind extends PortableJob["kind"]>(kind: Kind, job: JobOf<Kind>, share?: Share) =>
+  HANDLERS[kind](job, share);
 
 startThread(watchParent, watchdogMemory);
 /** Silent, since the parent reruns the failed job and reports the error itself. */
@@ -52,7 +56,7 @@ if (RECORDING in process.env) recordReads();
 
 process.on("message", (message: ToWorker) => {
   if (message.kind === "interrupt") return interrupt.abort();
-  replyTo(message)
+  replyTo(message.job.kind, message.job, message.share)
     .then((reply) => send({ ...reply, reads: readsSoFar() }))
     .catch(exit);
 });

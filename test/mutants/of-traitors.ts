@@ -98,7 +98,7 @@ export const TRAITORS: readonly Mutant[] = [
     name: "rejection-cache-uses-the-wrong-key",
     class: "distinct cases merged",
     file: "checks/base/memory/rejection-cache.ts",
-    find: "const id = this.#side === 0 ? left : right;",
+    find: "const id = side === 0 ? left : right;",
     replace: "const id = right;",
     tests: [
       "test/semantics/adversary/signatures.full.test.ts",

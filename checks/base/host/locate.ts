@@ -15,7 +15,9 @@ export const locateRules = (given: readonly Located[]): readonly (string | null)
   const rules = given.map((rule) => rule.written ?? rule);
   const written = rules.filter((rule) => typeof rule === "function");
   const unknown = [...new Set(written)].filter((rule) => !LOCATIONS.has(rule));
-  locate(unknown).forEach((place, at) => LOCATIONS.set(unknown[at]!, place));
+  // Without the inspector, reports omit source locations.
+  const places = unknown.length === 0 ? null : withInspector((session) => locate(session, unknown));
+  unknown.forEach((rule, at) => LOCATIONS.set(rule, places?.[at] ?? null));
   return rules.map((rule) => LOCATIONS.get(rule) ?? null);
 };
 
@@ -24,19 +26,13 @@ type Located = object & { readonly written?: object };
 /** Cache of source locations by function, including failed lookups. */
 const LOCATIONS = new WeakMap<object, string | null>();
 
-/** Without the inspector, reports omit source locations. */
-const locate = (rules: readonly object[]): readonly (string | null)[] => {
-  if (rules.length === 0) return [];
-  const places = withInspector((session) => {
-    const locations = rules.map((rule) => locationOf(session, rule));
-    if (locations.some((location) => location && !SCRIPTS.has(location.scriptId)))
-      loadScripts(session);
-    return locations.map((location) => {
-      const script = location && SCRIPTS.get(location.scriptId);
-      return script ? formatLocation(script, location) : null;
-    });
+const locate = (session: Session, rules: readonly object[]): readonly (string | null)[] => {
+  const locations = rules.map((rule) => locationOf(session, rule));
+  if (locations.some((one) => one && !SCRIPTS.has(one.scriptId))) loadScripts(session);
+  return locations.map((location) => {
+    const script = location && SCRIPTS.get(location.scriptId);
+    return script ? formatLocation(script, location) : null;
   });
-  return places ?? rules.map(() => null);
 };
 
 /**

@@ -8,6 +8,9 @@ import { watchFields } from "./field-memo.ts";
 
 type RecordOf = (id: number) => object;
 
+/** A field of one of the two arguments. Given the ids of both, returns its serialized value. */
+type Field = (left: number, right: number) => string;
+
 /** A decision tree node: the next field that the function reads, and a child for each value. */
 interface TreeNode {
   readonly field: Field;
@@ -39,7 +42,7 @@ export class RejectionCache {
   /** Whether the cache shows that the function rejects this pair of arguments. */
   has(left: number, right: number): boolean {
     let at = this.#first;
-    while (at !== undefined && at !== "declines") at = at.next.get(at.field.valueOf(left, right));
+    while (at !== undefined && at !== "declines") at = at.next.get(at.field(left, right));
     return at === "declines";
   }
 
@@ -47,7 +50,7 @@ export class RejectionCache {
   add(left: number, right: number): void {
     const fields = this.#readsOf(left, right);
     if (fields === null) return;
-    const ends = fields.map((field) => field.valueOf(left, right));
+    const ends = fields.map((field) => field(left, right));
     const subtreeAt = (at: number): Next =>
       at === fields.length ? "declines" : { field: fields[at]!, next: new Map<string, Next>() };
     let node = (this.#first ??= subtreeAt(0));
@@ -79,26 +82,12 @@ export class RejectionCache {
   }
 
   #fieldOf(side: 0 | 1, name: string): Field {
-    const make = (): Field => new Field(side, name, this.#records[side], this.#text);
-    return getOrCreate(this.#fields, `${side} ${name}`, make);
-  }
-}
-
-/**
- * A field of one of the cached function's two arguments, with its serialized values by record id.
- */
-class Field {
-  readonly #side: 0 | 1;
-  readonly #textOf: (id: number) => string;
-  readonly #known: string[] = [];
-
-  constructor(side: 0 | 1, name: string, recordOf: RecordOf, text: (value: unknown) => string) {
-    this.#side = side;
-    this.#textOf = (id) => text((recordOf(id) as Readonly<Record<string, unknown>>)[name]);
-  }
-
-  valueOf(left: number, right: number): string {
-    const id = this.#side === 0 ? left : right;
-    return (this.#known[id] ??= this.#textOf(id));
+    return getOrCreate(this.#fields, `${side} ${name}`, () => {
+      const known: string[] = [];
+      return (left, right) => {
+        const id = side === 0 ? left : right;
+        return (known[id] ??= this.#text(Reflect.get(this.#records[side](id), name)));
+      };
+    });
   }
 }

@@ -23,42 +23,45 @@ import { problemLine } from "../../reports/check/stop-text.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
-import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
+import type { Cell } from "../../results/bounds-report.ts";
 import { conclusionOfCell, worstConclusion } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
-import type { BoundsFlags } from "../commands/checking.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
 import { chosenParameters, inModelNames } from "../options/assignments.ts";
 import { limitsGiven } from "../options/given.ts";
-import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { progressOfChecks } from "../run-checks.ts";
 
-export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitStatus> => {
+export const runBounds = async (name: string, typed: Flags<"bounds">): Promise<ExitStatus> => {
   const loaded = await loadModel(name);
   const { model } = loaded;
   const flags = withModelNames(model, typed);
   const options = optionsOf(model, flags);
   const { axes } = planGrid(model, options);
-  return execute(flags, pageLayout("bounds"), async (session) => {
+  return execute(flags, "bounds", async (session) => {
     const runner = checkRunnerFor(flags, [loaded]);
     const checked = await checkGrid(session, runner, model, options, { name, axes });
     if (checked === null) return { conclusion: "invalid" };
     const { report, failures } = checked;
-    const limits = limitsGiven(flags);
-    const { signal } = session;
+    const { limits, signal } = session;
     const cases =
       flags.out === undefined ? [] : await casesInCells(model, report, { ...limits, signal });
-    const grid = gridOf(model, report, options, commandsOf(["check", name], flags, report.axes));
-    const commandOf = commandsOf(["scenes", name], flags, report.axes);
+    const commandOf = (command: string, cell: Cell): string => {
+      const given = (flags.param ?? []).map((one): Assignment =>
+        isRange(one) ? [one[0], print(cell.parameters[one[0]])] : one,
+      );
+      return cellCommand([command, name], report.axes, cell, { given, bug: flags.bug });
+    };
+    const grid = gridOf(model, report, options, (cell) => commandOf("check", cell));
     const pages = cases.map(
-      (one, at) => one && pageOfScenes(one, limits, commandOf(report.cells[at]!)),
+      (one, at) => one && pageOfScenes(one, limits, commandOf("scenes", report.cells[at]!)),
     );
     return {
       conclusion: worstConclusion(report.cells.map(conclusionOfCell)),
       document: report,
       text: () => gridText(grid),
       formats: { markdown: () => gridMarkdown(grid) },
-      files: () => pageFiles(pageOfGrid(grid, failures, pages)),
+      page: () => pageOfGrid(grid, failures, pages),
     };
   });
 };
@@ -67,7 +70,7 @@ export const runBounds = async (name: string, typed: BoundsFlags): Promise<ExitS
  * Maps `--nodes` to a range of the model's node-count parameter, if that has another name.
  * @throws UsageError if a parameter is given twice, under any name.
  */
-const withModelNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
+const withModelNames = (model: Model, flags: Flags<"bounds">): Flags<"bounds"> => {
   const { nodes, traitors, param = [], ...others } = flags;
   const short = Object.entries(withoutUndefined({ nodes, traitors }));
   const all = inModelNames(model, [...short, ...param]);
@@ -81,34 +84,29 @@ const withModelNames = (model: Model, flags: BoundsFlags): BoundsFlags => {
 /** Whether a `--param` value is a range or list (`1..3`, `10,25,40`) of values to check in turn. */
 const isRange = ([, value]: Assignment): boolean => /^\d+(?:(?:\.\.|,)\d+)+$/.test(value);
 
-const optionsOf = (model: Model, flags: BoundsFlags): BoundsOptions => {
+const optionsOf = (model: Model, flags: Flags<"bounds">): BoundsOptions => {
   const { nodes, traitors, bug, param = [] } = flags;
   const axes = Object.fromEntries(param.filter(isRange));
+  const fixed = param.filter((one) => !isRange(one));
   return {
     ...(Object.keys(axes).length > 0 && { axes }),
     ...withoutUndefined({ nodes, traitors, bug }),
-    parameters: chosenParameters(
-      model,
-      param.filter((one) => !isRange(one)),
-    ),
+    parameters: chosenParameters(model, fixed),
     ...limitsGiven(flags),
   };
 };
 
-interface CheckedGrid {
-  readonly report: BoundsReport;
-  /** The counterexample of each cell, in report order; null where there is none. */
-  readonly failures: readonly (Failure | null)[];
-}
-
-/** Checks every parameter combination. If the model is invalid, prints the error and returns null. */
+/**
+ * Checks every parameter combination, and returns the report with the counterexample of each cell.
+ * If the model is invalid, prints the error and returns null.
+ */
 const checkGrid = async (
   session: CommandSession,
   runner: CheckRunner,
   model: Model,
   options: BoundsOptions,
   { name, axes }: { readonly name: string; readonly axes: readonly string[] },
-): Promise<CheckedGrid | null> => {
+) => {
   const reports = new Map<string, CheckReport>();
   const warned = new Set<string>();
   const placeOf = (values: Readonly<Record<string, unknown>>): string =>
@@ -128,7 +126,7 @@ const checkGrid = async (
   const shown = progressOfChecks<CellSize>(session, placeOf, () => warnIfNightly(model, name, bug));
   try {
     const report = await boundsWith(runner, model, { ...options, ...shown, onReport });
-    const failures = report.cells.map((cell) => {
+    const failures = report.cells.map((cell): Failure | null => {
       const trace = reports.get(placeOf(cell.parameters))?.counterexample ?? null;
       if (trace === null) return null;
       const parameters = parametersFromJson(model, cell.parameters);
@@ -142,13 +140,3 @@ const checkGrid = async (
     return null;
   }
 };
-
-/** @param words the subcommand, and the MODEL argument as the user typed it. */
-const commandsOf =
-  (words: readonly string[], { bug, param = [] }: BoundsFlags, axes: BoundsReport["axes"]) =>
-  (cell: Cell): string => {
-    const given = param.map((one): Assignment =>
-      isRange(one) ? [one[0], print(cell.parameters[one[0]])] : one,
-    );
-    return cellCommand(words, axes, cell, { given, bug });
-  };

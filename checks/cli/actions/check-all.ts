@@ -15,14 +15,14 @@ import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import type { CheckFlags } from "../commands/checking.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus, CommandSession } from "../execute.ts";
 import { limitsGiven } from "../options/given.ts";
 import { executeSuite, type SuiteOutput } from "../output/suite-output.ts";
 import { progressOfChecks } from "../run-checks.ts";
 
 /** @param name the model to check; null for the whole catalogue. */
-export const runAll = (name: string | null, flags: CheckFlags): Promise<ExitStatus> => {
+export const runAll = (name: string | null, flags: Flags<"check">): Promise<ExitStatus> => {
   assertUpdateFlags(flags);
   const again: RerunCommand = (check) => checkCommand(name ?? check.model, check);
   return executeSuite(flags, again, (session, output) => checkAll(name, flags, session, output));
@@ -30,15 +30,16 @@ export const runAll = (name: string | null, flags: CheckFlags): Promise<ExitStat
 
 const checkAll = async (
   name: string | null,
-  flags: CheckFlags,
+  flags: Flags<"check">,
   session: CommandSession,
   { reporter, hasLines }: SuiteOutput,
 ): Promise<CheckAllReport> => {
-  const cache =
-    flags.cache === undefined
+  const { cache, queue } = flags;
+  const withCache =
+    cache === undefined
       ? null
-      : new (await import("../../jobs/cache/check-cache.ts")).CheckCache(flags.cache, name);
-  const subjects = await loadedBy(name);
+      : (await import("../../jobs/cache/check-cache.ts")).openCache(cache, name, !!queue);
+  const subjects = name === null ? await wholeCatalogue() : [await loadModel(name)];
   const updates = flags.update ? updatesOf(subjects) : null;
   const options = {
     ...limitsGiven(flags),
@@ -58,14 +59,11 @@ const checkAll = async (
     },
   };
   let runner = checkRunnerFor(flags, subjects);
-  if (flags.checkpoint !== undefined)
-    runner = (await import("../../jobs/checkpoint/checkpoints.ts")).withSubfolders(
-      runner,
-      subjects,
-      flags,
-    );
-  runner = cache?.around(runner, flags.queue !== undefined) ?? runner;
-  const report = await checkSubjects(subjects, options, listener, runner);
+  if (flags.checkpoint !== undefined) {
+    const { withSubfolders } = await import("../../jobs/checkpoint/checkpoints.ts");
+    runner = withSubfolders(runner, subjects, flags);
+  }
+  const report = await checkSubjects(subjects, options, listener, withCache?.(runner) ?? runner);
   return updates === null ? report : { ...report, updated: updates.all() };
 };
 
@@ -74,7 +72,7 @@ const checkAll = async (
  * reporter that can show the changes.
  * @throws UsageError
  */
-const assertUpdateFlags = (flags: CheckFlags): void => {
+const assertUpdateFlags = (flags: Flags<"check">): void => {
   if (flags.update !== true) return;
   if (flags.shard !== undefined)
     throw new UsageError("--update cannot be combined with --shard: it needs all results");
@@ -83,7 +81,5 @@ const assertUpdateFlags = (flags: CheckFlags): void => {
     throw new UsageError(`--update needs the format text or json, not ${reporter}`);
 };
 
-const loadedBy = async (name: string | null): Promise<readonly Loaded[]> =>
-  name === null
-    ? (await loadCatalogue()).map((model) => ({ model, module: null }))
-    : [await loadModel(name)];
+const wholeCatalogue = async (): Promise<readonly Loaded[]> =>
+  (await loadCatalogue()).map((model) => ({ model, module: null }));

@@ -10,10 +10,10 @@ import {
   unmetExpectations,
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, optionWords } from "../../base/text.ts";
+import { commandLine } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
-import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { loadModel } from "../../io/loaders/load-model.ts";
 import { withThreads } from "../../jobs/cores.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
@@ -21,34 +21,32 @@ import { assignmentsOf, choiceWords, pathLines } from "../../reports/render/comm
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOfCheck } from "../../results/conclusion.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
-import type { CheckFlags } from "../commands/checking.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
+import { wordsOfFlags } from "../options/declaration.ts";
 import { configurationGiven, limitsGiven } from "../options/given.ts";
 import { prepareGraphFile } from "../output/graph-file.ts";
-import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { checkWithProgress, errorOfCheck, problemErrors } from "../run-checks.ts";
 
 /** The default number of sample traces. */
 const SAMPLES = 3;
 
-export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitStatus> => {
+export const runCheck = async (name: string, flags: Flags<"check">): Promise<ExitStatus> => {
   const { force, ...unforced } = flags;
   if (force && flags.out === undefined && flags.dump === undefined)
     throw new UsageError("--force is for --out and --dump only");
   const loaded = await loadModel(name);
   const { model } = loaded;
-  const given = await optionsOf(loaded, name, flags);
-  return execute(flags.out === undefined ? unforced : flags, TRACES, async (session) => {
+  const given = await optionsOf(model, name, flags);
+  return execute(flags.out === undefined ? unforced : flags, "trace", async (session) => {
     // The file may lie in the folder of `--out`, which exists only now.
     const drawing = flags.dump === undefined ? null : prepareGraphFile(flags.dump, !!force);
     let options: CheckOptions = { ...given, ...drawing?.options };
-    if (flags.checkpoint !== undefined)
-      options = (await import("../../jobs/checkpoint/checkpoints.ts")).withFolder(
-        loaded,
-        options,
-        flags,
-      );
+    if (flags.checkpoint !== undefined) {
+      const { withFolder } = await import("../../jobs/checkpoint/checkpoints.ts");
+      options = withFolder(loaded, options, flags);
+    }
     const threaded = withThreads({ ...options, ...(flags.workers && { workers: flags.workers }) });
     const report = await checkWithProgress(session, model, threaded, model.name, () => {
       if (flags.from === undefined) warnIfNightly(model, name, flags);
@@ -56,17 +54,13 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
     const request = { options, ...withoutUndefined({ verdict: flags.expect }) };
     const expected = expectationOf(model, request, report.scenario);
     const differences = unmetExpectations(expected, report);
-    const result = { name, flags, model, report, expected, differences };
-    const found = commandLine("check", name, ...choicesOf(flags));
+    const result = { name, flags, model, options, report, expected, differences };
+    const found = commandOf(name, flags);
     const again = (trace: Counterexample) => pathLines(name, [trace], choiceWords(flags));
     return {
       conclusion: conclusionOfCheck(report, differences),
       document: withModule(report, loaded),
-      text: async (saved) =>
-        checkText(report, {
-          ...textOptionsOf(result, saved),
-          remedies: await remediesOf(result, options),
-        }),
+      text: async (saved) => checkText(report, await textOptionsOf(result, saved)),
       files: violationFiles(report, loaded, { schema: "check" }, found, again),
       errors: errorsOf(result, session.isText),
       finish: () => drawing?.write(report),
@@ -75,9 +69,9 @@ export const runCheck = async (name: string, flags: CheckFlags): Promise<ExitSta
 };
 
 const optionsOf = async (
-  { model }: Loaded,
+  model: Model,
   name: string,
-  flags: CheckFlags,
+  flags: Flags<"check">,
 ): Promise<CheckOptions> => {
   const { method, from, counterexamples, samples } = flags;
   return withoutUndefined({
@@ -95,33 +89,26 @@ const optionsOf = async (
   });
 };
 
-interface CheckResult {
+interface CheckRun {
   readonly name: string;
-  readonly flags: CheckFlags;
+  readonly flags: Flags<"check">;
   readonly model: Model;
+  readonly options: CheckOptions;
   readonly report: CheckReport;
   readonly expected: Expectation;
   readonly differences: readonly string[];
 }
 
 /** If both streams go to one terminal, a problem that the text names is not repeated. */
-const errorsOf = ({ report, differences }: CheckResult, isText: boolean): readonly string[] => {
+const errorsOf = ({ report, differences }: CheckRun, isText: boolean): readonly string[] => {
   if (report.problem === null)
     return isText ? [] : differences.map((one) => errorOfCheck(report, one));
   return isText && process.stdout.isTTY && process.stderr.isTTY ? [] : problemErrors(report);
 };
 
-const remediesOf = async ({ name, flags, model, report }: CheckResult, options: CheckOptions) => ({
-  ...(await adviceFor(model, options, report)),
-  reduceCommand: commandLine("check", name, ...choicesOf({ ...flags, reduce: true })),
-  // A simulation cannot start from the end of a trace.
-  simulateCommand:
-    flags.from === undefined ? commandLine("simulate", name, ...choiceWords(flags)) : null,
-});
-
 /** @param saved the JSON file of the trace, if one was written. */
-const textOptionsOf = (result: CheckResult, saved: string | null): CheckTextOptions => {
-  const { name, flags, model, report, expected, differences } = result;
+const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<CheckTextOptions> => {
+  const { name, flags, model, options, report, expected, differences } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
   const replay = saved === null ? [] : [commandLine("replay", saved)];
@@ -143,11 +130,14 @@ const textOptionsOf = (result: CheckResult, saved: string | null): CheckTextOpti
       counterexamples: flags.counterexamples ?? 1,
       samples: flags.samples !== undefined,
     },
-    again: [
-      commandLine("check", name, ...choicesOf(flags)),
-      ...pathLines(name, traces, choiceWords(flags)),
-      ...replay,
-    ],
+    remedies: {
+      ...(await adviceFor(model, options, report)),
+      reduceCommand: commandOf(name, { ...flags, reduce: true }),
+      // A simulation cannot start from the end of a trace.
+      simulateCommand:
+        flags.from === undefined ? commandLine("simulate", name, ...choiceWords(flags)) : null,
+    },
+    again: [commandOf(name, flags), ...pathLines(name, traces, choiceWords(flags)), ...replay],
   };
 };
 
@@ -155,7 +145,7 @@ const textOptionsOf = (result: CheckResult, saved: string | null): CheckTextOpti
  * A hint that the model has more scenarios than the default one, which users may mistake for the
  * whole model. Omitted if the user chose a scenario.
  */
-const otherScenariosHint = ({ name, flags, model, expected }: CheckResult): readonly string[] => {
+const otherScenariosHint = ({ name, flags, model, expected }: CheckRun): readonly string[] => {
   const { scenario, bug, from } = flags;
   const scenarios = Object.values(model.scenarios);
   const { length } = scenarios;
@@ -166,15 +156,11 @@ const otherScenariosHint = ({ name, flags, model, expected }: CheckResult): read
 };
 
 /** Hints on how to enable a protocol's published bugs, shown when the model holds without them. */
-const famousBugHints = ({ name, flags, report }: CheckResult): readonly string[] =>
+const famousBugHints = ({ name, flags, report }: CheckRun): readonly string[] =>
   flags.bug === undefined && report.verdict === "holds-within-bounds" ? famousBugsOf(name) : [];
 
-/**
- * The flags that reproduce this result. Search limits are omitted: a counterexample is found
- * without them too.
- */
-const choicesOf = (flags: CheckFlags): readonly string[] => {
-  const { method, reduce, from, counterexamples, samples } = flags;
-  const more = { method, reduce, "no-reduce": reduce === false, from, counterexamples, samples };
-  return choiceWords(flags, optionWords(more));
+/** Reproduces a result. Search limits are omitted: a counterexample is found without them too. */
+const commandOf = (name: string, flags: Flags<"check">): string => {
+  const more = wordsOfFlags(flags, ["method", "reduce", "from", "counterexamples", "samples"]);
+  return commandLine("check", name, ...choiceWords(flags, more));
 };

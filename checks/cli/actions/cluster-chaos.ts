@@ -8,9 +8,10 @@ import { isBundled } from "../../harness/cluster/load-service.ts";
 import { clusterSize, type Service } from "../../harness/cluster/service.ts";
 import { faultNames, type FaultOf } from "../../results/faults.ts";
 import { randomSeed } from "../../harness/run/run-workload.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 import { atMost, runOptions } from "../options/program-options.ts";
-import { CHAOS_LOAD, type ClusterFlags } from "../commands/running.ts";
+import { CHAOS_LOAD } from "../commands/running.ts";
 import { flagWords, runTests } from "../test-runs.ts";
 
 type ChaosFault = FaultOf<"cluster">;
@@ -18,7 +19,7 @@ type ChaosFault = FaultOf<"cluster">;
 export const runChaos = (
   argument: string,
   service: Service,
-  flags: ClusterFlags,
+  flags: Flags<"cluster">,
 ): Promise<ExitStatus> => {
   const { kind } = service;
   if (kind !== "store" && kind !== "bank")
@@ -56,7 +57,7 @@ const validationOf = ({ name }: Service) => {
 const faultsOf = (
   argument: string,
   service: Service,
-  flags: ClusterFlags,
+  flags: Flags<"cluster">,
 ): readonly ChaosFault[] => {
   const isAdmin = (name: ChaosFault) => name === "membership" || name === "transfer";
   const obstacleTo = (name: ChaosFault): string | null => {
@@ -68,9 +69,7 @@ const faultsOf = (
   const isUsual = (name: ChaosFault) =>
     !obstacleTo(name) && (isBundled(argument) || !isAdmin(name));
   if (flags.fault === undefined) return faultNames("cluster").filter(isUsual);
-  return flags.fault.map((name) => {
-    const obstacle = obstacleTo(name);
-    if (obstacle !== null) throw new UsageError(`--fault: cannot inject ${name}: ${obstacle}`);
-    return name;
-  });
+  const refused = flags.fault.find(obstacleTo);
+  if (refused === undefined) return flags.fault;
+  throw new UsageError(`--fault: cannot inject ${refused}: ${obstacleTo(refused)}`);
 };

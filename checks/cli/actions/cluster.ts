@@ -9,22 +9,22 @@ import { clusterSize } from "../../harness/cluster/service.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
 import { clusterEventText, writtenNodesText } from "../../reports/harness/cluster-text.ts";
 import { jsonText, sanitize } from "../../reports/render/terminal.ts";
-import type { ClusterFlags } from "../commands/running.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 import { flagOf } from "../options/declaration.ts";
 
 const COMMON = ["nodes", "spares", "json", "format"];
 const OF_LOCAL = new Set([...COMMON, "data", "port", "trace", "logStderr", "replace"]);
 const OF_INIT = new Set([...COMMON, "data", "init"]);
+const NOT_OF_CHAOS = new Set(["data", "port", "init", "trace", "replace"]);
 
-export const runCluster = async (protocol: string, flags: ClusterFlags): Promise<ExitStatus> => {
+export const runCluster = async (
+  protocol: string,
+  flags: Flags<"cluster">,
+): Promise<ExitStatus> => {
   const { chaos, init } = flags;
   if (chaos !== undefined) {
-    refuse(
-      flags,
-      (name) => ["data", "port", "init", "trace", "replace"].includes(name),
-      "with --chaos",
-    );
+    refuse(flags, (name) => NOT_OF_CHAOS.has(name), "with --chaos");
     const { runChaos } = await import("./cluster-chaos.ts");
     return runChaos(protocol, await loadService(protocol), flags);
   }
@@ -41,12 +41,12 @@ export const runCluster = async (protocol: string, flags: ClusterFlags): Promise
   return 0;
 };
 
-const refuse = (flags: ClusterFlags, isIdle: (name: string) => boolean, when: string): void => {
+const refuse = (flags: Flags<"cluster">, isIdle: (name: string) => boolean, when: string): void => {
   const idle = Object.keys(flags).find(isIdle);
   if (idle !== undefined) throw new UsageError(`${flagOf(idle)} has no effect ${when}`);
 };
 
-const runLocal = async (argument: string, flags: ClusterFlags): Promise<void> => {
+const runLocal = async (argument: string, flags: Flags<"cluster">): Promise<void> => {
   const service = await loadService(argument);
   await runLocalCluster({
     ...flags,
@@ -66,7 +66,7 @@ const runLocal = async (argument: string, flags: ClusterFlags): Promise<void> =>
 const writeFolders = async (
   argument: string,
   typed: string,
-  flags: ClusterFlags,
+  flags: Flags<"cluster">,
 ): Promise<void> => {
   const service = await loadService(argument);
   const { data, json, spares = 0 } = flags;

@@ -36,15 +36,13 @@ import { dividedElectionText, splitBrainText } from "../../reports/compare/split
 import type { ComparisonPage } from "../../reports/render/page-document.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { PartitionedElection } from "../../results/compare-report.ts";
-import type { ComparisonFlags } from "../commands/catalogue.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
-import { limitsGiven } from "../options/given.ts";
-import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
 
 export const runCompare = (
   names: readonly string[],
-  flags: ComparisonFlags,
+  flags: Flags<"compare">,
 ): Promise<ExitStatus> => {
   const command = commandLine("compare", ...names);
   if (names.includes(capAndBase.model)) {
@@ -56,12 +54,8 @@ export const runCompare = (
     if (reason !== undefined)
       throw new UsageError(`compare does not cover ${name}: ${reason.because}`);
   }
-  const analyses = selectAnalyses(names, {
-    kind: "protocol",
-    catalogue: agreements.map((agreement) => analysisOf(agreement, measureProtocol)),
-    others: [capAndBase.model],
-    own: compareOwn,
-  });
+  const catalogue = agreements.map((agreement) => analysisOf(agreement, measureProtocol));
+  const analyses = selectAnalyses("protocol", names, catalogue, compareOwn, [capAndBase.model]);
   return reportEach("compare", analyses, flags, (all) => {
     const protocols = all.map(({ result }) => result);
     return {
@@ -79,7 +73,7 @@ export const runCompare = (
   });
 };
 
-const runSideBySide = (flags: ComparisonFlags, command: string): Promise<ExitStatus> =>
+const runSideBySide = (flags: Flags<"compare">, command: string): Promise<ExitStatus> =>
   reportEach("compare", [analysisOf(capAndBase, sideBySide)], flags, ([only]) => ({
     isComplete: !only!.result.sides.some(({ statuses }) => statuses.includes("unknown")),
     document: { version: 1, protocols: [], sideBySide: only!.result },
@@ -91,13 +85,10 @@ const OTHER_SIDES = "in the catalogue, partitions that cut off other nodes than 
 
 export const runSplitBrain = (
   names: readonly string[],
-  flags: ComparisonFlags,
+  flags: Flags<"compare">,
 ): Promise<ExitStatus> => {
-  const analyses = selectAnalyses(names, {
-    kind: "election",
-    catalogue: elections.map((election) => analysisOf(election, checkSplitBrain)),
-    own: splitOwn,
-  });
+  const catalogue = elections.map((election) => analysisOf(election, checkSplitBrain));
+  const analyses = selectAnalyses("election", names, catalogue, splitOwn);
   return reportEach("split-brain", analyses, flags, (all) => {
     const found = all.map(({ result }) => result);
     return {
@@ -136,21 +127,17 @@ const analysisOf = <E extends { readonly model: string }, Result>(
   run: async (runCheck) => analyse((await loadModel(entry.model)).model, entry, runCheck),
 });
 
-interface Choices<Result> {
-  readonly kind: string;
-  readonly catalogue: readonly Analysis<Result>[];
-  /** Names that the command takes besides those of `catalogue`. */
-  readonly others?: readonly string[];
-  readonly own: (module: OwnModule, runCheck: RunCheck) => Promise<Result>;
-}
-
 /**
  * Selects the analyses of the named models and files, or the whole catalogue if there is no name.
+ * @param others names that the command takes besides those of `catalogue`.
  * @throws UsageError for an unknown name.
  */
 const selectAnalyses = <Result>(
+  kind: string,
   names: readonly string[],
-  { kind, catalogue, others = [], own }: Choices<Result>,
+  catalogue: readonly Analysis<Result>[],
+  own: (module: OwnModule, runCheck: RunCheck) => Promise<Result>,
+  others: readonly string[] = [],
 ): readonly Analysis<Result>[] => {
   if (names.length === 0) return catalogue;
   return [...new Set(names)].flatMap((name) => {
@@ -184,11 +171,12 @@ interface Forms {
 const reportEach = <Result>(
   kind: ComparisonPage["kind"],
   analyses: readonly Analysis<Result>[],
-  flags: ComparisonFlags,
+  flags: Flags<"compare">,
   formsOf: (all: readonly Analysed<Result>[]) => Forms,
 ): Promise<ExitStatus> =>
-  execute(flags, pageLayout(kind), async (session) => {
-    const all = await analyseEach(session, analyses, flags);
+  execute(flags, kind, async (session) => {
+    const all: Analysed<Result>[] = [];
+    for (const analysis of analyses) all.push(await analyse(session, analysis));
     const { isComplete, document, text, page, unchecked = [] } = formsOf(all);
     const assumptions = assumedBy(all.flatMap(({ checks }) => checks));
     const gaps = uncheckedText(unchecked);
@@ -200,7 +188,7 @@ const reportEach = <Result>(
         ...(unchecked.length > 0 && { unchecked }),
       },
       text: () => text() + ownBoundsText(analyses, all) + (gaps && `\n${gaps}`),
-      files: () => pageFiles(withGaps(page(), gaps)),
+      page: () => withGaps(page(), gaps),
     };
   });
 
@@ -222,26 +210,17 @@ const ownBoundsText = (
     })
     .join("");
 
-/** Ctrl-C stops all remaining searches. */
-const analyseEach = async <Result>(
-  session: CommandSession,
-  analyses: readonly Analysis<Result>[],
-  flags: ComparisonFlags,
-): Promise<readonly Analysed<Result>[]> => {
-  const all: Analysed<Result>[] = [];
-  for (const { name, run } of analyses) {
-    const checks: CheckedVariant[] = [];
-    const result = await run(async (model, options) => {
-      const scenario = options.scenario ?? Object.keys(model.scenarios)[0];
-      const limited = { ...options, ...limitsGiven(flags) };
-      const report = await checkWithProgress(session, model, limited, `${name}, ${scenario}`);
-      checks.push({ model, report });
-      return report;
-    });
-    all.push({ result, checks });
-    session.progress(name).clear();
-    for (const text of isPath(name) ? assumptionsIn(checks) : [])
-      process.stderr.write(`${sanitize(name)}: ${text}\n`);
-  }
-  return all;
+/** After Ctrl-C, each of its searches stops at once. */
+const analyse = async <Result>(session: CommandSession, { name, run }: Analysis<Result>) => {
+  const checks: CheckedVariant[] = [];
+  const result = await run(async (model, options) => {
+    const scenario = options.scenario ?? Object.keys(model.scenarios)[0];
+    const report = await checkWithProgress(session, model, options, `${name}, ${scenario}`);
+    checks.push({ model, report });
+    return report;
+  });
+  session.progress(name).clear();
+  for (const text of isPath(name) ? assumptionsIn(checks) : [])
+    process.stderr.write(`${sanitize(name)}: ${text}\n`);
+  return { result, checks };
 };

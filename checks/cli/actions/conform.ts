@@ -1,10 +1,10 @@
 /** `strategos conform MODEL`: compares an implementation with its model. */
 import type { Model } from "../../../models/language/protocol.ts";
-import type { ConformOptions } from "../../analyses/conform/conform.ts";
+import { conform, type ConformOptions } from "../../analyses/conform/conform.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
-import { loadAdapter, type LoadedAdapter } from "../../io/loaders/conform-adapter.ts";
+import { loadAdapter } from "../../io/loaders/conform-adapter.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { boundsText, confinementText, networkOf } from "../../reports/check/bounds-text.ts";
@@ -13,7 +13,6 @@ import {
   conformEnd,
   conformHead,
   conformText,
-  type ConformTextOptions,
   skippedText,
 } from "../../reports/conform/conform-text.ts";
 import { assignmentsOf, assignmentWords } from "../../reports/render/command-lines.ts";
@@ -21,37 +20,41 @@ import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/report.ts";
-import type { ConformFlags } from "../commands/real-code.ts";
+import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
-import { limitsGiven, randomGiven } from "../options/given.ts";
+import { wordsOfFlags } from "../options/declaration.ts";
+import { randomGiven } from "../options/given.ts";
 
-interface ConformRequest {
-  /** The model's name or path, as the user typed it. */
-  readonly name: string;
-  readonly model: Model;
-  readonly loaded: LoadedAdapter;
-  readonly flags: ConformFlags;
-}
-
-export const runConform = async (name: string, flags: ConformFlags): Promise<ExitStatus> => {
+export const runConform = async (name: string, flags: Flags<"conform">): Promise<ExitStatus> => {
   assertRandom(flags);
   const { model } = await loadModel(name);
-  const request = { name, model, loaded: await loadAdapter(model.name, flags.impl), flags };
-  const { compared, nightly } = scenariosOf(request);
-  const options = optionsOf(request);
-  return execute(flags, { stem: "conform", extensions: ["json"] }, async (session) => {
-    const { impl } = request.loaded;
+  const { adapter, impl } = await loadAdapter(model.name, flags.impl);
+  const { compared, nightly } = scenariosOf(model, flags);
+  const given = assignmentsOf(flags);
+  const parameters = given.length > 0 && { parameters: chosenParameters(model, given) };
+  const againOf = (scenario: string, seed = flags.seed): string => {
+    const random = wordsOfFlags({ ...flags, seed }, ["runs", "seed", "steps"]);
+    const words = [...optionWords({ impl: flags.impl, scenario }), ...assignmentWords(given)];
+    return commandLine("conform", name, ...words, ...random);
+  };
+  return execute(flags, "conform", async (session) => {
+    const { limits, signal } = session;
     const results: ConformResult[] = [];
     // The text of each scenario is printed as soon as it is ready.
     for (const scenario of compared) {
-      const result = await compareScenario(session, request, { ...options, scenario });
-      const head = results.length === 0 ? conformHead(model.name, impl, assignmentsOf(flags)) : "";
-      if (session.isText)
-        session.print(head + conformText(result, surroundingsOf(request, result, compared)));
+      const shown = withProgress(session, name, model, { ...flags, scenario });
+      const options = { ...parameters, ...limits, ...shown, scenario, signal };
+      const result = await conform(model, adapter, options);
+      if (session.isText) {
+        const head = results.length === 0 ? conformHead(model.name, impl, given) : "";
+        const again = againOf(scenario, result.random?.seed);
+        const surroundings = surroundingsOf(model, scenario, compared);
+        session.print(head + conformText(result, { ...surroundings, limits, again }));
+      }
       results.push(result);
     }
-    const skipped = nightly.map((scenario) => skippedText(scenario, againOf(request, scenario)));
+    const skipped = nightly.map((scenario) => skippedText(scenario, againOf(scenario)));
     return {
       conclusion: worstConclusion(results.map(({ verdict }) => conclusionOf(verdict))),
       document: {
@@ -70,7 +73,7 @@ export const runConform = async (name: string, flags: ConformFlags): Promise<Exi
   });
 };
 
-const assertRandom = (flags: ConformFlags): void => {
+const assertRandom = (flags: Flags<"conform">): void => {
   const { runs, maxStates, maxMemory } = flags;
   const [first] = Object.keys(randomGiven(flags));
   if (runs === undefined && first !== undefined)
@@ -80,17 +83,12 @@ const assertRandom = (flags: ConformFlags): void => {
     throw new UsageError(`--max-${limit} is for exhaustive search, not --runs; drop one`);
 };
 
-interface Scenarios {
-  readonly compared: readonly string[];
-  /** Scenarios that are skipped by default because they are slow to search. */
-  readonly nightly: readonly string[];
-}
-
 /**
  * Selects the scenarios for conformance testing: all by default, but only the first if parameters
  * are overridden. Random runs include the slow `nightly` scenarios, which take no longer to sample.
+ * @returns those to compare, and those that are skipped because they are slow to search.
  */
-const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
+const scenariosOf = (model: Model, flags: Flags<"conform">) => {
   const names = Object.keys(model.scenarios);
   if (names.length === 0)
     throw new UsageError(`${model.name} has no scenario, so its node count is unknown`);
@@ -109,46 +107,28 @@ const scenariosOf = ({ model, flags }: ConformRequest): Scenarios => {
   return { compared: names.filter((name) => !nightly.includes(name)), nightly };
 };
 
-const optionsOf = ({ model, flags }: ConformRequest): ConformOptions => {
-  const { runs, seed, steps } = flags;
-  const given = assignmentsOf(flags);
-  return {
-    ...(runs !== undefined && { random: { runs, ...withoutUndefined({ seed, steps }) } }),
-    ...(given.length > 0 && { parameters: chosenParameters(model, given) }),
-    ...limitsGiven(flags),
-  };
-};
-
-const compareScenario = async (
+/** The options that show the progress of one scenario, and those of its random runs. */
+const withProgress = (
   session: CommandSession,
-  request: ConformRequest,
-  options: ConformOptions & { readonly scenario: string },
-): Promise<ConformResult> => {
-  const { signal } = session;
-  const { conform } = await import("../../analyses/conform/conform.ts");
-  const { name, model, loaded, flags } = request;
-  const { show, showText } = session.progress(`${model.name}, ${options.scenario}`);
-  const { random, scenario } = options;
-  const onRuns = (done: number, seconds: number): void =>
-    showText?.(`${done} of ${random?.runs} runs`, seconds);
+  name: string,
+  model: Model,
+  flags: Flags<"conform">,
+): ConformOptions => {
+  const { impl, scenario, runs, seed, steps } = flags;
+  const { show, showText } = session.progress(`${model.name}, ${scenario}`);
   let hasStarted = false;
   const onProgress = (progress: Progress): void => {
-    const impl = optionWords({ impl: flags.impl });
     if (!hasStarted && !flags.nightly)
-      warnIfNightly(model, name, { ...flags, scenario }, ["conform", name, ...impl]);
+      warnIfNightly(model, name, flags, ["conform", name, ...optionWords({ impl })]);
     hasStarted = true;
     show?.(progress);
   };
-  const counting = random !== undefined && { random: { ...random, onRuns } };
-  return conform(model, loaded.adapter, { ...options, signal, onProgress, ...counting });
+  if (runs === undefined) return { onProgress };
+  const onRuns = (done: number, seconds: number) => showText?.(`${done} of ${runs} runs`, seconds);
+  return { onProgress, random: { runs, ...withoutUndefined({ seed, steps }), onRuns } };
 };
 
-const surroundingsOf = (
-  request: ConformRequest,
-  { scenario, random }: ConformResult,
-  scenarios: readonly string[],
-): ConformTextOptions => {
-  const { model, flags } = request;
+const surroundingsOf = (model: Model, scenario: string, all: readonly string[]) => {
   const declared = model.scenarios[scenario]!;
   return {
     bounds: [
@@ -156,14 +136,6 @@ const surroundingsOf = (
       ...confinementText(traitorRolesOf(model)),
     ],
     inRounds: model.vocabulary.synchronous === true,
-    width: Math.max(...scenarios.map(({ length }) => length)),
-    limits: limitsGiven(flags),
-    again: againOf(request, scenario, random?.seed),
+    width: Math.max(...all.map(({ length }) => length)),
   };
-};
-
-const againOf = ({ name, flags }: ConformRequest, scenario: string, seed = flags.seed): string => {
-  const { impl, runs, steps } = flags;
-  const words = [...assignmentWords(assignmentsOf(flags)), ...optionWords({ runs, seed, steps })];
-  return commandLine("conform", name, ...optionWords({ impl, scenario }), ...words);
 };

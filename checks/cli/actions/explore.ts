@@ -11,7 +11,7 @@ import { onInterrupt } from "../../io/process/interrupt.ts";
 import { choiceWords } from "../../reports/render/command-lines.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
-import type { ExploreFlags } from "../commands/understanding.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 import { assertForceHasOut, type OutFlags } from "../output/out-folder.ts";
 import { explorePage } from "../playground/page.ts";
@@ -19,7 +19,7 @@ import { type PageServer, servePage } from "../playground/server.ts";
 
 export const runExplore = async (
   name: string | undefined,
-  flags: ExploreFlags,
+  flags: Flags<"explore">,
 ): Promise<ExitStatus> => {
   const file = pageFile(flags);
   if (file === undefined) assertForceHasOut(flags);
@@ -39,7 +39,7 @@ export const runExplore = async (
 };
 
 /** Where the page goes; undefined if it is served. `--out` once named a file, and still may. */
-const pageFile = ({ out, outputFile }: ExploreFlags): string | undefined => {
+const pageFile = ({ out, outputFile }: Flags<"explore">): string | undefined => {
   if (out === undefined) return outputFile;
   if (outputFile !== undefined) throw new UsageError("--out and --output-file exclude each other");
   if (out === "") throw new UsageError("--out: expected a folder, actual nothing");
@@ -59,7 +59,11 @@ const write = async (
   process.stdout.write(`wrote ${sanitize(file)}\n`);
 };
 
-const serve = async (html: string, watched: Watched | null, flags: ExploreFlags): Promise<void> => {
+const serve = async (
+  html: string,
+  watched: Watched | null,
+  flags: Flags<"explore">,
+): Promise<void> => {
   const { signal } = onInterrupt();
   const server = await servePage(html, { port: flags.port ?? 0, mayChange: watched !== null });
   const watching = watched === null ? "" : `watching ${sanitize(watched.file)}; `;

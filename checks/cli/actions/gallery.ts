@@ -13,24 +13,25 @@ import {
 } from "../../reports/gallery/found-bug.ts";
 import { pageOfGallery } from "../../reports/gallery/gallery-page.ts";
 import { famousBugText, galleryText } from "../../reports/gallery/gallery-text.ts";
-import type { GalleryFlags } from "../commands/catalogue.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandSession } from "../execute.ts";
-import { limitsGiven } from "../options/given.ts";
-import { pageFiles, pageLayout } from "../output/out-folder.ts";
 import { checkWithProgress } from "../run-checks.ts";
 
-export const runGallery = (name: string | undefined, flags: GalleryFlags): Promise<ExitStatus> => {
+export const runGallery = (
+  name: string | undefined,
+  flags: Flags<"gallery">,
+): Promise<ExitStatus> => {
   const bugs = name === undefined ? gallery : [famousBugNamed(name)];
-  return execute(flags, pageLayout("gallery"), async (session) => {
+  return execute(flags, "gallery", async (session) => {
     // Merely listing the bugs needs no search.
     const isReproduced = name !== undefined || flags.out !== undefined;
-    const found = isReproduced ? await reproduceAll(session, bugs, flags) : [];
+    const found = isReproduced ? await reproduceAll(session, bugs) : [];
     if (found === null)
       return { conclusion: "incomplete", errors: ["stopped before all bugs were reproduced"] };
     return {
       document: { version: 1, bugs: isReproduced ? found.map(withReproduction) : bugs },
       text: () => (name === undefined ? galleryText(bugs) : found.map(famousBugText).join("")),
-      files: () => pageFiles(pageOfGallery(found)),
+      page: () => pageOfGallery(found),
     };
   });
 };
@@ -47,14 +48,12 @@ const famousBugNamed = (name: string): FamousBug => {
 const reproduceAll = async (
   session: CommandSession,
   bugs: readonly FamousBug[],
-  flags: GalleryFlags,
 ): Promise<readonly FoundBug[] | null> => {
   const all: FoundBug[] = [];
   for (const famous of bugs) {
     const { model } = await loadModel(famous.model);
     const { model: sound } = await loadModel(fixedModelOf(famous));
-    const options = { ...choiceOf(famous), ...limitsGiven(flags) };
-    const report = await checkWithProgress(session, model, options, famous.name);
+    const report = await checkWithProgress(session, model, choiceOf(famous), famous.name);
     const found = foundBug({ model, sound }, famous, report);
     if (found === null) return null;
     all.push(found);

@@ -1,48 +1,40 @@
 /** `strategos init`: creates a starter model or world, and its test, in the user's project. */
-import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
-import { dirname, posix, sep } from "node:path";
+import { existsSync, mkdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import { dirname, join, posix, relative, resolve, sep } from "node:path";
 import { UsageError } from "../../base/errors.ts";
+import { folderWith, packageRoot } from "../../base/host/paths.ts";
 import { quoted } from "../../base/text.ts";
+import { isRecord } from "../../base/values.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { forOption } from "../../io/files/errors.ts";
+import { readText } from "../../io/files/text.ts";
 import { quote } from "../../model/schema/print.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
-import type { InitFlags } from "../commands/projects.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
-import {
-  isInNodeModules,
-  MODEL_STARTER,
-  type Project,
-  projectHere,
-  type Template,
-  templatesFor,
-  withScripts,
-  WORLD_STARTER,
-} from "../project.ts";
 
-export const runInit = (given: string | undefined, flags: InitFlags): Promise<ExitStatus> =>
+export const runInit = (given: string | undefined, flags: Flags<"init">): Promise<ExitStatus> =>
   execute(flags, null, () => createStarter(given, flags));
 
-const createStarter = (given: string | undefined, flags: InitFlags): CommandOutcome => {
+const createStarter = (given: string | undefined, flags: Flags<"init">): CommandOutcome => {
   const starter = flags.sim ? WORLD_STARTER : MODEL_STARTER;
   const name = given ?? starter.name;
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
     throw new UsageError(`NAME: expected a word in kebab-case, actual ${quote(name)}`);
   if (flags.ts && flags.js) throw new UsageError("--ts and --js are mutually exclusive");
   const project = projectHere();
-  const language = flags.ts || (!flags.js && project.hasTypes) ? "ts" : "js";
+  const language = flags.ts || (!flags.js && isHereOrAbove("tsconfig.json")) ? "ts" : "js";
   const templates = templatesFor(starter, name, project.isModule ? language : `m${language}`);
   const taken = templates.find(({ file }) => existsSync(file));
   if (taken !== undefined)
     throw new UsageError(`${taken.file} exists, and is not overwritten; nothing was written`);
-  const [first = ""] = templates.map(({ file }) => file);
-  const path = posix.join(...project.folder.split(sep), first);
+  const files = templates.map(({ file }) => file);
+  const path = posix.join(...project.folder.split(sep), files[0]!);
   const script = starter.command;
   const command = `strategos ${script} ${quoted(path)}`;
   const scripts = script in project.scripts ? {} : { [script]: command };
   write(templates, project, scripts);
-  const files = templates.map(({ file }) => file);
-  const missing = ["strategos", "vitest"].filter((dependency) => !isInNodeModules(dependency));
+  const missing = ["strategos", "vitest"].filter((one) => !isInstalled(one));
   const { isModule, manifest, folder } = project;
   return {
     document: { version: 1, files, scripts },
@@ -51,11 +43,8 @@ const createStarter = (given: string | undefined, flags: InitFlags): CommandOutc
 };
 
 /** Writes all files or none: if one write fails, the earlier ones are undone. */
-const write = (
-  templates: readonly Template[],
-  project: Project,
-  scripts: Readonly<Record<string, string>>,
-): void => {
+const write = (templates: readonly Template[], project: Project, scripts: object): void => {
+  const { manifest, withScripts } = project;
   const undo: (() => void)[] = [];
   try {
     for (const { file, text } of templates) {
@@ -64,9 +53,7 @@ const write = (
       undo.push(() => rmSync(file));
     }
     if (Object.keys(scripts).length > 0)
-      forOption(project.manifest, () =>
-        replaceFile(project.manifest, withScripts(project, scripts)),
-      );
+      forOption(manifest, () => replaceFile(manifest, withScripts(scripts)));
   } catch (error) {
     for (const back of undo.toReversed()) back();
     throw error;
@@ -78,3 +65,93 @@ const create = (folder: string, undo: (() => void)[]): void => {
   forOption(folder, () => mkdirSync(folder));
   undo.push(() => rmdirSync(folder));
 };
+
+type Project = ReturnType<typeof projectHere>;
+
+/** Finds the npm project that contains the current folder. @throws UsageError */
+const projectHere = () => {
+  const root = folderWith("package.json", resolve(""));
+  if (root === undefined)
+    throw new UsageError("there is no package.json in this folder or above; run npm init -y first");
+  const manifest = relative("", join(root, "package.json"));
+  const text = readText(manifest);
+  const fields = parseManifest(manifest, text);
+  if (!isRecord(fields)) throw new UsageError(`${manifest}: expected an object`);
+  const scripts = fields["scripts"] ?? {};
+  if (!isRecord(scripts)) throw new UsageError(`${manifest}: scripts: expected an object`);
+  /** The text of package.json in its own layout, with more scripts after the existing ones. */
+  const withScripts = (more: object): string => {
+    const indent = /^\{\s*?\n([\t ]+)"/.exec(text)?.[1] ?? "  ";
+    const written = JSON.stringify({ ...fields, scripts: { ...scripts, ...more } }, null, indent);
+    const lines = text.includes("\r\n") ? written.replaceAll("\n", "\r\n") : written;
+    return lines + (/\s*$/.exec(text)?.[0] ?? "");
+  };
+  // `manifest` is a path from the current folder, and `folder` the path in the other direction.
+  const folder = relative(root, "");
+  return { manifest, folder, scripts, withScripts, isModule: fields["type"] === "module" };
+};
+
+/** Looks for a file as Node and compilers do. */
+const isHereOrAbove = (name: string): boolean => folderWith(name, resolve("")) !== undefined;
+
+const parseManifest = (manifest: string, text: string): unknown => {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    const [message = ""] = String(error instanceof Error ? error.message : error).split("\n");
+    throw new UsageError(`${manifest} is not JSON: ${message}`);
+  }
+};
+
+const isInstalled = (name: string): boolean =>
+  isHereOrAbove(join("node_modules", name, "package.json"));
+
+/** A file that `init` creates. It comes from `templates/`, which is type-checked and tested. */
+interface Template {
+  readonly file: string;
+  readonly text: string;
+}
+
+interface Starter {
+  /** The default name, which the templates have in their paths and imports. */
+  readonly name: string;
+  /** The command that runs the first file, and the name of its script. */
+  readonly command: "check" | "simulate";
+  /** Paths in `templates/`, without the extension. */
+  readonly files: readonly string[];
+  readonly toJavaScript: (text: string) => string;
+}
+
+const MODEL_STARTER: Starter = {
+  name: "lock",
+  command: "check",
+  files: ["models/lock", "test/lock.test"],
+  // A model needs no annotations, so editors can check its types in JavaScript too.
+  toJavaScript: (text) => `// @ts-check\n${text}`,
+};
+
+/** Matches the TypeScript syntax that the templates of a world use. */
+const TYPES = [
+  /^import type .*\n/gm,
+  /^export interface [^]*?^\}\n\n/gm,
+  /: (?:Database|string|Promise<boolean>)/g,
+  /<typeof import\(.*?\)>/g,
+];
+
+const WORLD_STARTER: Starter = {
+  name: "shop",
+  command: "simulate",
+  files: ["sim/shop.world", "sim/shop", "test/shop.test"],
+  toJavaScript: (text) => TYPES.reduce((rest, syntax) => rest.replaceAll(syntax, ""), text),
+};
+
+/** Fills in the templates. @param ending the files' extension: ts, mts, js or mjs. */
+const templatesFor = (starter: Starter, name: string, ending: string): readonly Template[] =>
+  starter.files.map((path) => {
+    const imports = new RegExp(`/${starter.name}((?:\\.world)?)\\.js"`, "g");
+    const text = readFileSync(join(packageRoot, "templates", `${path}.ts`), "utf8")
+      .replaceAll(imports, `/${name}$1.${ending.replace("t", "j")}"`)
+      .replace(`"${starter.name}"`, `"${name}"`);
+    const file = `${path.replace(starter.name, name)}.${ending}`;
+    return { file, text: ending.endsWith("js") ? starter.toJavaScript(text) : text };
+  });

@@ -1,6 +1,6 @@
 /** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted, optionWords } from "../../base/text.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { isRecord, withoutUndefined } from "../../base/values.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
@@ -17,22 +17,34 @@ import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
 import type { HistoryReport } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
-import type { LinearizeFlags } from "../commands/histories.ts";
+import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, EXIT_STATUSES, type ExitStatus } from "../execute.ts";
+import { wordsOfFlags } from "../options/declaration.ts";
 import { initialOf } from "../options/values.ts";
-import { pageFiles, pageLayout, specifierOf } from "../output/out-folder.ts";
+import { pageFiles, specifierOf } from "../output/out-folder.ts";
+
+/** The flags that affect the verdict, for a command line that reproduces it. */
+const DECISIVE = [
+  "object",
+  "initial",
+  "guarantee",
+  "failedCas",
+  "readsOfNil",
+  "encoding",
+  "negativeBalances",
+] as const;
 
 export const runLinearize = async (
   files: readonly string[],
-  flags: LinearizeFlags,
+  flags: Flags<"linearize">,
 ): Promise<ExitStatus> => {
   const chosen = await choicesOf(flags);
   // All files are read first, so that an unreadable one is reported before a long search.
   const histories = await readAll(files, (file) => historyIn(file, flags, chosen));
   if (histories.length === 0) return EXIT_STATUSES.invalid;
   const unreadable = files.filter((file) => !histories.some(({ argument }) => argument === file));
-  const command = commandLine("linearize", ...files, ...choiceWords(flags));
-  return execute(flags, pageLayout("linearize", "test.ts"), async (session) => {
+  const command = commandLine("linearize", ...files, ...wordsOfFlags(flags, DECISIVE));
+  return execute(flags, "linearize", async (session) => {
     const reports: HistoryReport[] = [];
     for (const history of histories) reports.push(await checkFile(session, history, flags));
     return {
@@ -70,7 +82,7 @@ type Choices = Partial<
   >
 >;
 
-const choicesOf = async (flags: LinearizeFlags): Promise<Choices> => {
+const choicesOf = async (flags: Flags<"linearize">): Promise<Choices> => {
   const { object, guarantee, initial, negativeBalances } = flags;
   return {
     ...(object !== undefined && {
@@ -104,7 +116,7 @@ interface HistoryFile extends History {
 
 const historyIn = async (
   argument: string,
-  flags: LinearizeFlags,
+  flags: Flags<"linearize">,
   chosen: Choices,
 ): Promise<HistoryFile> => {
   const { encoding, timeout, maxMemory, object: _, ...policy } = flags;
@@ -131,23 +143,11 @@ const historyIn = async (
   });
 };
 
-/** The flags that affect the verdict, for a command line that reproduces it. */
-const choiceWords = (flags: LinearizeFlags): readonly string[] =>
-  optionWords({
-    object: flags.object,
-    initial: flags.initial,
-    consistency: flags.guarantee,
-    "failed-cas": flags.failedCas,
-    "reads-of-nil": flags.readsOfNil,
-    encoding: flags.encoding,
-    "negative-balances": flags.negativeBalances,
-  });
-
 /** Checks one history, and shows the elapsed time. */
 const checkFile = async (
   { signal, progress }: CommandSession,
   { file, operations, skipped, ignored, warnings, options }: HistoryFile,
-  flags: LinearizeFlags,
+  flags: Flags<"linearize">,
 ): Promise<HistoryReport> => {
   const { showText } = progress(`${file}, ${counted(operations.length, "call")}`);
   const since = performance.now();

@@ -6,28 +6,23 @@ import { commandLine } from "../../base/text.ts";
 import { allEntries, catalogueNames, describe } from "../../io/loaders/catalogue.ts";
 import { withModuleExtension, isPath, loadModel } from "../../io/loaders/load-model.ts";
 import { catalogueText, type ModelEntry, modelText } from "../../reports/catalogue/list-text.ts";
-import type { ListFlags } from "../commands/catalogue.ts";
-import { execute, type ExitStatus } from "../execute.ts";
+import type { Flags } from "../commands/all.ts";
+import { type CommandOutcome, execute, type ExitStatus } from "../execute.ts";
 
-export const runList = async (word: string | undefined, flags: ListFlags): Promise<ExitStatus> => {
-  const { models, text } = await listingOf(word);
-  return execute(flags, null, () => ({
-    document: { version: 1, models },
-    text: () => text(models),
-  }));
-};
+export const runList = (word: string | undefined, flags: Flags<"list">): Promise<ExitStatus> =>
+  execute(flags, null, async () => {
+    if (word === undefined) return listing(await allEntries(), catalogueText);
+    const matches = await entriesMatching(word);
+    if (matches.length > 0) return listing(matches, matchesText);
+    const { model, module } = await loadModel(word);
+    const entry = await describe(model, module);
+    return listing([entry], () => modelText(entry));
+  });
 
-interface Listing {
-  readonly models: readonly ModelEntry[];
-  readonly text: (models: readonly ModelEntry[]) => string;
-}
-
-const listingOf = async (word: string | undefined): Promise<Listing> => {
-  if (word === undefined) return { models: await allEntries(), text: catalogueText };
-  const matches = await entriesMatching(word);
-  if (matches.length > 0) return { models: matches, text: matchesText };
-  return { models: [await describe(await loadModel(word))], text: ([one]) => modelText(one!) };
-};
+const listing = (models: readonly ModelEntry[], textOf: typeof matchesText): CommandOutcome => ({
+  document: { version: 1, models },
+  text: () => textOf(models),
+});
 
 const matchesText = (models: readonly ModelEntry[]): string =>
   `${catalogueText(models)}\n${commandLine("list", "NAME")} shows the scenarios and bugs of a model\n`;

@@ -7,11 +7,11 @@ import { AllDocument } from "../../reports/documents/documents.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
-import type { ReporterFlags } from "../commands/projects.ts";
 import { executeSuite } from "../output/suite-output.ts";
 
-export const runMerge = (files: readonly string[], flags: ReporterFlags): Promise<ExitStatus> => {
+export const runMerge = (files: readonly string[], flags: Flags<"merge">): Promise<ExitStatus> => {
   const { models, isSharded, interrupted, nightly } = mergeReports(files.map(readPart));
   const again: RerunCommand = (check) => checkCommand(check.module ?? check.model, check);
   return executeSuite(flags, again, ({ print }, { reporter }) => {

@@ -16,15 +16,16 @@ import {
 } from "../../harness/maelstrom/message.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { exitWith, reportError } from "../../io/process/process-exit.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 
 /** Less than the second for which a client waits, so that it learns of a definite failure. */
 const TIMEOUT_MS = 900;
 
 /** Runs until standard input ends and all requests are answered. */
-export const runNode = async (argument: string, isTraced: boolean): Promise<ExitStatus> => {
+export const runNode = async (argument: string, flags: Flags<"node">): Promise<ExitStatus> => {
   const service = replicated(await logOf(argument), keyValueStore, { timeout: TIMEOUT_MS });
-  const protocol = isTraced ? traced(service, printTrace) : service;
+  const protocol = flags.trace ? traced(service, printTrace) : service;
   const replies = new Set<Promise<unknown>>();
   let [node, name, names]: [PipeNode | null, string, readonly string[]] = [null, "", []];
 

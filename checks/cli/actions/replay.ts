@@ -10,7 +10,7 @@ import { withDeadline } from "../../base/pacer.ts";
 import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
-import { modelNamed } from "../../io/loaders/catalogue.ts";
+import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel, recordedModule } from "../../io/loaders/load-model.ts";
 import { replay, type Replay } from "../../replay.ts";
 import { boundsOf, parametersText } from "../../reports/check/bounds-text.ts";
@@ -22,13 +22,13 @@ import type { Conclusion } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { TOO_MANY_FOLLOW } from "../../semantics/traces/lasso-check.ts";
 import { GaveUp, replayTrace } from "../../semantics/traces/replay.ts";
-import type { ReplayFlags } from "../commands/understanding.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, isInterruptPending } from "../execute.ts";
 import { configurationGiven } from "../options/given.ts";
-import { type OutFiles, TRACES } from "../output/out-folder.ts";
+import type { OutFiles } from "../output/out-folder.ts";
 import { violationFiles, withModule, witnessFiles } from "../output/trace-files.ts";
 
-export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitStatus> => {
+export const runReplay = async (file: string, flags: Flags<"replay">): Promise<ExitStatus> => {
   const read = readJson(file);
   if (isOfWorld(read)) {
     const { WorldDocument } = await import("../../reports/documents/documents.ts");
@@ -39,7 +39,7 @@ export const runReplay = async (file: string, flags: ReplayFlags): Promise<ExitS
   const loaded = await modelFor(file, trace, flags.model);
   const { model } = loaded;
   const sameModel = modelDigest(model) === trace.digest;
-  return execute(flags, TRACES, async ({ signal }) => {
+  return execute(flags, "trace", async ({ signal }) => {
     const [result, shown] = await withinLimits(signal, flags, (whyStopped) => {
       try {
         const replayed = replayFile(model, trace, file, sameModel);
@@ -97,11 +97,9 @@ const modelFor = async (file: string, trace: TraceFile, name?: string): Promise<
   if (name !== undefined) return loadModel(name);
   const recorded =
     trace.module === undefined ? trace.model : recordedModule(file, trace.module, "model");
-  try {
-    return await loadModel(recorded);
-  } catch (error) {
+  return loadModel(recorded).catch((error: unknown) => {
     throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
-  }
+  });
 };
 
 /**
@@ -149,28 +147,35 @@ const replayText = (
 export const runPath = async (
   name: string,
   path: string,
-  flags: ReplayFlags,
+  flags: Flags<"replay">,
 ): Promise<ExitStatus> => {
   const loaded = await loadModel(name);
   const { model } = loaded;
   const options = await configurationGiven(model, flags);
   const found = commandLine("replay", name, "--path", path, ...choiceWords(flags));
-  return runMoves(loaded, found, flags, () => namingOption(() => follow(model, path, options)));
+  return runMoves(loaded, found, flags, () => {
+    try {
+      return follow(model, path, options);
+    } catch (error) {
+      // The argument `path` of `follow` is the flag `--path` here.
+      const isOfPath = error instanceof UsageError && error.message.startsWith("path: ");
+      throw isOfPath ? new UsageError(`--${error.message}`) : error;
+    }
+  });
 };
 
 /** @param file the model to use instead of the catalogue's; a link never names a file. */
 export const runLink = async (
   url: string,
   file: string | undefined,
-  flags: Pick<ReplayFlags, "json" | "out" | "force" | "timeout">,
+  flags: Flags<"replay">,
 ): Promise<ExitStatus> => {
   const link = linkIn(url);
-  const model = file === undefined ? await modelNamed(link.model) : null;
-  if (file === undefined && model === null)
+  if (file === undefined && !(await catalogueNames()).includes(link.model))
     throw new UsageError(
       `link: the catalogue has no model "${link.model}"; name its file with --model`,
     );
-  const loaded = model === null ? await loadModel(file!) : { model, module: null };
+  const loaded = await loadModel(file ?? link.model);
   const found = commandLine("replay", fragmentOf(link), ...optionWords({ model: file }));
   const property = link.property === undefined ? {} : { property: [link.property] };
   return runMoves(loaded, found, { ...flags, ...property }, () => followLink(loaded.model, link));
@@ -180,10 +185,10 @@ export const runLink = async (
 const runMoves = (
   loaded: Loaded,
   found: string,
-  flags: ReplayFlags,
+  flags: Flags<"replay">,
   take: () => Followed,
 ): Promise<ExitStatus> =>
-  execute(flags, TRACES, async ({ signal }) => {
+  execute(flags, "trace", async ({ signal }) => {
     const followed = await withinLimits(signal, flags, (whyStopped): Followed => {
       const taken = take();
       return taken.stopped === undefined ? taken : { ...taken, stopped: whyStopped() };
@@ -204,7 +209,7 @@ const filesOfMoves = (
   followed: Followed,
   loaded: Loaded,
   found: string,
-  { property: selected }: ReplayFlags,
+  { property: selected }: Flags<"replay">,
   folder: string,
 ): OutFiles | string => {
   const { outcome, property, trace } = followed;
@@ -220,17 +225,6 @@ const filesOfMoves = (
   return { ...json, texts: witnessFiles(model, followed, trace, words, end) };
 };
 
-/** Runs `act`, and rewrites errors about the argument `path` to name the flag `--path`. */
-const namingOption = <T>(act: () => T): T => {
-  try {
-    return act();
-  } catch (error) {
-    if (error instanceof UsageError && error.message.startsWith("path: "))
-      throw new UsageError(`--${error.message}`);
-    throw error;
-  }
-};
-
 type Stop = NonNullable<Followed["stopped"]>;
 
 /**
@@ -239,7 +233,7 @@ type Stop = NonNullable<Followed["stopped"]>;
  */
 const withinLimits = async <T>(
   signal: AbortSignal,
-  { timeout = Infinity }: ReplayFlags,
+  { timeout = Infinity }: Flags<"replay">,
   work: (whyStopped: () => Stop) => T,
 ): Promise<T> => {
   const since = host.now();
@@ -253,7 +247,7 @@ const withinLimits = async <T>(
   return withDeadline(isLate, () => work(() => stopped));
 };
 
-const gaveUpText = (stopped: Stop, limits: ReplayFlags): string =>
+const gaveUpText = (stopped: Stop, limits: Flags<"replay">): string =>
   stopped === "states"
     ? `the search for the goal gave up: ${TOO_MANY_FOLLOW}`
     : `the search for the goal was stopped by ${stopText({ stopped, memoryLimit: null }, limits)}`;

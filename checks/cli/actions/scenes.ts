@@ -10,28 +10,25 @@ import { assignmentsOf, choiceWords } from "../../reports/render/command-lines.t
 import { pageOfScenes } from "../../reports/scenes/scenes-page.ts";
 import { scenesText } from "../../reports/scenes/scenes-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
-import type { ScenesFlags } from "../commands/understanding.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
-import { limitsGiven } from "../options/given.ts";
-import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
-export const runScenes = async (name: string, flags: ScenesFlags): Promise<ExitStatus> => {
+export const runScenes = async (name: string, flags: Flags<"scenes">): Promise<ExitStatus> => {
   const { model } = await loadModel(name);
   // First check that the model supports indistinguishability proofs (the `scenes` command), or the
   // user would get a misleading error about an unknown parameter.
   assertScenes(model);
   const parameters = chosenParameters(model, assignmentsOf(flags));
-  const limits = limitsGiven(flags);
   const command = commandLine("scenes", name, ...choiceWords(flags));
-  return execute(flags, pageLayout("scenes"), async ({ signal, progress }) => {
+  return execute(flags, "scenes", async ({ limits, signal, progress }) => {
     const shown = withoutUndefined({ onProgress: progress(model.name).show });
     const report = await scenes(model, { parameters, ...limits, signal, ...shown });
     return {
       conclusion: conclusionOf(report.outcome),
       document: report,
       text: () => scenesText(report, limits),
-      files: () => pageFiles(pageOfScenes(report, limits, command)),
+      page: () => pageOfScenes(report, limits, command),
     };
   });
 };

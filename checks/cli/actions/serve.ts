@@ -6,10 +6,10 @@ import { serveNode } from "../../harness/cluster/serve-node.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
-import type { ServeFlags } from "../commands/running.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 
-export const runServe = async (folder: string, flags: ServeFlags): Promise<ExitStatus> => {
+export const runServe = async (folder: string, flags: Flags<"serve">): Promise<ExitStatus> => {
   const { listen } = flags;
   if (listen !== undefined && isIP(listen) === 0)
     throw new UsageError(

@@ -4,6 +4,7 @@ import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
+import { simulateOn } from "../../jobs/kinds/simulations.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
@@ -12,22 +13,24 @@ import { simulateText } from "../../reports/simulate/simulate-text.ts";
 import { conclusionOfSimulation } from "../../results/conclusion.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
-import type { SimulateFlags } from "../commands/checking.ts";
-import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
+import type { Flags } from "../commands/all.ts";
+import { execute, type ExitStatus } from "../execute.ts";
 import { configurationGiven, limitsGiven, randomGiven } from "../options/given.ts";
-import { TRACES } from "../output/out-folder.ts";
 import { violationFiles, withModule } from "../output/trace-files.ts";
 import { problemErrors } from "../run-checks.ts";
 
 export const runSimulate = async (
   name: string,
   loaded: Loaded,
-  flags: SimulateFlags,
+  flags: Flags<"simulate">,
 ): Promise<ExitStatus> => {
   const { model } = loaded;
   const options = await optionsOf(model, flags);
-  return execute(flags, TRACES, async (session) => {
-    const report = await search(session, loaded, options, flags);
+  return execute(flags, "trace", async ({ signal, progress }) => {
+    const { showText } = progress(model.name);
+    const onRuns = (done: number, seconds: number) =>
+      showText?.(counted(done, "schedule"), seconds);
+    const report = await simulateOn(flags, loaded, { ...options, signal, onRuns });
     const { counterexample, property } = report;
     const found = commandLine("simulate", name, ...choicesOf(flags, report));
     const again = (trace: Counterexample) => pathLines(name, [trace], choiceWords(flags));
@@ -60,7 +63,7 @@ export const runSimulate = async (
   });
 };
 
-const optionsOf = async (model: Model, flags: SimulateFlags): Promise<SimulateOptions> => {
+const optionsOf = async (model: Model, flags: Flags<"simulate">): Promise<SimulateOptions> => {
   const random = randomGiven(flags);
   const guided = flags.guided ?? Object.keys(random).length === 0;
   if (!guided && flags.jobs !== undefined)
@@ -80,7 +83,7 @@ const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {
 const expectedOf = (
   model: Model,
   { scenario, bug }: SimulateReport,
-  flags: SimulateFlags,
+  flags: Flags<"simulate">,
 ): string | null => {
   if (bug === null) {
     const { expect } = model.scenarios[scenario] ?? {};
@@ -93,25 +96,10 @@ const expectedOf = (
 };
 
 const choicesOf = (
-  flags: SimulateFlags,
+  flags: Flags<"simulate">,
   { verdict, random }: SimulateReport,
 ): readonly string[] => {
   const { seed, steps, done, guided } = random;
   const runs = verdict === "budget-exceeded" && done > 0 ? done : random.runs;
   return choiceWords(flags, optionWords({ guided, "no-guided": !guided, seed, runs, steps }));
-};
-
-const search = async (
-  { signal, progress }: CommandSession,
-  loaded: Loaded,
-  options: SimulateOptions,
-  { jobs, queue }: SimulateFlags,
-): Promise<SimulateReport> => {
-  const { simulateOn } = await import("../../jobs/kinds/simulations.ts");
-  const { showText } = progress(loaded.model.name);
-  return simulateOn({ jobs, queue }, loaded, {
-    ...options,
-    signal,
-    onRuns: (done, seconds) => showText?.(counted(done, "schedule"), seconds),
-  });
 };

@@ -1,28 +1,29 @@
 /** `strategos test`: runs a program that speaks Maelstrom's protocol, and checks its history. */
+import type { Command } from "commander";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
 import type { JournalEntry } from "../../harness/maelstrom/report.ts";
 import { testProgram } from "../../harness/maelstrom/test-program.ts";
 import { problemLine } from "../../reports/check/stop-text.ts";
-import type { ValidateReport } from "../../results/validate-report.ts";
-import type { TestFlags, ValidateFlags } from "../commands/real-code.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 import { idleFlags, programOptions, refuseStrayNames } from "../options/program-options.ts";
 import { logs } from "../options/shared.ts";
-import { flagWords, type RunSetting, runTests } from "../test-runs.ts";
+import { flagWords, runTests } from "../test-runs.ts";
 
-/** @param bare the arguments that do not follow `--`. */
 export const runTest = async (
   args: readonly string[],
-  flags: TestFlags,
-  bare: readonly string[],
+  flags: Flags<"test">,
+  { parent }: Command,
 ): Promise<ExitStatus> => {
   const options = programOptions(args, flags);
-  refuseStrayNames(bare, flags);
+  const dashes = parent!.args.indexOf("--");
+  const literal = dashes < 0 ? 0 : parent!.args.length - dashes - 1;
+  refuseStrayNames(args.slice(0, args.length - literal), flags);
   const { logNetSend, logNetRecv, model } = flags;
   // `--node-count` overrides `--nodes`, and both are printed as the latter.
   const nodes = flags.nodeCount && { nodes: undefined };
-  const validate = await validatorOf(flags, options);
+  const check = await logCheckOf(flags, options.names, options.checkSeconds);
   return runTests(flags, {
     name: options.workload,
     seed: options.seed,
@@ -40,7 +41,8 @@ export const runTest = async (
         log(`${from} -> ${to}${receivedAt === null ? " (lost)" : ""} ${JSON.stringify(body)}`);
       };
       const onMessage = (logNetSend ?? logNetRecv) && logMessage;
-      return testProgram({ ...options, ...setting, onMessage, validate: validate?.(setting) });
+      const validate = check && (() => check([setting.folder], setting.signal));
+      return testProgram({ ...options, ...setting, onMessage, validate });
     },
   });
 };
@@ -48,25 +50,15 @@ export const runTest = async (
 const argumentWords = (args: readonly string[]): readonly string[] =>
   args.length === 0 ? [] : ["--", ...args];
 
-interface TestedNodes {
-  readonly names: readonly string[];
-  readonly checkSeconds?: number | undefined;
-}
-
-type Validator = (setting: RunSetting) => () => Promise<ValidateReport>;
-
 /** The flags that `test` shares with `validate`. */
-const logFlagsOf = (flags: TestFlags): ValidateFlags =>
+const logFlagsOf = (flags: Flags<"test">): Flags<"validate"> =>
   Object.fromEntries(Object.entries(flags).filter(([name]) => name in logs));
 
 /**
  * For `--model`: validates what the nodes of a run print to standard error.
  * @throws UsageError for a mistake in the flags or the model, before any time is spent on a run
  */
-const validatorOf = async (
-  flags: TestFlags,
-  { names: nodes, checkSeconds: timeout = 60 }: TestedNodes,
-): Promise<Validator | undefined> => {
+const logCheckOf = async (flags: Flags<"test">, nodes: readonly string[], timeout = 60) => {
   const shared = logFlagsOf(flags);
   if (flags.model === undefined) {
     const [name] = Object.keys(shared);
@@ -83,7 +75,5 @@ const validatorOf = async (
     checkLogs(loaded, mapping, paths, { ...shared, timeout }, signal, nodes);
   const { model, problem } = await check([], new AbortController().signal);
   if (problem !== null) throw new UsageError(`${model}: ${problemLine(problem)}`);
-  return ({ folder, signal }) =>
-    () =>
-      check([folder], signal);
+  return check;
 };

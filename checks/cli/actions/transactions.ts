@@ -1,14 +1,15 @@
 /** `strategos transactions FILE...`: reports which isolation levels a recorded history violates. */
 import { runInNewContext } from "node:vm";
 import { Interrupted } from "../../base/errors.ts";
-import { commandLine, counted, optionWords } from "../../base/text.ts";
+import { commandLine, counted } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
+import { readEvents } from "../../histories/formats/read-events.ts";
 import {
   CHECK_INTERRUPTED,
   LimitedCheck,
 } from "../../histories/transactions/check-transactions.ts";
 import { inFile } from "../../io/files/errors.ts";
-import { readAll, readTransactionFile, runReportOf } from "../../io/files/history-file.ts";
+import { readAll, readHistoryFile, runReportOf } from "../../io/files/history-file.ts";
 import { onInterrupt } from "../../io/process/interrupt.ts";
 import { pageOfTransactions } from "../../reports/histories/histories-page.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
@@ -17,33 +18,30 @@ import { type FileReport, transactionsText } from "../../reports/transactions/tr
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
 import { type Level, levelNamed } from "../../results/levels.ts";
 import type { Json } from "../../results/trace.ts";
-import type { TransactionsFlags } from "../commands/histories.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
+import { wordsOfFlags } from "../options/declaration.ts";
 import { initialOf } from "../options/values.ts";
-import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runTransactions = async (
   files: readonly string[],
-  flags: TransactionsFlags,
+  flags: Flags<"transactions">,
 ): Promise<ExitStatus> => {
   const level = flags.consistency === undefined ? undefined : levelNamed(flags.consistency);
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
-  return execute(flags, pageLayout("transactions"), async () => {
+  return execute(flags, "transactions", async () => {
     const histories = await checkFiles(files, level, initial, flags);
     if (histories.length === 0) return { conclusion: "invalid" };
     const unreadable = files.filter((file) => !histories.some((read) => read.file === file));
-    const given = {
-      consistency: histories[0]!.level,
-      initial: flags.initial,
-      encoding: flags.encoding,
-    };
-    const command = commandLine("transactions", ...files, ...optionWords(given));
+    const given = { ...flags, consistency: histories[0]!.level };
+    const words = wordsOfFlags(given, ["consistency", "initial", "encoding"]);
+    const command = commandLine("transactions", ...files, ...words);
     const conclusions = histories.map(({ verdict = "unknown" }) => conclusionOf(verdict));
     return {
       conclusion: unreadable.length > 0 ? "invalid" : worstConclusion(conclusions),
       document: { version: 1, histories, ...(unreadable.length > 0 && { unreadable }) },
       text: () => histories.map(transactionsText).join("\n"),
-      files: () => pageFiles(pageOfTransactions(histories, command)),
+      page: () => pageOfTransactions(histories, command),
     };
   });
 };
@@ -61,7 +59,7 @@ const checkFiles = (
   files: readonly string[],
   chosen: Level | undefined,
   initial: Json | undefined,
-  { encoding, timeout: seconds, maxMemory: memory }: TransactionsFlags,
+  { encoding, timeout: seconds, maxMemory: memory }: Flags<"transactions">,
 ): Promise<readonly FileReport[]> => {
   let isInterrupted = false;
   return readAll(files, async (file) => {
@@ -79,7 +77,9 @@ const checkFiles = (
     try {
       await check.read((consume) => {
         if (isInterrupted) throw new Interrupted(CHECK_INTERRUPTED);
-        return readTransactionFile(file, (events) => untilCtrlC(() => consume(events)), encoding);
+        const read = (chunks: () => Iterable<string>) =>
+          readEvents(chunks, "transactions", (events) => untilCtrlC(() => consume(events)));
+        return readHistoryFile(file, encoding, read, Interrupted);
       }, initial);
       await analyse(check, file);
     } finally {

@@ -25,34 +25,31 @@ import { validateText } from "../../reports/validate/validate-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { LogSource } from "../../results/log.ts";
 import type { ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
-import type { ValidateFlags } from "../commands/real-code.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
-import { limitsGiven } from "../options/given.ts";
-import { pageFiles, pageLayout } from "../output/out-folder.ts";
 
 export const runValidate = async (
   name: string,
   paths: readonly string[],
-  flags: ValidateFlags,
+  flags: Flags<"validate">,
 ): Promise<ExitStatus> => {
   const loaded = await loadModel(name);
   const chosen = flags.mapping === undefined ? undefined : await loadMapping(flags.mapping);
-  const limits = limitsGiven(flags);
-  return execute(flags, pageLayout("validate"), async ({ signal }) => {
+  return execute(flags, "validate", async ({ limits, signal }) => {
     const report = await checkLogs(loaded, chosen, paths, flags, signal);
     return {
       conclusion: conclusionOf(report.verdict),
       document: report,
       text: () => validateText(report, limits),
-      files: () => pageFiles(pageOfValidation(report, limits, commandOf(name, paths, flags))),
+      page: () => pageOfValidation(report, limits, commandOf(name, paths, flags)),
       errors: report.problem === null ? [] : [`${report.model}: ${problemLine(report.problem)}`],
     };
   });
 };
 
 /** The command that checks the same logs again, once they have ended. */
-const commandOf = (name: string, paths: readonly string[], flags: ValidateFlags): string => {
+const commandOf = (name: string, paths: readonly string[], flags: Flags<"validate">): string => {
   const { nodes, ...choices } = flags;
   const { mapping, unlogged, maxUnlogged, window, encoding } = flags;
   const lists = { nodes: nodes?.toString(), unlogged: unlogged?.join() };
@@ -71,7 +68,7 @@ export const checkLogs = async (
   loaded: Loaded,
   given: ChosenMapping | undefined,
   paths: readonly string[],
-  flags: ValidateFlags,
+  flags: Flags<"validate">,
   interrupt: AbortSignal,
   nodes?: readonly string[],
 ): Promise<ValidateReport> => {
@@ -151,7 +148,7 @@ const modelFor = async (
 
 const optionsOf = (
   model: Model,
-  flags: ValidateFlags,
+  flags: Flags<"validate">,
   chosen: ChosenMapping | undefined,
   ofRun: readonly string[] | undefined,
 ): ValidateOptions => {

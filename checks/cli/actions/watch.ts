@@ -40,13 +40,8 @@ export const runWatch = async (
   }
 };
 
-interface RunningCheck {
-  /** Resolves to the exit status; null if a signal ended the process. */
-  readonly ended: Promise<number | null>;
-  readonly stop: () => void;
-}
-
-const startCheck = (words: readonly string[], signal: AbortSignal): RunningCheck => {
+/** `ended` resolves to the exit status; null if a signal ended the process. */
+const startCheck = (words: readonly string[], signal: AbortSignal) => {
   const [, program = ""] = process.argv;
   const command = [...process.execArgv, program, ...words];
   const child = spawn(process.execPath, command, { stdio: "inherit" });

@@ -11,30 +11,25 @@ import { choiceWords, pathLines } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import { witnessOf } from "../../results/narrowing.ts";
-import type { WitnessFlags } from "../commands/understanding.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
-import { configurationGiven, limitsGiven } from "../options/given.ts";
-import { TRACES } from "../output/out-folder.ts";
+import { configurationGiven } from "../options/given.ts";
 import { witnessFiles } from "../output/trace-files.ts";
 import { checkWithProgress, problemErrors } from "../run-checks.ts";
 
 export const runWitness = async (
   name: string,
   property: string,
-  flags: WitnessFlags,
+  flags: Flags<"witness">,
 ): Promise<ExitStatus> => {
   const { model } = await loadModel(name);
   assertWitness(model, property);
-  const limits = limitsGiven(flags);
-  const options = { ...(await configurationGiven(model, flags)), seek: property, ...limits };
-  return execute(flags, TRACES, async (session) => {
-    const report = await checkWithProgress(
-      session,
-      model,
-      options,
-      `${model.name} ${property}`,
-      () => warnIfNightly(model, name, flags, ["witness", name, property]),
-    );
+  const options = { ...(await configurationGiven(model, flags)), seek: property };
+  return execute(flags, "trace", async (session) => {
+    const { limits } = session;
+    const warn = () => warnIfNightly(model, name, flags, ["witness", name, property]);
+    const what = `${model.name} ${property}`;
+    const report = await checkWithProgress(session, model, options, what, warn);
     const errors = problemErrors(report);
     if (report.verdict === "invalid-model") return { conclusion: "invalid", errors };
     const found = witnessOf(report, property);
@@ -50,13 +45,11 @@ export const runWitness = async (
       document: found,
       text: () =>
         witnessText(found, { inRounds, bounds: boundsOf(model, report), limits, again: commands }),
-      files: () =>
-        witness === null
-          ? "no witness"
-          : {
-              schema: "witness",
-              texts: witnessFiles(model, found, witness, words, `${property} is met`),
-            },
+      files: () => {
+        if (witness === null) return "no witness";
+        const texts = witnessFiles(model, found, witness, words, `${property} is met`);
+        return { schema: "witness", texts };
+      },
       errors,
     };
   });

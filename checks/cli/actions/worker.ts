@@ -3,25 +3,24 @@ import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { stopSignal } from "../../io/process/interrupt.ts";
 import { processesFor } from "../../jobs/cores.ts";
-import { Checkout } from "../../jobs/queue/checkout.ts";
+import { checkoutOf } from "../../jobs/queue/checkout.ts";
 import { connectToQueue } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
-import type { WorkerFlags } from "../commands/projects.ts";
+import type { Flags } from "../commands/all.ts";
 import type { ExitStatus } from "../execute.ts";
 
 export const runWorker = async (
   modules: readonly string[],
-  flags: WorkerFlags,
+  flags: Flags<"worker">,
 ): Promise<ExitStatus> => {
-  const { jobs } = flags;
   const queue = flags.queue!;
   if (queue.hasSettings)
     throw new UsageError(
       "--queue: size, lease and expiry are set by the command that hands out jobs",
     );
-  const checkout = await Checkout.of(modules);
+  const checkout = await checkoutOf(modules);
   const connection = await connectToQueue(queue);
-  const [processes, { signal }] = [processesFor(jobs), stopSignal()];
+  const [processes, { signal }] = [processesFor(flags.jobs), stopSignal()];
   const served = ["the catalogue", ...checkout.modules].join(", ");
   say(`serves ${served} for ${queue.url}, ${counted(processes, "job")} at a time`);
   try {

@@ -5,6 +5,7 @@ import { commandLine, counted } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { recordedModule } from "../../io/loaders/load-model.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
+import type { ExecutorOptions } from "../../jobs/executors.ts";
 import { simulateWorldOn } from "../../jobs/kinds/worlds.ts";
 import type { WorldDocument } from "../../reports/documents/documents.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
@@ -13,12 +14,11 @@ import { worldFiles } from "../../reports/world/world-files.ts";
 import { worldProblemText, worldText } from "../../reports/world/world-text.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
-import type { SimulateFlags } from "../commands/checking.ts";
-import type { ReplayFlags } from "../commands/understanding.ts";
+import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome, type CommandSession } from "../execute.ts";
-import { flagOf } from "../options/declaration.ts";
+import { flagOf, wordsOfFlags } from "../options/declaration.ts";
 import { withFaults } from "../options/fault-flags.ts";
-import { specifierOf, TRACES } from "../output/out-folder.ts";
+import { specifierOf } from "../output/out-folder.ts";
 
 /** Ten times the default of a test, since the command line has all cores and a progress line. */
 const RUNS = 10_000;
@@ -28,18 +28,18 @@ const MAX_RUNS = 10_000_000;
 export const runSimulateWorld = (
   name: string,
   loaded: LoadedWorld,
-  flags: SimulateFlags,
+  flags: Flags<"simulate">,
 ): Promise<ExitStatus> => {
   const options = optionsOf(loaded, flags);
-  return execute(flags, TRACES, async (session) => {
+  return execute(flags, "trace", async (session) => {
     const report = await search(session, loaded, options, flags).catch((error: unknown) => {
       throw inTermsOfFlags(error, flags);
     });
     const command = (...more: readonly string[]): string =>
-      commandLine("simulate", name, ...wordsOf(flags, OF_A_RUN), ...more);
+      commandLine("simulate", name, ...wordsOfFlags(flags, OF_A_RUN), ...more);
     const token = report.schedule?.token ?? report.problem?.token ?? null;
     const again = token === null ? [] : [command("--replay", token)];
-    const found = flags.replay === undefined ? [command(...wordsOf(flags, OF_A_SEARCH))] : [];
+    const found = flags.replay === undefined ? [command(...wordsOfFlags(flags, OF_A_SEARCH))] : [];
     const text = (saved: string | null): string =>
       worldText(report, {
         again: saved === null ? again : [commandLine("replay", saved), ...again],
@@ -58,7 +58,7 @@ export const runSimulateWorld = (
 export const runReplayWorld = async (
   file: string,
   recorded: typeof WorldDocument.Type,
-  flags: ReplayFlags,
+  flags: Flags<"replay">,
 ): Promise<ExitStatus> => {
   const { property, schedule, verdict, module, exported } = recorded;
   if (property === null || schedule === null)
@@ -69,7 +69,7 @@ export const runReplayWorld = async (
   const loaded = await loadWorld(path, exported === "default" ? undefined : exported);
   const limits = withoutUndefined({ timeout: flags.timeout });
   const options = { ...recordedOptions(recorded), ...limits, replay: schedule.token };
-  return execute(flags, TRACES, async (session) => {
+  return execute(flags, "trace", async (session) => {
     const report = await search(session, loaded, options).catch((error: unknown) => {
       throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
     });
@@ -94,17 +94,16 @@ const search = async (
   { signal, progress }: CommandSession,
   loaded: LoadedWorld,
   options: WorldOptions,
-  { jobs, queue }: SimulateFlags = {},
+  where: ExecutorOptions = {},
 ): Promise<WorldReport> => {
-  const { world } = loaded;
-  const { showText } = progress(world.name);
+  const { showText } = progress(loaded.world.name);
   // The count drops when this process gives up a job that a worker has finished first.
   let most = 0;
   const onRuns = (done: number, seconds: number): void => {
     most = Math.max(most, done);
     showText?.(`${counted(most, "run")}, ${secondsText(seconds)}`, seconds);
   };
-  return simulateWorldOn({ jobs, queue }, loaded, { ...options, signal, onRuns });
+  return simulateWorldOn(where, loaded, { ...options, signal, onRuns });
 };
 
 /** @param commands the command line that found the violation, then those that replay it. */
@@ -125,12 +124,8 @@ const outcomeOf = (
     conclusion,
     document: documentIn(""),
     files: (folder) => {
-      const texts = worldFiles(report, {
-        module: specifierOf(folder, module),
-        exported,
-        commands,
-        options,
-      });
+      const specifier = specifierOf(folder, module);
+      const texts = worldFiles(report, { module: specifier, exported, commands, options });
       if (texts === null) return "no counterexample";
       // The file has the conclusion of its verdict, also if a replay passes by reproducing it.
       return { schema: "world", document: { ...documentIn(folder), conclusion }, texts };
@@ -150,7 +145,7 @@ const recordedOptions = ({ bounds, properties }: typeof WorldDocument.Type): Wor
   };
 };
 
-const optionsOf = ({ world }: LoadedWorld, flags: SimulateFlags): WorldOptions => {
+const optionsOf = ({ world }: LoadedWorld, flags: Flags<"simulate">): WorldOptions => {
   const { fault, property, duration, steps, stepTimeout, seed, deviations, replay, timeout } =
     flags;
   if (flags.runs !== undefined && flags.runs > MAX_RUNS)
@@ -173,15 +168,8 @@ const optionsOf = ({ world }: LoadedWorld, flags: SimulateFlags): WorldOptions =
 const OF_A_RUN = ["world", "fault", "property", "duration", "steps", "stepTimeout"] as const;
 const OF_A_SEARCH = ["seed", "deviations", "runs"] as const;
 
-type Repeated = (typeof OF_A_RUN | typeof OF_A_SEARCH)[number];
-
-const wordsOf = (flags: SimulateFlags, names: readonly Repeated[]): readonly string[] =>
-  names.flatMap((name) =>
-    [flags[name] ?? []].flat().flatMap((value) => [flagOf(name), String(value)]),
-  );
-
 /** Names an invalid option by its flag, if the user typed one. */
-const inTermsOfFlags = (error: unknown, flags: SimulateFlags): unknown => {
+const inTermsOfFlags = (error: unknown, flags: Flags<"simulate">): unknown => {
   if (!(error instanceof UsageError)) return error;
   const [, option = "", rest] = /^(\w+)(: [^]*)$/.exec(error.message) ?? [];
   return Object.hasOwn(flags, option) ? new UsageError(`${flagOf(option)}${rest}`) : error;

@@ -1,11 +1,10 @@
 /** The commands that show the catalogue. */
-import { type DeclaredCommand, type FlagsOf, noted } from "../options/declaration.ts";
+import { type DeclaredCommand, noted } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 
 const timeout = noted(shared.searchTimeout, "; for each search");
 
 const list = {
-  name: "list",
   description: "list the bundled models, find those of a topic, or describe one model",
   operands: { "[MODEL]": `${shared.MODEL}; any other word lists the models that match it` },
   options: shared.formats(),
@@ -16,20 +15,14 @@ split-brain, 拜占庭. It is also looked up in each model's name, source and se
   examples: ["list two-phase-commit"],
 } satisfies DeclaredCommand;
 
-export type ListFlags = FlagsOf<typeof list>;
-
 const gallery = {
-  name: "gallery",
   description: "list famous bugs, or show one with its counterexample and its fix",
   operands: { "[NAME]": "the bug to show" },
   options: { timeout, ...shared.page("gallery") },
   examples: ["gallery figure-8"],
 } satisfies DeclaredCommand;
 
-export type GalleryFlags = FlagsOf<typeof gallery>;
-
 const compare = {
-  name: "compare",
   description: "compare agreement protocols by message cost and fault tolerance",
   operands: {
     "[MODEL...]": "protocols of the catalogue, or files (default: all of the catalogue)",
@@ -50,7 +43,6 @@ A file exports, beside its model, the decisions of each node so far (docs/COMPAR
 } satisfies DeclaredCommand;
 
 const splitBrain = {
-  name: "split-brain",
   description: "check which leader elections allow two leaders in a network partition",
   operands: {
     "[MODEL...]": "elections of the catalogue, or files (default: all of the catalogue)",
@@ -67,6 +59,4 @@ A file exports, beside its model, which nodes lead (docs/SPLIT-BRAIN.md):
   examples: ["split-brain raft"],
 } satisfies DeclaredCommand;
 
-export type ComparisonFlags = FlagsOf<typeof compare | typeof splitBrain>;
-
-export const catalogueCommands = { list, gallery, compare, splitBrain };
+export const catalogueCommands = { list, gallery, compare, "split-brain": splitBrain };

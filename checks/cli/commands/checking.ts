@@ -2,11 +2,12 @@
 import { parseShard } from "../../analyses/suite/shards.ts";
 import type { Method, Verdict } from "../../results/report.ts";
 import {
+  countOption,
   type DeclaredCommand,
   flag,
-  type FlagsOf,
   noted,
   option,
+  textOption,
   toggle,
   underHeading,
 } from "../options/declaration.ts";
@@ -33,7 +34,7 @@ export const OF_ONE_CHECK = underHeading("Options for one check:", {
       "the default depends on the model and its size",
     choice(METHODS),
   ),
-  from: option("--from <FILE>", "start from the last state of a saved trace", asTyped),
+  from: textOption("--from <FILE>", "start from the last state of a saved trace"),
   continue: flag("--continue", "continue after the first violation, to check every property"),
   reduce: toggle(
     "--reduce",
@@ -50,11 +51,10 @@ export const OF_ONE_CHECK = underHeading("Options for one check:", {
     choice(VERDICTS),
   ),
   out: shared.writes(`${shared.TRACE_FILES}, .test.ts`).out,
-  dump: option("--dump <FILE.dot>", "write a small state graph for Graphviz", asTyped),
-  counterexamples: option(
+  dump: textOption("--dump <FILE.dot>", "write a small state graph for Graphviz"),
+  counterexamples: countOption(
     "--counterexamples <K>",
     "find up to K causally distinct counterexamples (default: 1)",
-    wholeNumber(1),
   ),
   samples: option<number | true>(
     "--samples [N]",
@@ -74,16 +74,14 @@ export const OF_ALL_CHECKS = underHeading("Options for --all:", {
   ),
   jobs: shared.jobs,
   queue: shared.toWorkers,
-  cache: option(
+  cache: textOption(
     "--cache <DIR>",
     "keep results in DIR, and skip checks whose inputs are unchanged",
-    asTyped,
   ),
   outputFile: noted(shared.outputFile, ", by default as JSON"),
 });
 
 const check = {
-  name: "check",
   description: "explore all states; print the verdict and a shortest counterexample",
   operands: { "[MODEL]": shared.MODEL },
   options: {
@@ -97,10 +95,9 @@ const check = {
     ),
     ...shared.limits,
     workers: shared.threads,
-    checkpoint: option(
+    checkpoint: textOption(
       "--checkpoint <DIR>",
       "save the search in DIR as it goes, and when a limit or Ctrl-C stops it",
-      asTyped,
     ),
     checkpointEvery: option(
       "--checkpoint-every <TIME>",
@@ -121,8 +118,6 @@ Formats other than text and json need --all.
   examples: ["check two-phase-commit --bug decides-on-first-vote --out trace"],
 } satisfies DeclaredCommand;
 
-export type CheckFlags = FlagsOf<typeof check>;
-
 export const OF_MODELS = underHeading("Options for models:", {
   ...shared.configuration,
   guided: toggle(
@@ -134,10 +129,9 @@ export const OF_MODELS = underHeading("Options for models:", {
 });
 
 export const OF_WORLDS = underHeading("Options for worlds:", {
-  world: option(
+  world: textOption(
     "--world <NAME>",
     "the export to simulate (default: the default export, or the only world)",
-    asTyped,
   ),
   fault: shared.faults("simulator", worldFaults, "; NAME=N sets the budget (default: 1)"),
   duration: option(
@@ -151,7 +145,7 @@ export const OF_WORLDS = underHeading("Options for worlds:", {
     "run all schedules with up to K deviations, and random ones only if --runs is given",
     wholeNumber(0),
   ),
-  replay: option("--replay <TOKEN>", "run only the schedule of this token", asTyped),
+  replay: textOption("--replay <TOKEN>", "run only the schedule of this token"),
   stepTimeout: option(
     "--step-timeout <TIME>",
     "the CPU time at which one step counts as an infinite loop (default: 10s)",
@@ -160,7 +154,6 @@ export const OF_WORLDS = underHeading("Options for worlds:", {
 });
 
 const simulate = {
-  name: "simulate",
   description: "run random schedules on a large model, or on a world of ordinary async code",
   operands: { "<MODEL>": `${shared.MODEL} or a world` },
   options: {
@@ -208,10 +201,7 @@ world cannot be simulated; 3 if time or memory ran out, or after Ctrl-C.
   ],
 } satisfies DeclaredCommand;
 
-export type SimulateFlags = FlagsOf<typeof simulate>;
-
 const bounds = {
-  name: "bounds",
   description: "check a model over ranges of nodes, traitors or other parameters; print a grid",
   operands: { "<MODEL>": shared.MODEL },
   options: {
@@ -247,7 +237,5 @@ differs or is vacuous; otherwise 3 if a limit stopped a search.
     "bounds paxos --param prepare=1..3 --param accept=1..3",
   ],
 } satisfies DeclaredCommand;
-
-export type BoundsFlags = FlagsOf<typeof bounds>;
 
 export const checkingCommands = { check, simulate, bounds };

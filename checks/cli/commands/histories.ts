@@ -1,12 +1,11 @@
 /** The commands that check recorded histories. */
 import { INTERPRETATIONS } from "../../histories/formats/event.ts";
-import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
-import { type DeclaredCommand, flag, type FlagsOf, noted, option } from "../options/declaration.ts";
+import { GUARANTEES, OBJECTS } from "../../results/constants.ts";
+import { type DeclaredCommand, flag, noted, option } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 import { asTyped, choice } from "../options/values.ts";
 
 const linearize = {
-  name: "linearize",
   description: "check recorded client histories for linearizability",
   operands: { "<FILE...>": "histories of invocations and responses" },
   options: {
@@ -60,10 +59,7 @@ limit left one undecided, 2 if a file cannot be read (the other files are still 
   examples: ["linearize history.edn --out answer"],
 } satisfies DeclaredCommand;
 
-export type LinearizeFlags = FlagsOf<typeof linearize>;
-
 const transactions = {
-  name: "transactions",
   description: "report which isolation levels a database history violates, and why",
   operands: { "<FILE...>": "histories of transactions" },
   options: {
@@ -96,7 +92,5 @@ a limit left one undecided, 2 if a file is not a valid history.
 `,
   examples: ["transactions history.edn --out answer"],
 } satisfies DeclaredCommand;
-
-export type TransactionsFlags = FlagsOf<typeof transactions>;
 
 export const historiesCommands = { linearize, transactions };

@@ -1,9 +1,8 @@
 /** The commands for projects and CI. */
-import { type DeclaredCommand, flag, type FlagsOf, noted } from "../options/declaration.ts";
+import { type DeclaredCommand, flag, noted } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
 
 const init = {
-  name: "init",
   description: "add a starter model or world, and its test, to the current project",
   operands: {
     "[NAME]": "the name of the files, in kebab-case (default: lock, or shop with --sim)",
@@ -20,10 +19,7 @@ const init = {
   examples: ["init", "init --sim"],
 } satisfies DeclaredCommand;
 
-export type InitFlags = FlagsOf<typeof init>;
-
 const merge = {
-  name: "merge",
   description: "combine JSON reports of check --all, such as the shards of a CI run",
   operands: { "<FILE...>": "reports from check --all with --json or --output-file" },
   options: {
@@ -38,10 +34,7 @@ status is the same as for an unsharded check --all.
   examples: ["merge shards/*.json --format markdown"],
 } satisfies DeclaredCommand;
 
-export type ReporterFlags = FlagsOf<typeof merge>;
-
 const worker = {
-  name: "worker",
   description: "run the jobs that check --all, bounds and simulate hand to a queue",
   operands: { "[MODULE...]": "the paths of the modules whose models and worlds it may load" },
   options: {
@@ -66,7 +59,5 @@ Workers and commands with --queue read their credentials from the environment:
 `,
   examples: ["worker --queue nats://localhost models/*.ts"],
 } satisfies DeclaredCommand;
-
-export type WorkerFlags = FlagsOf<typeof worker>;
 
 export const projectsCommands = { init, merge, worker };

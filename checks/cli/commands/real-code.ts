@@ -1,12 +1,13 @@
 /** The commands that check real code: an implementation, its logs, or a program under faults. */
 import { LATENCY_DISTS, TOPOLOGY_NAMES, WORKLOAD_NAMES } from "../../harness/maelstrom/names.ts";
 import {
+  countOption,
   type DeclaredCommand,
   type DeclaredOption,
   flag,
-  type FlagsOf,
   noted,
   option,
+  textOption,
   underHeading,
 } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
@@ -21,14 +22,12 @@ import {
 } from "../options/values.ts";
 
 const conform = {
-  name: "conform",
   description: "check that an implementation behaves like its model",
   operands: { "<MODEL>": shared.MODEL },
   options: {
-    impl: option(
+    impl: textOption(
       "--impl <PATH>",
       "a module that exports an adapter for your implementation (default: the bundled one)",
-      asTyped,
     ),
     scenario: { ...shared.scenario, help: "compare only this scenario (default: all)" },
     nightly: noted(shared.nightly, ", unless they set reduce"),
@@ -51,10 +50,7 @@ the comparison.
   examples: ["conform two-phase-commit"],
 } satisfies DeclaredCommand;
 
-export type ConformFlags = FlagsOf<typeof conform>;
-
 const validate = {
-  name: "validate",
   description: "check that a model explains the logs of a running system",
   operands: { "<MODEL>": shared.MODEL, "<LOG...>": "files or folders with the logs of the nodes" },
   options: {
@@ -65,16 +61,14 @@ const validate = {
     ),
     bug: shared.bug,
     property: shared.property,
-    maxUnlogged: option(
+    maxUnlogged: countOption(
       "--max-unlogged <N>",
       "maximum unlogged steps of a node between two of its lines (default: 3)",
-      wholeNumber(1),
     ),
-    window: option(
+    window: countOption(
       "--window <N>",
       "how many lines back the check may revise its explanation, a restart may undo, and a " +
         "message may have been sent (default: 10000)",
-      wholeNumber(1),
     ),
     follow: flag(
       "--follow",
@@ -105,8 +99,6 @@ invariant, or no rule fired; 2 if a log cannot be read; 3 if a limit left lines 
   examples: ["validate two-phase-commit logs"],
 } satisfies DeclaredCommand;
 
-export type ValidateFlags = FlagsOf<typeof validate>;
-
 /** An older spelling with a value of its own, since Maelstrom lets it override `--nodes`. */
 const nodeCount: DeclaredOption<number> = {
   ...option("--node-count <N>", "", wholeNumber(1)),
@@ -115,12 +107,11 @@ const nodeCount: DeclaredOption<number> = {
 
 /** The options of `maelstrom test` that it has mean the same, some as older spellings. */
 const test = {
-  name: "test",
   description: "run a program in any language under faults, and check what its clients saw",
   operands: { "[ARGS...]": "arguments for the program" },
   options: {
     ...underHeading("The program and its network:", {
-      bin: option("--bin <FILE>", "the program that runs one node", asTyped),
+      bin: textOption("--bin <FILE>", "the program that runs one node"),
       nodes: shared.nodes(asTyped, ", or their names, such as n1,n2 (default: 5, from n0)"),
       nodeCount,
       latency: option(
@@ -145,10 +136,9 @@ const test = {
         `for broadcast: ${TOPOLOGY_NAMES.join(", ")} (default: grid)`,
         choice(TOPOLOGY_NAMES),
       ),
-      maxTxnLength: option(
+      maxTxnLength: countOption(
         "--max-txn-length <N>",
         "the most steps of a transaction (default: 4)",
-        wholeNumber(1),
       ),
       consistency: noted(
         {
@@ -164,10 +154,9 @@ const test = {
       concurrency: "2n",
     }),
     ...underHeading("The logs:", {
-      model: option(
+      model: textOption(
         "--model <MODEL>",
         "a model that must explain what the nodes print to standard error, as in validate",
-        asTyped,
       ),
       ...shared.logs,
     }),
@@ -186,7 +175,5 @@ start or breaks the protocol, 3 if the run or its check did not finish.
 `,
   examples: ["test -w lin-kv --bin ./my-node --nodes 5 --time-limit 20s --fault partition"],
 } satisfies DeclaredCommand;
-
-export type TestFlags = FlagsOf<typeof test>;
 
 export const realCodeCommands = { conform, validate, test };

@@ -2,14 +2,14 @@
 import {
   type DeclaredCommand,
   flag,
-  type FlagsOf,
   noted,
   option,
   repeated,
+  textOption,
   underHeading,
 } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
-import { asItem, asTyped, processFaults, wholeNumber } from "../options/values.ts";
+import { asItem, processFaults, wholeNumber } from "../options/values.ts";
 
 /**
  * The defaults of `cluster --chaos`, which exceed those of `test`: clients that wait must not leave
@@ -18,7 +18,6 @@ import { asItem, asTyped, processFaults, wholeNumber } from "../options/values.t
 export const CHAOS_LOAD = { rate: 200, concurrency: "5n", maxWritesPerKey: 100 } as const;
 
 const cluster = {
-  name: "cluster",
   description: "run a protocol as a cluster of processes, on TCP and disks, with an HTTP API",
   operands: {
     "<PROTOCOL>":
@@ -32,21 +31,18 @@ const cluster = {
         "further nodes, which join when the membership is changed (default: 0)",
         wholeNumber(0),
       ),
-      data: option(
+      data: textOption(
         "--data <DIR>",
         "keep the data in DIR, and continue with it at the next start (default: a temporary folder)",
-        asTyped,
       ),
-      replace: option(
+      replace: textOption(
         "--replace <NODE>",
         "raft: put a new node in the place of one in --data, such as n1, whose files are damaged or lost",
-        asTyped,
       ),
       port: noted(shared.port, ", for the first node's HTTP; 0 for any free (default: 8100)"),
-      init: option(
+      init: textOption(
         "--init <ADDRESSES>",
         "start nothing, but write a folder in --data for each of these machines, such as db1,db2,db3:9000",
-        asTyped,
       ),
       trace: noted(shared.trace, "; --chaos always writes them"),
       chaos: option<number | true>(
@@ -72,24 +68,20 @@ does not recover, 2 if a node exits by itself, 3 if the run or its check did not
   examples: ["cluster raft --nodes 3", "cluster raft --chaos --fault crash,power-loss"],
 } satisfies DeclaredCommand;
 
-export type ClusterFlags = FlagsOf<typeof cluster>;
-
 const serve = {
-  name: "serve",
   description: "run one node of a cluster from its folder",
   operands: { "<FOLDER>": "a node's folder, as `cluster --init` or `cluster --data` wrote it" },
   options: {
-    listen: option(
+    listen: textOption(
       "--listen <ADDRESS>",
       "listen there, such as on 0.0.0.0; HTTP has no authentication (default: HTTP on 127.0.0.1, peers on the node's address)",
-      asTyped,
     ),
     allowHost: repeated(
       "--allow-host <NAME>",
       "a further name by which HTTP clients may address the node",
       asItem,
     ),
-    module: option("--module <FILE>", "the module of a protocol of your own", asTyped),
+    module: textOption("--module <FILE>", "the module of a protocol of your own"),
     trace: shared.trace,
   },
   note: `
@@ -100,10 +92,7 @@ Exit status: 0 after a graceful stop, 2 if the node cannot start or cannot go on
   examples: ["serve data/n0"],
 } satisfies DeclaredCommand;
 
-export type ServeFlags = FlagsOf<typeof serve>;
-
 const node = {
-  name: "node",
   description: "run one node of a replicated key-value store that speaks Maelstrom's protocol",
   operands: { "<PROTOCOL>": "raft, multi-paxos, or the path of a module with a replicated log" },
   options: {

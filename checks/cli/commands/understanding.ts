@@ -3,25 +3,21 @@ import {
   type DeclaredCommand,
   type DeclaredOption,
   flag,
-  type FlagsOf,
   noted,
-  option,
+  textOption,
 } from "../options/declaration.ts";
 import * as shared from "../options/shared.ts";
-import { asTyped } from "../options/values.ts";
 
 const open: DeclaredOption<boolean> = flag("--no-open", "print the address, and start no browser");
 
 const explore = {
-  name: "explore",
   description: "play a model in the browser, move by move, against the checker",
   operands: { "[MODEL]": shared.MODEL },
   options: {
     ...shared.configuration,
-    property: option(
+    property: textOption(
       shared.property.usage,
       'make it the goal to violate this property, or to meet this "sometimes" property',
-      asTyped,
     ),
     port: noted(shared.port, "(default: any that is free)"),
     open,
@@ -39,29 +35,21 @@ page shows the same run under the changed rules. The server listens on 127.0.0.1
   ],
 } satisfies DeclaredCommand;
 
-export type ExploreFlags = FlagsOf<typeof explore>;
-
 /** What a trace file or a link specifies itself. */
 export const OF_PATHS = { ...shared.configuration, property: shared.property };
 
 const replay = {
-  name: "replay",
   description: "replay a counterexample, and report whether the violation still occurs",
   operands: {
     "<FILE>":
       "a trace.json from --out, or the --json output of check or simulate; a link; with --path, a model",
   },
   options: {
-    model: option(
+    model: textOption(
       "--model <MODEL>",
       "replay on this model or world instead of the recorded one",
-      asTyped,
     ),
-    path: option(
-      "--path <P>",
-      "replay these action indices, such as 4.0.2, instead of a file",
-      asTyped,
-    ),
+    path: textOption("--path <P>", "replay these action indices, such as 4.0.2, instead of a file"),
     ...OF_PATHS,
     timeout: shared.searchTimeout,
     ...shared.writes(`${shared.TRACE_FILES}, .test.ts`),
@@ -85,10 +73,7 @@ alwaysPossible gave up: at its size limit, at --timeout or after Ctrl-C.
   examples: ["replay trace/trace.json", "replay oral-messages --path 4.0.0.0.0.0.0.0.1"],
 } satisfies DeclaredCommand;
 
-export type ReplayFlags = FlagsOf<typeof replay>;
-
 const witness = {
-  name: "witness",
   description: 'find a shortest trace that satisfies a "sometimes" property',
   operands: { "<MODEL>": shared.MODEL, "<PROPERTY>": 'a "sometimes" property of the model' },
   options: {
@@ -104,10 +89,7 @@ search.
   examples: ["witness two-phase-commit commits"],
 } satisfies DeclaredCommand;
 
-export type WitnessFlags = FlagsOf<typeof witness>;
-
 const scenes = {
-  name: "scenes",
   description: "show why no decision rule tolerates the traitors, or why the model's does",
   operands: { "<MODEL>": shared.MODEL },
   options: { ...shared.parameters, ...shared.limits, ...shared.page("scenes") },
@@ -124,7 +106,5 @@ large to explore.
     "scenes oral-messages --nodes 4 --traitors 1",
   ],
 } satisfies DeclaredCommand;
-
-export type ScenesFlags = FlagsOf<typeof scenes>;
 
 export const understandingCommands = { explore, replay, witness, scenes };

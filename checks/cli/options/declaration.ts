@@ -4,9 +4,8 @@
  */
 import { type Command, Option } from "commander";
 import { UsageError } from "../../base/errors.ts";
-
-/** @param option the name to use in errors. @throws UsageError */
-export type Parser<Value> = (text: string, option: string) => Value;
+import { optionWords } from "../../base/text.ts";
+import { asTyped, type Parser, wholeNumber } from "./values.ts";
 
 export interface DeclaredOption<Value = unknown> {
   /** Such as `--timeout <TIME>`. */
@@ -31,7 +30,6 @@ export interface DeclaredOption<Value = unknown> {
 type Options = Readonly<Record<string, DeclaredOption>>;
 
 export interface DeclaredCommand {
-  readonly name: string;
   readonly description: string;
   /** The help of each argument, by its usage, such as `<MODEL>`. */
   readonly operands: Readonly<Record<string, string>>;
@@ -41,11 +39,9 @@ export interface DeclaredCommand {
 }
 
 /** The values of the options that were given. */
-type ValuesOf<O extends Options> = {
+export type ValuesOf<O extends Options> = {
   readonly [Name in keyof O]?: O[Name] extends DeclaredOption<infer Value> ? Value : never;
 };
-
-export type FlagsOf<C extends DeclaredCommand> = ValuesOf<C["options"]>;
 
 export const flag = (usage: string, help: string): DeclaredOption<true> => ({ usage, help });
 
@@ -61,6 +57,12 @@ export const option = <Value>(
   help: string,
   parse: Parser<Value>,
 ): DeclaredOption<Value> => ({ usage, help, parse });
+
+/** An option whose value is taken as it is typed. */
+export const textOption = (usage: string, help: string) => option(usage, help, asTyped);
+
+/** An option whose value is a positive integer. */
+export const countOption = (usage: string, help: string) => option(usage, help, wholeNumber(1));
 
 export const repeated = <Value>(
   usage: string,
@@ -104,11 +106,21 @@ export const respell = (long: string): string =>
 export const flagOf = (name: string): string =>
   respell(`--${name.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`);
 
+/** Turns flags back into the words of a command line, in the order of `names`. */
+export const wordsOfFlags = <Name extends string>(
+  flags: Partial<Record<NoInfer<Name>, string | number | boolean | readonly string[] | undefined>>,
+  names: readonly Name[],
+): readonly string[] =>
+  names.flatMap((name) => {
+    const long = flagOf(name).slice(2);
+    return flags[name] === false ? [`--no-${long}`] : optionWords({ [long]: flags[name] });
+  });
+
 export const longName = ({ usage }: DeclaredOption): string => /--[\w-]+/.exec(usage)![0];
 
-export const addCommand = (program: Command, declared: DeclaredCommand): Command => {
-  const { name, description, operands, options, note = "", examples } = declared;
-  const command = program.command(name).description(description);
+export const describeCommand = (command: Command, declared: DeclaredCommand): Command => {
+  const { description, operands, options, note = "", examples } = declared;
+  command.description(description);
   for (const [usage, help] of Object.entries(operands)) command.argument(usage, help);
   for (const [key, one] of Object.entries(options))
     for (const spelling of spellings(key, one)) command.addOption(spelling);

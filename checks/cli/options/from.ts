@@ -2,8 +2,10 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { optionWords } from "../../base/text.ts";
-import { readTraceToContinue } from "../../io/files/trace-file.ts";
+import { decodedAs, type JsonFile, readJson } from "../../io/files/json-file.ts";
+import { traceIn } from "../../io/files/trace-file.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
+import { WitnessDocument } from "../../reports/documents/documents.ts";
 import { assignmentsOf, type Choices } from "../../reports/render/command-lines.ts";
 import type { CheckOptions } from "../../results/report.ts";
 
@@ -17,7 +19,7 @@ export const readFrom = (
   file: string,
   flags: Choices,
 ): Pick<CheckOptions, "scenario" | "bug" | "parameters" | "from"> => {
-  const recorded = readTraceToContinue(file);
+  const recorded = traceToContinue(readJson(file));
   if (recorded.model !== model.name)
     throw new UsageError(`${file}: a trace of ${recorded.model}, not of ${name}`);
   const chosen = optionWords({
@@ -29,8 +31,16 @@ export const readFrom = (
     throw new UsageError(
       `--from cannot be combined with ${chosen.join(" or ")}: the trace sets it`,
     );
-  const { scenario, bug, counterexample, violated } = recorded;
-  const from = { counterexample, ...(violated !== null && { property: violated }) };
+  const { scenario, bug, counterexample, property } = recorded;
+  const from = { counterexample, ...(property !== null && { property }) };
   const parameters = parametersFromJson(model, recorded.parameters);
   return { scenario, parameters, from, ...(bug !== null && { bug }) };
+};
+
+/** A trace to a violation, or to a goal of reachability, in which case it violates no property. */
+const traceToContinue = (read: JsonFile) => {
+  if (!("witness" in Object(read.value))) return traceIn(read);
+  const { witness, ...rest } = decodedAs(WitnessDocument, read);
+  if (witness === null) throw new UsageError(`${read.file}: contains no witness`);
+  return { ...rest, counterexample: witness, property: null };
 };

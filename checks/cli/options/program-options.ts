@@ -6,12 +6,11 @@ import { randomSeed } from "../../harness/run/run-workload.ts";
 import { quote } from "../../model/schema/print.ts";
 import { findFault } from "../../results/faults.ts";
 import { levelNamed, LEVELS } from "../../results/levels.ts";
-import type { TestFlags } from "../commands/real-code.ts";
-import type { ClusterFlags } from "../commands/running.ts";
+import type { Flags } from "../commands/all.ts";
 import { randomGiven } from "./given.ts";
 
 /** The flags that define any run under faults. */
-export type RunFlags = TestFlags | ClusterFlags;
+export type RunFlags = Flags<"test"> | Flags<"cluster">;
 
 /** Larger values are mistakes that would exhaust the machine's processes or memory. */
 const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 86_400 };
@@ -19,7 +18,7 @@ const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 8
 /** @throws UsageError */
 export const programOptions = (
   args: readonly string[],
-  flags: TestFlags,
+  flags: Flags<"test">,
 ): Omit<ProgramOptions, "folder"> & {
   readonly seed: number;
   readonly names: readonly string[];
@@ -61,7 +60,7 @@ export const runOptions = (flags: RunFlags, nodeCount: number) => ({
 });
 
 /** After a space in place of a comma, a fault or a level would go to the program, and not be tested. */
-export const refuseStrayNames = (args: readonly string[], flags: TestFlags): void => {
+export const refuseStrayNames = (args: readonly string[], flags: Flags<"test">): void => {
   const levels: readonly string[] = flags.consistency === undefined ? [] : LEVELS;
   const lists: readonly (readonly [string, (name: string) => boolean])[] = [
     ["--fault", (name) => [name, name.toLowerCase()].some((one) => findFault(one, "harness"))],
@@ -77,7 +76,7 @@ export const refuseStrayNames = (args: readonly string[], flags: TestFlags): voi
 };
 
 /** Warnings about flags that this run has no use for. Maelstrom accepts them, so they are no errors. */
-export const idleFlags = (flags: TestFlags): readonly string[] => {
+export const idleFlags = (flags: Flags<"test">): readonly string[] => {
   const { workload = "lin-kv", latency = 0, fault } = flags;
   const isTxn = workload.startsWith("txn-");
   const hasKeys = isTxn || workload === "lin-kv" || workload === "kafka";
@@ -102,7 +101,7 @@ export const atMost = <T extends number | undefined>(option: string, value: T, m
 };
 
 /** As in Maelstrom, `--node-count` overrides `--nodes`. */
-const namesOf = ({ nodeCount, nodes = "5" }: TestFlags): readonly string[] => {
+const namesOf = ({ nodeCount, nodes = "5" }: Flags<"test">): readonly string[] => {
   if (nodeCount !== undefined || /^[1-9]\d*$/.test(nodes)) {
     const length = atMost("--nodes", nodeCount ?? Number(nodes), MAX.nodes);
     return Array.from({ length }, (_, node) => nodeName(node));

@@ -4,23 +4,24 @@
  */
 import { faultNames, type Injector } from "../../results/faults.ts";
 import {
+  countOption,
   type DeclaredOption,
   flag,
   noted,
   option,
-  type Parser,
   repeated,
+  textOption,
   underHeading,
 } from "./declaration.ts";
 import {
   asItem,
   assignment,
-  asTyped,
   atLeastZero,
+  choice,
   commaList,
   encodingName,
   fraction,
-  choice,
+  type Parser,
   queueAddress,
   seconds,
   size,
@@ -30,12 +31,11 @@ import {
 
 export const MODEL = "the name of a catalogue model, or the path of a module that exports a model";
 
-export const scenario = option(
+export const scenario = textOption(
   "--scenario <S>",
   "the scenario to use (default: the bug's, or else the model's first)",
-  asTyped,
 );
-export const bug = option("--bug <B>", "enable this bug in the model", asTyped);
+export const bug = textOption("--bug <B>", "enable this bug in the model");
 export const property = repeated("--property <P>", "check only this property", asItem);
 export const param = repeated("--param <NAME=VALUE>", "override a parameter", assignment);
 export const traitors = option("--traitors <T>", "short for --param traitors=T", size);
@@ -54,33 +54,24 @@ export const searchTimeout = option(
   "give up after this time, such as 500ms, 20s or 5m",
   seconds,
 );
-export const maxStates = option("--max-states <K>", "stop after K distinct states", wholeNumber(1));
-export const maxMemory = option(
+export const maxStates = countOption("--max-states <K>", "stop after K distinct states");
+export const maxMemory = countOption(
   "--max-memory <MiB>",
   "stop when the process uses this much memory (default: three quarters of free memory)",
-  wholeNumber(1),
 );
 
 export const limits = {
   maxStates,
-  maxDepth: option(
-    "--max-depth <D>",
-    "stop after D levels of breadth-first search",
-    wholeNumber(1),
-  ),
+  maxDepth: countOption("--max-depth <D>", "stop after D levels of breadth-first search"),
   maxMemory,
   timeout: searchTimeout,
 };
 
-export const runs = option("--runs <N>", "the number of random runs", wholeNumber(1));
+export const runs = countOption("--runs <N>", "the number of random runs");
 export const seed = option("--seed <S>", "the seed of the random choices", wholeNumber(0));
-export const steps = option("--steps <K>", "the most steps of a run", wholeNumber(1));
+export const steps = countOption("--steps <K>", "the most steps of a run");
 
-export const jobs = option(
-  "--jobs <N>",
-  "work in N processes (default: the number of cores)",
-  wholeNumber(1),
-);
+export const jobs = countOption("--jobs <N>", "work in N processes (default: the number of cores)");
 export const threads: DeclaredOption<number> = {
   ...option(
     "--threads <N>",
@@ -120,8 +111,8 @@ export const reporters = <More extends string>(...more: readonly More[]) => {
 export const SUITE_FORMATS = ["dot", "github", "junit", "junit-strict", "markdown"] as const;
 
 export const force = flag("--force", "replace existing files");
-const out = option("--out <DIR>", "write the result to DIR", asTyped);
-export const outputFile = option("--output-file <FILE>", "write the result to FILE", asTyped);
+const out = textOption("--out <DIR>", "write the result to DIR");
+export const outputFile = textOption("--output-file <FILE>", "write the result to FILE");
 
 /** `--out` and `--force`. */
 export const writes = (files: string) => ({
@@ -140,11 +131,7 @@ export const TRACE_FILES = "trace.html and .json, .itf.json, .mmd, .shiviz.log";
 export const consistency = <Value>(parse: Parser<Value>) =>
   option("--consistency <NAME>", "the consistency model to check", parse);
 
-export const initial = option(
-  "--initial <VALUE>",
-  "the value before the first write, as JSON",
-  asTyped,
-);
+export const initial = textOption("--initial <VALUE>", "the value before the first write, as JSON");
 export const encoding = option(
   "--encoding <NAME>",
   "the file encoding, such as gbk or shift_jis (default: any UTF, else Latin-1)",
@@ -153,11 +140,10 @@ export const encoding = option(
 
 /** How the logs of nodes are read as steps of a model. */
 export const logs = {
-  mapping: option(
+  mapping: textOption(
     "--mapping <FILE|NAME>",
     "a module that translates the logs to the model's terms, or the name of a built-in one " +
       "(default: the built-in one that recognises them, if any)",
-    asTyped,
   ),
   scenario,
   param,
@@ -169,10 +155,9 @@ export const logs = {
 };
 
 export const port = option("--port <N>", "listen on this port", wholeNumber(0, 65_535));
-export const trace = option(
+export const trace = textOption(
   "--trace <DIR>",
   "append each node's trace to a file in DIR, for `validate`",
-  asTyped,
 );
 
 export const faults = <Fault>(injector: Injector, parse: Parser<readonly Fault[]>, more = "") =>
@@ -182,19 +167,17 @@ export const faults = <Fault>(injector: Injector, parse: Parser<readonly Fault[]
   );
 
 const rate = option("--rate <N>", "calls a second, of all clients together", atLeastZero);
-const concurrency = option(
+const concurrency = textOption(
   "--concurrency <N>",
   "the number of clients; 3n means three for each node",
-  asTyped,
 );
 
 const OF_A_RUN = {
   timeLimit: option("--time-limit <TIME>", "how long clients make calls (default: 60s)", seconds),
-  keyCount: option("--key-count <N>", "the number of keys in use at a time", wholeNumber(1)),
-  maxWritesPerKey: option(
+  keyCount: countOption("--key-count <N>", "the number of keys in use at a time"),
+  maxWritesPerKey: countOption(
     "--max-writes-per-key <N>",
     "the writes after which a key is retired",
-    wholeNumber(1),
   ),
   nemesisInterval: option(
     "--nemesis-interval <TIME>",

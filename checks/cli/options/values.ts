@@ -6,7 +6,9 @@ import { quote } from "../../model/schema/print.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
 import { faultNames, type FaultOf, findFault, type Injector } from "../../results/faults.ts";
 import type { Json } from "../../results/trace.ts";
-import type { Parser } from "./declaration.ts";
+
+/** @param option the name to use in errors. @throws UsageError */
+export type Parser<Value> = (text: string, option: string) => Value;
 
 const wrong = (option: string, expected: string, actual: string): UsageError =>
   new UsageError(`${option}: expected ${expected}, actual ${quote(actual)}`);

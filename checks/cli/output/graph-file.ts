@@ -8,17 +8,11 @@ import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { dotText } from "../../reports/trace/dot.ts";
 import { MAX_DRAWN } from "../../results/constants.ts";
-import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import type { CheckReport } from "../../results/report.ts";
 import type { StateGraph } from "../../results/state-graph.ts";
 
-interface GraphFile {
-  readonly options: Pick<CheckOptions, "onGraph">;
-  /** @throws UsageError if there is no state graph, or it is too large to draw. */
-  readonly write: (report: CheckReport) => void;
-}
-
 /** Checks that the file can be written, before the search starts. @throws UsageError */
-export const prepareGraphFile = (file: string, force: boolean): GraphFile => {
+export const prepareGraphFile = (file: string, force: boolean) => {
   if (!file.endsWith(".dot")) throw new UsageError(`--dump: expected FILE.dot, actual "${file}"`);
   if (existsSync(file) && !force)
     throw new UsageError(`--dump: ${file} exists; --force replaces it`);
@@ -26,8 +20,9 @@ export const prepareGraphFile = (file: string, force: boolean): GraphFile => {
   if (isFolder(file)) throw new UsageError(`--dump: ${file} is a folder`);
   let drawn: StateGraph | null = null;
   return {
-    options: { onGraph: (graph) => void (drawn = graph) },
-    write: (report) => {
+    options: { onGraph: (graph: StateGraph) => void (drawn = graph) },
+    /** @throws UsageError if there is no state graph, or it is too large to draw. */
+    write: (report: CheckReport): void => {
       if (drawn === null) throw new UsageError(`--dump: ${whyNotDrawn(report)}`);
       const title = [report.model, report.scenario, ...(report.bug === null ? [] : [report.bug])];
       const write = existsSync(file) && force ? replaceFile : createFile;

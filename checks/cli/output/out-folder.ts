@@ -6,7 +6,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { ancestorsOf, packageRoot, withSlashes } from "../../base/host/paths.ts";
-import { type Destination, destinationIn } from "../../io/files/destination.ts";
+import { destinationIn } from "../../io/files/destination.ts";
 import { textAt } from "../../io/files/text.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import type { PageDocument } from "../../reports/render/page-document.ts";
@@ -23,22 +23,12 @@ export const assertForceHasOut = ({ out, force }: OutFlags): void => {
   if (force && out === undefined) throw new UsageError("--force is for --out only");
 };
 
-/** The files that a command may write: `STEM.EXTENSION` for each extension. */
-export interface OutLayout {
-  readonly stem: string;
-  readonly extensions: readonly string[];
-}
-
-export const TRACES: OutLayout = {
-  stem: "trace",
-  extensions: ["json", "itf.json", "mmd", "shiviz.log", "test.ts", "html"],
+/** By their stem, the extensions of the files that a command may write. Default: JSON and a page. */
+const EXTENSIONS: Readonly<Record<string, readonly string[]>> = {
+  trace: ["json", "itf.json", "mmd", "shiviz.log", "test.ts", "html"],
+  linearize: ["json", "html", "test.ts"],
+  conform: ["json"],
 };
-
-/** The layout of a JSON document and its page. */
-export const pageLayout = (stem: string, ...more: readonly string[]): OutLayout => ({
-  stem,
-  extensions: ["json", "html", ...more],
-});
 
 export interface OutFiles {
   /** The name of the JSON Schema in `docs/schemas`. */
@@ -49,10 +39,12 @@ export interface OutFiles {
   readonly texts: Readonly<Record<string, string | null>>;
 }
 
-export const pageFiles = (
-  page: Exclude<PageDocument, { readonly kind: "trace" }>,
-  more: OutFiles["texts"] = {},
-): OutFiles => ({ schema: page.kind, texts: { html: htmlOf(page), ...more } });
+export type ReportPage = Exclude<PageDocument, { readonly kind: "trace" }>;
+
+export const pageFiles = (page: ReportPage, more: OutFiles["texts"] = {}): OutFiles => ({
+  schema: page.kind,
+  texts: { html: htmlOf(page), ...more },
+});
 
 interface Saved {
   /** The JSON file, new or existing; null if there was nothing to save. */
@@ -61,27 +53,22 @@ interface Saved {
   readonly text: string;
 }
 
-interface OutFolder extends Pick<Destination, "discard"> {
-  readonly path: string;
-  /** @param files a string says why there is nothing to write. */
-  readonly save: (files: Required<OutFiles> | string) => Saved;
-}
-
 /** Checks that `--out` can be written, before a search; null without it. @throws UsageError */
-export const prepareFolder = (layout: OutLayout, flags: OutFlags): OutFolder | null => {
+export const prepareFolder = (usual: string, flags: OutFlags) => {
   const { out: path, force = false } = flags;
   assertForceHasOut(flags);
   if (path === undefined) return null;
-  const isNumbered = layout === TRACES && !force;
-  const names = isNumbered ? [] : namesOf(layout.stem, layout.extensions);
+  const isNumbered = usual === "trace" && !force;
+  const names = isNumbered ? [] : namesOf(usual, EXTENSIONS[usual] ?? ["json", "html"]);
   const { discard } = destinationIn(path, names, force);
+  /** @param files a string says why there is nothing to write. */
   const save = (files: Required<OutFiles> | string): Saved => {
     if (typeof files === "string") {
       discard();
       return { file: null, text: `\n${files}, so --out had nothing to write\n` };
     }
     const texts = { json: jsonFileText(files.schema, files.document, path), ...files.texts };
-    const { stem, isKnown } = isNumbered ? traceStem(path, texts) : { ...layout, isKnown: false };
+    const { stem, isKnown } = isNumbered ? traceStem(path, texts) : { stem: usual, isKnown: false };
     const file = join(path, `${stem}.json`);
     if (isKnown) return { file, text: `\n${file} has the same trace, so nothing was written\n` };
     const written = writeAll(path, stem, texts, force);

@@ -2,7 +2,6 @@
  * Routes results to reporters: streamed lines to standard output, a document there or to a file.
  */
 import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
-import { match } from "ts-pattern";
 import { UsageError } from "../../base/errors.ts";
 import { folderWith } from "../../base/host/paths.ts";
 import { type Destination, destinationIn, discardingOnError } from "../../io/files/destination.ts";
@@ -14,10 +13,10 @@ import { jsonReporter, type Reporter, type RerunCommand } from "../../reports/su
 import { dotReporter, textReporter } from "../../reports/suite/text.ts";
 import type { CheckAllReport } from "../../results/check-all-report.ts";
 import { conclusionOfAll } from "../../results/conclusion.ts";
-import type { ReporterFlags } from "../commands/projects.ts";
+import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, type ExitStatus, withConclusion } from "../execute.ts";
 
-type ReporterName = NonNullable<ReporterFlags["format"]>;
+type ReporterName = NonNullable<Flags<"merge">["format"]>;
 
 /** Whether a reporter makes one document, which can go to a file. The others stream lines. */
 const isDocument = (name: ReporterName): boolean => !["text", "dot", "github"].includes(name);
@@ -34,7 +33,7 @@ export interface SuiteOutput {
  * @throws UsageError before the first check, if the file cannot be written.
  */
 export const executeSuite = (
-  flags: ReporterFlags,
+  flags: Flags<"merge">,
   again: RerunCommand,
   work: (session: CommandSession, output: SuiteOutput) => CheckAllReport | Promise<CheckAllReport>,
 ): Promise<ExitStatus> => {
@@ -45,7 +44,7 @@ export const executeSuite = (
   // JSON goes to standard output even if there is a file, since scripts read it there.
   const isElsewhere = isDocument(requested) && requested !== "json" && destination !== null;
   const hasLines = !isDocument(requested) || isElsewhere;
-  const reporter = reporterOf(isElsewhere ? "text" : requested, again);
+  const reporter = REPORTERS[isElsewhere ? "text" : requested](again);
   return execute({}, null, async (session) => {
     const run = await discardingOnError(destination, async () =>
       work(session, { hasLines, reporter }),
@@ -54,9 +53,7 @@ export const executeSuite = (
     const report = withConclusion(run, conclusion);
     const finish = (): void => {
       if (destination === null) return;
-      destination.write([
-        reporterOf(isDocument(requested) ? requested : "json", again).end(report),
-      ]);
+      destination.write([REPORTERS[isDocument(requested) ? requested : "json"](again).end(report)]);
       if (hasLines) process.stdout.write(`wrote ${sanitize(destination.files[0]!)}\n`);
     };
     return { conclusion, text: () => reporter.end(report), finish };
@@ -68,16 +65,15 @@ const fileAt = (file: string, force: boolean): Destination => {
   return destinationIn(dirname(file), [basename(file)], force, "--output-file");
 };
 
-const reporterOf = (name: ReporterName, again: RerunCommand): Reporter =>
-  match(name)
-    .with("text", () => textReporter(again))
-    .with("dot", () => dotReporter(again))
-    .with("github", () => githubReporter(again, folderInWorkspace()))
-    .with("junit", () => junitReporter(again, folderInRepository()))
-    .with("junit-strict", () => junitReporter(again, null))
-    .with("markdown", () => markdownReporter(again))
-    .with("json", () => jsonReporter(again))
-    .exhaustive();
+const REPORTERS: Readonly<Record<ReporterName, (again: RerunCommand) => Reporter>> = {
+  text: textReporter,
+  dot: dotReporter,
+  github: (again) => githubReporter(again, folderInWorkspace()),
+  junit: (again) => junitReporter(again, folderInRepository()),
+  "junit-strict": (again) => junitReporter(again, null),
+  markdown: markdownReporter,
+  json: jsonReporter,
+};
 
 /** Path from `root` to the current folder; empty if they are equal, or the folder is outside. */
 const folderFrom = (root: string): string => {

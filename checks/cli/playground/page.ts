@@ -11,19 +11,19 @@ import type { ExplorePage, ModelView } from "../../reports/explore/document.ts";
 import { assignmentsOf } from "../../reports/render/command-lines.ts";
 import { builtPage } from "../../reports/render/html.ts";
 import { commentAbove } from "../../reports/trace/source-comments.ts";
-import type { ExploreFlags } from "../commands/understanding.ts";
+import type { Flags } from "../commands/all.ts";
 import { inModelNames } from "../options/assignments.ts";
 import { linkedScript } from "./linker.ts";
 
 /** @throws UsageError if the model cannot be loaded, or played with these choices. */
 export const explorePage = async (
   name: string | undefined,
-  flags: ExploreFlags,
+  flags: Flags<"explore">,
 ): Promise<ExplorePage> => {
   const loaded = name === undefined ? null : await loadModel(name);
   const module = loaded?.module ?? null;
   const checker = builtPage("explore/checker.js");
-  const entries = module === null ? await allEntries() : [await describe(loaded!)];
+  const entries = module === null ? await allEntries() : [await describe(loaded!.model, module)];
   return {
     kind: "explore",
     title: module === null ? "Play against the checker" : sanitize(loaded!.model.name),
@@ -34,7 +34,7 @@ export const explorePage = async (
   };
 };
 
-const startOf = ({ model }: Loaded, flags: ExploreFlags): string => {
+const startOf = ({ model }: Loaded, flags: Flags<"explore">): string => {
   const { scenario, bug, property } = flags;
   const link = {
     model: model.name,

@@ -1,23 +1,20 @@
 /** Turns errors of file operations into usage errors that name the file or the option. */
 import { UsageError } from "../../base/errors.ts";
 
+const messageIn = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
+
 /** Runs a file operation. @throws UsageError prefixed with `option` if it fails */
-export const forOption = <T>(option: string, act: () => T): T => {
+export const forOption = <T>(option: string, act: () => T, why = messageIn): T => {
   try {
     return act();
   } catch (error) {
-    throw new UsageError(`${option}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UsageError(`${option}: ${why(error)}`);
   }
 };
 
 /** Runs a file operation. @throws UsageError that names the path */
-export const inPath = <T>(path: string, operation: () => T): T => {
-  try {
-    return operation();
-  } catch (error) {
-    throw new UsageError(`${path}: ${whyUnreadable(error)}`);
-  }
-};
+export const inPath = <T>(path: string, act: () => T): T => forOption(path, act, whyUnreadable);
 
 /** Words an error of the file system. */
 export const whyUnreadable = (error: unknown): string => {
@@ -25,7 +22,7 @@ export const whyUnreadable = (error: unknown): string => {
   if (code === "ENOENT") return "no such file";
   if (code === "EISDIR") return "a folder, not a file";
   if (code === "EACCES") return "permission denied";
-  return error instanceof Error ? error.message : String(error);
+  return messageIn(error);
 };
 
 /** Prefixes a `UsageError` with the file name, or `FILE:LINE` if it has a line. */

@@ -1,12 +1,11 @@
 /** Reads histories from files, folders of runs and standard input, with one-line error messages. */
 import { closeSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { Interrupted, UsageError } from "../../base/errors.ts";
+import { UsageError } from "../../base/errors.ts";
 import { heapLimit, host } from "../../base/host/machine.ts";
 import { isFolder } from "../../base/host/paths.ts";
 import { isRecord } from "../../base/values.ts";
-import type { Consumed, Consumer } from "../../histories/formats/event.ts";
-import { readEvents } from "../../histories/formats/read-events.ts";
+import type { Consumed } from "../../histories/formats/event.ts";
 import { printError } from "../process/print-error.ts";
 import { chunksOf, openRereadable } from "./bytes.ts";
 import { inFile } from "./errors.ts";
@@ -46,22 +45,6 @@ export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warning
     closeSync(descriptor);
   }
 };
-
-/**
- * Streams the transactions of a file, a run's folder or `-` to `consume`.
- * @throws Interrupted if the heap fills up
- */
-export const readTransactionFile = <T>(
-  argument: string,
-  consume: Consumer<T>,
-  encoding?: string,
-): Promise<Consumed<T> & { readonly file: string }> =>
-  readHistoryFile(
-    argument,
-    encoding,
-    (chunks) => readEvents(chunks, "transactions", consume),
-    Interrupted,
-  );
 
 type ErrorClass = new (message: string) => Error;
 

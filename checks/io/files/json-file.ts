@@ -34,7 +34,7 @@ const faultIn = (text: string, error: ParseResult.ParseError): string => {
 };
 
 /** Formats a path as `counterexample.steps[2].action`. */
-const pathText = (path: readonly PropertyKey[]): string =>
+const pathText = (path: Path): string =>
   path
     .map((part) => (typeof part === "number" ? `[${part}]` : `.${String(part)}`))
     .join("")
@@ -56,87 +56,48 @@ const scalar = new RegExp(
 
 /** The `line:column` of the first syntax error; null if the text is valid JSON. */
 export const syntaxErrorPosition = (text: string): string | null => {
-  const reader = new Reader(text, null);
-  try {
-    reader.whole();
-    return null;
-  } catch {
-    return reader.place();
-  }
+  const { errorAt } = scan(text, []);
+  if (errorAt === null) return null;
+  return `${lineAt(text, errorAt)}:${errorAt - text.slice(0, errorAt).lastIndexOf("\n")}`;
 };
 
 /** The line of the value at a path, or of the nearest enclosing value that exists. */
-export const lineOfValue = (text: string, path: Path): number => {
-  const reader = new Reader(text, path.map(String));
-  try {
-    reader.whole();
-  } catch {
-    // Stack overflow on deeply nested JSON: report the position of the last value found.
-  }
-  return lineAt(text, reader.found);
-};
+export const lineOfValue = (text: string, path: Path): number =>
+  lineAt(text, scan(text, path.map(String)).found);
 
 const lineAt = (text: string, at: number): number => text.slice(0, at).split("\n").length;
 
-class Reader {
-  /** The text offset of the deepest value found so far along the JSON path. */
-  found = 0;
-  readonly #text: string;
-  readonly #path: readonly string[] | null;
-  #at = 0;
-
-  constructor(text: string, path: readonly string[] | null) {
-    this.#text = text;
-    this.#path = path;
-  }
-
-  whole(): void {
-    this.#value(0);
-    this.#take(space);
-    if (this.#at < this.#text.length) throw new SyntaxError();
-  }
-
-  place(): string {
-    const before = this.#text.slice(0, this.#at);
-    return `${lineAt(this.#text, this.#at)}:${this.#at - before.lastIndexOf("\n")}`;
-  }
-
-  /** @param depth the number of JSON path segments matched so far; -1 if off the path. */
-  #value(depth: number): void {
-    this.#take(space);
-    if (depth >= 0) this.found = this.#at;
-    const first = this.#text[this.#at];
-    if (first === "{") this.#items("}", depth, () => this.#name());
-    else if (first === "[") this.#items("]", depth, (index) => String(index));
-    else this.#take(scalar, true);
-  }
-
-  #items(end: string, depth: number, name: (index: number) => string): void {
-    this.#at++;
-    this.#take(space);
-    for (let index = 0; this.#text[this.#at] !== end; index++) {
-      if (index > 0) this.#take(/,/y, true);
-      this.#take(space);
-      const here = name(index);
-      const onPath = depth >= 0 && this.#path?.[depth] === here;
-      this.#value(onPath ? depth + 1 : -1);
-      this.#take(space);
+/** Returns the offsets of the deepest value along a path, and of the first syntax error. */
+const scan = (text: string, path: readonly string[]) => {
+  let [at, found] = [0, 0];
+  /** Takes a token, and the white space that follows it. */
+  const take = (pattern: RegExp): string => {
+    pattern.lastIndex = at;
+    const token = pattern.exec(text)?.[0];
+    if (token === undefined) throw new SyntaxError();
+    space.lastIndex = at + token.length;
+    at += token.length + space.exec(text)![0].length;
+    return token;
+  };
+  /** @param depth the number of segments of the path matched so far; -1 if off the path. */
+  const takeValue = (depth: number): void => {
+    if (depth >= 0) found = at;
+    if (text[at] !== "{" && text[at] !== "[") return void take(scalar);
+    const isObject = take(/[{[]/y) === "{";
+    for (let index = 0; text[at] !== (isObject ? "}" : "]"); index++) {
+      if (index > 0) take(/,/y);
+      const name: unknown = isObject ? JSON.parse(take(string)) : String(index);
+      if (isObject) take(/:/y);
+      takeValue(depth >= 0 && path[depth] === name ? depth + 1 : -1);
     }
-    this.#at++;
+    take(/[}\]]/y);
+  };
+  try {
+    take(space);
+    takeValue(0);
+    return { found, errorAt: at < text.length ? at : null };
+  } catch {
+    // Also a stack overflow on deeply nested JSON, after which the last value found still counts.
+    return { found, errorAt: at };
   }
-
-  #name(): string {
-    const name = this.#take(string, true);
-    this.#take(space);
-    this.#take(/:/y, true);
-    return String(JSON.parse(name));
-  }
-
-  #take(pattern: RegExp, required = false): string {
-    pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text)?.[0];
-    if (found === undefined && required) throw new SyntaxError();
-    this.#at += found?.length ?? 0;
-    return found ?? "";
-  }
-}
+};

@@ -4,12 +4,11 @@ import { isRecord } from "../../base/values.ts";
 import {
   CheckDocument,
   PathDocument,
-  WitnessDocument,
   SimulateDocument,
 } from "../../reports/documents/documents.ts";
 import type { Counterexample } from "../../results/report.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
-import { decodedAs, readJson, type JsonFile } from "./json-file.ts";
+import { decodedAs, type JsonFile } from "./json-file.ts";
 
 export interface TraceFile extends ReportedViolation {
   readonly digest: string;
@@ -27,7 +26,7 @@ export const traceIn = (read: JsonFile): TraceFile => {
   const { file } = read;
   if (isOfWorld(read)) throw new UsageError(`${file}: a trace of a world, not of a model`);
   refuseOthers(file, read.value);
-  const { found, end, published } = violationIn(read);
+  const { found, end, ...published } = violationIn(read);
   const { counterexample, property } = found;
   if (counterexample === null || property === null)
     throw new UsageError(`${file}: contains no counterexample (${end})`);
@@ -47,35 +46,12 @@ const violationIn = (read: JsonFile) => {
     const { trace, outcome, ...rest } = document;
     const counterexample = outcome === "violates" ? trace : null;
     const found = { ...rest, properties: [], counterexample };
-    return { found, end: `its outcome is ${outcome}`, published: { document, schema: PATH } };
+    return { found, end: `its outcome is ${outcome}`, document, schema: "replay-path" };
   }
   const isRandom = "random" in value;
   const document = isRandom ? decodedAs(SimulateDocument, read) : decodedAs(CheckDocument, read);
-  const schema = isRandom ? "simulate" : "check";
   const end = `its verdict is ${document.verdict}`;
-  return { found: document, end, published: { document, schema } };
-};
-
-const PATH = "replay-path";
-
-/** A saved trace, to a violation or to a reachability goal, that `check --from` can continue. */
-export interface TraceToContinue extends Pick<
-  TraceFile,
-  "model" | "scenario" | "bug" | "parameters" | "counterexample"
-> {
-  /** The property that the trace violates; null if it shows that a goal is reachable. */
-  readonly violated: string | null;
-}
-
-export const readTraceToContinue = (file: string): TraceToContinue => {
-  const read = readJson(file);
-  if (!("witness" in Object(read.value))) {
-    const trace = traceIn(read);
-    return { ...trace, violated: trace.property };
-  }
-  const { witness, ...rest } = decodedAs(WitnessDocument, read);
-  if (witness === null) throw new UsageError(`${file}: contains no witness`);
-  return { ...rest, counterexample: witness, violated: null };
+  return { found: document, end, document, schema: isRandom ? "simulate" : "check" };
 };
 
 /**

@@ -37,22 +37,12 @@ export const allEntries = async (): Promise<readonly ModelEntry[]> =>
   writtenEntries() ??
   Promise.all(
     (await import("../../../models/index.ts")).groups.flatMap(({ title, purpose, models }) =>
-      models.map(async (model) => ({
-        ...(await describe({ model, module: null })),
-        group: title,
-        purpose,
-      })),
+      models.map(async (model) => ({ ...(await describe(model)), group: title, purpose })),
     ),
   );
 
-export const describe = async (loaded: {
-  model: Model;
-  module: string | null;
-}): Promise<ModelEntry> =>
-  (await import("./model-entry.ts")).entryOf(
-    loaded.model,
-    modelSourceText(loaded.model.name, loaded.module),
-  );
+export const describe = async (model: Model, module: string | null = null): Promise<ModelEntry> =>
+  (await import("./model-entry.ts")).entryOf(model, modelSourceText(model.name, module));
 
 /** The source text of a user's module, or else of the catalogue's model of that name. */
 export const modelSourceText = (name: string, module: string | null): string =>

@@ -39,15 +39,12 @@ const createdAfter = (error: unknown, options: JitiOptions): Jiti => {
 const retryOptions = (options: JitiOptions, error: unknown, file: string): JitiOptions | null => {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   // Names that Node cannot resolve may be path aliases of a tsconfig.json.
-  if (NOT_FOUND.has(code) && options.tsconfigPaths === undefined)
+  if (/^(?:ERR_)?MODULE_NOT_FOUND$/.test(code) && options.tsconfigPaths === undefined)
     return { ...options, tsconfigPaths: dirname(file) };
   // The disk is full: compile without the cache.
-  if (DISK_FULL.has(code) && options.fsCache !== false) return { ...options, fsCache: false };
-  return null;
+  const isFull = ["ENOSPC", "EDQUOT", "EFBIG"].includes(code);
+  return isFull && options.fsCache !== false ? { ...options, fsCache: false } : null;
 };
-
-const NOT_FOUND: ReadonlySet<string> = new Set(["MODULE_NOT_FOUND", "ERR_MODULE_NOT_FOUND"]);
-const DISK_FULL: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG"]);
 
 // Packages that users' modules can import without installing them: the model language, and the
 // libraries that models are written with. All modules share our copy of each.

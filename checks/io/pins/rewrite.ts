@@ -14,40 +14,26 @@ import { forOption } from "../files/errors.ts";
 import type { Loaded } from "../loaders/load-model.ts";
 import { locatePin, writtenAs } from "./pins.ts";
 
-export interface Updates {
-  readonly statusOf: (result: CheckResult) => UpdateStatus;
-  /**
-   * Writes a model's changed expected counts to its source. Returns its check results, each marked
-   * `ok` if all of its changed counts were written.
-   */
-  readonly write: (model: Model, results: readonly CheckResult[]) => readonly CheckResult[];
-  readonly textOf: (model: Model) => string;
-  readonly all: () => readonly Update[];
-}
-
 /**
  * Reads the source files of all models before any check runs.
  * @throws UsageError if one is missing, or part of an installed package.
  */
-export const updatesOf = (subjects: readonly Loaded[]): Updates => {
+export const updatesOf = (subjects: readonly Loaded[]) => {
   const models = new Map(subjects.map(({ model }) => [model.name, model]));
   const sources = new Map(subjects.map((loaded) => [loaded.model, readModelSource(loaded)]));
   const written = new Map<Model, readonly Update[]>();
-  const changesOf = (result: CheckResult) => {
-    const model = models.get(result.model);
-    return model === undefined ? [] : changedCounts(model, result);
-  };
+  const changesOf = (result: CheckResult) => changedCounts(models.get(result.model)!, result);
   return {
-    statusOf: (result) => (changesOf(result).length > 0 ? "new" : "refused"),
-    write: (model, results) => {
-      const source = sources.get(model);
-      if (source === undefined) return results;
-      const updates = update(source, results.flatMap(changesOf));
+    statusOf: (result: CheckResult): UpdateStatus =>
+      changesOf(result).length > 0 ? "new" : "refused",
+    /** Writes a model's changed counts. Marks a result `ok` if all of its own were written. */
+    write: (model: Model, results: readonly CheckResult[]): readonly CheckResult[] => {
+      const updates = update(sources.get(model)!, results.flatMap(changesOf));
       written.set(model, updates);
       return results.map((result) => accepted(result, updates));
     },
-    textOf: (model) => (written.get(model) ?? []).map(updateText).join(""),
-    all: () => [...written.values()].flat(),
+    textOf: (model: Model): string => (written.get(model) ?? []).map(updateText).join(""),
+    all: (): readonly Update[] => [...written.values()].flat(),
   };
 };
 

@@ -54,10 +54,7 @@ const failed = (reason: unknown): void => {
  * otherwise a stack trace for a bug report.
  * @param suffix a suffix for the one-line message.
  */
-const uncaught = (
-  reason: unknown,
-  suffix: string = "",
-): { readonly text: string; readonly status: number } => {
+const uncaught = (reason: unknown, suffix = "") => {
   const error = reason instanceof Error ? reason : new Error(describeValue(reason));
   const place = throwLocation(error);
   if (place !== null || !(reason instanceof Error)) {

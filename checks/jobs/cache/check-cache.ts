@@ -3,6 +3,7 @@ import { join, relative } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { modelDigest } from "../../analyses/check/identity.ts";
 import type { CheckOutcome, CheckRunner, SuiteCheck } from "../../analyses/suite/runner.ts";
+import { cached } from "../../base/collections.ts";
 import { packageRoot, shownPath } from "../../base/host/paths.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import { changeTimeOf, wasSavedSinceStart } from "../../io/modules/module-imports.ts";
@@ -18,115 +19,85 @@ interface Inputs extends SourceSnapshot {
   readonly key: string | null;
 }
 
-export class CheckCache {
-  readonly #path: string;
-  readonly #entries: EntryFolder<CheckOutcome>;
-  /** The sources of the user's model before it was loaded; null for the catalogue. */
-  readonly #own: SourceSnapshot | null;
-  readonly #inputs = new Map<Model, Inputs>();
-
-  /**
-   * Call it before loading the model.
-   * @param name the MODEL argument; null for the whole catalogue.
-   * @throws UsageError if the path is not that of a folder.
-   */
-  constructor(path: string, name: string | null) {
-    this.#path = path;
-    this.#entries = new EntryFolder(path);
-    this.#own = name !== null && isPath(name) ? snapshotOf(name) : null;
-  }
-
-  /**
-   * Wraps a runner, which then gets only the checks that are not in the cache.
-   * @param isDeferred whether to write only at the end. A queue knows a run by its checks, so a
-   * coordinator that is killed must find the same ones missing when it starts again.
-   */
-  around(runner: CheckRunner, isDeferred: boolean): CheckRunner {
-    return (checks, signal) => this.#outcomes(runner, isDeferred, checks, signal);
-  }
-
-  async *#outcomes(
-    runner: CheckRunner,
-    isDeferred: boolean,
-    checks: readonly SuiteCheck[],
-    signal: AbortSignal | undefined,
-  ): AsyncGenerator<CheckOutcome, void> {
-    const keys = checks.map((check) => this.#keyOf(check));
-    const hits = keys.map((key) => (key === null ? null : this.#entries.read(key)));
-    const misses = checks.filter((_, at) => hits[at] === null);
-    const deferred = new Map<string, CheckOutcome>();
-    let fresh: ReturnType<CheckRunner> | undefined;
-    try {
-      for (const [at, hit] of hits.entries()) {
-        if (hit !== null) {
-          yield { ...hit, marks: { cached: true } };
-          continue;
-        }
-        const { model } = checks[at]!;
-        // Before the runner starts, since this can take a second from a check's time limit.
-        const unknown = this.#unknownInputOf(model);
-        const { done, value } = await (fresh ??= runner(misses, signal)).next();
-        if (done) return;
-        const key = keys[at]!;
-        let notCached = unknown ?? this.#objectionTo(model, key, value);
-        if (notCached === null && isDeferred) deferred.set(key, value);
-        else notCached ??= this.#write(key, value);
-        yield notCached === null ? value : { ...value, marks: { notCached } };
-      }
-    } finally {
-      await fresh?.return();
-      const failure = [...deferred].map((entry) => this.#write(...entry)).find(Boolean);
-      if (failure) printError(`not cached: ${failure}`);
-      if (fresh !== undefined) this.#entries.prune();
-    }
-  }
-
-  #keyOf({ model, options }: SuiteCheck): string | null {
-    const { key } = this.#inputsOf(model);
+/**
+ * Call it before loading the model. Returns a wrapper for a runner, which then gets only the checks
+ * that are not in the cache.
+ * @param name the MODEL argument; null for the whole catalogue.
+ * @param isDeferred whether to write only at the end. A queue knows a run by its checks, so a
+ * coordinator that is killed must find the same ones missing when it starts again.
+ * @throws UsageError if the path is not that of a folder.
+ */
+export const openCache = (path: string, name: string | null, isDeferred: boolean) => {
+  const entries = new EntryFolder<CheckOutcome>(path);
+  const own = name !== null && isPath(name) ? snapshotOf(name) : null;
+  const inputsOf = cached((model: Model): Inputs => {
+    const snapshot = own ?? snapshotOf(model.name);
+    return { ...snapshot, key: snapshot.isCurrent() ? keyOf(model, snapshot.sources) : null };
+  });
+  const keyOfCheck = ({ model, options }: SuiteCheck): string | null => {
+    const { key } = inputsOf(model);
     // The options of a suite are numbers and names, and callbacks, which JSON omits.
     return key && key + JSON.stringify(options);
-  }
-
-  #inputsOf(model: Model): Inputs {
-    let inputs = this.#inputs.get(model);
-    if (inputs !== undefined) return inputs;
-    const snapshot = this.#own ?? snapshotOf(model.name);
-    inputs = { ...snapshot, key: snapshot.isCurrent() ? keyOf(model, snapshot.sources) : null };
-    this.#inputs.set(model, inputs);
-    return inputs;
-  }
-
-  /** Only a miss needs this slow analysis: sources that have an entry have passed it. */
-  #unknownInputOf(model: Model): string | null {
-    const flag = RESOLVER_FLAG.exec(nodeOptions())?.[0];
-    if (flag !== undefined) return `Node's option ${flag} changes what is imported`;
-    const found = findUnknownInput(this.#inputsOf(model).sources);
-    return found && `${found}, so not all inputs are known`;
-  }
-
-  /** @returns why the outcome must not be stored; null if it may. */
-  #objectionTo(model: Model, key: string | null, outcome: CheckOutcome): string | null {
-    if (outcome.isReproducible !== true)
-      return "time or memory ran out, or the run was interrupted";
-    if (outcome.report.problem !== null) return "the model is invalid";
-    if (key === null || !this.#inputsOf(model).isCurrent())
-      return "a source file changed during the run";
-    // The analysis of the sources misses a roundabout way to `process`, but finds every import.
-    const read = Object.keys(readsSoFar()).find((one) => !one.startsWith("module:"));
-    return read === undefined ? null : `the model has read ${describeRead(read)}`;
-  }
-
+  };
   /** @returns why the outcome was not stored; null if it was. */
-  #write(key: string, outcome: CheckOutcome): string | null {
+  const write = (key: string, outcome: CheckOutcome): string | null => {
     try {
-      this.#entries.write(key, outcome);
+      entries.write(key, outcome);
       return null;
     } catch (error) {
       // The rest of a system error's message names a temporary file.
-      return `cannot write to ${this.#path}: ${(error as Error).message.split(",")[0]}`;
+      return `cannot write to ${path}: ${(error as Error).message.split(",")[0]}`;
     }
-  }
-}
+  };
+  return (runner: CheckRunner): CheckRunner =>
+    async function* (checks, signal) {
+      const keys = checks.map(keyOfCheck);
+      const hits = keys.map((key) => (key === null ? null : entries.read(key)));
+      const misses = checks.filter((_, at) => hits[at] === null);
+      const deferred = new Map<string, CheckOutcome>();
+      let fresh: ReturnType<CheckRunner> | undefined;
+      try {
+        for (const [at, hit] of hits.entries()) {
+          if (hit !== null) {
+            yield { ...hit, marks: { cached: true } };
+            continue;
+          }
+          const inputs = inputsOf(checks[at]!.model);
+          // Before the runner starts, since this can take a second from a check's time limit.
+          const unknown = unknownInputOf(inputs);
+          const { done, value } = await (fresh ??= runner(misses, signal)).next();
+          if (done) return;
+          let notCached = unknown ?? objectionTo(value, inputs);
+          if (notCached === null && isDeferred) deferred.set(keys[at]!, value);
+          else notCached ??= write(keys[at]!, value);
+          yield notCached === null ? value : { ...value, marks: { notCached } };
+        }
+      } finally {
+        await fresh?.return();
+        const failure = [...deferred].map((entry) => write(...entry)).find(Boolean);
+        if (failure) printError(`not cached: ${failure}`);
+        if (fresh !== undefined) entries.prune();
+      }
+    };
+};
+
+/** Only a miss needs this slow analysis: sources that have an entry have passed it. */
+const unknownInputOf = ({ sources }: Inputs): string | null => {
+  const flag = RESOLVER_FLAG.exec(nodeOptions())?.[0];
+  if (flag !== undefined) return `Node's option ${flag} changes what is imported`;
+  const found = findUnknownInput(sources);
+  return found && `${found}, so not all inputs are known`;
+};
+
+/** @returns why the outcome must not be stored; null if it may. */
+const objectionTo = (outcome: CheckOutcome, { key, isCurrent }: Inputs): string | null => {
+  if (outcome.isReproducible !== true) return "time or memory ran out, or the run was interrupted";
+  if (outcome.report.problem !== null) return "the model is invalid";
+  if (key === null || !isCurrent()) return "a source file changed during the run";
+  // The analysis of the sources misses a roundabout way to `process`, but finds every import.
+  const read = Object.keys(readsSoFar()).find((one) => !one.startsWith("module:"));
+  return read === undefined ? null : `the model has read ${describeRead(read)}`;
+};
 
 const RESOLVER_FLAG = /(?<!\S)(?:-C|--conditions|--preserve-symlinks)\b/;
 

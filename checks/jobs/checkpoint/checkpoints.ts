@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { reportIdentityOf } from "../../analyses/check/identity.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
+import { cached } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { digestOf } from "../../base/host/host.ts";
 import { shownPath } from "../../base/host/paths.ts";
@@ -95,19 +96,16 @@ const inputsOf = (name: string): Pick<FolderSettings, "sources" | "files" | "for
   };
 };
 
-/** A process loads each model once, so later edits of its files must not change the digest. */
-const known = new Map<string, ModuleSources>();
-
-/** @throws UsageError if the digest may not be that of the code that was loaded. */
-const sourcesOf = (name: string): ModuleSources => {
-  if (known.has(name)) return known.get(name)!;
+/**
+ * A process loads each model once, so later edits of its files must not change the digest.
+ * @throws UsageError if the digest may not be that of the code that was loaded.
+ */
+const sourcesOf = cached((name: string): ModuleSources => {
   const sources = readSources(name);
   const saved = [...sources.files.keys()].find(wasSavedSinceStart);
-  if (saved !== undefined)
-    throw new UsageError(`${shownPath(saved)} was saved while the model was loading; try again`);
-  known.set(name, sources);
-  return sources;
-};
+  if (saved === undefined) return sources;
+  throw new UsageError(`${shownPath(saved)} was saved while the model was loading; try again`);
+});
 
 /** The search reports a folder that it cannot use. */
 const checkpointsIn = (folder: string): readonly string[] =>

@@ -157,13 +157,10 @@ class FileLog implements CheckpointLog {
         this.#useless = files.slice(this.#count).toReversed();
         return this.#owner.note(`${what}; ${this.#survivor}`);
       }
-      const difference = whyNotResumable(
-        found.format,
-        found.header as Header,
-        this.#owner.settings,
-      );
+      const header = found.header as Header;
+      const difference = whyNotResumable(found.format, header, this.#owner.settings);
       if (difference !== null) throw this.refusal(difference);
-      this.#accept(found.format, found.checksum, found.header as Header);
+      this.#accept(found.format, found.checksum, header);
     }
   }
 

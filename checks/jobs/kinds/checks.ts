@@ -14,23 +14,19 @@ import { print } from "../../model/schema/print.ts";
 import { coresForEach, withThreads } from "../cores.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import type { JobKind, JobOf } from "../job.ts";
-import { loadReferenced, referenceTo } from "./model-jobs.ts";
+import { loadingModel, referenceTo } from "./model-jobs.ts";
 
 export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
   isRepeatable: false,
-  load: async (reference) => {
-    const model = await loadReferenced(reference);
-    if (model === null) return null;
-    return async (job, context) => {
-      const { processes, signal, maxMemory: _, ...listener } = context;
-      const options = { ...withThreads(job.options, processes), ...listener };
-      if (options.checkpoints !== undefined) {
-        const { receivedCheckpoints } = await import("../checkpoint/checkpoints.ts");
-        options.checkpoints = receivedCheckpoints(options.checkpoints, job.model);
-      }
-      return runWithMemoryShare({ model, options }, processes, signal);
-    };
-  },
+  load: loadingModel((model) => async (job, context) => {
+    const { processes, signal, maxMemory: _, ...listener } = context;
+    const options = { ...withThreads(job.options, processes), ...listener };
+    if (options.checkpoints !== undefined) {
+      const { receivedCheckpoints } = await import("../checkpoint/checkpoints.ts");
+      options.checkpoints = receivedCheckpoints(options.checkpoints, job.model);
+    }
+    return runWithMemoryShare({ model, options }, processes, signal);
+  }),
   statusOf: () => "complete",
   isLasting: ({ isReproducible }) => isReproducible === true,
 };
@@ -51,8 +47,7 @@ export const checkRunnerFor = (
       options: { ...options, ...(workers && { workers }) },
     }));
     const assumed = new Set<string>();
-    const execute = executorFor({ jobs, queue });
-    const outcomes = execute({
+    const outcomes = executorFor({ jobs, queue })({
       kind: checks,
       subject: subjects.length === 1 ? referenceTo(subjects[0]!).model : null,
       count: all.length,

@@ -17,7 +17,7 @@ import { instanceOf } from "../../model/instance.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import type { JobKind, JobOf } from "../job.ts";
-import { loadReferenced, referenceTo } from "./model-jobs.ts";
+import { loadingModel, referenceTo } from "./model-jobs.ts";
 
 type Options = SimulateOptions & { readonly signal: AbortSignal };
 
@@ -34,9 +34,7 @@ const onAssumption = (text: string): void => printWarning(`assuming that ${text}
 
 export const guidedSearches: JobKind<JobOf<"search">, GuidedResult> = {
   isRepeatable: true,
-  load: async (reference) => {
-    const model = await loadReferenced(reference);
-    if (model === null) return null;
+  load: loadingModel((model) => {
     let searcher: GuidedSearcher | undefined;
     return async ({ options, index, maxMemory: own }, { processes, maxMemory: share }) => {
       searcher ??= new GuidedSearcher(instanceOf(model, selectionOf(options)), options);
@@ -45,7 +43,7 @@ export const guidedSearches: JobKind<JobOf<"search">, GuidedResult> = {
       const isShared = processes > 1 && (share !== undefined || own === null);
       return isShared && isOutOfMemory(searched) ? null : searched;
     };
-  },
+  }),
   statusOf: ({ stopped, found }) => {
     if (stopped !== null) return "partial";
     return found === null ? "complete" : "final";
@@ -92,10 +90,7 @@ const searchRunnerFor = (where: ExecutorOptions, loaded: Loaded, given: Options)
 /** Each unguided schedule avoids the states of all earlier ones, so together they are one job. */
 export const unguidedSimulations: JobKind<JobOf<"simulate">, SimulateReport> = {
   isRepeatable: false,
-  load: async (reference) => {
-    const model = await loadReferenced(reference);
-    return model && (({ options }) => simulate(model, options));
-  },
+  load: loadingModel((model) => (job) => simulate(model, job.options)),
   statusOf: () => "final",
   isLasting: ({ stopped }) => stopped === null,
 };

@@ -47,38 +47,30 @@ export interface Verified {
   readonly isUnchanged: () => boolean;
 }
 
-export class Checkout {
+export interface Checkout {
   readonly modules: readonly string[];
-  readonly #catalogue: readonly string[];
-  readonly #isSameEngine = watching([...readEngine().files]);
-
-  /** @throws UsageError if a path is not that of a module. */
-  static async of(paths: readonly string[]): Promise<Checkout> {
-    const catalogue = await catalogueNames();
-    const modules = paths.filter((path) => !catalogue.includes(path));
-    for (const path of modules) {
-      if (!isModule(path))
-        throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
-      if (stampOf(path) === NO_STAMP) throw new UsageError(`${path}: no such file`);
-    }
-    return new Checkout([...new Set(modules.map(nameOfModule))], catalogue);
-  }
-
-  private constructor(modules: readonly string[], catalogue: readonly string[]) {
-    this.modules = modules;
-    this.#catalogue = catalogue;
-  }
-
   /** Reads the sources of a run, without importing them. Returns why if it must be refused. */
-  verify({ format, subject, engine, sources, variables }: Partial<Manifest>): Verified | string {
+  readonly verify: (manifest: Partial<Manifest>) => Verified | string;
+}
+
+/** @throws UsageError if a path is not that of a module. */
+export const checkoutOf = async (paths: readonly string[]): Promise<Checkout> => {
+  const catalogue = await catalogueNames();
+  const given = paths.filter((path) => !catalogue.includes(path));
+  for (const path of given) {
+    if (!isModule(path))
+      throw new UsageError(`${path} is not a module: its path must end in .ts or .js`);
+    if (stampOf(path) === NO_STAMP) throw new UsageError(`${path}: no such file`);
+  }
+  const modules = [...new Set(given.map(nameOfModule))];
+  const isSameEngine = watching([...readEngine().files]);
+  const verify: Checkout["verify"] = ({ format, subject, engine, sources, variables }) => {
     if (format !== QUEUE_FORMAT)
       return `it reads messages of format ${QUEUE_FORMAT}, not ${format}`;
-    if (!this.#isSameEngine()) return "its strategos has changed since it started; restart it";
+    if (!isSameEngine()) return "its strategos has changed since it started; restart it";
     if (engine !== readEngine().digest) return "it has another version or build of strategos";
     const names =
-      subject === null
-        ? this.#catalogue
-        : [...this.#catalogue, ...this.modules].filter((name) => name === subject);
+      subject === null ? catalogue : [...catalogue, ...modules].filter((name) => name === subject);
     if (names.length === 0) return "it was not started with that module";
     // Installing or building the engine rewrites all its files, so one of them tells.
     const isUnchanged = watching([...sourcesOfAll(names).files, moduleFile("checks/cli/main")]);
@@ -88,5 +80,6 @@ export class Checkout {
     const variable = firstDifferentKey(own.variables, variables);
     if (variable !== undefined) return `its environment variable ${variable} differs`;
     return { names, isUnchanged };
-  }
-}
+  };
+  return { modules, verify };
+};

@@ -20,7 +20,7 @@ import { readSources } from "../../io/modules/source-digest.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
-import { type JobBatch, type Executor, type PortableJob, runAlone } from "../job.ts";
+import { type JobBatch, type Executor, runAlone } from "../job.ts";
 import { manifestOf, titleOfRun } from "./checkout.ts";
 import {
   connectToQueue,
@@ -35,7 +35,7 @@ import {
   type News,
   type StoredResult,
 } from "./format.ts";
-import { shortHash, listRuns, RunStream } from "./run-stream.ts";
+import { hasJobs, listRuns, RunStream, shortHash } from "./run-stream.ts";
 
 export const onQueue = (address: QueueAddress): Executor =>
   async function* <Value>(batch: JobBatch<Value>) {
@@ -109,8 +109,7 @@ export async function* resultsOf(
   const manifest = await manifestOf(batch.subject);
   const connection = await connectToQueue(address);
   try {
-    const coordinator = new Coordinator(connection, address, manifest, batch);
-    yield* coordinator.results();
+    yield* new Coordinator(connection, address, manifest, batch).results();
   } finally {
     await connection.close();
   }
@@ -151,10 +150,8 @@ class Coordinator {
     this.#manifest = manifest;
     this.#batch = batch;
     const reads = Object.entries(this.#reads).map(String).toSorted();
-    this.#run = new RunStream(
-      connection,
-      shortHash(encodeMessage([manifest, reads, batch.count, batch.key])),
-    );
+    const id = shortHash(encodeMessage([manifest, reads, batch.count, batch.key]));
+    this.#run = new RunStream(connection, id);
   }
 
   async *results(): AsyncGenerator<StoredResult | null, void> {
@@ -219,18 +216,15 @@ class Coordinator {
   /** Keeps the queue filled, and restores a run that has expired or lost its messages. */
   async #supply(): Promise<void> {
     if (!this.#isAttached || (await this.#isStalled())) await this.#attach();
-    const { count } = this.#batch;
-    const jobAt = (index: number): PortableJob => ({
-      ...this.#batch.jobAt(index),
-      reads: this.#reads,
-    });
+    const { count, jobAt } = this.#batch;
+    const enqueue = (at: number) => this.#run.enqueue(at, { ...jobAt(at), reads: this.#reads });
     if (this.#queued >= Math.min(count, this.#awaited + WINDOW / 2)) return;
     const end = Math.min(count, this.#awaited + WINDOW);
     while (this.#queued < end && this.#batch.stopped() === null) {
       const length = Math.min(PIPELINE, end - this.#queued);
       const indices = Array.from({ length }, (_, at) => this.#queued + at);
       const missing = indices.filter((index) => !this.#finished.has(index));
-      await Promise.all(missing.map((index) => this.#run.enqueue(index, jobAt(index))));
+      await Promise.all(missing.map(enqueue));
       this.#queued += length;
     }
   }
@@ -239,7 +233,7 @@ class Coordinator {
     if (host.now() - this.#checkedAt < CHECK_UP) return false;
     this.#checkedAt = host.now();
     const consumer = await this.#run.consumer();
-    return consumer === null || consumer.num_pending + consumer.num_ack_pending === 0;
+    return consumer === null || !hasJobs(consumer);
   }
 
   async #attach(): Promise<void> {

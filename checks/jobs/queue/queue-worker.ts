@@ -15,7 +15,7 @@ import { type WorkerReply, WorkerProcess } from "../worker-process.ts";
 import { titleOfRun, type Checkout, type Verified } from "./checkout.ts";
 import { isFull, type QueueConnection } from "./connection.ts";
 import { decodeMessage, hasPlainOptions, type Manifest, type StoredResult } from "./format.ts";
-import { listRuns, type RunStream } from "./run-stream.ts";
+import { hasJobs, listRuns, type RunStream } from "./run-stream.ts";
 
 /** A readers-writer lock that is granted in the order of the requests. */
 class SharedLock {
@@ -59,9 +59,6 @@ const GONE = "gone";
 export const say = (text: string): void => void process.stdout.write(`${sanitize(text)}\n`);
 
 const pause = (): Promise<void> => sleep(POLL * 1_000);
-
-const hasJobs = ({ num_pending, num_ack_pending }: ConsumerInfo): boolean =>
-  num_pending + num_ack_pending > 0;
 
 export class QueueWorker {
   readonly #connection: QueueConnection;
@@ -222,7 +219,7 @@ export class QueueWorker {
   async #store(
     run: Run,
     index: number,
-    { result, isLasting }: Attempt & { kind: "result" },
+    { result, isLasting = false }: Attempt & { kind: "result" },
   ): Promise<boolean> {
     const store = (): Promise<boolean> =>
       run.stream.store(index, result, isLasting).then(() => true);
@@ -238,13 +235,10 @@ export class QueueWorker {
   }
 }
 
-const lost = (why: string): Attempt => {
-  const result: StoredResult = { kind: "lost", why };
-  return { kind: "result", result, isLasting: false };
-};
+const lost = (why: string): Attempt => ({ kind: "result", result: { kind: "lost", why } });
 
 type Attempt =
-  | { readonly kind: "result"; readonly result: StoredResult; readonly isLasting: boolean }
+  | { readonly kind: "result"; readonly result: StoredResult; readonly isLasting?: boolean }
   /** The job needs more than its share of the machine's memory. */
   | { readonly kind: "oversized" }
   | { readonly kind: "killed"; readonly signal: string }
@@ -291,7 +285,7 @@ const attemptOf = (reply: WorkerReply): Attempt => {
     return refused("the same sources give another model or world there, as by an option of Node");
   if (reply.kind === "ended" && reply.signal !== null)
     return { kind: "killed", signal: reply.signal };
-  return { kind: "result", result: { kind: "failed" }, isLasting: false };
+  return { kind: "result", result: { kind: "failed" } };
 };
 
 const refused = (why: string): Attempt => ({ kind: "refused", why });

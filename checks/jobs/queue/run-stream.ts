@@ -3,7 +3,7 @@
  * acknowledgement removes a job, while results have no consumer and stay. Each subject is written
  * only if it is empty, so a job that runs twice has one result.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { ConsumerInfo, JsMsg, StreamInfo } from "@nats-io/jetstream";
 import type { PortableJob } from "../job.ts";
 import type { QueueConnection, QueueAddress } from "./connection.ts";
@@ -28,8 +28,10 @@ interface Parts {
   readonly count: number;
 }
 
-export const shortHash = (text: string): string =>
-  createHash("sha256").update(text).digest("hex").slice(0, 32);
+export const shortHash = (text: string): string => hash("sha256", text).slice(0, 32);
+
+export const hasJobs = ({ num_pending, num_ack_pending }: ConsumerInfo): boolean =>
+  num_pending + num_ack_pending > 0;
 
 /** Resolves to null instead of failing with one of these codes. */
 const unless = <T>(operation: Promise<T>, ...codes: readonly number[]): Promise<T | null> =>
