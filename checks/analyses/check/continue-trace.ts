@@ -63,7 +63,7 @@ export const columnsOf = (
   const coalition = coalitions.findIndex((set) => [...set].join() === traitors.join());
   const nodes = instance.nodes.map(({ index }) => {
     if (traitors.includes(index)) return cells[index]!.intern(0, 0, false, coalition);
-    const inbox = cells[index]!.internInbox(inboxes[index]!);
+    const inbox = cells[index]!.inboxes.intern(inboxes[index]!);
     const local = steps.internState(index, states[index]);
     return cells[index]!.intern(local, inbox, up[index]!, coalition);
   });

@@ -135,7 +135,9 @@ export class TurnTestCases {
     const round = envelopes.round(turn);
     const messages = inbox.filter((one) => one !== turn && envelopes.round(one) === round);
     const traitors = coalitions[table.coalition(cell)]!;
-    const known = [...table.knownIn(table.inbox(cell))].filter((one) => envelopes.round(one) === 0);
+    const known = [...table.inboxes.known(table.inbox(cell))].filter(
+      (one) => envelopes.round(one) === 0,
+    );
     const place = { node, initial, at, round, traitors, known };
     let frontier: Frontier = new Map([[table.local(cell), past]]);
     for (const { index: sender } of instance.nodes)

@@ -70,7 +70,7 @@ export class InFlightLimits {
 
   #countIn(node: number, inbox: number): number {
     return (this.#counts[node]![inbox] ??= this.#count(
-      this.#tables.cells[node]!.envelopesIn(inbox),
+      this.#tables.cells[node]!.inboxes.messages(inbox),
     ));
   }
 

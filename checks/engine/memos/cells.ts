@@ -108,19 +108,9 @@ export class CellTable {
     return this.intern(local, inbox, isUp, this.coalition(cell));
   }
 
-  /** Returns the messages in an inbox, as an array view that must not be written to. */
-  envelopesIn(inbox: number): Int32Array {
-    return this.inboxes.messages(inbox);
-  }
-
-  /** `envelopesIn` for the inbox of a cell. */
+  /** Returns the messages in the inbox of a cell, as a view that must not be written to. */
   messagesOf(cell: number): Int32Array {
     return this.inboxes.messages(this.inbox(cell));
-  }
-
-  /** In synchronous rounds: the signed values that traitors can use, as such a view. */
-  knownIn(inbox: number): Int32Array {
-    return this.inboxes.known(inbox);
   }
 
   /**
@@ -150,7 +140,7 @@ export class CellTable {
   }
 
   #edited(cell: number, edit: (inbox: Inbox) => Inbox): number {
-    const inbox = this.internInbox(edit(this.messagesOf(cell)));
+    const inbox = this.inboxes.intern(edit(this.messagesOf(cell)));
     return this.next(cell, this.local(cell), inbox, this.isUp(cell));
   }
 
@@ -158,7 +148,7 @@ export class CellTable {
   inboxAfter(inbox: number, at: number): number {
     const envelopes = this.#envelopes;
     return envelopes.hasNotices && envelopes.isNotice(this.inboxes.messageAt(inbox, at))
-      ? this.internInbox(afterDelivery(this.envelopesIn(inbox), at, envelopes))
+      ? this.inboxes.intern(afterDelivery(this.inboxes.messages(inbox), at, envelopes))
       : this.inboxes.left(inbox, at);
   }
 
@@ -166,18 +156,9 @@ export class CellTable {
   inboxWhenDown(inbox: number, node: number): number {
     const envelopes = this.#envelopes;
     if (envelopes.hasNotices)
-      return this.internInbox(
-        afterCrash(this.envelopesIn(inbox), node, this.#resetsLinks, envelopes),
+      return this.inboxes.intern(
+        afterCrash(this.inboxes.messages(inbox), node, this.#resetsLinks, envelopes),
       );
     return this.#resetsLinks ? this.inboxes.emptied(inbox) : inbox;
-  }
-
-  /**
-   * Interns an inbox, and returns its id.
-   * @param messages in the canonical order that `withMessage` produces.
-   * @param known the signed values that traitors know, in any order.
-   */
-  internInbox(messages: Inbox, known: Inbox = []): number {
-    return this.inboxes.intern(messages, known);
   }
 }

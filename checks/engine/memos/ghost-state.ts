@@ -19,7 +19,7 @@ import {
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
 import type { JointEffect } from "./joint-memo.ts";
-import { SAMPLE_SIZE, EvenSample } from "./sample.ts";
+import { EvenSample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 
 const KEPT_VALUES = 2 ** 12;
@@ -57,11 +57,7 @@ export class HistoryMemo implements Journalled {
   /** Memo of whether each rule has a recorder. */
   readonly #isRecorded: boolean[] = [];
   readonly #isJoint: ReadonlySet<JointStep>;
-  readonly #sample = new EvenSample<{
-    readonly history: number;
-    readonly step: number;
-    readonly next: number;
-  }>(SAMPLE_SIZE);
+  readonly #sample = new EvenSample<Record<"history" | "step" | "next", number>>();
 
   /**
    * @param kept whether a checked property reads the history variable; if not, it is left out of

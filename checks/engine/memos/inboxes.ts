@@ -49,10 +49,12 @@ export class InboxTable {
     return this.#lists.itemOf(inbox, at);
   }
 
+  /** Returns the messages in an inbox, as an array view that must not be written to. */
   messages(inbox: number): Int32Array {
     return this.#lists.view(inbox, 0, this.lengthOf(inbox));
   }
 
+  /** In synchronous rounds: the signed values that traitors can use, as such a view. */
   known(inbox: number): Int32Array {
     return this.#lists.view(inbox, this.lengthOf(inbox), this.#lists.lengthOf(inbox));
   }

@@ -1,5 +1,4 @@
 /** Memo of joint (multi-node atomic) steps: (step, local states) -> (next states, sends). */
-import type { Outcome } from "../../../models/language/protocol.ts";
 import { areEqual } from "../../base/collections.ts";
 import { notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
@@ -11,11 +10,10 @@ import type { Instance } from "../../model/instance.ts";
 import { type JointStep, sharesGuard } from "../../model/instance/joint-steps.ts";
 import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
 import { envelopesOf } from "../../model/sends.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import type { CellTable } from "./cells.ts";
 import type { ObsoleteMessages } from "./obsolete.ts";
-import { SAMPLE_SIZE, EvenSample } from "./sample.ts";
-import type { StepMemo } from "./steps.ts";
+import { EvenSample } from "./sample.ts";
+import type { StepMemo, StepSources } from "./steps.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
 /** The effect of a multi-node atomic step: the nodes' states before and after, and their sends. */
@@ -31,10 +29,7 @@ export interface JointEffect {
 /** The number of entries at which the memo is cleared, so that rules have to run again. */
 const MAX_KEPT = 2 ** 22;
 
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly steps: StepMemo;
+export interface JointSources extends StepSources {
   /** The intern table of (state, inbox) cells for each node. */
   readonly cells: readonly CellTable[];
   readonly obsolete: ObsoleteMessages;
@@ -49,7 +44,7 @@ interface SampledRun {
 export class JointMemo implements Journalled {
   /** An entry has a step and local states; if it is enabled, the effect's id, states and sends. */
   onEntry: Journalled["onEntry"] = null;
-  readonly #sources: Sources;
+  readonly #sources: JointSources;
   readonly guards: JointGuards;
   /** The messages sent by multi-node steps that change no local state. */
   readonly bareSends = new Set<number>();
@@ -69,12 +64,11 @@ export class JointMemo implements Journalled {
   readonly timedRuns: SampledRun[] = [];
   #effects: (JointEffect | null)[] = [null];
   #made = 0;
-  readonly #sample = new EvenSample<SampledRun>(SAMPLE_SIZE);
+  readonly #sample = new EvenSample<SampledRun>();
 
-  constructor(sources: Sources) {
-    const { instance, steps } = sources;
+  constructor(sources: JointSources) {
     this.#sources = sources;
-    this.guards = new JointGuards(instance, steps);
+    this.guards = new JointGuards(sources.instance, sources.steps);
   }
 
   /**
@@ -143,33 +137,22 @@ export class JointMemo implements Journalled {
   }
 
   #derive(step: JointStep, locals: readonly number[]): JointEffect | null {
+    const { steps, obsolete } = this.#sources;
     charge(RULE_COST);
     const result = this.#run(step, locals);
-    if (this.#sources.steps.repeats.takesNext(true))
-      expectSame(step, result, this.#run(step, locals));
+    if (steps.repeats.takesNext(true)) expectSame(step, result, this.#run(step, locals));
     result?.after.forEach((after, at) =>
-      this.#sources.obsolete.noteJoint(step.nodes[at]!, {
-        before: locals[at]!,
-        after,
-        rule: step.name,
-      }),
+      obsolete.noteJoint(step.nodes[at]!, { before: locals[at]!, after, rule: step.name }),
     );
     return result;
   }
 
-  #run(step: JointStep, locals: readonly number[]): JointEffect | null {
-    const states = step.nodes.map((node, at) => this.#sources.steps.state(node, locals[at]!));
-    const outcomes = applyJointRule(this.#sources.instance, step, states);
-    return outcomes && this.#interned(step, locals, outcomes);
-  }
-
-  #interned(
-    step: JointStep,
-    before: readonly number[],
-    outcomes: readonly Outcome<object>[],
-  ): JointEffect {
+  #run(step: JointStep, before: readonly number[]): JointEffect | null {
     const { instance, envelopes, steps } = this.#sources;
     const { nodes, name } = step;
+    const states = nodes.map((node, at) => steps.state(node, before[at]!));
+    const outcomes = applyJointRule(instance, step, states);
+    if (outcomes === null) return null;
     const place = { rule: name };
     const after = nodes.map((node, at) => {
       const { state } = outcomes[at]!;

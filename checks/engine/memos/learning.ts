@@ -1,13 +1,9 @@
 /** Adversary knowledge: the signed values that traitors learn from the messages they receive. */
 import { getOrCreate } from "../../base/collections.ts";
 import { learntFrom } from "../../semantics/adversary/knowledge.ts";
-import type { Instance } from "../../model/instance.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { StepSources } from "./steps.ts";
 
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-}
+type Sources = Omit<StepSources, "steps">;
 
 export class Learning {
   /** The schemas of all signed values that were sent to traitors. */

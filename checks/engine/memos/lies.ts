@@ -1,11 +1,9 @@
 /** Messages that traitors forge, with the steps that they cause; deduplicated by effect. */
 import { distinctBy } from "../../base/collections.ts";
 import { hasPartitions } from "../../model/faults/partitions.ts";
-import type { Instance, Node } from "../../model/instance.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { Node } from "../../model/instance.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import type { HistoryMemo } from "./ghost-state.ts";
-import type { StepMemo } from "./steps.ts";
+import type { MemoSources } from "./sources.ts";
 
 export interface ForgedStep {
   readonly envelope: number;
@@ -14,46 +12,33 @@ export interface ForgedStep {
   readonly effect: string;
 }
 
-interface Sources {
-  readonly instance: Instance;
-  readonly steps: StepMemo;
-  readonly envelopes: EnvelopeTable;
-  readonly history: HistoryMemo;
-}
-
-export class Lies {
-  readonly #sources: Sources;
-
-  constructor(sources: Sources) {
-    this.#sources = sources;
+/** Filters forged messages to those with distinct effects on the receiver, keeping their order. */
+export const forgedStepsOf = (
+  { instance, steps, envelopes, history }: MemoSources,
+  said: readonly number[],
+  node: Node,
+  local: number,
+): readonly ForgedStep[] => {
+  const all: ForgedStep[] = [];
+  for (const envelope of said) {
+    if (node.receives[envelopes.tag(envelope)]!.votes !== null) continue;
+    const step = steps.stepOnLie(node.index, local, envelope);
+    if (step === NONE) continue;
+    const after = steps.after(step);
+    const sends = steps.sends(step);
+    // Equal results may be reached by different file calls.
+    const isDistinct = history.records(step) || steps.fileUse(step).crashes.length > 0;
+    // Keep a message without effect if it updates the history variable, or if the receiver can
+    // crash while handling it.
+    const matters = isDistinct || node.faults.crashMidStep >= 0;
+    if (after === local && sends.length === 0 && !matters) continue;
+    // With partitions the sender matters: one traitor may be reachable while another is not.
+    const link = hasPartitions(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
+    const effect = link + (isDistinct ? `step ${step}` : [after, ...sends].join());
+    all.push({ envelope, step, effect });
   }
-
-  /**
-   * Filters forged messages to those with distinct effects on the receiver, keeping their order.
-   */
-  among(said: readonly number[], node: Node, local: number): readonly ForgedStep[] {
-    const { instance, steps, envelopes, history } = this.#sources;
-    const all: ForgedStep[] = [];
-    for (const envelope of said) {
-      if (node.receives[envelopes.tag(envelope)]!.votes !== null) continue;
-      const step = steps.stepOnLie(node.index, local, envelope);
-      if (step === NONE) continue;
-      const after = steps.after(step);
-      const sends = steps.sends(step);
-      // Equal results may be reached by different file calls.
-      const isDistinct = history.records(step) || steps.fileUse(step).crashes.length > 0;
-      // Keep a message without effect if it updates the history variable, or if the receiver can
-      // crash while handling it.
-      const matters = isDistinct || node.faults.crashMidStep >= 0;
-      if (after === local && sends.length === 0 && !matters) continue;
-      // With partitions the sender matters: one traitor may be reachable while another is not.
-      const link = hasPartitions(instance) ? `from ${envelopes.sender(envelope)}: ` : "";
-      const effect = link + (isDistinct ? `step ${step}` : [after, ...sends].join());
-      all.push({ envelope, step, effect });
-    }
-    return distinct(all);
-  }
-}
+  return distinct(all);
+};
 
 /** Deduplicates forged messages by effect, keeping the first of each. */
 export const distinct = (lies: readonly ForgedStep[]): readonly ForgedStep[] =>

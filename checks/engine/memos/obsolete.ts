@@ -8,17 +8,11 @@ import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
-import type { Instance, MessageType, Node } from "../../model/instance.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { MessageType, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
-import type { StepMemo } from "./steps.ts";
+import type { ObsoleteFilter } from "./inboxes.ts";
+import type { StepSources } from "./steps.ts";
 import { asymmetry } from "../../model/reductions.ts";
-
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly steps: StepMemo;
-}
 
 /** A permutation of the nodes, with its action on interned states and messages. */
 interface Images {
@@ -51,7 +45,7 @@ export class ObsoleteMessages implements Journalled {
   onEntry: Journalled["onEntry"] = null;
   /** Whether any message was dropped as obsolete. */
   hasDropped = false;
-  readonly #sources: Sources;
+  readonly #sources: StepSources;
   readonly #declarations: readonly Declaration[];
   /**
    * For each node, the changes of its state made by multi-node steps. They are recorded here
@@ -59,7 +53,7 @@ export class ObsoleteMessages implements Journalled {
    */
   readonly #joint: readonly Map<string, Change>[];
 
-  constructor(sources: Sources) {
+  constructor(sources: StepSources) {
     this.#sources = sources;
     const { nodes } = sources.instance;
     this.#declarations = nodes.flatMap((node) =>
@@ -70,16 +64,12 @@ export class ObsoleteMessages implements Journalled {
   }
 
   /** For each node, the predicate that drops obsolete messages from its inbox; null if none. */
-  readonly filters: readonly (((local: number, envelope: number) => boolean) | null)[];
+  readonly filters: readonly (ObsoleteFilter | null)[];
 
-  #filterOf(node: number): ((local: number, envelope: number) => boolean) | null {
-    const declarations = this.#declarations.filter(
-      (declaration) => declaration.node.index === node,
-    );
-    if (declarations.length === 0) return null;
-    const results = new Map(
-      declarations.map((declaration) => [declaration.tag, declaration.results]),
-    );
+  #filterOf(index: number): ObsoleteFilter | null {
+    const own = this.#declarations.filter(({ node }) => node.index === index);
+    if (own.length === 0) return null;
+    const results = new Map(own.map((one) => [one.tag, one.results]));
     const { tag } = this.#sources.envelopes;
     return (local, envelope) => results.get(tag(envelope))?.result(local, envelope) === "obsolete";
   }
@@ -128,7 +118,11 @@ export class ObsoleteMessages implements Journalled {
         version = results.version;
         // Messages that agree in all fields that the model has read are equivalent: check only one.
         const messages = distinctBy(own, results.rightClass);
-        this.#expectDeclined(declaration, locals, messages);
+        for (const local of distinctBy(locals, results.leftClass)) {
+          const taken = messages.find((one) => results.result(local, one) === "taken");
+          if (taken !== undefined)
+            throw this.#refuted(declaration, taken, local, "but its rule accepts it");
+        }
         this.#expectLasting(declaration, messages);
       } while (results.version !== version);
     }
@@ -178,25 +172,11 @@ export class ObsoleteMessages implements Journalled {
         (id) => `${results.rightClass(id)} ${others.rightClass(messageOf(id))}`,
       );
       for (const local of lefts)
-        for (const envelope of rights)
-          if (
-            results.result(local, envelope) !== others.result(stateOf(local), messageOf(envelope))
-          )
+        for (const one of rights)
+          if (results.result(local, one) !== others.result(stateOf(local), messageOf(one)))
             return false;
     } while (results.version + others.version !== version);
     return true;
-  }
-
-  #expectDeclined(
-    declaration: Declaration,
-    locals: readonly number[],
-    messages: readonly number[],
-  ): void {
-    const { results } = declaration;
-    for (const local of distinctBy(locals, results.leftClass))
-      for (const envelope of messages)
-        if (results.result(local, envelope) === "taken")
-          throw this.#refuted(declaration, envelope, local, "but its rule accepts it");
   }
 
   #expectLasting(declaration: Declaration, messages: readonly number[]): void {

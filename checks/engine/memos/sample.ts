@@ -1,35 +1,26 @@
 /** The number of calls per memo that are rerun after the search, to detect nondeterminism. */
-export const SAMPLE_SIZE: number = 1 << 10;
+const SAMPLE_SIZE = 1 << 10;
 
 /**
  * An evenly spaced sample of a long sequence, in its order. When it is full, every other item is
  * dropped and the stride doubles.
  */
 export class EvenSample<T> {
-  readonly #capacity: number;
-  #kept: T[] = [];
+  kept: T[] = [];
   #seen = 0;
   #stride = 1;
 
-  constructor(capacity: number) {
-    this.#capacity = capacity;
-  }
-
   /** Advances to the next item, and returns whether to sample it; if so, pass it to `keep`. */
   takesNext(): boolean {
-    if (this.#seen % this.#stride === 0 && this.#kept.length === this.#capacity) {
-      this.#kept = this.#kept.filter((_, at) => at % 2 === 0);
+    if (this.#seen % this.#stride === 0 && this.kept.length === SAMPLE_SIZE) {
+      this.kept = this.kept.filter((_, at) => at % 2 === 0);
       this.#stride *= 2;
     }
     return this.#seen++ % this.#stride === 0;
   }
 
   keep(item: T): void {
-    this.#kept.push(item);
-  }
-
-  get kept(): readonly T[] {
-    return this.#kept;
+    this.kept.push(item);
   }
 }
 

@@ -1,20 +1,13 @@
 /** Memo of sends: (message, receiver's state and inbox) -> receiver's next state and inbox. */
-import type { Instance } from "../../model/instance.ts";
 import { SparseTable } from "../../base/memory/sparse-table.ts";
 import type { CellTable } from "./cells.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { MemoSources } from "./sources.ts";
 
 /** A node with more cells than this uses most of them only once, so that a cache serves as well. */
 const TABLE_CELLS = 2 ** 17;
 /** The size in words up to which the table of sends grows. */
 const TABLE_WORDS = 2 ** 25 - 2 ** 22;
 const CACHE_BITS = 18;
-
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly cells: readonly CellTable[];
-}
 
 export class SendMemo {
   /** By message and receiver's cell: the next cell. */
@@ -25,9 +18,9 @@ export class SendMemo {
    * message id + 1, then the receiver's (state, inbox) id before and after.
    */
   #cache: Int32Array | null = null;
-  readonly #sources: Sources;
+  readonly #sources: MemoSources;
 
-  constructor(sources: Sources) {
+  constructor(sources: MemoSources) {
     this.#sources = sources;
   }
 

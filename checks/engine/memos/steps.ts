@@ -33,7 +33,7 @@ import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { CoverageCounts } from "./coverage.ts";
-import { Repeats, SAMPLE_SIZE, EvenSample } from "./sample.ts";
+import { Repeats, EvenSample } from "./sample.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
 
 /** The capacity of each node's cache of decoded local states. */
@@ -41,6 +41,12 @@ const KEPT_STATES = 1 << 12;
 
 /** In a journal entry, in place of the next state: the rejection of a lie was generalised. */
 const GENERALISED = -2;
+
+export interface StepSources {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+  readonly steps: StepMemo;
+}
 
 export class StepMemo implements Journalled {
   /** An entry has a node, a local state and an event; then the next state or `NONE`, and sends. */
@@ -60,7 +66,7 @@ export class StepMemo implements Journalled {
   readonly #rules: number[] = [];
   /** The policy for rerunning calls to detect nondeterminism, shared by all memos. */
   readonly repeats = new Repeats();
-  readonly #sample = new EvenSample<SampledCall>(SAMPLE_SIZE);
+  readonly #sample = new EvenSample<SampledCall>();
   readonly coverage: CoverageCounts;
   /** Memos of the forged messages that rules reject, by node and message type. */
   readonly #declined: readonly RejectionCache[][];
@@ -301,15 +307,9 @@ export class StepMemo implements Journalled {
     return step;
   }
 
-  #call(
-    rule: AnyRule,
-    node: Node,
-    local: number,
-    event: number,
-    place: DefectLocation,
-  ): RuleResult {
+  #call(rule: AnyRule, node: Node, local: number, event: number, at: DefectLocation): RuleResult {
     const [state, value] = [this.state(node.index, local), this.value(node, event)];
-    return applyRule(rule, state, value, node.context, place);
+    return applyRule(rule, state, value, node.context, at);
   }
 
   #interned(node: Node, event: number, result: RuleResult, place: DefectLocation): Run {

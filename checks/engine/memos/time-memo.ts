@@ -1,9 +1,7 @@
 /** Memos of time: what it must know of each cell, and the cell after it has passed. */
 import { PairMap } from "../../base/memory/pair-map.ts";
-import type { Instance } from "../../model/instance.ts";
 import { mapCountdowns, runningIn } from "../../model/schema/countdowns.ts";
 import { driftingNode, isSlowDrift } from "../../semantics/actions.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { clockOf, elapsed, type Clock } from "../../semantics/time/clock.ts";
 import {
@@ -20,25 +18,14 @@ import {
 } from "../../semantics/time/passage.ts";
 import { nextRegion } from "../../semantics/time/regions.ts";
 import type { CellTable } from "./cells.ts";
-import { membersOf, type Environment } from "./environment.ts";
-import type { ObsoleteMessages } from "./obsolete.ts";
-import type { StepMemo } from "./steps.ts";
+import { membersOf } from "./environment.ts";
+import type { MemoSources } from "./sources.ts";
 import { charge, RULE_COST } from "./work-meter.ts";
-
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly steps: StepMemo;
-  readonly cells: readonly CellTable[];
-  readonly coalitions: readonly ReadonlySet<number>[];
-  readonly environment: Environment;
-  readonly obsolete: ObsoleteMessages;
-}
 
 export class TimeMemo {
   /** Called after the clock of a new local state has been memoised. */
   onInput: ((node: number, local: number) => void) | null = null;
-  readonly #sources: Sources;
+  readonly #sources: MemoSources;
   /** By node and local state. */
   readonly #clocks: readonly Clock[][];
   /** By node and cell; null for a traitor. */
@@ -51,7 +38,7 @@ export class TimeMemo {
   #latest: readonly number[] = [];
   #passage: Passage | null = null;
 
-  constructor(sources: Sources) {
+  constructor(sources: MemoSources) {
     const { cells } = sources;
     this.#sources = sources;
     this.#clocks = cells.map(() => []);
@@ -120,7 +107,7 @@ export class TimeMemo {
     for (const [node, { table, cell, shape, before, state, inbox }] of parts.entries()) {
       const after = steps.internState(node, mapCountdowns(shape, state, later));
       obsolete.noteJoint(node, { before, after, rule: "the passing of time" });
-      const aged = ages ? table.internInbox(agedTo(inbox, later)) : table.inbox(cell);
+      const aged = ages ? table.inboxes.intern(agedTo(inbox, later)) : table.inbox(cell);
       columns[node] = table.next(cell, after, aged, table.isUp(cell));
     }
   }
@@ -191,7 +178,7 @@ export class TimeMemo {
     const key = inbox * this.#sources.coalitions.length + table.coalition(cell);
     const known = this.#inboxes[node]!.get(key, this.#keyOf(duration));
     if (known >= 0) return known;
-    const after = table.internInbox(agedBy(this.#inboxOf(table, cell), duration));
+    const after = table.inboxes.intern(agedBy(this.#inboxOf(table, cell), duration));
     this.#inboxes[node]!.set(key, this.#keyOf(duration), after);
     return after;
   }

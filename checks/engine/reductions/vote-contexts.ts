@@ -52,7 +52,7 @@ export class VoteContexts {
     const table = cells[node.index]!;
     const [lists, distinct] = [new ListInterner(), [] as SentVotes[]];
     const votesIn = cached((id: number): SentVotes => {
-      const inbox = [...table.envelopesIn(id)].filter((one) => voteGroups.of(one) !== null);
+      const inbox = [...table.inboxes.messages(id)].filter((one) => voteGroups.of(one) !== null);
       const number = lists.intern(inbox);
       return (distinct[number] ??= {
         number,

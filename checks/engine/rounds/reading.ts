@@ -3,28 +3,21 @@
  * fixed; each traitor may send any subset of the messages that it can forge. Messages without
  * effect are skipped, and choices with equal results are merged.
  */
-import type { Instance, Node } from "../../model/instance.ts";
+import type { Node } from "../../model/instance.ts";
 import {
   isCheaper,
   type LieCount,
   LieCounter,
   openKey,
 } from "../../semantics/adversary/lie-counter.ts";
-import type { AdversaryMenus, Menu, Speaker } from "../../semantics/adversary/menus.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import type { Speaker } from "../../semantics/adversary/menus.ts";
 import { messageEvent, NONE, roundEvent } from "../../semantics/network/events.ts";
-import type { Learning } from "../memos/learning.ts";
-import type { StepMemo } from "../memos/steps.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import { charge } from "../memos/work-meter.ts";
 import type { MenuEffects } from "./memos.ts";
 
-export interface ReadingSources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly steps: StepMemo;
-  readonly adversary: AdversaryMenus;
+export interface ReadingSources extends MemoSources {
   readonly effects: MenuEffects;
-  readonly learning: Learning;
   /**
    * Whether lies are counted. If so, each traitor also runs the protocol as a loyal node would, and
    * lies are the deviations from the messages that this loyal copy sends.
@@ -33,7 +26,7 @@ export interface ReadingSources {
 }
 
 /** The input of one node's step in a synchronous round. */
-export interface TurnInput {
+interface TurnInput {
   readonly node: Node;
   readonly traitors: ReadonlySet<number>;
   readonly round: number;
@@ -41,7 +34,8 @@ export interface TurnInput {
   readonly messages: readonly number[];
   /** The signed values that traitors have learnt by this round. */
   readonly known: readonly number[];
-  readonly start: Draft;
+  readonly local: number;
+  readonly anyRuleFired: boolean;
 }
 
 export class InboxReader {
@@ -52,32 +46,27 @@ export class InboxReader {
   }
 
   /** Returns every distinct result of one node's step in a synchronous round, in a fixed order. */
-  read({ node, traitors, round, messages, known, start }: TurnInput): readonly Draft[] {
+  read(input: TurnInput): readonly Draft[] {
     const { instance, envelopes, counting } = this.#sources;
+    const { node, traitors, round, messages, known, local, anyRuleFired } = input;
     const isLoyal = !traitors.has(node.index);
-    let drafts: readonly Draft[] = [start];
+    const lieCount = { lies: 0, events: 0, open: [] };
+    let drafts: readonly Draft[] = [
+      { local, sends: [], fires: [], said: [], anyRuleFired, lieCount },
+    ];
     for (const { index: sender } of instance.nodes) {
       const sent = messages.filter((envelope) => envelopes.sender(envelope) === sender);
-      if (isLoyal && traitors.has(sender))
-        drafts = this.#readTraitor(
-          node,
-          { sender, round, traitors, known },
-          counting ? sent : [],
-          drafts,
-        );
-      else drafts = sent.reduce((some, one) => this.#readLoyal(node, one, some, isLoyal), drafts);
+      if (isLoyal && traitors.has(sender)) {
+        const speaker = { sender, round, traitors, known };
+        drafts = this.#readTraitor(node, speaker, counting ? sent : [], drafts);
+      } else for (const one of sent) drafts = this.#readLoyal(node, one, drafts, isLoyal);
     }
     const end = roundEvent(round);
     const ended = drafts.map((draft) => this.#fire(node, draft, end, isLoyal) ?? draft);
     return this.#merged(traitors, ended);
   }
 
-  #readLoyal(
-    node: Node,
-    envelope: number,
-    drafts: readonly Draft[],
-    counts: boolean,
-  ): readonly Draft[] {
+  #readLoyal(node: Node, envelope: number, drafts: readonly Draft[], counts: boolean): Draft[] {
     return drafts.map((draft) => {
       const read = this.#fire(node, draft, messageEvent(envelope), counts) ?? draft;
       const { lieCount } = read;
@@ -85,72 +74,47 @@ export class InboxReader {
     });
   }
 
-  /** Branches over every set of messages that a traitor may have sent, merging equal results. */
+  /**
+   * Branches over every set of messages that a traitor may have sent, merging equal results. Skips
+   * a message that has no effect in any of the receiver's possible states, unless an honest node
+   * would send it: omitting that counts as a lie.
+   */
   #readTraitor(
     node: Node,
     speaker: Speaker,
     truths: readonly number[],
-    drafts: readonly Draft[],
+    before: readonly Draft[],
   ): readonly Draft[] {
-    const menu = this.#sources.adversary.menu(node, speaker);
-    if (!this.#sources.counting) return this.#readMenu(node, menu, truths, drafts, null);
-    const counter = new LieCounter(
-      menu.offers.map(({ slot, envelope }) => ({ slot, isTrue: truths.includes(envelope) })),
-    );
-    return this.#readMenu(node, menu, truths, drafts, counter).map((draft) => ({
+    const { adversary, effects, counting } = this.#sources;
+    const menu = adversary.menu(node, speaker);
+    const slots = () =>
+      menu.offers.map(({ slot, envelope }) => ({ slot, isTrue: truths.includes(envelope) }));
+    const counter = counting ? new LieCounter(slots()) : null;
+    let drafts = before;
+    for (let place = 0; place < menu.offers.length; place++) {
+      const { envelope } = menu.offers[place]!;
+      const steps = drafts.map(({ local }) => effects.of(node, local, menu)[place]!);
+      charge(drafts.length);
+      const isTrue = truths.includes(envelope);
+      if (!isTrue && steps.every((step) => step === NONE)) continue;
+      const charged = ({ lieCount }: Draft, isSaid: boolean): LieCount =>
+        counter === null ? lieCount : counter.after(lieCount, isSaid, place);
+      const found = new Drafts();
+      drafts.forEach((draft, at) => {
+        const step = steps[at]!;
+        if (step !== NONE || isTrue) {
+          const read = step === NONE ? draft : this.#after(draft, step);
+          found.add({ ...read, said: [...draft.said, envelope], lieCount: charged(draft, true) });
+        }
+        found.add({ ...draft, lieCount: charged(draft, false) });
+      });
+      drafts = found.all;
+    }
+    if (counter === null) return drafts;
+    return drafts.map((draft) => ({
       ...draft,
       lieCount: counter.closed(draft.lieCount, Infinity),
     }));
-  }
-
-  /**
-   * Explores both cases, sent or not, for each message that a traitor can forge. Skips a message
-   * that has no effect in any of the receiver's possible states, unless an honest node would send
-   * it.
-   */
-  #readMenu(
-    node: Node,
-    menu: Menu,
-    truths: readonly number[],
-    drafts: readonly Draft[],
-    counter: LieCounter | null,
-  ): readonly Draft[] {
-    const { effects } = this.#sources;
-    let some = drafts;
-    for (let place = 0; place < menu.offers.length; place++) {
-      const { envelope } = menu.offers[place]!;
-      const steps = some.map(({ local }) => effects.of(node, local, menu)[place]!);
-      charge(some.length);
-      const isTrue = truths.includes(envelope);
-      if (!isTrue && steps.every((step) => step === NONE)) continue;
-      some = this.#offer({ envelope, isTrue }, some, steps, (draft, said) =>
-        counter === null ? draft.lieCount : counter.after(draft.lieCount, said, place),
-      );
-    }
-    return some;
-  }
-
-  /**
-   * Explores both cases for one message of a traitor: sent or not. A message that an honest node
-   * would send is tried even if it has no effect, because omitting it counts as a lie.
-   */
-  #offer(
-    { envelope, isTrue }: { readonly envelope: number; readonly isTrue: boolean },
-    drafts: readonly Draft[],
-    steps: readonly number[],
-    charged: (draft: Draft, said: boolean) => LieCount,
-  ): readonly Draft[] {
-    const found = new Drafts();
-    drafts.forEach((draft, at) => {
-      const step = steps[at]!;
-      if (step !== NONE || isTrue) {
-        const read = step === NONE ? draft : this.#after(draft, step);
-        const said = [...draft.said, envelope];
-        found.add({ ...read, said, lieCount: charged(draft, true) });
-      }
-      found.add({ ...draft, lieCount: charged(draft, false) });
-    });
-    return found.all;
   }
 
   #fire(node: Node, draft: Draft, event: number, counts: boolean): Draft | null {
@@ -200,15 +164,6 @@ export interface Draft {
   readonly anyRuleFired: boolean;
   readonly lieCount: LieCount;
 }
-
-export const draftOf = (local: number, anyRuleFired: boolean): Draft => ({
-  local,
-  sends: [],
-  fires: [],
-  said: [],
-  anyRuleFired,
-  lieCount: { lies: 0, events: 0, open: [] },
-});
 
 /**
  * A set of partial results of one node's step in a synchronous round. Among equivalent ones it

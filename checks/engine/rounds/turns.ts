@@ -8,8 +8,7 @@
 import { getOrCreate } from "../../base/collections.ts";
 import type { Node } from "../../model/instance.ts";
 import { minRounds } from "../../semantics/rounds/run.ts";
-import type { CellTable } from "../memos/cells.ts";
-import { draftOf, InboxReader, type ReadingSources } from "./reading.ts";
+import { InboxReader, type ReadingSources } from "./reading.ts";
 
 /** One possible result of a node's step in a synchronous round. */
 export interface TurnOutcome {
@@ -30,24 +29,19 @@ export interface TurnOutcome {
   readonly lies: number;
 }
 
-export interface TurnSources extends ReadingSources {
-  readonly cells: readonly CellTable[];
-  readonly coalitions: readonly ReadonlySet<number>[];
-}
-
 export class Turns {
   readonly counting: boolean;
-  readonly reader: InboxReader;
-  readonly #sources: TurnSources;
+  readonly #reader: InboxReader;
+  readonly #sources: ReadingSources;
   /** For each set of traitors, the nodes that take a step in each synchronous round, in order. */
   readonly #players: readonly (readonly number[])[];
   /** Memo of the results of each node's step in a synchronous round, by its state and inbox. */
   readonly #known: readonly Map<number, readonly TurnOutcome[]>[];
 
-  constructor(sources: TurnSources) {
+  constructor(sources: ReadingSources) {
     const { instance, coalitions, counting } = sources;
     this.counting = counting;
-    this.reader = new InboxReader(sources);
+    this.#reader = new InboxReader(sources);
     this.#sources = sources;
     this.#known = instance.nodes.map(() => new Map());
     const all = instance.nodes.map(({ index }) => index);
@@ -77,7 +71,7 @@ export class Turns {
     const { envelopes, cells, coalitions } = this.#sources;
     const table = cells[node.index]!;
     const inbox = [...table.messagesOf(cell)];
-    const known = [...table.knownIn(table.inbox(cell))];
+    const known = [...table.inboxes.known(table.inbox(cell))];
     const turn = inbox.find(envelopes.isTurn);
     if (turn === undefined) return [];
     const round = envelopes.round(turn);
@@ -88,13 +82,14 @@ export class Turns {
       round,
       messages: inbox.filter((one) => one !== turn && envelopes.round(one) === round),
       known: known.filter((one) => envelopes.round(one) === 0),
-      start: draftOf(table.local(cell), envelopes.anyRuleFired(turn)),
+      local: table.local(cell),
+      anyRuleFired: envelopes.anyRuleFired(turn),
     };
-    const rest = table.internInbox(
+    const rest = table.inboxes.intern(
       inbox.filter((one) => envelopes.round(one) > round),
       known.map((one) => envelopes.knownBy(one, round + 1)),
     );
-    return this.reader.read(reading).map((draft) => {
+    return this.#reader.read(reading).map((draft) => {
       const next = this.#nextTurn(node.index, coalition, round, draft.anyRuleFired);
       return {
         node: node.index,

@@ -17,17 +17,16 @@ import { recorderOf } from "../../model/recorders.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { areSameSends } from "../../semantics/network/inbox.ts";
-import type { VoteGroups } from "../../semantics/network/votes.ts";
 import type { JointEffect, JointMemo } from "../memos/joint-memo.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import type { TimeMemo } from "../memos/time-memo.ts";
 import type { Counted, CountedVotes } from "../transitions/counted-votes.ts";
-import type { ImageSources, Images } from "./images.ts";
+import type { Images } from "./images.ts";
 import type { Symmetry } from "./symmetry.ts";
 
-type Sources = ImageSources & {
+type Sources = MemoSources & {
   readonly joint: JointMemo;
   readonly time: TimeMemo;
-  readonly voteGroups: VoteGroups;
   readonly lists: { readonly votes: CountedVotes };
 };
 

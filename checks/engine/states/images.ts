@@ -3,65 +3,47 @@
  * it is asked for, and is then memoised.
  */
 import { PairMap } from "../../base/memory/pair-map.ts";
-import type { Instance } from "../../model/instance.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { type Permutation, permutedLink } from "../../model/instance/permutations.ts";
 import { asymmetry } from "../../model/reductions.ts";
 import { holdsNode, renamerOf } from "../../model/schema/map-leaves.ts";
 import type { Shape } from "../../model/schema/shape.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
-import type { CellTable } from "../memos/cells.ts";
-import { bits, membersOf, type Environment } from "../memos/environment.ts";
-import type { HistoryMemo } from "../memos/ghost-state.ts";
-import type { StepMemo } from "../memos/steps.ts";
+import { bits, membersOf } from "../memos/environment.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import { Mapping } from "./group.ts";
 
-export interface ImageSources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly steps: StepMemo;
-  readonly coalitions: readonly ReadonlySet<number>[];
-  readonly cells: readonly CellTable[];
-  readonly environment: Environment;
-  readonly history: HistoryMemo;
-}
-
-export const memosFor = ({ instance: { nodes }, coalitions }: ImageSources): Memos => ({
-  columns: Array.from({ length: nodes.length + 2 }, () => new PairMap()),
-  locals: nodes.map(() => new PairMap()),
-  envelopes: new PairMap(),
-  namesNodes: nodes.map(({ shape, receives }) => ({
-    state: holdsNode(shape),
-    payloads: receives.map((message) => holdsNode(message.shape)),
-  })),
-  coalitions: new Map(coalitions.map((traitors, at) => [[...traitors].join(), at])),
-});
-
 /** Memos that all permutations share: (id, number of the permutation) -> id of the image. */
-export interface Memos {
+export class Memos {
   readonly columns: readonly PairMap[];
   readonly locals: readonly PairMap[];
-  readonly envelopes: PairMap;
+  readonly envelopes: PairMap = new PairMap();
   /**
    * For each node, whether its states and the payloads that it receives can contain node ids. If
    * not, the images of the owner and the sender replace the permutation as the memo key.
    */
-  readonly namesNodes: readonly {
-    readonly state: boolean;
-    readonly payloads: readonly boolean[];
-  }[];
+  readonly namesNodes: readonly { readonly state: boolean; readonly payloads: boolean[] }[];
   /** Maps a set of traitors, as text, to its index. */
   readonly coalitions: ReadonlyMap<string, number>;
+
+  constructor({ instance: { nodes }, coalitions }: MemoSources) {
+    this.columns = Array.from({ length: nodes.length + 2 }, () => new PairMap());
+    this.locals = nodes.map(() => new PairMap());
+    this.namesNodes = nodes.map(({ shape, receives }) => ({
+      state: holdsNode(shape),
+      payloads: receives.map((message) => holdsNode(message.shape)),
+    }));
+    this.coalitions = new Map(coalitions.map((traitors, at) => [[...traitors].join(), at]));
+  }
 }
 
 /** One permutation of the nodes, as a mapping on interned ids. */
 export class Images extends Mapping {
-  readonly #sources: ImageSources;
+  readonly #sources: MemoSources;
   readonly #memos: Memos;
   /** For each set of traitors, the index of its image. */
   readonly #coalitions: number[] = [];
 
-  constructor(sources: ImageSources, memos: Memos, permutation: Permutation, number: number) {
+  constructor(sources: MemoSources, memos: Memos, permutation: Permutation, number: number) {
     super(memos.columns, permutation, number);
     this.#sources = sources;
     this.#memos = memos;
@@ -94,7 +76,7 @@ export class Images extends Mapping {
     const coalition = this.#coalitionOf(from.coalition(id));
     if (to.isStateless(coalition)) return to.intern(0, 0, false, coalition);
     const local = this.localOf(column, from.local(id));
-    const inbox = to.internInbox(this.#inboxOf(from.messagesOf(id)));
+    const inbox = to.inboxes.intern(this.#inboxOf(from.messagesOf(id)));
     const image = to.intern(local, inbox, from.isUp(id), coalition);
     // A message that is obsolete only at the other node would make the image a different state.
     if (to.inbox(image) !== inbox)

@@ -11,7 +11,7 @@ import { valueOutlineOf } from "../../model/schema/outline.ts";
 import { shapeOf } from "../../model/schema/read.ts";
 import type { Shape } from "../../model/schema/shape.ts";
 import { membersOf } from "../memos/environment.ts";
-import type { ImageSources } from "./images.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import { addArcs } from "./labelling.ts";
 
 /** A value's hash, and how it relates nodes: triples of two node indices and a hash. */
@@ -33,7 +33,7 @@ export interface SharedInvariants {
 }
 
 export class NodeInvariants {
-  readonly #sources: ImageSources;
+  readonly #sources: MemoSources;
   readonly #colours: readonly number[];
   /** By node and cell: the sort key; 0 if it is not computed yet. */
   readonly #keys: Int32Array[];
@@ -50,7 +50,7 @@ export class NodeInvariants {
   readonly #merged: Int32Array;
   #historyShape: Shape | null = null;
 
-  constructor(sources: ImageSources) {
+  constructor(sources: MemoSources) {
     const { nodes } = sources.instance;
     this.#sources = sources;
     this.#colours = colouringOf(sources.instance);
@@ -143,36 +143,27 @@ export class NodeInvariants {
       const envelope = inbox[at]!;
       if (envelopes.sender(envelope) !== sender) queued = 0;
       sender = envelopes.sender(envelope);
-      visit(this.#ofEnvelope(envelope), isInOrder(envelopes.kind(envelope)) ? ++queued : 0);
+      const invariant = (this.#envelopes[envelope] ??= this.#ofEnvelope(envelope));
+      visit(invariant, isInOrder(envelopes.kind(envelope)) ? ++queued : 0);
     }
   }
 
   #ofLocal(node: number, local: number): Invariant {
     const { instance, steps } = this.#sources;
-    return (this.#locals[node]![local] ??= this.#of(
-      instance.nodes[node]!.shape,
-      steps.state(node, local),
-      node,
-    ));
-  }
-
-  #ofEnvelope(envelope: number): Invariant {
-    return (this.#envelopes[envelope] ??= this.#deriveOfEnvelope(envelope));
+    const { shape } = instance.nodes[node]!;
+    return (this.#locals[node]![local] ??= this.#of(shape, steps.state(node, local), node));
   }
 
   /** A message is outlined as a set of one member, which relates its sender to the nodes it names. */
-  #deriveOfEnvelope(envelope: number): Invariant {
+  #ofEnvelope(envelope: number): Invariant {
     const { envelopes, instance } = this.#sources;
     const [receiver, tag] = [envelopes.receiver(envelope), envelopes.tag(envelope)];
     const { shape } = instance.nodes[receiver]!.receives[tag]!;
     const age = envelopes.age(envelope) * (instance.time?.scale ?? 1);
     const kind = tag + age * instance.nodes[receiver]!.receives.length;
     const items: readonly Shape[] = [{ kind: "int", min: 0, max: kind }, { kind: "node" }, shape];
-    const message = [
-      kind,
-      instance.nodes[envelopes.sender(envelope)]!.id,
-      envelopes.payload(envelope),
-    ];
+    const from = instance.nodes[envelopes.sender(envelope)]!.id;
+    const message = [kind, from, envelopes.payload(envelope)];
     return this.#of({ kind: "set", item: { kind: "tuple", items } }, new Set([message]), receiver);
   }
 

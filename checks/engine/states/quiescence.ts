@@ -16,11 +16,9 @@ import { listEntries } from "../store/entries.ts";
 import { isEnabled, sendsOf, type Successor, successors } from "./path.ts";
 import { type Tables, traitorsInState } from "./tables.ts";
 
-type Sources = Pick<Tables, "envelopes" | "cells" | "coalitions">;
-
 /** @param next all successors of the state. */
 export const isQuiescent = (
-  tables: Sources,
+  tables: Tables,
   columns: readonly number[],
   next: readonly Successor[],
 ): boolean => {
@@ -49,7 +47,7 @@ export const isRetransmitting = (tables: Tables, from: readonly number[]): boole
 
 /** Whether a run may end in a state: it is quiescent, or the last synchronous round is over. */
 export const mayEndIn = (
-  tables: Sources & Pick<Tables, "instance">,
+  tables: Tables,
   columns: readonly number[],
   next: readonly Successor[],
 ): boolean => (tables.instance.inRounds ? next.length === 0 : isQuiescent(tables, columns, next));
@@ -58,7 +56,7 @@ export const mayEndIn = (
  * Returns a predicate for traitors' own steps, and for deliveries or discards of their messages.
  */
 export const traitorsAct = (
-  tables: Sources,
+  tables: Tables,
   columns: readonly number[],
 ): ((action: Pick<Action, "node" | "subject"> & { readonly kind: EncodedKind }) => boolean) => {
   const traitors = traitorsInState(tables, columns);

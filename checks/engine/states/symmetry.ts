@@ -10,8 +10,9 @@ import {
   symmetryClasses,
   type Permutation,
 } from "../../model/instance/permutations.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import { PermutationGroup } from "./group.ts";
-import { Images, memosFor, type ImageSources, type Memos } from "./images.ts";
+import { Images, Memos } from "./images.ts";
 import { NodeInvariants, type SharedInvariants } from "./invariants.ts";
 import { Labelling } from "./labelling.ts";
 import { RENAMING, Verification } from "./verification.ts";
@@ -30,21 +31,21 @@ export class Symmetry {
   readonly generators: readonly Images[];
   readonly verification: Verification;
   readonly invariants: NodeInvariants;
-  readonly #sources: ImageSources;
+  readonly #sources: MemoSources;
   readonly #colours: readonly number[];
   readonly #memos: Memos;
   readonly #group: PermutationGroup<Images>;
   readonly #labelling: Labelling;
 
   /** @throws UsageError if the scenario has no symmetry. */
-  constructor(sources: ImageSources) {
+  constructor(sources: MemoSources) {
     const { instance } = sources;
     expectSymmetric(instance);
     this.#sources = sources;
     this.order = countPermutations(symmetryClasses(instance));
     this.verification = new Verification(this.order);
     this.#colours = colouringOf(instance);
-    this.#memos = memosFor(sources);
+    this.#memos = new Memos(sources);
     this.#group = new PermutationGroup(
       instance.nodes.length,
       (permutation, number) => new Images(sources, this.#memos, permutation, number),
@@ -56,12 +57,8 @@ export class Symmetry {
 
   share(): SharedSymmetry {
     const images = this.#memos.columns.map((memo) => memo.share());
-    return {
-      ...this.invariants.share(),
-      colours: this.#colours,
-      trie: this.#group.share(),
-      images,
-    };
+    const trie = this.#group.share();
+    return { ...this.invariants.share(), colours: this.#colours, trie, images };
   }
 
   /** All numberings in order of first appearance on which the representatives depend. */
@@ -108,43 +105,31 @@ export class Symmetry {
    * of all interned values then covers the states that the representatives stand for.
    */
   closeValues(): void {
-    const { steps, envelopes } = this.#sources;
-    this.#close(
-      1,
-      () => envelopes.size,
-      (images, _, envelope) => {
-        if (!envelopes.isKnown(envelope)) images.envelopeOf(envelope);
-      },
-    );
-    this.#close(
-      this.#sources.cells.length,
-      (node) => steps.locals(node),
-      (images, node, local) => images.localOf(node, local),
-    );
+    const { steps, envelopes, cells } = this.#sources;
+    this.#close([() => envelopes.size], (images, _, envelope) => {
+      if (!envelopes.isKnown(envelope)) images.envelopeOf(envelope);
+    });
+    const sizes = cells.map((_, node) => () => steps.locals(node));
+    this.#close(sizes, (images, node, local) => images.localOf(node, local));
   }
 
   /** Like `closeValues`, for the components of the state vector. */
   closeComponents(): void {
     const { cells, environment, history } = this.#sources;
-    const tables = [...cells, environment, history];
-    this.#close(
-      tables.length,
-      (column) => tables[column]!.size,
-      (images, column, id) => images.of(column, id),
-    );
+    const sizes = [...cells, environment, history].map((table) => () => table.size);
+    this.#close(sizes, (images, column, id) => images.of(column, id));
   }
 
   /** Applies the generators to all ids of some intern tables, including the ids that this adds. */
   #close(
-    tables: number,
-    sizeOf: (table: number) => number,
+    sizes: readonly (() => number)[],
     apply: (images: Images, table: number, id: number) => unknown,
   ): void {
-    const closed = Array.from({ length: tables }, () => 0);
-    const total = (): number => closed.reduce((sum, _, table) => sum + sizeOf(table), 0);
+    const closed = sizes.map(() => 0);
+    const total = (): number => sizes.reduce((sum, size) => sum + size(), 0);
     const first = total();
     for (;;) {
-      const table = closed.findIndex((count, at) => count < sizeOf(at));
+      const table = closed.findIndex((count, at) => count < sizes[at]!());
       if (table < 0 || !this.verification.admits("rules", total() - first, RENAMING)) return;
       for (const images of this.generators) apply(images, table, closed[table]!);
       closed[table]!++;

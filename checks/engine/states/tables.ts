@@ -3,7 +3,7 @@ import type { Instance } from "../../model/instance.ts";
 import { MidSteps } from "../../semantics/actions.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { Forwarding } from "../../semantics/adversary/forwarding.ts";
-import { type AdversaryMenus, Menus } from "../../semantics/adversary/menus.ts";
+import { Menus } from "../../semantics/adversary/menus.ts";
 import { Fairness } from "../../semantics/fairness.ts";
 import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { SignatureLearner } from "../../semantics/network/known-signatures.ts";
@@ -13,9 +13,9 @@ import { bits, Environment } from "../memos/environment.ts";
 import { HistoryMemo } from "../memos/ghost-state.ts";
 import { JointMemo } from "../memos/joint-memo.ts";
 import { Learning } from "../memos/learning.ts";
-import { Lies } from "../memos/lies.ts";
 import { ObsoleteMessages } from "../memos/obsolete.ts";
 import { SendMemo } from "../memos/send-memo.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import { StepMemo } from "../memos/steps.ts";
 import { TimeMemo } from "../memos/time-memo.ts";
 import { MenuEffects } from "../rounds/memos.ts";
@@ -24,30 +24,13 @@ import { TransitionMemo } from "../transitions/transitions.ts";
 import { verifyEquivariance } from "./equivariance.ts";
 import { Symmetry } from "./symmetry.ts";
 
-export interface Tables {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly voteGroups: VoteGroups;
-  readonly steps: StepMemo;
-  /** The intern table of (state, inbox) cells for each node. */
-  readonly cells: readonly CellTable[];
-  readonly environment: Environment;
-  readonly history: HistoryMemo;
+export interface Tables extends MemoSources {
   readonly lists: TransitionMemo;
   readonly sending: SendMemo;
-  /** Every possible set of Byzantine nodes. States refer to one by its index in this list. */
-  readonly coalitions: readonly ReadonlySet<number>[];
-  readonly adversary: AdversaryMenus;
   readonly effects: MenuEffects;
   readonly turns: Turns;
   readonly joint: JointMemo;
   readonly time: TimeMemo;
-  readonly midSteps: MidSteps;
-  readonly lies: Lies;
-  readonly learning: Learning;
-  readonly forwarding: Forwarding;
-  readonly obsolete: ObsoleteMessages;
-  readonly fairness: Fairness;
   /** Whether an observation has depended on `inboxEmpty`, which some reductions do not preserve. */
   readonly observed: { dependsOnInbox: boolean };
   /** Takes urgent steps in each successor before it is stored or looked up; null if none are. */
@@ -104,7 +87,7 @@ const tablesOver = (
 ): Tables => {
   const { instance, envelopes, steps, adversary, effects } = base;
   const coalitions = coalitionsOf(instance);
-  const obsolete = new ObsoleteMessages({ instance, envelopes, steps });
+  const obsolete = new ObsoleteMessages(base);
   const resetsLinks = instance.scenario.resetsLinks === true;
   const cells = instance.nodes.map(({ index }) => {
     const loyalties = coalitions.map((traitors): Loyalty => {
@@ -117,40 +100,31 @@ const tablesOver = (
   const down = bits(instance.nodes.flatMap(({ startsDown, index }) => (startsDown ? [index] : [])));
   const { learn } = new SignatureLearner(instance, envelopes);
   const cut = bits(instance.apart.links);
-  const environment = new Environment({ left, down, paused: 0n, cut, known: [] }, learn);
-  const history = new HistoryMemo(instance, steps, keepsHistory);
-  const learning = new Learning(base);
-  const turns = new Turns({ ...base, cells, coalitions, counting, learning });
-  const joint = new JointMemo({ instance, envelopes, steps, cells, obsolete });
-  const midSteps = new MidSteps();
-  const lies = new Lies({ ...base, history });
-  const parts = {
+  const sources: MemoSources = {
     instance,
     envelopes,
-    voteGroups: new VoteGroups(instance, envelopes),
     steps,
-    cells,
-    coalitions,
     adversary,
-    environment,
-    history,
-    turns,
-    midSteps,
-    lies,
-    learning,
-    forwarding: new Forwarding(base),
+    coalitions,
     obsolete,
+    cells,
+    environment: new Environment({ left, down, paused: 0n, cut, known: [] }, learn),
+    history: new HistoryMemo(instance, steps, keepsHistory),
+    voteGroups: new VoteGroups(instance, envelopes),
+    learning: new Learning(base),
+    forwarding: new Forwarding(base),
+    midSteps: new MidSteps(),
     fairness: new Fairness(instance, envelopes),
   };
-  const lists = new TransitionMemo({ ...parts, coverage: steps.coverage });
-  const sending = new SendMemo({ instance, envelopes, cells });
+  const turns = new Turns({ ...sources, effects, counting });
   return {
-    ...parts,
+    ...sources,
     effects,
-    lists,
-    sending,
-    joint,
-    time: new TimeMemo(parts),
+    turns,
+    lists: new TransitionMemo(sources, turns),
+    sending: new SendMemo(sources),
+    joint: new JointMemo(sources),
+    time: new TimeMemo(sources),
     observed: { dependsOnInbox: false },
     urgent: null,
     symmetry: null,

@@ -4,24 +4,10 @@
  */
 import { getOrCreate } from "../../base/collections.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import type { Node } from "../../model/instance.ts";
 import { withoutVotes, withVotes } from "../../model/instance/votes.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import type { VoteGroups } from "../../semantics/network/votes.ts";
-import type { CellTable } from "../memos/cells.ts";
-import type { HistoryMemo } from "../memos/ghost-state.ts";
-import type { StepMemo } from "../memos/steps.ts";
-
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-  readonly voteGroups: VoteGroups;
-  readonly steps: StepMemo;
-  readonly history: HistoryMemo;
-  readonly cells: readonly CellTable[];
-  readonly coalitions: readonly ReadonlySet<number>[];
-}
+import type { MemoSources } from "../memos/sources.ts";
 
 /**
  * Vote lists are interned with ids from this number up, so that they never collide with the ids of
@@ -48,14 +34,14 @@ const NOTHING: readonly VoteSteps[] = [];
 
 /** Returns the set of traitors, which is stored with each node's state and inbox. */
 export const traitorsOfCell = (
-  { cells, coalitions }: Pick<Sources, "cells" | "coalitions">,
+  { cells, coalitions }: MemoSources,
   { index }: Node,
   cell: number,
 ): readonly number[] => [...coalitions[cells[index]!.coalition(cell)]!];
 
 /** Lists the votes in a node's inbox, grouped by value, with the traitors' votes for each value. */
 export const votesSentTo = (
-  sources: Pick<Sources, "voteGroups" | "cells" | "coalitions">,
+  sources: MemoSources,
   node: Node,
   cell: number,
 ): readonly (readonly number[])[] => {
@@ -70,7 +56,7 @@ export class CountedVotes {
     | ((node: Node, local: number, cast: readonly number[], traitors: readonly number[]) => void)
     | null = null;
   readonly #announced = new Set<string>();
-  readonly #sources: Sources;
+  readonly #sources: MemoSources;
   /** Memo of vote-counting steps for each node, keyed by the interned (local state, votes) pair. */
   readonly #steps: readonly Map<number, readonly Counted[]>[];
   readonly #receivesVotes: readonly boolean[];
@@ -84,7 +70,7 @@ export class CountedVotes {
   readonly #groups = new PairMap();
   #groupCount = 0;
 
-  constructor(sources: Sources) {
+  constructor(sources: MemoSources) {
     this.#sources = sources;
     this.#traitors = sources.coalitions.map((traitors) => [...traitors]);
     this.#sent = sources.cells.map(() => new Map());
@@ -176,14 +162,9 @@ export class CountedVotes {
     if (at === 0) return local;
     const { envelopes, voteGroups, steps } = this.#sources;
     const { votes } = node.receives[envelopes.tag(cast[0]!)]!;
-    const known = this.#holding[node.index]!;
-    const group = this.#groupOf(local, cast.slice(0, at));
-    return getOrCreate(known, group, () => {
-      const earlier = voteGroups.before(cast, cast[at]!);
-      return steps.internState(
-        node.index,
-        withVotes(steps.state(node.index, local), votes!, earlier),
-      );
+    return getOrCreate(this.#holding[node.index]!, this.#groupOf(local, cast.slice(0, at)), () => {
+      const [state, earlier] = [steps.state(node.index, local), voteGroups.before(cast, cast[at]!)];
+      return steps.internState(node.index, withVotes(state, votes!, earlier));
     });
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Node } from "../../model/instance.ts";
 import { NO_GATE, type Gate } from "../memos/environment.ts";
-import type { ListSources } from "./list-writer.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import type { OfferWriter } from "./offers.ts";
 
 type Detection = NonNullable<Node["inputs"][number]["detects"]>;
@@ -30,14 +30,14 @@ interface Suspicions {
 }
 
 export class Detector {
-  readonly #sources: ListSources;
+  readonly #sources: MemoSources;
   readonly #peer: number;
   readonly #ofTraitor: Suspicions;
   /** For a loyal peer with a message in the node's inbox, and for one without. */
   readonly #ofHeard: Suspicions;
   readonly #ofSilent: Suspicions;
 
-  constructor(sources: ListSources, node: Node, { peer, detectsPartitions }: Detection) {
+  constructor(sources: MemoSources, node: Node, { peer, detectsPartitions }: Detection) {
     const { instance, environment } = sources;
     const index = instance.indexOf.get(peer)!;
     const link = index * instance.nodes.length + node.index;

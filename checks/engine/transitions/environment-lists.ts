@@ -6,13 +6,14 @@ import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { actionOf, driftOf } from "../../semantics/actions.ts";
 import type { Environment, Gate } from "../memos/environment.ts";
 import { FORBIDDEN } from "../memos/gate-memo.ts";
-import type { ListSources, ListWriter } from "./list-writer.ts";
+import type { MemoSources } from "../memos/sources.ts";
+import type { ListWriter } from "./list-writer.ts";
 
 export const jointGate = (environment: Environment, { links, nodes, budget }: JointStep): number =>
   environment.gate({ open: links, running: nodes, ...(budget >= 0 && { spends: [budget] }) });
 
 export const writeEnvironment = (
-  { instance, environment }: ListSources,
+  { instance, environment }: MemoSources,
   writer: ListWriter,
   now: number,
 ): void => {

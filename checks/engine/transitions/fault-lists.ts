@@ -1,4 +1,5 @@
 /** Adds the faults that can occur at a running node to its memoised list of transitions. */
+import { getOrCreate } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import type { FaultKey } from "../../results/faults.ts";
@@ -7,8 +8,8 @@ import { signalsOf } from "../../semantics/network/connections.ts";
 import { inputEvent, NONE } from "../../semantics/network/events.ts";
 import { isDeliverable } from "../../semantics/network/inbox.ts";
 import { NO_GATE, type Gate } from "../memos/environment.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import { Detector } from "./detection.ts";
-import type { ListSources } from "./list-writer.ts";
 import type { RuleOffer, OfferWriter } from "./offers.ts";
 
 /**
@@ -36,7 +37,7 @@ type Ungated =
   | "drift";
 
 export class NodeFaults {
-  readonly #sources: ListSources;
+  readonly #sources: MemoSources;
   readonly #writer: OfferWriter;
   /** The gates that charge each fault to its budget; `NO_GATE` where it cannot occur. */
   readonly #gates: Readonly<Record<Exclude<FaultKey<"checker">, Ungated>, number>>;
@@ -46,7 +47,7 @@ export class NodeFaults {
   /** Memo: local state -> the local state after a power loss. */
   readonly #afterLoss = new Map<number, number | InvalidModel>();
 
-  constructor(sources: ListSources, writer: OfferWriter) {
+  constructor(sources: MemoSources, writer: OfferWriter) {
     const { environment } = sources;
     const { node } = writer;
     const spending = (pool: number, effect: Gate = {}): number =>
@@ -127,34 +128,30 @@ export class NodeFaults {
     const { crash, powerLoss } = this.#gates;
     if (crash !== NO_GATE) this.#crash("crash", local, crash);
     if (powerLoss === NO_GATE) return;
-    const left = this.#afterLoss.get(local) ?? this.#lose(local);
+    const left = getOrCreate(this.#afterLoss, local, () =>
+      attempt(() => this.#sources.steps.afterLoss(this.#writer.node, local)),
+    );
     if (left instanceof InvalidModel)
       this.#crash("power-loss", local, this.#sources.environment.failing(powerLoss, left));
     else this.#crash("power-loss", left, powerLoss);
   }
 
-  #lose(local: number): number | InvalidModel {
-    const left = attempt(() => this.#sources.steps.afterLoss(this.#writer.node, local));
-    this.#afterLoss.set(local, left);
-    return left;
+  #crash(kind: "crash" | "power-loss", local: number, gate: number): void {
+    const { node, list, inbox } = this.#writer;
+    const signals = signalsOf(node.index, "crash", this.#sources.envelopes);
+    list.write(actionOf(kind, 0), this.#crashed(local, inbox), NONE, gate, signals);
   }
 
-  #crash(kind: "crash" | "power-loss", local: number, gate: number): void {
-    const { node, table, list, cell, inbox } = this.#writer;
-    const next = table.next(cell, local, table.inboxWhenDown(inbox, node.index), false);
-    list.write(
-      actionOf(kind, 0),
-      next,
-      NONE,
-      gate,
-      signalsOf(node.index, "crash", this.#sources.envelopes),
-    );
+  /** Returns the node's cell after a crash, given its local state and inbox at that moment. */
+  #crashed(local: number, inbox: number): number {
+    const { node, table, cell } = this.#writer;
+    return table.next(cell, local, table.inboxWhenDown(inbox, node.index), false);
   }
 
   /** The entries have no step, so that the history does not record the interrupted rule. */
   #fileCrashes({ action, step, gate, inbox }: RuleOffer): void {
     const { steps, midSteps, environment, envelopes } = this.#sources;
-    const { node, table, list, cell } = this.#writer;
+    const { node, list, cell } = this.#writer;
     // A node that crashes while it restarts stays down.
     const begun =
       kindOf(action) === "restart" ? environment.gate({ spends: [node.faults.restart] }) : gate;
@@ -171,7 +168,7 @@ export class NodeFaults {
       ...signalsOf(node.index, "crash", envelopes),
     ];
     for (const [at, { fault, local }] of use.crashes.entries()) {
-      const next = table.next(cell, local, table.inboxWhenDown(inbox, node.index), false);
+      const next = this.#crashed(local, inbox);
       list.write(midSteps.internFileCrash(action, at), next, NONE, gateOf(fault), signals);
     }
   }
@@ -179,7 +176,7 @@ export class NodeFaults {
   /** Writes one mid-step crash for each subset of the step's sends, in binary counting order. */
   #midStep({ action, step, gate, local, inbox }: RuleOffer): void {
     const { steps, midSteps, environment, envelopes } = this.#sources;
-    const { node, table, list, cell } = this.#writer;
+    const { node, list } = this.#writer;
     const sent = steps.sends(step);
     if (sent.length > MAX_SENDS)
       throw new InvalidModel(
@@ -188,15 +185,13 @@ export class NodeFaults {
         { rule: steps.handler(node, steps.event(step)).name },
       );
     const crashes = environment.both(this.#gates.crashMidStep, gate);
-    const next = table.next(cell, local, table.inboxWhenDown(inbox, node.index), false);
+    const next = this.#crashed(local, inbox);
     const signals = signalsOf(node.index, "crash", envelopes);
     for (let leaving = 0; leaving < 2 ** sent.length; leaving++) {
       const left = sent.filter((_, at) => (leaving & (1 << at)) !== 0);
       const { sends, learns } = this.#writer.sending(this.#writer.connected(left, action, inbox));
-      list.write(midSteps.intern(action, leaving), next, step, environment.both(crashes, learns), [
-        ...sends,
-        ...signals,
-      ]);
+      const guard = environment.both(crashes, learns);
+      list.write(midSteps.intern(action, leaving), next, step, guard, [...sends, ...signals]);
     }
   }
 }

@@ -8,9 +8,9 @@ import { ListInterner } from "../../base/memory/list-interner.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Menu } from "../../semantics/adversary/menus.ts";
-import { distinct, type ForgedStep } from "../memos/lies.ts";
+import { distinct, type ForgedStep, forgedStepsOf } from "../memos/lies.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import type { VoteSteps, CountedVotes } from "./counted-votes.ts";
-import type { ListSources } from "./list-writer.ts";
 
 /** The messages that traitors can forge for a node in one local state. */
 export interface Forgeries {
@@ -21,10 +21,7 @@ export interface Forgeries {
   readonly voteSteps: readonly VoteSteps[];
 }
 
-type Sources = Pick<
-  ListSources,
-  "adversary" | "cells" | "coalitions" | "environment" | "lies" | "obsolete"
-> & { readonly votes: CountedVotes };
+type Sources = MemoSources & { readonly votes: CountedVotes };
 
 /** Memos of the messages forgeable for one node. Each set of them is an index into `#forgeries`. */
 interface NodeMemos {
@@ -138,7 +135,7 @@ export class ForgeryTable {
 
   /** Filters the messages that a traitor can forge to those that affect the receiving node. */
   #partOf(node: Node, cell: number, menu: Menu): number {
-    const { cells, lies, votes } = this.#sources;
+    const { cells, votes } = this.#sources;
     const { parts } = this.#memos[node.index]!;
     const table = cells[node.index]!;
     const packedState = table.packedState(cell);
@@ -153,7 +150,7 @@ export class ForgeryTable {
     const part = this.#intern({
       // Traitors do not lie to each other, so the honest node that is simulated in a traitor's
       // place receives no forged messages.
-      lies: table.isLoyal(cell) ? lies.among(said, node, local) : [],
+      lies: table.isLoyal(cell) ? forgedStepsOf(this.#sources, said, node, local) : [],
       voteSteps: votes.among(said, node, cell),
     });
     parts.set(packedState, menu.key, part);

@@ -1,27 +1,8 @@
 /** Encodes lists of transitions into the integer array that memoises them, one list at a time. */
-import type { Instance } from "../../model/instance.ts";
-import {
-  FAULT_KINDS,
-  isOptional,
-  kindOf,
-  type MidSteps,
-  subjectOf,
-} from "../../semantics/actions.ts";
-import type { Forwarding } from "../../semantics/adversary/forwarding.ts";
-import type { AdversaryMenus } from "../../semantics/adversary/menus.ts";
-import type { Fairness } from "../../semantics/fairness.ts";
-import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { FAULT_KINDS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
-import type { VoteGroups } from "../../semantics/network/votes.ts";
-import type { CellTable } from "../memos/cells.ts";
-import type { CoverageCounts } from "../memos/coverage.ts";
-import { type Environment, NO_GATE } from "../memos/environment.ts";
-import type { HistoryMemo } from "../memos/ghost-state.ts";
-import type { Learning } from "../memos/learning.ts";
-import type { Lies } from "../memos/lies.ts";
-import type { ObsoleteMessages } from "../memos/obsolete.ts";
-import type { StepMemo } from "../memos/steps.ts";
-import type { Turns } from "../rounds/turns.ts";
+import { NO_GATE } from "../memos/environment.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import {
   COUNTER,
   entryLength,
@@ -54,17 +35,9 @@ export interface ListHead {
   readonly isRecorded: boolean;
 }
 
-export interface WriterSources {
-  readonly envelopes: EnvelopeTable;
-  readonly steps: StepMemo;
-  readonly history: HistoryMemo;
-  readonly coverage: CoverageCounts;
-  readonly fairness: Fairness;
-}
-
 export class ListWriter {
   readonly #pool: ListPool;
-  readonly #sources: WriterSources;
+  readonly #sources: MemoSources;
   #start = 0;
   #list: ListHead = { place: 0, number: 0, node: 0, cell: 0, row: 0, isRecorded: true };
   #counted = 0;
@@ -72,7 +45,7 @@ export class ListWriter {
   readonly #idle: number[] = [];
   #idleWords = 0;
 
-  constructor(pool: ListPool, sources: WriterSources) {
+  constructor(pool: ListPool, sources: MemoSources) {
     this.#pool = pool;
     this.#sources = sources;
   }
@@ -104,8 +77,8 @@ export class ListWriter {
    * Records coverage for a rule fired within a larger action, such as a node's synchronous round.
    */
   note(step: number): void {
-    const { steps, coverage } = this.#sources;
-    coverage.fires(steps.rule(step), this.#list.row);
+    const { steps } = this.#sources;
+    steps.coverage.fires(steps.rule(step), this.#list.row);
     this.#addIdle(-1, steps.rule(step));
   }
 
@@ -116,7 +89,8 @@ export class ListWriter {
    * @param gate the id of the action's guard on budgets, links and crashes, or `NO_GATE`.
    */
   write(action: number, next: number, step = NONE, gate = NO_GATE, sends = NOTHING): void {
-    const { steps, history, coverage } = this.#sources;
+    const { steps, history } = this.#sources;
+    const { coverage } = steps;
     const { cell, row } = this.#list;
     const rule = step === NONE ? NONE : steps.rule(step);
     if (gate < 0) this.#counted++;
@@ -180,20 +154,4 @@ export class ListWriter {
       words[at++] = envelope;
     }
   }
-}
-
-/** The intern tables and memos from which each node's list of transitions is derived. */
-export interface ListSources extends WriterSources {
-  readonly instance: Instance;
-  readonly voteGroups: VoteGroups;
-  readonly cells: readonly CellTable[];
-  readonly coalitions: readonly ReadonlySet<number>[];
-  readonly environment: Environment;
-  readonly turns: Turns;
-  readonly midSteps: MidSteps;
-  readonly adversary: AdversaryMenus;
-  readonly lies: Lies;
-  readonly learning: Learning;
-  readonly forwarding: Forwarding;
-  readonly obsolete: ObsoleteMessages;
 }

@@ -5,10 +5,10 @@ import { needsLink } from "../../semantics/network/connections.ts";
 import { inputEvent, messageEvent, NONE } from "../../semantics/network/events.ts";
 import { discardsDeclined, isDeliverable } from "../../semantics/network/inbox.ts";
 import { NO_GATE } from "../memos/environment.ts";
+import type { MemoSources } from "../memos/sources.ts";
 import type { CountedVotes, VoteSteps } from "./counted-votes.ts";
 import { Detector } from "./detection.ts";
 import type { Forgeries } from "./forgery-table.ts";
-import type { ListSources } from "./list-writer.ts";
 import type { OfferWriter } from "./offers.ts";
 
 /** A timer or request of the node. */
@@ -21,7 +21,7 @@ interface Input {
 }
 
 export class NodeOffers {
-  readonly #sources: ListSources;
+  readonly #sources: MemoSources;
   readonly #votes: CountedVotes;
   readonly #writer: OfferWriter;
   /** By sender, the gate of a delivery: its link must not be partitioned. */
@@ -32,7 +32,7 @@ export class NodeOffers {
   readonly #resumes: number;
   readonly #restartBudget: number;
 
-  constructor(sources: ListSources, votes: CountedVotes, writer: OfferWriter) {
+  constructor(sources: MemoSources, votes: CountedVotes, writer: OfferWriter) {
     const { instance, environment } = sources;
     const { node } = writer;
     const spending = (pool: number): number =>

@@ -8,7 +8,8 @@ import { causeOfSends, connectedSends, signalsOf } from "../../semantics/network
 import { NONE } from "../../semantics/network/events.ts";
 import type { CellTable } from "../memos/cells.ts";
 import { NO_GATE } from "../memos/environment.ts";
-import type { ListSources, ListWriter } from "./list-writer.ts";
+import type { MemoSources } from "../memos/sources.ts";
+import type { ListWriter } from "./list-writer.ts";
 
 /** Stands for the step of a guarded rule that has thrown. */
 const FAILED = -2;
@@ -46,7 +47,7 @@ export class OfferWriter {
   written: RuleOffer[] = [];
   /** The same, but for counted votes; collected only if the node has files and may crash. */
   withFiles: RuleOffer[] = [];
-  readonly #sources: ListSources;
+  readonly #sources: MemoSources;
   readonly #hasLearners: boolean;
   /** The gate that is shut while the node is paused. */
   readonly #running: number;
@@ -56,7 +57,7 @@ export class OfferWriter {
   readonly #sendingNumbers = new PairMap();
   readonly #sendings: Sending[] = [];
 
-  constructor(sources: ListSources, list: ListWriter, node: Node) {
+  constructor(sources: MemoSources, list: ListWriter, node: Node) {
     this.#sources = sources;
     this.list = list;
     this.node = node;
@@ -120,14 +121,10 @@ export class OfferWriter {
     const gate = environment.both(guard, this.#running);
     const next = this.table.next(this.cell, local, inbox);
     if (this.node.faults.crashMidStep >= 0) this.written.push({ action, step, gate, local, inbox });
-    if (!this.#hasLearners)
-      return this.list.write(
-        action,
-        next,
-        step,
-        gate,
-        this.connected(steps.sends(step), action, inbox),
-      );
+    if (!this.#hasLearners) {
+      const sends = this.connected(steps.sends(step), action, inbox);
+      return this.list.write(action, next, step, gate, sends);
+    }
     const { sends, learns } = this.#sendingOf(step);
     this.list.write(action, next, step, environment.both(gate, learns), sends);
   }
@@ -142,7 +139,7 @@ export class OfferWriter {
     const cause = causeOfSends(kindOf(action), subjectOf(action));
     return [
       ...(cause === "restart" ? signalsOf(this.node.index, cause, envelopes) : []),
-      ...connectedSends(sends, this.table.envelopesIn(inbox), cause, envelopes),
+      ...connectedSends(sends, this.table.inboxes.messages(inbox), cause, envelopes),
     ];
   }
 

@@ -10,12 +10,14 @@ import type { Node } from "../../model/instance.ts";
 import { actionOf } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { NO_GATE } from "../memos/environment.ts";
+import type { MemoSources } from "../memos/sources.ts";
+import type { Turns } from "../rounds/turns.ts";
 import { ListPool } from "../store/list-pool.ts";
 import { CountedVotes } from "./counted-votes.ts";
 import { writeEnvironment } from "./environment-lists.ts";
 import { NodeFaults } from "./fault-lists.ts";
 import { ForgeryTable } from "./forgery-table.ts";
-import { type ListSources, ListWriter } from "./list-writer.ts";
+import { ListWriter } from "./list-writer.ts";
 import { NodeOffers } from "./node-offers.ts";
 import { OfferWriter } from "./offers.ts";
 
@@ -29,8 +31,9 @@ interface NodeWriters {
 export class TransitionMemo {
   readonly pool: ListPool;
   readonly votes: CountedVotes;
+  readonly #turns: Turns;
   readonly #writer: ListWriter;
-  readonly #sources: ListSources;
+  readonly #sources: MemoSources;
   readonly #nodeWriters: NodeWriters[] = [];
   readonly #forgeries: ForgeryTable;
   /**
@@ -44,14 +47,13 @@ export class TransitionMemo {
    */
   readonly firstForgeryPlace: number;
 
-  constructor(sources: ListSources) {
+  constructor(sources: MemoSources, turns: Turns) {
+    const { joint, partitions, connections, time, nodes, traitors, signatures } = sources.instance;
     this.#sources = sources;
-    const votes = new CountedVotes(sources);
-    this.votes = votes;
-    this.#forgeries = new ForgeryTable({ ...sources, votes });
-    const { joint, partitions, nodes, traitors, signatures, inRounds } = sources.instance;
-    this.hasForgeryLists = traitors > 0 && !signatures.isEmpty && !inRounds;
-    const { connections, time } = sources.instance;
+    this.#turns = turns;
+    this.votes = new CountedVotes(sources);
+    this.#forgeries = new ForgeryTable({ ...sources, votes: this.votes });
+    this.hasForgeryLists = traitors > 0 && !signatures.isEmpty && !sources.instance.inRounds;
     const hasShared = joint.length + partitions.length + connections.length > 0 || time !== null;
     this.firstForgeryPlace = nodes.length + (hasShared ? 1 : 0);
     this.pool = new ListPool(this.firstForgeryPlace + (this.hasForgeryLists ? nodes.length : 0));
@@ -128,7 +130,7 @@ export class TransitionMemo {
 
   #writeTurns(node: Node, cell: number): void {
     if (!this.#sources.cells[node.index]!.isUp(cell)) return;
-    const outcomes = this.#sources.turns.ofUncached(node, cell);
+    const outcomes = this.#turns.ofUncached(node, cell);
     for (const [place, { next, sends, fires }] of outcomes.entries()) {
       for (const step of fires) this.#writer.note(step);
       const action = actionOf("turn", place);

@@ -43,7 +43,7 @@ describe("a send that is memoised in the direct-mapped cache", () => {
     for (let n = 0; n < notes; n++) {
       const envelope = envelopes.intern(0, 0, 0, { n });
       const after = table.inbox(sending.send(envelope, tabled));
-      if (table.envelopesIn(after).join() !== String(envelope)) wrong.push(n);
+      if (table.inboxes.messages(after).join() !== String(envelope)) wrong.push(n);
     }
     expect(wrong).toEqual([]);
   });

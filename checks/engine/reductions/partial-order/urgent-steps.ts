@@ -165,7 +165,7 @@ export class UrgentSteps {
       const step = kept.includes(one) ? NONE : steps.step(node, local, messageEvent(one));
       if (step !== NONE) steps.coverage.took(steps.rule(step), row);
     }
-    return table.next(cell, local, table.internInbox(kept), table.isUp(cell));
+    return table.next(cell, local, table.inboxes.intern(kept), table.isUp(cell));
   }
 
   #derive(index: number, cell: number): readonly UrgentStep[] {
