@@ -17,7 +17,7 @@ import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { SearchLimits } from "../search/limits.ts";
 import type { SearchRunOptions } from "../search/search.ts";
-import { Outcomes, type RecursiveCall, type ReachableOutcomes } from "./outcomes.ts";
+import { Outcomes, type RecursiveCall } from "./outcomes.ts";
 import { type Roles, rolesOf, type Starts, commanderStartsOf, votingOf } from "./recursion.ts";
 import { readsOf } from "./strategies.ts";
 import { type ComposedInstance, strategyReaching } from "./strategy.ts";
@@ -85,28 +85,40 @@ export const compose = async (
   properties: readonly CheckedProperty[],
   limits: Omit<SearchLimits, "maxDepth">,
   host: Platform,
-  watching: SearchRunOptions = {},
+  { signal, onProgress }: SearchRunOptions = {},
 ): Promise<Composition> => {
   rejectUnsupported(properties);
   const roles = rolesOf(instance);
   const starts = commanderStartsOf(instance, roles);
   const outcomes = new Outcomes(votingOf(roles.recursion));
-  const run = new LimitedRun(outcomes, limits, host, watching);
+  const { maxStates, maxMemory, timeout } = limits;
+  const onPause = (seconds: number): void => {
+    const counts = { states: outcomes.examined, generated: outcomes.examined };
+    onProgress?.({ ...counts, depth: 0, frontier: 0, seconds, memory: host.memory() });
+  };
+  const pacer = new Pacer(host, { timeout, maxMemory, signal, onPause });
+  const setup = { instance, roles, starts, outcomes };
   const parts = partsOf(roles, starts);
   const cases: SettlingOutcome[] = [];
+  let stopped: CheckReport["stopped"] = null;
   for (const part of parts) {
-    const reaches = await run.finish(outcomes.reach(part));
-    if (reaches === null) break;
-    cases.push(...casesOf({ roles, starts }, properties, part, reaches));
+    const steps = outcomes.reach(part);
+    for (let isDone = false; !isDone && stopped === null;) {
+      isDone = steps.next().done === true;
+      stopped = outcomes.examined > maxStates ? "states" : pacer.exhausted();
+      if (pacer.shouldYield && (await pacer.isOver())) stopped ??= pacer.stopped;
+    }
+    if (stopped !== null) break;
+    cases.push(...casesOf(setup, properties, part));
   }
   return {
     statuses: properties.map((property) => statusOf(property, cases)),
     states: outcomes.examined,
     initial: parts.length,
     depth: roles.relays + 1,
-    seconds: run.seconds,
-    stopped: run.stopped,
-    worst: minimalViolationOf({ instance, roles, starts, outcomes }, properties, cases),
+    seconds: pacer.seconds,
+    stopped,
+    worst: minimalViolationOf(setup, properties, cases),
   };
 };
 
@@ -118,10 +130,7 @@ const partsOf = (roles: Roles, starts: Starts): readonly RecursiveCall[] => {
   const { lieutenants, traitors, relays, commanderIs } = roles;
   const orders = range(starts.outcomes.length).filter((order) => starts.outcomes[order] !== null);
   return orders.flatMap((order) => {
-    const part = (
-      commander: RecursiveCall["commander"],
-      below: number,
-    ): readonly RecursiveCall[] => {
+    const part = (commander: RecursiveCall["commander"], below: number): RecursiveCall[] => {
       if (commander !== (commanderIs ?? commander)) return [];
       const loyal = lieutenants.length - below;
       return loyal < 0 || below < 0 ? [] : [{ commander, loyal, traitors: below, relays, order }];
@@ -131,14 +140,13 @@ const partsOf = (roles: Roles, starts: Starts): readonly RecursiveCall[] => {
 };
 
 const casesOf = (
-  setup: Pick<ComposedInstance, "roles" | "starts">,
+  setup: ComposedInstance,
   properties: readonly CheckedProperty[],
   part: RecursiveCall,
-  reaches: ReachableOutcomes,
 ): readonly SettlingOutcome[] => {
   const length = part.loyal * readsOf(setup.roles.lieutenants.length, setup.roles.relays);
   return properties.flatMap((property) =>
-    [...reaches.values()]
+    [...setup.outcomes.known(part)!.values()]
       .filter(({ outcome }) => settles(setup, property, part, outcome))
       .map(({ outcome, lies }) => ({ property, part, outcome, lies, length })),
   );
@@ -147,11 +155,8 @@ const casesOf = (
 const statusOf = (property: CheckedProperty, cases: readonly SettlingOutcome[]): Status => {
   const found = cases.filter((it) => it.property === property).map(({ lies }) => lies);
   if (found.length === 0) return { property, settled: null, lies: null };
-  return {
-    property,
-    settled: isViolation(property) ? "violated" : "met",
-    lies: Math.min(...found),
-  };
+  const settled = isViolation(property) ? "violated" : "met";
+  return { property, settled, lies: Math.min(...found) };
 };
 
 const minimalViolationOf = (
@@ -171,47 +176,6 @@ const minimalViolationOf = (
   const { property, lies, length, part, outcome } = worst;
   return { property, lies, length, strategy: strategyReaching(setup, part, outcome) };
 };
-
-/** Runs a compositional check within the limits on states, time and memory. */
-class LimitedRun {
-  stopped: CheckReport["stopped"] = null;
-  readonly #outcomes: Outcomes;
-  readonly #maxStates: number;
-  readonly #pacer: Pacer;
-
-  constructor(
-    outcomes: Outcomes,
-    { maxStates, maxMemory, timeout }: Omit<SearchLimits, "maxDepth">,
-    host: Platform,
-    { signal, onProgress }: SearchRunOptions,
-  ) {
-    this.#outcomes = outcomes;
-    this.#maxStates = maxStates;
-    const onPause = (seconds: number): void => {
-      const { examined } = outcomes;
-      const counts = { states: examined, generated: examined, depth: 0, frontier: 0 };
-      onProgress?.({ ...counts, seconds, memory: host.memory() });
-    };
-    this.#pacer = new Pacer(host, { timeout, maxMemory, signal, onPause });
-  }
-
-  get seconds(): number {
-    return this.#pacer.seconds;
-  }
-
-  /** Runs a generator to completion; returns null if a limit or an abort signal stops it. */
-  async finish<T>(steps: Generator<undefined, T>): Promise<T | null> {
-    for (;;) {
-      const step = steps.next();
-      if (this.#outcomes.examined > this.#maxStates) this.stopped ??= "states";
-      else this.stopped ??= this.#pacer.exhausted();
-      if (this.#pacer.shouldYield && (await this.#pacer.isOver()))
-        this.stopped ??= this.#pacer.stopped;
-      if (this.stopped !== null) return null;
-      if (step.done === true) return step.value;
-    }
-  }
-}
 
 // Evaluates properties on the nodes' final decisions, as computed by compositional checking.
 
@@ -244,13 +208,11 @@ const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
  * symmetric, so one assignment of decisions to nodes represents all.
  */
 const settles = (
-  setup: Pick<ComposedInstance, "roles" | "starts">,
+  { roles: { commander, lieutenants }, starts }: ComposedInstance,
   { definition, name }: CheckedProperty,
   part: RecursiveCall,
   outcome: readonly number[],
 ): boolean => {
-  const { commander, lieutenants } = setup.roles;
-  const { starts } = setup;
   const loyal = lieutenants.slice(0, part.loyal);
   const states = new Map<Node, object>(
     loyal.map((node, at) => [node, starts.lieutenant[outcome[at]!]!]),

@@ -75,13 +75,14 @@ export class ReceiverStates {
     return Math.floor(receiverState / this.#automaton.size);
   }
 
-  afterSpeaking(receiverState: number): number {
-    return this.#spoken + (receiverState % this.#automaton.size);
-  }
-
-  afterHearing(receiverState: number, order: number): number {
-    const voteState = receiverState % this.#automaton.size;
-    return receiverState - voteState + this.#automaton.next[voteState]![order]!;
+  /** Returns the receivers' states after each got the order given in `said`; -1 marks the sender. */
+  after(before: readonly number[], said: readonly number[]): readonly number[] {
+    const { size, next } = this.#automaton;
+    return before.map((receiverState, at) => {
+      const voteState = receiverState % size;
+      if (said[at] === -1) return this.#spoken + voteState;
+      return receiverState - voteState + next[voteState]![said[at]!]!;
+    });
   }
 
   outcome(receiverState: number): number {
@@ -171,7 +172,9 @@ export class Outcomes {
     let tallies: readonly RelayCounts[] = [
       { receiverStates: first, lies: 0, before: null, said: [] },
     ];
-    const smaller = yield* this.#smaller(sent, part);
+    const smaller = new Map<number, ReachableOutcomes>();
+    for (const own of new Set(part.traitors > 0 ? [...sent, -1] : sent))
+      smaller.set(own, yield* this.reach(smallerOf(part, own)));
     for (let turn = 0; turn < part.loyal + part.traitors; turn++) {
       const isLoyal = turn < part.loyal;
       const found = new BestTallies(receiverStates, this.#voting.orders, isLoyal);
@@ -186,53 +189,19 @@ export class Outcomes {
     }
     return tallies;
   }
-
-  /**
-   * Computes the results of OM(m)'s recursive calls, keyed by the order relayed; -1 for a traitor.
-   */
-  *#smaller(
-    sent: readonly number[],
-    { loyal, traitors, relays, order }: RecursiveCall,
-  ): Steps<ReadonlyMap<number, ReachableOutcomes>> {
-    const found = new Map<number, ReachableOutcomes>();
-    for (const own of new Set(sent)) {
-      const part = smallerOfLoyal({ loyal, traitors, relays }, own);
-      found.set(own, yield* this.reach(part));
-    }
-    if (traitors > 0)
-      found.set(-1, yield* this.reach(smallerOfTraitor({ loyal, traitors, relays, order })));
-    return found;
-  }
 }
 
-/** The recursive call of OM(m) in which a loyal receiver relays its order to all the others. */
-export const smallerOfLoyal = (
-  { loyal, traitors, relays }: Pick<RecursiveCall, "loyal" | "traitors" | "relays">,
-  own: number,
-): RecursiveCall => ({
-  commander: "loyal",
-  loyal: loyal - 1,
-  traitors,
-  relays: relays - 1,
-  order: own,
-});
-
 /**
- * The recursive call of OM(m) in which a traitor relays its order. Traitors do not lie to each
- * other, so its lies are counted against the commander's true order.
+ * The recursive call of OM(m) in which a receiver relays its order to all the others. Traitors do
+ * not lie to each other, so a traitor's lies are counted against the commander's true order.
+ * @param own the order that a loyal receiver has got; -1 for a traitor.
  */
-export const smallerOfTraitor = ({
-  loyal,
-  traitors,
-  relays,
-  order,
-}: Omit<RecursiveCall, "commander">): RecursiveCall => ({
-  commander: "traitor",
-  loyal,
-  traitors: traitors - 1,
-  relays: relays - 1,
-  order,
-});
+export const smallerOf = (part: RecursiveCall, own: number): RecursiveCall => {
+  const relays = part.relays - 1;
+  return own === -1
+    ? { ...part, relays, commander: "traitor", traitors: part.traitors - 1 }
+    : { ...part, relays, commander: "loyal", loyal: part.loyal - 1, order: own };
+};
 
 const keyOfPart = ({ commander, loyal, traitors, relays, order }: RecursiveCall): string =>
   `${commander}:${loyal}:${traitors}:${relays}:${order}`;
@@ -286,11 +255,8 @@ class BestTallies {
   }
 
   #keepCheapest(before: RelayCounts, said: readonly number[], lies: number): void {
-    const receiverStates = receiverStatesAfter(
-      this.#receiverStates,
-      before.receiverStates,
-      said,
-    ).toSorted(ascending);
+    const after = this.#receiverStates.after(before.receiverStates, said);
+    const receiverStates = after.toSorted(ascending);
     const key = receiverStates.join();
     const known = this.#best.get(key);
     if (known !== undefined && known.lies <= lies) return;
@@ -298,18 +264,3 @@ class BestTallies {
     this.#best.set(key, { receiverStates, lies, before, said: [...said] });
   }
 }
-
-/**
- * Returns the receivers' vote tallies after each got the command (attack, retreat) given in `said`;
- * -1 marks the sender.
- */
-export const receiverStatesAfter = (
-  receiverStates: ReceiverStates,
-  before: readonly number[],
-  said: readonly number[],
-): readonly number[] =>
-  before.map((receiverState, at) =>
-    said[at] === -1
-      ? receiverStates.afterSpeaking(receiverState)
-      : receiverStates.afterHearing(receiverState, said[at]!),
-  );

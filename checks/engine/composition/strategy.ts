@@ -10,12 +10,10 @@ import type { Said, Strategy } from "../../semantics/adversary/strategy.ts";
 import {
   decisionsKey,
   type Outcomes,
-  type RecursiveCall,
   type ReachableOutcome,
-  receiverStatesAfter,
-  smallerOfLoyal,
-  smallerOfTraitor,
+  type RecursiveCall,
   type RelayCounts,
+  smallerOf,
 } from "./outcomes.ts";
 import { callRecursion, recursionPlace, type Roles, type Starts } from "./recursion.ts";
 
@@ -79,7 +77,7 @@ const saidOf = (
 // table.
 
 /** A message from a traitor to a loyal node. */
-export interface TraitorMessage {
+interface TraitorMessage {
   /** The lieutenants that relayed the order, the sender last; empty if the commander sends it. */
   readonly path: readonly number[];
   readonly to: number;
@@ -87,7 +85,7 @@ export interface TraitorMessage {
 }
 
 /** A recursive call of OM(m), with the concrete nodes that take part in it. */
-export interface NamedPart {
+interface NamedPart {
   readonly part: RecursiveCall;
   readonly path: readonly number[];
   readonly loyal: readonly number[];
@@ -110,16 +108,13 @@ export const rebuild = (
   const passedOn = turns.flatMap(({ speaker, said }, turn) => {
     const traitor = traitors[turn - loyal.length];
     const smaller: NamedPart = {
-      part: speaker === -1 ? smallerOfTraitor(part) : smallerOfLoyal(part, own[speaker]!),
+      part: smallerOf(part, own[speaker] ?? -1),
       path: [...path, speaker === -1 ? traitor! : loyal[speaker]!],
       loyal: loyal.filter((_, at) => at !== speaker),
       traitors: traitors.filter((id) => speaker !== -1 || id !== traitor),
     };
-    return rebuild(
-      outcomes,
-      smaller,
-      said.filter((_, at) => at !== speaker),
-    );
+    const heard = said.filter((_, at) => at !== speaker);
+    return rebuild(outcomes, smaller, heard);
   });
   return [...(part.commander === "traitor" ? sent : []), ...passedOn];
 };
@@ -178,7 +173,7 @@ const replay = (
   const turns = tallies.slice(1).map(({ said }): RelayTurn => {
     const byPlace = said.map((_, place) => said[places.indexOf(place)]!);
     const speaker = byPlace.indexOf(-1);
-    const after = receiverStatesAfter(receiverStates, before, said);
+    const after = receiverStates.after(before, said);
     const order = after.map((_, at) => at).toSorted((a, b) => after[a]! - after[b]!);
     places = order.map((at) => places[at]!);
     before = order.map((at) => after[at]!);

@@ -69,9 +69,8 @@ export class InFlightLimits {
   }
 
   #countIn(node: number, inbox: number): number {
-    return (this.#counts[node]![inbox] ??= this.#count(
-      this.#tables.cells[node]!.inboxes.messages(inbox),
-    ));
+    const { inboxes } = this.#tables.cells[node]!;
+    return (this.#counts[node]![inbox] ??= this.#count(inboxes.messages(inbox)));
   }
 
   /** Messages to and from traitors' loyal copies serve only to count lies, and are not in flight. */

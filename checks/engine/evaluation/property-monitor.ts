@@ -1,5 +1,4 @@
 /** Evaluates properties during the search, and records the first violation or witness of each. */
-import type { Observation } from "../../../models/language/protocol.ts";
 import { chunks, groupedBy } from "../../base/collections.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
 import {
@@ -32,10 +31,10 @@ export const isAtStart = ({ refinement }: CheckedProperty, { after }: Settlement
  * Properties that read the same projection of the state, with bit masks of those that have no
  * verdict yet.
  */
-interface Group {
-  readonly view: View;
+interface Group<V = View | StepView> {
+  readonly view: V;
   readonly properties: readonly CheckedProperty[];
-  /** Bit mask of the invariants, which a state violates if the predicate is false. */
+  /** Bit mask of the invariants and action properties, violated if the predicate is false. */
   violable: number;
   /** Bit mask of the reachability goals (`sometimes`), reached when the predicate is true. */
   meetable: number;
@@ -43,16 +42,6 @@ interface Group {
   quiescent: number;
   /** Bit mask of the properties of deadlocked states, in which only faults are enabled. */
   deadlock: number;
-}
-
-/**
- * Action properties that read the same projection of the state, with a bit mask of those not yet
- * violated.
- */
-interface StepGroup {
-  readonly view: StepView;
-  readonly properties: readonly CheckedProperty[];
-  violable: number;
 }
 
 export class PropertyMonitor implements Observer {
@@ -63,8 +52,8 @@ export class PropertyMonitor implements Observer {
   /** Whether the search found a quiescent state, which only faults can still change. */
   sawQuiescence = false;
   readonly #tables: Tables;
-  readonly #groups: readonly Group[];
-  readonly #steps: readonly StepGroup[];
+  readonly #groups: readonly Group<View>[];
+  readonly #steps: readonly Group<StepView>[];
   /** Scratch buffer with a number for each state or transition of a batch. */
   readonly #marks = new Int32Array(BATCH);
   readonly stepping: ((store: Store, arrivals: CandidateStates) => void) | null;
@@ -73,12 +62,8 @@ export class PropertyMonitor implements Observer {
     this.#tables = tables;
     const ofSteps = properties.filter((property) => propertyScope(property) === "step");
     const ofStates = properties.filter((property) => !ofSteps.includes(property));
-    this.#groups = groupsOf(ofStates, (observation, sharing) =>
-      groupOf(tables, observation, sharing),
-    );
-    this.#steps = groupsOf(ofSteps, (observation, sharing) =>
-      stepGroupOf(tables, observation, sharing),
-    );
+    this.#groups = groupsOf(tables, ofStates, View);
+    this.#steps = groupsOf(tables, ofSteps, StepView);
     this.stepping =
       ofSteps.length === 0 ? null : (store, arrivals) => this.#checkSteps(store, arrivals);
   }
@@ -100,9 +85,7 @@ export class PropertyMonitor implements Observer {
         const checker = new PropertyChecker(this.#tables, property);
         let row = 0;
         while (row < store.size && !checker.byStart(store.columns(row))) row++;
-        if (row === store.size) continue;
-        group.violable &= ~(1 << bit);
-        this.settled.set(property, { row, after: null });
+        if (row < store.size) this.#settle(group, 1 << bit, row);
       }
   }
 
@@ -169,12 +152,7 @@ export class PropertyMonitor implements Observer {
         const after = group.view.seen(items, base, layout);
         if (after === before) continue;
         const violated = ~group.view.holding(before, after) & group.violable;
-        if (violated === 0) continue;
-        group.violable &= ~violated;
-        const settlement = { row, after: columnsAt(items, base, layout) };
-        group.properties.forEach((property, bit) => {
-          if ((violated & (1 << bit)) !== 0) this.settled.set(property, settlement);
-        });
+        if (violated !== 0) this.#settle(group, violated, row, columnsAt(items, base, layout));
       }
     }
   }
@@ -204,19 +182,17 @@ export class PropertyMonitor implements Observer {
   }
 
   /** Settles a property as it was at a checkpoint. */
-  restore(property: CheckedProperty, settlement: Settlement): void {
+  restore(property: CheckedProperty, { row, after }: Settlement): void {
     for (const group of [...this.#groups, ...this.#steps]) {
       const bit = group.properties.indexOf(property);
-      if (bit < 0) continue;
-      if ("meetable" in group) this.#settle(group, 1 << bit, settlement.row);
-      else group.violable &= ~(1 << bit);
+      if (bit >= 0) this.#settle(group, 1 << bit, row, after);
     }
-    this.settled.set(property, settlement);
+    this.settled.set(property, { row, after });
   }
 
-  #settle(group: Group, bits: number, row: number): void {
+  #settle(group: Group, bits: number, row: number, after: Settlement["after"] = null): void {
     group.properties.forEach((property, at) => {
-      if ((bits & (1 << at)) !== 0) this.settled.set(property, { row, after: null });
+      if ((bits & (1 << at)) !== 0) this.settled.set(property, { row, after });
     });
     group.violable &= ~bits;
     group.meetable &= ~bits;
@@ -234,49 +210,29 @@ const BY_EXPANSION: Readonly<Record<PropertyScope, boolean>> = {
   run: true,
 };
 
-const groupsOf = <G>(
-  properties: readonly CheckedProperty[],
-  groupOf: (observation: Observation, properties: readonly CheckedProperty[]) => G,
-): readonly G[] => {
-  const byObservation = groupedBy(properties, ({ definition }) => definition.observation);
-  return [...byObservation].flatMap(([observation, sharing]) =>
-    chunks(sharing, MAX_PREDICATES).map((some) => groupOf(observation, some)),
-  );
-};
-
-const predicatesOf = (properties: readonly CheckedProperty[]): readonly Predicate[] =>
-  properties.map(({ name, definition }) => ({
-    name: `property ${name}`,
-    holds: (...seen) => definition.holds(...seen),
-  }));
-
-const stepGroupOf = (
+const groupsOf = <V>(
   tables: Tables,
-  observation: Observation,
-  properties: readonly CheckedProperty[],
-): StepGroup => ({
-  view: new StepView(tables, observation, predicatesOf(properties)),
-  properties,
-  violable: 2 ** properties.length - 1,
+  all: readonly CheckedProperty[],
+  ViewClass: new (...parts: ConstructorParameters<typeof View>) => V,
+): readonly Group<V>[] =>
+  [...groupedBy(all, ({ definition }) => definition.observation)].flatMap(([seen, sharing]) =>
+    chunks(sharing, MAX_PREDICATES).map((properties) => ({
+      view: new ViewClass(tables, seen, properties.map(predicateOf)),
+      properties,
+      violable: bitsOf(properties, "state") | bitsOf(properties, "step"),
+      meetable: bitsOf(properties, "state", true),
+      quiescent: bitsOf(properties, "final"),
+      deadlock: bitsOf(properties, "deadlock"),
+    })),
+  );
+
+const predicateOf = ({ name, definition }: CheckedProperty): Predicate => ({
+  name: `property ${name}`,
+  holds: (...seen) => definition.holds(...seen),
 });
 
-const groupOf = (
-  tables: Tables,
-  observation: Observation,
-  properties: readonly CheckedProperty[],
-): Group => {
-  const bitsOf = (scope: PropertyScope, isWitness = false): number =>
-    properties.reduce((bits, { definition }, at) => {
-      const rules = KINDS[definition.kind];
-      const isOne = rules.scope === scope && rules.isWitness === isWitness;
-      return isOne ? bits | (1 << at) : bits;
-    }, 0);
-  return {
-    view: new View(tables, observation, predicatesOf(properties)),
-    properties,
-    violable: bitsOf("state"),
-    meetable: bitsOf("state", true),
-    quiescent: bitsOf("final"),
-    deadlock: bitsOf("deadlock"),
-  };
-};
+const bitsOf = (all: readonly CheckedProperty[], scope: PropertyScope, isWitness = false): number =>
+  all.reduce((bits, { definition }, at) => {
+    const rules = KINDS[definition.kind];
+    return rules.scope === scope && rules.isWitness === isWitness ? bits | (1 << at) : bits;
+  }, 0);

@@ -42,24 +42,18 @@ export const checkAlwaysPossible = async (
   };
   for (const row of found.outside) marks[row] = TRUNCATED;
   const propagateBackwards = (mark: number): Promise<void> =>
-    sweep(
-      found,
-      "down",
-      {
-        shouldVisit: (row) => marks[row] === 0,
-        visit: (row, { to, flags, begin, end }) => {
-          for (let at = begin; at < end; at++) {
-            // A successor that a search limit kept from being stored counts as unexplored.
-            if (isFault(flags[at]!) || (to[at]! < 0 ? TRUNCATED : marks[to[at]!]) !== mark)
-              continue;
-            marks[row] = mark;
-            return true;
-          }
-          return false;
-        },
+    sweep(found, "down", isOver, {
+      shouldVisit: (row) => marks[row] === 0,
+      visit: (row, { to, flags, begin, end }) => {
+        for (let at = begin; at < end; at++) {
+          // A successor that a search limit kept from being stored counts as unexplored.
+          if (isFault(flags[at]!) || (to[at]! < 0 ? TRUNCATED : marks[to[at]!]) !== mark) continue;
+          marks[row] = mark;
+          return true;
+        }
+        return false;
       },
-      isOver,
-    );
+    });
   await propagateBackwards(REACHES_GOAL);
   // States outside the bounds are marked as truncated, so they never violate the property.
   if (firstStuck() < 0) return { status: "holds" };
@@ -74,11 +68,10 @@ export const checkAlwaysPossible = async (
   // edges to states that it never stored.
   await propagateBackwards(TRUNCATED);
   const row = firstStuck();
-  if (row < 0)
-    return {
-      status: "undecided",
-      reason: truncationReason(found, blocked, firstBlocked, property),
-    };
+  if (row < 0) {
+    const reason = truncationReason(found, blocked, firstBlocked, property);
+    return { status: "undecided", reason };
+  }
   assertGoalUnreachable(found, row, (one) => (found.holding(view, one) & 1) === 1);
   return { status: "violated", row };
 };

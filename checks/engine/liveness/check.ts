@@ -12,6 +12,8 @@ import { LimitBlockedActions } from "./limit-blocked.ts";
 import { LivenessMark, LivenessMarks } from "./marks.ts";
 import { truncationReason, limitedCycleReason, type LivenessResult } from "./result.ts";
 
+const { reachesCycle, canStutter, truncated, obligated, holdsForNow } = LivenessMark;
+
 /**
  * Looks for a violation in a graph that may be incomplete. Only expanded states count, and all
  * their actions are known, so the complete graph has the same violation. Returns null if it finds
@@ -23,7 +25,6 @@ export const seekViolation = async (
   property: CheckedProperty,
   isOver: IsOver,
 ): Promise<Extract<LivenessResult, { status: "violated" | "inconclusive" }> | null> => {
-  const { reachesCycle, canStutter } = LivenessMark;
   const result = await checkLivenessProperty(graph, property, isOver, [reachesCycle, canStutter]);
   return result.status === "violated" || result.status === "inconclusive" ? result : null;
 };
@@ -36,11 +37,7 @@ export const checkLivenessProperty = async (
   search: FoundGraph,
   property: CheckedProperty,
   isOver: IsOver,
-  suspect: readonly number[] = [
-    LivenessMark.reachesCycle,
-    LivenessMark.canStutter,
-    LivenessMark.truncated,
-  ],
+  suspect: readonly number[] = [reachesCycle, canStutter, truncated],
 ): Promise<LivenessResult> => {
   const { instance, symmetry } = search.tables;
   const { lossy, countsVotes } = instance.scenario;
@@ -98,7 +95,7 @@ const checkFairRuns = async (
   suspect: readonly number[],
 ): Promise<LivenessResult> => {
   const { found, tables } = search;
-  const marks = new LivenessMarks(found, tables, property, isPendingAfterTrace(search, property));
+  const marks = new LivenessMarks(search, property, isPendingAfterTrace(search, property));
   // <>P is trivially satisfied here: it needs no trigger, so P already held in the trace at whose
   // end the search started.
   if (!marks.isEverTriggered)
@@ -106,7 +103,7 @@ const checkFairRuns = async (
   await marks.trimAcyclic(isOver);
   if (!marks.hasAny(suspect.reduce((all, mark) => all | mark))) return { status: "holds" };
   await marks.propagateObligations(isOver);
-  const hasPending = (mark: number): boolean => marks.find(mark | LivenessMark.obligated) >= 0;
+  const hasPending = (mark: number): boolean => marks.find(mark | obligated) >= 0;
   if (!suspect.some(hasPending)) return { status: "holds" };
   // Symmetry reduction does not preserve fairness, so the reduced graph is conclusive only if it
   // has no potential counterexample, fair or not.
@@ -114,42 +111,30 @@ const checkFairRuns = async (
 
   const limited = new LimitBlockedActions(tables, true);
   const isBlocked = (row: number): boolean => limited.actions(found.columns(row)).length > 0;
-  const isFailing = (row: number): boolean => !marks.has(row, LivenessMark.holdsForNow);
-  const canStutter = (row: number): boolean =>
-    marks.has(row, LivenessMark.canStutter | LivenessMark.obligated) &&
-    isFailing(row) &&
-    !isBlocked(row);
-  const cycles = new Cycles(
-    search,
-    [...marks.rowsWith(LivenessMark.reachesCycle | LivenessMark.obligated)],
-    isOver,
-  );
+  const isFailing = (row: number): boolean => !marks.has(row, holdsForNow);
+  const stutters = (row: number): boolean =>
+    marks.has(row, canStutter | obligated) && isFailing(row) && !isBlocked(row);
+  const cycles = new Cycles(search, [...marks.rowsWith(reachesCycle | obligated)], isOver);
   // An action that only its limit disables counts as enabled: the cycle must not rely on a bound.
   const components = await cycles.fairComponents({
     isAccepting: isFailing,
     alsoEnabled: (row) => limited.classes(found.columns(row)),
   });
-  if (
-    marks.find(LivenessMark.canStutter | LivenessMark.obligated, canStutter) >= 0 ||
-    components.length > 0
-  ) {
-    const targets = { canStutter, components, isFailing, limited };
+  if (marks.find(canStutter | obligated, stutters) >= 0 || components.length > 0) {
+    const targets = { canStutter: stutters, components, isFailing, limited };
     const lasso = await buildLasso(search, marks, targets, isOver);
     return { status: "violated", row: lasso.prefix.at(-1)!, lasso };
   }
   const [loop] = await cycles.fairComponents({ isAccepting: isBlocked, alsoEnabled: () => [] }, 1);
   if (loop !== undefined)
     return { status: "undecided", reason: limitedCycleReason(search, limited, loop) };
-  const outside = marks.find(LivenessMark.truncated | LivenessMark.obligated);
-  const end =
-    outside >= 0
-      ? outside
-      : marks.find(LivenessMark.canStutter | LivenessMark.obligated, isBlocked);
+  const outside = marks.find(truncated | obligated);
+  const end = outside >= 0 ? outside : marks.find(canStutter | obligated, isBlocked);
   if (end >= 0)
     return { status: "undecided", reason: truncationReason(found, limited, end, property) };
   // The `countsVotes` reduction delivers a quorum of votes in one action. A cycle that is unfair to
   // that action may still be fair to each single delivery.
-  return tables.instance.scenario.countsVotes === true && hasPending(LivenessMark.reachesCycle)
+  return tables.instance.scenario.countsVotes === true && hasPending(reachesCycle)
     ? inconclusive("countsVotes", property)
     : { status: "holds" };
 };

@@ -9,7 +9,7 @@ import type { Search } from "../search/search.ts";
 import { continued, pathArgument, type Path } from "../states/path.ts";
 import { withoutShadows, withShadows } from "../states/shadows.ts";
 import { explainUnreachableGoal, type SearchedPart } from "./explain-unreachable.ts";
-import type { Lasso, LivenessViolation } from "./result.ts";
+import type { LivenessViolation } from "./result.ts";
 
 /**
  * The maximum number of states that the interpreter explores to confirm that a goal is unreachable.
@@ -86,15 +86,12 @@ export const counterexampleAlong = (
 };
 
 /** Returns the path of a violation; for a lasso, also the length of its prefix. */
-export const runOf = (search: Search, { row, lasso }: LivenessViolation): ViolatingRun => {
-  if (lasso === undefined) return { path: search.found.pathTo(row) };
-  const prefix = prefixPathOf(search, lasso);
-  return { path: continued(prefix, lasso.loop), loop: prefix.actions.length };
-};
-
-const prefixPathOf = ({ found, tables }: Search, { prefix }: Lasso): Path => {
+export const runOf = ({ found, tables }: Search, violation: LivenessViolation): ViolatingRun => {
+  if (violation.lasso === undefined) return { path: found.pathTo(violation.row) };
+  const { prefix, loop } = violation.lasso;
   const steps = prefix
     .slice(1)
     .map((row, at) => stepBetween(tables, found.columns(prefix[at]!), found.columns(row)));
-  return continued(found.pathTo(prefix[0]!), steps);
+  const toLoop = continued(found.pathTo(prefix[0]!), steps);
+  return { path: continued(toLoop, loop), loop: toLoop.actions.length };
 };

@@ -61,12 +61,11 @@ const escapeFrom = (
 
 /** Returns the states along a path; null if it continues a trace and has no action indices. */
 const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | null => {
+  if (path.numbers === null) return null;
   const states = [path.columns];
-  for (const number of path.numbers ?? []) {
-    const next = [...successors(tables, states.at(-1)!)][number]!;
-    states.push(next.columns);
-  }
-  return path.numbers === null ? null : states;
+  for (const number of path.numbers)
+    states.push([...successors(tables, states.at(-1)!)][number]!.columns);
+  return states;
 };
 
 /** BFS for a shortest path to the goal; null if there is none, undefined if inconclusive. */

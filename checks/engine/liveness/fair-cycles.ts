@@ -4,7 +4,7 @@
  * starves only strong ones, a fair cycle must avoid the states that enable them, so the rest is
  * decomposed again (Emerson and Lei, 1987).
  */
-import { lowerBound } from "../../base/collections.ts";
+import { groupedBy, lowerBound } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { componentsOf } from "../../base/scc.ts";
 import type { Node } from "../../model/instance.ts";
@@ -101,14 +101,9 @@ export class Cycles {
       }
       begins[vertex + 1] = edges.length;
     }
-    for (const row of rows) vertices[row] = -1;
     const components = componentsOf({ begins, to: Int32Array.from(edges) });
-    const members = new Map<number, number[]>();
-    for (const [vertex, component] of components.entries()) {
-      const known = members.get(component);
-      if (known === undefined) members.set(component, [rows[vertex]!]);
-      else known.push(rows[vertex]!);
-    }
+    const members = groupedBy(rows, (row) => components[vertices[row]!]);
+    for (const row of rows) vertices[row] = -1;
     return [...members.values()].filter((some) => some.length > 1 || selfLoops.has(some[0]!));
   }
 }

@@ -4,7 +4,7 @@
  * No single state meets the goal of `eventuallyAlways`, so for it all states are marked.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import type { IsOver } from "../search/search.ts";
+import type { FoundGraph, IsOver } from "../search/search.ts";
 import { FAULT, UNFAIR } from "../store/entries.ts";
 import { View } from "../evaluation/view.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -36,15 +36,12 @@ const views = new WeakMap<Tables, Map<CheckedProperty, View>>();
 
 /** Evaluates a property's goal as bit 0 and, if it has one, its trigger as bit 1. */
 export const goalAndTrigger = (tables: Tables, property: CheckedProperty): View => {
-  const known = getOrCreate(views, tables, () => new Map());
-  return getOrCreate(known, property, () => viewOf(tables, property));
-};
-
-const viewOf = (tables: Tables, { name, definition }: CheckedProperty): View => {
+  const { name, definition } = property;
   const predicates = [(...seen: readonly object[]) => definition.holds(...seen)];
   if ("due" in definition) predicates.push((...seen) => definition.due(...seen));
   const named = predicates.map((holds) => ({ name: `property ${name}`, holds }));
-  return new View(tables, definition.observation, named);
+  const known = getOrCreate(views, tables, () => new Map());
+  return getOrCreate(known, property, () => new View(tables, definition.observation, named));
 };
 
 export class LivenessMarks {
@@ -60,12 +57,7 @@ export class LivenessMarks {
    * @param isPendingAtStart if the search starts at the end of a trace, whether that trace
    * triggered the liveness property and has not met its goal since.
    */
-  constructor(
-    found: FoundStates,
-    tables: Tables,
-    checked: CheckedProperty,
-    isPendingAtStart?: boolean,
-  ) {
+  constructor({ found, tables }: FoundGraph, checked: CheckedProperty, isPendingAtStart?: boolean) {
     const { definition } = checked;
     this.#found = found;
     const { traitors, scenario } = tables.instance;
@@ -126,30 +118,25 @@ export class LivenessMarks {
   /** Trims states that cannot reach a goal-free cycle, to a fixpoint; marks stuttering states. */
   async trimAcyclic(isOver: IsOver): Promise<void> {
     const marks = this.#marks;
-    await sweep(
-      this.#found,
-      "down",
-      {
-        shouldVisit: (row) => (marks[row]! & LivenessMark.reachesCycle) !== 0,
-        visit: (row, { to, flags, begin, end }) => {
-          let canStutter = true;
-          let reachesCycle = false;
-          for (let at = begin; at < end; at++) {
-            const next = to[at]!;
-            if (next === row && !this.#countsSelfLoops) continue;
-            // Under symmetry reduction, a self-loop may lead to another state of the same orbit.
-            const changes = next !== row || this.#isSymmetric;
-            if (changes && (flags[at]! & (FAULT | UNFAIR)) === 0) canStutter = false;
-            if (next < 0) this.mark(row, LivenessMark.truncated);
-            else if ((marks[next]! & LivenessMark.reachesCycle) !== 0) reachesCycle = true;
-          }
-          if (canStutter) this.mark(row, LivenessMark.canStutter);
-          if (!reachesCycle) marks[row]! &= ~LivenessMark.reachesCycle;
-          return !reachesCycle;
-        },
+    await sweep(this.#found, "down", isOver, {
+      shouldVisit: (row) => (marks[row]! & LivenessMark.reachesCycle) !== 0,
+      visit: (row, { to, flags, begin, end }) => {
+        let canStutter = true;
+        let reachesCycle = false;
+        for (let at = begin; at < end; at++) {
+          const next = to[at]!;
+          if (next === row && !this.#countsSelfLoops) continue;
+          // Under symmetry reduction, a self-loop may lead to another state of the same orbit.
+          const changes = next !== row || this.#isSymmetric;
+          if (changes && (flags[at]! & (FAULT | UNFAIR)) === 0) canStutter = false;
+          if (next < 0) this.mark(row, LivenessMark.truncated);
+          else if ((marks[next]! & LivenessMark.reachesCycle) !== 0) reachesCycle = true;
+        }
+        if (canStutter) this.mark(row, LivenessMark.canStutter);
+        if (!reachesCycle) marks[row]! &= ~LivenessMark.reachesCycle;
+        return !reachesCycle;
       },
-      isOver,
-    );
+    });
   }
 
   /** For P ~> Q, flags as `obligated` every state reachable from a P state while Q stays false. */
@@ -157,25 +144,20 @@ export class LivenessMarks {
     const marks = this.#marks;
     for (const row of this.rowsWith(LivenessMark.triggered))
       this.mark(row, LivenessMark.obligated | LivenessMark.queued);
-    await sweep(
-      this.#found,
-      "up",
-      {
-        shouldVisit: (row) => (marks[row]! & LivenessMark.queued) !== 0,
-        visit: (row, { to, begin, end }) => {
-          marks[row]! &= ~LivenessMark.queued;
-          let hasPropagated = false;
-          for (let at = begin; at < end; at++) {
-            const next = to[at]!;
-            if (!this.has(next, LivenessMark.unmet) || this.has(next, LivenessMark.obligated))
-              continue;
-            this.mark(next, LivenessMark.obligated | LivenessMark.queued);
-            hasPropagated = true;
-          }
-          return hasPropagated;
-        },
+    await sweep(this.#found, "up", isOver, {
+      shouldVisit: (row) => (marks[row]! & LivenessMark.queued) !== 0,
+      visit: (row, { to, begin, end }) => {
+        marks[row]! &= ~LivenessMark.queued;
+        let hasPropagated = false;
+        for (let at = begin; at < end; at++) {
+          const next = to[at]!;
+          if (!this.has(next, LivenessMark.unmet) || this.has(next, LivenessMark.obligated))
+            continue;
+          this.mark(next, LivenessMark.obligated | LivenessMark.queued);
+          hasPropagated = true;
+        }
+        return hasPropagated;
       },
-      isOver,
-    );
+    });
   }
 }

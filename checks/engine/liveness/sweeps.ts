@@ -7,7 +7,7 @@ import type { IsOver } from "../search/search.ts";
 /** The number of states between two limit checks, in loops that are slow per state. */
 export const ROWS_APART = 64;
 
-export interface SweepVisitor {
+interface SweepVisitor {
   /** Whether to visit a state in the current pass of the fixpoint iteration. */
   readonly shouldVisit: (row: number) => boolean;
   /**
@@ -23,8 +23,8 @@ export interface SweepVisitor {
 export const sweep = async (
   found: FoundStates,
   first: "down" | "up",
-  visitor: SweepVisitor,
   isOver: IsOver,
+  visitor: SweepVisitor,
 ): Promise<void> => {
   const blocks = Math.ceil(found.expanded / AHEAD);
   let isDown = first === "down";

@@ -4,7 +4,7 @@
  * it stores what remains, and expands the states that workers handed back at a memo miss, and any
  * chunk that none has claimed. So states are numbered, interned and checked as without threads.
  */
-import { firstIndex } from "../../base/collections.ts";
+import { lowerBound } from "../../base/collections.ts";
 import { borrowThread, onTermination, type Thread } from "../../base/host/host.ts";
 import type { CheckOptions, WorkerUsage } from "../../results/report.ts";
 import type { Expander } from "../expand/expander.ts";
@@ -74,13 +74,7 @@ class Coordinator implements Lookahead {
   #rest = MIN_REST;
   #restsUntil = 0;
 
-  /** Starts up to `count` workers; returns null if the platform has none. */
-  static start(parts: DividedSearch, count: number): Coordinator | null {
-    const threads = Array.from({ length: count }, borrowThread).filter((one) => one !== null);
-    return threads.length === 0 ? null : new Coordinator(parts, threads);
-  }
-
-  private constructor(parts: DividedSearch, threads: readonly Thread[]) {
+  constructor(parts: DividedSearch, threads: readonly Thread[]) {
     const { tables, expander, observers } = parts;
     const { chunkBits, lead } = threadTuning;
     const all = threads.length + 1;
@@ -216,11 +210,8 @@ class Coordinator implements Lookahead {
       const { outcomes, status } = chunks[number % chunks.length]!;
       const first = number << chunkBits;
       outcomes.fill(RowOutcome.expanded);
-      for (
-        let at = firstIndex(outside, (row) => row >= first);
-        (outside[at] ?? Infinity) < first + outcomes.length;
-        at++
-      )
+      const to = lowerBound(outside, first + outcomes.length);
+      for (let at = lowerBound(outside, first); at < to; at++)
         outcomes[outside[at]! - first] = RowOutcome.skipped;
       Atomics.store(status, 0, number + 1);
     }
@@ -325,7 +316,9 @@ export class Threading {
   startIfDue(seconds: number): void {
     const { size } = this.#parts.expander.store;
     if (this.#wanted < 1 || seconds < this.#after || size >> threadTuning.chunkBits === 0) return;
-    this.#coordinator = Coordinator.start(this.#parts, this.#wanted);
+    // A platform without threads lends none.
+    const threads = Array.from({ length: this.#wanted }, borrowThread).filter((it) => it !== null);
+    this.#coordinator = threads.length === 0 ? null : new Coordinator(this.#parts, threads);
     this.#wanted = 0;
   }
 }

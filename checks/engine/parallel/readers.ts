@@ -5,7 +5,7 @@
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { SparseTable } from "../../base/memory/sparse-table.ts";
 import type { Permutation } from "../../model/instance/permutations.ts";
-import { Change, OVERFLOW, Stepper, type Effects, type WalkerParts } from "../expand/stepper.ts";
+import { Change, OVERFLOW, Stepper, type WalkerParts } from "../expand/stepper.ts";
 import { FORBIDDEN, GateMemo } from "../memos/gate-memo.ts";
 import { PermutationGroup, Mapping, numberIn } from "../states/group.ts";
 import { addArcs, Labelling, type NodeHashes } from "../states/labelling.ts";
@@ -41,12 +41,6 @@ class SharedEffects {
   }
 }
 
-const effectsOf = (memos: SharedEffects): Effects => ({
-  environment: memos,
-  history: memos,
-  sending: memos,
-});
-
 export interface ReadingParts extends WalkerParts {
   /** By rule id + 1: whether the main thread will have seen the rule pass a gate. */
   readonly fired: boolean[];
@@ -62,7 +56,8 @@ export class ReadingStepper extends Stepper {
   readonly #parts: ReadingParts;
 
   constructor(snapshot: SharedArrays, parts: ReadingParts) {
-    super(effectsOf(new SharedEffects(snapshot)), parts);
+    const memos = new SharedEffects(snapshot);
+    super({ environment: memos, history: memos, sending: memos }, parts);
     const { words, starts, firsts } = snapshot.pool;
     this.pool = { words, starts: new Int32Array(starts.length).fill(-1), firsts };
     this.#snapshot = snapshot;

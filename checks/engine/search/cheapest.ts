@@ -57,23 +57,17 @@ export const cheapest = async (
   stop: () => Promise<boolean>,
   within: CostLimits = {},
 ): Promise<Cheapest | null> => {
-  const checker = new StateChecker(tables, properties);
-  const isOutside = outsideOf(tables, checker, within);
-  let best: { readonly node: SearchNode; readonly property: CheckedProperty } | null = null;
-  // Among violations of equal cost, report that of the property declared first.
-  const consider = (node: SearchNode, property: CheckedProperty | null): Cheapest | null => {
-    if (best !== null && costsMore(node, best.node)) return cheapestTo(best);
-    if (property === null) return null;
-    if (best === null || properties.indexOf(property) < properties.indexOf(best.property))
-      best = { node, property };
-    return null;
+  const tied: { readonly node: SearchNode; readonly property: CheckedProperty }[] = [];
+  const isLast: Judge = (node, property) => {
+    if (tied[0] !== undefined && costsMore(node, tied[0].node)) return true;
+    if (property !== null && tied.every((one) => one.property !== property))
+      tied.push({ node, property });
+    return false;
   };
-  const visit = (node: SearchNode, status: StateStatus): Cheapest | null =>
-    consider(node, checker.violated(node.columns, status));
-  const visitStep = (node: SearchNode): Cheapest | null =>
-    consider(node, violatedByStep(checker, node));
-  const found = await firstByCost(tables, { isOutside, visit, visitStep }, stop, within);
-  return found ?? (best === null ? null : cheapestTo(best));
+  await judgeByCost(tables, properties, isLast, stop, within);
+  // Among violations of equal cost, report that of the property declared first.
+  const [best] = properties.flatMap((one) => tied.filter(({ property }) => property === one));
+  return best === undefined ? null : { property: best.property, path: pathTo(best.node) };
 };
 
 /** Passes a property's violations to `isEnough` by ascending cost, until it returns true. */
@@ -83,51 +77,38 @@ export const cheapestOf = async (
   isEnough: (found: Cheapest) => boolean,
   stop: () => Promise<boolean>,
   within: CostLimits = {},
-): Promise<null> => {
-  const checker = new StateChecker(tables, [property]);
-  const show = (node: SearchNode, violated: CheckedProperty | null): Cheapest | null => {
-    if (violated === null) return null;
-    const found = cheapestTo({ node, property });
-    return isEnough(found) ? found : null;
-  };
-  const visitor: Visitor<Cheapest> = {
-    isOutside: outsideOf(tables, checker, within),
-    visit: (node, status) => show(node, checker.violated(node.columns, status)),
-    visitStep: (node) => show(node, violatedByStep(checker, node)),
-  };
-  await firstByCost(tables, visitor, stop, within);
-  return null;
+): Promise<void> => {
+  const isLast: Judge = (node, violated) =>
+    violated !== null && isEnough({ property, path: pathTo(node) });
+  await judgeByCost(tables, [property], isLast, stop, within);
 };
 
-const violatedByStep = (
-  checker: StateChecker,
-  { parent, columns }: SearchNode,
-): CheckedProperty | null =>
-  parent === null ? null : checker.violatedByStep(parent.columns, columns);
+/** Takes a state or transition, and the property that it violates; returns whether to stop. */
+type Judge = (node: SearchNode, violated: CheckedProperty | null) => boolean;
 
-const outsideOf = (
-  { instance }: Tables,
-  checker: StateChecker,
-  { maxRounds = Infinity }: CostLimits,
-): Visitor<Cheapest>["isOutside"] => {
-  const maxTurns = (maxRounds + 1) * instance.nodes.length;
-  return ({ columns, depth }) => depth >= maxTurns || checker.isOutside(columns);
+const judgeByCost = (
+  tables: Tables,
+  properties: readonly CheckedProperty[],
+  isLast: Judge,
+  stop: () => Promise<boolean>,
+  within: CostLimits,
+): Promise<SearchNode | null> => {
+  const checker = new StateChecker(tables, properties);
+  const maxTurns = ((within.maxRounds ?? Infinity) + 1) * tables.instance.nodes.length;
+  const visitor: Visitor<SearchNode> = {
+    isOutside: ({ columns, depth }) => depth >= maxTurns || checker.isOutside(columns),
+    visit: (node, status) => (isLast(node, checker.violated(node.columns, status)) ? node : null),
+    visitStep: (node) => {
+      const violated = node.parent && checker.violatedByStep(node.parent.columns, node.columns);
+      return isLast(node, violated) ? node : null;
+    },
+  };
+  return firstByCost(tables, visitor, stop, within);
 };
-
-const cheapestTo = ({
-  node,
-  property,
-}: {
-  node: SearchNode;
-  property: CheckedProperty;
-}): Cheapest => ({
-  property,
-  path: pathTo(node),
-});
 
 const costsMore = (a: SearchNode, b: SearchNode): boolean => a.lies > b.lies || a.events > b.events;
 
-export interface Visitor<T> {
+interface Visitor<T> {
   /** Whether to skip the successors of a search node. */
   readonly isOutside: (node: SearchNode) => boolean;
   /** Called for each distinct state. A non-null result ends the search. */
@@ -149,17 +130,9 @@ export const firstByCost = async <T>(
 ): Promise<T | null> => {
   const queue = new Queue();
   const seen = new Set<string>();
+  const atRoot = { lies: 0, events: 0, action: null, parent: null, depth: 0 };
   for (const [number, start] of (starts ?? distinctStarts(tables)).entries())
-    queue.add({
-      number,
-      columns: start.columns,
-      lies: 0,
-      events: 0,
-      start,
-      action: null,
-      parent: null,
-      depth: 0,
-    });
+    queue.add({ number, start, columns: start.columns, ...atRoot });
   let count = 0;
   for (let node = queue.take(); node !== null; node = queue.take()) {
     const bySteps = visitStep?.(node) ?? null;

@@ -12,8 +12,7 @@ import type { Expander } from "../expand/expander.ts";
 import { firstStep, type NumberedAction, type Path, pathFrom, successors } from "../states/path.ts";
 import type { Start } from "../states/starts.ts";
 import type { Tables } from "../states/tables.ts";
-import type { Store } from "../store/store.ts";
-import { lastInside, levelOf } from "./levels.ts";
+import { levelOf } from "./levels.ts";
 
 /** The capacity of the cache, in edges of five bytes each. */
 const MAX_KEPT = 2 ** 20;
@@ -103,7 +102,9 @@ export class FoundStates {
 
   /** The number of BFS levels that have a state within the scenario's bounds. */
   get depth(): number {
-    return this.levelOf(lastInside(this.outside, this.size));
+    let last = this.size - 1;
+    for (let at = this.outside.length - 1; at >= 0 && this.outside[at] === last; at--) last--;
+    return this.levelOf(last);
   }
 
   levelOf(row: number): number {
@@ -200,54 +201,32 @@ export class FoundStates {
     );
 
   /**
-   * Returns the path to a state in the BFS tree.
+   * Returns the path to a state in the BFS tree. Under symmetry reduction a stored state is only a
+   * permutation of its parent's successor, so the path is built forwards, and each stored step is
+   * permuted to continue the concrete path.
    * @param after a successor of the state, to append as the last step.
    */
-  pathTo(row: number, after: readonly number[] | null = null): Path {
-    const { store } = this.#expander;
-    const startOf = (initial: number): readonly number[] => this.starts[initial]!.columns;
-    const { initial, taken } = takenTo(store, this.#tables, row, after, startOf);
-    return pathFrom(this.starts[initial]!, initial, taken);
+  pathTo(row: number, after: Vector | null = null): Path {
+    const tables = this.#tables;
+    const { symmetry } = tables;
+    const rows = this.rowsTo(row);
+    const start = this.starts[rows[0]!]!;
+    const taken: NumberedAction[] = [];
+    let here = start.columns;
+    for (const [at, parent] of rows.entries()) {
+      const stored = this.columns(parent);
+      const child = rows[at + 1];
+      const next = child === undefined ? after : successorInto(tables, stored, this.columns(child));
+      if (next === null) break;
+      const there = symmetry === null ? next : symmetry.image(next, symmetry.between(stored, here));
+      taken.push(stepBetween(tables, here, there));
+      here = there;
+    }
+    return pathFrom(start, rows[0]!, taken);
   }
 }
 
 type Vector = readonly number[];
-
-interface Taken {
-  /** The index of the path's initial state. */
-  readonly initial: number;
-  readonly taken: readonly NumberedAction[];
-}
-
-/**
- * Reconstructs the actions on the BFS path to a state. Under symmetry reduction a stored state is
- * only a permutation of its parent's successor, so the path is built forwards, and each stored step
- * is permuted to continue the concrete path.
- * @param after a successor of the state, to append as the last step; or null.
- * @param start returns the concrete initial state with a given index.
- */
-const takenTo = (
-  store: Store,
-  tables: Tables,
-  row: number,
-  after: Vector | null,
-  start: (row: number) => Vector,
-): Taken => {
-  const { symmetry } = tables;
-  const rows = store.parents.chainTo(row);
-  const taken: NumberedAction[] = [];
-  let here = start(rows[0]!);
-  for (const [at, parent] of rows.entries()) {
-    const stored = store.columns(parent);
-    const child = rows[at + 1];
-    const next = child === undefined ? after : successorInto(tables, stored, store.columns(child));
-    if (next === null) break;
-    const there = symmetry === null ? next : symmetry.image(next, symmetry.between(stored, here));
-    taken.push(stepBetween(tables, here, there));
-    here = there;
-  }
-  return { initial: rows[0]!, taken };
-};
 
 /** Returns the successor of a stored state that is its stored child, or in that child's orbit. */
 const successorInto = (tables: Tables, parent: Vector, child: Vector): Vector => {

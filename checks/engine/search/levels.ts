@@ -28,13 +28,6 @@ export const statesByLevel = (
     .filter((states) => states > 0);
 };
 
-/** Returns the index of the last state within the scenario's bounds; -1 if there is none. */
-export const lastInside = (outside: readonly number[], size: number): number => {
-  let row = size - 1;
-  for (let at = outside.length - 1; at >= 0 && outside[at] === row; at--) row--;
-  return row;
-};
-
 // Estimates the size of a state space from its first BFS levels. In a bounded protocol, the growth
 // factor from one level to the next tends to fall about linearly, so it is extrapolated to zero.
 // Until levels shrink, the factor often stalls instead, which makes the estimate a lower bound.

@@ -82,13 +82,9 @@ export class Search {
       sliceOver: () => this.#pacer.isSliceOver || this.stopped !== null,
     });
     this.#expander.limit = Math.min(limits.maxStates, MAX_STORED);
-    this.#threading = new Threading({
-      tables,
-      expander: this.#expander,
-      observers: this.#observers,
-      outside: bounds.outside,
-    });
-    this.found = new FoundStates(tables, this.#expander, bounds.outside);
+    const [expander, { outside }] = [this.#expander, bounds];
+    this.#threading = new Threading({ tables, expander, observers: this.#observers, outside });
+    this.found = new FoundStates(tables, expander, outside);
   }
 
   get states(): number {
@@ -189,8 +185,7 @@ export class Search {
   }
 
   async #begin(yieldNow: Yield, from: Start | undefined): Promise<void> {
-    if (from === undefined) await this.#findStarts(yieldNow);
-    else this.found.starts = [from];
+    this.found.starts = from === undefined ? await this.#findStarts(yieldNow) : [from];
     this.found.levels.push(0);
     this.#withinLimits(() => {
       for (const { columns } of this.found.starts) this.#expander.addInitial(columns);
@@ -205,8 +200,7 @@ export class Search {
   async #resume(yieldNow: Yield, from: Start | undefined, saver: Saver): Promise<void> {
     // Only now is the store in shared memory, if threads need it there; moving it would copy it.
     await saver.restoreStates();
-    if (from === undefined) await this.#findStarts(yieldNow);
-    else this.found.starts = [from];
+    this.found.starts = from === undefined ? await this.#findStarts(yieldNow) : [from];
     saver.verify();
     this.#saver = saver;
     this.#widen();
@@ -386,7 +380,7 @@ export class Search {
   }
 
   /** Finds all distinct initial states, as far as the limits allow; in a resumed search, all. */
-  async #findStarts(yieldNow: Yield): Promise<void> {
+  async #findStarts(yieldNow: Yield): Promise<readonly Start[]> {
     const found = new Map<string, Start>();
     const { symmetry } = this.tables;
     this.#pacer.begin();
@@ -405,7 +399,7 @@ export class Search {
       throw new InvalidModel("no combination of initial states satisfies it", {
         rule: "initially",
       });
-    this.found.starts = inOrder(found.values());
+    return inOrder(found.values());
   }
 }
 

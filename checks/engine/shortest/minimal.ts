@@ -6,7 +6,7 @@ import { Interrupted } from "../../base/errors.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { PropertyChecker } from "../evaluation/property-checker.ts";
 import type { IsOver, Search } from "../search/search.ts";
-import { type Path, pathFrom, type Successor, successors } from "../states/path.ts";
+import { type Path, pathFrom, successors } from "../states/path.ts";
 import { distinctStarts, type Start } from "../states/starts.ts";
 import { settlingPaths, type PartialPath } from "./partial-paths.ts";
 import {
@@ -35,12 +35,12 @@ export async function* minimalPaths(
   const isFolded = search.tables.symmetry !== null;
   if (search.generated > MAX_COMPARED || (isFolded && search.continuesTrace)) return;
   const checker = new PropertyChecker(search.tables, property);
-  const found = await shortestGraph(search, checker, depth, isOver);
+  const levels = await shortestGraph(search, checker, depth, isOver);
   const { starts } = search.found;
-  const graph = isFolded ? await unfolded(search, checker, found, isOver) : { ...found, starts };
+  const graph = isFolded ? await unfolded(search, checker, levels, isOver) : { levels, starts };
   if (graph === null) return;
   const shown = new Set<string>();
-  for await (const paths of settlingPaths(search.tables, graph, isOver))
+  for await (const paths of settlingPaths(search.tables, graph.levels, isOver))
     for (const partial of paths) {
       // Among reorderings of the same actions, keep the first: it has the fewest context switches.
       const name = `${partial.row} ${partial.actions.number}`;
@@ -68,16 +68,15 @@ const MAX_UNFOLDED = 100_000;
 
 /** A concrete state on a shortest path. */
 interface Member {
-  /**
-   * A fresh index, which stands in for the state's index in a search without symmetry reduction.
-   */
+  /** A fresh index, which stands in for the state's index in a search without symmetry. */
   readonly row: number;
   readonly columns: readonly number[];
   /** The index of the state's orbit representative in the symmetry-reduced search. */
   readonly ofClass: number;
 }
 
-interface Unfolded extends ShortestGraph {
+interface Unfolded {
+  readonly levels: ShortestGraph;
   /** The concrete initial states, by state index. */
   readonly starts: readonly Start[];
 }
@@ -90,7 +89,7 @@ interface Unfolded extends ShortestGraph {
 const unfolded = async (
   { found, tables }: Search,
   checker: PropertyChecker,
-  { levels: classes }: ShortestGraph,
+  classes: ShortestGraph,
   isOver: IsOver,
 ): Promise<Unfolded | null> => {
   const starts = distinctStarts(tables);
@@ -115,7 +114,11 @@ const unfolded = async (
       if (row % ROWS_BETWEEN_PAUSES === 0 && (await isOver())) throw new Interrupted("unfolding");
       const isSettled = level.get(ofClass)!.length === 0;
       const after = isSettled ? [] : [...successors(tables, columns)];
-      onPaths.set(row, edgesOf(checker, columns, after, rowAfter));
+      const edges = after.flatMap(({ action, columns: reached }, number): readonly Edge[] => {
+        const to = checker.byStep(columns, reached) ? SETTLED_BY_STEP : rowAfter(reached);
+        return to === null ? [] : [{ action, number, to }];
+      });
+      onPaths.set(row, edges);
       looked += after.length;
       if (looked > MAX_UNFOLDED) return null;
     }
@@ -124,14 +127,3 @@ const unfolded = async (
   }
   return { levels, starts };
 };
-
-const edgesOf = (
-  checker: PropertyChecker,
-  from: readonly number[],
-  after: readonly Successor[],
-  rowAfter: (columns: readonly number[]) => number | null,
-): readonly Edge[] =>
-  after.flatMap(({ action, columns }, number): readonly Edge[] => {
-    const to = checker.byStep(from, columns) ? SETTLED_BY_STEP : rowAfter(columns);
-    return to === null ? [] : [{ action, number, to }];
-  });

@@ -3,7 +3,7 @@
  * actions that reach the same state, one is kept per last acting node: that with the fewest context
  * switches between nodes, with ties following the order of actions.
  */
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
+import { cached, getOrCreate, groupedBy } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Json } from "../../results/trace.ts";
@@ -38,11 +38,11 @@ const MAX_KEPT = 50_000;
  */
 export async function* settlingPaths(
   tables: Tables,
-  { levels }: ShortestGraph,
+  levels: ShortestGraph,
   isOver: IsOver,
 ): AsyncGenerator<readonly PartialPath[]> {
   const multisets = new ActionMultisets(tables);
-  const first = [...(levels[0]?.keys() ?? [])].map((row): PartialPath => ({
+  let here: readonly PartialPath[] = [...(levels[0]?.keys() ?? [])].map((row) => ({
     row,
     actions: multisets.empty,
     node: -1,
@@ -51,7 +51,6 @@ export async function* settlingPaths(
     from: null,
     edge: null,
   }));
-  let here: readonly PartialPath[] = first;
   for (const rows of levels) {
     yield here.filter(({ row }) => rows.get(row)?.length === 0).toSorted(compareCosts);
     const next = await extended(multisets, here, rows, isOver);
@@ -71,7 +70,7 @@ const compareMultisets = (a: ActionMultiset, b: ActionMultiset): number =>
 const extended = async (
   multisets: ActionMultisets,
   here: readonly PartialPath[],
-  rows: ShortestGraph["levels"][number],
+  rows: ShortestGraph[number],
   isOver: IsOver,
 ): Promise<readonly PartialPath[]> => {
   // The best paths, keyed by the state reached, the multiset of actions, and the last acting node.
@@ -129,17 +128,18 @@ const pruned = (some: readonly PartialPath[]): readonly PartialPath[] => {
   const rows = groupedBy(some, ({ row }) => row);
   const quota = Math.max(1, Math.floor(MAX_KEPT / rows.size));
   return [...rows.values()].flatMap((arriving) => {
-    const kept = new Map<number, ActionMultiset>();
-    for (const { actions } of arriving) kept.set(actions.number, actions);
-    if (kept.size <= quota) return arriving;
-    const cheapest = [...kept.values()].toSorted(compareMultisets).slice(0, quota);
-    const numbers = new Set(cheapest.map(({ number }) => number));
-    return arriving.filter(({ actions }) => numbers.has(actions.number));
+    const multisets = [...new Set(arriving.map(({ actions }) => actions))];
+    if (multisets.length <= quota) return arriving;
+    const cheapest = new Set(multisets.toSorted(compareMultisets).slice(0, quota));
+    return arriving.filter(({ actions }) => cheapest.has(actions));
   });
 };
 
 interface ActionMultiset {
   readonly number: number;
+  readonly members: readonly Member[];
+  /** Memo of insertions: the multiset with one more member. */
+  grown: Map<Member, ActionMultiset> | null;
   readonly faults: number;
   /** The number of distinct nodes that act, receive or fail. */
   readonly nodes: number;
@@ -160,36 +160,28 @@ interface Member {
  * the order of its actions, so they are computed once for each multiset.
  */
 class ActionMultisets {
-  readonly empty: ActionMultiset = { number: 0, faults: 0, nodes: 0, values: 0 };
+  readonly empty = measured(0, []);
   readonly #tables: Tables;
   readonly #members = new Map<string, Member>();
   /** A cache keyed by object identity: all paths through a transition share its `Action` object. */
-  readonly #ofActions = new Map<Action, Member>();
-  readonly #contents: (readonly Member[])[] = [[]];
+  readonly #memberOf = cached((action: Action) => this.#intern(action));
   readonly #known = new Map<string, ActionMultiset>();
-  /** Memo of insertions: (multiset id, added action id) -> resulting multiset. */
-  readonly #grown: Map<number, ActionMultiset>[] = [];
 
   constructor(tables: Tables) {
     this.#tables = tables;
   }
 
   /** Returns the interned multiset with one action added. */
-  with({ number }: ActionMultiset, action: Action): ActionMultiset {
-    const member = getOrCreate(this.#ofActions, action, () => this.#memberOf(action));
-    const grown = (this.#grown[number] ??= new Map<number, ActionMultiset>());
-    return getOrCreate(grown, member.number, () =>
-      this.#multisetOf([...this.#contents[number]!, member]),
-    );
+  with(some: ActionMultiset, action: Action): ActionMultiset {
+    const member = this.#memberOf(action);
+    return getOrCreate((some.grown ??= new Map<Member, ActionMultiset>()), member, () => {
+      const all = [...some.members, member].toSorted((a, b) => a.number - b.number);
+      const key = all.map(({ number }) => number).join();
+      return getOrCreate(this.#known, key, () => measured(this.#known.size + 1, all));
+    });
   }
 
-  #multisetOf(some: readonly Member[]): ActionMultiset {
-    const members = some.toSorted((a, b) => a.number - b.number);
-    const key = members.map((one) => one.number).join();
-    return getOrCreate(this.#known, key, () => measured(this.#contents.push(members) - 1, members));
-  }
-
-  #memberOf(action: Action): Member {
+  #intern(action: Action): Member {
     const { kind, node, subject, leaving, fileCrash } = action;
     const key = [kind, node, subject, leaving, fileCrash].join();
     const known = this.#members.get(key);
@@ -207,6 +199,8 @@ class ActionMultisets {
 
 const measured = (number: number, members: readonly Member[]): ActionMultiset => ({
   number,
+  members,
+  grown: null,
   faults: members.filter(({ action }) => isFault(action)).length,
   nodes: new Set(members.flatMap(({ nodes }) => nodes)).size,
   values: new Set(members.flatMap(({ values }) => values)).size,
@@ -215,7 +209,6 @@ const measured = (number: number, members: readonly Member[]): ActionMultiset =>
 /** All strings, numbers and booleans in a JSON value, at any depth. */
 const valuesIn = (value: Json): readonly string[] => {
   if (value === null) return [];
-  if (Array.isArray(value)) return value.flatMap(valuesIn);
   if (typeof value === "object") return Object.values(value).flatMap(valuesIn);
   return [JSON.stringify(value)];
 };

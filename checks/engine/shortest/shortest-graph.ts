@@ -6,7 +6,6 @@
 import { Interrupted } from "../../base/errors.ts";
 import { type NumberedAction, type Successor, successors } from "../states/path.ts";
 import { isQuiescent } from "../states/quiescence.ts";
-import type { FoundStates } from "../search/found.ts";
 import type { IsOver, Search } from "../search/search.ts";
 import type { PropertyChecker } from "../evaluation/property-checker.ts";
 
@@ -23,13 +22,11 @@ export interface Edge extends NumberedAction {
   readonly to: number;
 }
 
-export interface ShortestGraph {
-  /**
-   * The states and their edges, by BFS level. Target states (those that violate the property or
-   * satisfy the reachability goal) have no edges.
-   */
-  readonly levels: readonly ReadonlyMap<number, readonly Edge[]>[];
-}
+/**
+ * The states and their edges, by BFS level. Target states (those that violate the property or
+ * satisfy the reachability goal) have no edges.
+ */
+export type ShortestGraph = readonly ReadonlyMap<number, readonly Edge[]>[];
 
 /**
  * Builds the DAG of shortest paths to a violation or witness.
@@ -43,26 +40,21 @@ export const shortestGraph = async (
   isOver: IsOver,
 ): Promise<ShortestGraph> => {
   const levels: Map<number, readonly Edge[]>[] = [];
-  let next: ReadonlyMap<number, readonly Edge[]> = new Map();
+  const { levels: firsts, size } = search.found;
   // An action property is violated by a transition into the last level, so start one level earlier.
   for (let level = depth - (checker.isActionProperty ? 1 : 0); level >= 1; level--) {
     const onPaths = new Map<number, readonly Edge[]>();
-    for (const row of rowsOf(search.found, level)) {
+    const next = levels[0] ?? new Map<number, unknown>();
+    for (let row = firsts[level - 1] ?? size; row < (firsts[level] ?? size); row++) {
       if (row % ROWS_BETWEEN_PAUSES === 0 && (await isOver()))
         throw new Interrupted("walking back");
       const edges = edgesOf(search, checker, row, next);
       if (edges !== null) onPaths.set(row, edges);
     }
     levels.unshift(onPaths);
-    next = onPaths;
   }
-  return { levels };
+  return levels;
 };
-
-function* rowsOf({ levels, size }: FoundStates, level: number): Generator<number> {
-  const end = levels[level] ?? size;
-  for (let row = levels[level - 1] ?? size; row < end; row++) yield row;
-}
 
 /** Returns a state's edges within the shortest-path DAG; null if the state is not in it. */
 const edgesOf = (
