@@ -161,7 +161,7 @@ export const FAULTS: readonly Mutant[] = [
     name: "coverage-counts-beyond-the-limit",
     class: "limit not enforced",
     file: "checks/engine/expand/expander.ts",
-    find: "if (this.#row >= 0 && this.#row < walked) this.#stepper.uncount(this.#row);",
+    find: "if (this.#row >= 0 && this.#row < walked) this.stepper.uncount(this.#row);",
     replace: "",
     tests: ["test/analyses/check/coverage.full.test.ts"],
   },

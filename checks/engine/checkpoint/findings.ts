@@ -50,11 +50,8 @@ export const restoreFindings = (
 ): void => {
   const { monitor, tables } = search;
   const { coverage, repeats } = tables.steps;
-  for (const [name, settlement] of findings.settled)
-    monitor.restore(
-      properties.find((one) => one.name === name)!,
-      settlement,
-    );
+  const named = new Map(properties.map((one) => [one.name, one]));
+  for (const [name, settlement] of findings.settled) monitor.restore(named.get(name)!, settlement);
   const rules = findings.rules.map((one) => ({ ...one, first: one.first ?? Infinity }));
   coverage.restore(rules, findings.kinds);
   Object.assign(repeats, findings.repeats);

@@ -31,6 +31,8 @@ export type ExpansionStop = "limit" | "interrupted" | null;
 
 export class Expander {
   readonly store: Store;
+  readonly stepper: RowStepper;
+  readonly counts: RowCounts;
   /** The maximum number of states to store. */
   limit = Infinity;
   /** Whether to keep expanding and checking stored states once the state limit admits no more. */
@@ -45,7 +47,6 @@ export class Expander {
   readonly #pacing: Pacing;
   readonly #walker: RowWalker;
   readonly #batch: Batch;
-  readonly #stepper: RowStepper;
   /** The index of the state that is being expanded. */
   #row = 0;
   #stop: ExpansionStop = null;
@@ -80,21 +81,14 @@ export class Expander {
     this.#batch = this.#walker.batch;
     this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);
     this.#batch.dropsLoops = true;
-    this.#stepper = this.#walker.stepper;
+    this.stepper = this.#walker.stepper;
+    this.counts = this.#walker.counts;
     tables.lists.pool.onEvict = () => this.addToCoverage();
   }
 
   /** The number of transitions generated from expanded states. */
   get generated(): number {
     return this.#batch.generated;
-  }
-
-  get counts(): RowCounts {
-    return this.#walker.counts;
-  }
-
-  get stepper(): RowStepper {
-    return this.#stepper;
   }
 
   /** Prepares the empty store for the states of a checkpoint. */
@@ -125,15 +119,15 @@ export class Expander {
     this.#row = from;
     this.#stop = null;
     this.#pace.shouldPause = false;
-    this.#stepper.reserve();
+    this.stepper.reserve();
     while (this.#row < to && this.#stop === null && !this.#pace.shouldPause) {
       if (!this.#isNearLimit) this.#advance(to);
       else if (this.#batch.pending > 0) this.#flush(this.#row);
       else this.#advance(this.#row + 1);
     }
     // A half-expanded state's transitions count as generated, but not towards rule coverage.
-    if (this.#stop === "interrupted" && this.#stepper.hasAbandonedRow)
-      this.#stepper.retract(this.#row);
+    if (this.#stop === "interrupted" && this.stepper.hasAbandonedRow)
+      this.stepper.retract(this.#row);
     if (this.#row >= to || this.#stop !== null) this.#flush(this.#row);
     return { row: this.#row, stop: this.#stop };
   }
@@ -148,7 +142,7 @@ export class Expander {
         : this.lookahead!.take(from, to, this.#batch, this.#pace);
     if (this.#stop !== "limit") this.#row = row;
     if (own === row && row === from) this.#flush(row);
-    else if ((this.#stepper.hasOverflowed || this.#mustRetry) && this.#stop === null) this.#retry();
+    else if ((this.stepper.hasOverflowed || this.#mustRetry) && this.#stop === null) this.#retry();
     else if (row % ROWS_APART === 0) this.#isInterrupted();
   }
 
@@ -168,7 +162,7 @@ export class Expander {
   /** Adds the action counts since the last call to the coverage statistics. */
   addToCoverage(): void {
     this.lookahead?.recall();
-    this.#walker.counts.addToCoverage();
+    this.counts.addToCoverage();
   }
 
   /**
@@ -220,7 +214,7 @@ export class Expander {
     this.#stop = "limit";
     this.#row = this.#batch.origin(place);
     this.#batch.rollBackRow();
-    if (this.#row >= 0 && this.#row < walked) this.#stepper.uncount(this.#row);
+    if (this.#row >= 0 && this.#row < walked) this.stepper.uncount(this.#row);
     for (const observer of this.#observers) observer.retracted?.(this.#row);
   }
 

@@ -32,19 +32,22 @@ export const assumptionsOfSchedules = (
   const hasObsolete = nodes.some(({ receives }) =>
     receives.some(({ obsolete }) => obsolete !== null),
   );
-  const used = [
-    ...(scenario.countsVotes ? ["countsVotes"] : []),
-    ...(scenario.lossy && !isViolated ? ["lossy"] : []),
-    ...(hasObsolete && !isViolated ? ["obsolete"] : []),
-  ];
+  const ofVotes = scenario.countsVotes ? [unchangedText("countsVotes")] : [];
+  if (isViolated) return ofVotes;
+  const mayLosePower = nodes.some(({ interruptedBy }) => interruptedBy.includes("powerLoss"));
   return [
-    ...used.map((name) => `${name} changes no verdict (check verifies that)`),
-    ...(isViolated ? [] : [...stoppedSteps(instance), ...stoppableSteps(instance)].map(stopsText)),
-    ...(isViolated ? [] : assumptionsOfAnyFiles(instance)),
-    ...(isViolated ? [] : assumptionsOfFlaws(instance)),
-    ...(isViolated ? [] : assumptionsOfTime(instance)),
+    ...ofVotes,
+    ...(scenario.lossy ? [unchangedText("lossy")] : []),
+    ...(hasObsolete ? [unchangedText("obsolete")] : []),
+    ...[...stoppedSteps(instance), ...stoppableSteps(instance)].map(stopsText),
+    // Random runs do not keep what their rules did to files.
+    ...(mayLosePower ? ["each change to a file's name or size is atomic in a power loss"] : []),
+    ...assumptionsOfFlaws(instance),
+    ...assumptionsOfTime(instance),
   ];
 };
+
+const unchangedText = (name: string): string => `${name} changes no verdict (check verifies that)`;
 
 export const limitEndsRunsText = (timer: string): string =>
   `runs end when ${timer} is due beyond its limit`;
@@ -154,12 +157,6 @@ const atomicText = (calls: readonly string[]): string =>
   `${calls.join(" and ")} ${calls.length === 1 ? "is" : "are"} atomic in a power loss`;
 
 const wholeText = (rule: string): string => `no crash falls between the file changes of ${rule}`;
-
-/** For random runs, which do not keep what their rules did. */
-const assumptionsOfAnyFiles = ({ nodes }: Instance): readonly string[] =>
-  nodes.some(({ interruptedBy }) => interruptedBy.includes("powerLoss"))
-    ? ["each change to a file's name or size is atomic in a power loss"]
-    : [];
 
 const assumptionsOfFiles = (tables: Tables): readonly string[] => {
   const { instance, steps, history } = tables;

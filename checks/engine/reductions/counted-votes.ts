@@ -18,7 +18,7 @@ import { UnreducedRun } from "../../semantics/traces/unreduced.ts";
 import type { IsOver, Search } from "../search/search.ts";
 import type { Path } from "../states/path.ts";
 import type { Tables } from "../states/tables.ts";
-import { ExclusiveVotes } from "./exclusive-votes.ts";
+import { exclusionIn } from "./exclusive-votes.ts";
 import { type VotePair, VoteSimulation } from "./vote-simulation.ts";
 
 /**
@@ -39,10 +39,7 @@ const TRANSITIONS_EACH = 16;
 export const verifyCountedVotes = async (
   { tables, found, generated }: Search,
   properties: readonly CheckedProperty[],
-  {
-    needsProgress,
-    isExhaustive,
-  }: { readonly needsProgress: boolean; readonly isExhaustive: boolean },
+  { needsProgress, isExhaustive }: Readonly<Record<"needsProgress" | "isExhaustive", boolean>>,
   isOver: IsOver,
 ): Promise<boolean> => {
   const { instance, cells } = tables;
@@ -55,9 +52,9 @@ export const verifyCountedVotes = async (
   }
   // The simulations read every inbox that a node can have, also in states that are not stored.
   tables.symmetry?.closeComponents();
-  const exclusive = new ExclusiveVotes(tables, found.starts);
+  const excludes = exclusionIn(tables, found.starts);
   const simulations = counting.map(
-    (node) => new VoteSimulation(tables, node, properties, exclusive, needsProgress),
+    (node) => new VoteSimulation(tables, node, properties, excludes, needsProgress),
   );
   /**
    * The worklist, bucketed by the number of votes received. Each pair holds a node's state with the
@@ -65,11 +62,10 @@ export const verifyCountedVotes = async (
    */
   const buckets: { readonly at: number; readonly pair: VotePair }[][] = [];
   const seen = new ListInterner();
-  let pairs = 0;
   const add = (at: number, pair: VotePair): void => {
-    if (seen.intern([at, pair.coalition, pair.counted, pair.single, ...pair.received]) < pairs)
+    const { size } = seen;
+    if (seen.intern([at, pair.coalition, pair.counted, pair.single, ...pair.received]) < size)
       return;
-    pairs++;
     (buckets[pair.received.length] ??= []).push({ at, pair });
   };
   for (const { columns } of found.starts)
@@ -86,18 +82,12 @@ export const verifyCountedVotes = async (
     if (simulations.reduce((sum, { work }) => sum + work, 0) > maxWork) return false;
     if (await isOver()) throw new Interrupted("verifying counted votes");
     const { at, pair } = buckets[votes]!.pop()!;
-    for (const next of successorsOf(simulations[at]!, pair)) add(at, next);
+    const next = attempt(() => simulations[at]!.successors(pair));
+    // Only a search without the reduction can show whether such an error is reachable.
+    if (next instanceof InvalidModel)
+      throw new NotReducible("countsVotes", `${next.rule} fails on votes that arrive one by one`);
+    for (const one of next) add(at, one);
   }
-};
-
-/**
- * A rule may throw when votes are delivered one at a time. Only a search without the vote-counting
- * reduction can then show whether the error is reachable.
- */
-const successorsOf = (simulation: VoteSimulation, pair: VotePair): readonly VotePair[] => {
-  const next = attempt(() => simulation.successors(pair));
-  if (!(next instanceof InvalidModel)) return next;
-  throw new NotReducible("countsVotes", `${next.rule} fails on votes that arrive one by one`);
 };
 
 /** Describes a scenario feature that makes the `countsVotes` reduction unsound; null if none. */
@@ -169,11 +159,8 @@ const isConfirmed = (
   const repeated = path.actions.slice(loop);
   if (repeated.some(({ kind, subject }) => kind === "deliver" && voteGroups.of(subject) !== null))
     return false;
-  const prefixLength = run.actions.length;
+  const prefix = run.actions.length;
   run.advance();
-  return violatesLiveness(plain, property, {
-    worlds: run.worlds,
-    actions: run.actions,
-    loop: prefixLength,
-  });
+  const { worlds, actions } = run;
+  return violatesLiveness(plain, property, { worlds, actions, loop: prefix });
 };

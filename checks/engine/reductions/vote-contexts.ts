@@ -34,12 +34,11 @@ export interface Events {
 }
 
 export class VoteContexts {
-  readonly node: Node;
+  readonly #node: Node;
   readonly #tables: Tables;
   /** The distinct sets of votes seen in the node's inbox, by `#keyOf` traitor set and local state. */
   readonly #sent = new Map<number, Set<SentVotes>>();
   readonly #tried = new Map<number, number[]>();
-  readonly #events = new Map<number, Events>();
   /** All messages to the node that may become obsolete. */
   readonly #perishable: readonly number[];
   /** For each message type, the messages that the rule rejects without reading any votes. */
@@ -48,17 +47,14 @@ export class VoteContexts {
   constructor(tables: Tables, node: Node) {
     const { cells, voteGroups, steps, envelopes } = tables;
     this.#tables = tables;
-    this.node = node;
+    this.#node = node;
     const table = cells[node.index]!;
     const [lists, distinct] = [new ListInterner(), [] as SentVotes[]];
     const votesIn = cached((id: number): SentVotes => {
       const inbox = [...table.inboxes.messages(id)].filter((one) => voteGroups.of(one) !== null);
       const number = lists.intern(inbox);
-      return (distinct[number] ??= {
-        number,
-        inbox,
-        direct: new Set(inbox.map((one) => voteGroups.direct(one))),
-      });
+      const directOf = () => new Set(inbox.map((one) => voteGroups.direct(one)));
+      return (distinct[number] ??= { number, inbox, direct: directOf() });
     });
     for (let cell = 0; cell < table.size; cell++) {
       if (!table.isLoyal(cell)) continue;
@@ -78,11 +74,8 @@ export class VoteContexts {
           [(local) => steps.state(node.index, local), (envelope) => envelopes.event(envelope)],
           print,
           (state, event) => {
-            if (
-              callModel(() => rule(this.#sealed(state), event, node.context), { rule: name }) !==
-              null
-            )
-              throw SEALED;
+            const call = () => rule(this.#sealed(state), event, node.context);
+            if (callModel(call, { rule: name }) !== null) throw SEALED;
           },
         ),
     );
@@ -98,14 +91,10 @@ export class VoteContexts {
   }
 
   isObsolete(local: number, envelope: number): boolean {
-    return this.#tables.obsolete.filters[this.node.index]?.(local, envelope) === true;
+    return this.#tables.obsolete.filters[this.#node.index]?.(local, envelope) === true;
   }
 
-  events(local: number): Events {
-    return getOrCreate(this.#events, local, () => this.#derive(local));
-  }
-
-  #derive(local: number): Events {
+  readonly events = cached((local: number): Events => {
     const { voteGroups } = this.#tables;
     const tried = (this.#tried.get(local) ?? []).toSorted((a, b) => a - b);
     const messages = tried.filter((event) => (event & 1) === 0).map((event) => event >> 1);
@@ -122,7 +111,7 @@ export class VoteContexts {
       ],
       voteValues: [...new Set(messages.flatMap((envelope) => voteGroups.of(envelope) ?? []))],
     };
-  }
+  });
 
   /**
    * Asserts that if the model declares a vote `obsolete` (safe to drop), it declares so for every
@@ -132,10 +121,10 @@ export class VoteContexts {
     const { instance, voteGroups, envelopes } = this.#tables;
     if (instance.traitors === 0 || !voteGroups.isCast(vote)) return;
     const copies = instance.nodes.flatMap(({ index }) =>
-      index === this.node.index ? [] : (voteGroups.forwardedBy(index, vote) ?? []),
+      index === this.#node.index ? [] : (voteGroups.forwardedBy(index, vote) ?? []),
     );
     if (copies.every((copy) => this.isObsolete(local, copy))) return;
-    const { name } = this.node.receives[envelopes.tag(vote)]!;
+    const { name } = this.#node.receives[envelopes.tag(vote)]!;
     throw new NotReducible("countsVotes", `obsolete.${name} depends on who forwards a vote`);
   }
 
@@ -149,7 +138,7 @@ export class VoteContexts {
   #sealed(state: object): object {
     return new Proxy(state, {
       get: (target, name) => {
-        if (this.node.receives.some(({ votes }) => votes?.field === name)) throw SEALED;
+        if (this.#node.receives.some(({ votes }) => votes?.field === name)) throw SEALED;
         return Reflect.get(target, name) as unknown;
       },
     });

@@ -37,9 +37,8 @@ const needsUnstoredVotes = (
 ): boolean => {
   const { instance, steps, voteGroups } = tables;
   const node = instance.nodes[steps.node(step)]!;
-  const [before, after] = [steps.before(step), steps.after(step)].map((local) =>
-    steps.state(node.index, local),
-  ) as [object, object];
+  const before = steps.state(node.index, steps.before(step));
+  const after = steps.state(node.index, steps.after(step));
   const cleared = Object.fromEntries(
     node.receives.flatMap(({ votes }) => (votes === null ? [] : [[votes.field, null]])),
   );

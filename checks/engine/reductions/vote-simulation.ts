@@ -12,7 +12,7 @@ import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { areSameSends } from "../../semantics/network/inbox.ts";
 import type { Tables } from "../states/tables.ts";
 import type { Counted } from "../transitions/counted-votes.ts";
-import type { ExclusiveVotes } from "./exclusive-votes.ts";
+import type { Exclusion } from "./exclusive-votes.ts";
 import { type SentVotes, VoteContexts } from "./vote-contexts.ts";
 import { VoteViews } from "./vote-views.ts";
 
@@ -48,9 +48,7 @@ const MAX_STEPS = 6;
 
 /** Whether any property depends on progress: quiescence, deadlock or liveness. */
 export const needProgress = (properties: readonly CheckedProperty[]): boolean =>
-  properties.some(
-    (property) => propertyScope(property) !== "state" && propertyScope(property) !== "step",
-  );
+  properties.some((property) => !["state", "step"].includes(propertyScope(property)));
 
 export class VoteSimulation {
   /** The number of rule inputs tried so far: a machine-independent measure of time. */
@@ -59,7 +57,7 @@ export class VoteSimulation {
   readonly #node: Node;
   readonly #contexts: VoteContexts;
   readonly #views: VoteViews;
-  readonly #exclusive: ExclusiveVotes;
+  readonly #excludes: Exclusion;
   readonly #histories: number;
   readonly #needsProgress: boolean;
   /** The members of each set of traitors. */
@@ -74,10 +72,10 @@ export class VoteSimulation {
     tables: Tables,
     node: Node,
     properties: readonly CheckedProperty[],
-    exclusive: ExclusiveVotes,
+    excludes: Exclusion,
     needsProgress: boolean,
   ) {
-    this.#exclusive = exclusive;
+    this.#excludes = excludes;
     this.#tables = tables;
     this.#node = node;
     this.#contexts = new VoteContexts(tables, node);
@@ -126,7 +124,7 @@ export class VoteSimulation {
         direct.has(vote) ||
         coalitions[pair.coalition]!.has(envelopes.sender(vote)) ||
         (this.#mayHaveLeft(pair, vote) &&
-          ![...direct].some((other) => this.#exclusive.exclude(vote, other))),
+          ![...direct].some((other) => this.#excludes(vote, other))),
     );
   }
 
@@ -144,13 +142,8 @@ export class VoteSimulation {
   /** Returns the deliverable votes: sent by loyal nodes, or cast or forwarded by traitors. */
   #deliverable(pair: VotePair, inboxes: readonly SentVotes[]): readonly number[] {
     const key = [pair.coalition, pair.counted, ...inboxes.map(({ number }) => number)];
-    return (this.#deliverableVotes[this.#deliverableKeys.intern(key)] ??= this.#votesFor(
-      pair,
-      inboxes,
-    ));
-  }
-
-  #votesFor(pair: VotePair, inboxes: readonly SentVotes[]): readonly number[] {
+    const id = this.#deliverableKeys.intern(key);
+    if (this.#deliverableVotes[id] !== undefined) return this.#deliverableVotes[id];
     const { voteGroups } = this.#tables;
     const traitors = this.#traitorsOf(pair);
     const sent = [...new Set(inboxes.flatMap(({ inbox }) => inbox))];
@@ -160,7 +153,7 @@ export class VoteSimulation {
     const forwarded = traitors.flatMap((by) =>
       [...sent, ...own].flatMap((vote) => voteGroups.forwardedBy(by, vote) ?? []),
     );
-    return [...new Set([...sent, ...own, ...forwarded])];
+    return (this.#deliverableVotes[id] = [...new Set([...sent, ...own, ...forwarded])]);
   }
 
   #afterOther(pair: VotePair, inboxes: readonly SentVotes[], event: number): readonly VotePair[] {
@@ -181,25 +174,18 @@ export class VoteSimulation {
         ? null
         : this.#follow(pair, inboxes, step, [{ step: first, local: steps.after(first) }]);
     if (after !== null) return after;
-    throw refuted(
-      `${steps.handler(this.#node, event).name} depends on the votes that its node holds`,
-    );
+    const { name } = steps.handler(this.#node, event);
+    throw refuted(`${name} depends on the votes that its node holds`);
   }
 
   #afterVote(before: VotePair, inboxes: readonly SentVotes[], vote: number): readonly VotePair[] {
     const { voteGroups, steps } = this.#tables;
     const step = this.#step(before, messageEvent(vote));
     if (step === NONE) return [];
-    const received = [...new Set([...before.received, voteGroups.direct(vote)])].toSorted(
-      (a, b) => a - b,
-    );
-    const pair = { ...before, received };
-    const after = this.#follow(
-      pair,
-      inboxes.filter((sent) => this.#contains(sent, pair)),
-      step,
-      [],
-    );
+    const received = [...new Set([...before.received, voteGroups.direct(vote)])];
+    const pair = { ...before, received: received.toSorted((a, b) => a - b) };
+    const consistent = inboxes.filter((sent) => this.#contains(sent, pair));
+    const after = this.#follow(pair, consistent, step, []);
     if (after !== null) return after;
     const { name } = steps.handler(this.#node, messageEvent(vote));
     throw refuted(`${name} depends on more than the number of equal votes`);
@@ -207,9 +193,8 @@ export class VoteSimulation {
 
   #afterPowerLoss(pair: VotePair): readonly VotePair[] {
     if (this.#node.faults.powerLoss < 0) return [];
-    const [counted, single] = [pair.counted, pair.single].map((local) =>
-      this.#tables.steps.afterLoss(this.#node, local),
-    ) as [number, number];
+    const counted = this.#tables.steps.afterLoss(this.#node, pair.counted);
+    const single = this.#tables.steps.afterLoss(this.#node, pair.single);
     if (this.#views.areEqualWithoutVotes(counted, single))
       return [this.#pairOf(pair, counted, single)];
     throw refuted(`a power loss of a ${this.#node.role} depends on the votes that it holds`);
@@ -231,19 +216,15 @@ export class VoteSimulation {
     step: number,
     first: Steps,
   ): readonly VotePair[] | null {
-    const single = this.#tables.steps.after(step);
+    const { steps } = this.#tables;
+    const single = steps.after(step);
     const isExact = (some: Steps): boolean => this.#views.keepsOwn(endOf(pair, some), single);
     if (isExact(first) && this.#matches(pair, step, first))
       return [this.#pairOf(pair, endOf(pair, first), single)];
     const ends = new Set<number>();
     for (const sent of inboxes) {
       let found: Steps | undefined;
-      for (const some of this.#continuations(
-        pair,
-        sent,
-        first,
-        this.#tables.steps.sends(step).length,
-      )) {
+      for (const some of this.#continuations(pair, sent, first, steps.sends(step).length)) {
         if (!this.#matches(pair, step, some)) continue;
         if (found === undefined || isExact(some)) found = some;
         if (isExact(some)) break;
@@ -266,9 +247,8 @@ export class VoteSimulation {
       this.work++;
       yield some;
       if (some.length >= (this.#views.allowsSeveral ? MAX_STEPS : 1)) continue;
-      for (const next of this.#counts(pair, sent, endOf(pair, some)).flatMap(
-        ({ counted }) => counted,
-      )) {
+      const counts = this.#counts(pair, sent, endOf(pair, some));
+      for (const next of counts.flatMap(({ counted }) => counted)) {
         const longer = [...some, next];
         const all = longer.flatMap(({ step }) => steps.sends(step));
         const key = [this.#tables.history.isKept ? next.step : next.local, ...all].join();
@@ -283,32 +263,21 @@ export class VoteSimulation {
    * and the votes that traitors can cast.
    */
   #counts(pair: VotePair, sent: SentVotes, local: number): readonly Counts[] {
-    const { voteGroups } = this.#tables;
-    const values = pair.received
-      .filter((vote) => !this.#contexts.isObsolete(local, vote))
-      .map((vote) => voteGroups.of(vote)!);
-    const key = this.#countKeys.intern([pair.coalition, sent.number, local, ...values]);
-    return (this.#countsKnown[key] ??= this.#countsFor(pair, sent, local, values));
-  }
-
-  /** @param received the values of the votes that were delivered, and are not obsolete. */
-  #countsFor(
-    pair: VotePair,
-    { inbox }: SentVotes,
-    local: number,
-    received: readonly number[],
-  ): readonly Counts[] {
     const { voteGroups, lists } = this.#tables;
+    const isLive = (vote: number): boolean => !this.#contexts.isObsolete(local, vote);
+    const received = pair.received.filter(isLive).map((vote) => voteGroups.of(vote)!);
+    const id = this.#countKeys.intern([pair.coalition, sent.number, local, ...received]);
+    if (this.#countsKnown[id] !== undefined) return this.#countsKnown[id];
     const traitors = this.#traitorsOf(pair);
-    const live = inbox.filter((vote) => !this.#contexts.isObsolete(local, vote));
+    const live = sent.inbox.filter(isLive);
     const values = new Set([...live.map((vote) => voteGroups.of(vote)!), ...received]);
-    return [...values]
+    return (this.#countsKnown[id] = [...values]
       .map((value) => voteGroups.matching(value, live, traitors))
       .filter(({ length }) => length > 0)
       .map((votes) => ({
         votes,
         counted: lists.votes.voteStepsOf(this.#node, local, votes, traitors).counted,
-      }));
+      })));
   }
 
   /**
@@ -368,15 +337,10 @@ export class VoteSimulation {
     return !pair.received.includes(vote) && this.#step(pair, messageEvent(vote)) !== NONE;
   }
 
-  #pairOf(before: VotePair, counted: number, single: number): VotePair {
+  #pairOf({ coalition, received }: VotePair, counted: number, single: number): VotePair {
     const isKept = (vote: number): boolean =>
       !this.#contexts.isObsolete(counted, vote) || this.#views.holds(single, vote);
-    return {
-      coalition: before.coalition,
-      counted,
-      single,
-      received: before.received.filter(isKept),
-    };
+    return { coalition, counted, single, received: received.filter(isKept) };
   }
 }
 

@@ -5,6 +5,7 @@ import {
   type Observation,
   type Standing,
 } from "../../../models/language/protocol.ts";
+import { cached } from "../../base/collections.ts";
 import { memoisedTest } from "../../base/memory/pair-map.ts";
 import { mayBeDown, type Node } from "../../model/instance.ts";
 import { withoutVotes } from "../../model/instance/votes.ts";
@@ -34,10 +35,8 @@ export class VoteViews {
   readonly #observers: readonly Observer[];
   /** The names of the state fields that hold sets of votes. */
   readonly #fields: ReadonlySet<string>;
-  /** The observers' distinct functions of the node, and each context in which they may be called. */
-  readonly #looks: readonly ObserveFunction[];
+  /** Each context in which the observers' functions of the node may be called. */
   readonly #contexts: readonly (Context & Standing)[];
-  readonly #seen = new Map<number, readonly string[]>();
 
   constructor(tables: Tables, node: Node, properties: readonly CheckedProperty[]) {
     const { within } = tables.instance.scenario;
@@ -53,12 +52,8 @@ export class VoteViews {
     this.#node = node;
     this.#fields = new Set(node.receives.flatMap(({ votes }) => votes?.field ?? []));
     this.#observers = all.filter(({ observation }) => observation[node.role] !== undefined);
-    const { role, context } = node;
-    this.#looks = [
-      ...new Set(this.#observers.map(({ observation }) => observation[role] as ObserveFunction)),
-    ];
     this.#contexts = ALL_STANDINGS.filter(({ up }) => up || mayBeDown(node)).map((status) =>
-      guardedContext({ ...context, ...status }),
+      guardedContext({ ...node.context, ...status }),
     );
     this.allowsSeveral = all.every(
       ({ observation, seesSteps }) => !seesSteps || observation["history"] === undefined,
@@ -113,22 +108,13 @@ export class VoteViews {
     return seen.filter((text, at) => at > 0 && text !== seen[at - 1]).length <= 1;
   }
 
-  #seenOf(local: number): readonly string[] {
+  /** For each observer, a text of all that it may see of a local state. */
+  readonly #seenOf = cached((local: number): readonly string[] => {
     const { role } = this.#node;
-    const known = this.#seen.get(local);
-    if (known !== undefined) return known;
-    const state = this.#stateOf(local);
-    const texts = this.#looks.map((look) =>
-      this.#contexts
-        .map(
-          (context) => readBy(() => look(state, context), { rule: `observation of ${role}` }).text,
-        )
-        .join(),
+    const [state, place] = [this.#stateOf(local), { rule: `observation of ${role}` }];
+    const textOf = cached((look: ObserveFunction) =>
+      this.#contexts.map((context) => readBy(() => look(state, context), place).text).join(),
     );
-    const seen = this.#observers.map(
-      ({ observation }) => texts[this.#looks.indexOf(observation[role] as ObserveFunction)]!,
-    );
-    this.#seen.set(local, seen);
-    return seen;
-  }
+    return this.#observers.map(({ observation }) => textOf(observation[role] as ObserveFunction));
+  });
 }

@@ -7,7 +7,6 @@ import type { Tables } from "./tables.ts";
 
 export class Columns {
   readonly #tables: Tables;
-  readonly count: number;
   /** The state-vector indices of the shared state (budgets, links) and the history variable. */
   readonly environment: number;
   readonly history: number;
@@ -16,7 +15,6 @@ export class Columns {
     this.#tables = tables;
     this.environment = tables.cells.length;
     this.history = this.environment + 1;
-    this.count = this.history + 1;
   }
 
   /** Whether a component of the packed state has more ids than its bit width can hold. */
@@ -26,7 +24,7 @@ export class Columns {
 
   /** Whether any component of the packed state has more ids than its bit width can hold. */
   overflow(layout: Layout): boolean {
-    for (let column = 0; column < this.count; column++)
+    for (let column = 0; column <= this.history; column++)
       if (this.overflows(column, layout)) return true;
     return false;
   }
@@ -42,7 +40,7 @@ export class Columns {
   }
 
   #sizes(): readonly number[] {
-    return Array.from({ length: this.count }, (_, column) => this.#sizeOf(column));
+    return Array.from({ length: this.history + 1 }, (_, column) => this.#sizeOf(column));
   }
 
   /** The number of ids interned so far for a component of the state vector. */

@@ -387,15 +387,12 @@ const inputGroupsOf = (
  */
 const jointGroupsOf = ({ joint, scenario: { unfair = [] } }: Instance): Groups => {
   const numbers = new Map<string, number>();
-  const partnerSets = new Map(
-    Array.from(
-      groupedBy(joint, ({ tag }) => tag),
-      ([tag, steps]) => {
-        const sets = [...new Set(steps.map(({ nodes }) => nodes.join()))].join(" ");
-        return [tag, getOrCreate(numbers, sets, () => numbers.size)];
-      },
-    ),
-  );
+  const partnerSets = new Map<string, number>();
+  for (const [tag, steps] of groupedBy(joint, (step) => step.tag)) {
+    const sets = [...new Set(steps.map(({ nodes }) => nodes.join()))].join(" ");
+    const number = getOrCreate(numbers, sets, () => numbers.size);
+    partnerSets.set(tag, number);
+  }
   return groupsOf(
     joint.map(({ tag, nodes, budget }) =>
       [partnerSets.get(tag), budget, unfair.includes(tag), ...nodes].join(),

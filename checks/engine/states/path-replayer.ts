@@ -30,10 +30,8 @@ export const replayerOf = (
     (turns.counting || (!instance.inRounds && instance.traitors === 0));
   const pathOf = (path: Path): string | null => (hasNumbers ? pathArgument(path) : null);
   if (!instance.inRounds) {
-    const keepsHistory = readsHistory(instance, properties);
-    const { traceOf, snapshots } = actionReplayer(
-      new Interpreter(instance, keepsHistory, envelopes),
-    );
+    const interpreter = new Interpreter(instance, readsHistory(instance, properties), envelopes);
+    const { traceOf, snapshots } = actionReplayer(interpreter);
     return {
       traceOf: (path) => ({ ...traceOf(withoutShadows(tables, path)), path: pathOf(path) }),
       snapshots: (path) => snapshots(withoutShadows(tables, path)),

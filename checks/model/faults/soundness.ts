@@ -76,7 +76,7 @@ const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, S
     drift: "sound",
     pause: "sound",
   },
-  // Every vote must reach all nodes. `VoteSimulation` and `ExclusiveVotes` follow a power loss.
+  // Every vote must reach all nodes. `VoteSimulation` and `exclusionIn` follow a power loss.
   countsVotes: {
     drop: "refused",
     duplicate: "refused",

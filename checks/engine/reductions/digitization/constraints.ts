@@ -73,53 +73,44 @@ export class ThresholdScan {
   }
 
   add(probe: TimedCall, isThorough: boolean): void {
-    const count = (more: number): void => void (this.#calls += more);
-    const divisor = gcd(this.unit, unitOfThresholds(probe, this.#resolution, isThorough, count));
+    const divisor = gcd(this.unit, this.#unitOf(probe, isThorough));
     if (divisor < this.unit) [this.unit, this.reader] = [divisor, probe.name];
   }
-}
 
-/**
- * Returns the largest divisor of the unit that the thresholds of a call are multiples of.
- * @param isThorough whether to try every time between two units, or only both ends.
- * @param count is told the number of calls.
- */
-const unitOfThresholds = (
-  probe: TimedCall,
-  unit: number,
-  isThorough: boolean,
-  count: (calls: number) => void,
-): number => {
-  const times = timesOf(probe).map((left) => Math.ceil(left / unit) * unit);
-  let divisor = unit;
-  for (const group of groupsOf(times.length)) {
-    const at = (lead: number) => ({
-      lead,
-      effect: effectAt(
-        probe,
-        times.map((left, place) => (group.includes(place) ? left - lead : left)),
-      ),
-    });
-    const agree = (one: ReturnType<typeof at>, other: typeof one): boolean => {
-      const shift: Retime = (left) => (left % unit === 0 ? left : left + one.lead - other.lead);
-      return becomes(probe, one.effect, shift, other.effect);
-    };
-    const [first, last] = [at(SLIGHT), at(unit - SLIGHT)];
-    if (!isThorough && agree(first, last)) continue;
-    count(2 * unit);
-    let before = first;
-    for (let halves = 1; halves <= 2 * unit; halves++) {
-      const next = halves === 2 * unit ? last : at(halves / 2);
-      if (!agree(before, next))
-        divisor = before === first || next === last ? 1 : gcd(divisor, Math.floor(next.lead));
-      if (divisor === 1) return 1;
-      before = next;
+  /**
+   * Returns the largest divisor of the resolution that the thresholds of a call are multiples of.
+   * @param isThorough whether to try every time between two units, or only both ends.
+   */
+  #unitOf(probe: TimedCall, isThorough: boolean): number {
+    const unit = this.#resolution;
+    const times = timesOf(probe).map((left) => Math.ceil(left / unit) * unit);
+    let divisor = unit;
+    for (const group of groupsOf(times.length)) {
+      const at = (lead: number) => {
+        const ahead = times.map((left, place) => (group.includes(place) ? left - lead : left));
+        return { lead, effect: effectAt(probe, ahead) };
+      };
+      const agree = (one: ReturnType<typeof at>, other: typeof one): boolean => {
+        const shift: Retime = (left) => (left % unit === 0 ? left : left + one.lead - other.lead);
+        return becomes(probe, one.effect, shift, other.effect);
+      };
+      const [first, last] = [at(SLIGHT), at(unit - SLIGHT)];
+      if (!isThorough && agree(first, last)) continue;
+      this.#calls += 2 * unit;
+      let before = first;
+      for (let halves = 1; halves <= 2 * unit; halves++) {
+        const next = halves === 2 * unit ? last : at(halves / 2);
+        if (!agree(before, next))
+          divisor = before === first || next === last ? 1 : gcd(divisor, Math.floor(next.lead));
+        if (divisor === 1) return 1;
+        before = next;
+      }
     }
+    if (divisor < unit || !isThorough || times.length < 2) return divisor;
+    this.#calls += 4 * unit;
+    return ignoresCombinations(probe, times, unit) ? unit : 1;
   }
-  if (divisor < unit || !isThorough || times.length < 2) return divisor;
-  count(4 * unit);
-  return ignoresCombinations(probe, times, unit) ? unit : 1;
-};
+}
 
 /** Irrational steps, whose multiples spread evenly over all combinations (a Weyl sequence). */
 const STEPS = [2, 3, 5, 7, 11, 13].map(Math.sqrt);

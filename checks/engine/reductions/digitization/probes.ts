@@ -40,19 +40,16 @@ export type Retime = (left: number) => number;
 export const timesOf = ({ shapes, states }: TimedCall): readonly number[] =>
   states.flatMap((state, at) => runningIn(shapes[at]!, state));
 
-/** The states with each running countdown replaced, in the order of `timesOf`. */
-const withTimes = ({ shapes, states }: TimedCall, times: readonly number[]) => {
-  let at = 0;
-  return retimedStates(shapes, states, () => times[at++]!);
-};
-
 const retimedStates = (shapes: readonly Shape[], states: readonly object[], retime: Retime) =>
   states.map((state, at) =>
     mapCountdowns(shapes[at]!, state, (left) => (left > 0 ? retime(left) : left)),
   );
 
+/** Calls with each running countdown replaced, in the order of `timesOf`. */
 export const effectAt = (probe: TimedCall, times: readonly number[]): Effect => {
-  const effect = attempt(() => probe.call(withTimes(probe, times)));
+  let at = 0;
+  const next = (): number => times[at++]!;
+  const effect = attempt(() => probe.call(retimedStates(probe.shapes, probe.states, next)));
   return effect instanceof InvalidModel ? FAILS : effect;
 };
 

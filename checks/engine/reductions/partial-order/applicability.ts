@@ -54,13 +54,8 @@ export const applicabilityOf = (
       node.receives.filter(concerns).map((message) => {
         const ofNode = nodeFaultObstacle(reduction, instance.budgets, node);
         const ofMessage = messageFaultObstacle(reduction, instance.budgets, node, message.tag);
-        return {
-          message,
-          reason:
-            obstacle({ instance, node, message, terminal, ofNode, ofMessage }) ??
-            ofNode ??
-            ofMessage,
-        };
+        const own = obstacle({ instance, node, message, terminal, ofNode, ofMessage });
+        return { message, reason: own ?? ofNode ?? ofMessage };
       }),
     );
     const refused = cases.filter(({ reason }) => reason !== null);
@@ -78,16 +73,6 @@ export const applicabilityOf = (
   };
   return { messages, fallbacks };
 };
-
-/** Switches one reduction off, for a reason that the search has found. */
-export const withoutReduction = (
-  { messages, fallbacks }: Applicability,
-  reduction: PartialOrder,
-  reason: string,
-): Applicability => ({
-  messages: { ...messages, [reduction]: new Set() },
-  fallbacks: [...fallbacks, { reduction, property: null, reason }],
-});
 
 /** Whether a property is evaluated in the states where a run may end. */
 export const isTerminal = (property: CheckedProperty): boolean =>

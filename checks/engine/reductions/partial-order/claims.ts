@@ -33,11 +33,8 @@ export class Claims {
 
   /** Whether the claim holds as far as is known. If so, the search relies on it from now on. */
   assume(local: number, envelope: number): boolean {
-    if (
-      !this.#types.has(this.#tables.envelopes.type(envelope)) ||
-      !this.#inference.holds(local, envelope)
-    )
-      return false;
+    const isClaimed = this.#types.has(this.#tables.envelopes.type(envelope));
+    if (!isClaimed || !this.#inference.holds(local, envelope)) return false;
     this.#used.set(local, envelope, 0);
     return true;
   }
@@ -50,9 +47,8 @@ export class Claims {
     this.#inference.refresh();
     const refuted = [...this.#used.keys()].filter((pair) => !this.#inference.holds(...pair));
     this.#largest = Math.max(this.#largest, states);
-    for (const type of new Set(
-      refuted.map(([, envelope]) => this.#tables.envelopes.type(envelope)),
-    )) {
+    const types = new Set(refuted.map(([, envelope]) => this.#tables.envelopes.type(envelope)));
+    for (const type of types) {
       const wasted = (this.#wasted.get(type) ?? 0) + states;
       this.#wasted.set(type, wasted);
       if (wasted > MAX_WASTE.times * this.#largest + MAX_WASTE.states) this.#types.delete(type);
@@ -77,14 +73,11 @@ export interface Inference {
 }
 
 /**
- * Returns a function that applies each generator of the symmetry group to a pair. A stored state
- * stands for its whole orbit, so a claim must hold for these images too.
+ * Applies each generator of the symmetry group to a pair. A stored state stands for its whole
+ * orbit, so a claim must hold for these images too.
  */
-export const imagesIn = ({ symmetry, envelopes }: Tables) => {
-  const generators = symmetry?.generators ?? [];
-  return (local: number, envelope: number): readonly Delivery[] =>
-    generators.map((images) => [
-      images.localOf(envelopes.receiver(envelope), local),
-      images.envelopeOf(envelope),
-    ]);
-};
+export const imagesIn = (tables: Tables, [local, envelope]: Delivery): readonly Delivery[] =>
+  (tables.symmetry?.generators ?? []).map((images) => [
+    images.localOf(tables.envelopes.receiver(envelope), local),
+    images.envelopeOf(envelope),
+  ]);

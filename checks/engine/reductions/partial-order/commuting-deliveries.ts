@@ -46,10 +46,10 @@ export class CommutingDeliveries implements Inference {
     this.#events = search.instance.nodes.map(({ inputs }) =>
       inputs.flatMap(({ kind }, at) => (kind === "restart" ? [] : [inputEvent(at)])),
     );
-    const images = imagesIn(search);
     this.#orbits = new GreatestFixpoint((local, envelope) => {
       const probed = probe.local(search.envelopes.receiver(envelope), local);
-      return this.#confluent.has(probed, probe.envelope(envelope)) ? images(local, envelope) : null;
+      const isConfluent = this.#confluent.has(probed, probe.envelope(envelope));
+      return isConfluent ? imagesIn(search, [local, envelope]) : null;
     });
   }
 

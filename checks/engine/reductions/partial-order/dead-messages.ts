@@ -13,7 +13,6 @@ export class DeadMessages implements Inference {
   readonly #tables: Tables;
   readonly #probe: Probe;
   readonly #dead = new GreatestFixpoint((local, envelope) => this.#dependencies(local, envelope));
-  readonly #images: ReturnType<typeof imagesIn>;
   /** For each node and local state, the local states that memoised steps lead to. */
   readonly #successors: readonly Set<number>[][];
   #stepsRead = 0;
@@ -21,7 +20,6 @@ export class DeadMessages implements Inference {
   constructor(tables: Tables, probe: Probe) {
     this.#tables = tables;
     this.#probe = probe;
-    this.#images = imagesIn(tables);
     this.#successors = tables.cells.map(() => []);
   }
 
@@ -29,9 +27,8 @@ export class DeadMessages implements Inference {
     const { steps } = this.#tables;
     for (; this.#stepsRead < steps.size; this.#stepsRead++) {
       const step = this.#stepsRead;
-      (this.#successors[steps.node(step)]![steps.before(step)] ??= new Set()).add(
-        steps.after(step),
-      );
+      const successors = (this.#successors[steps.node(step)]![steps.before(step)] ??= new Set());
+      successors.add(steps.after(step));
     }
     return this.#dead.has(local, envelope);
   }
@@ -47,7 +44,8 @@ export class DeadMessages implements Inference {
     const lost = node.faults.powerLoss < 0 ? local : attempt(() => steps.afterLoss(node, local));
     if (lost instanceof InvalidModel) return null;
     const next = [lost, ...(this.#successors[node.index]![local] ?? [])];
-    return [...next.map((one): Delivery => [one, envelope]), ...this.#images(local, envelope)];
+    const images = imagesIn(this.#tables, [local, envelope]);
+    return [...next.map((one): Delivery => [one, envelope]), ...images];
   }
 
   #hasNoEffect(node: number, local: number, envelope: number): boolean {

@@ -17,16 +17,14 @@ import type { Start } from "../../states/starts.ts";
 import type { Tables } from "../../states/tables.ts";
 import { isTerminal } from "./applicability.ts";
 
-interface Origin {
-  readonly start: Start;
-  /** The index of the initial state. */
-  readonly initial: number;
-}
-
-/** Returns the path that takes the given actions, skipping those that would change nothing. */
+/**
+ * Returns the path that takes the given actions, skipping those that would change nothing.
+ * @param initial the index of the initial state.
+ */
 export const playActions = (
   tables: Tables,
-  { start, initial }: Origin,
+  start: Start,
+  initial: number,
   actions: readonly Action[],
 ) => pathFrom(start, initial, [...movesAlong(tables, start.columns, actions)]);
 
@@ -72,7 +70,7 @@ export const shrinkPath = (
     const prefix = attempt(() => violatingPrefix(actions));
     return prefix instanceof InvalidModel ? null : prefix;
   });
-  return playActions(tables, { start, initial: path.initial }, fewest);
+  return playActions(tables, start, path.initial, fewest);
 };
 
 /** Delivers the dead messages, which alone keep a state of the full model from being quiescent. */

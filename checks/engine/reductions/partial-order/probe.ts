@@ -31,15 +31,15 @@ export class Probe {
   readonly #agreed = new PairMap();
   #recordings = 0;
 
-  /** @param observations those of the checked properties and of the state constraint. */
-  constructor(search: Tables, observations: readonly Observation[]) {
+  /** @param observers the checked properties and the state constraint. */
+  constructor(search: Tables, observers: readonly { readonly observation: Observation }[]) {
     const { instance, history } = search;
     this.#search = search;
     this.tables = tablesOf(instance, history.isKept);
     this.#locals = instance.nodes.map(() => []);
     this.#steps = instance.nodes.map(() => new PairMap());
     this.#projections = instance.nodes.map(({ index, role }) =>
-      [...new Set(observations.map((observation) => observation[role]))]
+      [...new Set(observers.map(({ observation }) => observation[role]))]
         .filter((look) => look !== undefined)
         .map((look) => nodeProjection(this.tables, index, look as ObserveFunction)),
     );

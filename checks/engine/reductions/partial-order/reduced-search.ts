@@ -4,7 +4,6 @@
  * that ends with all claims verified has the results of the full one.
  */
 import type { Platform } from "../../../base/host/host.ts";
-import type { Instance } from "../../../model/instance.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { Action } from "../../../semantics/actions.ts";
@@ -13,7 +12,7 @@ import { CheckingSearch } from "../../search/checking-search.ts";
 import type { SearchLimits } from "../../search/limits.ts";
 import { successors, type Path } from "../../states/path.ts";
 import type { Tables } from "../../states/tables.ts";
-import { applicabilityOf, withoutReduction, type Applicability } from "./applicability.ts";
+import { applicabilityOf, type Applicability } from "./applicability.ts";
 import { Claims } from "./claims.ts";
 import { CommutingDeliveries } from "./commuting-deliveries.ts";
 import { DeadMessages } from "./dead-messages.ts";
@@ -56,18 +55,20 @@ export const searchReduced = async (
       return search;
     } catch (error) {
       if (error instanceof Divergent)
-        inferred = inferredFor(tables, properties, convergent(inferred));
+        inferred = inferredFor(tables, properties, convergent(inferred.applicability));
       else if (!(error instanceof Refuted)) throw error;
     }
   }
 };
 
 /** Gives up commuting deliveries, the usual cause of divergence. @throws NotReducible if it was not. */
-const convergent = ({ applicability }: Inferred): Applicability => {
+const convergent = ({ messages, fallbacks }: Applicability): Applicability => {
   const reason = "messages keep causing each other";
-  if (applicability.messages.commutingDeliveries.size === 0)
-    throw new NotReducible("reduce", reason);
-  return withoutReduction(applicability, "commutingDeliveries", reason);
+  if (messages.commutingDeliveries.size === 0) throw new NotReducible("reduce", reason);
+  return {
+    messages: { ...messages, commutingDeliveries: new Set() },
+    fallbacks: [...fallbacks, { reduction: "commutingDeliveries", property: null, reason }],
+  };
 };
 
 const inferredFor = (
@@ -75,26 +76,17 @@ const inferredFor = (
   properties: readonly CheckedProperty[],
   applicability: Applicability,
 ): Inferred => {
-  const { messages } = applicability;
-  const probe = new Probe(tables, observationsOf(tables.instance, properties));
-  return {
-    tables,
-    applicability,
-    probe,
-    dead: new Claims(tables, new DeadMessages(tables, probe), messages.deadMessages),
-    confluent: new Claims(
-      tables,
-      new CommutingDeliveries(tables, probe),
-      messages.commutingDeliveries,
-    ),
-    eager: messages.eagerSends,
-  };
+  const { deadMessages, commutingDeliveries, eagerSends: eager } = applicability.messages;
+  const { within } = tables.instance.scenario;
+  const observers = [
+    ...properties.map(({ definition }) => definition),
+    ...(within ? [within] : []),
+  ];
+  const probe = new Probe(tables, observers);
+  const dead = new Claims(tables, new DeadMessages(tables, probe), deadMessages);
+  const confluent = new Claims(tables, new CommutingDeliveries(tables, probe), commutingDeliveries);
+  return { tables, applicability, probe, dead, confluent, eager };
 };
-
-const observationsOf = ({ scenario: { within } }: Instance, all: readonly CheckedProperty[]) =>
-  [...all.map(({ definition }) => definition), ...(within ? [within] : [])].map(
-    ({ observation }) => observation,
-  );
 
 /** @throws Refuted or NotReducible unless the search so far is sound. */
 const verify = (inferred: Inferred, states: number): void => {
@@ -158,7 +150,7 @@ export class ReducedSearch extends CheckingSearch {
       actions.push(...step.actions);
       here = step.columns;
     }
-    return playActions(tables, { start, initial }, actions);
+    return playActions(tables, start, initial, actions);
   }
 
   /** Finds a transition that leads, with its urgent steps, to the orbit of a stored state. */
