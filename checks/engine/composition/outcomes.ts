@@ -75,7 +75,7 @@ export class ReceiverStates {
     return Math.floor(receiverState / this.#automaton.size);
   }
 
-  /** Returns the receivers' states after each got the order given in `said`; -1 marks the sender. */
+  /** Returns the receivers' states after each got its order in `said`; -1 marks the sender. */
   after(before: readonly number[], said: readonly number[]): readonly number[] {
     const { size, next } = this.#automaton;
     return before.map((receiverState, at) => {
