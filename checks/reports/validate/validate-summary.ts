@@ -172,36 +172,35 @@ const rowsOf = (report: ValidateReport): readonly Row[] => {
   const isWhole = verdict === "explained" || verdict === "vacuous";
   const names = nodes.flatMap(({ node, name }) => (name === node ? [] : `${node} is ${name}`));
   const compared = [...new Set(nodes.flatMap((node) => node.compared))].join(", ");
-  return [
-    ...filledRows([
-      ["lines", counts.join(", ")],
-      ["names", names.length > 0 && `in the log, ${names.join(", ")}`],
-      ["compared", verdict === "explained" && (compared || "no field of the state")],
-    ]),
-    ...(isWhole ? [...ruleRows(report), ...propertyRows(report)] : []),
-    ["assumes", assumptions.join("; ")],
-  ];
+  const rows = filledRows([
+    ["lines", counts.join(", ")],
+    ["names", names.length > 0 && `in the log, ${names.join(", ")}`],
+    ["compared", verdict === "explained" && (compared || "no field of the state")],
+    ...(isWhole ? ruleRows(report) : []),
+    ...(verdict === "explained" ? propertyRows(report) : []),
+  ]);
+  return [...rows, ["assumes", assumptions.join("; ")]];
 };
 
+/** The text of a row may be empty. */
 const ruleRows = ({ rules }: ValidateReport): readonly Row[] => {
   const nameOf = shortIn(rules);
-  const row = (label: string, count: "logged" | "unlogged" | "ignored", start = ""): Row[] => {
+  const uses = (count: "logged" | "unlogged" | "ignored", start = ""): string => {
     const used = rules.filter((rule) => rule[count] > 0);
     const texts = used.map((rule) => `${nameOf(rule)}${NO_BREAK_SPACE}${grouped(rule[count])}`);
-    return used.length === 0 ? [] : [[label, start + texts.join(", ")]];
+    return used.length === 0 ? "" : start + texts.join(", ");
   };
   const never = rules.filter(({ logged }) => logged === 0);
   const exercised = `${rules.length - never.length} of ${counted(rules.length, "rule")}: `;
   return [
-    ...row("exercised", "logged", exercised),
-    ...(never.length === 0 ? [] : [["never", never.map(nameOf).join(", ")] as const]),
-    ...row("unlogged", "unlogged"),
-    ...row("ignored", "ignored", "messages whose rule was not enabled: "),
+    ["exercised", uses("logged", exercised)],
+    ["never", never.map(nameOf).join(", ")],
+    ["unlogged", uses("unlogged")],
+    ["ignored", uses("ignored", "messages whose rule was not enabled: ")],
   ];
 };
 
-const propertyRows = ({ properties, verdict }: ValidateReport): readonly Row[] => {
-  if (verdict !== "explained") return [];
+const propertyRows = ({ properties }: ValidateReport): readonly Row[] => {
   const held = properties.filter(({ status }) => status === "holds").map(({ name }) => name);
   const others = properties
     .filter(({ status }) => status !== "holds")
@@ -212,7 +211,7 @@ const propertyRows = ({ properties, verdict }: ValidateReport): readonly Row[] =
     });
   return [
     ["holds", held.length === 0 ? "no invariant was checked" : `after every step: ${listed(held)}`],
-    ...(others.length === 0 ? [] : [["unchecked", others.join(", ")] as const]),
+    ["unchecked", others.join(", ")],
   ];
 };
 
@@ -233,9 +232,7 @@ export const excerptSentence = (step: ExcerptStep): string => {
   const sent = [...groupedBy(sends, messageText)]
     .map(([text, some]) => `sends ${text} to ${nodeRanges(some.map(({ to }) => to))}`)
     .join(", ");
-  return [doing, ...(sent === "" ? [] : [sent])]
-    .map((text) => truncated(text, MAX_TEXT))
-    .join(", ");
+  return truncated(doing, MAX_TEXT) + (sent === "" ? "" : `, ${truncated(sent, MAX_TEXT)}`);
 };
 
 export const excerptChanges = (

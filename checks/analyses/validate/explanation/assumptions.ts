@@ -34,26 +34,19 @@ export const assumptionsOf = (
       ([faults, some]) => `${kinds.size === 1 ? "any message" : tagsOf(some)} may be ${faults}`,
     ),
     "fault budgets, limits and the bounds of schemas do not apply",
-    ...(instance.scenario.resetsLinks ? ["a crash need not lose the messages to its node"] : []),
-    ...(logs.some(({ isStartGiven }) => isStartGiven)
-      ? ["the initial state in the log is taken on trust"]
-      : []),
+    instance.scenario.resetsLinks && "a crash need not lose the messages to its node",
+    logs.some((log) => log.isStartGiven) && "the initial state in the log is taken on trust",
     ...unset.map((name) => `${name} is not compared, since it is undefined in every line`),
-    ...(silent.length > 0
-      ? [`no line is from ${silent.map(({ node }) => node.id).join(", ")}`]
-      : []),
-    ...(doubtful === null
-      ? []
-      : [
-          `skipped lines are no steps, though an event of the model is named in ` +
-            `${counted(doubtful.count, "line")} of them, first at ${doubtful.first}`,
-        ]),
-  ];
+    silent.length > 0 && `no line is from ${silent.map(({ node }) => node.id).join(", ")}`,
+    doubtful &&
+      `skipped lines are no steps, though an event of the model is named in ` +
+        `${counted(doubtful.count, "line")} of them, first at ${doubtful.first}`,
+  ].filter((text) => typeof text === "string");
 };
 
 /** What a pass has not checked, as far as it can hide a violation in these logs. */
 export const omissionsOf = (
-  { instance: { scenario }, mapping }: LogSetup,
+  { instance: { scenario }, mapping: { unchecked = [] } }: LogSetup,
   logs: readonly NodeLines[],
   { rules, properties }: Pick<ValidateReport, "rules" | "properties">,
 ): readonly string[] => {
@@ -67,17 +60,15 @@ export const omissionsOf = (
   const unnumbered = written.filter(({ hasSeq }) => !hasSeq).map(({ node }) => node.id);
   const whose = unnumbered.length === written.length ? "" : ` of ${listed(unnumbered, "or")}`;
   const unmapped = logs.reduce((sum, log) => sum + log.unmapped, 0);
-  const about = (items: readonly string[], text: (list: string) => string) =>
-    items.length === 0 ? [] : [text(listed(items))];
+  const [live, undecided] = [namesOf(true), namesOf(false)];
   return [
-    ...about(namesOf(true), (list) => `liveness is not checked (${list})`),
-    ...about(namesOf(false), (list) => `a log cannot decide ${list}`),
-    ...about(detectors, (list) => `${list} may expire at any time, even if the peer is up`),
-    ...(properties.some(({ status }) => status === "holds")
-      ? ["invariants are checked on only one of the runs that explain the logs"]
-      : []),
-    ...about(unnumbered, () => `no line${whose} is missing, which only seq would show`),
-    ...(unmapped > 0 ? [`the mapping gives no step for ${counted(unmapped, "line")}`] : []),
-    ...about(mapping.unchecked ?? [], (list) => `the mapping does not check ${list}`),
-  ];
+    live.length > 0 && `liveness is not checked (${listed(live)})`,
+    undecided.length > 0 && `a log cannot decide ${listed(undecided)}`,
+    detectors.length > 0 && `${listed(detectors)} may expire at any time, even if the peer is up`,
+    properties.some(({ status }) => status === "holds") &&
+      "invariants are checked on only one of the runs that explain the logs",
+    unnumbered.length > 0 && `no line${whose} is missing, which only seq would show`,
+    unmapped > 0 && `the mapping gives no step for ${counted(unmapped, "line")}`,
+    unchecked.length > 0 && `the mapping does not check ${listed(unchecked)}`,
+  ].filter((text) => typeof text === "string");
 };

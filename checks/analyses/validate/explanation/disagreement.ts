@@ -5,8 +5,8 @@ import type { Node } from "../../../model/instance.ts";
 import type { Reason } from "../../../results/validate-report.ts";
 import { type ExpectedSend, isRestart, type Line } from "../lines/line.ts";
 import { areAmong, type LogFields } from "../lines/values.ts";
-import type { SearchParts } from "../search/moves.ts";
-import type { StepChain, Taken } from "../search/stepper.ts";
+import type { SearchParts } from "../search/run.ts";
+import { changesDurable, isIrrevocable, type StepChain, type Taken } from "../search/stepper.ts";
 import {
   minimumBy,
   fieldDifferences,
@@ -45,9 +45,10 @@ export const explainMismatch = (
   mayUndo: boolean = isRestart(line),
 ): Explanation => {
   const own = past.filter((entry) => entry.node === node);
-  const barrier = mayUndo ? own.findLast(isIrrevocable) : own.at(-1);
+  const barrier = mayUndo ? own.findLast(({ taken }) => isIrrevocable(taken)) : own.at(-1);
   const revocable = own.slice(own.indexOf(barrier!) + 1).toReversed();
-  const depths = [undefined, ...revocable.filter(changesDurable).slice(0, MAX_TRIED)];
+  const durable = revocable.filter(({ taken }) => changesDurable(node, taken));
+  const depths = [undefined, ...durable.slice(0, MAX_TRIED)];
   const misses = depths.flatMap((undone) => {
     const miss = missOf(parts, node, undone?.taken.before ?? state, line);
     return miss === undefined ? [] : [{ ...miss, undone }];
@@ -81,12 +82,6 @@ export const explainMismatch = (
 /** That a restart cannot undo the start of its node goes without saying. */
 const notable = (barrier: PastStep | undefined) =>
   barrier?.line === null || barrier?.taken.handler?.kind === "start" ? undefined : barrier;
-
-const isIrrevocable = ({ taken: { handler, step } }: PastStep): boolean =>
-  (handler === null && step === null) || step?.isSynced === true || handler?.kind === "restart";
-
-const changesDurable = ({ node, taken: { before, after } }: PastStep): boolean =>
-  node.durable.some((name) => (before as LogFields)[name] !== (after as LogFields)[name]);
 
 const restartRemarks = (
   undone: PastStep | undefined,

@@ -3,9 +3,8 @@ import { equal } from "../../../../models/language/protocol.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Line, LineStep } from "../lines/line.ts";
 import type { LogFields } from "../lines/values.ts";
-import type { SearchParts } from "../search/moves.ts";
 import type { SentMessage } from "../search/network.ts";
-import type { RunPoint } from "../search/run.ts";
+import type { RunPoint, SearchParts } from "../search/run.ts";
 import type { Taken } from "../search/stepper.ts";
 
 /** A step with its node and its line, which is null if the step is not logged. */

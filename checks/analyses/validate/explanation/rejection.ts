@@ -3,8 +3,7 @@ import { truncated } from "../../../base/text.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { ValidateReport } from "../../../results/validate-report.ts";
 import { type LogHandler, isEvent } from "../lines/handlers.ts";
-import type { Line } from "../lines/line.ts";
-import type { SearchParts } from "../search/moves.ts";
+import type { SearchParts } from "../search/run.ts";
 import type { Obstacle } from "../search/obstacles.ts";
 import { type StepChain, LineStepper } from "../search/stepper.ts";
 import { loggedEventText, prunedJson } from "./differences.ts";
@@ -32,15 +31,13 @@ export const rejectionOf = (
         : lossOf(parts, { ...obstacle, awaited }, undone);
   const last = explanation.past.at(-1)!;
   const { file, number, logged } = last.line!;
+  const text = typeof logged === "string" ? logged : JSON.stringify(prunedJson(logged));
   return {
     rejection: {
       node: last.node.id,
       file,
       line: number,
-      logged: truncated(
-        typeof logged === "string" ? logged : JSON.stringify(prunedJson(logged)),
-        MAX_LOGGED,
-      ),
+      logged: truncated(text, MAX_LOGGED),
       reasons: explanation.reasons,
       unlogged: undone === null ? missingSteps(parts, obstacle) : [],
     },
@@ -87,17 +84,15 @@ const lossOf = (
 const missingSteps = (parts: SearchParts, { node, line, awaited }: Obstacle): readonly string[] => {
   const { setup, stepper } = parts;
   const isSender = ({ index }: Node) => (awaited?.from ?? index) === index;
-  const helps = (path: StepChain, { steps }: Line): boolean =>
+  const helps = (path: StepChain): boolean =>
     awaited === null
-      ? stepper.follow(node, path, steps).length > 0
-      : path.taken[0]!.sends.some((sent) =>
-          stepper.isSent({ ...awaited, to: node.index, tag: awaited.handler!.tag }, sent),
-        );
+      ? stepper.follow(node, path, line.steps).length > 0
+      : path.taken[0]!.sends.some((sent) => stepper.isAwaited(node.index, awaited, sent));
   const actors = awaited === null ? [node] : setup.instance.nodes.filter(isSender);
   const names = actors.flatMap((actor) =>
     [...setup.handlers[actor.index]!.values()]
       .filter((handler) => isEvent(handler) && !setup.unlogged[actor.index]!.includes(handler))
-      .filter((handler) => hasStep(parts, actor, handler, (path) => helps(path, line)))
+      .filter((handler) => hasStep(parts, actor, handler, helps))
       .map(({ name }) => name),
   );
   return [...new Set(names)];

@@ -6,7 +6,7 @@ import type { Instance } from "../../../model/instance.ts";
 import { kindOfNetwork } from "../../../model/instance/network-kinds.ts";
 import type { NodeLines, LineStep } from "../lines/line.ts";
 import { describesValue } from "../lines/values.ts";
-import type { SearchParts } from "../search/moves.ts";
+import type { SearchParts } from "../search/run.ts";
 import type { SentMessage } from "../search/network.ts";
 import { type Obstacle, obstaclesOf } from "../search/obstacles.ts";
 import { minimumBy, fieldDifferences, differencesText, loggedEventText } from "./differences.ts";
@@ -125,12 +125,7 @@ const neverSent = (
   const { from, fields, handler } = awaited;
   const differences = ({ shown }: SentMessage) => fieldDifferences(fields, shown, setup.names);
   // Among equally near sends, the likeliest is the next after the last one that was received.
-  const backlog = new Set(
-    [...nodes.keys()].flatMap((sender) => {
-      const { kept } = network.sentOn(sender, node.index);
-      return kept.slice(Math.max(0, kept.length - network.backlog(sender, node.index)));
-    }),
-  );
+  const backlog = new Set(nodes.flatMap(({ index }) => network.pending(index, node.index)));
   const nearest = minimumBy(
     [...similar.filter((sent) => backlog.has(sent)), ...similar.toReversed()],
     (sent) => differences(sent).length,
@@ -144,10 +139,8 @@ const neverSent = (
         describesValue(fields, shown, setup.names),
     ),
   );
-  const dropped = [...nodes.keys()].reduce(
-    (sum, one) => sum + ((from ?? one) === one ? network.sentOn(one, node.index).dropped : 0),
-    0,
-  );
+  const senders = from === null ? [...nodes.keys()] : [from];
+  const dropped = senders.reduce((sum, one) => sum + network.sentOn(one, node.index).dropped, 0);
   const who = from === null ? "no node has" : `${nodes[from]!.id} has not`;
   const waits = from === null ? [] : waitsOf(parts, from, node.index);
   const texts = [
@@ -171,7 +164,7 @@ const neverSent = (
 /** Follows the chain of nodes that wait for each other, from the sender of the missing message. */
 const waitsOf = (parts: SearchParts, sender: number, receiver: number): readonly string[] => {
   const { logs, setup } = parts;
-  const obstacles = obstaclesOf({ ...parts, names: setup.names }, logs);
+  const obstacles = obstaclesOf(parts);
   const seen = new Set([receiver]);
   const texts: string[] = [];
   for (let next: number | null = sender; next !== null && !seen.has(next);) {

@@ -100,7 +100,8 @@ export class LogParser {
     const objects = this.#objectsIn(text, number);
     const value = objects.at(-1);
     if (value !== undefined) this.#lastObject = value;
-    const printed = objects.length === 1 ? this.#printedIn(value, number) : null;
+    const printed =
+      objects.length === 1 ? this.#inFile(() => printedInObject(value, number)) : null;
     if (printed !== null) this.#unwrap(printed, number, batch, value);
     else if (objects.length > 1) batch.push({ number, value, text, before: objects.slice(0, -1) });
     else if (value !== undefined || !this.#isDamaged(text)) batch.push({ number, value, text });
@@ -125,14 +126,6 @@ export class LogParser {
     for (const line of text.split("\n")) inner.#take(line, number, lines, false);
     for (const line of lines)
       batch.push(wrapper && start === "" && lines.length === 1 ? { ...line, wrapper } : line);
-  }
-
-  #printedIn(value: unknown, number: number): Printed | null {
-    try {
-      return printedInObject(value);
-    } catch (error) {
-      throw error instanceof UsageError ? this.#errorAt(number, error.message) : error;
-    }
   }
 
   /** The line's objects, without what a logger has put around them; none if it may be damaged. */
@@ -221,8 +214,8 @@ const printedInText = (line: string): Printed | null => {
   return { stream: stream!, text, end: tag === "P" ? "partial" : "whole" };
 };
 
-/** A record of Docker's json-file driver, or of `journalctl -o json`. @throws UsageError */
-const printedInObject = (value: unknown): Printed | null => {
+/** A record of Docker's json-file driver, or of `journalctl -o json`. */
+const printedInObject = (value: unknown, line: number): Printed | null => {
   // A step may have fields with the names that a container uses.
   if (!isRecord(value) || "on" in value || "steps" in value) return null;
   const { log, stream } = value;
@@ -231,16 +224,17 @@ const printedInObject = (value: unknown): Printed | null => {
     return { stream, text: log, end: fillsBuffer(log) ? "partial" : "unknown" };
   }
   return value["MESSAGE"] !== undefined && Object.keys(value).some((key) => /^_+[A-Z]/.test(key))
-    ? ofJournal(value)
+    ? ofJournal(value, line)
     : null;
 };
 
-const ofJournal = (record: Readonly<Record<string, unknown>>): Printed => {
+/** @throws UsageError prefixed with the line's number */
+const ofJournal = (record: Readonly<Record<string, unknown>>, line: number): Printed => {
   const { MESSAGE, CONTAINER_ID, CONTAINER_PARTIAL_MESSAGE, PRIORITY } = record;
   // The journal gives bytes for a text with control characters, and null for a long one.
   const text = Array.isArray(MESSAGE) ? textOfValues(MESSAGE) : MESSAGE;
   if (typeof text !== "string")
-    throw new UsageError("journalctl has left out this long MESSAGE: run it with --all");
+    throw new UsageError(`${line}: journalctl has left out this long MESSAGE: run it with --all`);
   const writer = CONTAINER_ID ?? record["_STREAM_ID"] ?? record["_PID"];
   const isPartial =
     record["_LINE_BREAK"] === "line-max" ||

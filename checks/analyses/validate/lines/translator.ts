@@ -2,10 +2,8 @@
 import { equal } from "../../../../models/language/protocol.ts";
 import { UsageError } from "../../../base/errors.ts";
 import { unknownName } from "../../../base/names.ts";
-import { truncated } from "../../../base/text.ts";
 import { fieldNamesOf } from "../../../model/faults/restarts.ts";
 import type { Node } from "../../../model/instance.ts";
-import { describeValue } from "../../../model/schema/print.ts";
 import { isPlainObject, type StructShape } from "../../../model/schema/shape.ts";
 import {
   LOGGER_FIELDS,
@@ -31,6 +29,7 @@ import {
   convertFields,
   hashMessage,
   nodeOf,
+  wrongValue,
 } from "./values.ts";
 
 export const STEP_KEYS = [
@@ -50,7 +49,7 @@ const NO_FIELDS: LogFields = Object.freeze({});
 export const loggedNode = ({ instance, names }: LogSetup, name: unknown, path: string): Node => {
   const index = instance.indexOf.get(nodeOf(name, names) ?? "");
   if (index !== undefined) return instance.nodes[index]!;
-  if (typeof name !== "string" && typeof name !== "number") throw wrong(path, "a node", name);
+  if (typeof name !== "string" && typeof name !== "number") throw wrongValue(path, "a node", name);
   const unknown = unknownName("node", String(name), [...names.keys()]);
   throw new UsageError(`${unknown}; set the model's parameters, or list the log's names in nodes`);
 };
@@ -68,17 +67,14 @@ const unknownTag = (
   return new UsageError(unknownName(what, tag, known, { of: node.role }) + hint);
 };
 
-const wrong = (path: string, expected: string, actual: unknown): UsageError =>
-  new UsageError(`${path}: expected ${expected}, actual ${truncated(describeValue(actual), 80)}`);
-
 const objectAt = (path: string, value: unknown): LogFields => {
-  if (!isPlainObject(value)) throw wrong(path, "an object", value);
+  if (!isPlainObject(value)) throw wrongValue(path, "an object", value);
   return value;
 };
 
 const listAt = <T>(path: string, value: readonly T[] | null | undefined): readonly T[] => {
   if (value === undefined || value === null) return NONE;
-  if (!Array.isArray(value)) throw wrong(path, "a list", value);
+  if (!Array.isArray(value)) throw wrongValue(path, "a list", value);
   return value;
 };
 
@@ -162,13 +158,13 @@ export class Translator {
     if (mapping.steps !== undefined) {
       const context = { node: this.#node.id, before: this.#before, memory: this.#memory };
       const steps = callMapping("steps", () => mapping.steps!(value, context));
-      if (!Array.isArray(steps)) throw wrong("the mapping's steps", "a list", steps);
+      if (!Array.isArray(steps)) throw wrongValue("the mapping's steps", "a list", steps);
       for (const step of steps) expectKeys("a step", step, STEP_KEYS);
       return steps;
     }
     expectKeys("a line", value, LINE_KEYS);
     const line = value as LogLine;
-    if ((line.version ?? 1) !== 1) throw wrong("version", "1", line.version);
+    if ((line.version ?? 1) !== 1) throw wrongValue("version", "1", line.version);
     const steps = listAt("steps", line.steps);
     for (const step of steps) expectKeys("a step", step, STEP_KEYS);
     if (steps.length > 0 && line.on === undefined && listAt("sends", line.sends).length > 0)
@@ -187,7 +183,7 @@ export class Translator {
     this.#hasRestarted ||= isRestart(line);
     if (seq === undefined) return;
     if (typeof seq !== "number" || !Number.isSafeInteger(seq))
-      throw wrong("seq", "a whole number", seq);
+      throw wrongValue("seq", "a whole number", seq);
     this.#seq = seq;
     this.#log.hasSeq = true;
     const mayBegin = last === undefined || this.#hasRestarted;
@@ -214,7 +210,7 @@ export class Translator {
     const state = step.state ?? undefined;
     if (state !== undefined) this.#noteFields(objectAt("state", state));
     if (typeof (step.synced ?? false) !== "boolean")
-      throw wrong("synced", "true or false", step.synced);
+      throw wrongValue("synced", "true or false", step.synced);
     return {
       handler,
       from: from?.index ?? null,
@@ -267,7 +263,7 @@ export class Translator {
       throw new UsageError("discarded: the step has no on");
     if (initial !== undefined) return this.#initial(objectAt("initial", initial));
     if (on === undefined || on === null) return null;
-    if (typeof on !== "string") throw wrong("on", "text", on);
+    if (typeof on !== "string") throw wrongValue("on", "text", on);
     const { index, id } = this.#node;
     const handlers = this.#setup.handlers[index]!;
     const handler = handlers.get(on);
@@ -282,7 +278,7 @@ export class Translator {
       throw new UsageError(`${id} is down: expected Restart, actual ${on}`);
     this.#isDown = handler.kind === "crash";
     if (typeof (discarded ?? false) !== "boolean")
-      throw wrong("discarded", "true or false", discarded);
+      throw wrongValue("discarded", "true or false", discarded);
     if (discarded !== true) return handler;
     if (handler.kind !== "message") throw new UsageError(`discarded: ${on} is not a message`);
     return { ...handler, rules: [() => null] };
@@ -315,7 +311,7 @@ export class Translator {
     const receiver = loggedNode(this.#setup, send.to, "to");
     const { index, receives } = receiver;
     const { tag } = send;
-    if (typeof tag !== "string") throw wrong("tag", "text", tag);
+    if (typeof tag !== "string") throw wrongValue("tag", "text", tag);
     const handler = this.#setup.handlers[index]!.get(tag);
     if (handler?.kind !== "message") {
       const tags = receives.map((message) => message.tag);

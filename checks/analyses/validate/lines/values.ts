@@ -40,9 +40,11 @@ export const convertFields = (
 export const checkedValueOf = (shape: Shape, json: unknown, names: Names, path: string) => {
   const value = valueOf(shape, json, names);
   if (value !== undefined) return value;
-  const actual = truncated(describeValue(json), 80);
-  throw new UsageError(`${path}: expected ${kindOf(shape)}, actual ${actual}`);
+  throw wrongValue(path, kindOf(shape), json);
 };
+
+export const wrongValue = (path: string, expected: string, actual: unknown): UsageError =>
+  new UsageError(`${path}: expected ${expected}, actual ${truncated(describeValue(actual), 80)}`);
 
 /**
  * Returns undefined for a value of the wrong type. Literals are bounds too, so that any text passes

@@ -15,7 +15,7 @@ const DETAILS = [...STEP_KEYS.slice(1), "seq"];
 /** The fields `on` and `node` with their values, in JSON at any level of quoting, or in logfmt. */
 const NAMED = /\b(on|node)[\\"']*\s*[:=]\s*[\\"']*([\w.-]+)/g;
 
-export interface Written {
+interface Written {
   readonly node: Node;
   readonly line: ParsedLine;
 }

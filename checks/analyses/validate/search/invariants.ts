@@ -1,5 +1,6 @@
 /** Updates the history variable along a run, and checks the model's invariants after each step. */
 import { equal, type Observation } from "../../../../models/language/protocol.ts";
+import { getOrCreate } from "../../../base/collections.ts";
 import { type DefectLocation, UsageError } from "../../../base/errors.ts";
 import { callModel } from "../../../model/apply.ts";
 import { initialOutcomes } from "../../../model/initial.ts";
@@ -44,11 +45,12 @@ export class LogInvariants {
     this.#checked = this.#selected.flatMap(({ name, definition }) => {
       const { kind, observation } = definition;
       if (!isInvariant(kind)) return [];
-      if (!observers.has(observation))
-        observers.set(observation, new Observer(instance, observation));
-      return [
-        { ...prepared(instance, { name, definition }), observer: observers.get(observation)! },
-      ];
+      const observer = getOrCreate(
+        observers,
+        observation,
+        () => new Observer(instance, observation),
+      );
+      return [{ ...prepared(instance, { name, definition }), observer }];
     });
     this.#observers = [...observers.values()];
     this.#readsHistory = [...observers.keys()].some(({ history }) => history !== undefined);
@@ -83,14 +85,8 @@ export class LogInvariants {
       const { kind } = property;
       if (isInitial && kind !== "always" && (kind === "alwaysStep" || !this.#isOwnStart(state)))
         continue;
-      if (
-        !evaluateOnce(
-          (...all) => property.holds(...all),
-          kind === "always" || isInitial ? [seen] : [before, seen],
-          `property ${name}`,
-        )
-      )
-        return name;
+      const given = kind === "always" || isInitial ? [seen] : [before, seen];
+      if (!evaluateOnce((...all) => property.holds(...all), given, `property ${name}`)) return name;
     }
     return null;
   }

@@ -6,25 +6,15 @@
 import { initialOutcomes, mayStart } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, isRestart, isStart, type Line, type NodeLines } from "../lines/line.ts";
-import { receivesUnlogged, type LogSetup } from "../lines/setup.ts";
-import { type LogFields, describesValue } from "../lines/values.ts";
-import type { SentMessages } from "./network.ts";
+import { receivesUnlogged } from "../lines/setup.ts";
 import { awaitedStep, type Obstacle } from "./obstacles.ts";
 import { PossibleStates } from "./possible-states.ts";
-import type { LogMove, RunPoint, ExplainingRun, Undoing } from "./run.ts";
-import { type StepChain, type LineStepper, valueKeyOf } from "./stepper.ts";
+import type { LogMove, RunPoint, SearchParts, Undoing } from "./run.ts";
+import { changesDurable, isIrrevocable, type StepChain, valueKeyOf } from "./stepper.ts";
 
 /** The lines of its node against which a move is tried, if there are several. */
 const LOOKAHEAD = 16;
 const NONE: readonly never[] = [];
-
-export interface SearchParts {
-  readonly setup: LogSetup;
-  readonly logs: readonly NodeLines[];
-  readonly network: SentMessages;
-  readonly stepper: LineStepper;
-  readonly run: ExplainingRun;
-}
 
 /**
  * Moves, the most promising first. A null says that the rest take no line and send nothing that a
@@ -118,19 +108,12 @@ export class Moves {
   direct(node: Node): readonly LogMove[] {
     const { run, stepper } = this.#parts;
     const line = this.nextLine(node.index)!;
-    const paths = stepper.follow(
-      node,
-      { taken: NONE, state: run.nodes[node.index]!.state },
-      line.steps,
-    );
+    const { state } = run.nodes[node.index]!;
+    const paths = stepper.follow(node, { taken: NONE, state }, line.steps);
     if (isRestart(line)) {
-      const undoing = undoingMoves(run, stepper, { node, line }, paths);
-      const viable = new WeakSet(
-        this.#viable(
-          undoing.map(({ move }) => move),
-          paths.length > 0,
-        ),
-      );
+      const undoing = undoingMoves(this.#parts, node, line, paths);
+      const moves = undoing.map(({ move }) => move);
+      const viable = new Set(this.#viable(moves, paths.length > 0));
       for (const { from, move } of undoing.toReversed())
         if (viable.has(move)) this.#onUndo(from, move);
     }
@@ -147,7 +130,8 @@ export class Moves {
 
   /** The moves of all nodes. Lines are tried in the order of their numbers, which one file may keep. */
   *all(obstacles: readonly Obstacle[]): Generator<LogMove | null> {
-    const { nodes } = this.#parts.setup.instance;
+    const { setup, stepper } = this.#parts;
+    const { nodes } = setup.instance;
     // A later receive of a line may only be waiting because of the message that an earlier one took.
     const pending = obstacles
       .filter(({ line, awaited }) => awaited === null || awaited !== line.steps.find(isReceive))
@@ -161,14 +145,11 @@ export class Moves {
       for (const path of this.#unlogged(node)) {
         // A step that sends nothing can be postponed until the node's next line.
         const { sends } = path.taken.at(-1)!;
-        const isAwaited = obstacles.some(({ node: { index }, awaited }) =>
-          sends.some(
-            ({ from, to, tag, shown }) =>
-              to === index &&
-              tag === awaited?.handler!.tag &&
-              from === (awaited.from ?? from) &&
-              describesValue(awaited.fields, shown, this.#parts.setup.names),
-          ),
+        const isAwaited = obstacles.some(
+          ({ node: { index }, awaited }) =>
+            awaited !== null &&
+            (awaited.from ?? node.index) === node.index &&
+            sends.some((sent) => stepper.isAwaited(index, awaited, sent)),
         );
         if (isAwaited) yield { ...path, node, line: null };
         else if (sends.length > 0) others.push({ ...path, node, line: null });
@@ -221,10 +202,10 @@ export class Moves {
    */
   #viable(moves: readonly LogMove[], hasOthers = false): readonly LogMove[] {
     if (moves.length < (hasOthers ? 1 : 2)) return moves;
-    const { setup, stepper, logs } = this.#parts;
+    const { stepper, logs } = this.#parts;
     const lengths = moves.map(({ node, line, state }) => {
       const start = line === null ? 0 : line.index + 1;
-      const possible = new PossibleStates(setup, stepper, node, [state], false);
+      const possible = new PossibleStates(stepper, node, [state], false);
       return possible.survival(logs[node.index]!, start, start + LOOKAHEAD);
     });
     const longest = lengths.reduce((a, b) => Math.max(a, b));
@@ -242,17 +223,14 @@ export class Moves {
  * @param direct the ways to take the line without undoing anything
  */
 const undoingMoves = (
-  run: ExplainingRun,
-  stepper: LineStepper,
-  { node, line }: { readonly node: Node; readonly line: Line },
+  { run, stepper }: SearchParts,
+  node: Node,
+  line: Line,
   direct: readonly StepChain[],
 ): readonly { readonly from: RunPoint; readonly move: LogMove }[] => {
   const { state } = run.nodes[node.index]!;
-  const common = {
-    restart: line,
-    unfit: direct.length > 0 ? null : state,
-    position: run.tip.position,
-  };
+  const unfit = direct.length > 0 ? null : state;
+  const common = { restart: line, unfit, position: run.tip.position };
   const known = new Set(direct.map((path) => valueKeyOf(path.state)));
   const undone: Undoing["steps"][number][] = [];
   const found = [];
@@ -260,13 +238,11 @@ const undoingMoves = (
     if (parent === null) break;
     if (move?.node !== node) continue;
     for (let at = move.taken.length - 1; at >= 0; at--) {
-      const { handler, step, before, after } = move.taken[at]!;
-      const isInitial = handler === null && step === null;
-      if (isInitial || step?.isSynced === true || handler?.kind === "restart") return found;
-      undone.push({ taken: move.taken[at]!, line: move.line });
-      if (node.durable.every((name) => (before as LogFields)[name] === (after as LogFields)[name]))
-        continue;
-      const kept = { taken: move.taken.slice(0, at), state: before };
+      const taken = move.taken[at]!;
+      if (isIrrevocable(taken)) return found;
+      undone.push({ taken, line: move.line });
+      if (!changesDurable(node, taken)) continue;
+      const kept = { taken: move.taken.slice(0, at), state: taken.before };
       for (const path of stepper.follow(node, kept, line.steps)) {
         if (known.size === known.add(valueKeyOf(path.state)).size) continue;
         const depth = undone.length;

@@ -173,6 +173,12 @@ export class SentMessages {
     return { kept: sends.map(({ envelope }) => envelope), dropped };
   }
 
+  /** The sends from one node to another that are still kept, since the latest that was received. */
+  pending(from: number, to: number): readonly SentMessage[] {
+    const { kept } = this.sentOn(from, to);
+    return kept.slice(Math.max(0, kept.length - this.backlog(from, to)));
+  }
+
   /** The number of sends from one node to another since the latest that was received. */
   backlog(from: number, to: number): number {
     const channel = this.#channels[to]![from]!;

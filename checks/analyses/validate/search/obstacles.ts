@@ -1,9 +1,8 @@
 /** What keeps the nodes of a run from taking their next lines. */
 import type { Node } from "../../../model/instance.ts";
-import { isReceive, type Line, type NodeLines, type LineStep } from "../lines/line.ts";
-import { describesValue, type Names } from "../lines/values.ts";
+import { isReceive, type Line, type LineStep } from "../lines/line.ts";
 import { type SentMessages, type Receipt, revertAll } from "./network.ts";
-import type { ExplainingRun, Undoing } from "./run.ts";
+import type { SearchParts, Undoing } from "./run.ts";
 
 export interface Obstacle {
   readonly node: Node;
@@ -37,23 +36,11 @@ export const awaitedStep = (
 };
 
 /** The obstacle of each node that has a line left. */
-export const obstaclesOf = (
-  {
-    run,
-    network,
-    names,
-  }: { readonly run: ExplainingRun; readonly network: SentMessages; readonly names: Names },
-  logs: readonly NodeLines[],
-): readonly Obstacle[] => {
-  const undoneSend = (to: number, { handler, from, fields }: LineStep): Obstacle["undone"] => {
-    const senders = from === null ? run.nodes : [run.nodes[from]!];
+export const obstaclesOf = ({ run, network, stepper, logs }: SearchParts): readonly Obstacle[] => {
+  const undoneSend = (to: number, step: LineStep): Obstacle["undone"] => {
+    const senders = step.from === null ? run.nodes : [run.nodes[step.from]!];
     for (const undoing of senders.flatMap(({ undoings }) => undoings).toReversed()) {
-      const send = undoing.sends.find(
-        ({ envelope }) =>
-          envelope.to === to &&
-          envelope.tag === handler!.tag &&
-          describesValue(fields, envelope.shown, names),
-      );
+      const send = undoing.sends.find(({ envelope }) => stepper.isAwaited(to, step, envelope));
       if (send !== undefined) return { undoing, send };
     }
     return null;
@@ -78,13 +65,8 @@ export const byCause = (
     return obstacles.some(() => (next = obstacleOf(next?.awaited?.from ?? null)) === first);
   };
   /** A similar message in flight suggests that this receive is wrong, and the others only wait. */
-  const hasNearMiss = ({ node, awaited }: Obstacle): boolean => {
-    const { kept } = network.sentOn(awaited!.from!, node.index);
-    const recent = kept.slice(
-      Math.max(0, kept.length - network.backlog(awaited!.from!, node.index)),
-    );
-    return recent.some(({ tag }) => tag === awaited!.handler!.tag);
-  };
+  const hasNearMiss = ({ node, awaited }: Obstacle): boolean =>
+    network.pending(awaited!.from!, node.index).some(({ tag }) => tag === awaited!.handler!.tag);
   const rankOf = (one: Obstacle): number => {
     if (one.undone !== null) return 0;
     if (one.awaited === null) return 1;

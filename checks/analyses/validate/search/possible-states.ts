@@ -3,9 +3,10 @@
  * may be too large, never too small: once it is empty, no run explains the line, whatever the other
  * nodes do. The search uses that to prune, and to reject a line without trying every run.
  */
+import { distinctBy } from "../../../base/collections.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isRestart, type Line, type NodeLines } from "../lines/line.ts";
-import { receivesUnlogged, type LogSetup } from "../lines/setup.ts";
+import { receivesUnlogged } from "../lines/setup.ts";
 import { type LineStepper, valueKeyOf } from "./stepper.ts";
 
 /** Larger sets are given up. */
@@ -13,7 +14,6 @@ const STATES_MAX = 500;
 const PAST_MAX = 200_000;
 
 export class PossibleStates {
-  readonly #setup: LogSetup;
   readonly #stepper: LineStepper;
   readonly #node: Node;
   /** Null if they are unknown, because they depend on messages that the log does not identify. */
@@ -22,15 +22,9 @@ export class PossibleStates {
   #past: object[] | null;
 
   /** @param isFinal whether no restart can undo what led to these states. */
-  constructor(
-    setup: LogSetup,
-    stepper: LineStepper,
-    node: Node,
-    states: readonly object[],
-    isFinal: boolean,
-  ) {
-    [this.#setup, this.#stepper, this.#node] = [setup, stepper, node];
-    this.#states = receivesUnlogged(setup, node.index) ? null : states;
+  constructor(stepper: LineStepper, node: Node, states: readonly object[], isFinal: boolean) {
+    [this.#stepper, this.#node] = [stepper, node];
+    this.#states = receivesUnlogged(stepper.setup, node.index) ? null : states;
     this.#past = isFinal ? [] : null;
   }
 
@@ -49,7 +43,7 @@ export class PossibleStates {
 
   /** Advances by a line, and returns whether any state may survive it. */
   take(line: Line): boolean {
-    const [node, stepper, { bounds, unlogged }] = [this.#node, this.#stepper, this.#setup];
+    const [node, stepper, { bounds, unlogged }] = [this.#node, this.#stepper, this.#stepper.setup];
     const isUnknown =
       line.steps.some(({ events }) => events === null) || (isRestart(line) && this.#past === null);
     if (this.#states === null || isUnknown) {
@@ -85,6 +79,4 @@ export class PossibleStates {
 }
 
 const distinct = (states: readonly object[]): readonly object[] =>
-  states.length < 2
-    ? states
-    : [...new Map(states.map((state) => [valueKeyOf(state), state])).values()];
+  states.length < 2 ? states : distinctBy(states, valueKeyOf);

@@ -4,11 +4,11 @@
  * repeating moves, without calling rules.
  */
 import type { Node } from "../../../model/instance.ts";
-import type { Line } from "../lines/line.ts";
+import type { Line, NodeLines } from "../lines/line.ts";
 import type { LogSetup } from "../lines/setup.ts";
 import type { LogInvariants, Observable } from "./invariants.ts";
 import { type SentMessage, type SentMessages, type Receipt, revertAll } from "./network.ts";
-import type { StepChain, Taken } from "./stepper.ts";
+import type { LineStepper, StepChain, Taken } from "./stepper.ts";
 
 /** What one node does without interleaving: it starts, takes a line, or takes unlogged steps. */
 export interface LogMove extends StepChain {
@@ -65,6 +65,14 @@ export interface RunPoint {
   /** The first violation of an invariant up to this point. */
   readonly violation: RunViolation | null;
   receipts: readonly Receipt[];
+}
+
+export interface SearchParts {
+  readonly setup: LogSetup;
+  readonly logs: readonly NodeLines[];
+  readonly network: SentMessages;
+  readonly stepper: LineStepper;
+  readonly run: ExplainingRun;
 }
 
 const NONE: readonly never[] = [];

@@ -3,18 +3,18 @@
  * it fails, and then resumes at the best of the choices that it passed: a late one, with few
  * deviations since the last progress. Moves that leave the window are final, so memory stays level.
  */
-import { firstIndex } from "../../../base/collections.ts";
+import { firstIndex, getOrCreate } from "../../../base/collections.ts";
 import { Interrupted, InvalidModel } from "../../../base/errors.ts";
 import { enterModel, leaveModel } from "../../../model/determinism.ts";
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, type NodeLines } from "../lines/line.ts";
 import { receivesUnlogged, type LogSetup } from "../lines/setup.ts";
 import type { LogInvariants } from "./invariants.ts";
-import { type MoveIterator, Moves, type SearchParts } from "./moves.ts";
+import { type MoveIterator, Moves } from "./moves.ts";
 import { type SentMessage, SentMessages } from "./network.ts";
 import { byCause, type Obstacle, obstaclesOf } from "./obstacles.ts";
 import { PossibleStates } from "./possible-states.ts";
-import { type LogMove, type RunPoint, ExplainingRun } from "./run.ts";
+import { type LogMove, type RunPoint, ExplainingRun, type SearchParts } from "./run.ts";
 import { LineStepper, valueKeyOf } from "./stepper.ts";
 
 /** For each node, the ids of the sequences of messages that it has received and sent since the root. */
@@ -39,10 +39,8 @@ class Visited {
   }
 
   #trafficOf({ points, nodes }: ExplainingRun): Traffic {
-    const start = Math.max(
-      0,
-      points.findLastIndex((point) => this.#traffic.has(point)),
-    );
+    const last = points.findLastIndex((point) => this.#traffic.has(point));
+    const start = Math.max(0, last);
     let traffic = this.#traffic.get(points[start]!) ?? nodes.flatMap(() => [-1, -1]);
     for (const point of points.slice(start + 1)) {
       const next = [...traffic];
@@ -59,13 +57,11 @@ class Visited {
   }
 
   #idOfState(state: object): number {
-    if (!this.#stateIds.has(state)) this.#stateIds.set(state, this.#idOf(valueKeyOf(state)));
-    return this.#stateIds.get(state)!;
+    return getOrCreate(this.#stateIds, state, () => this.#idOf(valueKeyOf(state)));
   }
 
   #idOf(text: string): number {
-    if (!this.#ids.has(text)) this.#ids.set(text, this.#ids.size);
-    return this.#ids.get(text)!;
+    return getOrCreate(this.#ids, text, () => this.#ids.size);
   }
 }
 
@@ -77,12 +73,7 @@ const DEVIATION = 16;
 const PATIENCE = 5_000;
 
 /** `undecided`: no run was found, but some choices were not tried, as they had left the window. */
-export type LogSearchOutcome =
-  | "explained"
-  | "violated"
-  | "not-explained"
-  | "undecided"
-  | "over-budget";
+type LogSearchOutcome = "explained" | "violated" | "not-explained" | "undecided" | "over-budget";
 
 interface Alternative {
   readonly point: RunPoint;
@@ -101,7 +92,7 @@ interface Failure {
   isExamined: boolean;
 }
 
-export interface LogSearchOptions {
+interface LogSearchOptions {
   /** The maximum number of rule calls without one more explained line. */
   readonly maxCalls: number;
   readonly onSettled: (point: RunPoint) => void;
@@ -134,10 +125,8 @@ export class LogSearch {
     options: LogSearchOptions,
   ) {
     const network = new SentMessages(setup);
-    const [stepper, run] = [
-      new LineStepper(setup, network),
-      new ExplainingRun(setup, network, invariants),
-    ];
+    const stepper = new LineStepper(setup, network);
+    const run = new ExplainingRun(setup, network, invariants);
     this.parts = { setup, logs, network, stepper, run };
     this.#options = options;
     this.#moves = new Moves(this.parts, (from, move) =>
@@ -176,7 +165,7 @@ export class LogSearch {
     const failure = this.#failure;
     if (failure === null) return [];
     this.parts.run.goTo(failure.point);
-    const obstacles = byCause(this.parts.network, this.obstacles());
+    const obstacles = byCause(this.parts.network, this.#obstacles());
     return failure.node === null
       ? obstacles
       : obstacles.filter(({ node }) => node === failure.node);
@@ -192,9 +181,8 @@ export class LogSearch {
     else if (run.tip !== tip) run.goTo(tip);
   }
 
-  obstacles(): readonly Obstacle[] {
-    const all = obstaclesOf({ ...this.parts, names: this.parts.setup.names }, this.parts.logs);
-    return all.filter(({ line }) => !this.#moves.isEarly(line));
+  #obstacles(): readonly Obstacle[] {
+    return obstaclesOf(this.parts).filter(({ line }) => !this.#moves.isEarly(line));
   }
 
   #proceed(): void {
@@ -221,7 +209,7 @@ export class LogSearch {
 
   #proceedWithAny(): void {
     const { run, logs } = this.parts;
-    const obstacles = this.obstacles();
+    const obstacles = this.#obstacles();
     const unread = [...logs.keys()].filter((node) => this.#moves.isUnread(node));
     if (obstacles.length === 0) {
       this.needed = unread;
@@ -339,13 +327,8 @@ export class LogSearch {
     return setup.instance.nodes.map((node) => {
       const isStarted = run.points[0]!.depth > node.index;
       const known = isStarted ? [run.atRoot[node.index]!] : this.#moves.starts[node.index]!;
-      return new PossibleStates(
-        setup,
-        stepper,
-        node,
-        known.map(({ state }) => state),
-        true,
-      );
+      const states = known.map(({ state }) => state);
+      return new PossibleStates(stepper, node, states, true);
     });
   }
 

@@ -1,5 +1,6 @@
 /** Finds the ways in which one node can take the steps of a line, or unlogged steps. */
 import { equal, type Outcome } from "../../../../models/language/protocol.ts";
+import { distinctBy } from "../../../base/collections.ts";
 import { Interrupted, InvalidModel } from "../../../base/errors.ts";
 import { applyRule } from "../../../model/apply.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
@@ -8,7 +9,7 @@ import { toJson } from "../../../model/schema/to-json.ts";
 import type { LogHandler } from "../lines/handlers.ts";
 import { type ExpectedSend, isReceive, type LineStep } from "../lines/line.ts";
 import { callMapping, type LogSetup } from "../lines/setup.ts";
-import { areAmong, hashMessage, describesValue } from "../lines/values.ts";
+import { areAmong, hashMessage, describesValue, type LogFields } from "../lines/values.ts";
 import { type SentMessage, type SentMessages, type Receipt, revertAll } from "./network.ts";
 
 /** A step that a node has taken. */
@@ -25,6 +26,13 @@ export interface Taken {
   readonly after: object;
   readonly sends: readonly SentMessage[];
 }
+
+/** Whether no restart can undo a step: the start of its node, a synced step, or a restart. */
+export const isIrrevocable = ({ handler, step }: Taken): boolean =>
+  (handler === null && step === null) || step?.isSynced === true || handler?.kind === "restart";
+
+export const changesDurable = ({ durable }: Node, { before, after }: Taken): boolean =>
+  durable.some((name) => (before as LogFields)[name] !== (after as LogFields)[name]);
 
 /** Consecutive steps of one node, and the state after them. */
 export interface StepChain {
@@ -43,20 +51,25 @@ export class LineStepper {
   /** The number of rule calls so far, and the number at which to throw `Interrupted`. */
   calls = 0;
   maxCalls = Infinity;
-  readonly #setup: LogSetup;
+  readonly setup: LogSetup;
   readonly #network: SentMessages;
   readonly #frozenCalls = new Map<string, number>();
 
   constructor(setup: LogSetup, network: SentMessages) {
-    [this.#setup, this.#network] = [setup, network];
+    [this.setup, this.#network] = [setup, network];
   }
 
   /**
    * All continuations of a path that take the steps and agree with what they log.
    * @param isLocal takes the steps' own `events`, whether or not they have been sent.
    */
-  follow(node: Node, path: StepChain, steps: readonly LineStep[], isLocal = false): StepChain[] {
-    let paths = [path];
+  follow(
+    node: Node,
+    path: StepChain,
+    steps: readonly LineStep[],
+    isLocal = false,
+  ): readonly StepChain[] {
+    let paths: readonly StepChain[] = [path];
     for (const step of steps) {
       const next: StepChain[] = [];
       for (const { taken, state } of paths) {
@@ -69,14 +82,14 @@ export class LineStepper {
           revertAll(receipts);
         }
       }
-      paths = next.length > 1 ? distinct(next) : next;
+      paths = next.length > 1 ? distinctBy(next, keyOf) : next;
     }
     return paths;
   }
 
   /** The nonempty paths of at most `count` unlogged steps that have an effect, shortest first. */
   *unlogged(node: Node, state: object, count: number): Generator<StepChain> {
-    const handlers = this.#setup.unlogged[node.index]!;
+    const handlers = this.setup.unlogged[node.index]!;
     let level: readonly StepChain[] = [{ taken: NONE, state }];
     const seen = new Set(level.map(keyOf));
     for (let length = 1; length <= count && level.length > 0; length++) {
@@ -116,17 +129,22 @@ export class LineStepper {
     if (step.sends.length > 0 && !areAmong(step.sends, sends, this.isSent)) return false;
     return (
       step.state === undefined ||
-      describesValue(step.state, this.view(node, after), this.#setup.names)
+      describesValue(step.state, this.view(node, after), this.setup.names)
     );
   }
 
   readonly isSent = (expected: ExpectedSend, { to, tag, shown }: SentMessage): boolean =>
     expected.to === to &&
     expected.tag === tag &&
-    describesValue(expected.fields, shown, this.#setup.names);
+    describesValue(expected.fields, shown, this.setup.names);
+
+  /** Whether a message fits a step in which node `to` receives one, whoever has sent it. */
+  isAwaited(to: number, { handler, fields }: LineStep, sent: SentMessage): boolean {
+    return this.isSent({ to, tag: handler!.tag, fields }, sent);
+  }
 
   view({ id }: Node, state: object): object {
-    const { mapping } = this.#setup;
+    const { mapping } = this.setup;
     return mapping.view === undefined ? state : callMapping("view", () => mapping.view!(state, id));
   }
 
@@ -155,7 +173,7 @@ export class LineStepper {
   }
 
   #eventOf({ payload, from }: SentMessage): object {
-    return { from: this.#setup.instance.nodes[from]!.id, ...payload };
+    return { from: this.setup.instance.nodes[from]!.id, ...payload };
   }
 
   #fire(
@@ -192,14 +210,14 @@ export class LineStepper {
     rule: string,
   ): readonly SentMessage[] {
     if (sends.length === 0) return NONE;
-    const { instance, mapping } = this.#setup;
+    const { instance, mapping } = this.setup;
     const envelopes: SentMessage[] = [];
     for (const { to: receivers, tag, payload } of sends) {
       const shown =
         mapping.shown === undefined
           ? payload
           : callMapping("shown", () => mapping.shown!(payload as never, tag));
-      const hash = hashMessage(tag, shown, mapping.shown && this.#setup.names);
+      const hash = hashMessage(tag, shown, mapping.shown && this.setup.names);
       for (const id of receivers) {
         const to = instance.indexOf.get(id);
         if (to === undefined || !instance.nodes[to]!.tagNumber.has(tag))
@@ -231,9 +249,4 @@ const keyOf = ({ taken, state }: StepChain): string => {
   const named = ({ from, to, tag, payload }: SentMessage) => [from, to, tag, payload];
   const receives = taken.flatMap(({ received }) => (received === null ? [] : [named(received)]));
   return valueKeyOf([state, receives, taken.flatMap(({ sends }) => sends.map(named))]);
-};
-
-const distinct = (paths: readonly StepChain[]): StepChain[] => {
-  const seen = new Set<string>();
-  return paths.filter((path) => seen.size < seen.add(keyOf(path)).size);
 };
