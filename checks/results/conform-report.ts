@@ -50,12 +50,11 @@ const suspensionFields = {
 };
 /** How far the handling of an event had got. */
 export interface Suspension extends Decoded<typeof suspensionFields> {}
-const SuspensionSchema = struct<Suspension>(suspensionFields);
 
 const overlapFields = {
   event: DeliveredEventSchema,
   suspension: described(
-    SuspensionSchema,
+    struct<Suspension>(suspensionFields),
     "How far the first event had got, in callbacks of the event loop and turns of microtasks.",
   ),
   /** The model's result if this event comes first; null if there is no such other order. */
@@ -150,7 +149,6 @@ const randomFields = {
   steps: count,
 };
 export interface RandomRuns extends Decoded<typeof randomFields> {}
-const RandomSchema = struct<RandomRuns>(randomFields);
 
 const asyncCoverageFields = {
   /** The longest timer, in ms, that counted as part of handling an event. */
@@ -166,7 +164,6 @@ const asyncCoverageFields = {
   crashes: count,
 };
 export interface AsyncCoverage extends Decoded<typeof asyncCoverageFields> {}
-const AsyncCoverageSchema = struct<AsyncCoverage>(asyncCoverageFields);
 
 const conformResultFields = {
   scenario: S.String,
@@ -194,7 +191,7 @@ const conformResultFields = {
   seconds: S.NonNegative,
   ...stopFields,
   /** The settings of the random runs; null for an exhaustive comparison. */
-  random: S.NullOr(RandomSchema),
+  random: S.NullOr(struct<RandomRuns>(randomFields)),
   /** The divergence between implementation and model; null if none was found. */
   difference: S.NullOr(DifferenceSchema),
   problem: S.NullOr(ProblemSchema),
@@ -202,7 +199,7 @@ const conformResultFields = {
   unchecked: Unchecked,
   /** What was covered of an asynchronous implementation; absent for a synchronous one. */
   async: optional(
-    AsyncCoverageSchema,
+    struct<AsyncCoverage>(asyncCoverageFields),
     "What was covered of an asynchronous implementation; overlaps is null if they were skipped.",
   ),
 };

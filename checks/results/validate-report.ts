@@ -121,7 +121,6 @@ const lineCountsFields = {
   skipped: count,
 };
 export interface LineCounts extends Decoded<typeof lineCountsFields> {}
-const LineCountsSchema = struct<LineCounts>(lineCountsFields);
 
 const ruleUseFields = {
   /** The role and the event, such as `server.Vote`. */
@@ -133,7 +132,6 @@ const ruleUseFields = {
 };
 /** How often the run that explains the log used a rule. */
 export interface RuleUse extends Decoded<typeof ruleUseFields> {}
-const RuleUseSchema = struct<RuleUse>(ruleUseFields);
 
 const invariantReportFields = {
   name: S.String,
@@ -145,17 +143,14 @@ const invariantReportFields = {
   status: S.Literal("holds", "violated", "not-judged"),
 };
 export interface InvariantReport extends Decoded<typeof invariantReportFields> {}
-const InvariantReportSchema = struct<InvariantReport>(invariantReportFields);
 
 const logPlaceFields = { node: S.String, ...placeFields };
 export interface LogPlace extends Decoded<typeof logPlaceFields> {}
-const LogPlaceSchema = struct<LogPlace>(logPlaceFields);
 
 const logExcerptFields = { ...counterexampleFields, steps: S.Array(ExcerptStepSchema) };
 /** Other steps may lie between two of an excerpt, so it cannot be replayed. */
 export interface LogExcerpt
   extends Omit<Counterexample, "steps">, Decoded<typeof logExcerptFields> {}
-const LogExcerptSchema = struct<LogExcerpt>(logExcerptFields);
 
 export const validateReportFields = {
   ...subjectFields,
@@ -164,7 +159,7 @@ export const validateReportFields = {
   /** What the verdict takes for granted, such as `any message may be lost`. */
   assumptions: Texts,
   lines: described(
-    LineCountsSchema,
+    struct<LineCounts>(lineCountsFields),
     "`explained` includes `undone`; `skipped` counts the lines of other loggers.",
   ),
   /** The nodes that have a log. */
@@ -182,12 +177,14 @@ export const validateReportFields = {
     "`name` is the log's name for a node; `compared` the fields of its state that lines give.",
   ),
   rules: described(
-    S.Array(RuleUseSchema),
+    S.Array(struct<RuleUse>(ruleUseFields)),
     "How often each rule fired, and how often it was not enabled for a message.",
   ),
-  properties: S.Array(InvariantReportSchema),
+  properties: S.Array(struct<InvariantReport>(invariantReportFields)),
   /** The violated invariant, and the line at which it first fails. */
-  violation: S.NullOr(S.Struct({ property: S.String, at: S.NullOr(LogPlaceSchema) })),
+  violation: S.NullOr(
+    S.Struct({ property: S.String, at: S.NullOr(struct<LogPlace>(logPlaceFields)) }),
+  ),
   /** The first line that no state survives. Over budget, the line at which the best run ended. */
   rejection: described(
     S.NullOr(RejectionSchema),
@@ -195,7 +192,7 @@ export const validateReportFields = {
   ),
   /** The steps that matter to the violation or the rejection, which is at the last of them. */
   excerpt: described(
-    S.NullOr(LogExcerptSchema),
+    S.NullOr(struct<LogExcerpt>(logExcerptFields)),
     "The steps that matter to the verdict. Others lie between them, so it is no run.",
   ),
   /** What was left out while reading, such as a last line that is cut off. */

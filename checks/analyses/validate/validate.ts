@@ -7,7 +7,12 @@ import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { Logs, LogSource } from "../../results/log.ts";
 import type { Stop } from "../../results/report.ts";
-import type { RuleUse, ValidateOptions, ValidateReport } from "../../results/validate-report.ts";
+import type {
+  LineCounts,
+  RuleUse,
+  ValidateOptions,
+  ValidateReport,
+} from "../../results/validate-report.ts";
 import { unlessDefective, reportIdentityOf } from "../check/identity.ts";
 import { assumptionsOf, omissionsOf } from "./explanation/assumptions.ts";
 import { rejectionOf } from "./explanation/rejection.ts";
@@ -37,7 +42,7 @@ export const validateSources = async (
   const validated = async (): Promise<ValidateReport> => {
     const setup = setupOf(model, identity.scenario, options);
     const parameters = toJsonRecord(setup.instance.parameters);
-    const result = await new Validation(setup, sources, options).run();
+    const result = await resultOf(setup, sources, options);
     return { ...named, parameters, ...result, problem: null, seconds: host.now() - since };
   };
   return unlessDefective(model, options, validated, (defect) => ({
@@ -57,120 +62,101 @@ export const validateSources = async (
   }));
 };
 
-class Validation {
-  readonly #options: ValidateOptions;
-  readonly #feed: Feed;
-  readonly #invariants: LogInvariants;
-  readonly #coverage: Coverage;
-  readonly #search: LogSearch;
+/** Runs the search, and returns the parts of the report that depend on it. */
+const resultOf = async (
+  setup: LogSetup,
+  sources: readonly LogSource[],
+  options: ValidateOptions,
+) => {
+  const invariants = new LogInvariants(setup.instance, options.properties);
+  const coverage = new Coverage(setup);
+  const feed = new Feed(setup, sources, options.follow !== undefined);
+  const search = new LogSearch(setup, feed.logs, invariants, {
+    maxCalls: options.maxStates ?? 1_000_000,
+    onSettled: (point) => coverage.add(point),
+  });
+  const { parts } = search;
+  const { logs, run } = parts;
+  const lineCounts = (): LineCounts => {
+    const read = logs.reduce((sum, { length }) => sum + length, 0);
+    return { read, explained: run.tip.position, undone: coverage.undone, skipped: feed.skipped };
+  };
+  const stop = await searchUntilStopped(search, feed, options, lineCounts).finally(() =>
+    feed.close(),
+  );
+
+  const { outcome } = search;
+  const hasFailed = outcome !== null && outcome !== "explained" && outcome !== "violated";
+  const [obstacle] = hasFailed ? search.goToFailure() : [];
+  const { violation } = run.tip;
+  for (const point of run.points.slice(1)) coverage.add(point);
+  const { node, line } = violation?.move ?? {};
+  const at = node && line ? { node: node.id, file: line.file, line: line.number } : null;
+  const verdictOf = (): ValidateReport["verdict"] => {
+    if (violation !== null) return "violated";
+    if (outcome === "explained") return coverage.isExercised ? "explained" : "vacuous";
+    return outcome === "not-explained" && stop.stopped === null ? outcome : "budget-exceeded";
+  };
+  const [verdict, { rules }] = [verdictOf(), coverage];
+  const properties = invariants.report(violation?.property ?? null, verdict === "explained");
+  return {
+    verdict,
+    assumptions: [
+      ...assumptionsOf(setup, feed),
+      ...(verdict === "explained" ? omissionsOf(setup, logs, { rules, properties }) : []),
+    ],
+    lines: lineCounts(),
+    nodes: logs
+      .filter(({ length }) => length > 0)
+      .map(({ node: one, length, stateFields }) => ({
+        node: one.id,
+        name: logNameOf(setup, one) ?? one.id,
+        lines: length,
+        compared: [...stateFields.keys()].filter((field) => stateFields.get(field)),
+      })),
+    rules,
+    properties,
+    violation: violation && { property: violation.property, at },
+    rejection: null,
+    excerpt: violation && violationExcerpt(parts, violation),
+    ...(obstacle !== undefined && violation === null && rejectionOf(parts, obstacle)),
+    ...(violation === null ? stop : UNSTOPPED),
+  };
+};
+
+/** Feeds lines to the search until it has an outcome, or a limit is reached. */
+const searchUntilStopped = async (
+  search: LogSearch,
+  feed: Feed,
+  { signal, follow, onLines, maxMemory, timeout }: ValidateOptions,
+  lineCounts: () => LineCounts,
+): Promise<Stop> => {
+  const limits = limitsOf({ ...(maxMemory && { maxMemory }), ...(timeout && { timeout }) }, host);
+  const pacer = new Pacer(host, { ...limits, signal });
+  const cursorOf = (node: number) => search.parts.run.nodes[node]!.cursor;
   /** Whether the search has taken growing logs for ended, so that a failure is not certain. */
-  #isCutShort = false;
-
-  constructor(setup: LogSetup, sources: readonly LogSource[], options: ValidateOptions) {
-    this.#options = options;
-    this.#invariants = new LogInvariants(setup.instance, options.properties);
-    this.#coverage = new Coverage(setup);
-    this.#feed = new Feed(setup, sources, options.follow !== undefined);
-    this.#search = new LogSearch(setup, this.#feed.logs, this.#invariants, {
-      maxCalls: options.maxStates ?? 1_000_000,
-      onSettled: (point) => this.#coverage.add(point),
-    });
-  }
-
-  async run() {
-    try {
-      return this.#result(await this.#searchUntilStopped());
-    } finally {
-      await this.#feed.close();
-    }
-  }
-
-  async #searchUntilStopped(): Promise<Stop> {
-    const { signal, onLines, maxMemory, timeout } = this.#options;
-    const limits = limitsOf({ ...(maxMemory && { maxMemory }), ...(timeout && { timeout }) }, host);
-    const [search, pacer] = [this.#search, new Pacer(host, { ...limits, signal })];
-    while (search.outcome === null) {
-      const isWaiting = await this.#read();
-      if (isWaiting) search.decideEarly();
-      if (search.outcome === null) search.advance();
-      if (search.outcome !== null || !(isWaiting || pacer.shouldYield)) continue;
-      onLines?.(this.#lines(), pacer.seconds);
-      const stopped = await pacer.pause(isWaiting ? POLL : undefined);
-      if (stopped !== null) return { stopped, memoryLimit: memoryLimitOf(limits, stopped) };
-    }
-    if (search.outcome === "not-explained" && this.#isCutShort)
-      return { ...UNSTOPPED, stopped: "interrupt" };
-    if (search.outcome === "undecided") return { ...UNSTOPPED, stopped: "depth" };
-    return search.outcome === "over-budget" ? { ...UNSTOPPED, stopped: "states" } : UNSTOPPED;
-  }
-
-  /** Returns whether the search needs lines that no source has yet. */
-  async #read(): Promise<boolean> {
-    const [feed, search] = [this.#feed, this.#search];
-    const cursorOf = (node: number) => search.parts.run.nodes[node]!.cursor;
-    const isWaiting = !(await feed.read(cursorOf, search.needed)) && search.needed.length > 0;
+  let isCutShort = false;
+  while (search.outcome === null) {
+    let isWaiting = !(await feed.read(cursorOf, search.needed)) && search.needed.length > 0;
     // Logs that were cut short end only when the search has done all that it can without their end.
-    if (this.#options.follow?.aborted !== true) feed.markEnds();
+    if (follow?.aborted !== true) feed.markEnds();
     else if (isWaiting && feed.isDone) {
       search.decideEarly();
-      this.#isCutShort = search.outcome === null;
+      [isCutShort, isWaiting] = [search.outcome === null, false];
       feed.markEnds();
-      return false;
     }
-    return isWaiting;
+    if (isWaiting) search.decideEarly();
+    if (search.outcome === null) search.advance();
+    if (search.outcome !== null || !(isWaiting || pacer.shouldYield)) continue;
+    onLines?.(lineCounts(), pacer.seconds);
+    const stopped = await pacer.pause(isWaiting ? POLL : undefined);
+    if (stopped !== null) return { stopped, memoryLimit: memoryLimitOf(limits, stopped) };
   }
-
-  #lines(): ValidateReport["lines"] {
-    const { logs, skipped } = this.#feed;
-    const read = logs.reduce((sum, { length }) => sum + length, 0);
-    const explained = this.#search.parts.run.tip.position;
-    return { read, explained, undone: this.#coverage.undone, skipped };
-  }
-
-  #result(stop: Stop) {
-    const search = this.#search;
-    const { outcome, parts } = search;
-    const hasFailed = outcome !== null && outcome !== "explained" && outcome !== "violated";
-    const [obstacle] = hasFailed ? search.goToFailure() : [];
-    const { violation } = parts.run.tip;
-    for (const point of parts.run.points.slice(1)) this.#coverage.add(point);
-    const { node, line } = violation?.move ?? {};
-    const at = node && line ? { node: node.id, file: line.file, line: line.number } : null;
-    const verdict = violation === null ? this.#verdict() : "violated";
-    const { rules } = this.#coverage;
-    const isExplained = verdict === "explained";
-    const properties = this.#invariants.report(violation?.property ?? null, isExplained);
-    return {
-      verdict,
-      assumptions: [
-        ...assumptionsOf(parts.setup, this.#feed),
-        ...(isExplained ? omissionsOf(parts.setup, parts.logs, { rules, properties }) : []),
-      ],
-      lines: this.#lines(),
-      nodes: parts.logs
-        .filter(({ length }) => length > 0)
-        .map(({ node: one, length, stateFields }) => ({
-          node: one.id,
-          name: logNameOf(parts.setup, one) ?? one.id,
-          lines: length,
-          compared: [...stateFields.keys()].filter((field) => stateFields.get(field)),
-        })),
-      rules,
-      properties,
-      violation: violation && { property: violation.property, at },
-      rejection: null,
-      excerpt: violation && violationExcerpt(parts, violation),
-      ...(obstacle !== undefined && violation === null && rejectionOf(parts, obstacle)),
-      ...(violation === null ? stop : UNSTOPPED),
-    };
-  }
-
-  #verdict(): ValidateReport["verdict"] {
-    const { outcome } = this.#search;
-    if (outcome === "explained") return this.#coverage.isExercised ? "explained" : "vacuous";
-    return outcome === "not-explained" && !this.#isCutShort ? outcome : "budget-exceeded";
-  }
-}
+  if (search.outcome === "not-explained" && isCutShort)
+    return { ...UNSTOPPED, stopped: "interrupt" };
+  if (search.outcome === "undecided") return { ...UNSTOPPED, stopped: "depth" };
+  return search.outcome === "over-budget" ? { ...UNSTOPPED, stopped: "states" } : UNSTOPPED;
+};
 
 /**
  * Searches for a run of the model that explains the logs of its nodes.

@@ -59,8 +59,7 @@ export const guardOf = (instance: Instance, node: Node, taken: Taken): Guard => 
     )
     .slice(-MAX_READS)
     .map(({ path, value }) => `${path} = ${short(value)}`);
-  const text = `${handler.tag} is not enabled`;
-  if (reads.length === 0) return { fields, refusal: { text, source: null } };
-  const refusal = { text: `${text}: its guard last read ${reads.join(", ")}` };
-  return { fields, refusal: { ...refusal, source: watched.locate() } };
+  const source = reads.length === 0 ? null : watched.locate();
+  const why = reads.length === 0 ? "" : `: its guard last read ${reads.join(", ")}`;
+  return { fields, refusal: { text: `${handler.tag} is not enabled${why}`, source } };
 };

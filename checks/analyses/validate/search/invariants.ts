@@ -1,6 +1,6 @@
 /** Updates the history variable along a run, and checks the model's invariants after each step. */
 import { equal, type Observation } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
+import { cached } from "../../../base/collections.ts";
 import { type DefectLocation, UsageError } from "../../../base/errors.ts";
 import { callModel } from "../../../model/apply.ts";
 import { initialOutcomes } from "../../../model/initial.ts";
@@ -41,19 +41,14 @@ export class LogInvariants {
           `property "${name}": only always, alwaysStep and refines are checked on a log`,
         );
     this.#instance = instance;
-    const observers = new Map<Observation, Observer>();
-    this.#checked = this.#selected.flatMap(({ name, definition }) => {
-      const { kind, observation } = definition;
-      if (!isInvariant(kind)) return [];
-      const observer = getOrCreate(
-        observers,
-        observation,
-        () => new Observer(instance, observation),
-      );
-      return [{ ...prepared(instance, { name, definition }), observer }];
+    const observerOf = cached((observation: Observation) => new Observer(instance, observation));
+    const invariants = this.#selected.filter(({ definition }) => isInvariant(definition.kind));
+    this.#checked = invariants.map(({ name, definition }) => {
+      const observer = observerOf(definition.observation);
+      return { ...prepared(instance, { name, definition }), observer };
     });
-    this.#observers = [...observers.values()];
-    this.#readsHistory = [...observers.keys()].some(({ history }) => history !== undefined);
+    this.#observers = [...new Set(this.#checked.map(({ observer }) => observer))];
+    this.#readsHistory = invariants.some((one) => one.definition.observation.history !== undefined);
   }
 
   /** The history variable after a step. */
