@@ -60,7 +60,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "longer-counterexamples-are-not-searched",
     class: "outcome dropped",
     file: "checks/analyses/check/counterexamples.ts",
-    find: "!found.isInterrupted && (await deepened(search, watching))",
+    find: "!found.isInterrupted && (await deepened(search, options))",
     replace: "false",
     tests: SEVERAL,
   },

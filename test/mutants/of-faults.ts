@@ -153,8 +153,8 @@ export const FAULTS: readonly Mutant[] = [
     name: "unused-budget-is-not-vacuous",
     class: "outcome dropped",
     file: "checks/analyses/check/statuses.ts",
-    find: "amount > 0 && !excused.has(unusedName) && !spent.has(at),",
-    replace: "amount > 0 && !excused.has(unusedName) && !spent.has(at) && false,",
+    find: "amount > 0 && !spent.has(at)",
+    replace: "amount > 0 && !spent.has(at) && false",
     tests: ["test/analyses/check/coverage.full.test.ts"],
   },
   {

@@ -18,11 +18,11 @@ import { decideStatuses } from "./decide.ts";
 import { unlessDefective, reportIdentityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
-import { assertReducible, withConfirmedVacuity } from "./partial-order.ts";
 import { exceedsStrategies, planCheck } from "./plan.ts";
 import { BLANK, composedReportOf, report, unexplored } from "./report.ts";
-import { assertSymmetric, hasSymmetricStart, search } from "./search.ts";
-import type { Recheck } from "./second-search.ts";
+import { hasSymmetricStart, search, assertReducible } from "./search.ts";
+import { afterFallback, withTimeSpent } from "./second-search.ts";
+import type { CheckQuestion, CheckTask, PartialReport } from "./task.ts";
 import { verifyTime } from "./time/verify-time.ts";
 import { emptyRolesOfError, collectWarnings } from "./warnings.ts";
 
@@ -39,8 +39,8 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     instance = instanceOf(model, selectionOf(options), options.from?.counterexample);
     const properties = propertiesFor(instance, options);
     chosen = { parameters: toJsonRecord(instance.parameters) };
-    const first = await checkWithFallbacks(instance, properties, options);
-    const result = await verifyConnections(first, instance, options, recheck);
+    const first = await checkWithFallbacks({ instance, properties, options });
+    const result = await verifyConnections(first, { instance, options, recheck });
     const selected = options.seek === undefined ? options.properties : [options.seek];
     const reports = withUnchecked(model, selected, result.properties ?? []);
     const warnings = collectWarnings(instance, result);
@@ -53,8 +53,8 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
   });
 };
 
-const recheck: Recheck = (instance, options) =>
-  checkWithFallbacks(instance, propertiesFor(instance, options), options);
+const recheck: CheckTask["recheck"] = (instance, options) =>
+  checkWithFallbacks({ instance, properties: propertiesFor(instance, options), options });
 
 const propertiesFor = (instance: Instance, options: CheckOptions): readonly CheckedProperty[] => {
   const { seek, properties, parameters = {} } = options;
@@ -67,29 +67,27 @@ const propertiesFor = (instance: Instance, options: CheckOptions): readonly Chec
 };
 
 /** Runs the check, and restarts it without any reduction that proves unsound for the model. */
-const checkWithFallbacks = async (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-  options: CheckOptions,
-): Promise<Partial<CheckReport>> => {
+const checkWithFallbacks = async (question: CheckQuestion): Promise<PartialReport> => {
+  const { instance } = question;
   const since = host.now();
-  const retryAfter = async (refusal: NotReducible): Promise<Partial<CheckReport>> => {
+  const retryAfter = async (refusal: NotReducible): Promise<PartialReport> => {
     const { reduction, message: reason } = refusal;
     const seconds = host.now() - since;
-    const rest = options.timeout === undefined ? {} : { timeout: options.timeout - seconds };
-    const retried = await (reduction === "reduce"
-      ? checkWithFallbacks(instance, properties, { ...options, ...rest, reduce: false })
-      : checkWithFallbacks(
-          instanceWithout(instance, [...instance.without, reduction]),
-          properties,
-          { ...options, ...rest },
-        ));
-    const fallbacks = [{ reduction, property: null, reason }, ...(retried.fallbacks ?? [])];
+    const options = withTimeSpent(question.options, seconds);
+    const retried = await checkWithFallbacks(
+      reduction === "reduce"
+        ? { ...question, options: { ...options, reduce: false } }
+        : {
+            ...question,
+            options,
+            instance: instanceWithout(instance, [...instance.without, reduction]),
+          },
+    );
     const result = qualifyPasses(instance.model, refusal, retried);
-    return { ...result, fallbacks, seconds: seconds + (retried.seconds ?? 0) };
+    return afterFallback({ reduction, property: null, reason }, seconds, result);
   };
   try {
-    return await checkInstance(instance, properties, options);
+    return await checkInstance(question);
   } catch (error) {
     if (error instanceof NotReducible) return retryAfter(error);
     if (error instanceof RelayedVote)
@@ -103,19 +101,11 @@ const checkWithFallbacks = async (
 };
 
 /** Runs the phases of a model check in order, passing each one's result to the later ones. */
-const checkInstance = async (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-  options: CheckOptions,
-): Promise<Partial<CheckReport>> => {
+const checkInstance = async (question: CheckQuestion): Promise<PartialReport> => {
+  const { instance, properties, options } = question;
   if (hasTooFewLoyal(instance))
-    return {
-      ...unexplored(instance, properties),
-      verdict: "vacuous",
-      vacuity: [TOO_FEW_LOYAL],
-    };
-  assertReducible(instance, properties, options);
-  assertSymmetric(instance, properties);
+    return { ...unexplored(question), verdict: "vacuous", vacuity: [TOO_FEW_LOYAL] };
+  assertReducible(question);
   const limits = limitsOf(options, host);
   const plan = planCheck(instance, options.method);
   if (plan.method === "composition") {
@@ -125,14 +115,14 @@ const checkInstance = async (
     return { ...plan, ...composedReportOf(instance, composition), memoryLimit };
   }
   if (exceedsStrategies(instance, plan, options.maxStrategies ?? Infinity))
-    return { ...plan, ...unexplored(instance, properties), stopped: "strategies" };
-  const task = { instance, properties, limits, options };
-  const explored = withConfirmedVacuity(task, await search(task));
+    return { ...plan, ...unexplored(question), stopped: "strategies" };
+  const task = { ...question, limits, recheck };
+  const explored = await search(task);
   const liveness = await checkLiveness(task, explored);
   const decision = await decideStatuses(task, explored, liveness);
   const traces = await minimise(task, explored, decision);
-  const result = { ...plan, ...report(task, explored, decision, traces) };
-  return verifyTime(result, task, explored.search.tables, recheck);
+  const result = { ...plan, ...report(task, explored.search, decision, traces) };
+  return verifyTime(result, task, explored.search.tables);
 };
 
 /** State counts of a check, for snapshot tests. */

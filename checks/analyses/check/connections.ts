@@ -3,16 +3,15 @@
  * not, so a pass that fails without it is no violation, but an assumption.
  */
 import type { Connections, Scenario } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
+import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { dialling, MAX_BROKEN, noticeTags } from "../../model/faults/connections.ts";
 import { instanceWithout, type Instance, type Node } from "../../model/instance.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { CRASH_KEYS } from "../../results/faults.ts";
-import type { CheckOptions } from "../../results/report.ts";
 import { assuming, claimsAbsence } from "./caveats.ts";
-import { searchAgain, type Recheck } from "./second-search.ts";
-import type { PartialReport } from "./task.ts";
+import { searchAgain } from "./second-search.ts";
+import type { PartialReport, CheckTask } from "./task.ts";
 
 interface Default {
   readonly field: keyof Connections;
@@ -125,23 +124,17 @@ const instanceWith = (instance: Instance, change: Partial<Scenario>): Instance |
     ...change,
     connections: { ...scenario.connections, ...change.connections },
   };
-  const scenarios = { ...model.scenarios, [scenarioName]: changed };
-  try {
-    return instanceWithout({ ...instance, model: { ...model, scenarios } }, without);
-  } catch (error) {
-    if (error instanceof UsageError) return null;
-    throw error;
-  }
+  const wider = { ...model, scenarios: { ...model.scenarios, [scenarioName]: changed } };
+  return unlessThrows(UsageError, () => instanceWithout({ ...instance, model: wider }, without));
 };
 
 const BOUNDED = `no node has more than ${MAX_BROKEN} broken connections to one peer at once`;
 
 export const verifyConnections = async (
   first: PartialReport,
-  given: Instance,
-  options: CheckOptions,
-  recheck: Recheck,
+  task: Pick<CheckTask, "instance" | "options" | "recheck">,
 ): Promise<PartialReport> => {
+  const given = task.instance;
   if (!claimsAbsence(first)) return first;
   const roles = Object.keys(given.model.vocabulary.roles);
   let [result, instance] = [first, given];
@@ -154,7 +147,7 @@ export const verifyConnections = async (
       result = assuming(result, assumption);
       continue;
     }
-    const second = await searchAgain(result, { instance: wider, assumption }, options, recheck);
+    const second = await searchAgain(result, { instance: wider, assumption }, task);
     if (second.verdict === "violated" && result.verdict !== "violated") {
       const why = `without it ${second.property} is violated: see connections.${field}`;
       result = assuming({ ...result, seconds: second.seconds! }, `${assumption} (${why})`);

@@ -1,58 +1,48 @@
 /** Starts a search from the last state of a trace, for `--from`. */
-import { UsageError } from "../../base/errors.ts";
+import { UsageError, caught } from "../../base/errors.ts";
 import { bits } from "../../engine/memos/environment.ts";
+import { readsHistory } from "../../model/properties/checked-property.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
 import { Impossible, type GlobalState } from "../../semantics/interpreter/world.ts";
 import type { Start } from "../../engine/states/starts.ts";
 import type { Tables } from "../../engine/states/tables.ts";
-import type { CheckOptions } from "../../results/report.ts";
 import { withoutIn, type PlainPath } from "../../semantics/traces/counterexample.ts";
 import { UnreducedRun } from "../../semantics/traces/unreduced.ts";
 import { instanceWithout } from "../../model/instance.ts";
+import type { CheckQuestion } from "./task.ts";
 
 /**
  * Turns the last state of a trace into an initial state, and keeps the path that leads to it.
+ * Returns undefined if the check continues no trace.
  * @throws UsageError naming the first step that is not enabled.
  */
-export const startAtEndOf = (
-  tables: Tables,
-  { counterexample }: NonNullable<CheckOptions["from"]>,
-  keepsHistory: boolean,
-): Start => {
+export const startAtEndOf = (question: CheckQuestion, tables: Tables): Start | undefined => {
   const { instance, envelopes } = tables;
+  const recorded = question.options.from?.counterexample;
+  if (recorded === undefined) return undefined;
   if (instance.inRounds)
     throw new UsageError("--from: cannot continue a trace of a synchronous model");
+  const keepsHistory = readsHistory(instance, question.properties);
   const interpreter = new Interpreter(instance, keepsHistory, envelopes);
-  const { world, outcomes, traitors, actions } = replayRecorded(
-    interpreter,
-    counterexample,
-    keepsHistory,
-  );
+  const { without = [] } = recorded;
+  // A trace that used reductions which this search does not is replayed with them, and translated.
+  const reduced = withoutIn(instance).without?.some((one) => !without.includes(one))
+    ? new Interpreter(instanceWithout(instance, without), keepsHistory)
+    : null;
+  const path = endOf(reduced ?? interpreter, recorded);
+  const { world, actions } = reduced === null ? path : unreduced(reduced, interpreter, path);
+  const { outcomes, traitors } = path;
   return { columns: columnsOf(tables, world), outcomes, traitors, past: actions, key: [] };
 };
 
-/** Replays a recorded trace, translating it if it used reductions that this search does not. */
-const replayRecorded = (
-  interpreter: Interpreter,
-  recorded: NonNullable<CheckOptions["from"]>["counterexample"],
-  keepsHistory: boolean,
-): PlainPath & { readonly world: GlobalState } => {
-  const { without = [] } = recorded;
-  if (withoutIn(interpreter.instance).without?.every((one) => without.includes(one)) ?? true)
-    return endOf(interpreter, recorded);
-  const reduced = new Interpreter(instanceWithout(interpreter.instance, without), keepsHistory);
-  const path = endOf(reduced, recorded);
-  const run = new UnreducedRun(reduced, interpreter, path);
-  try {
-    run.advance();
-  } catch (error) {
-    if (!(error instanceof Impossible)) throw error;
-    throw new UsageError(
-      `--from: the trace is impossible without the scenario's reductions: ${error.message}`,
-    );
-  }
-  return { ...path, actions: run.actions, world: run.world };
+const unreduced = (reduced: Interpreter, plain: Interpreter, path: PlainPath): UnreducedRun => {
+  const run = new UnreducedRun(reduced, plain, path);
+  const result = caught(Impossible, () => run.advance());
+  if (!(result instanceof Impossible)) return run;
+  throw new UsageError(
+    `--from: the trace is impossible without the scenario's reductions: ${result.message}`,
+  );
 };
 
 /** Packs a plain state whose messages are interned in `tables.envelopes`. */

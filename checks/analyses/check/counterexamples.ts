@@ -2,9 +2,8 @@
  * Finds the counterexamples to report for a search that has found a violation: the shortest ones
  * or, in synchronous and Byzantine models, those with the fewest lies.
  */
-import { Interrupted, unlessInterrupted } from "../../base/errors.ts";
+import { unlessInterrupted } from "../../base/errors.ts";
 import { isAtStart } from "../../engine/evaluation/property-monitor.ts";
-import type { WorkMeter } from "../../engine/memos/work-meter.ts";
 import { shrinkPath } from "../../engine/reductions/partial-order/plain-path.ts";
 import { cheapest, cheapestOf, type Cheapest } from "../../engine/search/cheapest.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
@@ -14,7 +13,7 @@ import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import type { Path } from "../../engine/states/path.ts";
 import { liesIn } from "../../engine/states/shadows.ts";
-import { countingTables, type Tables } from "../../engine/states/tables.ts";
+import { countingTables } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -22,16 +21,13 @@ import { isSameAction } from "../../semantics/actions.ts";
 import { traceShape } from "../../semantics/explanation/shape.ts";
 import { minRounds, MAX_ROUNDS } from "../../semantics/rounds/run.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
-import type { CounterexampleRequest, FoundViolation } from "./task.ts";
+import type { FoundViolation, CheckQuestion } from "./task.ts";
 
 /** The maximum number of paths compared when looking for causally distinct counterexamples. */
 const MAX_CANDIDATES = 2_000;
 
 /** The property violated at the smallest BFS depth; ties go to the one declared first. */
-const firstViolated = (
-  properties: readonly CheckedProperty[],
-  search: CheckingSearch,
-): CheckedProperty | undefined => {
+const firstViolated = (properties: readonly CheckedProperty[], search: CheckingSearch) => {
   const { settled } = search.monitor;
   const depth = (property: CheckedProperty): number => search.found.depthOf(settled.get(property)!);
   return properties
@@ -51,85 +47,67 @@ export const hasCountedLies = ({ inRounds, traitors, scenario }: Instance): bool
  * distinct alternatives, which may require deepening the BFS. Returns null if nothing is violated.
  */
 export const findCounterexamples = async (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
+  question: CheckQuestion,
   search: CheckingSearch,
-  request: CounterexampleRequest,
 ): Promise<FoundViolation | null> => {
+  const { instance, properties, options } = question;
   const property = firstViolated(properties, search);
   if (property === undefined) return null;
   const settled = search.monitor.settled.get(property)!;
   const { tables, found: states } = search;
-  if (isAtStart(property, settled))
-    return violationAlong(tables, states.pathTo(settled.row), {
-      property,
-      properties,
-      minimal: true,
-    });
+  const replayer = replayerOf(tables, properties);
+  const along = (paths: readonly Path[], minimal: boolean): FoundViolation => {
+    const shown = { property, properties, minimal };
+    const [counterexample, ...others] = paths.map((path) =>
+      counterexampleOf(replayer, path, shown),
+    );
+    return { property, counterexample: counterexample!, notLeast: null, others };
+  };
+  if (isAtStart(property, settled)) return along([states.pathTo(settled.row)], true);
   // Partial-order reduction loses shortest paths, so the path is only shrunk until it is 1-minimal.
   if (tables.urgent !== null) {
     const path = search.pathTo(settled.row);
-    const short = shrinkPath(tables, path, states.starts[path.initial]!, property);
-    return violationAlong(tables, short, { property, properties, minimal: false });
+    return along([shrinkPath(tables, path, states.starts[path.initial]!, property)], false);
   }
+  const depth = states.depthOf(settled);
   // The search for the fewest lies begins in the initial states, and would ignore a given trace.
-  if (hasCountedLies(instance) && request.watching.from === undefined)
-    return minimiseLies(instance, properties, property, search, request);
-  const { count, watching } = request;
-  // With traitors, the trace is not proved minimal: the reduction that delivers a quorum in one
-  // step (`countsVotes`) does not minimise the number of their votes.
-  const minimal = !search.continuesTrace && instance.traitors === 0;
-  const shown = { property, properties, minimal };
-  const replayer = replayerOf(tables, properties);
+  if (hasCountedLies(instance) && options.from === undefined) {
+    const path = states.pathTo(settled.row, settled.after);
+    return (await minimiseLies(question, search, path, depth)) ?? along([path], false);
+  }
+  const count = options.counterexamples ?? 1;
   const shape = (path: Path): string => traceShape(instance, replayer.traceOf(path));
-  const pathsTo = (depth: number): AsyncGenerator<Path> =>
-    minimalPaths(search, property, depth, () => search.isOver(watching));
-  const before = search.found.depthOf(settled);
-  let found = await causallyDistinct(pathsTo(before), shape, count);
-  if (found.paths.length < count && !found.isInterrupted && (await deepened(search, watching)))
+  const pathsTo = (level: number): AsyncGenerator<Path> =>
+    minimalPaths(search, property, level, () => search.isOver(options));
+  let found = await causallyDistinct(pathsTo(depth), shape, count);
+  if (found.paths.length < count && !found.isInterrupted && (await deepened(search, options)))
     found = await causallyDistinct(pathsTo(search.found.levels.length), shape, count);
   const isKnown = found.paths.length > 0;
   // If the search is too large to minimise, fall back to the BFS path to the violation.
   const paths = isKnown ? found.paths : [search.found.pathTo(settled.row, settled.after)];
-  const [counterexample, ...others] = paths.map((path) => counterexampleOf(replayer, path, shown));
-  const notLeast = found.isInterrupted ? "limit" : isKnown ? null : "size";
-  return { property, counterexample: counterexample!, notLeast, others };
+  // With traitors, the trace is not proved minimal: the reduction that delivers a quorum in one
+  // step (`countsVotes`) does not minimise the number of their votes.
+  const violation = along(paths, !search.continuesTrace && instance.traitors === 0);
+  if (found.isInterrupted) return { ...violation, notLeast: "limit" };
+  return isKnown ? violation : { ...violation, notLeast: "size" };
 };
 
-const violationAlong = (
-  tables: Tables,
-  path: Path,
-  shown: Parameters<typeof counterexampleOf>[2],
-): FoundViolation => {
-  const counterexample = counterexampleOf(replayerOf(tables, shown.properties), path, shown);
-  return { property: shown.property, counterexample, notLeast: null, others: [] };
-};
-
-interface DistinctPaths {
-  readonly paths: readonly Path[];
-  /** Whether a limit interrupted the enumeration of paths. */
-  readonly isInterrupted: boolean;
-}
-
+/** Up to `count` paths of different shapes, and whether a limit interrupted their enumeration. */
 const causallyDistinct = async (
   paths: AsyncIterable<Path>,
   shapeOf: (path: Path) => string,
   count: number,
-): Promise<DistinctPaths> => {
+) => {
   const found = new Map<string, Path>();
   let left = MAX_CANDIDATES;
-  let isInterrupted = false;
-  try {
+  const ended = await unlessInterrupted(async () => {
     for await (const path of paths) {
       const shape = count === 1 ? "" : shapeOf(path);
       if (!found.has(shape)) found.set(shape, path);
       if (found.size === count || --left === 0) break;
     }
-  } catch (error) {
-    if (!(error instanceof Interrupted)) throw error;
-    isInterrupted = true;
-  }
-  return { paths: [...found.values()], isInterrupted };
+  });
+  return { paths: [...found.values()], isInterrupted: ended === null };
 };
 
 /** Expands further BFS levels while the search stays small enough to enumerate shortest paths. */
@@ -140,36 +118,38 @@ const deepened = async (search: CheckingSearch, watching: SearchRunOptions): Pro
   return search.found.levels.length > before && search.generated <= MAX_COMPARED;
 };
 
-interface MinimalRun {
-  readonly found: Cheapest;
-  /** Whether the run is proved minimal, first by lie count and then by length. */
-  readonly minimal: boolean;
-  /** Bounds to use when searching for further counterexamples. */
-  readonly within: Parameters<typeof cheapest>[3];
-}
+type Within = Parameters<typeof cheapest>[3];
+
+/** Searches for the cheapest violation within some bounds; null if a limit interrupts it. */
+type FindCheapest = (within: Within) => Promise<{ found: Cheapest | null } | null>;
 
 /**
- * Runs a second search that counts traitors' lies, to find the counterexample with the fewest. If a
- * limit stops it, returns the counterexample of the first search.
+ * Runs a second search that counts traitors' lies, to find the counterexample with the fewest.
+ * Returns null if a limit stops it.
+ * @param path leads to the violation that the first search found, on the BFS level `depth` (1-based).
  */
 const minimiseLies = async (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-  property: CheckedProperty,
+  { instance, properties, options }: CheckQuestion,
   search: CheckingSearch,
-  { count, watching }: CounterexampleRequest,
-): Promise<FoundViolation> => {
+  path: Path,
+  depth: number,
+): Promise<FoundViolation | null> => {
+  const count = options.counterexamples ?? 1;
   const tables = countingTables(search.tables);
+  // The limits of the check are enforced by `stop` between states, and by `meter` within one.
   const meter = { isOver: search.isSpent, work: 0 };
-  const stop = (): Promise<boolean> => search.isOver(watching);
-  const settled = search.monitor.settled.get(property)!;
-  const path = search.found.pathTo(settled.row, settled.after);
-  const best = instance.inRounds
-    ? await minimiseInRounds(tables, properties, search.found.depthOf(settled), { stop, meter })
-    : await minimiseByActions(tables, properties, path, { stop, meter, states: search.states });
-  if (best === null)
-    return violationAlong(search.tables, path, { property, properties, minimal: false });
-  const { found, minimal, within } = best;
+  const stop = (): Promise<boolean> => search.isOver(options);
+  const find: FindCheapest = (within) =>
+    unlessInterrupted(async () => ({
+      found: await cheapest(tables, properties, stop, { ...within, meter }),
+    }));
+  const best = await (instance.inRounds
+    ? minimiseInRounds(find, instance, depth)
+    : minimiseByActions(find, path, search.states));
+  if (best === null) return null;
+  const { found, minimal } = best;
+  // Further counterexamples are sought within the bounds that gave the best one.
+  const within = { ...best.within, meter };
   const replayer = replayerOf(tables, properties);
   const shown = ({ path }: Cheapest): Counterexample =>
     counterexampleOf(replayer, path, { property: found.property, properties, minimal });
@@ -187,27 +167,13 @@ const minimiseLies = async (
   return { property: found.property, counterexample, notLeast: null, others };
 };
 
-/** Enforces the limits of the check: `stop` between states, and `meter` within one. */
-interface Budget {
-  readonly stop: () => Promise<boolean>;
-  readonly meter: WorkMeter;
-}
-
-/** @param depth the BFS level (1-based) at which the first search found a violation. */
-const minimiseInRounds = async (
-  tables: Tables,
-  properties: readonly CheckedProperty[],
-  depth: number,
-  { stop, meter }: Budget,
-): Promise<MinimalRun | null> => {
-  const { instance } = tables;
+const minimiseInRounds = async (find: FindCheapest, instance: Instance, depth: number) => {
   const hasUnboundedRounds = minRounds(instance) >= MAX_ROUNDS;
   // Each loyal node takes one step per round, so the BFS depth bounds the number of rounds.
   const loyal = instance.nodes.length - instance.traitors;
   const maxRounds = hasUnboundedRounds ? Math.floor(Math.max(0, depth - 2) / loyal) : Infinity;
-  const within = { maxRounds, meter };
-  const found = await unlessInterrupted(() => cheapest(tables, properties, stop, within));
-  return found && { found, minimal: !hasUnboundedRounds, within };
+  const found = (await find({ maxRounds }))?.found ?? null;
+  return found && { found, minimal: !hasUnboundedRounds, within: { maxRounds } };
 };
 
 /**
@@ -226,22 +192,13 @@ const MIN_VISITED = 2 ** 12;
  * Minimises lies in an asynchronous model: first among shortest runs, then, within a state limit,
  * among longer runs, since a run with fewer lies can have any length.
  */
-const minimiseByActions = async (
-  tables: Tables,
-  properties: readonly CheckedProperty[],
-  { actions }: Path,
-  { stop, meter, states }: Budget & { readonly states: number },
-): Promise<MinimalRun | null> => {
+const minimiseByActions = async (find: FindCheapest, { actions }: Path, states: number) => {
   const maxStates = Math.max(MIN_VISITED, MAX_RATIO * states);
-  const find = (within: MinimalRun["within"]) =>
-    unlessInterrupted(async () => ({
-      found: await cheapest(tables, properties, stop, { ...within, meter }),
-    }));
-  const short: MinimalRun["within"] = {
+  const short: Within = {
     allows: ({ events }, move) => events + move.events <= actions.length,
     maxNodes: Math.min(maxStates, MAX_SHORT),
   };
-  const along: MinimalRun["within"] = {
+  const along: Within = {
     allows: ({ events }, move) => move.events === 0 || isSameAction(move.action, actions[events]),
     maxNodes: Math.min(maxStates, MAX_SHORT),
   };
@@ -250,7 +207,7 @@ const minimiseByActions = async (
   const { found } = first;
   const lies = liesIn(found.path);
   if (lies === 0) return { found, minimal: true, within: short };
-  const fewer: MinimalRun["within"] = {
+  const fewer: Within = {
     allows: (from, move) => from.lies + move.lies < lies,
     maxNodes: Math.min(maxStates, MAX_LONGER),
   };

@@ -1,5 +1,5 @@
 /** Builds the coverage part of a report. */
-import { groupedBy } from "../../base/collections.ts";
+import { groupedBy, getOrCreate } from "../../base/collections.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { hasFiles } from "../../model/faults/restarts.ts";
@@ -68,9 +68,8 @@ const actionsOf = ({ tables }: Search): Coverage["actions"] => {
   const byRole = new Map<string | null, Map<EncodedKind, number>>();
   for (const [node, kinds] of steps.coverage.kinds.entries()) {
     const role = instance.nodes[node]?.role ?? null;
-    const sums = byRole.get(role) ?? new Map<EncodedKind, number>();
+    const sums = getOrCreate(byRole, role, () => new Map());
     for (const [kind, times] of kinds) sums.set(kind, (sums.get(kind) ?? 0) + times);
-    byRole.set(role, sums);
   }
   return [...byRole].flatMap(([role, sums]) =>
     [...sums]
@@ -89,11 +88,8 @@ const fieldsOf = ({ tables }: Search): Coverage["fields"] => {
   const values = new Map<string, Set<string>>();
   for (const { index, role } of instance.nodes)
     for (let local = 0; local < Math.min(SAMPLE_SIZE, steps.locals(index)); local++)
-      for (const [field, value] of Object.entries(steps.state(index, local))) {
-        const name = `${role}.${field}`;
-        const known = values.get(name) ?? new Set();
-        values.set(name, known.add(keyOf(value)));
-      }
+      for (const [field, value] of Object.entries(steps.state(index, local)))
+        getOrCreate(values, `${role}.${field}`, () => new Set()).add(keyOf(value));
   return [...values]
     .map(([name, known]) => {
       const [role = "", field = ""] = name.split(".");

@@ -1,9 +1,10 @@
 /** The phase of `check` that verifies the reductions, and gives each property its status. */
 import type { CheckReport } from "../../results/report.ts";
-import type { LivenessOutcome } from "./liveness.ts";
+import { type LivenessOutcome, livenessReport, vacuousLiveness } from "./liveness.ts";
+import type { FinishedSearch } from "./search.ts";
 import { verifyReductions } from "./soundness.ts";
-import { livenessReport, propertyReport, unviolatedVerdict, vacuousLiveness } from "./statuses.ts";
-import type { CheckTask, FinishedSearch } from "./task.ts";
+import { propertyReport, unviolatedVerdict } from "./statuses.ts";
+import type { CheckQuestion } from "./task.ts";
 import { blindProperties, warnOfTrivialGoals } from "./warnings.ts";
 
 export interface Decision {
@@ -11,21 +12,21 @@ export interface Decision {
   /** Assumptions about state-space reductions that could not be verified. */
   readonly unverified: readonly string[];
   /** Fields of the check's report. Their verdict applies only if no counterexample is found. */
-  readonly fields: FinishedSearch["counts"] &
-    FinishedSearch["coverage"] &
+  readonly fields: FinishedSearch["fields"] &
     Pick<CheckReport, "verdict" | "properties" | "seconds" | "stopped">;
 }
 
 /** @throws NotReducible if a reduction may have changed the status of a property. */
 export const decideStatuses = async (
-  { instance, properties, options }: CheckTask,
-  { search, counts, coverage }: FinishedSearch,
+  question: CheckQuestion,
+  { search, fields: statistics }: FinishedSearch,
   liveness: readonly LivenessOutcome[],
 ): Promise<Decision> => {
-  const unverified = await verifyReductions(search, properties, liveness, options);
+  const { instance, properties } = question;
+  const unverified = await verifyReductions(question, search, liveness);
   warnOfTrivialGoals(liveness);
   const vacuity = [
-    ...coverage.vacuity,
+    ...statistics.vacuity,
     ...vacuousLiveness(liveness),
     ...(search.isComplete ? blindProperties(instance, properties) : []),
   ];
@@ -42,10 +43,9 @@ export const decideStatuses = async (
       // A level of a search with partial-order reduction spans any number of actions.
       return search.tables.urgent === null ? entry : { ...entry, depth: null };
     }),
-    ...counts,
+    ...statistics,
     seconds: search.seconds,
     stopped,
-    ...coverage,
     vacuity,
   };
   return { liveness, unverified, fields };

@@ -13,14 +13,15 @@ import { toJson } from "../../model/schema/to-json.ts";
 export const graphOf = (search: CheckingSearch): StateGraph => {
   const { found, tables } = search;
   const states = Array.from({ length: found.size }, (_, row) => stateOf(search, row));
-  const transitions = states.flatMap(({ isOutside }, from) =>
-    isOutside
-      ? []
-      : [...successors(tables, found.columns(from))].flatMap(({ action, columns }) => {
-          const to = found.rowOf(columns);
-          return to < 0 ? [] : [transitionOf(search, from, to, action)];
-        }),
-  );
+  const transitionsFrom = (from: number): readonly GraphTransition[] =>
+    [...successors(tables, found.columns(from))].flatMap(({ action, columns }) => {
+      const to = found.rowOf(columns);
+      if (to < 0) return [];
+      const node = tables.instance.nodes[action.node]?.id ?? null;
+      const kind = action.leaving === undefined ? action.kind : `${action.kind}, crash`;
+      return [{ from, to, node, action: kind, about: subjectText(tables, action) }];
+    });
+  const transitions = states.flatMap((state, row) => (state.isOutside ? [] : transitionsFrom(row)));
   return { states, transitions };
 };
 
@@ -58,22 +59,6 @@ const stateOf = (search: CheckingSearch, row: number): GraphState => {
         ((cut >> BigInt(at * ids.length + other)) & 1n) === 1n ? [[from, to] as const] : [],
       ),
     ),
-  };
-};
-
-const transitionOf = (
-  { tables }: CheckingSearch,
-  from: number,
-  to: number,
-  action: Action,
-): GraphTransition => {
-  const { kind, node, leaving } = action;
-  return {
-    from,
-    to,
-    node: tables.instance.nodes[node]?.id ?? null,
-    action: leaving === undefined ? kind : `${kind}, crash`,
-    about: subjectText(tables, action),
   };
 };
 

@@ -72,21 +72,13 @@ export const unlessDefective = async <Report>(
 };
 
 /** The fields of a report that an error of the model sets, with the source of the rule at fault. */
-const defectOf = (model: Model, bug: string | undefined, error: InvalidModel) => {
-  const problem = problemOf(model, bug, error);
-  if (!(error instanceof Stuck)) return { verdict: "invalid-model", problem } as const;
-  const { stopped, source } = error;
-  const located = { ...problem, source: source ?? problem.source };
-  return { verdict: "budget-exceeded", stopped, problem: located } as const;
-};
-
-const problemOf = (
-  { rules, bugs }: Model,
-  bug: string | undefined,
-  { message, rule, event, field }: InvalidModel,
-) => {
+const defectOf = ({ rules, bugs }: Model, bug: string | undefined, error: InvalidModel) => {
+  const { message, rule, event, field } = error;
   const [role = "", tag = ""] = rule.split(".");
   const found = bugs[bug ?? ""]?.rules?.[role]?.[tag] ?? rules[role]?.[tag];
   const source = found === undefined ? null : (locateRules([found])[0] ?? null);
-  return { message, rule, event, field, source };
+  const problem = { message, rule, event, field, source };
+  if (!(error instanceof Stuck)) return { verdict: "invalid-model", problem } as const;
+  const located = { ...problem, source: error.source ?? source };
+  return { verdict: "budget-exceeded", stopped: error.stopped, problem: located } as const;
 };

@@ -1,11 +1,14 @@
 /** The phase of `check` that checks liveness properties, on the state graph of the search. */
+import { distinctBy } from "../../base/collections.ts";
 import { checkLivenessProperty } from "../../engine/liveness/check.ts";
 import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
 import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import type { PropertyReport } from "../../results/report.ts";
 import type { Sighting } from "./lookout.ts";
-import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
+import type { FinishedSearch } from "./search.ts";
+import type { CheckTask, FoundViolation } from "./task.ts";
 
 export interface LivenessOutcome {
   readonly property: CheckedProperty;
@@ -44,10 +47,8 @@ export const checkLiveness = async (
 const withSighting = (outcome: LivenessOutcome, sighting?: Sighting): LivenessOutcome => {
   if (sighting === undefined || outcome.result?.status === "violated") return outcome;
   const { without } = sighting.search.tables.instance;
-  const fallbacks = [...outcome.fallbacks, ...sighting.fallbacks].filter(
-    ({ reduction }, at, all) =>
-      without.includes(reduction) && all.findIndex((one) => one.reduction === reduction) === at,
-  );
+  const dropped = distinctBy([...outcome.fallbacks, ...sighting.fallbacks], (one) => one.reduction);
+  const fallbacks = dropped.filter(({ reduction }) => without.includes(reduction));
   return { ...outcome, ...sighting, fallbacks };
 };
 
@@ -66,3 +67,34 @@ export const findLivenessViolation = (
       };
   return null;
 };
+
+/** The report entry of a liveness property; an incomplete search cannot show that it holds. */
+export const livenessReport = ({ property, result, search }: LivenessOutcome): PropertyReport => {
+  const seen = { name: property.name, kind: property.definition.kind, depth: null };
+  if (result?.status === "violated") {
+    const depth = search.found.levelOf(result.row);
+    const { lasso } = result;
+    if (lasso === undefined) return { ...seen, status: "violated", depth };
+    const loop = search.found.levelOf(lasso.prefix[0]!) - 1 + lasso.prefix.length - 1;
+    const length = loop + lasso.loop.length;
+    return { ...seen, status: "violated", depth, lasso: { length, loop } };
+  }
+  if (result === null || !search.isComplete) return { ...seen, status: "unknown" };
+  if (result.status !== "undecided") return { ...seen, status: "holds" };
+  return { ...seen, status: property.outOfReach ? "out-of-reach" : "undecided" };
+};
+
+/**
+ * Explains which liveness results are vacuous: the property is never triggered, is undecided, or
+ * holds although the scenario lists it in `outOfReach` (expected to be undecided).
+ */
+export const vacuousLiveness = (liveness: readonly LivenessOutcome[]): readonly string[] =>
+  liveness.flatMap(({ property: { name, decides, outOfReach }, result, search }) => {
+    if (!decides || result === null || !search.isComplete) return [];
+    if (result.status === "never-due") return [`${name} is never triggered`];
+    if (result.status === "undecided")
+      return outOfReach ? [] : [`${name} is undecided: ${result.reason}`];
+    return outOfReach && result.status === "holds"
+      ? [`${name} holds, although the scenario lists it in outOfReach`]
+      : [];
+  });

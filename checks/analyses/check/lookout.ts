@@ -2,6 +2,7 @@
  * Looks for liveness violations in searches that are not complete: at growing intervals while they
  * run, and once more after a limit has stopped them. It never shows that a property holds.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer, unlessExhausted } from "../../base/pacer.ts";
@@ -11,12 +12,11 @@ import type { LivenessFallback, LivenessViolation } from "../../engine/liveness/
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { SearchLimits } from "../../engine/search/limits.ts";
 import type { IsOver } from "../../engine/search/search.ts";
-import type { Instance } from "../../model/instance.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { warn } from "../../model/warnings.ts";
-import type { CheckOptions } from "../../results/report.ts";
 import type { Reduction } from "../../results/constants.ts";
+import type { CheckTask } from "./task.ts";
 
 /** Tests change these, so that tiny searches are looked at. */
 export const lookoutTuning = {
@@ -41,17 +41,10 @@ export interface Sighting {
   readonly fallbacks: readonly LivenessFallback[];
 }
 
-interface Task {
-  readonly instance: Instance;
-  readonly properties: readonly CheckedProperty[];
-  readonly limits: SearchLimits;
-  readonly options: CheckOptions;
-}
-
 /** Searches again without some reductions, until it has expanded at least `size` states. */
-type BoundedSearch = (
+export type BoundedSearch = (
+  task: CheckTask,
   without: readonly Reduction[],
-  limits: SearchLimits,
   signal: AbortSignal | undefined,
   size: number,
 ) => Promise<CheckingSearch>;
@@ -71,14 +64,14 @@ interface Budget {
 
 export class Lookout {
   readonly sightings = new Map<CheckedProperty, Sighting>();
-  readonly #task: Task;
+  readonly #task: CheckTask;
   readonly #boundedSearch: BoundedSearch;
   readonly #since = host.now();
   readonly #watched: CheckingSearch[] = [];
   /** By property, the most expanded states on which a look has ended. */
   readonly #covered = new Map<CheckedProperty, number>();
 
-  constructor(task: Task, boundedSearch: BoundedSearch) {
+  constructor(task: CheckTask, boundedSearch: BoundedSearch) {
     this.#task = task;
     this.#boundedSearch = boundedSearch;
   }
@@ -91,21 +84,18 @@ export class Lookout {
 
   /** Makes a search end at a liveness violation. When it looks depends on counts, never on time. */
   watch(search: CheckingSearch): void {
-    const { options } = this.#task;
     const subjects = this.#decisive.map((property) => ({ property, search }));
-    if (options.goOn === true || subjects.length === 0) return;
+    if (this.#task.options.goOn === true || subjects.length === 0) return;
     this.#watched.push(search);
     let looked = 0;
     search.atDoubling = async () => {
       const { size, expanded } = search.found;
-      const rows = Math.min(
-        expanded,
-        Math.max(lookoutTuning.least, expanded / lookoutTuning.share),
-      );
+      const { states, least, share } = lookoutTuning;
+      const rows = Math.min(expanded, Math.max(least, expanded / share));
       const isUnsafe = this.#watched.some(({ monitor }) => monitor.hasSeenEnough);
-      if (size < lookoutTuning.states || rows === looked || isUnsafe) return false;
+      if (size < states || rows === looked || isUnsafe) return false;
       looked = rows;
-      await search.finish(options, (isOver) => this.#look(subjects, rows, this.#budget(isOver)));
+      await this.#lookWithinLimits(search, subjects, rows);
       return subjects.some(({ property }) => this.sightings.has(property));
     };
   }
@@ -115,9 +105,7 @@ export class Lookout {
     for (const search of new Set(subjects.map((one) => one.search))) {
       if (isSpent(search)) continue;
       const own = subjects.filter((one) => one.search === search);
-      await search.finish(this.#task.options, (isOver) =>
-        this.#look(own, search.found.expanded, this.#budget(isOver)),
-      );
+      await this.#lookWithinLimits(search, own, search.found.expanded);
     }
     const isOpen = ({ property, search }: Subject): boolean =>
       !this.sightings.has(property) && (this.#covered.get(property) ?? 0) < search.found.expanded;
@@ -153,8 +141,10 @@ export class Lookout {
     );
   }
 
-  #budget(isOver: IsOver): Budget {
-    return { isOver, limitsLeft: () => this.limitsLeft, signal: this.#task.options.signal };
+  async #lookWithinLimits(search: CheckingSearch, subjects: readonly Subject[], rows: number) {
+    const { options } = this.#task;
+    const budget = { limitsLeft: () => this.limitsLeft, signal: options.signal };
+    await search.finish(options, (isOver) => this.#look(subjects, rows, { ...budget, isOver }));
   }
 
   #grace(): Budget {
@@ -180,13 +170,12 @@ export class Lookout {
    * @throws Interrupted
    */
   async #look(subjects: readonly Subject[], rows: number, budget: Budget): Promise<true> {
-    const unreduced = new Map<string, CheckingSearch>();
-    const searchWithout = async (without: readonly Reduction[]): Promise<CheckingSearch> => {
-      const search =
-        unreduced.get(without.join()) ??
-        (await this.#boundedSearch(without, budget.limitsLeft(), budget.signal, rows));
-      unreduced.set(without.join(), search);
-      return search;
+    const unreduced = new Map<string, Promise<CheckingSearch>>();
+    const searchWithout = (without: readonly Reduction[]): Promise<CheckingSearch> => {
+      const task = { ...this.#task, limits: budget.limitsLeft() };
+      return getOrCreate(unreduced, without.join(), () =>
+        this.#boundedSearch(task, without, budget.signal, rows),
+      );
     };
     for (const { property, search: first } of subjects) {
       const fallbacks: LivenessFallback[] = [];

@@ -11,8 +11,8 @@ import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
 import type { Decision } from "./decide.ts";
 import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
-import { search as searchPhase } from "./search.ts";
-import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
+import { search as searchPhase, type FinishedSearch } from "./search.ts";
+import type { CheckTask, FoundViolation } from "./task.ts";
 
 export interface Traces {
   readonly violation: FoundViolation | null;
@@ -28,18 +28,16 @@ export const minimise = async (
   { search, searchWithout }: FinishedSearch,
   decision: Decision,
 ): Promise<Traces> => {
-  const { instance, properties, options } = task;
+  const { properties, options } = task;
   const { liveness, fields } = decision;
   const small = await smallFullSearch(task, search);
   if (small !== null) return minimise(small.task, small.explored, decision);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
-  const count = options.counterexamples ?? 1;
   const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
   // The search without symmetry reduction may exhaust its budget before it finds the violation.
   const traceSearch = plain.monitor.hasSeenEnough ? plain : search;
   const violation =
-    (await findCounterexamples(instance, properties, traceSearch, { count, watching: options })) ??
-    findLivenessViolation(properties, liveness);
+    (await findCounterexamples(task, traceSearch)) ?? findLivenessViolation(properties, liveness);
   const isPassing = fields.verdict === "holds-within-bounds" && violation === null;
   const samples = isPassing ? samplesOf(properties, search, options.samples ?? 0) : [];
   return { violation, samples };
@@ -100,30 +98,25 @@ const samplesOf = (
   search: Search,
   count: number,
 ): readonly Counterexample[] => {
-  const candidates = count === 0 ? [] : candidatesOf(search);
+  if (count === 0) return [];
   const chosen: Candidate[] = [];
   const shown = new Set<string>();
-  while (chosen.length < count) {
-    const newPairs = ({ pairs }: Candidate): number =>
-      [...pairs].filter((pair) => !shown.has(pair)).length;
-    const left = candidates.filter((candidate) => !chosen.includes(candidate));
-    const next = left.toSorted(
-      (a, b) =>
-        (chosen.length === 0 ? 0 : newPairs(b) - newPairs(a)) ||
-        b.path.actions.length - a.path.actions.length ||
-        a.row - b.row,
-    )[0];
-    if (next === undefined) break;
-    chosen.push(next);
-    for (const pair of next.pairs) shown.add(pair);
+  const newPairs = ({ pairs }: Candidate): number =>
+    chosen.length === 0 ? 0 : [...pairs].filter((pair) => !shown.has(pair)).length;
+  const bestFirst = (a: Candidate, b: Candidate): number =>
+    newPairs(b) - newPairs(a) || b.path.actions.length - a.path.actions.length || a.row - b.row;
+  let left = candidatesOf(search);
+  while (chosen.length < count && left.length > 0) {
+    const [next, ...others] = left.toSorted(bestFirst);
+    chosen.push(next!);
+    for (const pair of next!.pairs) shown.add(pair);
+    left = others;
   }
   const replayer = replayerOf(search.tables, properties);
+  const isShortest = !search.continuesTrace && search.tables.urgent === null;
   return chosen.map(({ path }) => {
     const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
-    return {
-      ...trace,
-      minimal: trace.minimal && !search.continuesTrace && search.tables.urgent === null,
-    };
+    return { ...trace, minimal: trace.minimal && isShortest };
   });
 };
 

@@ -1,5 +1,5 @@
 /** Chooses between state search and compositional checking, and counts adversary strategies. */
-import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { InvalidModel, UsageError, attempt } from "../../base/errors.ts";
 import { recursionOf, refusalOf, rolesOf } from "../../engine/composition/recursion.ts";
 import {
   readsOf,
@@ -63,12 +63,9 @@ const isTooLarge = (instance: Instance, strategies: number | null): boolean => {
   const { relays, lieutenants } = rolesOf(instance);
   const read = readsOf(lieutenants.length, relays) * lieutenants.length;
   if ((strategies ?? Infinity) > MAX_SEARCHED_STRATEGIES || read > MAX_MESSAGES) return true;
-  try {
-    return instance.traitors > 0 && (largestMenu(instance) ?? 0) > MAX_MENU_SIZE;
-  } catch (error) {
-    if (error instanceof InvalidModel) return true;
-    throw error;
-  }
+  if (instance.traitors === 0) return false;
+  const menu = attempt(() => largestMenu(instance));
+  return menu instanceof InvalidModel || (menu ?? 0) > MAX_MENU_SIZE;
 };
 
 /**

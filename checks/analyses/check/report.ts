@@ -1,24 +1,26 @@
 /** The last phase of `check`: assembles the fields of the report. */
 import type { Composition } from "../../engine/composition/compose.ts";
 import { RECURSION } from "../../engine/reductions/assumptions.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { UNSTOPPED } from "../../results/constants.ts";
+import { UNSTOPPED, PARTIAL_ORDER } from "../../results/constants.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import { strategyReplayer, turnsUntil } from "../../semantics/traces/round-counterexample.ts";
 import { caveatsOf } from "./caveats.ts";
 import { unfiredRules } from "./coverage.ts";
 import type { Decision } from "./decide.ts";
+import { vacuousLiveness } from "./liveness.ts";
 import type { Traces } from "./minimise.ts";
-import { reductionsOf } from "./partial-order.ts";
-import { missedWitnesses, propertyReport, unviolatedVerdict, vacuousLiveness } from "./statuses.ts";
-import type { CheckTask, FinishedSearch, FoundViolation } from "./task.ts";
+import { missedWitnesses, propertyReport, unviolatedVerdict } from "./statuses.ts";
+import type { CheckQuestion, CheckTask, FoundViolation } from "./task.ts";
 
 export const report = (
   { properties, limits, options }: CheckTask,
-  { search }: FinishedSearch,
+  search: CheckingSearch,
   decision: Decision,
   { violation, samples }: Traces,
 ): Partial<CheckReport> => ({
@@ -30,6 +32,14 @@ export const report = (
   ...(violation !== null && violationOf(violation, decision)),
   memoryLimit: memoryLimitOf(limits, decision.fields.stopped),
 });
+
+/** Says which partial-order reductions a search used, and why not the others. */
+const reductionsOf = (search: CheckingSearch): Pick<CheckReport, "reduced" | "fallbacks"> => {
+  if (!(search instanceof ReducedSearch)) return {};
+  const { messages, fallbacks } = search.applicability;
+  const reduced = PARTIAL_ORDER.filter((reduction) => messages[reduction].size > 0);
+  return { reduced, ...(fallbacks.length > 0 && { fallbacks }) };
+};
 
 /** The report fields to overwrite when a property is violated. */
 const violationOf = (
@@ -67,10 +77,7 @@ const withoutVacuity = ({ fields, liveness }: Decision): Partial<CheckReport> =>
 };
 
 /** Report fields for a check that stops before the search starts. */
-export const unexplored = (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-): Partial<CheckReport> => ({
+export const unexplored = ({ instance, properties }: CheckQuestion): Partial<CheckReport> => ({
   verdict: "budget-exceeded",
   properties: properties.map(({ name, definition }) => ({
     name,

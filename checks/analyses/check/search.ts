@@ -1,48 +1,65 @@
 /** The phase of `check` that explores the state space and checks safety properties. */
-import { OutsideSchema } from "../../base/errors.ts";
+import { getOrCreate } from "../../base/collections.ts";
+import { OutsideSchema, unlessThrows } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
 import { searchReduced } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Saver, SearchRunOptions } from "../../engine/search/search.ts";
-import { distinctStarts, type Start } from "../../engine/states/starts.ts";
+import { distinctStarts } from "../../engine/states/starts.ts";
 import { tablesOf, type Tables } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { singlesOutNode } from "../../model/instance/for-each.ts";
-import {
-  type CheckedProperty,
-  propertyScope,
-  readsHistory,
-} from "../../model/properties/checked-property.ts";
+import { propertyScope, readsHistory } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { Reduction } from "../../results/constants.ts";
 import type { CheckOptions, Progress } from "../../results/report.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
-import { Lookout } from "./lookout.ts";
-import { wantsReduction } from "./partial-order.ts";
-import { vacuityReasonsOf } from "./statuses.ts";
-import type { CheckTask, FinishedSearch } from "./task.ts";
+import { Lookout, type BoundedSearch } from "./lookout.ts";
+import { vacuityReasonsOf, missedWitnesses } from "./statuses.ts";
+import type { CheckQuestion, CheckTask } from "./task.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 
+export interface FinishedSearch {
+  readonly search: CheckingSearch;
+  /** Its statistics, which are copied since later phases reuse its caches. */
+  readonly fields: ReturnType<typeof statisticsOf>;
+  /** Repeats the search with the given reductions disabled; memoised. */
+  readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
+  /** Looks for liveness violations in searches that are not complete. */
+  readonly lookout: Lookout;
+}
+
 export const search = async (task: CheckTask): Promise<FinishedSearch> => {
-  const lookout = new Lookout(task, (without, limits, signal, size) =>
-    boundedSearch({ ...task, limits }, without, signal, size),
-  );
-  const searchWithout = searches(task, lookout);
+  const lookout = new Lookout(task, boundedSearch);
+  const known = new Map<string, Promise<CheckingSearch>>();
+  const searchWithout = (reductions: readonly Reduction[]) =>
+    getOrCreate(known, reductions.join(), () => watchedSearch(task, reductions, lookout));
   const first = await searchWithout([]);
-  const { states, generated, found } = first;
+  return { search: first, fields: statisticsOf(task, first), searchWithout, lookout };
+};
+
+const statisticsOf = (task: CheckTask, search: CheckingSearch) => {
+  const { states, generated, found } = search;
   const { starts, outside, depth } = found;
-  return {
-    search: first,
-    counts: { states, initial: starts.length, generated, cut: outside.length, depth },
-    coverage: {
-      vacuity: vacuityReasonsOf(task.instance, task.properties, first),
-      rules: rulesOf(first),
-      coverage: coverageOf(first),
-    },
-    searchWithout,
-    lookout,
-  };
+  const counts = { states, initial: starts.length, generated, cut: outside.length, depth };
+  const vacuity = confirmedVacuity(task, search);
+  return { ...counts, vacuity, rules: rulesOf(search), coverage: coverageOf(search) };
+};
+
+/**
+ * A reduced search can leave a budget unused that the full one spends, such as a loss of a dead
+ * message. Keeps only the reasons for vacuity that the full search has too: unreachable witnesses.
+ * @throws NotReducible if the verdict would depend on another reason.
+ */
+const confirmedVacuity = (task: CheckTask, search: CheckingSearch): readonly string[] => {
+  const { tables, monitor } = search;
+  const reasons = vacuityReasonsOf(task, search);
+  if (tables.urgent === null || reasons.length === 0) return reasons;
+  const missed = missedWitnesses(task.properties, (property) => monitor.settled.has(property));
+  if (missed.length > 0 || monitor.hasSeenEnough || task.options.seek !== undefined) return missed;
+  throw new NotReducible("reduce", `in the reduced search, ${reasons[0]}`);
 };
 
 const tablesWithout = (
@@ -61,20 +78,11 @@ const tablesWithout = (
 };
 
 /** Searches on one thread, unseen and unsaved, until it has expanded at least `size` states. */
-const boundedSearch = async (
-  task: CheckTask,
-  without: readonly Reduction[],
-  signal: AbortSignal | undefined,
-  size: number,
-): Promise<CheckingSearch> => {
-  const { properties, limits, options } = task;
+const boundedSearch: BoundedSearch = async (task, without, signal, size) => {
   const tables = tablesWithout(task, without);
-  const search = new CheckingSearch(tables.instance, [], limits, host, [], tables);
+  const search = new CheckingSearch(tables.instance, [], task.limits, host, [], tables);
   search.atDoubling = () => Promise.resolve(search.found.expanded >= size);
-  await search.run(
-    signal ? { signal } : {},
-    startFor(tables.instance, properties, search, options),
-  );
+  await search.run(signal ? { signal } : {}, startAtEndOf(task, tables));
   return search;
 };
 
@@ -82,49 +90,43 @@ const UNSAVED_REDUCTION =
   "no checkpoints are written: partial-order reduction starts again whenever it learns more; " +
   "--no-reduce searches in full, with checkpoints";
 
-const searches = (task: CheckTask, lookout: Lookout): FinishedSearch["searchWithout"] => {
+const watchedSearch = async (task: CheckTask, without: readonly Reduction[], lookout: Lookout) => {
   const { properties, options } = task;
-  const known = new Map<string, Promise<CheckingSearch>>();
-  const searched = async (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
-    const tables = tablesWithout(task, reductions);
-    const plain = tables.instance;
-    const limits = reductions.length === 0 ? task.limits : lookout.limitsLeft;
-    const run = (search: CheckingSearch, saver?: Saver): Promise<void> =>
-      search.run(
-        withChannelWarning(search, options),
-        startFor(plain, properties, search, options),
-        saver,
-      );
-    if (wantsReduction(plain, options)) {
-      options.checkpoints?.note(UNSAVED_REDUCTION);
-      return searchReduced(tables, properties, { limits, host }, run);
-    }
-    const search = new CheckingSearch(plain, properties, limits, host, [], tables);
-    lookout.watch(search);
-    if (options.checkpoints === undefined) await run(search);
-    else {
-      const { withCheckpoints } = await import("../../engine/checkpoint/checkpointer.ts");
-      const setting = { checkpoints: options.checkpoints, properties, limits, host };
-      await withCheckpoints(search, setting, (saver) => run(search, saver));
-    }
-    return search;
-  };
-  return (reductions: readonly Reduction[]): Promise<CheckingSearch> => {
-    const search = known.get(reductions.join()) ?? searched(reductions);
-    known.set(reductions.join(), search);
-    return search;
-  };
+  const tables = tablesWithout(task, without);
+  const limits = without.length === 0 ? task.limits : lookout.limitsLeft;
+  const run = (search: CheckingSearch, saver?: Saver): Promise<void> =>
+    search.run(withChannelWarning(search, options), startAtEndOf(task, search.tables), saver);
+  if (wantsReduction(tables.instance, options)) {
+    options.checkpoints?.note(UNSAVED_REDUCTION);
+    return searchReduced(tables, properties, { limits, host }, run);
+  }
+  const search = new CheckingSearch(tables.instance, properties, limits, host, [], tables);
+  lookout.watch(search);
+  if (options.checkpoints === undefined) await run(search);
+  else {
+    const { withCheckpoints } = await import("../../engine/checkpoint/checkpointer.ts");
+    const setting = { checkpoints: options.checkpoints, properties, limits, host };
+    await withCheckpoints(search, setting, (saver) => run(search, saver));
+  }
+  return search;
 };
 
-/** @throws NotReducible if the search must evaluate a property of one symmetric node. */
-export const assertSymmetric = (
-  { model, scenario }: Instance,
-  properties: readonly CheckedProperty[],
-): void => {
+const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
+  reduce ?? scenario.reduce === true;
+
+/** @throws NotReducible if partial-order or symmetry reduction is requested but does not apply. */
+export const assertReducible = ({ instance, properties, options }: CheckQuestion): void => {
+  if (wantsReduction(instance, options)) {
+    const reason =
+      whyNotReducible(instance, properties) ??
+      (options.from && "the search continues a trace") ??
+      (options.onGraph && "the state graph is drawn in full");
+    if (reason !== undefined) throw new NotReducible("reduce", reason);
+  }
   const single = properties.find(
-    (one) => propertyScope(one) !== "run" && singlesOutNode(model, one.definition),
+    (one) => propertyScope(one) !== "run" && singlesOutNode(instance.model, one.definition),
   );
-  if (scenario.symmetric === true && single !== undefined)
+  if (instance.scenario.symmetric === true && single !== undefined)
     throw new NotReducible("symmetric", `property ${single.name} is about one node`);
 };
 
@@ -137,16 +139,11 @@ export const hasSymmetricStart = (instance: Instance): boolean => {
   const { symmetry } = tables;
   const starts = distinctStarts(tables).map(({ columns }) => columns);
   const keys = new Set(starts.map((columns) => columns.join()));
-  try {
-    return starts.every((columns) =>
-      symmetry!.generators.every(({ permutation }) =>
-        keys.has(symmetry!.image(columns, permutation).join()),
-      ),
+  const isClosed = (columns: readonly number[]): boolean =>
+    symmetry!.generators.every(({ permutation }) =>
+      keys.has(symmetry!.image(columns, permutation).join()),
     );
-  } catch (error) {
-    if (error instanceof OutsideSchema) return false;
-    throw error;
-  }
+  return unlessThrows(OutsideSchema, () => starts.every(isClosed)) ?? false;
 };
 
 /** Seconds of searching after which to look for an unbounded channel and warn about it. */
@@ -167,11 +164,3 @@ const withChannelWarning = (
   };
   return { ...options, onProgress };
 };
-
-const startFor = (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-  { tables }: CheckingSearch,
-  { from }: CheckOptions,
-): Start | undefined =>
-  from === undefined ? undefined : startAtEndOf(tables, from, readsHistory(instance, properties));

@@ -8,12 +8,9 @@ import { grouped } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckOptions, Fallback } from "../../results/report.ts";
 import { assuming } from "./caveats.ts";
-import type { PartialReport } from "./task.ts";
+import type { PartialReport, CheckTask } from "./task.ts";
 
-/** Checks the selected properties on another instance of the same scenario. */
-export type Recheck = (instance: Instance, options: CheckOptions) => Promise<PartialReport>;
-
-export interface SecondSearch {
+interface SecondSearch {
   /** Has every run of the first instance, and those that the simplification leaves out. */
   readonly instance: Instance;
   /** Explains a violation that only the second search finds, if that is to be reported. */
@@ -32,8 +29,7 @@ const MIN_STATES = 50_000;
 export const searchAgain = async (
   first: PartialReport,
   { instance, fallback, assumption }: SecondSearch,
-  options: CheckOptions,
-  recheck: Recheck,
+  { options, recheck }: Pick<CheckTask, "options" | "recheck">,
 ): Promise<PartialReport> => {
   const isOpen = first.verdict === "holds-within-bounds" || first.verdict === "vacuous";
   if (!isOpen || options.from !== undefined) return assuming(first, assumption);
@@ -58,13 +54,19 @@ export const optionsAfter = (
 ): CheckOptions => {
   const { checkpoints: _checkpoints, onGraph: _onGraph, onPile: _onPile, ...rest } = options;
   const own = options.verifyReductions === true ? Infinity : Math.max(MIN_STATES, 2 * states);
-  return {
-    ...rest,
-    samples: 0,
-    maxStates: Math.min(options.maxStates ?? Infinity, own),
-    ...(options.timeout !== undefined && { timeout: options.timeout - seconds }),
-  };
+  const maxStates = Math.min(options.maxStates ?? Infinity, own);
+  return withTimeSpent({ ...rest, samples: 0, maxStates }, seconds);
 };
+
+export const withTimeSpent = (options: CheckOptions, seconds: number): CheckOptions =>
+  options.timeout === undefined ? options : { ...options, timeout: options.timeout - seconds };
+
+/** The result of a search that replaces an earlier one, which took `seconds`. */
+export const afterFallback = (fallback: Fallback, seconds: number, result: PartialReport) => ({
+  ...result,
+  fallbacks: [fallback, ...(result.fallbacks ?? [])],
+  seconds: seconds + (result.seconds ?? 0),
+});
 
 /** The further runs may leave the model's schemas, which its author sized without them. */
 export const asUndecided = (error: unknown): PartialReport => {

@@ -17,12 +17,11 @@ import type { MessageType } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { warn } from "../../model/warnings.ts";
-import type { CheckOptions } from "../../results/report.ts";
 import type { LivenessOutcome } from "./liveness.ts";
+import type { CheckQuestion } from "./task.ts";
 
-interface Findings {
+interface Findings extends CheckQuestion {
   readonly search: CheckingSearch;
-  readonly properties: readonly CheckedProperty[];
   readonly liveness: readonly LivenessOutcome[];
   /** A message whose rule stores no votes, and has a meaning only with `countsVotes`. */
   readonly guard: MessageType | null;
@@ -34,21 +33,20 @@ interface Findings {
  * @throws InvalidModel if a property needs single votes, and a rule cannot take them.
  */
 export const verifyReductions = async (
+  question: CheckQuestion,
   search: CheckingSearch,
-  properties: readonly CheckedProperty[],
   liveness: readonly LivenessOutcome[],
-  options: CheckOptions,
 ): Promise<readonly string[]> => {
   const { tables } = search;
   const guard = tables.instance.scenario.countsVotes === true ? guardAmongVotes(tables) : null;
-  const findings = { search, properties, liveness, guard };
+  const findings = { ...question, search, liveness, guard };
   try {
-    const assumptions = await verified(findings, options);
+    const assumptions = await verified(findings);
     expectSecondSearchesToAgree(findings);
     return assumptions;
   } catch (error) {
     if (!(error instanceof NotReducible)) throw error;
-    error.violated = properties
+    error.violated = question.properties
       .filter((one) => isViolation(one) && isSettled(findings, one))
       .map(({ name }) => name);
     if (guard !== null && error.reduction === "countsVotes")
@@ -78,17 +76,13 @@ const expectSecondSearchesToAgree = ({ search, liveness, guard }: Findings): voi
   }
 };
 
-const verified = async (findings: Findings, options: CheckOptions): Promise<readonly string[]> => {
-  const { search, properties, liveness, guard } = findings;
+const verified = async (findings: Findings): Promise<readonly string[]> => {
+  const { search, properties, options, liveness, guard } = findings;
   const { lossy, countsVotes } = search.tables.instance.scenario;
   if (lossy !== true && countsVotes !== true) return [];
-  if (
-    [search, ...liveness.map((one) => one.search)].some((one) => one.tables.observed.dependsOnInbox)
-  )
-    throw new NotReducible(
-      lossy === true ? "lossy" : "countsVotes",
-      "an observation reads inboxEmpty",
-    );
+  const searches = [search, ...liveness.map((one) => one.search)];
+  if (searches.some(({ tables }) => tables.observed.dependsOnInbox))
+    throw new NotReducible(lossy ? "lossy" : "countsVotes", "an observation reads inboxEmpty");
   const reliesOnCompleteness =
     search.isComplete && !properties.every((one) => isSettled(findings, one));
   verifyLossy(search, reliesOnCompleteness);

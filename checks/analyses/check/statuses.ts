@@ -3,10 +3,8 @@
  * search and compositional checking.
  */
 import { lowerBound } from "../../base/collections.ts";
-import type { LivenessViolation } from "../../engine/liveness/result.ts";
 import { stoppedSteps } from "../../engine/reductions/assumptions.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
-import type { Search } from "../../engine/search/search.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
   type CheckedProperty,
@@ -15,7 +13,7 @@ import {
   propertyScope,
 } from "../../model/properties/checked-property.ts";
 import type { PropertyReport, Verdict } from "../../results/report.ts";
-import type { LivenessOutcome } from "./liveness.ts";
+import type { CheckQuestion } from "./task.ts";
 
 /**
  * Builds the report entry of one property.
@@ -36,44 +34,6 @@ export const propertyReport = (
   return { ...seen, status: isWitness(property) ? "not-met" : "holds" };
 };
 
-/**
- * Builds the report entry of a liveness property; an incomplete search cannot show that it holds.
- */
-export const livenessReport = ({ property, result, search }: LivenessOutcome): PropertyReport => {
-  const seen = { name: property.name, kind: property.definition.kind, depth: null };
-  if (result?.status === "violated") {
-    const depth = search.found.levelOf(result.row);
-    return { ...seen, status: "violated", depth, ...lengthsOf(search, result) };
-  }
-  if (result === null || !search.isComplete) return { ...seen, status: "unknown" };
-  if (result.status !== "undecided") return { ...seen, status: "holds" };
-  return { ...seen, status: property.outOfReach ? "out-of-reach" : "undecided" };
-};
-
-const lengthsOf = (
-  { found }: Search,
-  { lasso }: LivenessViolation,
-): Pick<PropertyReport, "lasso"> => {
-  if (lasso === undefined) return {};
-  const loop = found.levelOf(lasso.prefix[0]!) - 1 + lasso.prefix.length - 1;
-  return { lasso: { length: loop + lasso.loop.length, loop } };
-};
-
-/**
- * Explains which liveness results are vacuous: the property is never triggered, is undecided, or
- * holds although the scenario lists it in `outOfReach` (expected to be undecided).
- */
-export const vacuousLiveness = (liveness: readonly LivenessOutcome[]): readonly string[] =>
-  liveness.flatMap(({ property: { name, decides, outOfReach }, result, search }) => {
-    if (!decides || result === null || !search.isComplete) return [];
-    if (result.status === "never-due") return [`${name} is never triggered`];
-    if (result.status === "undecided")
-      return outOfReach ? [] : [`${name} is undecided: ${result.reason}`];
-    return outOfReach && result.status === "holds"
-      ? [`${name} holds, although the scenario lists it in outOfReach`]
-      : [];
-  });
-
 /** Vacuity reasons for witnesses (`sometimes` properties) that no reachable state satisfies. */
 export const missedWitnesses = (
   properties: readonly CheckedProperty[],
@@ -93,22 +53,13 @@ export const unviolatedVerdict = (stopped: string | null, vacuity: readonly stri
  * Lists the reasons why a check is vacuous: unmet witnesses, unused fault budgets, properties never
  * evaluated. Empty if the search was incomplete.
  */
-export const vacuityReasonsOf = (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
-  search: CheckingSearch,
-): readonly string[] => {
-  const { budgets, scenario } = instance;
+export const vacuityReasonsOf = (question: CheckQuestion, search: CheckingSearch) => {
+  const { instance, properties } = question;
   const { isComplete, monitor, tables } = search;
   if (!isComplete) return [];
-  const unchecked = properties.filter(
-    (property) => property.decides && propertyScope(property) === "final" && !monitor.sawQuiescence,
-  );
-  const excused: ReadonlySet<string> = new Set(scenario.unused);
+  const unchecked = monitor.sawQuiescence ? [] : decidingIn("final", properties);
   const { spent } = tables.environment;
-  const unused = budgets.pools.filter(
-    ({ amount, unusedName }, at) => amount > 0 && !excused.has(unusedName) && !spent.has(at),
-  );
+  const unused = unexcused(instance, (amount, at) => amount > 0 && !spent.has(at));
   return [
     ...missedWitnesses(properties, (property) => monitor.settled.has(property)),
     ...unchecked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
@@ -119,8 +70,19 @@ export const vacuityReasonsOf = (
     ...stoppedSteps(instance).map(
       (tag) => `${tag} never happens: it needs a node that is down, cut off or a traitor`,
     ),
-    ...(instance.inRounds ? [] : inactivityReasons(instance, properties, search)),
+    ...(instance.inRounds ? [] : inactivityReasons(question, search)),
   ];
+};
+
+const decidingIn = (scope: "final" | "step", properties: readonly CheckedProperty[]) =>
+  properties.filter((property) => property.decides && propertyScope(property) === scope);
+
+/** The budgets that pass a test, and that the scenario does not list as `unused`. */
+const unexcused = (instance: Instance, passes: (amount: number, pool: number) => boolean) => {
+  const excused: ReadonlySet<string> = new Set(instance.scenario.unused);
+  return instance.budgets.pools.filter(
+    ({ amount, unusedName }, at) => passes(amount, at) && !excused.has(unusedName),
+  );
 };
 
 /**
@@ -140,8 +102,7 @@ const idleMapping = ({ name, decides, outOfReach, refinement }: CheckedProperty)
  * initial states at most.
  */
 const inactivityReasons = (
-  { budgets, scenario }: Instance,
-  properties: readonly CheckedProperty[],
+  { instance, properties }: CheckQuestion,
   { states, generated, found: { starts, outside } }: CheckingSearch,
 ): readonly string[] => {
   if (generated > starts.length) {
@@ -149,13 +110,8 @@ const inactivityReasons = (
     const staysInside = states > starts.length - startsOutside || outside.length === startsOutside;
     return staysInside ? [] : ["every action leads outside the bounds"];
   }
-  const stepProperties = properties.filter(
-    (property) => property.decides && propertyScope(property) === "step",
-  );
-  const excused: ReadonlySet<string> = new Set(scenario.unused);
-  const disabled = budgets.pools.filter(
-    ({ amount, unusedName }) => amount === 0 && !excused.has(unusedName),
-  );
+  const stepProperties = decidingIn("step", properties);
+  const disabled = unexcused(instance, (amount) => amount === 0);
   return [
     ...stepProperties.map(({ name }) => `${name} is never checked: no action is ever enabled`),
     ...(states === 0 ? ["all initial states are outside the bounds: none is expanded"] : []),

@@ -98,7 +98,10 @@ describe("counterexample minimisation", () => {
     const claims = propertiesOf(instance, undefined, true);
     const search = new CheckingSearch(instance, claims, NONE, slow());
     await search.run({});
-    return (await findCounterexamples(instance, claims, search, { count: 1, watching }))!;
+    return (await findCounterexamples(
+      { instance, properties: claims, options: watching },
+      search,
+    ))!;
   };
   const shownWith = async (watching: SearchRunOptions) => {
     const { notLeast, counterexample } = await foundWith(watching);

@@ -16,7 +16,12 @@ import { probesOf, type TimedCall } from "../../../engine/reductions/digitizatio
 import { limitsOf } from "../../../engine/search/limits.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed } from "../../../model/instance.ts";
-import { driftsOf, MAX_UNITS, passingText } from "../../../model/instance/time.ts";
+import {
+  driftsOf,
+  MAX_UNITS,
+  passingText,
+  type TimeOverrides,
+} from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
@@ -25,7 +30,7 @@ import { assuming } from "../caveats.ts";
 import { decideStatuses } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
 import { search } from "../search.ts";
-import { optionsAfter, searchAgain, type Recheck } from "../second-search.ts";
+import { optionsAfter, searchAgain } from "../second-search.ts";
 import type { CheckTask, PartialReport } from "../task.ts";
 import { stoppingTimers } from "./timer-limits.ts";
 
@@ -36,43 +41,32 @@ const FEW_STATES = 5_000;
 
 const DRIFT = "the budget of drift";
 
-export const verifyDenseTime = (
-  first: PartialReport,
-  task: CheckTask,
-  tables: Tables,
-  recheck: Recheck,
-): Promise<PartialReport> => {
+export const verifyDenseTime = async (first: PartialReport, task: CheckTask, tables: Tables) => {
   const { scenario, timing, time } = task.instance;
-  if (scenario.discrete === true || timing.isLast === true) return Promise.resolve(first);
+  if (scenario.discrete === true || timing.isLast === true) return first;
   // Only a trace that is continued has a fraction as its unit.
-  if (!Number.isInteger(time!.resolution))
-    return Promise.resolve(assuming(first, passingText(time!.resolution)));
-  return new DenseTime(first, task, recheck).verify(tables).then(withSampling);
+  if (!Number.isInteger(time!.resolution)) return assuming(first, passingText(time!.resolution));
+  const result = await new DenseTime(first, task).verify(tables);
+  if (result.verdict !== "holds-within-bounds") return result;
+  return { ...result, sampled: [...new Set([...(result.sampled ?? []), SAMPLED])] };
 };
 
 const SAMPLED = "dense time: the model's functions were called at some instants between two units";
 
-const withSampling = (result: PartialReport): PartialReport =>
-  result.verdict === "holds-within-bounds"
-    ? { ...result, sampled: [...new Set([...(result.sampled ?? []), SAMPLED])] }
-    : result;
-
 class DenseTime {
   readonly #first: PartialReport;
   readonly #task: CheckTask;
-  readonly #recheck: Recheck;
   readonly #unit: number;
   /** The properties whose status more runs could change. */
   readonly #open: readonly CheckedProperty[];
   readonly #pacer: Pacer;
 
-  constructor(first: PartialReport, task: CheckTask, recheck: Recheck) {
+  constructor(first: PartialReport, task: CheckTask) {
     const { instance, properties, limits, options } = task;
     this.#first = first;
     this.#task = task;
-    this.#recheck = recheck;
     this.#unit = instance.time!.resolution;
-    this.#open = properties.filter(({ name }) => !isSettled(statusIn(first, name)));
+    this.#open = properties.filter(({ name }) => !SETTLED.includes(statusIn(first, name)));
     const timeout = limits.timeout - (first.seconds ?? 0);
     this.#pacer = new Pacer(host, { timeout, signal: options.signal });
   }
@@ -113,9 +107,7 @@ class DenseTime {
   /** Checks again in a unit that skips no threshold. That check verifies its own pass. */
   #refined({ unit, reader }: { unit: number; reader: string }): Promise<PartialReport> {
     if (!this.#mayRefineTo(unit)) return this.#refuted(reader, 0);
-    const [instance, assumption] = [this.#instanceIn(unit), this.#assumption(reader)];
-    const second = { instance, fallback: fallbackOf(unit, reader), assumption };
-    return searchAgain(this.#timed(), second, this.#task.options, this.#recheck);
+    return this.#searchIn({ resolution: unit }, reader, this.#task);
   }
 
   /** The largest unit of which the model's thresholds and its drift are multiples. */
@@ -151,15 +143,11 @@ class DenseTime {
       return null;
     const options = { ...optionsAfter(this.#timed(), given), reduce: false };
     const dense = retimed(instance, { regions: true });
-    const limits = limitsOf(options, host);
-    const task = { instance: dense, properties: this.#task.properties, limits, options };
+    const task = { ...this.#task, instance: dense, limits: limitsOf(options, host), options };
     try {
       const explored = await search(task);
-      const { fields, unverified } = await decideStatuses(
-        task,
-        explored,
-        await checkLiveness(task, explored),
-      );
+      const liveness = await checkLiveness(task, explored);
+      const { fields, unverified } = await decideStatuses(task, explored, liveness);
       const changed = this.#open.filter(({ name }) => {
         const before = statusIn(this.#first, name);
         return ["holds", "out-of-reach"].includes(before!) && statusIn(fields, name) !== before;
@@ -183,22 +171,20 @@ class DenseTime {
    * @param few the most states of a search that is followed by a finer one.
    */
   async #refuted(reader: string, few: number): Promise<PartialReport> {
-    const assumption = this.#assumption(reader);
     const finest = this.#unit / (few === Infinity ? 16 : 4);
     for (let unit = this.#unit / 2; unit >= finest && this.#mayRefineTo(unit); unit /= 2) {
       let isSmall = false;
-      const recheck: Recheck = async (instance, options) => {
-        const finer = await this.#recheck(instance, options);
+      const recheck: CheckTask["recheck"] = async (instance, options) => {
+        const finer = await this.#task.recheck(instance, options);
         isSmall = finer.stopped === null && finer.states! <= few;
         return finer;
       };
-      const instance = retimed(this.#instanceIn(unit), { isLast: true });
-      const second = { instance, fallback: fallbackOf(unit, reader), assumption };
-      const result = await searchAgain(this.#timed(), second, this.#task.options, recheck);
+      const timing = { resolution: unit, isLast: true } as const;
+      const result = await this.#searchIn(timing, reader, { ...this.#task, recheck });
       if (result.verdict !== this.#first.verdict) return result;
       if (!isSmall) break;
     }
-    return assuming(this.#timed(), assumption);
+    return assuming(this.#timed(), this.#assumption(reader));
   }
 
   #mayRefineTo(unit: number): boolean {
@@ -207,8 +193,14 @@ class DenseTime {
     return instance.time!.longest / unit <= (most ? MAX_UNITS : MAX_REFINED_UNITS);
   }
 
-  #instanceIn(resolution: number) {
-    return retimed(this.#task.instance, { resolution });
+  /** Searches again in a finer unit. */
+  #searchIn(timing: TimeOverrides & { resolution: number }, reader: string, task: CheckTask) {
+    const instance = retimed(task.instance, timing);
+    const [fallback, assumption] = [
+      fallbackOf(timing.resolution, reader),
+      this.#assumption(reader),
+    ];
+    return searchAgain(this.#timed(), { instance, fallback, assumption }, task);
   }
 
   #assumption(reader: string): string {
@@ -224,8 +216,7 @@ class DenseTime {
 const statusIn = ({ properties = [] }: PartialReport, name: string): string | undefined =>
   properties.find((one) => one.name === name)?.status;
 
-const isSettled = (status: string | undefined): boolean =>
-  status === "violated" || status === "met";
+const SETTLED: readonly unknown[] = ["violated", "met"];
 
 export const fallbackOf = (unit: number, reader: string): Fallback => ({
   reduction: "resolution",

@@ -12,7 +12,7 @@ import { declaredName } from "../../../model/instance/for-each.ts";
 import type { TimeOverrides } from "../../../model/instance/time.ts";
 import { propertyScope } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
-import { asUndecided, optionsAfter, searchAgain, type Recheck } from "../second-search.ts";
+import { asUndecided, optionsAfter, searchAgain, afterFallback } from "../second-search.ts";
 import type { CheckTask, PartialReport } from "../task.ts";
 
 /** The timers that may have stopped time in a search, since their limits were used up. */
@@ -28,11 +28,11 @@ export const stoppingTimers = ({ instance, time, environment }: Tables): readonl
 /** `isSettled` tells whether a second search was conclusive. It has then verified dense time too. */
 export const verifyTimerLimits = async (
   first: PartialReport,
-  { instance, options }: CheckTask,
+  task: CheckTask,
   timers: readonly string[],
-  recheck: Recheck,
 ): Promise<{ readonly result: PartialReport; readonly isSettled: boolean }> => {
-  const [since, names] = [host.now(), listed(timers)];
+  const { instance } = task;
+  const since = host.now();
   const assumption = limitEndsRunsText(timers.join(" or "));
   const isAssumed = ({ assumptions = [] }: PartialReport): boolean =>
     assumptions.some((one) => one.startsWith(assumption));
@@ -40,12 +40,12 @@ export const verifyTimerLimits = async (
     const spent = { ...first, seconds: (first.seconds ?? 0) + host.now() - since };
     const fallback = fallbackOf(reason);
     const second = { instance: retimed(instance, timing), fallback, assumption };
-    return searchAgain(spent, second, options, recheck);
+    return searchAgain(spent, second, task);
   };
   let result = await again({ overdue: true }, overdueText(timers));
   if (isNew(result, first)) {
     const unlimited = [...(instance.timing.unlimited ?? []), ...timers];
-    const confirmed = await again({ unlimited }, `${names} may fire more often`);
+    const confirmed = await again({ unlimited }, `${listed(timers)} may fire more often`);
     const isRefuted = !isNew(confirmed, first) && !isAssumed(confirmed);
     if (isRefuted || !isBystander(instance, timers, result)) result = confirmed;
   }
@@ -61,9 +61,8 @@ export const verifyTimerLimits = async (
  */
 export const passBeyondLimits = async (
   first: PartialReport,
-  { instance, properties, options }: CheckTask,
+  { instance, properties, options, recheck }: CheckTask,
   timers: readonly string[],
-  recheck: Recheck,
 ): Promise<PartialReport | null> => {
   const violated = properties.find(({ name }) => name === first.property);
   const isAtEnd = violated !== undefined && ["final", "deadlock"].includes(propertyScope(violated));
@@ -71,8 +70,7 @@ export const passBeyondLimits = async (
   const overdue = retimed(instance, { overdue: true });
   const second = await recheck(overdue, optionsAfter(first, options)).catch(asUndecided);
   if (second.verdict !== "holds-within-bounds") return null;
-  const fallbacks = [fallbackOf(overdueText(timers)), ...(second.fallbacks ?? [])];
-  return { ...second, fallbacks, seconds: (first.seconds ?? 0) + (second.seconds ?? 0) };
+  return afterFallback(fallbackOf(overdueText(timers)), first.seconds ?? 0, second);
 };
 
 const fallbackOf = (reason: string): Fallback => ({ reduction: "limits", property: null, reason });

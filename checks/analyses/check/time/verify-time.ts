@@ -6,30 +6,25 @@ import { retimed } from "../../../model/instance.ts";
 import { MAX_UNITS } from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import { assuming, claimsAbsence } from "../caveats.ts";
-import type { Recheck } from "../second-search.ts";
+import { afterFallback, withTimeSpent } from "../second-search.ts";
 import type { CheckTask, PartialReport } from "../task.ts";
 import { fallbackOf, verifyDenseTime } from "./dense-time.ts";
 import { passBeyondLimits, stoppingTimers, verifyTimerLimits } from "./timer-limits.ts";
 
-export const verifyTime = async (
-  first: PartialReport,
-  task: CheckTask,
-  tables: Tables,
-  recheck: Recheck,
-): Promise<PartialReport> => {
+export const verifyTime = async (first: PartialReport, task: CheckTask, tables: Tables) => {
   if (task.instance.time === null) return first;
   const finer =
-    first.verdict === "violated" ? await withSkippedDeadlines(first, task, tables, recheck) : null;
+    first.verdict === "violated" ? await withSkippedDeadlines(first, task, tables) : null;
   if (finer !== null) return finer;
   const timers = stoppingTimers(tables);
-  const pass = timers.length === 0 ? null : await passBeyondLimits(first, task, timers, recheck);
+  const pass = timers.length === 0 ? null : await passBeyondLimits(first, task, timers);
   if (pass !== null) return pass;
   if (!claimsAbsence(first) && first.verdict !== "vacuous") return first;
   // A due timer holds up all nodes, also where the state after it is outside the bounds.
   const bounded = first.cut! > 0 && tables.time.dueLimits().size > 0 ? assuming(first, CUT) : first;
-  if (timers.length === 0) return verifyDenseTime(bounded, task, tables, recheck);
-  const { result, isSettled } = await verifyTimerLimits(bounded, task, timers, recheck);
-  return isSettled ? result : verifyDenseTime(result, task, tables, recheck);
+  if (timers.length === 0) return verifyDenseTime(bounded, task, tables);
+  const { result, isSettled } = await verifyTimerLimits(bounded, task, timers);
+  return isSettled ? result : verifyDenseTime(result, task, tables);
 };
 
 const CUT = "runs end where a due timer would exceed caps or within";
@@ -42,9 +37,8 @@ const CUT = "runs end where a due timer would exceed caps or within";
  */
 const withSkippedDeadlines = async (
   { seconds = 0, properties: reports = [] }: PartialReport,
-  { instance, properties, options }: CheckTask,
+  { instance, properties, options, recheck }: CheckTask,
   tables: Tables,
-  recheck: Recheck,
 ): Promise<PartialReport | null> => {
   const { resolution, longest } = instance.time!;
   const isFixed = instance.scenario.discrete ?? instance.timing.isLast ?? options.from;
@@ -63,9 +57,7 @@ const withSkippedDeadlines = async (
   }
   const { unit, reader } = scan;
   if (unit === resolution || longest > MAX_UNITS * unit) return null;
-  const { checkpoints: _, timeout, ...rest } = options;
-  const left = timeout === undefined ? {} : { timeout: timeout - seconds };
-  const finer = await recheck(retimed(instance, { resolution: unit }), { ...rest, ...left });
-  const fallbacks = [fallbackOf(unit, reader), ...(finer.fallbacks ?? [])];
-  return { ...finer, fallbacks, seconds: seconds + (finer.seconds ?? 0) };
+  const { checkpoints: _, ...rest } = withTimeSpent(options, seconds);
+  const finer = await recheck(retimed(instance, { resolution: unit }), rest);
+  return afterFallback(fallbackOf(unit, reader), seconds, finer);
 };
