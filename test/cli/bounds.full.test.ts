@@ -137,26 +137,28 @@ describe("the exit status of bounds", () => {
 
 describe("the axes of bounds", () => {
   it("default to the smallest values that the model allows", () => {
-    expect(Object.fromEntries(axesOf(oralMessages, {}, {}))).toEqual({
-      nodes: { min: 3, max: 7 },
-      traitors: { min: 0, max: 2 },
+    expect(Object.fromEntries(axesOf(oralMessages, {}))).toEqual({
+      nodes: [3, 4, 5, 6, 7],
+      traitors: [0, 1, 2],
     });
     const typed = { nodes: "9", traitors: "0..9" };
-    expect(Object.fromEntries(axesOf(oralMessages, typed, {}))).toEqual({
-      nodes: { min: 9, max: 9 },
-      traitors: { min: 0, max: 9 },
+    expect(Object.fromEntries(axesOf(oralMessages, typed))).toEqual({
+      nodes: [9],
+      traitors: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9],
     });
   });
 
   it("default to the other parameters if the model has a default node count", () => {
     const exchange = ["show-of-hands", "oral", "signed"];
-    expect(Object.fromEntries(axesOf(tenGenerals, { traitors: "2..4" }, {}))).toEqual({
+    expect(Object.fromEntries(axesOf(tenGenerals, { traitors: "2..4" }))).toEqual({
       exchange,
-      traitors: { min: 2, max: 4 },
+      traitors: [2, 3, 4],
     });
-    const usual = { nodes: { min: 3, max: 7 }, traitors: { min: 0, max: 2 } };
-    expect(Object.fromEntries(axesOf(tenGenerals, {}, { exchange: "oral" }))).toEqual(usual);
-    expect(Object.fromEntries(axesOf(tenGenerals, { nodes: "3..7" }, {}))).toEqual(usual);
+    const usual = { nodes: [3, 4, 5, 6, 7], traitors: [0, 1, 2] };
+    expect(Object.fromEntries(axesOf(tenGenerals, { parameters: { exchange: "oral" } }))).toEqual(
+      usual,
+    );
+    expect(Object.fromEntries(axesOf(tenGenerals, { nodes: "3..7" }))).toEqual(usual);
   });
 
   it.skipIf(IS_SHORT_RUN)("appear in the command that reproduces a grid cell", async () => {

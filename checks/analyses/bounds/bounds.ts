@@ -14,7 +14,8 @@ import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts
 import { MAX_SEARCHED_STRATEGIES } from "../check/plan.ts";
 import { scenes } from "../scenes/scenes.ts";
 import { type CheckRunner, runSequentially, type SuiteCheck } from "../suite/runner.ts";
-import { cellOf, planGrid, type CellPlan, type GridOptions } from "./cells.ts";
+import { cellOf, planGrid, type CellPlan } from "./cells.ts";
+import type { GridOptions } from "./ranges.ts";
 
 /** Options of `bounds`, a parameter sweep. Search limits apply to each combination separately. */
 export interface BoundsOptions extends GridOptions, LimitOptions, Pick<CheckOptions, "signal"> {
@@ -50,45 +51,34 @@ export const boundsWith = async (
 ): Promise<BoundsReport> => {
   const { axes, isNodesByTraitors, cells: plans } = planGrid(model, options);
   const nonEmpty = plans.filter(({ isEmpty }) => !isEmpty);
-  const checks = nonEmpty.map((plan) => checkOf(model, plan, options, axes));
-  const results = new Map<CellPlan, Cell>();
-  for await (const { report } of runner(checks, options.signal)) {
-    const plan = nonEmpty[results.size]!;
-    options.onReport?.(report, sizeOf(plan, axes));
-    if (report.verdict === "invalid-model") throw invalidModelError(report);
-    results.set(plan, cellOf(plan, report, report.verdict));
-  }
-  // Parameter combinations that an interrupt left unchecked are reported as `budget-exceeded`.
-  const cells = plans.map((plan): Cell => {
-    const { blank, isEmpty } = plan;
-    if (isEmpty) return blank;
-    return results.get(plan) ?? { ...blank, verdict: "budget-exceeded", interrupted: true };
-  });
-  const varied = isNodesByTraitors ? {} : { axes };
-  return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
-};
-
-const checkOf = (
-  model: Model,
-  plan: CellPlan,
-  options: BoundsOptions,
-  axes: readonly string[],
-): SuiteCheck => {
-  const { nodes: _, traitors: __, axes: ___, signal: ____, ...others } = options;
-  const { onReport: _____, onProgress, onPile, ...limits } = others;
-  const size = sizeOf(plan, axes);
+  const { nodes: _, traitors: __, axes: ___, signal, ...others } = options;
+  const { onReport, onProgress, onPile, ...limits } = others;
   const timeout = defaultTimeout(model, options);
-  return {
+  const checks = nonEmpty.map((plan): SuiteCheck => ({
     model,
     options: {
       ...limits,
       ...(timeout !== null && { timeout }),
       maxStrategies: MAX_SEARCHED_STRATEGIES,
       parameters: plan.replaced,
-      ...(onProgress && { onProgress: (progress) => onProgress(progress, size) }),
-      ...(onPile && { onPile: (pile) => onPile(pile, size) }),
+      ...(onProgress && { onProgress: (progress) => onProgress(progress, sizeOf(plan, axes)) }),
+      ...(onPile && { onPile: (pile) => onPile(pile, sizeOf(plan, axes)) }),
     },
-  };
+  }));
+  const results = new Map<CellPlan, Cell>();
+  for await (const { report } of runner(checks, signal)) {
+    const plan = nonEmpty[results.size]!;
+    onReport?.(report, sizeOf(plan, axes));
+    if (report.verdict === "invalid-model") throw invalidModelError(report);
+    results.set(plan, cellOf(plan.blank, report, report.verdict));
+  }
+  // Parameter combinations that an interrupt left unchecked are reported as `budget-exceeded`.
+  const cells = plans.map((plan): Cell => {
+    if (plan.isEmpty) return plan.blank;
+    return results.get(plan) ?? { ...plan.blank, verdict: "budget-exceeded", interrupted: true };
+  });
+  const varied = isNodesByTraitors ? {} : { axes };
+  return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
 };
 
 const sizeOf = ({ blank }: CellPlan, axes: readonly string[]): CellSize => {
@@ -150,13 +140,10 @@ export const casesInCells = async (
   for (const { verdict, traitors, parameters, states, strategies } of cells) {
     const isSmall = strategies !== null || states <= MAX_STATES;
     const hasCases = verdict === "holds-within-bounds" && traitors > 0 && isSmall;
+    const small = { ...options, maxStrategies: MAX_STRATEGIES };
     const report =
       hasVotes && bug === null && hasCases
-        ? await scenes(model, {
-            ...options,
-            parameters: parametersFromJson(model, parameters),
-            maxStrategies: MAX_STRATEGIES,
-          })
+        ? await scenes(model, { ...small, parameters: parametersFromJson(model, parameters) })
         : null;
     reports.push(report?.cases ? report : null);
   }

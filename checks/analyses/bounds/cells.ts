@@ -1,6 +1,8 @@
 /** Plans the checks of a parameter sweep (parameters, predicted verdict) and fills in results. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { combinations } from "../../base/combinatorics.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
+import { withoutUndefined } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
 import {
   surplusOf,
@@ -11,23 +13,23 @@ import {
 import { deepFreeze } from "../../model/freeze.ts";
 import { parametersOf, rangesOf, withDefaults } from "../../model/instance/parameters.ts";
 import { describeValue, print, quote } from "../../model/schema/print.ts";
-import type { Literal } from "../../model/schema/shape.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import { named, unknownPart } from "../../model/validation/named.ts";
+import { named, unknownPart, chosenScenario } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import type { Cell } from "../../results/bounds-report.ts";
-import type { CheckOptions, CheckReport } from "../../results/report.ts";
+import type { CheckReport } from "../../results/report.ts";
 import { leavesTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { predictedOf } from "../suite/expectation.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
-import { axesOf, valuesOf, type Axis } from "./ranges.ts";
+import { axesOf, typedAxes, type GridOptions } from "./ranges.ts";
 import { suggestionText } from "./suggested-axes.ts";
 
+type Values = Readonly<Record<string, unknown>>;
 type NodeCounts = Pick<Cell, "nodes" | "traitors">;
 
 export interface CellPlan {
   /** Parameters that override those of the scenario. */
-  readonly replaced: Readonly<Record<string, unknown>>;
+  readonly replaced: Values;
   /** The result fields for this parameter combination that are known before the search. */
   readonly blank: Cell;
   /**
@@ -35,19 +37,6 @@ export interface CellPlan {
    * rejects it.
    */
   readonly isEmpty: boolean;
-}
-
-export interface GridOptions extends Pick<CheckOptions, "bug"> {
-  /** Node counts: a range such as `"3..7"`, or one number. Default: the five smallest allowed. */
-  readonly nodes?: string | number;
-  /**
-   * Traitor counts: a range such as `"0..2"`, or one number. Default: the three smallest allowed.
-   */
-  readonly traitors?: string | number;
-  /** Other parameters to vary instead of traitors, such as `{ prepare: "1..3" }`. */
-  readonly axes?: Readonly<Record<string, string | number>>;
-  /** Parameters that override the scenario's throughout the parameter sweep. */
-  readonly parameters?: Readonly<Record<string, unknown>>;
 }
 
 /**
@@ -68,16 +57,15 @@ export interface GridPlan {
  */
 export const planGrid = (model: Model, options: GridOptions): GridPlan => {
   const resolved = withSingleAxis(model, withDefaultAxes(model, options));
-  const { bug, parameters: others = {} } = resolved;
+  const { bug, parameters: others } = resolved;
   assertAxes(model, resolved);
-  const axes = axesOf(model, resolved, others);
-  const scenario = bug === undefined ? undefined : model.bugs[bug]?.in;
-  const [first = ""] = Object.keys(model.scenarios);
-  const given = model.scenarios[scenario ?? first]?.parameters ?? {};
+  const axes = axesOf(model, resolved);
+  const given = model.scenarios[chosenScenario(model, { bug })]?.parameters ?? {};
   const withBug = { ...given, ...model.bugs[bug ?? ""]?.parameters };
   const isNodesByTraitors = resolved.axes === undefined && axes.has("nodes");
-  const cells = combinationsOf([...axes]).map((coordinates) => {
-    const replaced = { ...others, ...coordinates };
+  const coordinates = [...axes].map(([name, values]) => values.map((one) => [name, one] as const));
+  const cells = Array.from(combinations(coordinates), (point) => {
+    const replaced = { ...others, ...Object.fromEntries(point) };
     return planCell(model, { given, withBug, replaced }, isNodesByTraitors);
   });
   // If the model rejects every parameter combination, throw the first one's validation error.
@@ -99,8 +87,7 @@ const withDefaultAxes = ({ grid = {} }: Model, options: GridOptions): GridOption
   if (count === 1)
     return { ...options, axes: { ...Object.fromEntries(unset.slice(0, 1)), ...typed } };
   return {
-    ...(nodes !== undefined && { nodes }),
-    ...(traitors !== undefined && { traitors }),
+    ...withoutUndefined({ nodes, traitors }),
     ...(unset.length > 0 && { axes: Object.fromEntries(unset) }),
     ...options,
   };
@@ -116,34 +103,15 @@ const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
   return { ...others, axes: { [only.name]: range } };
 };
 
-/** The Cartesian product of the parameter ranges, in row-major order. */
-const combinationsOf = ([first, ...others]: readonly (readonly [
-  string,
-  Axis,
-])[]): readonly Readonly<Record<string, Literal>>[] =>
-  first === undefined
-    ? [{}]
-    : valuesOf(first[1]).flatMap((value) =>
-        combinationsOf(others).map((rest) => ({ [first[0]]: value, ...rest })),
-      );
-
-type Values = Readonly<Record<string, unknown>>;
-
-/** Sources of parameter values in a sweep: the scenario, the scenario plus bug, and overrides. */
-interface ParameterSources {
-  readonly given: object;
-  readonly withBug: object;
-  readonly replaced: Values;
-}
-
 /**
  * Plans one check of a parameter sweep. In a nodes-by-traitors sweep it is skipped if too few nodes
  * are loyal; in other sweeps, if the model rejects its combination of values.
+ * @param sources of parameter values: the scenario, the scenario plus bug, and overrides.
  * @throws UsageError if the model rejects node and traitor counts that leave enough loyal nodes.
  */
 const planCell = (
   model: Model,
-  sources: ParameterSources,
+  sources: { given: object; withBug: object; replaced: Values },
   isNodesByTraitors: boolean,
 ): CellPlan => {
   const { given, withBug, replaced } = sources;
@@ -188,18 +156,12 @@ const sizeOf = (parameters: Values, countNodes: () => number): NodeCounts => ({
 
 /** @throws UsageError unless the model has every swept parameter (by default nodes, traitors). */
 const assertAxes = (model: Model, options: GridOptions): void => {
-  const { bug, axes = {}, parameters = {}, nodes, traitors } = options;
+  const { bug, axes = {}, parameters = {} } = options;
   validateParts(model);
   if (bug !== undefined) named("bug", model.bugs, bug, model);
   const known = rangesOf(model).map(({ name }) => name);
-  const isNodesByTraitors = Object.keys(axes).length === 0;
-  if (isNodesByTraitors) assertTraitors(model, known, options);
-  const typed = [
-    ...(nodes === undefined ? [] : ["nodes"]),
-    ...(traitors === undefined ? [] : ["traitors"]),
-  ];
-  const names = isNodesByTraitors ? ["nodes", "traitors"] : [...typed, ...Object.keys(axes)];
-  for (const name of names)
+  if (Object.keys(axes).length === 0) assertTraitors(model, known, options);
+  for (const name of Object.keys(typedAxes(options)))
     if (!known.includes(name)) throw unknownPart("parameter", name, known, model);
   for (const name of Object.keys(parameters))
     if (name === "nodes" || name === "traitors")
@@ -236,37 +198,23 @@ const blankOf = (size: NodeCounts, parameters: object, expected: Cell["expected"
 });
 
 /** Extracts the results that a parameter sweep shows, except the verdict, from a check report. */
-export const cellFieldsOf = ({
-  method,
-  states,
-  seconds,
-  property,
-  counterexample,
-  adversary,
-  parameters,
-  stopped,
-  assumptions,
-}: CheckReport): Omit<
-  Cell,
-  "nodes" | "traitors" | "parameters" | "verdict" | "expected" | "figures"
-> => ({
-  method,
-  states,
-  seconds,
-  // A lie count is meaningful only for models with traitors.
-  lies: parameters["traitors"] === undefined ? null : (counterexample?.lies ?? null),
-  length: counterexample?.length ?? null,
-  property,
-  strategies: adversary?.strategies ?? null,
-  ...(assumptions !== undefined && { assumptions }),
-  ...(stopped === "interrupt" && { interrupted: true }),
-});
+export const cellFieldsOf = (report: CheckReport) => {
+  const { method, states, seconds, property, counterexample, adversary, assumptions } = report;
+  return {
+    method,
+    states,
+    seconds,
+    // A lie count is meaningful only for models with traitors.
+    lies: report.parameters["traitors"] === undefined ? null : (counterexample?.lies ?? null),
+    length: counterexample?.length ?? null,
+    property,
+    strategies: adversary?.strategies ?? null,
+    ...(assumptions !== undefined && { assumptions }),
+    ...(report.stopped === "interrupt" && { interrupted: true as const }),
+  };
+};
 
-export const cellOf = (
-  { blank }: CellPlan,
-  report: CheckReport,
-  verdict: Cell["verdict"],
-): Cell => {
+export const cellOf = (blank: Cell, report: CheckReport, verdict: Cell["verdict"]): Cell => {
   const unchecked = report.properties.flatMap(({ name, status }) =>
     status === "not-judged" && verdict === "holds-within-bounds" ? [name] : [],
   );
@@ -277,10 +225,7 @@ export const cellOf = (
  * Evaluates a model's metrics (`figures`), which depend on its parameters alone.
  * @throws InvalidModel if a metric throws or does not return a finite number.
  */
-const metricsOf = (
-  { figures }: Pick<Model, "figures">,
-  parameters: object,
-): Pick<Cell, "figures"> => {
+const metricsOf = ({ figures }: Model, parameters: object): Pick<Cell, "figures"> => {
   if (figures === undefined) return {};
   const given = deepFreeze(parameters);
   const valueOf = (name: string, metric: (parameters: unknown) => unknown): number => {

@@ -5,6 +5,7 @@ import { withoutUndefined } from "../../base/values.ts";
 import { choicesOf, rangesOf } from "../../model/instance/parameters.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
+import type { CheckOptions } from "../../results/report.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
 
 export interface CountRange {
@@ -12,20 +13,29 @@ export interface CountRange {
   readonly max: number;
 }
 
-/** The values that a parameter takes in a sweep: an integer range, or a list of literals. */
-export type Axis = CountRange | readonly Literal[];
+type Values = Readonly<Record<string, unknown>>;
 
-/**
- * The parameters that a sweep varies, with their values. The last forms the result table's columns.
- */
-export type Axes = ReadonlyMap<string, Axis>;
+/** The parameters that a sweep varies, with their values. The last forms the table's columns. */
+type Axes = ReadonlyMap<string, readonly Literal[]>;
 
-/** The parameters to sweep, as the user gives them: each a range string or a single number. */
-export interface AxisOptions {
+export interface GridOptions extends Pick<CheckOptions, "bug"> {
+  /** Node counts: a range such as `"3..7"`, or one number. Default: the five smallest allowed. */
   readonly nodes?: string | number;
+  /**
+   * Traitor counts: a range such as `"0..2"`, or one number. Default: the three smallest allowed.
+   */
   readonly traitors?: string | number;
+  /** Other parameters to vary instead of traitors, such as `{ prepare: "1..3" }`. */
   readonly axes?: Readonly<Record<string, string | number>>;
+  /** Parameters that override the scenario's throughout the parameter sweep. */
+  readonly parameters?: Readonly<Record<string, unknown>>;
 }
+
+/** The range that the user gave for each parameter. */
+export const typedAxes = ({ nodes, traitors, axes }: GridOptions) => ({
+  ...withoutUndefined({ nodes, traitors }),
+  ...axes,
+});
 
 /** Default spans (maximum minus minimum) of the swept node count and of other swept parameters. */
 const NODES_SPAN = 4;
@@ -39,56 +49,44 @@ const DERIVED_SPAN = 5;
  * parameters. If parameter A bounds parameter B, B is validated against A's largest swept value.
  * @throws UsageError
  */
-export const axesOf = (
-  model: Model,
-  { nodes, traitors, axes = {} }: AxisOptions,
-  others: Readonly<Record<string, unknown>>,
-): Axes =>
-  Object.keys(axes).length === 0
-    ? (parameterAxes(model, { nodes, traitors }, others) ??
-      nodeTraitorAxes(model, { nodes, traitors }, others))
-    : chosenAxes(model, { ...withoutUndefined({ nodes, traitors }), ...axes }, others);
-
-interface Sizes {
-  readonly nodes: string | number | undefined;
-  readonly traitors: string | number | undefined;
-}
-type Values = Readonly<Record<string, unknown>>;
+export const axesOf = (model: Model, options: GridOptions): Axes =>
+  Object.keys(options.axes ?? {}).length === 0
+    ? (parameterAxes(model, options) ?? nodeTraitorAxes(model, options))
+    : chosenAxes(model, options);
 
 /**
  * For a model with a default node count, sweeps every parameter that has no default. Returns null
  * if the user gave a node count, or fewer than two such parameters are unset.
  */
-const parameterAxes = (model: Model, { nodes, traitors }: Sizes, others: Values): Axes | null => {
+const parameterAxes = (model: Model, options: GridOptions): Axes | null => {
+  const { nodes, traitors, parameters: others = {} } = options;
   if (model.defaults?.["nodes"] === undefined || nodes !== undefined) return null;
-  const axes = new Map<string, Axis>();
+  const axes = new Map<string, readonly Literal[]>();
   for (const { name, range, default: hasDefault } of rangesOf(model)) {
     if (hasDefault || name in others) continue;
     const choices = choicesOf(model, name);
     const typed = name === "traitors" ? traitors : undefined;
     if (choices !== null) axes.set(name, choices);
     else if (range.includes(".."))
-      axes.set(name, rangeOf(name, typed, allowedRange(model, name, others), DERIVED_SPAN));
+      axes.set(
+        name,
+        valuesIn(rangeOf(name, typed, allowedRange(model, name, others), DERIVED_SPAN)),
+      );
   }
   return axes.size < 2 ? null : axes;
 };
 
-const nodeTraitorAxes = (model: Model, typed: Sizes, others: Values): Axes => {
-  const declared = allowedRange(model, "nodes", others);
-  const nodes = rangeOf("nodes", typed.nodes, declared, NODES_SPAN);
-  const allowedTraitors = allowedRange(model, "traitors", { ...others, nodes: nodes.max });
+const nodeTraitorAxes = (model: Model, typed: GridOptions): Axes => {
+  const { parameters: others = {} } = typed;
+  const nodes = rangeOf("nodes", typed.nodes, allowedRange(model, "nodes", others), NODES_SPAN);
+  const allowed = allowedRange(model, "traitors", { ...others, nodes: nodes.max });
   // The traitor count may exceed the parameter `nodes`, which may count only one role's nodes.
-  const totalNodes = allowedTraitors.max > nodes.max ? totalNodesAt(model, nodes.max, others) : 0;
-  const max = Math.min(allowedTraitors.max, Math.max(nodes.max, totalNodes));
-  const traitors = rangeOf(
-    "traitors",
-    typed.traitors,
-    { min: allowedTraitors.min, max },
-    DEFAULT_SPAN,
-  );
+  const totalNodes = allowed.max > nodes.max ? totalNodesAt(model, nodes.max, others) : 0;
+  const max = Math.min(allowed.max, Math.max(nodes.max, totalNodes));
+  const traitors = rangeOf("traitors", typed.traitors, { ...allowed, max }, DEFAULT_SPAN);
   return new Map([
-    ["nodes", nodes],
-    ["traitors", traitors],
+    ["nodes", valuesIn(nodes)],
+    ["traitors", valuesIn(traitors)],
   ]);
 };
 
@@ -101,37 +99,23 @@ const totalNodesAt = (model: Model, nodes: number, others: Values): number => {
   return parameters === null ? 0 : populationOf(model, parameters);
 };
 
-const chosenAxes = (
-  model: Model,
-  typed: Readonly<Record<string, string | number>>,
-  others: Readonly<Record<string, unknown>>,
-): Axes => {
-  const known: Record<string, unknown> = { ...others };
-  const axes = new Map<string, Axis>();
-  for (const [name, text] of Object.entries(typed)) {
+const chosenAxes = (model: Model, options: GridOptions): Axes => {
+  const known: Record<string, unknown> = { ...options.parameters };
+  const axes = new Map<string, readonly Literal[]>();
+  for (const [name, text] of Object.entries(typedAxes(options))) {
     const ranges = rangesOfList(name, text, allowedRange(model, name, known));
-    const values = new Set(ranges.flatMap(valuesBetween));
-    axes.set(
-      name,
-      [...values].toSorted((a, b) => a - b),
-    );
-    known[name] = Math.max(...values);
+    const values = [...new Set(ranges.flatMap(valuesIn))].toSorted((a, b) => a - b);
+    axes.set(name, values);
+    known[name] = values.at(-1);
   }
   return axes;
 };
 
-export const valuesOf = (axis: Axis): readonly Literal[] =>
-  "min" in axis ? valuesBetween(axis) : axis;
-
-const valuesBetween = ({ min, max }: CountRange): readonly number[] =>
+const valuesIn = ({ min, max }: CountRange): readonly number[] =>
   Array.from({ length: max - min + 1 }, (_, index) => min + index);
 
 /** Parses a comma-separated list of ranges and numbers, such as `10,25,40`. @throws UsageError */
-export const rangesOfList = (
-  name: string,
-  typed: string | number,
-  allowed: CountRange,
-): readonly CountRange[] =>
+export const rangesOfList = (name: string, typed: string | number, allowed: CountRange) =>
   String(typed)
     .split(",")
     .map((part) => rangeOf(name, part, allowed, DEFAULT_SPAN));
@@ -159,11 +143,7 @@ const rangeOf = (
  * Returns the range that the model allows for a parameter. A bound that names another parameter is
  * looked up in `known`, and ignored if missing there.
  */
-export const allowedRange = (
-  model: Model,
-  name: string,
-  known: Readonly<Record<string, unknown>>,
-): CountRange => {
+export const allowedRange = (model: Model, name: string, known: Values): CountRange => {
   const text = rangesOf(model).find((parameter) => parameter.name === name)?.range ?? "..";
   const [first = "", last = ""] = text.split("..");
   const bound = (end: string, otherwise: number): number => {

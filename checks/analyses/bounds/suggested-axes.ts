@@ -1,8 +1,8 @@
 /** Suggests a working `bounds` command when the model lacks the parameters to sweep. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
+import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { fileOf } from "../../base/host/host.ts";
-import { commandLine } from "../../base/text.ts";
+import { commandLine, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
@@ -12,14 +12,10 @@ import {
   DEFAULT_SPAN,
   type CountRange,
   rangesOfList,
-  type AxisOptions,
+  type GridOptions,
 } from "./ranges.ts";
 
 type Values = Readonly<Record<string, unknown>>;
-interface GridRequest extends AxisOptions {
-  readonly bug?: string;
-  readonly parameters?: Values;
-}
 
 /** The maximum number of parameters to suggest sweeping: each multiplies the number of checks. */
 const MAX_AXES = 3;
@@ -31,7 +27,7 @@ const MAX_AXES = 3;
  */
 export const suggestedAxes = (
   model: Model,
-  requested: GridRequest = {},
+  requested: GridOptions = {},
 ): readonly string[] | null => {
   const { bug, axes = {}, parameters = {}, traitors } = requested;
   // A parameter sweep always includes the node count, even if it has a single value.
@@ -50,26 +46,22 @@ export const suggestedAxes = (
     const shown = ranges.map(({ min, max }) => (min === max ? `${max}` : `${min}..${max}`)).join();
     return name === "nodes" ? ["--nodes", shown] : ["--param", `${name}=${shown}`];
   });
-  const fixed = Object.entries(others).flatMap(([name, value]) => [
-    "--param",
-    `${name}=${String(value)}`,
-  ]);
-  return [...words, ...fixed, ...(bug === undefined ? [] : ["--bug", bug])];
+  const param = Object.entries(others).map(([name, value]) => `${name}=${String(value)}`);
+  return [...words, ...optionWords({ param, bug })];
 };
 
 /** The hint for an error about unknown sweep parameters: a `bounds` command that works. */
-export const suggestionText = (model: Model, requested: GridRequest): string => {
+export const suggestionText = (model: Model, requested: GridOptions): string => {
   const file = fileOf(model) ?? "MODEL";
   const words = suggestedAxes(model, requested);
   if (words === null) return `${model.name} has no numeric parameters to vary`;
   return `try ${commandLine("bounds", file, ...words)}`;
 };
 
-const numbersOf = (model: Model): readonly string[] =>
-  rangesOf(model).flatMap(({ name, range }) => (range.includes("..") ? [name] : []));
-
 const namesToVary = (model: Model, typed: Values, others: Values): readonly string[] => {
-  const numbers = numbersOf(model).filter((name) => !(name in others));
+  const numbers = rangesOf(model).flatMap(({ name, range }) =>
+    range.includes("..") && !(name in others) ? [name] : [],
+  );
   const read = new Set(namesReadBy(model, "predicts"));
   const given = numbers.filter((name) => model.defaults?.[name] === undefined);
   const best = [numbers.filter((name) => read.has(name)), given].find(({ length }) => length > 1);
@@ -109,11 +101,5 @@ const fitsScenario = (model: Model, parameters: Values): boolean => {
   // The sweep itself skips combinations that the parameters reject.
   if (validParametersOf(model, Object.values(model.scenarios)[0]!.parameters, parameters) === null)
     return true;
-  try {
-    instanceOf(model, { parameters });
-    return true;
-  } catch (error) {
-    if (error instanceof UsageError) return false;
-    throw error;
-  }
+  return unlessThrows(UsageError, () => instanceOf(model, { parameters })) !== null;
 };
