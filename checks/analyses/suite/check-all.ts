@@ -1,6 +1,7 @@
 /** Checks every scenario and bug of a set of models against their expected (pinned) results. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { orNull } from "../../base/values.ts";
 import { traitorParametersOf } from "../../model/byzantine/traitors.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
 import { validateParts } from "../../model/validation/parts.ts";
@@ -18,9 +19,9 @@ import type {
   UnboundedChannel,
   Progress,
 } from "../../results/report.ts";
-import { withSources, findDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
+import { findDeadRules, locateDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
 import { unmetExpectations, expectationOf, predictedOf, withPinnedSize } from "./expectation.ts";
-import { checksOfModel, checkNameOf, nightlyOf } from "./model-checks.ts";
+import { checksOfModel, checkNameOf, type ModelCheck } from "./model-checks.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 
@@ -93,7 +94,7 @@ export const checkSubjects = async (
   if (options.shard !== undefined) assertShard(options.shard);
   const all = subjects.map((subject) => planSubject(subject, options.nightly === true));
   const nightly = all.flatMap(({ leftOut }) => leftOut);
-  if (nightly.length > 0 && all.every(({ selections }) => selections.length === 0))
+  if (nightly.length > 0 && all.every(({ checks }) => checks.length === 0))
     throw new UsageError(`${all.map(({ model }) => model.name).join(", ")}: ${ALL_NIGHTLY}`);
   const shard = options.shard === undefined ? null : shardOf(all, options.shard);
   const own = shard === null ? all : partOf(all, shard);
@@ -105,10 +106,7 @@ export const checkSubjects = async (
       const found = await resultsOf(subject, outcomes, options);
       if (isInterrupted() && found.length === 0) break;
       const accepted = listener.accepted?.(subject, found) ?? found;
-      const located = withRuleSources(
-        accepted,
-        withSources(subject.model, findDeadRules(accepted)),
-      );
+      const located = withRuleSources(accepted, locateDeadRules(subject.model, accepted));
       // A rule that never fired here may fire in another shard, or in a skipped or nightly check.
       const isWhole = shard === null && !isInterrupted() && subject.leftOut.length === 0;
       const deadRules = isWhole ? findDeadRules(located) : [];
@@ -131,59 +129,41 @@ export const checkSubjects = async (
 const ALL_NIGHTLY = "all scenarios and bugs are nightly; --nightly checks them";
 
 interface PlannedSubject extends SuiteModel {
-  readonly selections: readonly CheckOptions[];
+  readonly checks: readonly ModelCheck[];
   readonly leftOut: readonly NightlyCheck[];
 }
 
 const planSubject = (subject: SuiteModel, withNightly: boolean): PlannedSubject => {
   const { model, module } = subject;
   validateParts(model);
-  const leftOut = withNightly ? [] : nightlyOf(model);
-  return {
-    ...subject,
-    selections: checksOfModel(model, withNightly),
-    leftOut: module === null ? leftOut : leftOut.map((check) => ({ ...check, module })),
-  };
+  const all = checksOfModel(model);
+  const checks = all.filter(({ isNightly }) => withNightly || !isNightly);
+  const leftOut = all
+    .filter((check) => !checks.includes(check))
+    .map(({ name }) => (module === null ? name : { ...name, module }));
+  return { ...subject, checks, leftOut };
 };
 
-const shardOf = (subjects: readonly PlannedSubject[], { index, count }: ShardChoice): Shard => ({
-  index,
-  count,
-  checks: subjects.reduce((sum, { selections }) => sum + selections.length, 0),
-  models: subjects.map(({ model }) => model.name),
-  labels: subjects.flatMap(({ model, selections }) =>
-    selections.map(({ scenario = "", bug = null }) =>
-      checkNameOf({ model: model.name, scenario, bug }),
-    ),
-  ),
-});
+const shardOf = (subjects: readonly PlannedSubject[], { index, count }: ShardChoice): Shard => {
+  const models = subjects.map(({ model }) => model.name);
+  const labels = subjects.flatMap(({ checks }) => checks.map(({ name }) => checkNameOf(name)));
+  return { index, count, checks: labels.length, models, labels };
+};
 
-const partOf = (
-  subjects: readonly PlannedSubject[],
-  shard: ShardChoice,
-): readonly PlannedSubject[] => {
+const partOf = (subjects: readonly PlannedSubject[], shard: ShardChoice) => {
   let place = 0;
   return subjects
-    .map((subject) => ({
-      ...subject,
-      selections: subject.selections.filter(() => isInShard(place++, shard)),
-    }))
-    .filter(({ selections }) => selections.length > 0);
+    .map((one) => ({ ...one, checks: one.checks.filter(() => isInShard(place++, shard)) }))
+    .filter(({ checks }) => checks.length > 0);
 };
 
-const checksOf = (
-  subjects: readonly PlannedSubject[],
-  options: CheckAllOptions,
-): readonly SuiteCheck[] => {
+const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions) => {
   const { shard: _, nightly: __, signal: ___, onResult: ____, ...others } = options;
   const { onProgress, onPile, ...limits } = others;
-  const planned = subjects.flatMap(({ model, selections }) =>
-    selections.map((selection) => ({ model, question: selection })),
-  );
-  return planned.map(({ model, question: selection }, at) => {
-    const { bug = null, scenario = model.bugs[bug ?? ""]?.in ?? "" } = selection;
-    const running = { model: model.name, scenario, bug, place: at + 1, count: planned.length };
-    const expected = expectationOf(model, { options: selection }, scenario);
+  const planned = subjects.flatMap(({ model, checks }) => checks.map((one) => ({ model, ...one })));
+  return planned.map(({ model, name, options: selection }, at): SuiteCheck => {
+    const running = { ...name, place: at + 1, count: planned.length };
+    const expected = expectationOf(model, { options: selection }, name.scenario);
     return {
       model,
       options: {
@@ -205,10 +185,10 @@ const resultsOf = async (
   { onResult }: CheckAllOptions,
 ): Promise<readonly CheckResult[]> => {
   const results: CheckResult[] = [];
-  for (const selection of subject.selections) {
+  for (const { options } of subject.checks) {
     const { done, value } = await outcomes.next();
     if (done) break;
-    const result = resultOf(subject, selection, value);
+    const result = resultOf(subject, options, value);
     onResult?.(result);
     results.push(result);
   }
@@ -242,10 +222,6 @@ const predictionFor = (
   const hasAxes = "nodes" in parameters && "traitors" in parameters;
   const countsTraitors = traitorParametersOf(model).includes("traitors");
   if (!countsTraitors || !hasAxes || bug !== null || verdict === "invalid-model") return {};
-  try {
-    return { predicted: predictedOf(model, parametersFromJson(model, parameters)) };
-  } catch {
-    // A faulty `predicts` must not fail this check; `bounds` reports that error.
-    return { predicted: null };
-  }
+  // A faulty `predicts` must not fail this check; `bounds` reports that error.
+  return { predicted: orNull(() => predictedOf(model, parametersFromJson(model, parameters))) };
 };

@@ -28,11 +28,9 @@ export const findDeadRules = (results: readonly CheckResult[]): readonly SilentR
   return [...known].flatMap(([rule, source]) => (fired.has(rule) ? [] : [{ rule, source }]));
 };
 
-/** Adds the source location (file and line) of each dead rule. */
-export const withSources = (
-  { rules, joint }: Model,
-  deadRules: readonly SilentRule[],
-): readonly SilentRule[] => {
+/** Like `findDeadRules`, with the source location (file and line) of each. */
+export const locateDeadRules = ({ rules, joint }: Model, results: readonly CheckResult[]) => {
+  const deadRules = findDeadRules(results);
   const places = locateRules(
     deadRules.map(({ rule }) => {
       const [role = "", tag = ""] = rule.split(".");

@@ -121,10 +121,7 @@ export const unmetExpectations = (
 };
 
 /** Lists the pinned counts that differ from the report's; empty if a limit stopped the search. */
-const mismatchedCounts = (
-  expected: Expectation,
-  report: CheckReport,
-): readonly { readonly figure: string; readonly from: number; readonly to: number }[] => {
+const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
   if (report.stopped !== null) return [];
   const { states, generated, depth, counterexample } = report;
   // The complete state graph may have another liveness counterexample than a part of it.
@@ -156,11 +153,8 @@ export const changedCounts = (model: Model, result: CheckReport): readonly Chang
   const options = bug === null ? { scenario } : { bug };
   const expected = expectationOf(model, { options }, scenario);
   if (!isExpectedVerdict(expected, result)) return [];
-  const entry =
-    bug === null
-      ? { of: "scenarios" as const, name: scenario }
-      : { of: "bugs" as const, name: bug };
-  return mismatchedCounts(expected, result).map((figure) => ({ ...entry, ...figure }));
+  const of = bug === null ? "scenarios" : "bugs";
+  return mismatchedCounts(expected, result).map((one) => ({ of, name: bug ?? scenario, ...one }));
 };
 
 /** Whether the verdict and the violated property are as expected, ignoring counts. */

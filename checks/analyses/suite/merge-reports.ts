@@ -31,10 +31,9 @@ interface MergedReports {
  */
 export const mergeReports = (parts: readonly ReportFile[]): MergedReports => {
   assertNamedOnce(parts);
-  const shards = parts.flatMap((part) => {
-    const { shard } = part.document;
-    return shard === undefined ? [] : [{ ...part, shard }];
-  });
+  const shards = parts.flatMap(({ file, document }) =>
+    document.shard === undefined ? [] : [{ file, document, shard: document.shard }],
+  );
   const whole = parts.find(({ document }) => document.shard === undefined);
   const [first] = shards;
   if (first !== undefined && whole !== undefined)
@@ -86,7 +85,7 @@ const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Repo
       throw new UsageError(`${part.file}: shard ${index}/${count} is also in ${other.file}`);
     found.set(index, part);
   }
-  if (found.size === count) return [...found.values()].toSorted(byIndex);
+  if (found.size === count) return parts.toSorted((a, b) => a.shard.index - b.shard.index);
   const missing = [...found.keys(), found.size + 1].findIndex((_, at) => !found.has(at + 1)) + 1;
   const others = count - found.size - 1;
   const more = others === 0 ? "" : `, with ${counted(others, "other")}`;
@@ -95,8 +94,6 @@ const allShards = (parts: readonly ShardPart[], first: ShardPart): readonly Repo
       counted(checks, "check"),
   );
 };
-
-const byIndex = (a: ShardPart, b: ShardPart): number => a.shard.index - b.shard.index;
 
 const assertSameRun = ({ file, shard, document }: ShardPart, first: ShardPart): void => {
   const { index, count, checks } = shard;
@@ -141,8 +138,8 @@ const assertDisjoint = (parts: readonly ReportFile[]): void => {
       const { model, digest } = result;
       const check = JSON.stringify([model, result.bug === null, result.bug ?? result.scenario]);
       const before = checked.get(check);
-      if (before !== undefined)
-        throw new UsageError(`${file}: ${checkNameOf(result)} ${twice(before, file)}`);
+      const twice = before === file ? "appears twice" : `is also in ${before}`;
+      if (before !== undefined) throw new UsageError(`${file}: ${checkNameOf(result)} ${twice}`);
       const text = texts.get(model) ?? { digest, file };
       if (text.digest !== digest)
         throw new UsageError(`${file}: ${model} has different source code than in ${text.file}`);
@@ -150,6 +147,3 @@ const assertDisjoint = (parts: readonly ReportFile[]): void => {
       texts.set(model, text);
     }
 };
-
-const twice = (before: string, file: string): string =>
-  before === file ? "appears twice" : `is also in ${before}`;

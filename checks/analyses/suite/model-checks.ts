@@ -1,56 +1,33 @@
 /** Lists and names the checks of a model: one for each scenario, and one for each bug. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { isSupported } from "../../model/validation/checkable.ts";
-import type { NightlyCheck } from "../../results/check-all-report.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 
-interface ModelCheck {
+export interface ModelCheck {
+  readonly name: Pick<CheckReport, "model" | "scenario" | "bug">;
   readonly options: Pick<CheckOptions, "scenario" | "bug">;
   /** The property that is expected to be violated, if there is one. */
-  readonly breaks?: string;
+  readonly breaks: string | undefined;
+  /** Whether it is marked `nightly`, so that `check --all` skips it by default. */
   readonly isNightly: boolean;
 }
 
-/** @param withNightly whether to include scenarios and bugs marked `nightly`. */
-export const checksOfModel = (model: Model, withNightly: boolean): readonly CheckOptions[] =>
-  allChecksOf(model)
-    .filter((entry) => isCheckable(model, entry) && (withNightly || !entry.isNightly))
-    .map(({ options }) => options);
+export const checksOfModel = (model: Model): readonly ModelCheck[] =>
+  allChecksOf(model).filter((check) => isCheckable(model, check));
 
-/** Lists a model's `nightly` checks, which `check --all` skips by default. */
-export const nightlyOf = (model: Model): readonly NightlyCheck[] =>
-  allChecksOf(model)
-    .filter((entry) => isCheckable(model, entry) && entry.isNightly)
-    .map(({ options: { bug = null, scenario = model.bugs[bug ?? ""]?.in ?? "" } }) => ({
-      model: model.name,
-      scenario,
-      bug,
-    }));
+/** The scenarios and bugs that are skipped, since the property to violate cannot be checked yet. */
+export const unsupportedChecksOf = (model: Model): readonly ModelCheck[] =>
+  allChecksOf(model).filter((check) => !isCheckable(model, check));
 
-/**
- * A scenario or bug that is skipped, since the property it should violate cannot be checked yet.
- */
-interface UnsupportedCheck extends Pick<CheckReport, "model" | "scenario" | "bug"> {
-  readonly breaks: string;
-}
-
-export const unsupportedChecksOf = (model: Model): readonly UnsupportedCheck[] =>
-  allChecksOf(model)
-    .filter((entry) => !isCheckable(model, entry))
-    .map(({ options: { scenario = "", bug = null }, breaks = "" }) => ({
-      model: model.name,
-      scenario,
-      bug,
-      breaks,
-    }));
-
-const allChecksOf = ({ scenarios, bugs }: Model): readonly ModelCheck[] => [
+const allChecksOf = ({ name: model, scenarios, bugs }: Model): readonly ModelCheck[] => [
   ...Object.entries(scenarios).map(([scenario, { expect, nightly = false }]) => ({
+    name: { model, scenario, bug: null },
     options: { scenario },
+    breaks: expect?.verdict === "violated" ? expect.property : undefined,
     isNightly: nightly,
-    ...(expect?.verdict === "violated" && { breaks: expect.property }),
   })),
-  ...Object.entries(bugs).map(([bug, { breaks, nightly = false }]) => ({
+  ...Object.entries(bugs).map(([bug, { in: scenario, breaks, nightly = false }]) => ({
+    name: { model, scenario, bug },
     options: { bug },
     breaks,
     isNightly: nightly,
@@ -63,7 +40,7 @@ const isCheckable = (model: Model, { breaks }: ModelCheck): boolean => {
 };
 
 /** The full name of a check, including its model: `two-phase-commit nobody-crashes`. */
-export const checkNameOf = (check: Pick<CheckReport, "model" | "scenario" | "bug">): string =>
+export const checkNameOf = (check: ModelCheck["name"]): string =>
   `${check.model} ${labelOf(check)}`;
 
 /** Names a check within its model: `nobody-crashes`, or `--bug decides-by-majority`. */

@@ -1,6 +1,6 @@
 /** Determines which parameters a model's functions read, and which parameter is its node count. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
+import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import { callModel } from "../../model/apply.ts";
 import { parametersOf, rangesOf } from "../../model/instance/parameters.ts";
@@ -14,14 +14,8 @@ export const defaultParameters = (model: Model): Values => {
 };
 
 /** Resolves parameters and fills in defaults; null if the model rejects the combination. */
-export const validParametersOf = (model: Model, given: object, replaced: Values): Values | null => {
-  try {
-    return parametersOf(model, given, replaced);
-  } catch (error) {
-    if (error instanceof UsageError) return null;
-    throw error;
-  }
-};
+export const validParametersOf = (model: Model, given: object, replaced: Values): Values | null =>
+  unlessThrows(UsageError, () => parametersOf(model, given, replaced));
 
 /**
  * Uses a proxy to record which parameters a model function reads in the first scenario. Returns

@@ -72,8 +72,8 @@ const unfiredRuleText = (model: string, rule: string): string =>
 /** Renders one line for each scenario and bug of a model that cannot be checked. */
 export const uncheckableText = (model: Model): string =>
   unsupportedChecksOf(model)
-    .map((check) =>
-      skippedLine(check, `expected to violate ${check.breaks}, which cannot be checked yet`),
+    .map(({ name, breaks }) =>
+      skippedLine(name, `expected to violate ${breaks}, which cannot be checked yet`),
     )
     .join("");
 

@@ -38,11 +38,13 @@ describe("a resumed check has the report of an uninterrupted one", () => {
 
   const models = catalogue.filter((_, at) => sized(at % 6 === 0, true));
   const checks = models.flatMap((model) => {
-    const some = checksOfModel(model, false).filter(({ scenario = "" }) => {
-      const expected: { verdict?: string; states?: number } =
-        model.scenarios[scenario]?.expect ?? {};
-      return sized((expected.states ?? Infinity) <= 500, true);
-    });
+    const some = checksOfModel(model)
+      .flatMap(({ options, isNightly }) => (isNightly ? [] : [options]))
+      .filter(({ scenario = "" }) => {
+        const expected: { verdict?: string; states?: number } =
+          model.scenarios[scenario]?.expect ?? {};
+        return sized((expected.states ?? Infinity) <= 500, true);
+      });
     return some.slice(0, sized(1, Infinity)).map((options) => ({ model, options }));
   });
 

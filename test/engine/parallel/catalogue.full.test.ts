@@ -7,7 +7,9 @@ import { checkOnThreads } from "../../support/threads.ts";
 import { sampled, sized } from "../../support/tiers.ts";
 
 const checks = catalogue.flatMap((model) => {
-  const all = checksOfModel(model, false);
+  const all = checksOfModel(model).flatMap(({ options, isNightly }) =>
+    isNightly ? [] : [options],
+  );
   const small = all.filter(({ scenario = "" }) => {
     const pinned: object = model.scenarios[scenario]?.expect ?? {};
     return (
