@@ -3,21 +3,21 @@
  * traitors, commander's order and votes are equal under a permutation of same-role nodes and of the
  * orders.
  */
-import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
+import type { Observed, Scenes } from "../../../models/language/protocol.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { orders } from "../../base/combinatorics.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
+import { ABSENT } from "../../engine/evaluation/projections.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { traitorsInState, type Tables } from "../../engine/states/tables.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import type { Instance } from "../../model/instance.ts";
 import { symmetryClasses, countPermutations } from "../../model/instance/permutations.ts";
-import { type ObserveFunction, textOf } from "../../model/observed.ts";
+import { textOf } from "../../model/observed.ts";
 import { describeValue, print } from "../../model/schema/print.ts";
 import { toJson, toJsonRecord } from "../../model/schema/to-json.ts";
 import type { Case } from "../../results/scenes-report.ts";
-import { observed, type SceneTable } from "./scene-table.ts";
+import { observed, type SceneTable, observers } from "./scene-table.ts";
 
 /** The maximum number of symmetry classes of runs to list; more would be unreadable. */
 const MAX_CASES = 12;
@@ -77,38 +77,27 @@ const rankOf = ({ nodes }: Instance, { traitors, order, votes }: RunOutcome): st
 type Permutation = ReadonlyMap<Observed, Observed>;
 
 /** Returns all permutations of nodes and of the commander's orders; null if there are too many. */
-const permutationsIn = (
-  instance: Instance,
-  ends: readonly RunOutcome[],
-): readonly Permutation[] | null => {
+const permutationsIn = (instance: Instance, ends: readonly RunOutcome[]) => {
   const given = new Set(ends.flatMap(({ order }) => order));
   const groups: readonly (readonly Observed[])[] = [
     ...symmetryClasses(instance).map((nodes) => nodes.map(({ id }) => id)),
     [...given].filter((order) => order !== null && typeof order !== "object"),
   ];
   if (countPermutations(groups) > MAX_PERMUTATIONS) return null;
-  return groups.reduce<readonly Permutation[]>(
-    (known, group) =>
-      orders(group).flatMap((others) => known.map((one) => joined(one, group, others))),
-    [new Map()],
-  );
+  const extended = (known: readonly Permutation[], group: readonly Observed[]) =>
+    orders(group).flatMap((others) => {
+      const pairs = group.map((name, at) => [name, others[at]!] as const);
+      return known.map((one): Permutation => new Map([...one, ...pairs]));
+    });
+  return groups.reduce(extended, [new Map()]);
 };
-
-const joined = (
-  one: Permutation,
-  from: readonly Observed[],
-  to: readonly Observed[],
-): Permutation => new Map([...one, ...from.map((name, at) => [name, to[at]!] as const)]);
 
 /**
  * Returns the orbit of a run's result under permutations of nodes and orders, each image with its
  * text. Some images may be unreachable: if a tied vote means retreat, no run has a tie that means
  * attack.
  */
-const imagesOf = (
-  end: RunOutcome,
-  permutations: readonly Permutation[],
-): readonly (readonly [text: string, RunOutcome])[] => {
+const imagesOf = (end: RunOutcome, permutations: readonly Permutation[]) => {
   const images = permutations.map((permutation) => renamed(end, permutation) as RunOutcome);
   return [...new Map(images.map((image) => [textOf(image), image]))];
 };
@@ -125,11 +114,8 @@ const renamed = (value: Observed, names: Permutation): Observed => {
   return Object.fromEntries(fields) as Observed;
 };
 
-const caseOf = (
-  { nodes }: Instance,
-  { traitors, order, votes }: RunOutcome,
-  runs: number,
-): Case => {
+const caseOf = ({ nodes }: Instance, outcome: RunOutcome, runs: number): Case => {
+  const { traitors, order, votes } = outcome;
   const ids: readonly string[] = nodes.map(({ id }) => id);
   /** Returns a record's entries, sorted by node index. */
   const inOrder = <T>(record: Readonly<Record<string, T>>): readonly (readonly [string, T])[] =>
@@ -162,13 +148,14 @@ type ObservedBallot = {
 };
 
 /** Returns a function that reads the traitors, commander's order and votes from a final state. */
-const outcomeReader = (tables: Tables, { givers, scenes }: SceneTable, vote: Vote) => {
+const outcomeReader = (tables: Tables, table: SceneTable, vote: Vote) => {
   const { instance } = tables;
-  const orders = lookAt(tables, givers, scenes.order);
-  const counts = lookAt(tables, observed(instance, vote.counts, "vote.counts"), vote.counts);
-  const decisions = lookAt(tables, observed(instance, vote.decides, "vote.decides"), vote.decides);
+  const observersOf = (part: keyof Vote) =>
+    observers(tables, observed(instance, vote[part], `vote.${part}`), vote[part]);
+  const [counts, decisions] = [observersOf("counts"), observersOf("decides")];
+  const orderIn = table.orderReader(tables);
   return (columns: readonly number[]): RunOutcome => {
-    const given = orders.map(({ see }) => see(columns));
+    const order = orderIn(columns);
     const votes = counts.flatMap(({ id, see }) => {
       const seen = see(columns);
       if (seen === ABSENT) return [];
@@ -177,19 +164,11 @@ const outcomeReader = (tables: Tables, { givers, scenes }: SceneTable, vote: Vot
     });
     return {
       traitors: new Set([...traitorsInState(tables, columns)].map((at) => instance.nodes[at]!.id)),
-      order: given.includes(ABSENT) ? null : given.length === 1 ? given[0]! : given,
+      order,
       votes: Object.fromEntries(votes),
     };
   };
 };
-
-const lookAt = (tables: Tables, nodes: readonly Node[], of: Observation) =>
-  nodes.map(({ index, id, role }) => {
-    const projection = nodeProjection(tables, index, of[role] as ObserveFunction);
-    const see = (columns: readonly number[]): Observed =>
-      projection.values[projection.idOf(columns[projection.column]!)]!;
-    return { id, see };
-  });
 
 /** @throws InvalidModel if the votes are neither a record nor a map. */
 const recordOf = (counts: Observed): ObservedBallot["counts"] => {

@@ -14,27 +14,25 @@ import type { ObserveFunction } from "../../model/observed.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
 import { guardedContext } from "../../model/warnings.ts";
 import type { Json, Read } from "../../results/report.ts";
-import type { Scene, ReportedLie } from "../../results/scenes-report.ts";
+import type { Scene, ReportedLie, ScenesReport } from "../../results/scenes-report.ts";
 import type { StrategyPrefix } from "../../semantics/adversary/strategy.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
 import { messageOf } from "../../semantics/traces/counterexample.ts";
 import { cheapestChain, type ChainLayers } from "./chains.ts";
-import { SceneReader, type SceneTable } from "./scene-table.ts";
+import type { SceneTable } from "./scene-table.ts";
 
-export const chainOf = (
-  instance: Instance,
-  table: SceneTable,
-  { scenes }: ChosenChain,
-): readonly Scene[] =>
-  scenes.map(({ scene, strategy, turns }, place) => {
+/** A scene, and how the traitors bring it about. */
+type SceneRun = StrategyPrefix & { readonly scene: number };
+
+const chainOf = (instance: Instance, table: SceneTable, scenes: readonly SceneRun[]) =>
+  scenes.map(({ scene, strategy, turns }, place): Scene => {
     const run = new RoundRun(instance, strategy).run(turns);
     const views = viewsOf(table, scene);
     assertSame(table, run, views);
-    const { order } = table.of(scene);
     const next = scenes[place + 1];
     return {
       traitors: strategy.traitors.map((index) => instance.nodes[index]!.id),
-      order: table.orders[order] ?? null,
+      order: table.orders[table.of(scene).order] ?? null,
       lies: run.lies,
       told: liesIn(run),
       views,
@@ -46,7 +44,7 @@ const viewsOf = (table: SceneTable, scene: number): Scene["views"] => {
   const { views } = table.of(scene);
   const loyal = table.readers.flatMap(({ id }, reader) => {
     const view = views[reader]!;
-    return view < 0 ? [] : [[id, toJson(table.read(view))] as const];
+    return view < 0 ? [] : [[id, toJson(table.views[view])] as const];
   });
   return Object.fromEntries(loyal);
 };
@@ -95,14 +93,6 @@ const saidIn = (run: RoundRun, envelope: number | null): Read["message"] => {
   return { tag, payload };
 };
 
-interface ChosenChain {
-  readonly scenes: readonly (StrategyPrefix & { readonly scene: number })[];
-  /**
-   * Whether the indistinguishability chain is proved to have the fewest lies of all shortest ones.
-   */
-  readonly minimal: boolean;
-}
-
 /**
  * Chooses which shortest chain of indistinguishable runs to report. Since readers follow it run by
  * run, it minimises first the largest number of Byzantine lies in one run, then the total. A
@@ -114,9 +104,9 @@ export const chainWithFewestLies = async (
   table: SceneTable,
   layers: ChainLayers,
   stop: () => Promise<boolean>,
-): Promise<ChosenChain> => {
+): Promise<Pick<ScenesReport, "chain" | "minimal">> => {
   const tables = countingTables(search.tables);
-  const reader = new SceneReader(table, tables);
+  const sceneIn = table.readerFor(tables);
   const stateChecker = new StateChecker(tables, []);
   const targets = new Set(layers.flat());
   const found = new Map<number, SearchNode>();
@@ -127,27 +117,19 @@ export const chainWithFewestLies = async (
     const known = place.lies > lies ? chain() : null;
     lies = place.lies;
     if (status !== "end") return known;
-    const scene = table.find(reader.see(place.columns));
-    if (scene !== null && targets.has(scene) && !found.has(scene)) found.set(scene, place);
+    const scene = table.idOf(sceneIn(place.columns));
+    if (targets.has(scene) && !found.has(scene)) found.set(scene, place);
     return known;
   };
   const isOutside = ({ columns }: SearchNode): boolean => stateChecker.isOutside(columns);
   const first = await unlessInterrupted(() => firstByCost(tables, { isOutside, visit }, stop));
-  const minimal = first !== null || found.size === targets.size;
-  const scenes = first ?? (minimal ? chain() : null);
-  if (scenes === null) return anyChain(search, table, layers);
-  const shown = scenes.map((scene) => ({
-    scene,
-    ...strategyOf(tables, pathTo(found.get(scene)!)),
-  }));
-  return { scenes: shown, minimal };
-};
-
-const anyChain = (search: Search, table: SceneTable, layers: ChainLayers): ChosenChain => {
-  const scenes = cheapestChain(table, layers, () => 0)!;
-  const shown = scenes.map((scene) => ({
-    scene,
-    ...strategyOf(search.tables, search.found.pathTo(table.rows[scene]!)),
-  }));
-  return { scenes: shown, minimal: false };
+  const best = first ?? (found.size === targets.size ? chain() : null);
+  const minimal = best !== null;
+  const runs = (best ?? cheapestChain(table, layers, () => 0)!).map((scene) => {
+    const prefix = minimal
+      ? strategyOf(tables, pathTo(found.get(scene)!))
+      : strategyOf(search.tables, search.found.pathTo(table.rows[scene]!));
+    return { scene, ...prefix };
+  });
+  return { chain: chainOf(tables.instance, table, runs), minimal };
 };

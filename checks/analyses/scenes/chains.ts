@@ -4,6 +4,7 @@
  * agree with it. A chain between two runs in which validity requires different decisions proves
  * that no decision rule works.
  */
+import { range } from "../../base/collections.ts";
 import type { SceneTable } from "./scene-table.ts";
 
 /** All runs on shortest indistinguishability chains, grouped by position in the chain. */
@@ -24,7 +25,7 @@ export const shortestLayers = (table: SceneTable): ChainLayers | null => {
 };
 
 const layersFrom = (table: SceneTable, links: Links, order: number): ChainLayers | null => {
-  const scenes = Array.from({ length: table.size }, (_, scene) => scene);
+  const scenes = range(table.size);
   const isFirst = (scene: number): boolean => table.of(scene).order === order;
   const isLast = (scene: number): boolean => table.of(scene).order >= 0 && !isFirst(scene);
   const before = stepsFrom(table, links, scenes.filter(isFirst));
@@ -46,7 +47,7 @@ const layersFrom = (table: SceneTable, links: Links, order: number): ChainLayers
  */
 const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): Int32Array => {
   const steps = new Int32Array(table.size).fill(-1);
-  const passed = new Uint8Array(table.views);
+  const passed = new Uint8Array(table.views.length);
   for (const scene of from) steps[scene] = 0;
   let reached = from;
   for (let step = 1; reached.length > 0; step++) {
@@ -57,8 +58,9 @@ const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): In
         passed[view] = 1;
         for (let at = links.starts[view]!; at < links.starts[view + 1]!; at++) {
           const other = links.scenes[at]!;
-          if (steps[other] === -1) next.push(other);
-          if (steps[other] === -1) steps[other] = step;
+          if (steps[other] !== -1) continue;
+          next.push(other);
+          steps[other] = step;
         }
       }
     reached = next;
@@ -76,13 +78,13 @@ interface Links {
 }
 
 const linksOf = (table: SceneTable): Links => {
-  const starts = new Int32Array(table.views + 1);
+  const starts = new Int32Array(table.views.length + 1);
   const viewsOf = (scene: number) => table.of(scene).views.filter((view) => view >= 0);
   for (let scene = 0; scene < table.size; scene++)
     for (const view of viewsOf(scene)) starts[view + 1]!++;
-  for (let view = 0; view < table.views; view++) starts[view + 1]! += starts[view]!;
+  for (let view = 0; view < table.views.length; view++) starts[view + 1]! += starts[view]!;
   const next = starts.slice();
-  const scenes = new Int32Array(starts[table.views]!);
+  const scenes = new Int32Array(starts[table.views.length]!);
   for (let scene = 0; scene < table.size; scene++)
     for (const view of viewsOf(scene)) scenes[next[view]!++] = scene;
   return { starts, scenes };
@@ -91,7 +93,7 @@ const linksOf = (table: SceneTable): Links => {
 interface Tail {
   readonly scene: number;
   readonly cost: number;
-  readonly rest: Tail | null;
+  readonly rest: Tail | undefined;
 }
 
 /**
@@ -106,32 +108,29 @@ export const cheapestChain = (
   costOf: (scene: number) => number | undefined,
 ): readonly number[] | null => {
   let byView = new Map<number, Tail>();
-  let best: Tail | null = null;
+  let best: Tail | undefined;
   for (const [place, layer] of layers.toReversed().entries()) {
     const next = new Map<number, Tail>();
-    best = null;
+    best = undefined;
     for (const scene of layer) {
       const cost = costOf(scene);
       if (cost === undefined) continue;
       const views = table.of(scene).views.filter((view) => view >= 0);
-      const rest = views.reduce<Tail | null>(
-        (a, view) => better(a, byView.get(view) ?? null),
-        null,
-      );
-      if (place > 0 && rest === null) continue;
+      const rest = views.map((view) => byView.get(view)).reduce(better, undefined);
+      if (place > 0 && rest === undefined) continue;
       const tail: Tail = { scene, cost: cost + (rest?.cost ?? 0), rest };
-      for (const view of views) next.set(view, better(next.get(view) ?? null, tail)!);
+      for (const view of views) next.set(view, better(next.get(view), tail)!);
       best = better(best, tail);
     }
     byView = next;
   }
   const chain: number[] = [];
-  for (let tail = best; tail !== null; tail = tail.rest) chain.push(tail.scene);
+  for (let tail = best; tail !== undefined; tail = tail.rest) chain.push(tail.scene);
   return chain.length === 0 ? null : chain;
 };
 
-const better = (a: Tail | null, b: Tail | null): Tail | null => {
-  if (a === null || b === null) return a ?? b;
+const better = (a: Tail | undefined, b: Tail | undefined): Tail | undefined => {
+  if (a === undefined || b === undefined) return a ?? b;
   if (a.cost !== b.cost) return a.cost < b.cost ? a : b;
   return a.scene <= b.scene ? a : b;
 };

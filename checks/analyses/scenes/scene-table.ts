@@ -3,9 +3,10 @@
  * and each loyal node's view (the messages it received).
  */
 import type { Observation, Observed, Scenes } from "../../../models/language/protocol.ts";
+import { cached, getOrCreate } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { PairMap } from "../../base/memory/pair-map.ts";
-import { ABSENT, nodeProjection, type Projection } from "../../engine/evaluation/projections.ts";
+import { ListInterner } from "../../base/memory/list-interner.ts";
+import { ABSENT, nodeProjection } from "../../engine/evaluation/projections.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { type ObserveFunction, textOf } from "../../model/observed.ts";
@@ -34,8 +35,8 @@ export class SceneTable {
   /** The text of each of the commander's orders, by id. */
   readonly orders: string[] = [];
   readonly #orderNumbers = new Map<string, number>();
-  /** Per id of a view (what one node received in a run), that node's index and the data. */
-  readonly #views: { readonly reader: number; readonly read: Observed }[] = [];
+  /** By id, each view: what one node received in a run. */
+  readonly views: Observed[] = [];
   readonly #viewNumbers: readonly Map<string, number>[];
   readonly #seen: SceneIds[] = [];
   /**
@@ -43,8 +44,7 @@ export class SceneTable {
    * final state that has it.
    */
   readonly rows: number[] = [];
-  readonly #folds: readonly PairMap[];
-  #partial = 0;
+  readonly #ids = new ListInterner();
 
   /** @throws InvalidModel if the model's `scenes` declaration names an unknown role. */
   constructor(instance: Instance, scenes: Scenes) {
@@ -52,87 +52,71 @@ export class SceneTable {
     this.givers = observed(instance, scenes.order, "order");
     this.readers = observed(instance, scenes.views, "views");
     this.#viewNumbers = this.readers.map(() => new Map());
-    this.#folds = [0, 1, ...this.readers].map(() => new PairMap());
   }
 
   get size(): number {
     return this.#seen.length;
   }
 
-  get views(): number {
-    return this.#views.length;
-  }
-
   of(scene: number): SceneIds {
     return this.#seen[scene]!;
   }
 
-  /** Returns the data that a node received in a run, given its interned id. */
-  read(view: number): Observed {
-    return this.#views[view]!.read;
-  }
-
-  /** Returns the id of a run summary (traitors, order, received messages); null if never added. */
-  find(seen: SceneIds): number | null {
-    let scene = 0;
-    for (const [at, part] of partsOf(seen).entries()) {
-      scene = this.#folds[at]!.get(scene, part);
-      if (scene < 0) return null;
-    }
-    return scene;
+  /** Interns a scene. Before the last call of `add`, it must only be given scenes that were added. */
+  idOf({ coalition, order, views }: SceneIds): number {
+    return this.#ids.intern([coalition, order, ...views]);
   }
 
   add(seen: SceneIds, row: number): void {
-    const parts = partsOf(seen);
-    let at = 0;
-    for (const [place, part] of parts.entries()) {
-      const fold = this.#folds[place]!;
-      let next = fold.get(at, part);
-      if (next < 0) {
-        const isNew = place === parts.length - 1;
-        next = isNew ? this.#seen.push(seen) - 1 : this.#partial++;
-        if (isNew) this.rows.push(row);
-        fold.set(at, part, next);
-      }
-      at = next;
-    }
+    if (this.idOf(seen) < this.size) return;
+    this.#seen.push(seen);
+    this.rows.push(row);
   }
 
-  order(given: readonly Observed[]): number {
-    const [first = null] = given;
-    const order = given.length === 1 ? first : given;
-    if (order === null || given.length === 0) return -1;
+  /** Returns a function that abstracts packed states, which must be encoded with these tables. */
+  readerFor(tables: Tables): (columns: readonly number[]) => SceneIds {
+    const orderIn = this.orderReader(tables);
+    const readers = observers(tables, this.readers, this.scenes.views);
+    const viewIds = readers.map((_, reader) =>
+      cached((read: Observed) => this.#view(reader, read)),
+    );
+    return (columns) => ({
+      coalition: tables.cells[0]!.coalition(columns[0]!),
+      order: this.#order(orderIn(columns)),
+      views: readers.map(({ see }, reader) => viewIds[reader]!(see(columns))),
+    });
+  }
+
+  /**
+   * Returns a function that reads the commander's order. That is null if any commander is a traitor,
+   * since validity then requires no particular decision.
+   */
+  orderReader(tables: Tables): (columns: readonly number[]) => Observed {
+    const givers = observers(tables, this.givers, this.scenes.order);
+    return (columns) => {
+      const given = givers.map(({ see }) => see(columns));
+      if (given.includes(ABSENT)) return null;
+      return given.length === 1 ? given[0]! : given;
+    };
+  }
+
+  #order(order: Observed): number {
+    if (order === null || this.givers.length === 0) return -1;
     const text = typeof order === "string" ? order : print(order);
-    return numberIn(this.#orderNumbers, text, () => this.orders.push(text) - 1);
+    return getOrCreate(this.#orderNumbers, text, () => this.orders.push(text) - 1);
   }
 
-  view(reader: number, read: Observed): number {
-    const key = textOf(read);
-    return numberIn(this.#viewNumbers[reader]!, key, () => this.#views.push({ reader, read }) - 1);
+  #view(reader: number, read: Observed): number {
+    if (read === ABSENT) return -1;
+    return getOrCreate(this.#viewNumbers[reader]!, textOf(read), () => this.views.push(read) - 1);
   }
 }
-
-const partsOf = ({ coalition, order, views }: SceneIds): readonly number[] => [
-  coalition,
-  order + 1,
-  ...views.map((view) => view + 1),
-];
-
-const numberIn = (numbers: Map<string, number>, key: string, next: () => number): number => {
-  const number = numbers.get(key) ?? next();
-  numbers.set(key, number);
-  return number;
-};
 
 /**
  * Returns the nodes of all roles for which the model gives a function to read their state.
  * @throws InvalidModel if one of these roles is not in the model.
  */
-export const observed = (
-  { nodes, model }: Instance,
-  of: Observation,
-  name: string,
-): readonly Node[] => {
+export const observed = ({ nodes, model }: Instance, of: Observation, name: string) => {
   const roles = Object.keys(model.vocabulary.roles);
   const unknownRole = Object.keys(of).find((role) => !roles.includes(role));
   if (unknownRole === undefined) return nodes.filter(({ role }) => of[role] !== undefined);
@@ -142,46 +126,11 @@ export const observed = (
   });
 };
 
-/**
- * Abstracts a packed state to its traitors, the commander's order and what each node received.
- * Valid only for states encoded with the given interning tables.
- */
-export class SceneReader {
-  readonly #table: SceneTable;
-  readonly #tables: Tables;
-  readonly #orders: readonly Projection[];
-  readonly #views: readonly Projection[];
-  /**
-   * Per receiving node, translates the id of the data it received from the search's numbering to
-   * that of `SceneTable`; -1 for a traitor.
-   */
-  readonly #numbers: readonly number[][];
-
-  constructor(table: SceneTable, tables: Tables) {
-    const { givers, readers, scenes } = table;
-    const project = (nodes: readonly Node[], of: Observation): readonly Projection[] =>
-      nodes.map(({ index, role }) => nodeProjection(tables, index, of[role] as ObserveFunction));
-    this.#table = table;
-    this.#tables = tables;
-    this.#orders = project(givers, scenes.order);
-    this.#views = project(readers, scenes.views);
-    this.#numbers = readers.map(() => []);
-  }
-
-  see(columns: readonly number[]): SceneIds {
-    const valueIn = (projection: Projection): Observed =>
+/** For each node, a function that returns what an observation sees of it in a packed state. */
+export const observers = (tables: Tables, nodes: readonly Node[], of: Observation) =>
+  nodes.map(({ index, id, role }) => {
+    const projection = nodeProjection(tables, index, of[role] as ObserveFunction);
+    const see = (columns: readonly number[]): Observed =>
       projection.values[projection.idOf(columns[projection.column]!)]!;
-    const given = this.#orders.map(valueIn);
-    // If any commander is a traitor, validity requires no particular decision.
-    const order = given.includes(ABSENT) ? -1 : this.#table.order(given);
-    const views = this.#views.map((projection, reader) => {
-      const id = projection.idOf(columns[projection.column]!);
-      return (this.#numbers[reader]![id] ??= this.#view(reader, projection.values[id]!));
-    });
-    return { coalition: this.#tables.cells[0]!.coalition(columns[0]!), order, views };
-  }
-
-  #view(reader: number, read: Observed): number {
-    return read === ABSENT ? -1 : this.#table.view(reader, read);
-  }
-}
+    return { id, see };
+  });

@@ -22,9 +22,9 @@ import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { exceedsStrategies, MAX_SEARCHED_STRATEGIES, planCheck } from "../check/plan.ts";
 import { casesOf } from "./cases.ts";
-import { chainOf, chainWithFewestLies } from "./chain-report.ts";
+import { chainWithFewestLies } from "./chain-report.ts";
 import { shortestLayers } from "./chains.ts";
-import { SceneTable, SceneReader } from "./scene-table.ts";
+import { SceneTable } from "./scene-table.ts";
 
 /**
  * Finds a shortest indistinguishability chain between runs in which the commander gives different
@@ -99,7 +99,7 @@ const searchScenes = async (
   const ends = { quiescent: (_: unknown, row: number) => void rows.push(row) };
   const search = new CheckingSearch(instance, idle, limits, host, [ends]);
   await search.run(options);
-  const found = await chainIn(instance, search, table, rows, options);
+  const found = await chainIn(search, table, rows, options);
   const own = search.stopped === null ? ownRule(idle, search) : null;
   const { vote } = table.scenes;
   const works = found.outcome === "no-chain" && own?.verdict === "holds-within-bounds";
@@ -111,7 +111,7 @@ const searchScenes = async (
     cases: cases ?? null,
     tooManyCases: cases === null,
     scenes: table.size,
-    views: table.views,
+    views: table.views.length,
     states: search.states,
     cut: search.found.outside.length,
     seconds: search.seconds,
@@ -120,29 +120,25 @@ const searchScenes = async (
   };
 };
 
-type Found = Pick<ScenesReport, "outcome"> & Partial<Pick<ScenesReport, "chain" | "minimal">>;
-
 const chainIn = async (
-  instance: Instance,
   search: CheckingSearch,
   table: SceneTable,
   rows: readonly number[],
   options: ScenesOptions,
-): Promise<Found> => {
+): Promise<Partial<ScenesReport>> => {
   try {
-    const reader = new SceneReader(table, search.tables);
-    for (const row of rows) table.add(reader.see(search.found.columns(row)), row);
+    const sceneIn = table.readerFor(search.tables);
+    for (const row of rows) table.add(sceneIn(search.found.columns(row)), row);
     if (search.stopped !== null) return { outcome: "budget-exceeded" };
     const layers = shortestLayers(table);
     if (layers === null) return { outcome: "no-chain" };
     if (table.scenes.viewsAreSummaries === true)
       throw new UsageError(
-        `${instance.model.name} fails here, but its views are only summaries, too coarse ` +
-          "to decide whether another rule would do better; strategos check shows how it fails",
+        `${search.tables.instance.model.name} fails here, but its views are only summaries, too ` +
+          "coarse to decide whether another rule would do better; strategos check shows how it fails",
       );
     const chosen = await chainWithFewestLies(search, table, layers, () => search.isOver(options));
-    const chain = chainOf(instance, table, chosen);
-    return { outcome: "chain", chain, minimal: chosen.minimal };
+    return { outcome: "chain", ...chosen };
   } catch (error) {
     if (!(error instanceof OutOfMemory)) throw error;
     search.stopped = "memory";
@@ -154,15 +150,12 @@ const ownRule = (
   properties: readonly CheckedProperty[],
   { monitor }: CheckingSearch,
 ): Pick<ScenesReport, "verdict" | "failing"> => {
-  const namesOf = (some: readonly CheckedProperty[]): readonly string[] =>
-    some.map(({ name }) => name);
-  const violated = properties.filter(
-    (property) => isViolation(property) && monitor.settled.has(property),
+  const { settled } = monitor;
+  const violated = properties.filter((one) => isViolation(one) && settled.has(one));
+  if (violated.length > 0)
+    return { verdict: "violated", failing: violated.map(({ name }) => name) };
+  const failing = properties.flatMap((one) =>
+    isWitness(one) && !settled.has(one) ? [one.name] : [],
   );
-  if (violated.length > 0) return { verdict: "violated", failing: namesOf(violated) };
-  const missed = properties.filter(
-    (property) => isWitness(property) && !monitor.settled.has(property),
-  );
-  const verdict = missed.length > 0 ? "vacuous" : "holds-within-bounds";
-  return { verdict, failing: namesOf(missed) };
+  return { verdict: failing.length > 0 ? "vacuous" : "holds-within-bounds", failing };
 };
