@@ -91,9 +91,8 @@ class Schedules extends fc.Arbitrary<Schedule> {
 
   override generate(mrng: fc.Random): fc.Value<Schedule> {
     const random = new Random(mrng.nextInt(0, 2 ** 31 - 1));
-    return this.#valueOf(
-      drawSchedule(this.#walker, { random, steps: this.#steps }, this.#stopWhen),
-    );
+    const walked = drawSchedule(this.#walker, { random, steps: this.#steps }, this.#stopWhen);
+    return this.#valueOf(walked);
   }
 
   override canShrinkWithoutContext(value: unknown): value is Schedule {
@@ -126,10 +125,7 @@ class Schedules extends fc.Arbitrary<Schedule> {
       if (result === "violated") violated.push(checker.property.name);
     }
     const notChecked = this.#names.filter((name) => !checked.includes(name));
-    return new fc.Value(
-      new LazySchedule(this.#walker, walked, { violated, notChecked }),
-      undefined,
-    );
+    return new fc.Value(new LazySchedule(this.#walker, walked, violated, notChecked), undefined);
   }
 }
 
@@ -144,11 +140,7 @@ class LazySchedule implements Schedule {
   readonly #walker: PathWalker;
   #trace: Counterexample | null = null;
 
-  constructor(
-    walker: PathWalker,
-    walked: WalkedPath,
-    { violated, notChecked }: Pick<Schedule, "violated" | "notChecked">,
-  ) {
+  constructor(walker: PathWalker, walked: WalkedPath, violated: string[], notChecked: string[]) {
     this.#walker = walker;
     this.walked = walked;
     this.violated = violated;

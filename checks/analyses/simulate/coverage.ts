@@ -94,10 +94,7 @@ export class SimulatedProperties {
   readonly #selected: readonly string[];
   readonly #instance: Instance;
 
-  constructor(
-    instance: Instance,
-    { properties, parameters }: Pick<SimulateOptions, "properties" | "parameters">,
-  ) {
+  constructor(instance: Instance, { properties, parameters }: SimulateOptions) {
     const { scenario, bug } = instance;
     this.#instance = instance;
     const isPlain = bug === null && properties === undefined && parameters === undefined;
@@ -138,31 +135,36 @@ export class SimulatedProperties {
       properties: checked.map(({ name }) => ({ name })),
       partlyChecked: checked.filter(isLivenessProperty).map(({ name }) => ({ name })),
       notChecked,
-      coverage: this.#coverageOf(counts),
-    };
-  }
-
-  #coverageOf(counts: ScheduleCounts): RunCoverage {
-    const lengths = [...counts.lengths].toSorted(([a], [b]) => a - b);
-    let before = 0;
-    const median = lengths.find(([, times]) => (before += times) >= counts.schedules / 2);
-    return {
-      steps: counts.steps,
-      shortest: lengths[0]?.[0] ?? 0,
-      median: median?.[0] ?? 0,
-      longest: lengths.at(-1)?.[0] ?? 0,
-      states: Math.min(MAX_STATES, counts.states),
-      ended: counts.ended,
-      wrongs: counts.faultsAndLies,
-      rules: unfiredRules(this.#instance)
-        .filter(({ rule }) => counts.rules.has(rule))
-        .map(({ rule }) => ({ rule, times: counts.rules.get(rule)! })),
-      witnesses: this.all
-        .filter(isWitness)
-        .map(({ name }) => ({ property: name, runs: counts.witnesses.get(name) ?? 0 })),
+      coverage: runCoverageOf(counts, unfiredRules(this.#instance), this.all.filter(isWitness)),
     };
   }
 }
+
+export const runCoverageOf = (
+  counts: ScheduleCounts,
+  rules: readonly { readonly rule: string }[],
+  witnesses: readonly CheckedProperty[],
+): RunCoverage => {
+  const lengths = [...counts.lengths].toSorted(([a], [b]) => a - b);
+  let before = 0;
+  const median = lengths.find(([, times]) => (before += times) >= counts.schedules / 2);
+  return {
+    steps: counts.steps,
+    shortest: lengths[0]?.[0] ?? 0,
+    median: median?.[0] ?? 0,
+    longest: lengths.at(-1)?.[0] ?? 0,
+    states: Math.min(MAX_STATES, counts.states),
+    ended: counts.ended,
+    wrongs: counts.faultsAndLies,
+    rules: rules
+      .filter(({ rule }) => counts.rules.has(rule))
+      .map(({ rule }) => ({ rule, times: counts.rules.get(rule)! })),
+    witnesses: witnesses.map(({ name }) => ({
+      property: name,
+      runs: counts.witnesses.get(name) ?? 0,
+    })),
+  };
+};
 
 /** Why the schedules say nothing about a property that none of them violates, or null. */
 const gapOf = (property: CheckedProperty, counts: ScheduleCounts): NotChecked["reason"] | null => {

@@ -1,5 +1,5 @@
 /** Draws one unguided random schedule. */
-import { areEqual } from "../../base/collections.ts";
+import { areEqual, getOrCreate } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isFault, type Action } from "../../semantics/actions.ts";
@@ -111,15 +111,12 @@ class BiasedPicker {
 
   #isScheduled(fault: string): boolean {
     const left = Math.max(0, this.#faultHorizon - this.#taken);
-    const due = this.#faultSteps.get(fault) ?? this.#taken + this.#random.below(left);
-    this.#faultSteps.set(fault, due);
+    const due = getOrCreate(this.#faultSteps, fault, () => this.#taken + this.#random.below(left));
     return this.#taken >= due;
   }
 
   #weightOf(what: string, penaltyBits: number): number {
-    const weight = this.#weights.get(what) ?? 2 ** (-penaltyBits * this.#random.next());
-    this.#weights.set(what, weight);
-    return weight;
+    return getOrCreate(this.#weights, what, () => 2 ** (-penaltyBits * this.#random.next()));
   }
 }
 

@@ -67,11 +67,10 @@ export type FollowOptions = Pick<CheckOptions, "scenario" | "bug" | "parameters"
  */
 export const follow = (model: Model, path: string, options: FollowOptions = {}): Followed => {
   const { properties, ...choice } = options;
-  const numbers = numbersIn(path);
+  const [initial = 0, ...actions] = numbersIn(path);
   const instance = instanceOf(model, choice);
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
-  const [initial = 0, ...actions] = numbers;
   const { length } = walker.starts;
   if (initial >= length)
     throw new UsageError(`path: it begins in initial state ${initial}, but ${onlyText(length)}`);
@@ -99,17 +98,17 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const liveness = checkedProperties
     .filter((one) => isLivenessProperty(one) && (one.decides || settled.length === 0))
     .toSorted((a, b) => Number(b.decides) - Number(a.decides));
-  const { violation, undecided } = checkLiveness(
-    walker,
-    walked,
-    decided || isOutside ? [] : liveness,
-  );
-  const property = decided ?? violated[0] ?? settled[0] ?? null;
   const header = {
     ...reportIdentityOf(model, choice),
     parameters: toJsonRecord(instance.parameters),
   };
-  if (violation !== null) return { ...header, outcome: "violates", ...violation };
+  const undecided: string[] = [];
+  for (const one of decided || isOutside ? [] : liveness) {
+    const trace = new LivenessChecker(walker, one).counterexampleOf(walked);
+    if (trace) return { ...header, outcome: "violates", property: one.name, trace };
+    if (trace === undefined) undecided.push(one.name);
+  }
+  const property = decided ?? violated[0] ?? settled[0] ?? null;
   return {
     ...header,
     ...(violated.length === 0 && gapsOf(model, uncheckableNames(model, properties), undecided)),
@@ -130,27 +129,6 @@ const amongLoyal = ({ moments, traitors }: WalkedPath): RunState => {
     columns: columns.map((id, column) => (traitors.includes(column) ? last.columns[column]! : id)),
   }));
   return { ...last, moves };
-};
-
-interface LivenessResult {
-  /** The first property that the path violates. */
-  readonly violation: Pick<Followed, "property" | "trace"> | null;
-  readonly undecided: readonly string[];
-}
-
-/** Checks liveness properties at the end of a path, which must be within the bounds. */
-const checkLiveness = (
-  walker: PathWalker,
-  path: WalkedPath,
-  properties: readonly CheckedProperty[],
-): LivenessResult => {
-  const undecided: string[] = [];
-  for (const property of properties) {
-    const trace = new LivenessChecker(walker, property).counterexampleOf(path);
-    if (trace) return { violation: { property: property.name, trace }, undecided };
-    if (trace === undefined) undecided.push(property.name);
-  }
-  return { violation: null, undecided };
 };
 
 const numbersIn = (path: string): readonly number[] => {

@@ -2,7 +2,8 @@
  * Checks liveness properties on random schedules. A schedule violates one if it reaches a state in
  * which a fair run can stutter forever while the goal is pending. Only `check` searches for cycles.
  */
-import { areEqual } from "../../base/collections.ts";
+import type { Within } from "../../../models/language/protocol.ts";
+import { areEqual, getOrCreate } from "../../base/collections.ts";
 import { endingOf, livenessTrace } from "../../semantics/traces/lasso-check.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { endOf } from "../../semantics/traces/replay.ts";
@@ -29,6 +30,12 @@ type Result = "holds" | "violated" | null;
 export const isLivenessProperty = (property: CheckedProperty): boolean =>
   propertyScope(property) === "run";
 
+/** The predicate that makes the goal of a property due; null if it has none. */
+export const dueOf = ({ definition }: CheckedProperty): Within | null =>
+  "due" in definition
+    ? { observation: definition.observation, holds: (...seen) => definition.due(...seen) }
+    : null;
+
 export class LivenessChecker {
   readonly property: CheckedProperty;
   readonly #walker: PathWalker;
@@ -45,22 +52,13 @@ export class LivenessChecker {
   constructor(walker: PathWalker, checked: CheckedProperty) {
     const { instance, properties, tables } = walker;
     const { name, definition } = checked;
-    const { observation } = definition;
     this.property = checked;
     this.#walker = walker;
-    this.#interpreter = new Interpreter(
-      instance,
-      readsHistory(instance, properties),
-      tables.envelopes,
-    );
+    const keepsHistory = readsHistory(instance, properties);
+    this.#interpreter = new Interpreter(instance, keepsHistory, tables.envelopes);
     this.#goal = new StatePredicate(tables, `property ${name}`, definition);
-    this.#trigger =
-      "due" in definition
-        ? new StatePredicate(tables, `property ${name}`, {
-            observation,
-            holds: (...seen) => definition.due(...seen),
-          })
-        : null;
+    const trigger = dueOf(checked);
+    this.#trigger = trigger && new StatePredicate(tables, `property ${name}`, trigger);
   }
 
   /** Returns the liveness result for each state of a path, starting with the initial state. */
@@ -97,10 +95,8 @@ export class LivenessChecker {
   #replayed(path: WalkedPath) {
     // Convert the path to a trace and replay it, as `replay` would. This drops the auxiliary steps
     // that compute what traitors would send if honest.
-    const run = endOf(
-      this.#interpreter,
-      this.#walker.traceOf(withFewestLies(this.#walker.tables, path)),
-    );
+    const trace = this.#walker.traceOf(withFewestLies(this.#walker.tables, path));
+    const run = endOf(this.#interpreter, trace);
     return { run, ending: endingOf(this.#interpreter, this.property, run) };
   }
 
@@ -132,8 +128,6 @@ export class LivenessChecker {
    */
   #isConfirmed(path: WalkedPath): boolean {
     const state = path.moments.at(-1)!.columns.join();
-    const isConfirmed = this.#confirmed.get(state) ?? Boolean(this.#replayed(path).ending);
-    this.#confirmed.set(state, isConfirmed);
-    return isConfirmed;
+    return getOrCreate(this.#confirmed, state, () => Boolean(this.#replayed(path).ending));
   }
 }

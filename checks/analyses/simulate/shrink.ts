@@ -2,9 +2,11 @@
  * Shrinks schedules: first to fewer faults and lies, then to fewer steps, then to actions that come
  * earlier in the canonical order.
  */
+import { compareLists } from "../../base/collections.ts";
 import { ddmin } from "../../base/ddmin.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { type Action, isSameAction } from "../../semantics/actions.ts";
+import type { ExplainedViolation } from "./coverage.ts";
 import type { LivenessChecker } from "./liveness.ts";
 import { nearestInTime, withMergedElapses } from "./timing.ts";
 import {
@@ -27,17 +29,14 @@ export function* shrinkCandidates(walker: PathWalker, path: WalkedPath, stopWhen
   }
 }
 
-const isLess = (a: WalkedPath, b: WalkedPath): boolean => {
-  const [fewer, more] = [countFaultsAndLies(a), countFaultsAndLies(b)];
-  if (fewer !== more) return fewer < more;
-  return a.moves.length < b.moves.length || (a.moves.length === b.moves.length && isBefore(a, b));
-};
+const isLess = (a: WalkedPath, b: WalkedPath): boolean =>
+  compareLists(rankOf(a), rankOf(b), (one, other) => one - other) < 0;
 
-/** Compares the action numbers of two paths of equal length lexicographically. */
-const isBefore = (a: WalkedPath, b: WalkedPath): boolean => {
-  const at = a.moves.findIndex(({ number }, place) => number !== b.moves[place]!.number);
-  return at >= 0 && a.moves[at]!.number < b.moves[at]!.number;
-};
+const rankOf = (path: WalkedPath): readonly number[] => [
+  countFaultsAndLies(path),
+  path.moves.length,
+  ...path.moves.map(({ number }) => number),
+];
 
 export const countFaultsAndLies = ({ moves }: WalkedPath): number =>
   moves.reduce((sum, { faultsAndLies }) => sum + faultsAndLies, 0);
@@ -99,37 +98,38 @@ const mostTruthful = (possible: readonly WalkedMove[]): WalkedMove | null =>
   possible.toSorted((a, b) => a.faultsAndLies - b.faultsAndLies)[0] ?? null;
 
 /**
- * Shrinks a violating path until it is 1-minimal: removing any one action (in synchronous models,
- * any one lie or the last step) loses the violation.
+ * Shrinks a path that violates a safety property until it is 1-minimal: removing any one action (in
+ * synchronous models, any one lie or the last step) loses the violation.
  */
-export const minimisePath = (
+export const explainPath = (
   walker: PathWalker,
   path: WalkedPath,
   property: CheckedProperty,
-): WalkedPath => {
+): ExplainedViolation => {
   const violates: StopWhen = (moment) => walker.checker.settled(moment).includes(property);
-  if (!walker.instance.inRounds)
-    return withFewerActions(walker, path, (picks) => {
-      const taken = walker.walk(path.initial, picks, violates);
-      return taken.isStopped ? taken : null;
-    });
-  for (const shorter of shrinkCandidates(walker, path, violates))
-    if (shorter.isStopped) return minimisePath(walker, shorter, property);
-  return path;
+  const withFewerTurns = (longer: WalkedPath): WalkedPath => {
+    for (const shorter of shrinkCandidates(walker, longer, violates))
+      if (shorter.isStopped) return withFewerTurns(shorter);
+    return longer;
+  };
+  const shortest = walker.instance.inRounds
+    ? withFewerTurns(path)
+    : withFewerActions(walker, path, (picks) => {
+        const taken = walker.walk(path.initial, picks, violates);
+        return taken.isStopped ? taken : null;
+      });
+  return { property: property.name, counterexample: walker.counterexampleOf(shortest, property) };
 };
 
-/** Like `minimisePath`, for liveness. Rejects candidates that violate a safety property. */
-export const minimiseLasso = (
-  walker: PathWalker,
-  path: WalkedPath,
-  liveness: LivenessChecker,
-): WalkedPath =>
-  withFewerActions(walker, path, (picks) => {
-    const taken = walker.walk(path.initial, picks, (moment) =>
-      walker.checker.settled(moment).some(endsRun),
-    );
+/** Like `explainPath`, for liveness. Rejects candidates that violate a safety property. */
+export const explainLasso = (walker: PathWalker, path: WalkedPath, liveness: LivenessChecker) => {
+  const isUnsafe: StopWhen = (moment) => walker.checker.settled(moment).some(endsRun);
+  const shortest = withFewerActions(walker, liveness.violatingPrefix(path)!, (picks) => {
+    const taken = walker.walk(path.initial, picks, isUnsafe);
     return taken.isStopped ? null : liveness.violatingPrefix(taken);
   });
+  return { property: liveness.property.name, counterexample: liveness.counterexampleOf(shortest)! };
+};
 
 /**
  * Minimises a path by delta debugging (ddmin), and by merging its elapses.

@@ -5,33 +5,16 @@ import { withDeadline } from "../../base/pacer.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
-import type {
-  RunCoverage,
-  SimulateOptions,
-  SimulateReport,
-} from "../../results/simulate-report.ts";
+import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { unlessDefective, reportIdentityOf, selectionOf } from "../check/identity.ts";
-import {
-  inThisProcess,
-  sampleGuided,
-  GuidedSearcher,
-  type SearchRunner,
-} from "./guided/searcher.ts";
+import { noCounts, runCoverageOf } from "./coverage.ts";
+import { inThisProcess, GuidedSearcher, type SearchRunner } from "./guided/searcher.ts";
 import { Simulation } from "./simulation.ts";
 
 export const BUDGET = { runs: 1_000, steps: 200 };
 const GUIDED_BUDGET = { runs: 100_000, steps: 1_000 };
-const EMPTY_COVERAGE: RunCoverage = {
-  steps: 0,
-  shortest: 0,
-  median: 0,
-  longest: 0,
-  states: 0,
-  ended: 0,
-  wrongs: 0,
-  rules: [],
-  witnesses: [],
-};
+/** The seconds after the timeout for which a violation is still shrunk and explained. */
+const GRACE = 1;
 
 /**
  * Runs random schedules until one violates a property, or the number of runs is reached. A
@@ -60,7 +43,7 @@ export const simulateModel = async (
     notChecked: [],
     property: null,
     random: { ...random, done: 0 },
-    coverage: EMPTY_COVERAGE,
+    coverage: runCoverageOf(noCounts(), [], []),
     stopped: null,
     counterexample: null,
     problem: null,
@@ -72,10 +55,11 @@ export const simulateModel = async (
       ? new GuidedSearcher(instance, searches)
       : new Simulation(instance, options);
     const { counts, stopped, explain } = await (simulation instanceof GuidedSearcher
-      ? sampleGuided(simulation, options, runner)
+      ? simulation.sample(options, runner)
       : simulation.sample(random, options));
-    const secondsLeft = (options.timeout ?? Infinity) - (host.now() - since);
-    const violation = explain && explainWithin(secondsLeft, explain);
+    // The searches that only improve a counterexample give up soon after the timeout.
+    const end = Math.max(host.now(), since + (options.timeout ?? Infinity)) + GRACE;
+    const violation = explain && withDeadline(() => host.now() >= end, explain);
     const isViolated = violation !== null;
     const nothing = stopped === null ? "nothing-found" : "budget-exceeded";
     const assumptions = assumptionsOfSchedules(instance, isViolated);
@@ -94,13 +78,4 @@ export const simulateModel = async (
   return unlessDefective(model, options, simulated, (defect) => {
     return { ...named, ...defect, seconds: host.now() - since };
   });
-};
-
-/** The seconds after the timeout for which a violation is still shrunk and explained. */
-const GRACE = 1;
-
-/** Builds a counterexample. The searches that only improve it give up soon after the timeout. */
-const explainWithin = <T>(secondsLeft: number, explain: () => T): T => {
-  const end = host.now() + Math.max(0, secondsLeft) + GRACE;
-  return withDeadline(() => host.now() >= end, explain);
 };

@@ -11,16 +11,10 @@ import { MAX_STATES } from "../../results/constants.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import { unfiredRules } from "../check/coverage.ts";
-import {
-  countIn,
-  type ExplainedViolation,
-  noCounts,
-  type SampledRuns,
-  SimulatedProperties,
-} from "./coverage.ts";
+import { countIn, noCounts, type SampledRuns, SimulatedProperties } from "./coverage.ts";
 import { drawSchedule } from "./draw.ts";
 import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
-import { countFaultsAndLies, minimiseLasso, minimisePath } from "./shrink.ts";
+import { countFaultsAndLies, explainLasso, explainPath } from "./shrink.ts";
 import { endsRun, PathWalker, type WalkedPath } from "./walker.ts";
 
 export class Simulation {
@@ -32,7 +26,7 @@ export class Simulation {
   /** By rule id, the number of visited states in which it stutters without a transition. */
   readonly #stutters: number[] = [];
 
-  constructor(instance: Instance, options: Pick<SimulateOptions, "properties" | "parameters">) {
+  constructor(instance: Instance, options: SimulateOptions) {
     this.properties = new SimulatedProperties(instance, options);
     this.#walker = new PathWalker(instance, this.properties.all);
     this.#liveness = this.properties.all
@@ -78,25 +72,15 @@ export class Simulation {
     const isKnown = (columns: readonly number[]): boolean => this.#visited.has(columns.join());
     const path = drawSchedule(walker, { random, steps }, stopWhen, isKnown);
     this.#countPath(path, met);
-    const [liveness = null] = this.#liveness.flatMap((checker) => this.#check(checker, path) ?? []);
+    let starved: LivenessChecker | undefined;
+    for (const checker of this.#liveness) {
+      const results = checker.resultsAlong(path);
+      if (results.some((one) => one !== null)) this.#counts.decided.add(checker.property.name);
+      if (results.includes("violated")) starved ??= checker;
+    }
     const property = violated;
-    if (property === undefined) return liveness;
-    return () => ({
-      property: property.name,
-      counterexample: walker.counterexampleOf(minimisePath(walker, path, property), property),
-    });
-  }
-
-  #check(liveness: LivenessChecker, path: WalkedPath): (() => ExplainedViolation) | null {
-    const [walker, property] = [this.#walker, liveness.property.name];
-    const results = liveness.resultsAlong(path);
-    if (results.some((result) => result !== null)) this.#counts.decided.add(property);
-    const length = results.indexOf("violated");
-    if (length < 0) return null;
-    return () => {
-      const shortest = minimiseLasso(walker, walker.prefixOf(path, length), liveness);
-      return { property, counterexample: liveness.counterexampleOf(shortest)! };
-    };
+    if (property !== undefined) return () => explainPath(walker, path, property);
+    return starved === undefined ? null : () => explainLasso(walker, path, starved);
   }
 
   /**

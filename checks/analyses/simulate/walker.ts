@@ -151,11 +151,8 @@ export class PathWalker {
    * Returns the counterexample for a path that violates the property. @throws Error if it does not.
    */
   counterexampleOf(path: Path, property: CheckedProperty): Counterexample {
-    return counterexampleOf(this.#replayer, path, {
-      property,
-      properties: this.properties,
-      minimal: false,
-    });
+    const shown = { property, properties: this.properties, minimal: false };
+    return counterexampleOf(this.#replayer, path, shown);
   }
 }
 

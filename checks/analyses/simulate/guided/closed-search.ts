@@ -2,6 +2,7 @@
  * Checks `alwaysPossible` in single states, by a depth-first search for the goal without faults. A
  * state violates it only if that search is closed: it ends without meeting a bound or a limit.
  */
+import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { isPastDeadline } from "../../../base/pacer.ts";
 import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
@@ -10,7 +11,7 @@ import type { CheckedProperty } from "../../../model/properties/checked-property
 import { MAX_FOLLOWING } from "../../../semantics/traces/lasso-check.ts";
 import { ListStepper, type StateVector } from "../stepper.ts";
 import type { Test } from "./observations.ts";
-import { tested, type GuidedRun } from "./run.ts";
+import type { GuidedRun } from "./run.ts";
 
 /** `open`: the search met neither the goal nor an end. */
 export type Reachability = "reachable" | "unreachable" | "open";
@@ -41,7 +42,7 @@ export class ClosedSearch {
   /** @param run lends its observations, and must be resumed after each search. */
   constructor(tables: Tables, run: GuidedRun, property: CheckedProperty) {
     this.property = property;
-    this.holds = tested(run.observations, property).holds;
+    this.holds = run.testOf(property);
     this.#premise = run.triggerOf(property);
     this.#run = run;
     this.#actions = new ListStepper(tables);
@@ -62,10 +63,7 @@ export class ClosedSearch {
 
   /** Whether the goal is reachable from a state. */
   from(state: readonly number[]): Reachability {
-    const id = this.#ids.intern(state);
-    const result = this.#known.get(id) ?? this.#search(state);
-    this.#known.set(id, result);
-    return result;
+    return getOrCreate(this.#known, this.#ids.intern(state), () => this.#search(state));
   }
 
   #search(first: readonly number[]): Reachability {

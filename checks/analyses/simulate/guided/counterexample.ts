@@ -13,9 +13,9 @@ import { kindOf } from "../../../semantics/actions.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import type { ExplainedViolation } from "../coverage.ts";
 import { isLivenessProperty } from "../liveness.ts";
-import { minimisePath } from "../shrink.ts";
+import { explainPath } from "../shrink.ts";
 import { nearestInTime, withMergedElapses } from "../timing.ts";
-import { PathWalker, type PickMove } from "../walker.ts";
+import { PathWalker, type WalkedMove } from "../walker.ts";
 import type { ClosedSearch } from "./closed-search.ts";
 import type { ViolationAt } from "./run.ts";
 import type { Explorer, Found } from "./search.ts";
@@ -51,14 +51,9 @@ const inRounds = ({ tables, properties }: Explorer, found: Found): ExplainedViol
   const walker = new PathWalker(tables.instance, properties);
   const property = properties.find(({ name }) => name === found.property)!;
   const [initial = 0, ...numbers] = found.numbers;
-  const picks = numbers.map(
-    (number): PickMove =>
-      (possible) =>
-        possible[number]!,
-  );
+  const picks = numbers.map((number) => (possible: readonly WalkedMove[]) => possible[number]!);
   const path = walker.walk(initial, picks, () => false);
-  const shortest = minimisePath(walker, path, property);
-  return { property: property.name, counterexample: walker.counterexampleOf(shortest, property) };
+  return explainPath(walker, path, property);
 };
 
 /** An action, with what identifies it in other states. */
@@ -92,7 +87,7 @@ class Shrinker {
     this.#explorer = explorer;
     this.#initial = initial;
     this.#closedSearch = explorer.closedSearches.find((one) => one.property.name === property);
-    const played = withDeadline(null, () => this.#play(numbers, (number) => number, 0));
+    const played = withDeadline(null, () => this.#play(numbers, (number) => number));
     if (played === null) throw new Error(`the run found for "${property}" does not violate it`);
     this.#best = played;
   }
@@ -145,23 +140,21 @@ class Shrinker {
    * Takes those of the wanted actions that are enabled, up to the first violation.
    * @param length the length up to which fair actions are added afterwards.
    */
-  #play<T>(
-    wanted: readonly T[],
-    numberOf: (one: T) => number,
-    length: number,
-  ): ViolatingRun | null {
+  #play<T>(wanted: readonly T[], numberOf: (one: T) => number, length = 0): ViolatingRun | null {
     const { run } = this.#explorer;
     const { actions } = run;
     const moves: Move[] = [];
     const take = (number: number): boolean => {
       this.#steps++;
       if (run.violation !== null || number < 0 || !run.tryAction(number)) return false;
-      const [actor, code, rule] = [
-        actions.actor(number),
-        actions.code(number),
-        actions.rule(number),
-      ];
-      moves.push({ action: actions.action(number), number, actor, code, rule });
+      const [actor, code] = [actions.actor(number), actions.code(number)];
+      moves.push({
+        action: actions.action(number),
+        number,
+        actor,
+        code,
+        rule: actions.rule(number),
+      });
       run.advance();
       return true;
     };

@@ -2,7 +2,7 @@
  * Evaluates predicates on the successive states of a run. Most steps change no observed value, and
  * a predicate runs once for each tuple of values.
  */
-import type { Observation } from "../../../../models/language/protocol.ts";
+import type { Observation, Within } from "../../../../models/language/protocol.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import {
   projectObservation,
@@ -89,7 +89,9 @@ export class Observations {
    * Adds a predicate, before the first state is observed.
    * @param name identifies the predicate in error messages.
    */
-  test(name: string, observation: Observation, holds: Predicate["holds"], isOfSteps = false): Test {
+  test(name: string, predicate: Within, isOfSteps = false): Test {
+    const { observation } = predicate;
+    const holds: Predicate["holds"] = (...seen) => predicate.holds(...seen);
     const watch =
       this.#watches.find(
         (one) =>

@@ -17,6 +17,7 @@ import {
   propertyScope,
   type CheckedProperty,
 } from "../../../model/properties/checked-property.ts";
+import { dueOf } from "../liveness.ts";
 import { copyInto, ListStepper, type StateVector } from "../stepper.ts";
 import { FairCycles } from "./fair-cycles.ts";
 import { Observations, type Test } from "./observations.ts";
@@ -80,20 +81,19 @@ export class GuidedRun implements RunPosition {
 
   constructor(tables: Tables, properties: readonly CheckedProperty[]) {
     const { within, caps } = tables.instance.scenario;
-    const observations = new Observations(tables);
     const deciding = properties.filter((one) => one.decides && !isWitness(one));
     const inScopes = (...scopes: readonly string[]) =>
       deciding.filter((one) => scopes.includes(propertyScope(one)));
     this.#tables = tables;
     this.actions = new ListStepper(tables);
-    this.observations = observations;
-    this.#isWithin = within
-      ? observations.test("within", within.observation, (...seen) => within.holds(...seen))
-      : () => true;
+    this.observations = new Observations(tables);
+    this.#isWithin = within ? this.observations.test("within", within) : () => true;
     this.#caps = caps === undefined ? null : new InFlightLimits(tables, caps);
-    this.witnesses = properties.filter(isWitness).map((one) => tested(observations, one));
+    this.witnesses = properties
+      .filter(isWitness)
+      .map((one) => ({ property: one, holds: this.testOf(one) }));
     this.#invariants = inScopes("state", "step").map((one) => {
-      const { holds } = tested(observations, one);
+      const holds = this.testOf(one);
       // A witness is among them if the scenario declares it unreachable within the bounds.
       const isAvoided = KINDS[one.definition.kind].isWitness;
       return { property: one, holds: isAvoided ? () => this.isOutside || !holds() : holds };
@@ -105,7 +105,8 @@ export class GuidedRun implements RunPosition {
     this.obligations = deciding
       .filter(({ definition }) => isLiveness(definition.kind))
       .map((one) => ({
-        ...tested(observations, one),
+        property: one,
+        holds: this.testOf(one),
         isTriggered: this.triggerOf(one),
         since: 0,
       }));
@@ -223,23 +224,19 @@ export class GuidedRun implements RunPosition {
     );
   }
 
-  triggerOf({ name, definition }: CheckedProperty): Test {
-    if (definition.kind === "eventually") return () => this.length === 0;
-    if (!("due" in definition)) return () => true;
-    const { observation } = definition;
-    return this.observations.test(`property ${name}`, observation, (...seen) =>
-      definition.due(...seen),
+  triggerOf(property: CheckedProperty): Test {
+    if (property.definition.kind === "eventually") return () => this.length === 0;
+    const trigger = dueOf(property);
+    return trigger ? this.observations.test(`property ${property.name}`, trigger) : () => true;
+  }
+
+  /** Starts to evaluate a property's predicate. Call it before the first state is observed. */
+  testOf(property: CheckedProperty): Test {
+    const { name, definition } = property;
+    return this.observations.test(
+      `property ${name}`,
+      definition,
+      propertyScope(property) === "step",
     );
   }
 }
-
-export const tested = (observations: Observations, property: CheckedProperty): Tested => {
-  const { name, definition } = property;
-  const holds = observations.test(
-    `property ${name}`,
-    definition.observation,
-    (...seen) => definition.holds(...seen),
-    propertyScope(property) === "step",
-  );
-  return { property, holds };
-};

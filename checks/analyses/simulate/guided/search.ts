@@ -84,11 +84,9 @@ export class GuidedSearch {
     const random = this.#random;
     const start = this.#start();
     const isProbe = random.next() < PROBES;
-    const isAllowed = isProbe
-      ? this.#avoidingGoal()
-      : random.next() < SELF_AVOIDING
-        ? run.leadsToNewState
-        : ANY;
+    let isAllowed = ANY;
+    if (isProbe) isAllowed = this.#avoidingGoal();
+    else if (random.next() < SELF_AVOIDING) isAllowed = run.leadsToNewState;
     const end = Math.min(this.#maxLength, start.length + PHASE * (isProbe ? PROBE_PHASES : 1));
     run.resume(start);
     let trail = this.#record(start.before, start.number, start.length === 0);

@@ -45,21 +45,41 @@ export const isOutOfMemory = ({ stopped }: GuidedResult): boolean =>
 
 export class GuidedSearcher {
   readonly properties: SimulatedProperties;
-  /** The number of searches. */
-  readonly count: number;
-  readonly options: SearchOptions;
+  readonly #options: SearchOptions;
   readonly #instance: Instance;
   #explorer: Explorer | null = null;
 
   constructor(instance: Instance, options: SearchOptions) {
     this.properties = new SimulatedProperties(instance, options);
-    this.count = Math.ceil(options.runs / SEARCH_SIZE);
     this.#instance = instance;
-    this.options = options;
+    this.#options = options;
   }
 
   get explorer(): Explorer {
     return (this.#explorer ??= new Explorer(this.#instance, this.properties.all));
+  }
+
+  /** Runs searches in order until one finds a violation, and adds their counts. */
+  async sample(given: SimulateOptions, runner: SearchRunner): Promise<SampledRuns> {
+    const count = Math.ceil(this.#options.runs / SEARCH_SIZE);
+    const [since, counts] = [host.now(), noCounts()];
+    const { timeout, maxMemory } = limitsOf(given, host);
+    const run: Searches["run"] = (index, limits) =>
+      this.search(index, {
+        timeout: timeout - (host.now() - since),
+        maxMemory,
+        signal: given.signal,
+        onProgress: (schedules) => given.onRuns?.(counts.schedules + schedules, host.now() - since),
+        ...limits,
+      });
+    let [found, stopped]: [GuidedResult["found"], GuidedResult["stopped"]] = [null, null];
+    for await (const searched of runner({ count, options: this.#options, maxMemory, run })) {
+      addCounts(counts, searched.counts);
+      stopped ??= searched.stopped;
+      found = searched.found;
+      if (found !== null) break;
+    }
+    return { counts, stopped, explain: found && (() => explainFound(this.explorer, found)) };
   }
 
   /** Runs one search. If it lacks the memory, it starts again without the memos of earlier ones. */
@@ -73,7 +93,7 @@ export class GuidedSearcher {
   }
 
   async #search(index: number, limits: GuidedLimits): Promise<GuidedResult> {
-    const { seed, runs, steps } = this.options;
+    const { seed, runs, steps } = this.#options;
     const size = Math.min(SEARCH_SIZE, runs - index * SEARCH_SIZE);
     const pacer = new Pacer(host, limits);
     const search = new GuidedSearch(this.explorer, new Random(seed, index), steps);
@@ -124,31 +144,4 @@ export const inThisProcess: SearchRunner = async function* ({ count, run }) {
     yield searched;
     if (searched.stopped !== null) return;
   }
-};
-
-/** Runs searches in order until one finds a violation, and adds their counts. */
-export const sampleGuided = async (
-  searcher: GuidedSearcher,
-  given: Pick<SimulateOptions, "timeout" | "maxMemory" | "signal" | "onRuns">,
-  runner: SearchRunner,
-): Promise<SampledRuns> => {
-  const { count, options } = searcher;
-  const [since, counts] = [host.now(), noCounts()];
-  const { timeout, maxMemory } = limitsOf(given, host);
-  const run: Searches["run"] = (index, limits) =>
-    searcher.search(index, {
-      timeout: timeout - (host.now() - since),
-      maxMemory,
-      signal: given.signal,
-      onProgress: (schedules) => given.onRuns?.(counts.schedules + schedules, host.now() - since),
-      ...limits,
-    });
-  let [found, stopped]: [GuidedResult["found"], GuidedResult["stopped"]] = [null, null];
-  for await (const searched of runner({ count, options, maxMemory, run })) {
-    addCounts(counts, searched.counts);
-    stopped ??= searched.stopped;
-    found = searched.found;
-    if (found !== null) break;
-  }
-  return { counts, stopped, explain: found && (() => explainFound(searcher.explorer, found)) };
 };
