@@ -1,10 +1,9 @@
 /** The library: check a model from a program or a test. */
 export { bounds, type BoundsOptions, type CellSize } from "./analyses/bounds/bounds.ts";
 export type { BoundsReport, Cell } from "./results/bounds-report.ts";
-export { check } from "./analyses/check/check.ts";
+export { check, counts, type Counts } from "./analyses/check/check.ts";
 export { checkAll, type CheckAllOptions, type RunningCheck } from "./analyses/suite/check-all.ts";
 export type { CheckAllReport, CheckResult, Shard } from "./results/check-all-report.ts";
-export { counts, type Counts } from "./analyses/check/check.ts";
 export { conform, type ConformOptions } from "./analyses/conform/conform.ts";
 export type {
   ConformResult,

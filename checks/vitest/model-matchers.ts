@@ -4,6 +4,7 @@ import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
 import { fileOf } from "../base/host/locate-model.ts";
 import { commandLine, counted, grouped } from "../base/text.ts";
+import { isCompound, withoutUndefined } from "../base/values.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import { boundsOf, bugText, parametersText } from "../reports/check/bounds-text.ts";
@@ -106,15 +107,12 @@ const resultOf = (
   const caveat =
     isSatisfied === null && checked.report.verdict === "violated" ? MAY_BE_SHORTER : "";
   const found = foundText(checked) + caveat;
-  return matcherResult(
-    matching,
-    { subject: checked.model.name, expectation, isSatisfied, found },
-    () => [
-      rowLines(circumstancesOf(checked), { labelWidth: 10 }),
-      traceOf(checked),
-      againLines([rerunCommand(checked) ?? []].flat()),
-    ],
-  );
+  const assertion = { subject: checked.model.name, expectation, isSatisfied, found };
+  return matcherResult(matching, assertion, () => [
+    rowLines(circumstancesOf(checked), { labelWidth: 10 }),
+    traceOf(checked),
+    againLines([rerunCommand(checked) ?? []].flat()),
+  ]);
 };
 
 const MAY_BE_SHORTER = ", but a shorter counterexample may exist";
@@ -195,17 +193,14 @@ const traceOf = ({ model, options, report }: Checked): readonly string[] => {
  */
 const rerunCommand = ({ model, options, report }: Checked): string | null => {
   const file = fileOf(model);
-  const assigned = Object.keys(options.parameters ?? {}).map(
-    (name) => [name, textOf(report, name)] as const,
-  );
-  const param = assigned.flatMap(([name, text]) => (text === null ? [] : [[name, text] as const]));
-  if (file === null || param.length < assigned.length) return null;
+  const names = Object.keys(options.parameters ?? {});
+  const param = names.flatMap((name) => {
+    const value = report.parameters[name];
+    return value === undefined || isCompound(value) ? [] : [[name, String(value)] as const];
+  });
+  if (file === null || param.length < names.length) return null;
   const { scenario, bug, properties, seek } = options;
-  const chosen = {
-    param,
-    ...(scenario !== undefined && { scenario }),
-    ...(bug !== undefined && { bug }),
-  };
+  const chosen = { param, ...withoutUndefined({ scenario, bug }) };
   // Without a counterexample, reproducing the result needs the same search limits, so print them.
   const limits = report.counterexample === null ? limitWords(options) : [];
   const path = report.counterexample?.path ?? null;
@@ -214,11 +209,4 @@ const rerunCommand = ({ model, options, report }: Checked): string | null => {
   if (path !== null) return commandLine("replay", file, "--path", path, ...choiceWords(selected));
   const method = options.method === undefined ? [] : ["--method", options.method];
   return commandLine("check", file, ...choiceWords(selected, [...method, ...limits]));
-};
-
-const textOf = ({ parameters }: CheckReport, name: string): string | null => {
-  const value = parameters[name];
-  return value === undefined || (typeof value === "object" && value !== null)
-    ? null
-    : String(value);
 };

@@ -57,8 +57,7 @@ export const measureProtocol = async (
   const servers = serversOf(agreement, run);
   if (servers.length < 2 || servers.length > MAX_SERVERS)
     throw refusal(`expected 2 to ${MAX_SERVERS} servers, actual ${servers.length}`);
-  const agrees = async (variant: Model): Promise<CheckReport> =>
-    assertValid(await runCheck(agreeingModel(variant, agreement), {}));
+  const agrees = (variant: Model) => checkAgreement(runCheck, variant, agreement);
   const connected = isSafe ? null : await agrees(plain);
   if (connected?.counterexample) throw refusal("two nodes decide differently, even without faults");
   const instance = instanceOf(plain, {});
@@ -68,7 +67,7 @@ export const measureProtocol = async (
     ...resumable,
     initial: initialAfter(instance, run, after),
   }));
-  const { messages, chain } = messageCostOf(run, (node) => serverOf(agreement, node));
+  const { messages, chain } = messageCostOf(run, agreement);
   const next =
     agreement.again === undefined
       ? messages
@@ -77,15 +76,13 @@ export const measureProtocol = async (
   for (const left of subsetsOf(servers, servers.length - 1).slice(1)) {
     const down = servers.filter((server) => !left.includes(server)).flat();
     const stops = { stop: { ...scenario, down } };
-    const canDecide = (snapshot: Model): Promise<boolean | null> =>
-      canReachDecision(
-        runCheck,
-        decidingModel({ ...snapshot, scenarios: stops }, agreement, (node) => !down.includes(node)),
-      );
-    remaining.push({
-      servers: left,
-      decide: await decidesAfterEachStep(snapshots, run, down, canDecide),
+    const decide = await decidesAfterEachStep(snapshots, run, down, async (snapshot) => {
+      const crashed = { ...snapshot, scenarios: stops };
+      const survivors = decidingModel(crashed, agreement, (node) => !down.includes(node));
+      const { status: reached } = await findWitness(runCheck, survivors, DECIDES);
+      return reached === "unknown" ? null : reached === "met";
     });
+    remaining.push({ servers: left, decide });
   }
   const partitions = partitionsIn(servers, remaining);
   // Network partitions rule out the reduction that delivers a quorum in one step. Dropping the
@@ -94,8 +91,7 @@ export const measureProtocol = async (
   const lost = await partitionLoss(partitions, servers[0]!, async (partition) => {
     const { server, after, isolatedDecides, othersDecide } = partition;
     if (isSafe && !(isolatedDecides && othersDecide)) return null;
-    const cut = { ...snapshots[after]!, scenarios: { cut: { ...delivering, apart: server } } };
-    return agrees(cut);
+    return agrees({ ...snapshots[after]!, scenarios: { cut: { ...delivering, apart: server } } });
   });
   // The cuts above follow one run, and another may be the one that loses agreement.
   const anywhere =
@@ -110,15 +106,16 @@ export const measureProtocol = async (
     servers,
     remaining,
     mayStop: toleratedCrashes(servers, remaining),
-    withoutLeader: allTrue(
-      remaining.find((one) => isComplementOf(one, servers[0]!, servers))!.decide,
-    ),
+    withoutLeader: allTrue(decisionsWithout(servers[0]!, servers, remaining)),
     ...lost,
     ...(anywhere && (anywhere.stopped || connected?.stopped) && { loss: null }),
     ...(anywhere?.counterexample && lostIn(anywhere.counterexample)),
     ...(await toleratedTraitors(plain, agreement, servers.length, runCheck)),
   };
 };
+
+const checkAgreement = async (runCheck: RunCheck, model: Model, agreement: Agreement) =>
+  assertValid(await runCheck(agreeingModel(model, agreement), {}));
 
 const lostIn = (run: Counterexample): Pick<ComparedProtocol, "loss" | "disagreement"> => {
   const cut = run.steps.findIndex(({ action }) => action === "partition");
@@ -129,22 +126,19 @@ const lostIn = (run: Counterexample): Pick<ComparedProtocol, "loss" | "disagreem
  * Counts the messages needed to decide a second value, starting from the state in which the first
  * was decided.
  */
-const nextDecisionMessages = async (
-  runCheck: RunCheck,
-  after: Model,
-  agreement: Agreement,
-): Promise<number | null> => {
+const nextDecisionMessages = async (runCheck: RunCheck, after: Model, agreement: Agreement) => {
   const { scenario, again } = agreement;
   const parameters = { ...scenario.parameters, ...again };
   const model = { ...after, scenarios: { next: { ...scenario, parameters } } };
   const twice = decidingModel(model, agreement, () => true, 2);
   const { witness } = await findWitness(runCheck, twice, DECIDES);
-  return witness && messageCostOf(witness, (node) => serverOf(agreement, node)).messages;
+  return witness && messageCostOf(witness, agreement).messages;
 };
 
 /**
  * Checks, for a crash after each step of a run, whether the surviving nodes can still decide. A
  * step by a node that then crashes cannot affect them, so the previous result is reused.
+ * @param canDecide returns null if its search was incomplete.
  */
 const decidesAfterEachStep = async (
   snapshots: readonly Model[],
@@ -160,12 +154,6 @@ const decidesAfterEachStep = async (
     decide.push(isUnchanged ? decide[after - 1]! : hasDecided || (await canDecide(snapshot)));
   }
   return decide;
-};
-
-/** Whether a decision is reachable in the model; null if the search was incomplete. */
-const canReachDecision = async (runCheck: RunCheck, model: Model): Promise<boolean | null> => {
-  const { status } = await findWitness(runCheck, model, DECIDES);
-  return status === "unknown" ? null : status === "met";
 };
 
 const serverOf = ({ shared }: Agreement, node: string): string =>
@@ -185,10 +173,7 @@ const allTrue = (values: readonly (boolean | null)[]): boolean | null => {
   return values.includes(null) ? null : true;
 };
 
-const toleratedCrashes = (
-  servers: readonly Server[],
-  remaining: readonly Remaining[],
-): number | null => {
+const toleratedCrashes = (servers: readonly Server[], remaining: readonly Remaining[]) => {
   for (let stopped = 1; stopped < servers.length; stopped++) {
     const left = remaining.filter((one) => one.servers.length === servers.length - stopped);
     const decide = allTrue(left.flatMap((one) => one.decide));
@@ -197,30 +182,25 @@ const toleratedCrashes = (
   return servers.length - 1;
 };
 
-/** A partition that isolates one server after a given step, and which side can still decide. */
-interface Partition {
-  readonly server: Server;
-  readonly after: number;
-  readonly isolatedDecides: boolean | null;
-  readonly othersDecide: boolean | null;
-}
+/** After each step, whether the other servers can decide without one. */
+const decisionsWithout = (gone: Server, all: readonly Server[], remaining: readonly Remaining[]) =>
+  remaining.find(({ servers }) => servers.length === all.length - 1 && !servers.includes(gone))!
+    .decide;
 
-const isComplementOf = ({ servers }: Remaining, server: Server, all: readonly Server[]): boolean =>
-  servers.length === all.length - 1 && !servers.includes(server);
+type Partition = ReturnType<typeof partitionsIn>[number];
 
-/** Derives partition results from crash results: to each side, the other looks crashed. */
-const partitionsIn = (
-  servers: readonly Server[],
-  remaining: readonly Remaining[],
-): readonly Partition[] =>
+/**
+ * The partitions that isolate one server after a given step, and which side can still decide. That
+ * follows from the crash results: to each side, the other looks crashed.
+ */
+const partitionsIn = (servers: readonly Server[], remaining: readonly Remaining[]) =>
   servers.flatMap((server) => {
     const alone = remaining.find((one) => one.servers.length === 1 && one.servers[0] === server)!;
-    const others = remaining.find((one) => isComplementOf(one, server, servers))!;
-    return alone.decide.map((isolatedDecides, after) => ({
+    return decisionsWithout(server, servers, remaining).map((othersDecide, after) => ({
       server,
       after,
-      isolatedDecides,
-      othersDecide: others.decide[after]!,
+      isolatedDecides: alone.decide[after]!,
+      othersDecide,
     }));
   });
 
@@ -235,9 +215,7 @@ const partitionLoss = async (
 ): Promise<Pick<ComparedProtocol, "loss" | "disagreement">> => {
   let isKnown = true;
   for (const cut of partitions) {
-    const report = await agree(cut);
-    if (report === null) continue;
-    const { counterexample, stopped } = report;
+    const { counterexample = null, stopped = null } = (await agree(cut)) ?? {};
     if (counterexample !== null) {
       const disagreement = { after: cut.after, run: withoutSource(counterexample) };
       return { loss: "agreement", disagreement };
@@ -263,19 +241,11 @@ const lossOfDecisions = (
   return leading ? "side-without-leader" : "any-side";
 };
 
-/** The message complexity of a run. */
-interface MessageCost {
-  /** The number of messages delivered from one server to another. */
-  readonly messages: number;
-  /** The length of the longest causal chain of messages, i.e. the number of message delays. */
-  readonly chain: number;
-}
-
-/** @param serverOf maps a node to its server. Messages within one server are not counted. */
-const messageCostOf = (
-  { steps }: Counterexample,
-  serverOf: (node: string) => string,
-): MessageCost => {
+/**
+ * The message complexity of a run: the messages delivered from one server to another, and their
+ * longest causal chain, i.e. the number of message delays.
+ */
+const messageCostOf = ({ steps }: Counterexample, agreement: Agreement) => {
   const chainAt = new Map<string, number>();
   /**
    * By sender, tag and receiver: the length of the causal chain that ends in the latest message.
@@ -283,7 +253,8 @@ const messageCostOf = (
   const sent = new Map<string, number>();
   let messages = 0;
   for (const { action, node, from, counted = [], message, sends } of steps) {
-    const hops = (sender: string): number => (serverOf(sender) === serverOf(node!) ? 0 : 1);
+    const hops = (sender: string): number =>
+      serverOf(agreement, sender) === serverOf(agreement, node!) ? 0 : 1;
     for (const sender of action === "deliver" ? [from!, ...counted] : []) {
       const chain = sent.get(`${sender} ${message!.tag} ${node}`);
       if (chain === undefined) continue; // Sent before the measured steps.
@@ -320,11 +291,8 @@ export const toleratedTraitors = async (
   for (let traitors = 1; traitors <= servers - 2; traitors++) {
     const lying = { ...parameters, ...lies, [model.traitors]: traitors };
     const scenarios = { lies: { ...scenario, parameters: lying } };
-    const {
-      counterexample,
-      stopped,
-      assumptions = [],
-    } = assertValid(await runCheck(agreeingModel({ ...model, scenarios }, agreement), {}));
+    const report = await checkAgreement(runCheck, { ...model, scenarios }, agreement);
+    const { counterexample, stopped, assumptions = [] } = report;
     if (counterexample !== null) {
       const betrayal = { traitors, run: withoutSource(counterexample) };
       return { mayLie: traitors - 1, ...assuming(), betrayal };

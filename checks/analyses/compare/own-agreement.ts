@@ -56,12 +56,8 @@ export const compareOwn = (
   if (nodes.filter(({ role }) => role in decided).length < 2)
     throw new UsageError(`${path}: agreement: decided must cover at least two nodes`);
   const because = [given.because ?? [], given.again === undefined ? NEXT : []].flat().join(" ");
-  return measureProtocol(
-    model,
-    { ...given, model: path, because, scenario, decided },
-    runCheck,
-    false,
-  );
+  const agreement = { ...given, model: path, because, scenario, decided };
+  return measureProtocol(model, agreement, runCheck, false);
 };
 
 /** Fills in the first scenario's defaults, so that quorums keep their size without the traitors. */

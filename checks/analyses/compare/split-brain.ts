@@ -1,6 +1,6 @@
 /** Checks a leader election for split brain: how many nodes can lead in a partitioned network. */
 import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
-import { subsetsOf } from "../../base/combinatorics.ts";
+import { subsetsOfSize } from "../../base/combinatorics.ts";
 import type { PartitionedElection, PartitionResult } from "../../results/compare-report.ts";
 import { predecessorsOf } from "../../semantics/explanation/causality.ts";
 import { finalClocks } from "../../semantics/explanation/causal-past.ts";
@@ -89,8 +89,8 @@ type Parts = readonly [ReadonlySet<string>, ReadonlySet<string>];
 const placementsOf = ({ leads }: Election, [one, other]: Sides): readonly Parts[] => {
   const [role = ""] = Object.keys(leads);
   const nodes = Array.from({ length: one + other }, (_, at) => `${role}${at + 1}`);
-  return subsetsOf(nodes, one)
-    .filter((near) => near.length === one && (one !== other || near.includes(nodes[0]!)))
+  return subsetsOfSize(nodes, one)
+    .filter((near) => one !== other || near.includes(nodes[0]!))
     .map((near) => [new Set(near), new Set(nodes.filter((node) => !near.includes(node)))]);
 };
 

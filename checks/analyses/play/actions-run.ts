@@ -153,14 +153,11 @@ class ActionsRun implements PlayedRun {
   }
 
   get #actions() {
-    const { interpreter } = this.#context;
-    return (this.#enabled ??= byName(
-      (this.isOutside ? [] : interpreter.enabled.all(this.#worlds[0])).map((action) => ({
-        action,
-        move: moveOf(interpreter, action, this.#worlds[0]),
-      })),
-      ({ move }) => move.head,
-    ));
+    if (this.#enabled !== undefined) return this.#enabled;
+    const [{ interpreter }, [world]] = [this.#context, this.#worlds];
+    const enabled = this.isOutside ? [] : interpreter.enabled.all(world);
+    const named = enabled.map((action) => ({ action, move: moveOf(interpreter, action, world) }));
+    return (this.#enabled = byName(named, ({ move }) => move.head));
   }
 
   #repeats(action: Action): boolean {
@@ -176,13 +173,11 @@ class ActionsRun implements PlayedRun {
     if (action.leaving === undefined || action.fileCrash !== undefined) return new Map();
     const { interpreter } = this.#context;
     const { unsent } = interpreter.take(this.#worlds[0], action);
-    return byName(
-      unsent.map((_, at) => 1 << at),
-      (bit) => {
-        const message = messageOf(interpreter, unsent[Math.log2(bit)]!);
-        return part("send", messageName(message), "to", message.to);
-      },
-    );
+    const bits = unsent.map((_, at) => 1 << at);
+    return byName(bits, (bit) => {
+      const message = messageOf(interpreter, unsent[Math.log2(bit)]!);
+      return part("send", messageName(message), "to", message.to);
+    });
   }
 }
 

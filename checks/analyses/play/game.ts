@@ -1,6 +1,6 @@
 /** Plays named moves in one scenario of a model, until one is impossible or reaches the goal. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { CannotHappen, UsageError } from "../../base/errors.ts";
+import { CannotHappen, UsageError, caught } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import { textToParameter } from "../../model/instance/parameters.ts";
@@ -95,12 +95,11 @@ export class Game {
       const last = line.at(-1)!;
       if (last.isFinal) return { ...last, refusal: "the run has already ended" };
       if (last.run.isOutside) return { ...last, refusal: OUTSIDE };
-      try {
-        line.push(this.#positionOf([...last.moves, name], last.run.after(name), last.undecided));
-      } catch (error) {
-        if (!(error instanceof CannotHappen)) throw error;
-        return { ...last, refusal: error.message };
-      }
+      const next = caught(CannotHappen, () =>
+        this.#positionOf([...last.moves, name], last.run.after(name), last.undecided),
+      );
+      if (next instanceof CannotHappen) return { ...last, refusal: next.message };
+      line.push(next);
     }
     return line.at(-1)!;
   }
@@ -113,16 +112,10 @@ export class Game {
       const trace = run.ending(property);
       if (trace === undefined) undecided.add(property.name);
       if (!trace) continue;
+      const found = { property, trace };
       if (trace.loop === undefined)
-        return {
-          moves,
-          run,
-          end: { property, trace },
-          isFinal: true,
-          undecided: [],
-          refusal: null,
-        };
-      end ??= { property, trace };
+        return { moves, run, end: found, isFinal: true, undecided: [], refusal: null };
+      end ??= found;
     }
     return { moves, run, end, isFinal: false, undecided: [...undecided], refusal: null };
   }

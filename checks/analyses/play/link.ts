@@ -19,14 +19,8 @@ export interface PlayLink extends Setting {
 }
 
 /** Writes a fragment, with its `#`. It contains nothing that ends a link in a shell or a chat. */
-export const fragmentOf = ({
-  model,
-  scenario,
-  bug,
-  property,
-  parameters,
-  moves,
-}: PlayLink): string => {
+export const fragmentOf = (link: PlayLink): string => {
+  const { model, scenario, bug, property, parameters, moves } = link;
   const fields = [
     ...Object.entries({ v: VERSION, model, scenario, bug, property }),
     ...Object.entries(parameters ?? {}).map((pair) => ["param", pair.join("=")]),

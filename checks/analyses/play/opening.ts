@@ -65,21 +65,24 @@ export class Opening implements PlayedRun {
 
   /** With `initially`, the nodes' states are chosen together, since most combinations are excluded. */
   #allowedStarts(): MoveChoice {
-    const all = this.#outcomes.map((named) => [...named]);
     const options: MoveChoice["options"][number][] = [];
-    for (const picked of combinations(all)) {
-      if (
-        !mayStart(
-          this.#instance,
-          picked.map(([, outcome]) => outcome),
-        )
-      )
-        continue;
-      const parts = picked.flatMap(([name], node) => (all[node]!.length > 1 ? [name] : []));
+    for (const parts of this.#startsAmong(() => true)) {
       const label = parts.map((name) => name.slice("give ".length)).join(", ");
       if (options.push({ label, parts }) === MAX_STARTS) break;
     }
     return { label: "the nodes start with", options };
+  }
+
+  /** Yields the name parts of each allowed combination of the initial states that pass a test. */
+  *#startsAmong(passes: (state: object, node: string) => boolean): Generator<readonly string[]> {
+    const candidates = this.#instance.nodes.map(({ id, index }) =>
+      [...this.#outcomes[index]!].filter(([, { state }]) => passes(state, id)),
+    );
+    for (const picked of combinations(candidates)) {
+      const outcomes = picked.map(([, outcome]) => outcome);
+      if (mayStart(this.#instance, outcomes))
+        yield picked.flatMap(([name], node) => (this.#outcomes[node]!.size > 1 ? [name] : []));
+    }
   }
 
   /** Shows the default start, in which nobody is marked as a traitor yet. */
@@ -106,33 +109,19 @@ export class Opening implements PlayedRun {
   }
 
   nextIn({ traitors, initial, sent }: Counterexample): string {
-    const { nodes } = this.#instance;
     const coalition = this.#coalitions.size > 1 ? [part("betray with", traitors.join(", "))] : [];
-    const equal = nodes.map(({ id, index }) =>
-      [...this.#outcomes[index]!].filter(([, { state }]) => sameJson(toJson(state), initial[id]!)),
-    );
     // Initial states may be equal, and differ only in what they send.
-    for (const picked of combinations(equal)) {
-      const parts = picked.filter((_, node) => this.#outcomes[node]!.size > 1);
-      const name = joined([START, ...coalition, ...parts.map(([one]) => one)]);
-      const outcomes = picked.map(([, outcome]) => outcome);
-      if (!mayStart(this.#instance, outcomes)) continue;
+    for (const parts of this.#startsAmong((state, id) => sameJson(toJson(state), initial[id]!))) {
+      const name = joined([START, ...coalition, ...parts]);
       if (JSON.stringify(this.after(name).trace.sent) === JSON.stringify(sent)) return name;
     }
     throw new CannotHappen("the trace begins in none of the initial states");
   }
 }
 
-const choiceOf = (
-  label: string,
-  prefix: string,
-  named: ReadonlyMap<string, unknown>,
-): MoveChoice => ({
+const choiceOf = (label: string, prefix: string, named: ReadonlyMap<string, unknown>) => ({
   label,
-  options: Array.from(named.keys(), (name) => ({
-    label: name.slice(prefix.length),
-    parts: [name],
-  })),
+  options: [...named.keys()].map((name) => ({ label: name.slice(prefix.length), parts: [name] })),
 });
 
 const namedOutcomes = (instance: Instance): readonly ReadonlyMap<string, Outcome<object>>[] => {

@@ -50,10 +50,7 @@ export const outlookOf = async (
   if (run.isOutside) return { verdict: "unknown", reason: OUTSIDE };
   if (run instanceof RoundsRun) {
     const found = await continueRounds(run.run, goals, limits);
-    if (found === undefined) return STOPPED;
-    return found === null
-      ? { verdict: "unreachable" }
-      : reachable(game, position, found.property, found.trace);
+    return "verdict" in found ? found : reachable(game, position, found.property, found.trace);
   }
   const names = goals.map(({ name }) => name);
   const report = await check(instance.model, {
@@ -66,15 +63,11 @@ export const outlookOf = async (
   });
   const { counterexample, property, problem } = report;
   if (counterexample !== null) return reachable(game, position, property!, counterexample);
-  if (report.verdict === "invalid-model")
-    throw new InvalidModel(problem!.message, placeOf(problem!));
-  return report.verdict === "budget-exceeded" ? STOPPED : unviolated(report);
+  if (report.verdict === "budget-exceeded") return STOPPED;
+  if (problem === null) return unviolated(report);
+  const { message, rule, field } = problem;
+  throw new InvalidModel(message, { rule, ...(field !== null && { field }) });
 };
-
-const placeOf = ({ rule, field }: NonNullable<CheckReport["problem"]>) => ({
-  rule,
-  ...(field !== null && { field }),
-});
 
 const STOPPED = {
   verdict: "unknown",
@@ -118,13 +111,13 @@ const reachable = async (
 
 /**
  * Continues a played synchronous run with the fewest further lies that reach a goal. Returns the
- * whole trace; null if there is none, and undefined if a limit stopped the search.
+ * whole trace, or the outlook if it finds none.
  */
 const continueRounds = async (
   run: RoundRun,
   goals: readonly CheckedProperty[],
   { maxStates = Infinity, timeout = Infinity, signal }: CheckOptions,
-): Promise<{ readonly property: string; readonly trace: Counterexample } | null | undefined> => {
+): Promise<{ readonly property: string; readonly trace: Counterexample } | Outlook> => {
   const { instance, strategy } = run;
   const pacer = new Pacer(host, { timeout, signal });
   const tables = countingTables(tablesOf(instance, false));
@@ -143,8 +136,8 @@ const continueRounds = async (
   const result = await unlessInterrupted(async () => ({
     found: await cheapest(tables, sought, () => pacer.isOver(), within),
   }));
-  if (result === null) return undefined;
-  if (result.found === null) return null;
+  if (result === null) return STOPPED;
+  if (result.found === null) return { verdict: "unreachable" };
   const { property, path } = result.found;
   const rest = path.actions.map((action, at) => ({ action, number: path.numbers![at]! }));
   const whole = continued(pathFrom(start, 0, played), rest);

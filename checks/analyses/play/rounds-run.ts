@@ -3,7 +3,7 @@
  * that traitors forge for it. Turns in which nothing can happen are taken without a move.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { groupedBy } from "../../base/collections.ts";
+import { groupedBy, distinctBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import { isRecord } from "../../base/values.ts";
 import { applyRule, insideSchema } from "../../model/apply.ts";
@@ -168,11 +168,7 @@ const offersIn = (run: RoundRun): ReadonlyMap<string, Offer> => {
 const MAX_STATES = 16;
 
 /** @param readable in the order of delivery. */
-const acceptedOf = (
-  { envelopes, states }: RoundRun,
-  node: Node,
-  readable: readonly number[],
-): ReadonlySet<number> => {
+const acceptedOf = ({ envelopes, states }: RoundRun, node: Node, readable: readonly number[]) => {
   const reached = [states[node.index]!];
   const accepted = new Set<number>();
   for (const envelope of readable) {
@@ -205,18 +201,14 @@ const choicesOf = (offers: ReadonlyMap<string, Offer>): readonly MoveChoice[] =>
     const truths = slot.filter(([, { isTrue }]) => isTrue).map(([name]) => name);
     const sets = [truths, ...combinationsOf(slot.map(([name]) => name)), []];
     const labelOf = (name: string): string => contentOf(offers.get(name)!.message, messages);
-    return {
-      label: `${from} sends ${tag} to ${to}`,
-      options: [...new Map(sets.map((parts) => [parts.join(), parts])).values()].map(
-        (parts, at) => {
-          const isAll = at > 0 && parts.length > 1 && parts.length === slot.length;
-          const text = isAll
-            ? `${parts.length > 2 ? "all" : "both"} of these`
-            : parts.map(labelOf).join(" and ") || "nothing";
-          return { label: at === 0 ? `${text} (the truth)` : text, parts };
-        },
-      ),
-    };
+    const options = distinctBy(sets, (parts) => parts.join()).map((parts, at) => {
+      const isAll = at > 0 && parts.length > 1 && parts.length === slot.length;
+      const text = isAll
+        ? `${parts.length > 2 ? "all" : "both"} of these`
+        : parts.map(labelOf).join(" and ") || "nothing";
+      return { label: at === 0 ? `${text} (the truth)` : text, parts };
+    });
+    return { label: `${from} sends ${tag} to ${to}`, options };
   });
 };
 

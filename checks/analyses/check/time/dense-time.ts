@@ -66,7 +66,7 @@ class DenseTime {
     this.#first = first;
     this.#task = task;
     this.#unit = instance.time!.resolution;
-    this.#open = properties.filter(({ name }) => !SETTLED.includes(statusIn(first, name)));
+    this.#open = properties.filter(({ name }) => !SETTLED.has(statusIn(first, name)));
     const timeout = limits.timeout - (first.seconds ?? 0);
     this.#pacer = new Pacer(host, { timeout, signal: options.signal });
   }
@@ -216,7 +216,7 @@ class DenseTime {
 const statusIn = ({ properties = [] }: PartialReport, name: string): string | undefined =>
   properties.find((one) => one.name === name)?.status;
 
-const SETTLED: readonly unknown[] = ["violated", "met"];
+const SETTLED: ReadonlySet<unknown> = new Set(["violated", "met"]);
 
 export const fallbackOf = (unit: number, reader: string): Fallback => ({
   reduction: "resolution",
