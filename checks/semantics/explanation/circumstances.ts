@@ -8,21 +8,15 @@ import type { Step } from "../../results/trace.ts";
 import type { Circumstances, DetectedPeer } from "./causality.ts";
 
 export const circumstancesOf = (instance: Instance, steps: readonly Step[]): Circumstances => {
-  const kinds = new Map(
-    instance.nodes.flatMap(({ id, receives }) =>
-      receives.map(({ tag, network }) => [JSON.stringify([id, tag]), network] as const),
-    ),
-  );
+  const { nodes, indexOf, ends, inRounds } = instance;
+  const kindOf = (to: string, tag: string) =>
+    nodes[indexOf.get(to) ?? -1]?.receives.find((one) => one.tag === tag)?.network;
   const reasons = reasonsIn(instance);
   return {
     // In synchronous rounds each message is delivered exactly once.
-    network: (to, tag) =>
-      (instance.inRounds ? undefined : kinds.get(JSON.stringify([to, tag]))) ?? "bag",
+    network: (to, tag) => (inRounds ? undefined : kindOf(to, tag)) ?? "bag",
     resetsLinks: instance.scenario.resetsLinks === true,
-    peersOf: (node) =>
-      (instance.ends[instance.indexOf.get(node) ?? -1] ?? []).map(
-        ({ peer }) => instance.nodes[peer]!.id,
-      ),
+    peersOf: (node) => (ends[indexOf.get(node) ?? -1] ?? []).map(({ peer }) => nodes[peer]!.id),
     areSigned: !instance.signatures.isEmpty,
     waits: steps.map(({ action, node, message }) =>
       action === "timer" ? (reasons.get(keyOf(node, message)) ?? null) : null,

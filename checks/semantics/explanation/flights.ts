@@ -1,12 +1,6 @@
 /** Tracks each message of a trace from sending to delivery or loss. */
 import type { Counterexample } from "../../results/trace.ts";
-import {
-  holding,
-  replaySteps,
-  type Circumstances,
-  type TraceState,
-  type TraceEvents,
-} from "./causality.ts";
+import { type Causes, causesOf, type Circumstances, type TraceEvents } from "./causality.ts";
 import { NO_ORIGIN, PLAIN, type Flight } from "./in-flight.ts";
 
 /**
@@ -17,8 +11,16 @@ export const flightsOf = (
   trace: TraceEvents & Pick<Counterexample, "pending" | "traitors">,
   circumstances: Circumstances,
 ): readonly Flight[] => {
-  const { now } = replaySteps(trace, circumstances);
-  return [...now.flights, ...toTraitors(now, trace), ...pendingIn(now, trace)];
+  const causes = causesOf(trace, circumstances);
+  const unread = toTraitors(causes, trace);
+  // Each pending message is matched with a different send, so that equal copies get different ones.
+  const pending = trace.pending.map(({ from, ...message }): Flight => {
+    const inFlight = causes.holding(from, message);
+    const origin = inFlight.earliest(from, message) ?? NO_ORIGIN;
+    if (circumstances.network(message.to, message.tag) !== "set") inFlight.lose(from, message);
+    return { from, ...message, ...origin, ...PLAIN, ended: null, fate: "pending" };
+  });
+  return [...causes.flights, ...unread, ...pending];
 };
 
 /**
@@ -26,7 +28,7 @@ export const flightsOf = (
  * delivered when the next round begins.
  */
 const toTraitors = (
-  { inFlight }: TraceState,
+  { inFlight }: Causes,
   { steps, traitors }: Pick<Counterexample, "steps" | "traitors">,
 ): readonly Flight[] =>
   traitors.flatMap((traitor) =>
@@ -36,18 +38,3 @@ const toTraitors = (
       return ended === 0 ? [] : [{ ...message, ...PLAIN, ended, fate: "delivered" }];
     }),
   );
-
-/**
- * Returns the messages still in flight at the end of a trace. Each is matched with a different
- * send, so that equal copies get different sending steps.
- */
-const pendingIn = (
-  now: TraceState,
-  { pending }: Pick<Counterexample, "pending">,
-): readonly Flight[] =>
-  pending.map(({ from, ...message }) => {
-    const { inFlight, circumstances } = holding(now, from, message);
-    const origin = inFlight.earliest(from, message) ?? NO_ORIGIN;
-    if (circumstances.network(message.to, message.tag) !== "set") inFlight.lose(from, message);
-    return { from, ...message, ...origin, ...PLAIN, ended: null, fate: "pending" };
-  });

@@ -13,8 +13,6 @@ export interface InFlightMessage {
 }
 
 interface Copy extends FlightOrigin {
-  /** The step that sent or duplicated the message; 0 if initially in flight. */
-  readonly since: number;
   isTaken: boolean;
   /**
    * Whether the message was already delivered by a `set` network, which keeps delivered messages.
@@ -120,11 +118,18 @@ export class InFlightMessages {
     return { sent, since };
   }
 
-  /**
-   * Whether the message was already delivered by a `set` network, which keeps delivered messages.
-   */
-  wasDelivered(from: string, message: InFlightMessage): boolean {
-    return copiesIn(this.#channelOf(from, message))[0]?.isDelivered ?? false;
+  /** Describes the delivery or loss of a message's earliest copy. Call it before removing that. */
+  flightOf(
+    from: string,
+    message: InFlightMessage,
+    fate: Flight["fate"],
+    ended: number,
+    lie: boolean,
+  ): Flight {
+    const origin = this.earliest(from, message) ?? NO_ORIGIN;
+    const [copy] = copiesIn(this.#channelOf(from, message));
+    const again = fate !== "lost" && copy?.isDelivered === true;
+    return { from, ...message, ...origin, fate, again, ended, lie };
   }
 
   /** Removes all messages to a node, and returns them. */

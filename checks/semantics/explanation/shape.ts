@@ -58,9 +58,9 @@ export const causalShapeOf = (
     heights.push(1 + Math.max(0, ...followed.map((step) => heights[step - 1]!)));
   const numbers: number[] = steps.map(() => 0);
   const lines: string[] = [];
-  // A step's causes lie in lower layers of the causal graph, so their lines in the output text are
-  // already numbered.
-  for (const layer of layersOf(heights)) {
+  // A step's causes lie in lower layers of the causal graph, which appear first, so their lines in the
+  // output text are already numbered.
+  for (const layer of groupedBy(heights.keys(), (at) => heights[at]).values()) {
     const counts = groupedBy(layer, (at) => {
       const followed = predecessors[at]!.map((step) => numbers[step - 1]!);
       return JSON.stringify([...kindOf(steps[at]!), followed.toSorted((a, b) => a - b)]);
@@ -72,13 +72,6 @@ export const causalShapeOf = (
     }
   }
   return lines.join("\n");
-};
-
-/** Groups step indices by their height in the causal graph, lowest first. */
-const layersOf = (heights: readonly number[]): readonly (readonly number[])[] => {
-  const layers: number[][] = [];
-  for (const [at, height] of heights.entries()) (layers[height - 1] ??= []).push(at);
-  return layers;
 };
 
 /** The kind of a step, without its nodes and payloads. */

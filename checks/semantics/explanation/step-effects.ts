@@ -50,14 +50,8 @@ export const isCrashStep = ({ action, unsent }: Pick<Step, "action" | "unsent">)
   stopsNode(action) || unsent !== null;
 
 /** The nodes that are down after the last step. */
-export const downAfter = ({
-  down: first,
-  steps,
-}: Pick<Counterexample, "down" | "steps">): ReadonlySet<string> => {
-  let down: ReadonlySet<string> = new Set(first);
-  for (const step of steps) down = downBy(step, down);
-  return down;
-};
+export const downAfter = (trace: Pick<Counterexample, "down" | "steps">): ReadonlySet<string> =>
+  trace.steps.reduce<ReadonlySet<string>>((down, step) => downBy(step, down), new Set(trace.down));
 
 /** Whether the network is partitioned after the last step. */
 export const isPartitionedAfter = ({

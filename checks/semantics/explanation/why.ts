@@ -3,7 +3,6 @@
  * violation.
  */
 import { locateProperty } from "../../base/host/host.ts";
-import type { Instance } from "../../model/instance.ts";
 import { declaredName, unmarked } from "../../model/instance/for-each.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
@@ -75,22 +74,19 @@ const targetsOf = (
   const last = lastStepsOf(steps);
   const ofNeeded = needed.flatMap(({ node, looksAtInbox }) => {
     if (node === null) return changesOfHistory(snapshots);
-    return [
-      ...(last.has(node.id) ? [last.get(node.id)!] : []),
-      ...(looksAtInbox ? waitingFor(node.id) : []),
-    ];
+    const own = last.has(node.id) ? [last.get(node.id)!] : [];
+    return looksAtInbox ? [...own, ...waitingFor(node.id)] : own;
   });
   return steps.length === 0 ? [] : [...ofNeeded, steps.length];
 };
 
 /** Returns the steps that changed the history variable. */
 const changesOfHistory = (snapshots: readonly Snapshot[]): readonly number[] => {
-  const texts = snapshots.map(({ instance, history }) => textOf(instance, history));
+  const texts = snapshots.map(
+    ({ instance, history }) => history && instance.history?.encode(history).join(),
+  );
   return [...texts.keys()].filter((at) => at > 0 && texts[at] !== texts[at - 1]);
 };
-
-const textOf = ({ history: codec }: Instance, history: object | undefined): string =>
-  codec === null || history === undefined ? "" : codec.encode(history).join();
 
 // Evaluates all properties after every step of a trace.
 
