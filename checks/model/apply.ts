@@ -117,6 +117,12 @@ export const checkedOutcome = (result: unknown, place: DefectLocation): RuleResu
   throw new InvalidModel(`expected null or become(...), actual ${describeValue(result)}`, place);
 };
 
+export const requiredOutcome = (result: unknown, place: DefectLocation): Outcome<object> => {
+  const outcome = checkedOutcome(result, place);
+  if (outcome === null) throw new InvalidModel("expected become(...), actual null", place);
+  return outcome;
+};
+
 const isOutcome = (result: unknown): result is Outcome<object> =>
   isCompound(result) &&
   "state" in result &&
@@ -172,9 +178,5 @@ export const outcomesOf = (
   if (firstDifference(outcomes, again) !== null) throw notDeterministic(place, "calls");
   if (!Array.isArray(outcomes) || outcomes.length === 0)
     throw new InvalidModel("expected a list of one outcome or more", place);
-  return outcomes.map((given) => {
-    const outcome = checkedOutcome(given, place);
-    if (outcome === null) throw new InvalidModel("expected become(...), actual null", place);
-    return outcome;
-  });
+  return outcomes.map((given) => requiredOutcome(given, place));
 };

@@ -1,7 +1,7 @@
 /** Calls the rules of joint steps (atomic steps of several nodes). */
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
-import { callModel, checkedOutcome } from "./apply.ts";
+import { callModel, requiredOutcome } from "./apply.ts";
 import { assertNoForgery } from "./byzantine/forgery.ts";
 import type { Instance } from "./instance.ts";
 import type { JointStep } from "./instance/joint-steps.ts";
@@ -41,6 +41,10 @@ export const mayInitiate = (instance: Instance, step: JointStep, state: object):
   }
 };
 
+/** `applyJointRule`, if the step's guard holds. */
+export const jointOutcomesOf: typeof applyJointRule = (instance, step, states) =>
+  mayInitiate(instance, step, states[0]!) ? applyJointRule(instance, step, states) : null;
+
 /**
  * Runs the rule of an atomic multi-node step; returns null if it is not enabled.
  * @throws InvalidModel if the rule throws, or returns anything but null or, for each node, a next
@@ -74,8 +78,7 @@ export const applyJointRule = (
   const seen = [state!, ...others].flatMap((one, at) => signatures.within(acting[at]!.shape, one));
   const signers = acting.map(({ id }) => id);
   return given.map((outcome, at) => {
-    const checked = checkedOutcome(outcome, place);
-    if (checked === null) throw new InvalidModel("expected become(...), actual null", place);
+    const checked = requiredOutcome(outcome, place);
     assertNoForgery(instance, acting[at]!.id, { given: () => seen }, checked, place, signers);
     return checked;
   });

@@ -55,17 +55,12 @@ export const isJointStepRecorded = ({ model, nodes }: Instance, step: JointStep)
 export const recordJointStep = (
   { model, nodes }: Instance,
   history: object,
-  { step, before, after }: RecordedJointStep,
+  { step: { nodes: acting, tag, payload: event }, before, after }: RecordedJointStep,
 ): object =>
-  step.nodes.reduce((now, index, at) => {
+  acting.reduce((now, index, at) => {
     const node = nodes[index]!;
     const recorder = wholeRecorderOf(model, node);
-    const change = {
-      node,
-      tag: step.tag,
-      event: step.payload,
-      before: before[at]!,
-      after: after[at]!,
-    };
-    return recorder === null ? now : recording(recorder, change)(now);
+    if (recorder === null) return now;
+    const change = { node, tag, event, before: before[at]!, after: after[at]! };
+    return recording(recorder, change)(now);
   }, history);

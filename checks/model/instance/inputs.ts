@@ -28,7 +28,7 @@ export interface Input extends Handler {
   readonly detects: Detection | null;
 }
 
-interface Detection {
+export interface Detection {
   /** The node that the failure detector monitors. */
   readonly peer: string;
   /** Whether the failure detector also suspects a peer that is behind a network partition. */

@@ -8,7 +8,7 @@ import { applyRule } from "../apply.ts";
 import { deepFreeze } from "../freeze.ts";
 import { allowedStarts, initialOutcomes } from "../initial.ts";
 import { instanceOf, type Instance } from "../instance.ts";
-import { applyJointRule, mayInitiate } from "../joint-rule.ts";
+import { jointOutcomesOf } from "../joint-rule.ts";
 
 /** A global state of a specification. Its lists have one item for each node. */
 export interface AbstractState {
@@ -92,9 +92,7 @@ export class Specification {
     );
     const joint = instance.joint.flatMap((step) => {
       const given = step.nodes.map((node) => states[node]!);
-      const outcomes = mayInitiate(instance, step, given[0]!)
-        ? applyJointRule(instance, step, given)
-        : null;
+      const outcomes = jointOutcomesOf(instance, step, given);
       return outcomes === null ? [] : [{ step, nodes: step.nodes, outcomes }];
     });
     return [...ofNodes, ...joint].flatMap(({ step: { name, tag, payload }, nodes, outcomes }) => {

@@ -23,10 +23,8 @@ import {
   isSilentByChoice,
   mayCrashDuring,
   type GlobalState,
+  type Guard,
 } from "./world.ts";
-
-/** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
-type Guard = (world: GlobalState, node: Node, event: number) => boolean;
 
 export class EnabledActions {
   readonly time: WorldTime;
@@ -44,9 +42,7 @@ export class EnabledActions {
     this.#envelopes = envelopes;
     this.#rules = new RuleRunner(instance, envelopes);
     this.#accepts = accepts ?? ((world, node, event) => this.#rules.accepts(world, node, event));
-    this.time = new WorldTime(instance, envelopes, (world, node, envelope) =>
-      this.#accepts(world, node, messageEvent(envelope)),
-    );
+    this.time = new WorldTime(instance, envelopes, this.#accepts);
   }
 
   /** Lists all enabled actions: those of each node, then the global ones. */
@@ -61,11 +57,7 @@ export class EnabledActions {
    */
   at(world: GlobalState, node: Node): readonly Action[] {
     if (world.paused.has(node.index))
-      return [
-        ...this.#inputs(world, node),
-        ...this.#messageFaults(world, node),
-        ...nodeFaults(world, node),
-      ];
+      return [...this.#inputs(world, node), ...this.#faults(world, node)];
     if (!isActive(world, node.index)) {
       const restarts = [...this.#inputs(world, node)];
       return [...restarts, ...this.#fileCrashes(world, node, restarts)];
@@ -78,8 +70,7 @@ export class EnabledActions {
     const interrupted = hasBudget(world, node.faults.crashMidStep) ? steps : [];
     return [
       ...steps,
-      ...this.#messageFaults(world, node),
-      ...nodeFaults(world, node),
+      ...this.#faults(world, node),
       ...interrupted.filter(mayCrashDuring).map((action) => ({ ...action, leaving: 0 })),
       ...this.#fileCrashes(world, node, steps),
     ];
@@ -167,7 +158,8 @@ export class EnabledActions {
     }
   }
 
-  *#messageFaults(world: GlobalState, node: Node): Generator<Action> {
+  /** Yields the faults of the messages to a node, then those of the node. */
+  *#faults(world: GlobalState, node: Node): Generator<Action> {
     for (const kind of OF_MESSAGES) {
       const { key } = FAULTS[kind];
       if (node.receives.every((message) => message[key] < 0)) continue;
@@ -175,12 +167,17 @@ export class EnabledActions {
         if (hasBudget(world, node.receives[this.#envelopes.tag(subject)]![key]))
           yield { kind, node: node.index, subject };
     }
+    for (const kind of OF_NODES) {
+      if (kind === "pause" && world.paused.has(node.index)) continue;
+      if (hasBudget(world, node.faults[FAULTS[kind].key]))
+        yield { kind, node: node.index, subject: 0 };
+    }
   }
 
   *#jointSteps(world: GlobalState): Generator<Action> {
     for (const [subject, step] of this.#instance.joint.entries())
       if (
-        [step.node, ...step.partners].every((node) => isActive(world, node)) &&
+        step.nodes.every((node) => isActive(world, node)) &&
         step.links.every((link) => !world.cut.has(link)) &&
         isWithinLimit(world, step.budget) &&
         this.#rules.join(world, step) !== null
@@ -256,12 +253,6 @@ const OF_NODES = FAULT_ACTIONS.filter((kind) => strikes(kind, "node")).filter(
   (kind) => kind !== "restart",
 );
 const OF_MESSAGES = FAULT_ACTIONS.filter((kind) => strikes(kind, "message"));
-
-function* nodeFaults(world: GlobalState, { index: node, faults }: Node): Generator<Action> {
-  for (const kind of OF_NODES)
-    if (hasBudget(world, faults[FAULTS[kind].key]) && !(kind === "pause" && world.paused.has(node)))
-      yield { kind, node, subject: 0 };
-}
 
 const isActive = ({ up, paused, traitors }: GlobalState, node: number): boolean =>
   up[node]! && !paused.has(node) && !traitors.includes(node);

@@ -4,6 +4,7 @@
  * report relies on memos and packed states alone.
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
+import { callModel } from "../../model/apply.ts";
 import type { FileCrash } from "../../model/faults/file-crashes.ts";
 import {
   canonicalNodeState,
@@ -11,10 +12,12 @@ import {
   type Instance,
   type Node,
 } from "../../model/instance.ts";
+import type { Input } from "../../model/instance/inputs.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { FAULTS, strikes } from "../../results/faults.ts";
 import { isOptionalAction, type Action } from "../actions.ts";
 import { Forwarding } from "../adversary/forwarding.ts";
+import { learntFrom, missingFor } from "../adversary/knowledge.ts";
 import { retransmits, type Transition } from "../fairness.ts";
 import {
   afterDelivery,
@@ -22,14 +25,16 @@ import {
   connectedSends,
   needsLink,
   signalsOf,
+  afterBreak,
+  afterCrash,
+  afterSignal,
+  canBreak,
 } from "../network/connections.ts";
 import { EnvelopeTable } from "../network/envelopes.ts";
-import { discardsDeclined, isDeliverable } from "../network/inbox.ts";
+import { discardsDeclined, isDeliverable, twice, withMessage, without } from "../network/inbox.ts";
 import { EnabledActions } from "./enabled.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
 import {
-  deliverAll,
-  disconnected,
   healed,
   Impossible,
   inFlight,
@@ -39,18 +44,17 @@ import {
   requireActive,
   requireLinks,
   requireRunning,
-  requireSignatures,
   NotEnabled,
   partitioned,
   spend,
   withoutSends,
-  withNodeDown,
-  withMessageFault,
-  withoutObsolete,
   withPause,
   type ActionResult,
   type GlobalState,
+  withoutMember,
 } from "./world.ts";
+
+type InputKind = "timer" | "request" | "suspect";
 
 export class Interpreter {
   readonly instance: Instance;
@@ -74,7 +78,7 @@ export class Interpreter {
     this.envelopes = envelopes;
     this.enabled = new EnabledActions(instance, envelopes);
     this.#rules = new RuleRunner(instance, envelopes);
-    this.#forwarding = new Forwarding({ instance, envelopes });
+    this.#forwarding = new Forwarding(this);
   }
 
   /** Returns the initial global state, given each node's initial state and messages. */
@@ -98,7 +102,7 @@ export class Interpreter {
       traitors,
       known: new Map(),
     };
-    return withoutObsolete(this.#send(quiet, sends), this.instance, this.envelopes);
+    return this.#withoutObsolete(this.#send(quiet, sends));
   }
 
   /**
@@ -107,12 +111,45 @@ export class Interpreter {
    */
   take(world: GlobalState, action: Action): ActionResult {
     const taken = this.#take(world, action);
-    return { ...taken, world: withoutObsolete(taken.world, this.instance, this.envelopes) };
+    return { ...taken, world: this.#withoutObsolete(taken.world) };
+  }
+
+  /** Removes the messages that the model declares obsolete: they can never have an effect again. */
+  #withoutObsolete(world: GlobalState): GlobalState {
+    const inboxes = this.instance.nodes.map(({ index, receives, context }) => {
+      const inbox = world.inboxes[index]!;
+      if (receives.every(({ obsolete }) => obsolete === null)) return inbox;
+      return [...inbox].filter((envelope) => {
+        const { obsolete, name } = receives[this.envelopes.tag(envelope)]!;
+        const [state, event] = [world.states[index]!, this.envelopes.event(envelope)];
+        return !callModel(() => obsolete?.(state, event, context), { rule: `obsolete.${name}` });
+      });
+    });
+    return { ...world, inboxes };
   }
 
   #send(world: GlobalState, sends: readonly number[]): GlobalState {
-    const all = this.#forwarding.with(new Set(world.traitors), sends);
-    return deliverAll(world, this.instance, all, this.envelopes);
+    return this.#post(world, this.#forwarding.with(new Set(world.traitors), sends));
+  }
+
+  /** Puts messages into their receivers' inboxes, and records the signatures that traitors learn. */
+  #post(world: GlobalState, sends: readonly number[]): GlobalState {
+    const { envelopes } = this;
+    const { scenario, signatures } = this.instance;
+    const traitors = new Set(world.traitors);
+    const learnt = sends.flatMap((sent) => learntFrom(this, traitors, sent));
+    const entries = learnt.map((signed) => [signatures.keyOf(signed), signed] as const);
+    const known = learnt.length === 0 ? world.known : new Map([...world.known, ...entries]);
+    const inboxes = [...world.inboxes];
+    for (const envelope of sends) {
+      const to = envelopes.receiver(envelope);
+      if (traitors.has(to)) continue;
+      if (envelopes.isSignal(envelope))
+        inboxes[to] = afterSignal(inboxes[to]!, envelope, world.up[to]!, envelopes);
+      else if (scenario.resetsLinks !== true || world.up[to])
+        inboxes[to] = withMessage(inboxes[to]!, envelope, envelopes);
+    }
+    return { ...world, inboxes, known };
   }
 
   #take(world: GlobalState, action: Action): ActionResult {
@@ -121,8 +158,7 @@ export class Interpreter {
     if (kind === "joint") return this.#join(world, subject);
     if (kind === "heal") return withoutSends(healed(world, this.instance));
     if (strikes(kind, "sides")) return withoutSends(partitioned(world, this.instance, subject));
-    if (kind === "disconnect")
-      return withoutSends(disconnected(world, this.instance, subject, this.envelopes));
+    if (kind === "disconnect") return withoutSends(this.#disconnect(world, subject));
     if (kind === "elapse") return withoutSends(this.enabled.time.elapse(world, subject));
     if (kind === "drift") return withoutSends(this.enabled.time.drift(world, subject));
     if (kind === "stabilise")
@@ -132,11 +168,7 @@ export class Interpreter {
     requireActive(world, [node]);
     if (kind === "crash" || kind === "power-loss")
       return withoutSends(this.#crash(world, node, kind));
-    if (kind === "drop" || kind === "duplicate") {
-      const place = this.#placeOf(world, node, subject);
-      const tag = this.envelopes.tag(subject);
-      return withoutSends(withMessageFault(world, kind, node, place, tag));
-    }
+    if (strikes(kind, "message")) return withoutSends(this.#strike(world, node, kind, subject));
     if (kind === "pause" || kind === "resume") return withoutSends(withPause(world, kind, node));
     requireRunning(world, [node]);
     const fired =
@@ -195,12 +227,9 @@ export class Interpreter {
   isQuiescent(world: GlobalState): boolean {
     for (const action of this.#requiredActions(world))
       if (this.transition(world, action).changesState) return false;
-    return !(
-      this.envelopes.isLossy &&
-      retransmits(
-        Array.from(this.enabled.faultFree(world), (action) => this.transition(world, action)),
-      )
-    );
+    if (!this.envelopes.isLossy) return true;
+    const all = Array.from(this.enabled.faultFree(world), (one) => this.transition(world, one));
+    return !retransmits(all);
   }
 
   /** Executes an enabled action, and returns what it sends and whether it changes the state. */
@@ -218,27 +247,49 @@ export class Interpreter {
     return { ...down, states: down.states.with(node.index, state) };
   }
 
+  /** Takes a node down. It loses what came on its connections or, with `resetsLinks`, all messages. */
   #down(world: GlobalState, { index }: Node): GlobalState {
-    const down = withNodeDown(world, this.instance, index, this.envelopes);
-    return this.#signal(down, index, "crash");
+    const resetsLinks = this.instance.scenario.resetsLinks === true;
+    const inbox = afterCrash(world.inboxes[index]!, index, resetsLinks, this.envelopes);
+    const down = {
+      ...world,
+      up: world.up.with(index, false),
+      paused: withoutMember(world.paused, index),
+      inboxes: world.inboxes.with(index, inbox),
+    };
+    return this.#post(down, signalsOf(index, "crash", this.envelopes));
   }
 
-  #signal(world: GlobalState, node: number, event: "crash" | "restart"): GlobalState {
-    return deliverAll(world, this.instance, signalsOf(node, event, this.envelopes), this.envelopes);
+  /** Drops or duplicates one message of an inbox. */
+  #strike(world: GlobalState, node: Node, kind: "drop" | "duplicate", sent: number): GlobalState {
+    const [inbox, place] = [world.inboxes[node.index]!, this.#placeOf(world, node, sent)];
+    const changed = kind === "drop" ? without(inbox, place) : twice(inbox, place);
+    const message = this.envelopes.type(sent);
+    const spent = spend(world, message[kind], `${kind} of ${message.tag}`);
+    return { ...spent, inboxes: world.inboxes.with(node.index, changed) };
+  }
+
+  /** Breaks a connection. With `resetsLinks`, an end that is down gets no notices. */
+  #disconnect(world: GlobalState, number: number): GlobalState {
+    const { connections, scenario } = this.instance;
+    const { ends, budget } = connections[number]!;
+    if (!canBreak(ends, (end) => world.inboxes[end]!, this.envelopes))
+      throw new Impossible("the connection is already broken");
+    const inboxes = world.inboxes.map((inbox, at) =>
+      !ends.includes(at) || (scenario.resetsLinks === true && !world.up[at])
+        ? inbox
+        : afterBreak(inbox, at, ends[1 - ends.indexOf(at)]!, this.envelopes),
+    );
+    return { ...spend(world, budget, "disconnect"), inboxes };
   }
 
   #restart(world: GlobalState, node: Node, action: Action): ActionResult {
     if (world.up[node.index]) throw new Impossible(`${node.id} is up`);
     if (world.traitors.includes(node.index)) throw new Impossible(`${node.id} is a traitor`);
     const spent = spend(world, node.faults.restart, `restart of ${node.id}`);
-    const up = this.#signal(
-      { ...spent, up: world.up.with(node.index, true) },
-      node.index,
-      "restart",
-    );
-    const input = node.inputs[action.subject]!;
-    const fired = this.#rules.fire(up, node, input, input.payload);
-    if (fired === null) throw new NotEnabled(input.name, "not enabled");
+    const signals = signalsOf(node.index, "restart", this.envelopes);
+    const up = this.#post({ ...spent, up: world.up.with(node.index, true) }, signals);
+    const fired = this.#fire(up, node, node.inputs[action.subject]!);
     return this.#end(world, fired, node, action);
   }
 
@@ -263,12 +314,12 @@ export class Interpreter {
       if (kind === "discard") throw new NotEnabled(message.name, "enabled");
       return counted;
     }
-    const without = this.#withoutMessage(world, node, subject);
-    const fired = this.#rules.fire(without, node, message, this.envelopes.event(subject));
+    const rest = this.#withoutMessage(world, node, subject);
+    const fired = this.#rules.fire(rest, node, message, this.envelopes.event(subject));
     const discards = discardsDeclined(this.envelopes.kind(subject));
     if ((fired !== null) !== (kind === "deliver") || (fired === null && !discards))
       throw new NotEnabled(message.name, fired === null ? "not enabled" : "enabled");
-    return fired ?? { world: without, sends: [] };
+    return fired ?? { world: rest, sends: [] };
   }
 
   /**
@@ -277,7 +328,9 @@ export class Interpreter {
    */
   #withoutMessage(world: GlobalState, node: Node, envelope: number): GlobalState {
     if (world.traitors.includes(this.envelopes.sender(envelope))) {
-      requireSignatures(world, this.instance, envelope, this.envelopes);
+      const has = (key: string): boolean => world.known.has(key);
+      const missing = missingFor(this, new Set(world.traitors), envelope, has);
+      if (missing !== null) throw new Impossible(`no traitor has the ${missing}`);
       return world;
     }
     const place = this.#placeOf(world, node, envelope);
@@ -288,12 +341,7 @@ export class Interpreter {
   /**
    * Fires a request or a timer. Kind `suspect` is a failure detector's false suspicion of its peer.
    */
-  #fireInput(
-    world: GlobalState,
-    node: Node,
-    kind: "timer" | "request" | "suspect",
-    subject: number,
-  ): Fired {
+  #fireInput(world: GlobalState, node: Node, kind: InputKind, subject: number): Fired {
     const input = node.inputs[subject]!;
     const { budget, detects, tag } = input;
     const spent = budget < 0 ? world : spend(world, budget, tag);
@@ -310,7 +358,11 @@ export class Interpreter {
     const charged = isFalseSuspicion
       ? spend(spent, detects?.suspect ?? -1, `suspect of ${tag}`)
       : spent;
-    const fired = this.#rules.fire(charged, node, input, input.payload);
+    return this.#fire(charged, node, input);
+  }
+
+  #fire(world: GlobalState, node: Node, input: Input): Fired {
+    const fired = this.#rules.fire(world, node, input, input.payload);
     if (fired === null) throw new NotEnabled(input.name, "not enabled");
     return fired;
   }
@@ -318,17 +370,15 @@ export class Interpreter {
   #join(world: GlobalState, number: number): ActionResult {
     const step = this.instance.joint[number];
     if (step === undefined) throw new Impossible("there is no such joint step");
-    const { node, partners, links, budget, tag, name } = step;
-    const nodes = [node, ...partners].map((index) => this.instance.nodes[index]!);
+    const { links, budget, tag, name } = step;
+    const nodes = step.nodes.map((index) => this.instance.nodes[index]!);
     requireActive(world, nodes);
     requireRunning(world, nodes);
     requireLinks(world, this.instance, links);
     const spent = budget < 0 ? world : spend(world, budget, tag);
     const fired = this.#rules.join(spent, step);
     if (fired === null) throw new NotEnabled(name, "not enabled");
-    const { sends } = fired;
-    const next = deliverAll(fired.world, this.instance, sends, this.envelopes);
-    return { world: next, sends, unsent: [] };
+    return { world: this.#post(fired.world, fired.sends), sends: fired.sends, unsent: [] };
   }
 
   /** Sends the messages of a step, or only some of them if the node crashes in mid-step. */

@@ -12,14 +12,14 @@ import {
   type Instance,
   type Node,
 } from "../../model/instance.ts";
+import type { JointStep } from "../../model/instance/joint-steps.ts";
 import { withoutVotes, withVotes, type Votes } from "../../model/instance/votes.ts";
-import { applyJointRule, mayInitiate } from "../../model/joint-rule.ts";
+import { jointOutcomesOf } from "../../model/joint-rule.ts";
 import {
   isJointStepRecorded,
   recording,
   recordJointStep,
   recorderOf,
-  type RecordedJointStep,
 } from "../../model/recorders.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { Action } from "../actions.ts";
@@ -118,30 +118,22 @@ export class RuleRunner {
   }
 
   /** Runs the rule of a joint (multi-node) step. Returns null if the rule is not enabled. */
-  join(world: GlobalState, step: RecordedJointStep["step"]): Fired | null {
-    const nodes = [step.node, ...step.partners].map((index) => this.#instance.nodes[index]!);
+  join(world: GlobalState, step: JointStep): Fired | null {
+    const nodes = step.nodes.map((index) => this.#instance.nodes[index]!);
     const before = nodes.map(({ index }) => world.states[index]!);
-    const outcomes = mayInitiate(this.#instance, step, before[0]!)
-      ? applyJointRule(this.#instance, step, before)
-      : null;
+    const outcomes = jointOutcomesOf(this.#instance, step, before);
     if (outcomes === null) return null;
     const place = { rule: step.name };
     const after = nodes.map((node, at) => checkedState(node, outcomes[at]!.state, place));
     const sends = nodes.flatMap(({ index }, at) => this.sends(index, outcomes[at]!, place));
     const states = nodes.reduce((all, { index }, at) => all.with(index, after[at]!), world.states);
-    const history = this.#historyAfterJoint(world.history, { step, before, after });
+    const history =
+      world.history === undefined || !isJointStepRecorded(this.#instance, step)
+        ? world.history
+        : this.canonicalHistory(`history.${step.name}`, () =>
+            recordJointStep(this.#instance, world.history!, { step, before, after }),
+          );
     return { world: { ...world, states, history }, sends };
-  }
-
-  #historyAfterJoint(
-    history: GlobalState["history"],
-    taken: RecordedJointStep,
-  ): GlobalState["history"] {
-    return history === undefined || !isJointStepRecorded(this.#instance, taken.step)
-      ? history
-      : this.canonicalHistory(`history.${taken.step.name}`, () =>
-          recordJointStep(this.#instance, history, taken),
-        );
   }
 
   /**

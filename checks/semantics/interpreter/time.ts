@@ -2,6 +2,7 @@
 import type { Instance, Node } from "../../model/instance.ts";
 import { driftingNode, driftOf, isSlowDrift, type Action } from "../actions.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
+import { messageEvent } from "../network/events.ts";
 import { clockOf, elapsed } from "../time/clock.ts";
 import {
   agedBy,
@@ -11,7 +12,7 @@ import {
   type Passage,
   type Timing,
 } from "../time/passage.ts";
-import { hasBudget, Impossible, spend, type GlobalState } from "./world.ts";
+import { hasBudget, Impossible, spend, type GlobalState, type Guard } from "./world.ts";
 
 interface Timed {
   readonly world: GlobalState;
@@ -23,15 +24,11 @@ interface Timed {
 export class WorldTime {
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
-  readonly #accepts: (world: GlobalState, node: Node, envelope: number) => boolean;
+  readonly #accepts: Guard;
   /** Listing a state's actions and taking one of them need the same clocks. */
   #latest: Timed | null = null;
 
-  constructor(
-    instance: Instance,
-    envelopes: EnvelopeTable,
-    accepts: (world: GlobalState, node: Node, envelope: number) => boolean,
-  ) {
+  constructor(instance: Instance, envelopes: EnvelopeTable, accepts: Guard) {
     this.#instance = instance;
     this.#envelopes = envelopes;
     this.#accepts = accepts;
@@ -108,7 +105,7 @@ export class WorldTime {
             clockOf(this.#instance, node, world.states[node.index]!),
             world.up[node.index]!,
             this.#inboxOf(world, node),
-            (envelope) => this.#accepts(world, node, envelope),
+            (envelope) => this.#accepts(world, node, messageEvent(envelope)),
           ),
     );
     return (this.#latest = { world, timings, passage: passageOf(this.#instance, timings, world) });

@@ -1,11 +1,10 @@
 /** A global state as plain values, and the effects of actions that run no rule. */
+import type { Detection } from "../../model/instance/inputs.ts";
 import type { InterruptedRule } from "../../results/trace.ts";
-import { callModel } from "../../model/apply.ts";
 import type { Action } from "../actions.ts";
-import { type Knowledge, learntFrom, missingFor } from "../adversary/knowledge.ts";
+import type { Knowledge } from "../adversary/knowledge.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
-import { withMessage, without, twice, type Envelopes, type Inbox } from "../network/inbox.ts";
-import { afterBreak, afterCrash, afterSignal, canBreak } from "../network/connections.ts";
+import type { Envelopes, Inbox } from "../network/inbox.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 
 export interface GlobalState {
@@ -39,6 +38,9 @@ export interface ActionResult {
   /** Those of `sends` that are lost, since their connection is broken. */
   readonly cutOff?: readonly number[];
 }
+
+/** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */
+export type Guard = (world: GlobalState, node: Node, event: number) => boolean;
 
 /** The result of an action that sends nothing. */
 export const withoutSends = (world: GlobalState): ActionResult => ({
@@ -87,7 +89,7 @@ export const spend = (world: GlobalState, pool: number, what: string): GlobalSta
 export const hasBudget = ({ left }: GlobalState, pool: number): boolean =>
   pool >= 0 && left[pool]! > 0;
 
-const withoutMember = (set: ReadonlySet<number>, member: number): ReadonlySet<number> =>
+export const withoutMember = (set: ReadonlySet<number>, member: number): ReadonlySet<number> =>
   set.has(member) ? new Set([...set].filter((other) => other !== member)) : set;
 
 /** Pauses a running node, or resumes a paused one. */
@@ -111,72 +113,9 @@ export const requireRunning = ({ paused }: GlobalState, nodes: readonly Node[]):
   for (const { id, index } of nodes) if (paused.has(index)) throw new Impossible(`${id} is paused`);
 };
 
-/** Breaks a connection. With `resetsLinks`, an end that is down gets no notices. */
-export const disconnected = (
-  world: GlobalState,
-  { connections, scenario }: Instance,
-  number: number,
-  envelopes: EnvelopeTable,
-): GlobalState => {
-  const connection = connections[number]!;
-  if (!canBreak(connection.ends, (end) => world.inboxes[end]!, envelopes))
-    throw new Impossible("the connection is already broken");
-  const [one, other] = connection.ends;
-  const inboxes = world.inboxes.map((inbox, at) =>
-    (at !== one && at !== other) || (scenario.resetsLinks === true && !world.up[at])
-      ? inbox
-      : afterBreak(inbox, at, at === one ? other : one, envelopes),
-  );
-  return { ...spend(world, connection.budget, "disconnect"), inboxes };
-};
-
 /** Whether a node can crash in the middle of an action. */
 export const mayCrashDuring = ({ kind }: Action): boolean =>
   kind === "deliver" || kind === "timer" || kind === "request";
-
-/** Takes a node down. It loses what came on its connections or, with `resetsLinks`, all messages. */
-export const withNodeDown = (
-  world: GlobalState,
-  { scenario }: Instance,
-  node: number,
-  envelopes: EnvelopeTable,
-): GlobalState => {
-  const inbox = afterCrash(world.inboxes[node]!, node, scenario.resetsLinks === true, envelopes);
-  return {
-    ...world,
-    up: world.up.with(node, false),
-    paused: withoutMember(world.paused, node),
-    inboxes: world.inboxes.with(node, inbox),
-  };
-};
-
-/**
- * Puts sent messages into their receivers' inboxes, and records the signatures that traitors learn.
- */
-export const deliverAll = (
-  world: GlobalState,
-  instance: Instance,
-  sends: readonly number[],
-  envelopes: EnvelopeTable,
-): GlobalState => {
-  const { scenario, signatures } = instance;
-  const inboxes = [...world.inboxes];
-  const traitors = new Set(world.traitors);
-  const learnt = signatures.isEmpty
-    ? []
-    : sends.flatMap((sent) => learntFrom({ instance, envelopes }, traitors, sent));
-  const entries = learnt.map((signed) => [signatures.keyOf(signed), signed] as const);
-  const known = learnt.length === 0 ? world.known : new Map([...world.known, ...entries]);
-  for (const envelope of sends) {
-    const to = envelopes.receiver(envelope);
-    if (world.traitors.includes(to)) continue;
-    if (envelopes.isSignal(envelope))
-      inboxes[to] = afterSignal(inboxes[to]!, envelope, world.up[to]!, envelopes);
-    else if (scenario.resetsLinks !== true || world.up[to])
-      inboxes[to] = withMessage(inboxes[to]!, envelope, envelopes);
-  }
-  return { ...world, inboxes, known };
-};
 
 /** Returns the messages in flight from loyal nodes, excluding votes forwarded by traitors. */
 export const inFlight = (
@@ -186,53 +125,6 @@ export const inFlight = (
   inboxes.flatMap((inbox) =>
     [...inbox].filter((one) => !traitors.includes(sender(one)) && !isAwaited(one)),
   );
-
-/** @throws Impossible if forging the message needs a signature that traitors do not have. */
-export const requireSignatures = (
-  { traitors, known }: GlobalState,
-  instance: Instance,
-  sent: number,
-  envelopes: EnvelopeTable,
-): void => {
-  const has = (key: string): boolean => known.has(key);
-  const missing = missingFor({ instance, envelopes }, new Set(traitors), sent, has);
-  if (missing !== null) throw new Impossible(`no traitor has the ${missing}`);
-};
-
-/**
- * Removes the messages that the model declares obsolete, meaning they can never have an effect
- * again.
- */
-export const withoutObsolete = (
-  world: GlobalState,
-  { nodes }: Instance,
-  envelopes: EnvelopeTable,
-): GlobalState => {
-  const inboxes = nodes.map(({ index, receives, context }) => {
-    const inbox = world.inboxes[index]!;
-    if (receives.every(({ obsolete }) => obsolete === null)) return inbox;
-    return [...inbox].filter((envelope) => {
-      const { obsolete, name } = receives[envelopes.tag(envelope)]!;
-      const [state, event] = [world.states[index]!, envelopes.event(envelope)];
-      return !callModel(() => obsolete?.(state, event, context), { rule: `obsolete.${name}` });
-    });
-  });
-  return { ...world, inboxes };
-};
-
-/** Drops or duplicates one message of an inbox. */
-export const withMessageFault = (
-  world: GlobalState,
-  kind: "drop" | "duplicate",
-  { index, receives }: Node,
-  place: number,
-  tag: number,
-): GlobalState => {
-  const inbox = world.inboxes[index]!;
-  const changed = kind === "drop" ? without(inbox, place) : twice(inbox, place);
-  const spent = spend(world, receives[tag]![kind], `${kind} of ${receives[tag]!.tag}`);
-  return { ...spent, inboxes: world.inboxes.with(index, changed) };
-};
 
 /** @throws Impossible if one of the nodes is down, or a traitor. */
 export const requireActive = ({ up, traitors }: GlobalState, nodes: readonly Node[]): void => {
@@ -250,7 +142,7 @@ export const isSilent = (
   { up, inboxes, cut, traitors }: GlobalState,
   { indexOf, nodes }: Instance,
   { index }: Node,
-  { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
+  { peer: id, detectsPartitions }: Detection,
   { sender, isOrdinary }: EnvelopeTable,
 ): boolean => {
   const peer = indexOf.get(id)!;
@@ -264,7 +156,7 @@ export const isSilentByChoice = (
   { cut, traitors }: GlobalState,
   { indexOf, nodes }: Instance,
   { index }: Node,
-  { peer: id, detectsPartitions }: NonNullable<Node["inputs"][number]["detects"]>,
+  { peer: id, detectsPartitions }: Detection,
 ): boolean => {
   const peer = indexOf.get(id)!;
   return traitors.includes(peer) && !(detectsPartitions && cut.has(peer * nodes.length + index));
