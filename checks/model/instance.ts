@@ -13,6 +13,7 @@ import type {
   Setting,
 } from "../../models/language/protocol.ts";
 import { type DefectLocation, UsageError } from "../base/errors.ts";
+import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
 import type { InterruptedRule, TraceTiming } from "../results/trace.ts";
@@ -22,7 +23,7 @@ import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
 import { slotOf, type Slot } from "./byzantine/slot.ts";
 import { surplusOf, traitorsOf, type Traitors } from "./byzantine/traitors.ts";
-import { type Budgets, budgetsFor, budgetsOf } from "./faults/budgets.ts";
+import { type Budgets, budgetsFor, budgetsOf, budgetedFaults } from "./faults/budgets.ts";
 import {
   type Connection,
   connectionsOf,
@@ -41,7 +42,7 @@ import {
   refuseUnknownFields,
   restartsOf,
 } from "./faults/restarts.ts";
-import { refuseUnsoundFaults } from "./faults/soundness.ts";
+import { refuseUnsound } from "./faults/soundness.ts";
 import { canonicalCopy, deepFreeze } from "./freeze.ts";
 import { preceded, precedingRule } from "./instance/before-message.ts";
 import { inputsOf, type Input } from "./instance/inputs.ts";
@@ -69,6 +70,7 @@ import { shapeOf, shapeOfFields } from "./schema/read.ts";
 import { type Shape } from "./schema/shape.ts";
 import { named, chosenScenario } from "./validation/named.ts";
 import { validateModel, validateBug, validateScenario } from "./validation/validate.ts";
+import { refuserIn } from "./validation/validators.ts";
 import { guardedContext } from "./warnings.ts";
 
 export interface Instance extends Traitors {
@@ -205,61 +207,48 @@ export const instanceWithout = (
   reductions: readonly Reduction[],
 ): Instance => {
   const { model, scenarioName, bugName, bug, parameters, timing } = chosen;
+  const prefixed = <T>(read: () => T): T => inScenario(scenarioName, read);
+  const refuse = refuserIn(`scenario ${scenarioName}`);
+  const { roles, history, synchronous } = model.vocabulary;
   const scale = scaleOf(timing);
   const written = withParametersOf(bug, model.scenarios[scenarioName]!);
   const without = REDUCTIONS.filter((name) => written[name] && reductions.includes(name));
-  const scenario = inScenario(scenarioName, () =>
+  const scenario = prefixed(() =>
     withDurations(withTiming(unreduced(model, written, without), timing), (name, path) =>
       namedDuration(name, parameters, path),
     ),
   );
   const setting = settingOf(model, parameters, bug);
-  const budgets = inScenario(scenarioName, () => budgetsOf(model, scenario));
-  const plain = inScenario(scenarioName, () =>
-    nodesOf({ model, bug, parameters, setting, budgets, scenario, scale }),
-  );
+  const ids = setting.everyone;
+  const budgets = prefixed(() => budgetsOf(model, scenario));
+  const plain = prefixed(() => nodesOf({ ...chosen, setting, budgets, scenario, scale }));
   const indexOf = new Map(plain.map(({ id, index }) => [id, index]));
-  const shapes = plain.flatMap(({ shape, receives }) => [
-    shape,
-    ...receives.map((one) => one.shape),
-  ]);
-  const flaws = flawsOf(`bug ${bugName}`, bug?.signatures ?? [], {
-    parameters,
-    ids: setting.everyone,
-    messages: plain.flatMap(({ receives }) => receives),
-  });
-  const signatures = new Signatures(shapes, setting.everyone, flaws);
+  const shapes = plain.flatMap((node) => [node, ...node.receives]).map(({ shape }) => shape);
+  const messages = plain.flatMap(({ receives }) => receives);
+  const flaws = flawsOf(`bug ${bugName}`, bug?.signatures ?? [], { parameters, ids, messages });
+  const signatures = new Signatures(shapes, ids, flaws);
   const traitors = traitorsOf(model, parameters);
   const surplus = surplusOf(traitors, (role) => setting.nodes[role]!.length);
-  if (surplus !== null) throw new UsageError(`scenario ${scenarioName}: ${surplus}`);
+  if (surplus !== null) refuse(surplus);
   const nodes = withForgeryChecks({ signatures, nodes: plain, indexOf });
   const connections = connectionsOf(nodes, scenario);
   const instance = {
-    model,
-    scenarioName,
+    ...chosen,
     scenario,
     without,
-    bugName,
-    bug,
-    parameters,
-    inRounds: model.vocabulary.synchronous === true,
+    inRounds: synchronous === true,
     ...traitors,
     setting,
     nodes,
     indexOf,
     budgets,
-    partitions: inScenario(scenarioName, () =>
-      partitionsOf(scenario.faults ?? {}, Object.keys(setting.nodes), setting.everyone, budgets),
-    ),
-    apart: inScenario(scenarioName, () => initialPartition(scenario, setting)),
-    joint: jointStepsOf(model, { bug, nodes, parameters, ids: setting.everyone, budgets }),
+    partitions: prefixed(() => partitionsOf(scenario, setting, budgets)),
+    apart: prefixed(() => initialPartition(scenario, setting)),
+    joint: jointStepsOf(model, { bug, nodes, parameters, ids, budgets }),
     connections,
     ends: endsOf({ model, scenario, budgets }, nodes, connections),
-    time: inScenario(scenarioName, () =>
-      instanceTimeOf(model, scenario, nodes, parameters, timing),
-    ),
-    timing,
-    history: historyOf(model, parameters, setting),
+    time: prefixed(() => instanceTimeOf(model, scenario, nodes, parameters, timing)),
+    history: history === undefined ? null : codecOf(shapeOf(history, parameters), ids),
     signatures,
   };
   const has = {
@@ -267,12 +256,9 @@ export const instanceWithout = (
     traitors: instance.traitors > 0,
     jointSteps: instance.joint.length > 0,
   };
-  const declared = REDUCTIONS.filter((name) => scenario[name]);
-  const hasObsolete = (model.obsolete ?? bug?.obsolete) !== undefined;
-  inScenario(scenarioName, () => {
-    validateConnections(model.vocabulary.roles, scenario, has);
-    refuseUnsoundFaults(hasObsolete ? [...declared, "obsolete"] : declared, budgets);
-  });
+  prefixed(() => validateConnections(roles, scenario, has));
+  const declared = { ...scenario, obsolete: model.obsolete ?? bug?.obsolete };
+  refuseUnsound(declared, budgetedFaults(budgets), refuse);
   return instance;
 };
 
@@ -295,20 +281,8 @@ export const inScenario = <T>(name: string, read: () => T): T => {
   }
 };
 
-const historyOf = ({ vocabulary }: Model, parameters: object, setting: Setting): Codec | null => {
-  const { history } = vocabulary;
-  return history === undefined ? null : codecOf(shapeOf(history, parameters), setting.everyone);
-};
-
-interface Parts {
-  readonly model: Model;
-  readonly bug: Bug | null;
-  readonly parameters: object;
-  readonly setting: Setting;
-  readonly budgets: Budgets;
-  readonly scenario: Scenario;
-  readonly scale: number;
-}
+type Parts = Pick<Instance, "model" | "bug" | "parameters" | "setting" | "budgets" | "scenario"> &
+  Pick<Time, "scale">;
 
 const nodesOf = (parts: Parts): readonly Node[] => {
   const { setting } = parts;
@@ -330,18 +304,13 @@ const nodesOf = (parts: Parts): readonly Node[] => {
 const kindOf = (parts: Parts, role: string) => {
   const { model, bug, parameters, setting, budgets, scenario } = parts;
   const declared = model.vocabulary.roles[role]!;
-  const replaced = Object.entries(bug?.rules?.[role] ?? {}).filter(
-    ([, rule]) => rule !== undefined,
-  );
-  const rules = { ...model.rules[role], ...Object.fromEntries(replaced) } as Record<
-    string,
-    AnyRule
-  >;
+  const replaced = withoutUndefined(bug?.rules?.[role] ?? {});
+  const rules = { ...model.rules[role], ...replaced } as Record<string, AnyRule>;
   const ids = setting.everyone;
   const state = withFractions(shapeOf(declared.state, parameters), parts.scale);
   const durable = bug?.durable?.[role] ?? declared.durable ?? [];
   refuseUnknownFields(role, state, durable, declared.unsynced ?? {});
-  validateDeadlines({ role, state, timers: declared.timers ?? {} }, rules, scenario);
+  validateDeadlines({ ...declared, role, shape: state }, rules, scenario);
   const before = precedingRule(declared, rules);
   const receives = Object.entries(declared.receives ?? {}).map(([tag, fields]): MessageType => {
     const shape = withFractions(shapeOfFields(fields, parameters), parts.scale);

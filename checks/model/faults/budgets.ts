@@ -40,6 +40,10 @@ export interface Budgets {
   readonly ofStabilising: number;
 }
 
+/** The faults that have a budget above 0. */
+export const budgetedFaults = ({ pools }: Budgets): readonly Fault[] =>
+  SCENARIO_FAULTS.filter((fault) => pools.some((one) => one.unusedName === fault && !one.isLimit));
+
 export const isStabilising = ({ timely }: Scenario): boolean => timely === "eventually";
 const STABILISING = { key: "stabilise", name: "timely", unusedName: "timely", amount: 1 };
 
@@ -53,7 +57,6 @@ interface Entry extends Pool {
  */
 export const budgetsOf = (model: Model, scenario: Scenario): Budgets => {
   const { faults = {}, limits = {} } = scenario;
-  expectRecord("limits", limits);
   const known = faultTargets(model, scenario);
   // Collect every name in the model, so errors can distinguish "not applicable" from "unknown".
   const names = Object.values(faultTargets(model, { ...scenario, network: "bag" })).flat();

@@ -5,7 +5,8 @@
 import type { Context, Model, Role, Scenario } from "../../../models/language/protocol.ts";
 import { type AnyRule, outcomesOf } from "../apply.ts";
 import { refuserIn, refuseUnknown } from "../validation/validators.ts";
-import type { Budgets } from "./budgets.ts";
+import { type Budgets, budgetedFaults } from "./budgets.ts";
+import { refuseUnsound } from "./soundness.ts";
 
 export const NOTICES = ["Disconnected", "Reconnected"] as const;
 export type Notice = (typeof NOTICES)[number];
@@ -47,9 +48,8 @@ export const noticeRule = (rule: AnyRule | undefined): AnyRule =>
   );
 
 /** Whether a scenario gives any role connections that can break. */
-export const hasConnections = ({ connections }: Scenario, { pools }: Budgets): boolean =>
-  (connections?.of ?? []).length > 0 ||
-  pools.some(({ unusedName, isLimit }) => unusedName === "disconnect" && !isLimit);
+export const hasConnections = ({ connections }: Scenario, budgets: Budgets): boolean =>
+  (connections?.of ?? []).length > 0 || budgetedFaults(budgets).includes("disconnect");
 
 interface Member {
   readonly index: number;
@@ -132,9 +132,10 @@ export const endsOf = (
 /** @throws UsageError for an unknown role, or what cannot be combined with connections that break. */
 export const validateConnections = (
   roles: Readonly<Record<string, Role>>,
-  { lossy, countsVotes, faults, connections = {} }: Scenario,
+  scenario: Scenario,
   has: Readonly<Record<"connections" | "traitors" | "jointSteps", boolean>>,
 ): void => {
+  const { faults, connections = {} } = scenario;
   for (const field of ["of", "closesFirst", "halfOpen", "readsAfterClose"] as const)
     refuseUnknown(`connections.${field}`, connections[field] ?? [], Object.keys(roles));
   if (!has.connections) return;
@@ -143,8 +144,7 @@ export const validateConnections = (
   for (const [name, role] of Object.entries(roles))
     if (noticeTags(role).length < NOTICES.length)
       refuse(`it needs the names ${NOTICES.join(" and ")}, so role ${name} must not declare them`);
-  if (lossy) refuse("leave out lossy, or use faults.drop");
-  if (countsVotes) refuse("leave out countsVotes: a break loses single votes");
+  refuseUnsound(scenario, ["disconnect"], refuse);
   if (has.traitors) refuse("it is not supported with traitors");
   if (has.jointSteps) refuse("it is not supported with joint steps, which use no connection");
 };

@@ -1,5 +1,5 @@
 /** Enumerates network partitions. */
-import type { Sides } from "../../../models/language/protocol.ts";
+import type { Sides, Scenario, Setting } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
 import { subsetsByMask } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
@@ -23,22 +23,16 @@ export interface Partition extends Cut {
 /** With more nodes than this, a scenario must list its partitions: trying all 2^n is too costly. */
 const MAX_NODES = 12;
 
-type PartitionBudget = number | Sides | undefined;
-
 /**
  * All network partitions that a scenario allows, two-way ones first.
  * @throws UsageError for an unknown node, or if there are too many nodes to enumerate partitions.
  */
 export const partitionsOf = (
-  {
-    partition,
-    oneWay,
-  }: { readonly partition?: PartitionBudget; readonly oneWay?: PartitionBudget },
-  roles: readonly string[],
-  ids: readonly string[],
+  { faults: { partition, oneWay } = {} }: Scenario,
+  { nodes, everyone: ids }: Setting,
   budgets: Budgets,
 ): readonly Partition[] => {
-  const [role = ""] = roles;
+  const [role = ""] = Object.keys(nodes);
   const both = budgets.ofFault("partition", role);
   const one = budgets.ofFault("oneWay", role);
   return [
@@ -62,7 +56,7 @@ export const partitionsOf = (
  */
 const sidesOf = (
   fault: string,
-  budget: PartitionBudget,
+  budget: number | Sides | undefined,
   ids: readonly string[],
   areDirected: boolean,
 ): readonly (readonly number[])[] => {
@@ -109,13 +103,8 @@ export const twoWayCut = (side: readonly number[], nodes: number): Cut => ({
 });
 
 /** Whether the scenario has any network partition, initially or as a fault. */
-export const hasPartitions = ({
-  partitions,
-  apart,
-}: {
-  readonly partitions: readonly Partition[];
-  readonly apart: Cut;
-}): boolean => partitions.length + apart.links.length > 0;
+export const hasPartitions = (of: { partitions: readonly Partition[]; apart: Cut }): boolean =>
+  of.partitions.length + of.apart.links.length > 0;
 
 const linksFrom = (side: readonly number[], nodes: number): readonly number[] =>
   side.flatMap((from) => others(side, nodes).map((to) => from * nodes + to));

@@ -2,10 +2,9 @@
  * Whether each state-space reduction preserves verdicts under each fault. Every pair is written out,
  * so that a new fault does not compile until each reduction has been thought through for it.
  */
-import { UsageError } from "../../base/errors.ts";
 import { type FaultKey, faultKeys, faultNames, FAULTS } from "../../results/faults.ts";
-import type { PartialOrder, Reduction } from "../../results/constants.ts";
-import { SCENARIO_FAULTS, type Budgets } from "./budgets.ts";
+import { type PartialOrder, type Reduction, REDUCTIONS } from "../../results/constants.ts";
+import type { Budgets } from "./budgets.ts";
 
 type Fault = FaultKey<"checker">;
 
@@ -18,10 +17,14 @@ type Optional = PartialOrder | "countsVotes";
 /** Why a reduction is switched off at a node of this role, or for one of its messages. */
 type Reason = (role: string) => string;
 
-/** `refused`: a scenario cannot have both. */
+/** The error for a scenario that has both the reduction and the fault. */
+interface Refusal {
+  readonly refusal: string;
+}
+
 type Soundness<R> =
   | "sound"
-  | (R extends Declared ? "refused" : never)
+  | (R extends Declared ? Refusal : never)
   | (R extends Optional ? Reason : never);
 
 const canCrash: Reason = (role) => `a ${role} can crash`;
@@ -29,6 +32,14 @@ const canGoAstray: Reason = () => "messages can be lost or duplicated";
 const canSuspect: Reason = () => "failure detectors wait for the messages in flight";
 const canBreak: Reason = () => "a connection that breaks loses the messages in flight";
 const needsTime: Reason = () => "time waits for the messages and timers that are due";
+const takeNoTime = { refusal: "countsVotes: votes that are counted take no time; leave it out" };
+const ofSingleVotes = (fault: Fault): Refusal => ({
+  refusal: `countsVotes: leave out faults.${fault}, which concerns single votes`,
+});
+const waitsForLost = {
+  refusal:
+    "lossy: a lost message stays in flight, so a timer in perfect or silence would wait for it; use faults.drop",
+};
 
 const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, Soundness<R>>> } = {
   // Budgets are by role or by message type. `expectSymmetric` refuses sides that name their nodes.
@@ -48,16 +59,16 @@ const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, S
   },
   // A lost message stays in flight, so no fault may depend on what is in flight.
   lossy: {
-    drop: "refused",
+    drop: { refusal: "lossy: any message may be lost already; leave out faults.drop" },
     duplicate: "sound",
     crash: "sound",
     crashMidStep: "sound",
     powerLoss: "sound",
     restart: "sound",
-    suspect: "refused",
+    suspect: waitsForLost,
     partition: "sound",
     oneWay: "sound",
-    disconnect: "refused",
+    disconnect: { refusal: "leave out lossy, or use faults.drop" },
     drift: "sound",
     pause: "sound",
   },
@@ -78,18 +89,18 @@ const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, S
   },
   // Every vote must reach all nodes. `VoteSimulation` and `exclusionIn` follow a power loss.
   countsVotes: {
-    drop: "refused",
-    duplicate: "refused",
+    drop: ofSingleVotes("drop"),
+    duplicate: ofSingleVotes("duplicate"),
     crash: "sound",
     crashMidStep: (role) => `a ${role} may crash at any single vote`,
     powerLoss: "sound",
     restart: "sound",
     suspect: canSuspect,
-    partition: "refused",
-    oneWay: "refused",
-    disconnect: "refused",
-    drift: "refused",
-    pause: "refused",
+    partition: ofSingleVotes("partition"),
+    oneWay: ofSingleVotes("oneWay"),
+    disconnect: { refusal: "leave out countsVotes: a break loses single votes" },
+    drift: takeNoTime,
+    pause: takeNoTime,
   },
   // `DeadMessages` follows a node's steps and power losses, and no other change of its state.
   deadMessages: {
@@ -138,15 +149,17 @@ const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, S
   },
 };
 
-export const isRefused = (reduction: Declared, fault: Fault): boolean =>
-  SOUNDNESS[reduction][fault] === "refused";
-
-/** @throws UsageError if a fault has a budget although one of the reductions refuses it. */
-export const refuseUnsoundFaults = (reductions: readonly Declared[], { pools }: Budgets): void => {
-  for (const reduction of reductions)
-    for (const fault of SCENARIO_FAULTS.filter((one) => isRefused(reduction, one)))
-      if (pools.some(({ unusedName, isLimit }) => unusedName === fault && !isLimit))
-        throw new UsageError(`${reduction}: leave out faults.${fault}`);
+/** Calls `refuse` with the error if one of the reductions that are set excludes one of the faults. */
+export const refuseUnsound = (
+  reductions: { readonly [R in Declared]?: unknown },
+  faults: readonly Fault[],
+  refuse: (why: string) => void,
+): void => {
+  for (const reduction of [...REDUCTIONS, "obsolete"] as const)
+    for (const fault of reductions[reduction] ? faults : []) {
+      const soundness = SOUNDNESS[reduction][fault];
+      if (typeof soundness === "object") refuse(soundness.refusal);
+    }
 };
 
 interface StruckNode {
@@ -160,17 +173,12 @@ export const nodeFaultObstacle = (
   budgets: Budgets,
   { role, inputs }: StruckNode,
 ): string | null => {
-  const possible = faultNames("checker")
-    .map((name) => FAULTS[name])
-    .filter(({ key, target }) => {
-      const names = target === "timer" ? inputs.map(({ tag }) => tag) : [role];
-      return target !== "message" && names.some((name) => budgets.ofFault(key, name) >= 0);
-    });
-  return firstReason(
-    reduction,
-    possible.map(({ key }) => key),
-    role,
-  );
+  const possible = faultNames("checker").flatMap((name) => {
+    const { key, target } = FAULTS[name];
+    const names = target === "timer" ? inputs.map(({ tag }) => tag) : [role];
+    return target !== "message" && names.some((one) => budgets.ofFault(key, one) >= 0) ? [key] : [];
+  });
+  return firstReason(reduction, possible, role);
 };
 
 /** Why a fault of a message to a node makes a reduction unsound; else null. */

@@ -1,10 +1,11 @@
 /** Validates what a model and its scenario say about time. */
-import type { Model, Scenario } from "../../../models/language/protocol.ts";
+import type { Model, Scenario, Role } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { grouped } from "../../base/text.ts";
 import type { TraceTiming } from "../../results/trace.ts";
 import type { AnyRule } from "../apply.ts";
 import { isStabilising } from "../faults/budgets.ts";
+import { refuseUnsound } from "../faults/soundness.ts";
 import { resolveBounds } from "../schema/bounds.ts";
 import { holdsCountdown, holdsFixedCountdown, longestCountdown } from "../schema/countdowns.ts";
 import { shapeOf } from "../schema/read.ts";
@@ -120,8 +121,8 @@ export const instanceTimeOf = (
     return null;
   }
   if (vocabulary.synchronous) refuse("synchronous rounds have no countdown: count rounds instead");
-  if (scenario.countsVotes)
-    refuse("countsVotes: votes that are counted take no time; leave it out");
+  // What excludes the faults of clocks excludes time itself.
+  refuseUnsound(scenario, ["drift", "pause"], refuse);
   if (resolution < 1 && timing.resolution === undefined)
     refuse(`resolution: expected 1 or more, actual ${resolution}`);
   const odd = driftsOf(scenario).find((amount) => amount % resolution > 0);
@@ -156,16 +157,9 @@ const validateDelay = (
     refuse(`delay: a set network keeps ${lasting.tag} forever; use bag and faults.duplicate`);
 };
 
-/**
- * @throws UsageError if a rule has a deadline that time would not wait for.
- * @param timers the names of the role's timers.
- */
+/** @throws UsageError if a rule has a deadline that time would not wait for. */
 export const validateDeadlines = (
-  {
-    role,
-    state,
-    timers,
-  }: { readonly role: string; readonly state: Shape; readonly timers: object },
+  { role, shape, timers = {} }: Pick<TimedNode, "role" | "shape"> & Pick<Role, "timers">,
   rules: Readonly<Record<string, AnyRule>>,
   { perfect = [], silence = [] }: Scenario,
 ): void => {
@@ -173,7 +167,7 @@ export const validateDeadlines = (
     if (rule.left === undefined) continue;
     const where = `${role}.${tag} has a timeout or deadline`;
     if (!(tag in timers)) refuse(`${where}, but is not declared in timers`);
-    if (!holdsCountdown(state)) refuse(`${where}, but the state of a ${role} has no countdown`);
+    if (!holdsCountdown(shape)) refuse(`${where}, but the state of a ${role} has no countdown`);
     if ([...perfect, ...silence].includes(tag))
       refuse(`${where}, so it cannot be in perfect or silence`);
   }

@@ -1,11 +1,11 @@
 /** Runtime validation of a model, repeating the checks that TypeScript makes at compile time. */
-import type { Model, Within } from "../../../models/language/protocol.ts";
+import type { Model, Within, Scenario } from "../../../models/language/protocol.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import { faultKeys } from "../../results/faults.ts";
 import { limitableTags, SCENARIO_FAULTS } from "../faults/budgets.ts";
 import { NOTICES } from "../faults/connections.ts";
-import { isRefused } from "../faults/soundness.ts";
+import { refuseUnsound } from "../faults/soundness.ts";
 import { NETWORKS } from "../instance/network-kinds.ts";
 import { isWitnessKind, KINDS } from "../kinds.ts";
 import { print } from "../schema/print.ts";
@@ -53,19 +53,16 @@ const validateObservations = (model: Model): void => {
   const { properties, vocabulary, scenarios, initially, history } = model;
   const roles = Object.keys(vocabulary.roles);
   const known = [...roles, ...(vocabulary.history ? ["history"] : [])];
-  const conditions: readonly (readonly [string, Within | undefined])[] = [
-    ...Object.entries(properties).map(
-      ([name, condition]) => [`property ${name}`, condition] as const,
-    ),
-    ...Object.entries(scenarios).map(([name, of]) => [`within of ${name}`, of.within] as const),
-    ["initially", initially],
-  ];
-  for (const [rule, condition] of conditions)
-    for (const role of Object.keys(condition?.observation ?? {}))
-      if (!known.includes(role))
-        throw new InvalidModel(`it observes "${role}", which is none of ${known.join(", ")}`, {
-          rule,
-        });
+  const expectKnown = (rule: string, condition?: Within): void => {
+    const role = Object.keys(condition?.observation ?? {}).find((one) => !known.includes(one));
+    if (role === undefined) return;
+    throw new InvalidModel(`it observes "${role}", which is none of ${known.join(", ")}`, { rule });
+  };
+  for (const [name, property] of Object.entries(properties))
+    expectKnown(`property ${name}`, property);
+  for (const [name, { within }] of Object.entries(scenarios))
+    expectKnown(`within of ${name}`, within);
+  expectKnown("initially", initially);
   for (const [name, { forEach = [], observation }] of Object.entries(properties))
     for (const [at, role] of forEach.entries()) {
       const place = { rule: `property ${name}` };
@@ -146,105 +143,74 @@ const NOT_IN_ROUNDS = {
   unused: "unused",
 };
 
-const tagsOf = ({ vocabulary }: Model) => {
-  const roles = Object.values(vocabulary.roles);
-  return {
-    messages: namesOf(roles.map(({ receives }) => receives)),
-    timers: namesOf(roles.map(({ timers }) => timers)),
-  };
-};
-
 /** @throws UsageError if a scenario refers to an unknown name or has conflicting options. */
 export const validateScenario = (model: Model, name: string): void => {
   const scenario = model.scenarios[name]!;
   const { network = "bag", outOfReach = [], unused = [], unfair = [], expect } = scenario;
-  const { perfect = [], silence = [] } = scenario;
-  const refuse = nameCheckerIn(`scenario ${name}`);
+  const { perfect = [], silence = [], stronglyFair = [], faults = {} } = scenario;
+  const refuse = refuserIn(`scenario ${name}`);
+  const expectKnown = nameCheckerIn(`scenario ${name}`);
   if (expect?.verdict === "violated") {
-    refuse("property", print(expect.property), Object.keys(model.properties));
+    expectKnown("property", print(expect.property), Object.keys(model.properties));
     assertCheckable(model, expect.property);
   }
-  const { messages, timers } = tagsOf(model);
-  if (typeof network === "string") refuse("network", network, NETWORKS);
+  const roles = Object.values(model.vocabulary.roles);
+  const messages = namesOf(roles.map(({ receives }) => receives));
+  const timers = namesOf(roles.map((role) => role.timers));
+  const events = [...messages, ...limitableTags(model)];
+  if (typeof network === "string") expectKnown("network", network, NETWORKS);
   else
     for (const [tag, kind] of Object.entries(network)) {
-      if (tag !== "*") refuse("message", tag, messages);
-      refuse(`network of ${tag}`, String(kind), NETWORKS);
+      if (tag !== "*") expectKnown("message", tag, messages);
+      expectKnown(`network of ${tag}`, String(kind), NETWORKS);
     }
-  for (const fault of Object.keys(scenario.faults ?? {})) refuse("fault", fault, SCENARIO_FAULTS);
-  for (const timer of [...perfect, ...silence]) refuse("timer", timer, timers);
+  for (const fault of Object.keys(faults)) expectKnown("fault", fault, SCENARIO_FAULTS);
+  for (const timer of [...perfect, ...silence]) expectKnown("timer", timer, timers);
   const both = perfect.find((timer) => silence.includes(timer));
-  if (both !== undefined)
-    throw new UsageError(`scenario ${name}: the timer ${both} is in perfect and in silence`);
-  if (scenario.countsVotes) refuseWithVotes(model, name);
-  if (scenario.lossy && (scenario.faults?.drop ?? 0) !== 0)
-    throw new UsageError(
-      `scenario ${name}: lossy: any message may be lost already; leave out faults.drop`,
-    );
-  if (scenario.lossy && perfect.length + silence.length > 0)
-    throw new UsageError(
-      `scenario ${name}: lossy: a lost message stays in flight, so a timer in perfect or silence ` +
-        "would wait for it; use faults.drop",
-    );
-  for (const name of unused)
-    refuse("name in unused", name, [...SCENARIO_FAULTS, ...limitableTags(model)]);
-  const mayBeUnfair = [
-    ...messages,
-    ...limitableTags(model),
-    "restart",
-    "heal",
-    "resume",
-    ...NOTICES,
-  ];
-  for (const name of unfair) refuse("name in unfair", name, mayBeUnfair);
-  validateStrongFairness(model, name);
+  if (both !== undefined) refuse(`the timer ${both} is in perfect and in silence`);
+  if (scenario.countsVotes) refuseWithVotes(model, scenario, refuse);
+  if ((faults.drop ?? 0) !== 0) refuseUnsound(scenario, ["drop"], refuse);
+  // What excludes false suspicions excludes the failure detectors themselves.
+  if (perfect.length + silence.length > 0) refuseUnsound(scenario, ["suspect"], refuse);
+  for (const tag of unused)
+    expectKnown("name in unused", tag, [...SCENARIO_FAULTS, ...limitableTags(model)]);
+  for (const tag of unfair)
+    expectKnown("name in unfair", tag, [...events, "restart", "heal", "resume", ...NOTICES]);
+  for (const tag of stronglyFair) {
+    expectKnown("name in stronglyFair", tag, events);
+    if (unfair.includes(tag)) refuse(`${tag} is in unfair and in stronglyFair`);
+    if (scenario.lossy && messages.includes(tag))
+      refuse(
+        `lossy: a lost message stays in flight, so strong fairness would deliver every ${tag}; ` +
+          "use faults: { drop: Infinity }",
+      );
+  }
   for (const [cap, most] of Object.entries(scenario.caps ?? {})) {
-    refuse("cap", cap, CAPS);
+    expectKnown("cap", cap, CAPS);
     amountOf(`scenario ${name}: caps.${cap}`, most);
   }
   if (model.vocabulary.synchronous)
     for (const [part, what] of Object.entries(NOT_IN_ROUNDS))
       if (part in scenario)
-        throw new UsageError(
-          `scenario ${name}: ${model.name} runs in synchronous rounds, which take no ${what}`,
-        );
-  const witnesses = Object.entries(model.properties)
-    .filter(
-      ([, { kind }]) => isWitnessKind(kind) || KINDS[kind].scope === "run" || kind === "refines",
-    )
-    .map(([witness]) => witness);
-  for (const witness of outOfReach) refuse("witness", witness, witnesses);
-};
-
-const validateStrongFairness = (model: Model, name: string): void => {
-  const { stronglyFair = [], unfair = [], lossy } = model.scenarios[name]!;
-  const { messages } = tagsOf(model);
-  const known = [...messages, ...limitableTags(model)];
-  for (const tag of stronglyFair) {
-    nameCheckerIn(`scenario ${name}`)("name in stronglyFair", tag, known);
-    if (unfair.includes(tag))
-      throw new UsageError(`scenario ${name}: ${tag} is in unfair and in stronglyFair`);
-    if (lossy && messages.includes(tag))
-      throw new UsageError(
-        `scenario ${name}: lossy: a lost message stays in flight, so strong fairness would deliver ` +
-          `every ${tag}; use faults: { drop: Infinity }`,
-      );
-  }
+        refuse(`${model.name} runs in synchronous rounds, which take no ${what}`);
+  const witnesses = Object.entries(model.properties).flatMap(([witness, { kind }]) =>
+    isWitnessKind(kind) || KINDS[kind].scope === "run" || kind === "refines" ? [witness] : [],
+  );
+  for (const witness of outOfReach) expectKnown("witness", witness, witnesses);
 };
 
 /**
  * Rejects scenario options that affect single votes, such as message loss: the vote-counting
  * reduction assumes that every vote reaches all nodes.
  */
-const refuseWithVotes = ({ name: of, votes, scenarios }: Model, name: string): void => {
-  const { faults = {}, lossy, caps, apart } = scenarios[name]!;
-  const refuse = refuserIn(`scenario ${name}: countsVotes`);
-  if (votes === undefined) refuse(`${of} declares no votes`);
-  if (lossy || caps !== undefined) refuse("leave out lossy and caps, which concern single votes");
-  for (const fault of faultKeys("checker", "message", "sides"))
-    if (fault in faults && isRefused("countsVotes", fault))
-      refuse(`leave out faults.${fault}, which concerns single votes`);
-  if (apart !== undefined) refuse("leave out apart, which concerns single votes");
+const refuseWithVotes = (model: Model, scenario: Scenario, refuse: (why: string) => void): void => {
+  const { faults = {}, lossy, caps, apart } = scenario;
+  if (model.votes === undefined) refuse(`countsVotes: ${model.name} declares no votes`);
+  if (lossy || caps !== undefined)
+    refuse("countsVotes: leave out lossy and caps, which concern single votes");
+  const named = faultKeys("checker", "message", "sides").filter((fault) => fault in faults);
+  refuseUnsound(scenario, named, refuse);
+  if (apart !== undefined) refuse("countsVotes: leave out apart, which concerns single votes");
 };
 
 /** Rejects model features that are meaningless or not yet supported in synchronous rounds. */
