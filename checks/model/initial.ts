@@ -53,11 +53,8 @@ export const mayStart = (
     });
     return [name, values];
   });
-  return evaluatePredicate(
-    (...of) => holds(...of),
-    [Object.fromEntries(seen) as object],
-    "initially",
-  );
+  const input: object = Object.fromEntries(seen);
+  return evaluatePredicate((...of) => holds(...of), [input], "initially");
 };
 
 /** The combinations of the nodes' initial states that the model's `initially` predicate allows. */

@@ -4,7 +4,7 @@ import { misspelt } from "../base/names.ts";
 import { callModel } from "./apply.ts";
 import type { Node } from "./instance.ts";
 import type { Input } from "./instance/inputs.ts";
-import { isPlainObject, partsOf, type Shape } from "./schema/shape.ts";
+import { isPlainObject, partsOf, type Shape, structFields } from "./schema/shape.ts";
 import { warn } from "./warnings.ts";
 
 /** The most states in which one timer is examined. */
@@ -38,6 +38,6 @@ export const warnOfMisspeltCountdown = (node: Node, timer: Input, state: object)
 };
 
 const fieldsOf = (shape: Shape): readonly string[] => [
-  ...(shape.kind === "struct" ? shape.fields.map(({ name }) => name) : []),
+  ...structFields(shape).map(({ name }) => name),
   ...partsOf(shape).flatMap(fieldsOf),
 ];

@@ -136,11 +136,7 @@ export const assertNoForgery = (
   } else expect("state", shape, state);
   for (const [at, { to, tag, payload }] of sends.entries()) {
     const receiver = nodes[indexOf.get(to[0] ?? "") ?? -1];
-    const number = receiver?.tagNumber.get(tag);
-    expect(
-      `sends[${at}]`,
-      number === undefined ? undefined : receiver?.receives[number]?.shape,
-      payload,
-    );
+    const message = receiver?.receives[receiver.tagNumber.get(tag) ?? -1];
+    expect(`sends[${at}]`, message?.shape, payload);
   }
 };

@@ -100,7 +100,7 @@ const relabelling = (
 ): Flaw["relabel"] => {
   const free = fields.filter(({ name }) => uncovered.includes(name));
   const covered = fields.filter((field) => !free.includes(field));
-  const choices = payloadsOf(place, { kind: "struct", fields: free }, ids) as readonly object[];
+  const choices = payloadsOf(place, { kind: "struct", fields: free }, ids);
   return (contents) => {
     const kept = Object.fromEntries(
       Object.entries(contents).filter(([key]) => covered.some(({ name }) => name === key)),

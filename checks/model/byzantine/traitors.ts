@@ -33,17 +33,14 @@ export const traitorsOf = (model: Model, parameters: Parameters): Traitors => {
     throw new InvalidModel('it has a parameter traitors, but does not set traitors: "traitors"', {
       rule: "traitors",
     });
-  if (typeof declared !== "object")
-    return {
-      traitors: declared === undefined ? 0 : countIn(parameters, declared),
-      confinement: null,
-    };
-  const counts = traitorRolesOf(model)!.map(
-    (role) => [role, countIn(parameters, declared[role]!)] as const,
-  );
+  if (declared === undefined) return { traitors: 0, confinement: null };
+  if (typeof declared === "string")
+    return { traitors: countIn(parameters, declared), confinement: null };
+  const roles = traitorRolesOf(model)!;
+  const confinement = new Map(roles.map((role) => [role, countIn(parameters, declared[role]!)]));
   return {
-    traitors: counts.reduce((sum, [, count]) => sum + count, 0),
-    confinement: new Map(counts),
+    traitors: [...confinement.values()].reduce((sum, count) => sum + count, 0),
+    confinement,
   };
 };
 

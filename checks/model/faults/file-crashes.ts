@@ -73,10 +73,9 @@ export const fileUseOf = (node: Node, handler: Handler, state: object, event: ob
     writeBacksOf(node, state as State, NOTHING).every((next) =>
       equal(textsOf(callsTo(run(next)?.state ?? next, next)), textsOf(calls)),
     );
-  const crashes = new Crashes(node, commutes ? new Set((state as State).dirty) : NOTHING, place);
-  for (const point of pointsOf(node, state as State, calls, outcome)) crashes.addAt(point);
+  const earlier = commutes ? new Set((state as State).dirty) : NOTHING;
   return {
-    crashes: crashes.all,
+    crashes: crashesAt(pointsOf(node, state as State, calls, outcome), node, earlier, place),
     changes: calls.flatMap(({ before, after }) =>
       after.dirty.filter((one) => !before.dirty.includes(one)).map((one) => one.do),
     ),
@@ -129,42 +128,29 @@ function* pointsOf(
 }
 
 /** Collects the distinct states that each fault leaves, each at its first place in the rule. */
-class Crashes {
-  readonly all: FileCrash[] = [];
-  readonly #node: Node;
-  readonly #earlier: ReadonlySet<object>;
-  readonly #place: DefectLocation;
-  readonly #seen = new Set<string>();
-
-  constructor(node: Node, earlier: ReadonlySet<object>, place: DefectLocation) {
-    this.#node = node;
-    this.#earlier = earlier;
-    this.#place = place;
-  }
-
-  addAt(point: Point): void {
-    for (const fault of this.#node.interruptedBy) {
-      const states =
-        fault === "powerLoss"
-          ? this.#writtenBack(point.state).map(this.#node.afterPowerLoss)
-          : [point.state];
-      for (const state of states)
-        if (this.#isNew(fault, state)) this.all.push({ ...point, fault, state });
-    }
-  }
-
+const crashesAt = (
+  points: Iterable<Point>,
+  node: Node,
+  earlier: ReadonlySet<object>,
+  place: DefectLocation,
+): readonly FileCrash[] => {
+  const seen = new Set<string>();
+  const isNew = (kind: string, state: object): boolean => {
+    const key = kind + insideSchema("state", place, () => node.state.encode(state)).join();
+    return !seen.has(key) && Boolean(seen.add(key));
+  };
   /** The states after any number of write-backs, except those that an earlier place has had. */
-  #writtenBack(start: State): readonly State[] {
-    const found = this.#isNew("running", start) ? [start] : [];
+  const writtenBack = (start: State): readonly State[] => {
+    const found = isNew("running", start) ? [start] : [];
     for (const state of found)
-      for (const next of writeBacksOf(this.#node, state, this.#earlier))
-        if (this.#isNew("running", next)) found.push(next);
+      found.push(...writeBacksOf(node, state, earlier).filter((next) => isNew("running", next)));
     return found;
-  }
-
-  #isNew(kind: string, state: object): boolean {
-    const bytes = insideSchema("state", this.#place, () => this.#node.state.encode(state));
-    const key = kind + bytes.join();
-    return !this.#seen.has(key) && Boolean(this.#seen.add(key));
-  }
-}
+  };
+  return [...points].flatMap((point) =>
+    node.interruptedBy.flatMap((fault) => {
+      const states =
+        fault === "powerLoss" ? writtenBack(point.state).map(node.afterPowerLoss) : [point.state];
+      return states.flatMap((state) => (isNew(fault, state) ? [{ ...point, fault, state }] : []));
+    }),
+  );
+};

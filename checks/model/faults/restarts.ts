@@ -6,6 +6,7 @@ import { type AnyRule, insideSchema, outcomesOf } from "../apply.ts";
 import { canonicalCopy, deepFreeze } from "../freeze.ts";
 import type { Input } from "../instance/inputs.ts";
 import { codecOf, type Codec } from "../schema/codec.ts";
+import { bareShapes } from "../schema/members.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import type { Shape } from "../schema/shape.ts";
 import { expectNames, refuseUnknown } from "../validation/validators.ts";
@@ -70,11 +71,9 @@ export const withDurable = (start: Fields, state: Fields, durable: readonly stri
 
 /** The field names in a state's schema; null if it is not a struct or a union of structs. */
 export const fieldNamesOf = (shape: Shape): readonly string[] | null => {
-  if (shape.kind === "refined") return fieldNamesOf(shape.of);
-  if (shape.kind === "struct") return shape.fields.map(({ name }) => name);
-  if (shape.kind !== "union") return null;
-  const parts = shape.members.map(fieldNamesOf);
-  return parts.includes(null) ? null : [...new Set(parts.flatMap((part) => part ?? []))];
+  const members = bareShapes(shape);
+  if (!members.every((member) => member.kind === "struct")) return null;
+  return [...new Set(members.flatMap(({ fields }) => fields.map(({ name }) => name)))];
 };
 
 /** @throws UsageError if `durable` or `unsynced` names a field that the state does not have. */

@@ -1,5 +1,5 @@
 /** Local events, which need no message: timers, client requests and restarts. */
-import type { Scenario } from "../../../models/language/protocol.ts";
+import type { Scenario, Role } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { AnyRule, Handler } from "../apply.ts";
 import type { Budgets } from "../faults/budgets.ts";
@@ -7,7 +7,7 @@ import { deepFreeze } from "../freeze.ts";
 import { codecOf, type Codec } from "../schema/codec.ts";
 import { payloadsOf } from "../schema/domain.ts";
 import { shapeOfFields } from "../schema/read.ts";
-import { isSigned, type Shape } from "../schema/shape.ts";
+import { isSigned, type Shape, structFields } from "../schema/shape.ts";
 
 export interface Input extends Handler {
   readonly kind: "timer" | "request" | "restart";
@@ -40,10 +40,8 @@ export interface Detection {
   readonly suspect: number;
 }
 
-export interface Declared {
+export interface Declared extends Pick<Role, "timers" | "requests"> {
   readonly role: string;
-  readonly timers?: object;
-  readonly requests?: object;
   readonly rules: Readonly<Record<string, AnyRule>>;
   readonly parameters: object;
   readonly ids: readonly string[];
@@ -86,24 +84,19 @@ const inputsOfKind = (
       shape,
       budget: budgets.ofLimit(tag),
     };
-    const payloads = payloadsOf(input.name, shape, ids, peers) as readonly Record<
-      string,
-      unknown
-    >[];
-    return payloads.map((payload) => ({
+    return payloadsOf(input.name, shape, ids, peers).map((payload) => ({
       ...input,
       payload: deepFreeze(payload),
       detects:
         peerField === null
           ? null
-          : { peer: String(payload[peerField]), detectsPartitions, suspect },
+          : { peer: String(Reflect.get(payload, peerField)), detectsPartitions, suspect },
     }));
   });
 
 /** Finds the field of a failure detector's timer that names the monitored peer. */
 const fieldOfPeer = (part: string, tag: string, shape: Shape): string => {
-  const fields = shape.kind === "struct" ? shape.fields : [];
-  const found = fields.find((field) => field.shape.kind === "node" && !field.optional);
+  const found = structFields(shape).find((field) => field.shape.kind === "node" && !field.optional);
   if (found !== undefined) return found.name;
   throw new UsageError(`${part}: the timer ${tag} names no peer: it has no field of type NodeId`);
 };

@@ -97,18 +97,11 @@ const stepsOf = (
   { nodes, parameters, ids, budgets }: JointContext,
 ): readonly JointStep[] => {
   const name = `joint.${tag}`;
-  const peers = nodes.filter((node) => node.role === role && node.index !== index);
-  const among = nodes.filter(
-    (node) => node.index !== index && (others === ANY_ROLE || node.role === others),
-  );
+  const otherNodes = nodes.filter((node) => node.index !== index);
+  const peers = otherNodes.filter((node) => node.role === role).map((node) => ids[node.index]!);
+  const among = otherNodes.filter((node) => others === ANY_ROLE || node.role === others);
   const shape = shapeOfFields(fields as S.Struct.Fields, parameters);
-  const payloads = payloadsOf(
-    name,
-    shape,
-    ids,
-    peers.map((peer) => ids[peer.index]!),
-  );
-  return (payloads as readonly object[]).flatMap((payload) =>
+  return payloadsOf(name, shape, ids, peers).flatMap((payload) =>
     subsets(name, among, partners).map((some) => ({
       tag,
       name,

@@ -33,7 +33,8 @@ export const parametersOf = (model: Model, given: object, replaced: object): Val
   const guarded = guardedParameters(chosen, [...known.keys()]);
   const all = withDefaults(model, guarded);
   for (const [name, field] of known) assertParameter(name, field, all);
-  return withPrototypeOf(guarded, { ...consistent(model, { ...all }) });
+  assertConsistent(model, { ...all });
+  return withPrototypeOf(guarded, { ...all });
 };
 
 const needsDefault = ({ defaults = {} }: Model, chosen: Values, name: string): boolean =>
@@ -108,11 +109,8 @@ export const textToParameter = (model: Model, name: string, text: string): unkno
   const shape = outlineOf(field);
   const value = readings(text).find((reading) => schemaErrorOf(shape, [], reading) === null);
   if (value !== undefined) return value;
-  const [best] = readings(text);
-  throw new InvalidParameter(
-    name,
-    `: expected ${expectedOf(shape, null)}, actual ${actualOf(best)}`,
-  );
+  const actual = actualOf(readings(text)[0]);
+  throw new InvalidParameter(name, `: expected ${expectedOf(shape, null)}, actual ${actual}`);
 };
 
 interface Parameter {
@@ -147,24 +145,19 @@ const assertParameter = (name: string, field: Parameter, values: Values): void =
 };
 
 /** Checks constraints between parameters (filters on the whole struct). @throws UsageError */
-const consistent = (model: Model, values: Values): Values => {
+const assertConsistent = (model: Model, values: Values): void => {
   const decode = S.decodeUnknownEither(S.typeSchema(model.vocabulary.parameters), {
     onExcessProperty: "error",
   });
   const decoded = decode(values);
-  if (Either.isRight(decoded)) return values;
+  if (Either.isRight(decoded)) return;
   const [issue] = ParseResult.ArrayFormatter.formatErrorSync(decoded.left);
   const [name] = issue?.path ?? [];
   const fault = `: ${sentence(issue?.message ?? "")}`;
-  throw name === undefined
-    ? new UsageError(`${together(values)}${fault}`)
-    : new InvalidParameter(String(name), fault);
+  if (name !== undefined) throw new InvalidParameter(String(name), fault);
+  const all = Object.entries(values).map(([one, value]) => `${one} ${print(value)}`);
+  throw new UsageError(`${all.join(", ")}${fault}`);
 };
-
-const together = (values: Values): string =>
-  Object.entries(values)
-    .map(([name, value]) => `${name} ${print(value)}`)
-    .join(", ");
 
 /** Replaces a schema filter's default error message, which only prints the whole type. */
 const sentence = (message: string): string =>

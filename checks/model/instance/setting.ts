@@ -3,6 +3,7 @@
  * nodes start as crashed or partitioned.
  */
 import type { Bug, Model, NodeId, Scenario, Setting } from "../../../models/language/protocol.ts";
+import { range } from "../../base/collections.ts";
 import { InvalidModel, WrongCall } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { callModel } from "../apply.ts";
@@ -21,22 +22,20 @@ export const settingOf = (model: Model, parameters: object, bug: Bug | null): Se
     const unknown = unknownName("role", name, Object.keys(nodes));
     warn(parameters, model.population, `population: ${unknown}; it has no effect`);
   }
-  const duplicate = firstDuplicate(Object.values(nodes).flat());
-  if (duplicate !== null)
+  const everyone = Object.values(nodes).flat();
+  const duplicate = everyone.find((name, at) => everyone.indexOf(name) !== at);
+  if (duplicate !== undefined)
     throw new InvalidModel(`two nodes are called ${duplicate}: rename one of the roles`, {
       rule: "population",
     });
   const setting: Setting = {
     nodes: guardedNodes(nodes, parameters),
-    everyone: Object.values(nodes).flat(),
+    everyone,
     quorum: quorumOf(bug?.quorum ?? model.quorum, parameters),
     parameters,
   };
   return deepFreeze(guardedContext(setting));
 };
-
-const firstDuplicate = (names: readonly string[]): string | null =>
-  names.find((name, at) => names.indexOf(name) !== at) ?? null;
 
 const nodeIdsOf = (role: string, count: number | undefined): readonly NodeId[] => {
   if (count === undefined || !Number.isInteger(count) || count < 0)
@@ -44,11 +43,7 @@ const nodeIdsOf = (role: string, count: number | undefined): readonly NodeId[] =
       rule: "population",
       field: role,
     });
-  const names = Array.from(
-    { length: count },
-    (_, index) => `${role}${count === 1 ? "" : index + 1}`,
-  );
-  return names as NodeId[];
+  return range(count).map((index) => `${role}${count === 1 ? "" : index + 1}` as NodeId);
 };
 
 type Decides = NonNullable<Model["quorum"]>;

@@ -4,7 +4,7 @@
  */
 import { equal, type Model, type NodeId } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { type Field, hasSignatures, isSigned, type Shape } from "../schema/shape.ts";
+import { hasSignatures, isSigned, type Shape, structFields } from "../schema/shape.ts";
 
 /** The set-valued state field in which a node collects the votes of one message type. */
 export interface Votes {
@@ -83,11 +83,11 @@ export const votesOf = (
   const field = votes?.[role]?.[tag];
   if (field === undefined) return null;
   const place = `${of}: votes.${role}.${tag}`;
-  const set = fieldsOf(state).find(({ name }) => name === field)?.shape;
+  const set = structFields(state).find(({ name }) => name === field)?.shape;
   if (set?.kind !== "set") throw new UsageError(`${place}: ${field} is not a set in the state`);
   const { item } = set;
   if (!isSigned(message)) return { field, has: item.kind === "node" ? "nodes" : "records" };
-  const [vote, another] = fieldsOf(message);
+  const [vote, another] = structFields(message);
   const isVote =
     vote !== undefined && another === undefined && hasSameSignedSchema(vote.shape, item);
   if (!isVote)
@@ -97,12 +97,10 @@ export const votesOf = (
   return { field, has: { signed: vote.name } };
 };
 
-const fieldsOf = (shape: Shape): readonly Field[] => (shape.kind === "struct" ? shape.fields : []);
-
 const hasSameSignedSchema = (vote: Shape, item: Shape): boolean =>
   hasSignatures(vote) &&
   hasSignatures(item) &&
   vote.signed === item.signed &&
   [vote, item].every((one) =>
-    fieldsOf(one).some(({ name, shape }) => name === "by" && shape.kind === "node"),
+    structFields(one).some(({ name, shape }) => name === "by" && shape.kind === "node"),
   );

@@ -44,7 +44,7 @@ export const settles = (
       !evaluatePredicate((...both) => definition.holds(...both), [earlier, seen], of)
     );
   }
-  if (!isInScope(snapshot, scope)) return false;
+  if (!IS_IN_SCOPE[scope](snapshot)) return false;
   const holds = evaluatePredicate((...it) => definition.holds(...it), [seen], of);
   return holds === isWitness;
 };
@@ -65,17 +65,12 @@ export const isTriggered = (
  * Whether a property should be evaluated in this state. A predicate meant for quiescent states may
  * throw in other states.
  */
-const isInScope = (snapshot: Snapshot, scope: PropertyScope): boolean => {
-  switch (scope) {
-    case "state":
-    case "step":
-    case "run":
-      return true;
-    case "deadlock":
-      return snapshot.isDeadlocked();
-    case "final":
-      return snapshot.isQuiescent();
-  }
+const IS_IN_SCOPE: Readonly<Record<PropertyScope, (snapshot: Snapshot) => boolean>> = {
+  state: () => true,
+  step: () => true,
+  run: () => true,
+  deadlock: (snapshot) => snapshot.isDeadlocked(),
+  final: (snapshot) => snapshot.isQuiescent(),
 };
 
 /** Returns the argument of a property's predicate in a state. */

@@ -86,11 +86,6 @@ export const isIntegerRefinement = (ast: AST.Refinement): boolean =>
 
 export const ANY: ResolvedBounds = { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER };
 
-export const narrowed = (a: ResolvedBounds, b: ResolvedBounds): ResolvedBounds => ({
-  min: Math.max(a.min, b.min),
-  max: Math.min(a.max, b.max),
-});
-
 const IMPLIED_BY_WHOLE = new Set<unknown>([S.IntSchemaId, S.FiniteSchemaId, S.NonNaNSchemaId]);
 const COMPARISONS = new Set<unknown>([
   S.BetweenSchemaId,

@@ -36,12 +36,9 @@ export const domainOf = (
  * Enumerates all payloads of a timer, request or multi-node step.
  * @throws UsageError that names the rule, if the domain is not finite.
  */
-export const payloadsOf = (
-  rule: string,
-  ...of: Parameters<typeof domainOf>
-): readonly unknown[] => {
+export const payloadsOf = (rule: string, ...of: Parameters<typeof domainOf>): readonly object[] => {
   const all = caught(NotFinite, () => domainOf(...of));
-  if (!(all instanceof NotFinite)) return all;
+  if (!(all instanceof NotFinite)) return all as readonly object[];
   throw new UsageError(`${rule}: every value is tried, and ${all.message}; ${HOW_TO_BOUND}`);
 };
 
@@ -96,7 +93,9 @@ const valuesOf = (shape: Shape, ids: Ids, path: string): readonly unknown[] => {
       const items = (): readonly unknown[] => within(shape.item, itemPath(path, ""));
       if (hasSignatures(shape) && ids.sign !== undefined)
         return ids.sign(shape, items as () => readonly object[]);
-      return subsets(items(), path).map((chosen) => new Set(chosen));
+      const all = items();
+      refuseTooMany(2 ** all.length, path);
+      return subsetsOf(all).map((chosen) => new Set(chosen));
     }
     case "map":
       return maps(shape, path, within);
@@ -133,10 +132,8 @@ export const products = <T>(
   factors: readonly (readonly T[])[],
   path: string,
 ): readonly (readonly T[])[] => {
-  refuseTooMany(
-    factors.reduce((product, factor) => product * factor.length, 1),
-    path,
-  );
+  const count = factors.reduce((product, factor) => product * factor.length, 1);
+  refuseTooMany(count, path);
   return [...combinations(factors)];
 };
 
@@ -169,11 +166,6 @@ const lists = (
     for (const list of products(factors, path)) all.push(list);
   }
   return all;
-};
-
-const subsets = (items: readonly unknown[], path: string): readonly (readonly unknown[])[] => {
-  refuseTooMany(2 ** items.length, path);
-  return subsetsOf(items);
 };
 
 type Pair = readonly [key: unknown, item: unknown];

@@ -29,7 +29,8 @@ export const schemaErrorOf = (
 ): OutsideSchema | null => {
   const within = (inner: Shape, item: unknown, at: string): OutsideSchema | null =>
     schemaErrorOf(inner, nodes, item, at);
-  const wrong = (actual?: string): OutsideSchema => mismatch(shape, nodes, value, path, actual);
+  const wrong = (actual = actualOf(value)): OutsideSchema =>
+    new OutsideSchema(path, expectedOf(shape, nodes), actual);
   switch (shape.kind) {
     case "literal":
       return shape.values.some((one) => one === value) ? null : wrong();
@@ -53,7 +54,12 @@ export const schemaErrorOf = (
         ? firstError(shape.items, (item, i) => within(item, value[i], itemPath(path, i)))
         : wrong(Array.isArray(value) ? items(value.length) : undefined);
     case "list":
-      return Array.isArray(value) ? errorInItems(shape, value, path, within) : wrong();
+      if (!Array.isArray(value)) return wrong();
+      if (value.length > shape.max)
+        return new OutsideSchema(path, `at most ${items(shape.max)}`, items(value.length));
+      if (value.length < shape.min)
+        return new OutsideSchema(path, `at least ${items(shape.min)}`, items(value.length));
+      return firstError(value, (item, i) => within(shape.item, item, itemPath(path, i)));
     case "set":
       return value instanceof Set
         ? firstError([...value], (item, i) => within(shape.item, item, itemPath(path, i)))
@@ -63,7 +69,7 @@ export const schemaErrorOf = (
         ? errorInEntries(shape, value, path, within)
         : wrong();
     case "union":
-      return errorInUnion(shape.members, nodes, value, path);
+      return errorInUnion(shape.members, value, path, within, wrong);
     case "refined":
       return (
         within(shape.of, value, path) ??
@@ -88,14 +94,6 @@ export const assertMatches = (shape: Shape, nodes: readonly string[], value: unk
 };
 
 type Within = (inner: Shape, item: unknown, at: string) => OutsideSchema | null;
-
-const mismatch = (
-  shape: Shape,
-  nodes: Nodes,
-  value: unknown,
-  path: string,
-  actual = actualOf(value),
-): OutsideSchema => new OutsideSchema(path, expectedOf(shape, nodes), actual);
 
 /**
  * Prints a value that a schema's custom predicate rejected. Its structure is valid, so it is safe
@@ -124,19 +122,6 @@ const errorInFields = (
   );
 };
 
-const errorInItems = (
-  { item, min, max }: Shape & { kind: "list" },
-  value: readonly unknown[],
-  path: string,
-  within: Within,
-): OutsideSchema | null => {
-  const count = value.length;
-  if (count > max) return new OutsideSchema(path, `at most ${items(max)}`, items(count));
-  if (count < min) return new OutsideSchema(path, `at least ${items(min)}`, items(count));
-  // `Array.from` turns holes into undefined, so that they are checked too.
-  return firstError(Array.from(value), (one, i) => within(item, one, itemPath(path, i)));
-};
-
 const errorInEntries = (
   shape: Shape & { kind: "map" },
   value: object,
@@ -159,28 +144,28 @@ const errorInEntries = (
 
 const errorInUnion = (
   members: readonly Shape[],
-  nodes: Nodes,
   value: unknown,
   path: string,
+  within: Within,
+  wrong: () => OutsideSchema,
 ): OutsideSchema | null => {
   const chosen = members[chooserOf(members, accepts)(value)];
   if (chosen !== undefined) {
-    const error = schemaErrorOf(chosen, nodes, value, path);
+    const error = within(chosen, value, path);
     // An invalid scalar could be meant for any union member, so the message lists them all.
-    return error?.path === path && typeof value !== "object"
-      ? mismatch({ kind: "union", members }, nodes, value, path)
-      : error;
+    return error?.path === path && typeof value !== "object" ? wrong() : error;
   }
   const sameType = members.filter((member) =>
     classesOfValues(member).some((c) => c === classOf(value)),
   );
   const tag = tagOf(sameType);
-  if (tag === null || !isPlainObject(value))
-    return mismatch({ kind: "union", members }, nodes, value, path);
+  if (tag === null || !isPlainObject(value)) return wrong();
   const values = sameType.flatMap((member) => literalsOf(member, tag) ?? []);
-  return mismatch({ kind: "literal", values }, nodes, value[tag], fieldPath(path, tag));
+  const expected = expectedOf({ kind: "literal", values }, null);
+  return new OutsideSchema(fieldPath(path, tag), expected, actualOf(value[tag]));
 };
 
+/** `entries` turns the holes of a list into undefined, so that they are checked too. */
 const firstError = <T>(
   all: readonly T[],
   error: (one: T, index: number) => OutsideSchema | null,

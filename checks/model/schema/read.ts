@@ -10,7 +10,6 @@ import {
   ANY,
   declaredBounds,
   isIntegerRefinement,
-  narrowed,
   type ResolvedBounds,
   rangeOfLength,
   rangeOfNumber,
@@ -34,6 +33,7 @@ interface ReadContext {
 
 const read = (ast: AST.AST, place: ReadContext): Shape => {
   if (isNode(ast)) return ast.annotations[PeerId] === true ? PEER : { kind: "node" };
+  if (isUnsupported(ast)) return refuse(UNSUPPORTED[ast._tag], place);
   switch (ast._tag) {
     case "Literal":
       return { kind: "literal", values: [literalOf(ast.literal, place)] };
@@ -43,8 +43,6 @@ const read = (ast: AST.AST, place: ReadContext): Shape => {
       return { kind: "literal", values: [...new Set(ast.enums.map(([, value]) => value))] };
     case "StringKeyword":
       return { kind: "string" };
-    case "NumberKeyword":
-      return refuse("a non-integer number type", place);
     case "Refinement":
       return refined(ast, place);
     case "TypeLiteral":
@@ -52,25 +50,9 @@ const read = (ast: AST.AST, place: ReadContext): Shape => {
     case "TupleType":
       return ast.rest.length === 0 ? tuple(ast, place) : list(ast, place);
     case "Union":
-      return unionOf(
-        ast.types.map((type) => read(type, place)),
-        place.path,
-      );
+      return union(ast, place);
     case "Declaration":
       return collection(ast, place);
-    case "AnyKeyword":
-    case "BigIntKeyword":
-    case "NeverKeyword":
-    case "ObjectKeyword":
-    case "Suspend":
-    case "SymbolKeyword":
-    case "TemplateLiteral":
-    case "Transformation":
-    case "UndefinedKeyword":
-    case "UniqueSymbol":
-    case "UnknownKeyword":
-    case "VoidKeyword":
-      return refuse(UNSUPPORTED[ast._tag], place);
   }
 };
 
@@ -80,6 +62,7 @@ const UNSUPPORTED = {
   AnyKeyword: "a value of type any",
   BigIntKeyword: "a bigint",
   NeverKeyword: "a value of type never",
+  NumberKeyword: "a non-integer number type",
   ObjectKeyword: "an object without a schema",
   Suspend: "a value of a recursive schema",
   SymbolKeyword: "a symbol",
@@ -91,6 +74,9 @@ const UNSUPPORTED = {
   VoidKeyword: "undefined; use null or an optional field",
 } as const;
 
+const isUnsupported = (ast: AST.AST): ast is Extract<AST.AST, { _tag: keyof typeof UNSUPPORTED }> =>
+  ast._tag in UNSUPPORTED;
+
 const refuse = (what: string, { path }: ReadContext): never => {
   throw new UsageError(`a state cannot contain ${what}${path === "" ? "" : ` (field ${path})`}`);
 };
@@ -98,7 +84,10 @@ const refuse = (what: string, { path }: ReadContext): never => {
 const isNode = (ast: AST.AST): boolean =>
   Option.exists(AST.getBrandAnnotation(ast), (brands) => brands.includes("NodeId"));
 
-const at = (place: ReadContext, path: string): ReadContext => ({ ...place, path });
+const inItem = (place: ReadContext, index: number | string = ""): ReadContext => ({
+  ...place,
+  path: itemPath(place.path, index),
+});
 
 const literalOf = (literal: AST.LiteralValue, place: ReadContext): Literal => {
   if (typeof literal === "bigint") return refuse("a bigint", place);
@@ -113,33 +102,25 @@ const struct = (ast: AST.TypeLiteral, place: ReadContext): Shape => {
   return { kind: "struct", fields, ...signingOf(ast, place) };
 };
 
-const signingOf = (
-  { annotations }: AST.Annotated,
-  place: ReadContext,
-): Pick<StructShape, "signed" | "needed"> => {
-  const signed = annotations[SignedId];
+const signingOf = (ast: AST.AST, place: ReadContext): Pick<StructShape, "signed" | "needed"> => {
+  const signed = ast.annotations[SignedId];
   if (signed === null) refuse("a certificate of a schema not built with signed(...)", place);
   if (typeof signed !== "symbol") return {};
-  const needed = declaredBounds({ annotations });
-  if (needed === null) return { signed };
-  return { signed, needed: resolveBounds(needed, place.parameters, place.path).min };
+  const needed = boundsOf(ast, place);
+  return needed === null ? { signed } : { signed, needed: needed.min };
 };
 
 const field = (signature: AST.PropertySignature, place: ReadContext): Field => {
   const name = String(signature.name);
-  const inside = at(place, fieldPath(place.path, name));
+  const inside = { ...place, path: fieldPath(place.path, name) };
   // Fields such as `toString` are inherited by every object, so their absence could not be
   // detected.
   if (typeof signature.name === "symbol" || name in {})
     return refuse("a field of this name", inside);
   const shape = read(typeOfField(signature), inside);
   const documentation = Option.getOrUndefined(AST.getDocumentationAnnotation(signature.type));
-  return {
-    name,
-    shape,
-    optional: signature.isOptional,
-    ...(documentation === undefined ? {} : { documentation }),
-  };
+  const optional = signature.isOptional;
+  return { name, shape, optional, ...(documentation !== undefined && { documentation }) };
 };
 
 /** The type of a field, without the `undefined` that being optional adds. */
@@ -155,13 +136,8 @@ const record = (ast: AST.TypeLiteral, place: ReadContext): Shape => {
   const [entries, another] = ast.indexSignatures;
   if (entries === undefined || another !== undefined || ast.propertySignatures.length > 0)
     return refuse("a record that also has named fields", place);
-  const key = read(entries.parameter, at(place, itemPath(place.path, "key")));
-  return {
-    kind: "map",
-    key,
-    value: read(entries.type, at(place, itemPath(place.path, ""))),
-    record: true,
-  };
+  const key = read(entries.parameter, inItem(place, "key"));
+  return { kind: "map", key, value: read(entries.type, inItem(place)), record: true };
 };
 
 // ── Lists, sets and maps ────────────────────────────────────────────────────────────────────────
@@ -169,7 +145,7 @@ const record = (ast: AST.TypeLiteral, place: ReadContext): Shape => {
 const tuple = (ast: AST.TupleType, place: ReadContext): Shape => ({
   kind: "tuple",
   items: ast.elements.map(({ type, isOptional }, index) => {
-    const inside = at(place, itemPath(place.path, index));
+    const inside = inItem(place, index);
     return isOptional ? refuse("a tuple with an optional item", inside) : read(type, inside);
   }),
 });
@@ -185,23 +161,20 @@ const list = (ast: AST.TupleType, place: ReadContext): Shape => {
   );
   if (rest === undefined || another !== undefined || !isUniform)
     return refuse("a variable-length tuple; use a list", place);
-  const item = read(rest.type, at(place, itemPath(place.path, "")));
+  const item = read(rest.type, inItem(place));
   const shape = { kind: "list", item, min: ast.elements.length, max: ANY.max } as const;
-  const bounds = declaredBounds(ast);
-  return bounds === null
-    ? shape
-    : bounded(shape, resolveBounds(bounds, place.parameters, place.path), place);
+  return bounded(shape, boundsOf(ast, place), place);
 };
 
 const collection = (ast: AST.Declaration, place: ReadContext): Shape => {
   const name = constructorOf(ast);
   const [first, second] = ast.typeParameters;
-  const inside = at(place, itemPath(place.path, ""));
+  const inside = inItem(place);
   if (name === "ReadonlySet" && first !== undefined)
     return { kind: "set", item: read(first, inside), ...signingOf(ast, place) };
   if (name !== "ReadonlyMap" || first === undefined || second === undefined)
     return refuse(`a value of ${name}`, place);
-  const key = read(first, at(place, itemPath(place.path, "key")));
+  const key = read(first, inItem(place, "key"));
   return { kind: "map", key, value: read(second, inside), record: false };
 };
 
@@ -227,14 +200,7 @@ const refined = (outermost: AST.Refinement, place: ReadContext): Shape => {
     : read(base, place);
   if (plain.kind !== "int" && plain.kind !== "list") return steps.reduce(filtered, plain);
   const rangeOf = plain.kind === "int" ? rangeOfNumber : rangeOfLength;
-  const bounds = steps.flatMap((step) => {
-    const declared = declaredBounds(step);
-    const ranges = [
-      rangeOf(step),
-      declared && resolveBounds(declared, place.parameters, place.path),
-    ];
-    return ranges.filter((range) => range !== null);
-  });
+  const bounds = steps.flatMap((step) => [rangeOf(step), boundsOf(step, place)]);
   const shape = bounds.reduce<Shape>((wider, range) => bounded(wider, range, place), plain);
   return steps.filter((step) => rangeOf(step) === null).reduce(filtered, shape);
 };
@@ -246,9 +212,14 @@ const unwound = (ast: AST.AST): readonly [AST.AST, readonly AST.Refinement[]] =>
   return [base, [...steps, ast]];
 };
 
-const bounded = (shape: Shape, range: ResolvedBounds, { path }: ReadContext): Shape => {
-  if (shape.kind !== "int" && shape.kind !== "list") return shape;
-  const { min, max } = narrowed(shape, range);
+const boundsOf = (ast: AST.Annotated, { parameters, path }: ReadContext): ResolvedBounds | null => {
+  const declared = declaredBounds(ast);
+  return declared && resolveBounds(declared, parameters, path);
+};
+
+const bounded = (shape: Shape, range: ResolvedBounds | null, { path }: ReadContext): Shape => {
+  if (range === null || (shape.kind !== "int" && shape.kind !== "list")) return shape;
+  const [min, max] = [Math.max(shape.min, range.min), Math.min(shape.max, range.max)];
   if (min <= max) return { ...shape, min, max };
   const where = path === "" ? "" : `${path}: `;
   throw new UsageError(`${where}there is no whole number from ${min} to ${max}`);
@@ -266,12 +237,10 @@ const filtered = (of: Shape, step: AST.Refinement): Shape => ({
 
 /** Describes a refinement for error messages. Its default name would repeat the whole type. */
 const describe = (step: AST.Refinement): string =>
-  Option.getOrElse(
-    Option.orElse(AST.getDescriptionAnnotation(step), () =>
-      Option.orElse(AST.getIdentifierAnnotation(step), () => AST.getTitleAnnotation(step)),
-    ),
-    () => "a value that its filter accepts",
-  );
+  Option.getOrUndefined(AST.getDescriptionAnnotation(step)) ??
+  Option.getOrUndefined(AST.getIdentifierAnnotation(step)) ??
+  Option.getOrUndefined(AST.getTitleAnnotation(step)) ??
+  "a value that its filter accepts";
 
 // ── Unions ──────────────────────────────────────────────────────────────────────────────────────
 
@@ -280,7 +249,8 @@ const describe = (step: AST.Refinement): string =>
  * id or another string.
  * @throws UsageError if members cannot be distinguished.
  */
-const unionOf = (members: readonly Shape[], path: string): Shape => {
+const union = (ast: AST.Union, place: ReadContext): Shape => {
+  const members = ast.types.map((type) => read(type, place));
   const flat = members.flatMap((member) => (member.kind === "union" ? member.members : [member]));
   const values = flat.flatMap((member) => (member.kind === "literal" ? member.values : []));
   const others = flat.filter(({ kind }) => kind !== "literal");
@@ -289,22 +259,17 @@ const unionOf = (members: readonly Shape[], path: string): Shape => {
   const all = [...literals, ...others];
   const [only] = all;
   if (all.length === 1 && only !== undefined) return only;
-  refuseAmbiguity(all, path);
+  refuseAmbiguity(all, place);
   return { kind: "union", members: all };
 };
 
-const refuseAmbiguity = (members: readonly Shape[], path: string): void => {
+const refuseAmbiguity = (members: readonly Shape[], place: ReadContext): void => {
   const kinds = members
     .flatMap(bareShapes)
     .map((one) => (one.kind === "map" && one.record ? "record" : one.kind));
-  const where = path === "" ? "" : ` (field ${path})`;
   if (kinds.includes("node") && kinds.includes("string"))
-    throw new UsageError(
-      `a state cannot contain a union of node and string: it is ambiguous${where}`,
-    );
+    refuse("a union of node and string: it is ambiguous", place);
   const lists = kinds.filter((kind) => ["tuple", "list", "set", "map"].includes(kind));
   if (lists.length > 1 && lists.some((kind) => kind === "set" || kind === "map"))
-    throw new UsageError(
-      `a state cannot contain a union of ${lists.join(" and ")}: it is ambiguous in JSON${where}`,
-    );
+    refuse(`a union of ${lists.join(" and ")}: it is ambiguous in JSON`, place);
 };

@@ -94,6 +94,10 @@ export const isSameSigned = (a: SignedShape, b: SignedShape): boolean =>
   a.needed === b.needed &&
   isCertificate(a) === isCertificate(b);
 
+/** The fields of a struct; none for any other schema. */
+export const structFields = (shape: Shape): readonly Field[] =>
+  shape.kind === "struct" ? shape.fields : [];
+
 /** The schemas directly nested in a schema. */
 export const partsOf = (shape: Shape): readonly Shape[] => {
   switch (shape.kind) {
