@@ -5,16 +5,10 @@
  * directly.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import type { Instance } from "../../model/instance.ts";
-import type { EnvelopeTable } from "../network/envelopes.ts";
+import type { Interned } from "../network/envelopes.ts";
 import { accepts } from "../../model/schema/explain.ts";
 import { hasSignatures, partsOf } from "../../model/schema/shape.ts";
 import { learntFrom } from "./knowledge.ts";
-
-interface Sources {
-  readonly instance: Instance;
-  readonly envelopes: EnvelopeTable;
-}
 
 /** A vote forwarded by a traitor, and the equivalent message sent directly by the vote's signer. */
 interface Copy {
@@ -23,7 +17,7 @@ interface Copy {
 }
 
 export class Forwarding {
-  readonly #sources: Sources;
+  readonly #sources: Interned;
   readonly #isNeeded: boolean;
   /**
    * Memo of forwarded votes, keyed by the set of traitors and the message that one of them
@@ -31,7 +25,7 @@ export class Forwarding {
    */
   readonly #copies = new Map<string, readonly Copy[]>();
 
-  constructor(sources: Sources) {
+  constructor(sources: Interned) {
     const { scenario, signatures, traitors } = sources.instance;
     this.#sources = sources;
     this.#isNeeded = scenario.countsVotes === true && traitors > 0 && !signatures.isEmpty;
@@ -42,15 +36,11 @@ export class Forwarding {
     if (!this.#isNeeded) return sends;
     const copies = sends
       .filter((sent) => traitors.has(this.#sources.envelopes.receiver(sent)))
-      .flatMap((sent) => this.#copiesOf(traitors, sent))
+      .flatMap((sent) =>
+        getOrCreate(this.#copies, [...traitors, sent].join(), () => this.#derive(traitors, sent)),
+      )
       .filter(({ direct }) => !sends.includes(direct));
     return [...sends, ...copies.map(({ forwarded }) => forwarded)];
-  }
-
-  #copiesOf(traitors: ReadonlySet<number>, sent: number): readonly Copy[] {
-    return getOrCreate(this.#copies, [...traitors, sent].join(), () =>
-      this.#derive(traitors, sent),
-    );
   }
 
   #derive(traitors: ReadonlySet<number>, sent: number): readonly Copy[] {

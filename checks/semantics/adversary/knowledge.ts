@@ -2,22 +2,17 @@
 import { CannotHappen } from "../../base/errors.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { EnvelopeTable } from "../network/envelopes.ts";
+import type { EnvelopeTable, Interned } from "../network/envelopes.ts";
 
 /** The signed values that traitors have collected, keyed by `Signatures.keyOf`. */
 export type Knowledge = ReadonlyMap<string, SignedValue>;
-
-type Sources = {
-  readonly instance: Pick<Instance, "nodes" | "indexOf" | "signatures">;
-  readonly envelopes: Pick<EnvelopeTable, "receiver" | "tag" | "payload">;
-};
 
 /**
  * Returns the signed values that traitors learn from a message: those they could not forge
  * themselves.
  */
 export const learntFrom = (
-  { instance, envelopes }: Sources,
+  { instance, envelopes }: Interned,
   traitors: ReadonlySet<number>,
   sent: number,
 ): readonly SignedValue[] => {
@@ -34,7 +29,7 @@ export const learntFrom = (
 
 /** Describes the signatures that traitors lack to forge a message; null if none is missing. */
 export const missingFor = (
-  { instance, envelopes }: Sources,
+  { instance, envelopes }: Interned,
   traitors: ReadonlySet<number>,
   sent: number,
   has: (key: string) => boolean,
@@ -48,7 +43,7 @@ export const missingFor = (
 
 /** The signatures of loyal nodes that traitors have collected in a synchronous run. */
 export class HeardSignatures {
-  readonly #sources: { readonly instance: Instance; readonly envelopes: EnvelopeTable };
+  readonly #sources: Interned;
   readonly #traitors: ReadonlySet<number>;
   /** The collected signatures by key, each with the first round in which traitors can use it. */
   readonly #heard = new Map<string, { readonly signed: SignedValue; readonly since: number }>();

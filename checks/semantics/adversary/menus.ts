@@ -2,7 +2,7 @@
  * The Byzantine adversary: computes the sets of messages ("menus") that a traitor can send to a
  * node. They are derived from the message schemas, so models need not define them.
  */
-import { getOrCreate } from "../../base/collections.ts";
+import { getOrCreate, cached } from "../../base/collections.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
@@ -21,13 +21,8 @@ export interface Menu {
   readonly offers: readonly Offer[];
 }
 
-interface Offer {
+interface Offer extends Pick<Forgery, "slot"> {
   readonly envelope: number;
-  /**
-   * A key of the message's type and identifying (`position`) fields. Messages with equal keys are
-   * alternative contents for the same message.
-   */
-  readonly slot: string;
 }
 
 /** A traitor as a sender, with the context that determines which messages it can forge. */
@@ -40,23 +35,15 @@ export interface Speaker {
   readonly known: readonly number[];
 }
 
-export interface AdversaryMenus extends Journalled {
-  menu(reader: Node, speaker: Speaker): Menu;
-  /**
-   * Returns the messages of one type that a Byzantine node can forge. Of the signatures it has
-   * collected, only those that the type can contain matter.
-   */
-  menuOf(reader: Node, tag: number, speaker: Speaker): Menu;
+export type AdversaryMenus = Journalled & Pick<Menus, "menu" | "menuOf" | "widths">;
+
+export class Menus implements Journalled {
+  /** Logs the menus of synchronous rounds, whose keys `MenuEffects` refers to. */
+  onEntry: Journalled["onEntry"] = null;
   /**
    * Per role and message type, such as `server.Vote`, the maximum number of payloads that a
    * Byzantine node could choose from so far.
    */
-  readonly widths: Map<string, number>;
-}
-
-export class Menus implements AdversaryMenus {
-  /** Logs the menus of synchronous rounds, whose keys `MenuEffects` refers to. */
-  onEntry: Journalled["onEntry"] = null;
   readonly widths = new Map<string, number>();
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
@@ -78,7 +65,9 @@ export class Menus implements AdversaryMenus {
    */
   readonly #menusByForgeries = new Map<readonly Forgery[], Map<string, Menu>>();
   /** Per message type, the schemas of the signed values that it can contain. */
-  readonly #schemas = new Map<MessageType, ReadonlySet<number>>();
+  readonly #schemasIn = cached(
+    ({ shape }: MessageType) => new Set(this.#instance.signatures.schemasWithin(shape)),
+  );
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
@@ -99,6 +88,10 @@ export class Menus implements AdversaryMenus {
     this.menu(this.#instance.nodes[reader!]!, { sender: sender!, round: round!, traitors, known });
   }
 
+  /**
+   * Returns the messages of one type that a Byzantine node can forge. Of the signatures it has
+   * collected, only those that the type can contain matter.
+   */
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu {
     const schemas = this.#schemasIn(reader.receives[tag]!);
     const matters = (one: number): boolean => schemas.has(this.#envelopes.knownSchema(one));
@@ -147,14 +140,5 @@ export class Menus implements AdversaryMenus {
     if (tag === undefined) return derive();
     const name = [reader.role, tag, ...traitors, "", ...known].join(" ");
     return getOrCreate(this.#forgeries, name, derive);
-  }
-
-  #schemasIn(message: MessageType): ReadonlySet<number> {
-    const { signatures } = this.#instance;
-    return getOrCreate(
-      this.#schemas,
-      message,
-      () => new Set(signatures.schemasWithin(message.shape)),
-    );
   }
 }

@@ -20,10 +20,13 @@ import { causesOf, type Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { culpritsOf } from "./culprits.ts";
 
-export interface Ending {
-  /** All checked properties, and the one that the trace violates or shows to be reachable. */
+/** All checked properties, and the one that a trace violates or shows to be reachable. */
+export interface PropertySelection {
   readonly properties: readonly CheckedProperty[];
   readonly property: CheckedProperty;
+}
+
+export interface Ending extends PropertySelection {
   readonly trace: Pick<Counterexample, "initial" | "sent" | "steps" | "traitors">;
   /** The states that properties observe after 0, 1, 2, ... steps. */
   readonly snapshots: readonly Snapshot[];

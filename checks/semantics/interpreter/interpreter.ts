@@ -137,7 +137,9 @@ export class Interpreter {
     const { envelopes } = this;
     const { scenario, signatures } = this.instance;
     const traitors = new Set(world.traitors);
-    const learnt = sends.flatMap((sent) => learntFrom(this, traitors, sent));
+    const learnt = signatures.isEmpty
+      ? []
+      : sends.flatMap((sent) => learntFrom(this, traitors, sent));
     const entries = learnt.map((signed) => [signatures.keyOf(signed), signed] as const);
     const known = learnt.length === 0 ? world.known : new Map([...world.known, ...entries]);
     const inboxes = [...world.inboxes];

@@ -122,12 +122,8 @@ export const afterDelivery = (inbox: Inbox, at: number, envelopes: EnvelopeTable
     return withoutBroken(rest, peer, readsAfterClose ? [] : [late], envelopes);
   }
   const unopened = brokenIn(rest, peer, envelopes, "Reconnected");
-  return withoutBroken(
-    rest,
-    peer,
-    unopened.filter((one) => late === 0 || one < late),
-    envelopes,
-  );
+  const passed = unopened.filter((one) => late === 0 || one < late);
+  return withoutBroken(rest, peer, passed, envelopes);
 };
 
 /**

@@ -10,7 +10,6 @@ import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance, MessageType } from "../../model/instance.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
 import type { InternEnvelope } from "../../model/sends.ts";
-import type { Envelopes } from "./inbox.ts";
 
 /** Bytes before the payload: two each for receiver, sender and tag, four for the round. */
 const HEADER = 10;
@@ -28,8 +27,16 @@ const MARKS = { open: 0, signal: SIGNAL, awaited: AWAITED };
 /** The maximum number of decoded messages to cache; rules receive the same messages repeatedly. */
 const MAX_CACHED_EVENTS = 1 << 16;
 
-export class EnvelopeTable implements Envelopes {
+/** An instance, with the table in which its messages are interned. */
+export interface Interned {
+  readonly instance: Instance;
+  readonly envelopes: EnvelopeTable;
+}
+
+export class EnvelopeTable {
+  /** Whether any message may be lost, so that a later one in its queue can be delivered first. */
   readonly isLossy: boolean;
+  /** Whether connections can break, so that an inbox may hold notices. */
   readonly hasNotices: boolean;
   readonly reroutesReplies: boolean;
   readonly #instance: Instance;
@@ -72,9 +79,15 @@ export class EnvelopeTable implements Envelopes {
   };
   /** Returns the kind of network that carries a message. */
   kind = (envelope: number): NetworkKind => this.#kinds[envelope]!;
+  /** Returns `Disconnected` or `Reconnected` for a connection event; null for a message. */
   notice = (envelope: number): Notice | null => this.type(envelope).notice;
   isNotice = (envelope: number): boolean => this.notice(envelope) !== null;
+  /**
+   * Returns 0 on the current connection. The broken ones that the receiver has not closed are
+   * numbered from 1, the oldest.
+   */
   late = (envelope: number): number => Math.max(0, this.#rounds[envelope]! - AWAITED);
+  /** Whether this is a `Reconnected` that cannot be taken until its sender has restarted. */
   isAwaited = (envelope: number): boolean => this.#rounds[envelope] === AWAITED;
   /** Whether an id tells an inbox that its sender has crashed or restarted, and never enters it. */
   isSignal = (envelope: number): boolean => this.#rounds[envelope] === SIGNAL;
@@ -112,6 +125,7 @@ export class EnvelopeTable implements Envelopes {
    */
   anyRuleFired = (turn: number): boolean => this.key(turn)[HEADER] === 1;
 
+  /** Orders messages by sender, then by canonical bytes. Returns zero only for identical ones. */
   compare = (a: number, b: number): number => (a === b ? 0 : this.#known.compare(a, b));
 
   /** Whether two messages to one node have the same tag and payload, regardless of sender. */

@@ -6,37 +6,13 @@
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { areEqual } from "../../base/collections.ts";
-import type { End, Notice } from "../../model/faults/connections.ts";
+import type { Notice } from "../../model/faults/connections.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
+import type { EnvelopeTable } from "./envelopes.ts";
 
 /** Accessors for the interned messages in an inbox. */
-export interface Envelopes {
-  /**
-   * Orders messages by sender, then by canonical bytes. Returns zero only for identical messages.
-   */
-  readonly compare: (a: number, b: number) => number;
-  readonly sender: (envelope: number) => number;
-  readonly receiver: (envelope: number) => number;
-  readonly tag: (envelope: number) => number;
-  /** Returns the kind of network that carries a message. */
-  readonly kind: (envelope: number) => NetworkKind;
-  /**
-   * Whether any message may be lost, so that a later message in its queue can be delivered first.
-   */
-  readonly isLossy: boolean;
-  /** Whether connections can break, so that an inbox may hold notices. */
-  readonly hasNotices: boolean;
-  /** Returns `Disconnected` or `Reconnected` for a connection event; null for a message. */
-  readonly notice: (envelope: number) => Notice | null;
-  /**
-   * Returns 0 on the current connection. The broken ones that the receiver has not closed are
-   * numbered from 1, the oldest.
-   */
-  readonly late: (envelope: number) => number;
-  /** Whether this is a `Reconnected` that cannot be taken until its sender has restarted. */
-  readonly isAwaited: (envelope: number) => boolean;
-  readonly endOf: (node: number, peer: number) => End | undefined;
-}
+export type Envelopes = Pick<EnvelopeTable, "compare" | "sender" | "receiver" | "tag" | "kind"> &
+  Pick<EnvelopeTable, "isLossy" | "hasNotices" | "notice" | "late" | "isAwaited" | "endOf">;
 
 export type Inbox = readonly number[] | Int32Array;
 
@@ -163,6 +139,10 @@ const headOfQueue = (inbox: Inbox, at: number, envelopes: Envelopes): number => 
  */
 export const earlierInQueue = (inbox: Inbox, at: number, envelopes: Envelopes): readonly number[] =>
   Array.from(inbox.slice(headOfQueue(inbox, at, envelopes), at));
+
+/** `earlierInQueue` for the first copy of a message. A traitor's is in no queue, and has none. */
+export const overtakenBy = (inbox: Inbox, sent: number, envelopes: Envelopes): readonly number[] =>
+  inbox.includes(sent) ? earlierInQueue(inbox, inbox.indexOf(sent), envelopes) : [];
 
 /** Returns the indices of the messages that can be delivered next. */
 export const deliverable = (inbox: Inbox, envelopes: Envelopes): readonly number[] =>

@@ -68,12 +68,8 @@ export class VoteGroups {
     if (typeof this.#envelopes.type(vote).votes!.has === "string") return null;
     const { receiver, tag, intern } = this.#envelopes;
     const known = (this.#forwarded[traitor] ??= []);
-    return (known[vote] ??= intern(
-      traitor,
-      receiver(vote),
-      tag(vote),
-      this.#envelopes.payload(vote),
-    ));
+    known[vote] ??= intern(traitor, receiver(vote), tag(vote), this.#envelopes.payload(vote));
+    return known[vote];
   }
 
   /** Whether a message is a first-hand vote: unsigned, or signed by its sender. */

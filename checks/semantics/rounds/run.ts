@@ -41,7 +41,8 @@ export class RoundRun {
   /** The honest messages by receiver, for delivery in this round and in the next. */
   #inboxes: number[][];
   #nextInboxes: number[][];
-  #round = 0;
+  /** The number of rounds that have ended. */
+  round = 0;
   /**
    * The node that steps next in this synchronous round, and whether a rule of a correct node has
    * fired in the round.
@@ -65,10 +66,8 @@ export class RoundRun {
       canonicalNodeState(node, strategy.outcomes[node.index]!.state),
     );
     for (const { index, role } of instance.nodes) {
-      const outcome = strategy.outcomes[index]!;
-      const sent = envelopesOf(instance, envelopes.intern, index, outcome, {
-        rule: `initial.${role}`,
-      });
+      const place = { rule: `initial.${role}` };
+      const sent = envelopesOf(instance, envelopes.intern, index, strategy.outcomes[index]!, place);
       for (const envelope of sent) this.#inboxes[envelopes.receiver(envelope)]!.push(envelope);
       this.#signatures.note(sent);
     }
@@ -95,19 +94,15 @@ export class RoundRun {
     return this;
   }
 
-  get round(): number {
-    return this.#round;
-  }
-
   /** The step of a loyal node that follows `run`; null if the run has ended. */
   get next(): NextTurn | null {
     if (this.hasEnded) return null;
     return {
-      round: this.#round,
+      round: this.round,
       node: this.#nextNode,
       anyRuleFired: this.#anyRuleFired,
       inbox: this.#inOrder(this.#inboxes[this.#nextNode]!),
-      known: this.#signatures.by(this.#round),
+      known: this.#signatures.by(this.round),
     };
   }
 
@@ -143,7 +138,7 @@ export class RoundRun {
     this.hasEnded = !this.#anyRuleFired && this.#mayEnd();
     this.#anyRuleFired = false;
     this.#nextNode = 0;
-    this.#round++;
+    this.round++;
     this.#inboxes = this.#nextInboxes;
     this.#nextInboxes = this.instance.nodes.map(() => []);
   }
@@ -153,7 +148,7 @@ export class RoundRun {
    * may still send in the next, up to the length of a run without traitors.
    */
   #mayEnd(): boolean {
-    return this.#traitors.size === 0 || this.#round + 1 >= minRounds(this.instance);
+    return this.#traitors.size === 0 || this.round + 1 >= minRounds(this.instance);
   }
 
   #shadow(node: Node): void {
@@ -183,7 +178,7 @@ export class RoundRun {
     sends.push(...(ended?.sends ?? []));
     this.#anyRuleFired ||= ended !== null;
     return {
-      round: this.#round,
+      round: this.round,
       node: node.index,
       heard,
       ended: ended?.named ?? null,
@@ -200,8 +195,8 @@ export class RoundRun {
   #saidBy(from: number, node: Node, truths: readonly number[]) {
     const { envelopes } = this;
     const said = this.#inOrder(
-      (this.#said.get(`${this.#round} ${from} ${node.index}`) ?? []).map(({ tag, payload }) =>
-        envelopes.intern(from, node.index, tag, payload, this.#round),
+      (this.#said.get(`${this.round} ${from} ${node.index}`) ?? []).map(({ tag, payload }) =>
+        envelopes.intern(from, node.index, tag, payload, this.round),
       ),
     );
     for (const one of said) this.#signatures.assertForgeable(one);
@@ -212,17 +207,14 @@ export class RoundRun {
       if (members.some((one) => said.includes(one) !== truths.includes(one)))
         lying.set(slot, members.find((one) => truths.includes(one)) ?? null);
     this.lies += lying.size;
-    const delivered: { envelope: number | null; lie: boolean; truth: number | null }[] = said.map(
-      (envelope) => {
-        const slot = this.#slotOf(node, envelope);
-        const isLie = lying.has(slot) && !truths.includes(envelope);
-        return { envelope, lie: isLie, truth: isLie ? lying.get(slot)! : null };
-      },
-    );
+    const delivered = said.map((envelope) => {
+      const slot = this.#slotOf(node, envelope);
+      const lie = lying.has(slot) && !truths.includes(envelope);
+      return { envelope, lie, truth: lie ? lying.get(slot)! : null };
+    });
     const heardSlots = new Set(said.map((one) => this.#slotOf(node, one)));
-    for (const [slot, truth] of lying)
-      if (!heardSlots.has(slot)) delivered.push({ envelope: null, lie: true, truth });
-    return delivered;
+    const omitted = [...lying].filter(([slot]) => !heardSlots.has(slot));
+    return [...delivered, ...omitted.map(([, truth]) => ({ envelope: null, lie: true, truth }))];
   }
 
   #slotOf(node: Node, envelope: number): string {
@@ -247,7 +239,7 @@ export class RoundRun {
   }
 
   #end(node: Node) {
-    return this.#fire(node, node.roundEnd!, { round: this.#round });
+    return this.#fire(node, node.roundEnd!, { round: this.round });
   }
 
   #fire(node: Node, named: NamedRule, event: object) {
@@ -256,7 +248,7 @@ export class RoundRun {
     const outcome = applyRule(named.rule, before, deepFreeze(event), node.context, place);
     if (outcome === null) return null;
     const after = checkedState(node, outcome.state, place);
-    const intern = this.envelopes.internIn(this.#round + 1);
+    const intern = this.envelopes.internIn(this.round + 1);
     const sends = envelopesOf(this.instance, intern, node.index, outcome, place);
     this.states[node.index] = after;
     this.#signatures.note(sends);

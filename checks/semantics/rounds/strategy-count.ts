@@ -11,15 +11,6 @@ import { domainOf } from "../../model/schema/domain.ts";
 import { coalitionsOf } from "../adversary/coalitions.ts";
 
 /**
- * A message of a run without traitors, and the number of values that a traitor could send instead.
- */
-interface MessageSlot {
-  readonly from: number;
-  readonly to: number;
-  readonly values: number;
-}
-
-/**
  * Returns the number of adversary strategies, summed over all sets of traitors and initial states;
  * null if the run without traitors does not terminate.
  */
@@ -29,8 +20,15 @@ export const countStrategies = (instance: Instance): number | null => {
   let sum = 0;
   for (const chosen of combinations(choices.map((some) => [...some.keys()]))) {
     const outcomes = choices.map((some, node) => some[chosen[node]!]!);
-    const spoken = slotsIn(instance, outcomes);
-    if (spoken === null) return null;
+    const { hasEnded, turns, envelopes } = loyalRun(instance, outcomes);
+    if (!hasEnded) return null;
+    // Each message of the run, and the number of values that a traitor could send instead.
+    const spoken = turns.flatMap(({ node: to, heard }) =>
+      heard.map(({ from, envelope }) => {
+        const { contents } = envelopes.type(envelope!).slot;
+        return { from, to, values: domainOf(contents, instance.setting.everyone).length };
+      }),
+    );
     for (const traitors of coalitions) {
       // A Byzantine node's own initial state is not part of its strategy, so count only its first
       // possible initial state.
@@ -40,19 +38,4 @@ export const countStrategies = (instance: Instance): number | null => {
     }
   }
   return sum;
-};
-
-const slotsIn = (
-  instance: Instance,
-  outcomes: ReturnType<typeof initialOutcomes>[number],
-): readonly MessageSlot[] | null => {
-  const run = loyalRun(instance, outcomes);
-  if (!run.hasEnded) return null;
-  return run.turns.flatMap(({ node: to, heard }) =>
-    heard.flatMap(({ from, envelope }) => {
-      if (envelope === null) return [];
-      const { slot } = instance.nodes[to]!.receives[run.envelopes.tag(envelope)]!;
-      return [{ from, to, values: domainOf(slot.contents, instance.setting.everyone).length }];
-    }),
-  );
 };

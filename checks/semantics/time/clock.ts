@@ -1,5 +1,4 @@
 /** What the passing of time does to one node's state, and when the node must next be looked at. */
-import type { Observation } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { shown } from "../../base/options.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
@@ -125,15 +124,9 @@ const expectProgress = (node: Node, first: readonly Expiry[]): void => {
 
 /** Everything that the model's properties and bounds can observe of a state, as text. */
 const observed = ({ model, scenario }: Instance, node: Node, state: object): string => {
-  const conditions: readonly ({ readonly observation: Observation } | undefined)[] = [
-    ...Object.values(model.properties),
-    scenario.within,
-  ];
-  return seenBy(
-    new Set(conditions.flatMap((one) => one?.observation[node.role] ?? [])),
-    node,
-    state,
-  );
+  const conditions = [...Object.values(model.properties), scenario.within];
+  const looks = new Set(conditions.flatMap((one) => one?.observation[node.role] ?? []));
+  return seenBy(looks, node, state);
 };
 
 /** What some observations show of a node's state, as text. */

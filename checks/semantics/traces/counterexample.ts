@@ -17,8 +17,15 @@ import { actsOnMessage } from "../../results/constants.ts";
 import type { ClientEvent, Counterexample, Json, Message, Step } from "../../results/trace.ts";
 import { type Action, isFault, isSlowDrift } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
-import { type ActionResult, inFlight, NotEnabled, type GlobalState } from "../interpreter/world.ts";
-import { earlierInQueue } from "../network/inbox.ts";
+import {
+  type ActionResult,
+  inFlight,
+  NotEnabled,
+  type GlobalState,
+  withoutSends,
+} from "../interpreter/world.ts";
+import type { Interned } from "../network/envelopes.ts";
+import { overtakenBy } from "../network/inbox.ts";
 import { VoteGroups } from "../network/votes.ts";
 import type { Replayer } from "./replayer.ts";
 import { vanishedIn } from "./vanished.ts";
@@ -40,20 +47,10 @@ export const followPath = (
   interpreter: Interpreter,
   { outcomes, actions, traitors }: PlainPath,
 ): readonly ActionResult[] => {
-  let taken: ActionResult = { world: interpreter.start(outcomes, traitors), sends: [], unsent: [] };
-  return [
-    taken,
-    ...actions.map((action) => (taken = repeatAction(interpreter, taken.world, action))),
-  ];
-};
-
-const repeatAction = (
-  interpreter: Interpreter,
-  world: GlobalState,
-  action: Action,
-): ActionResult => {
+  const taken = [withoutSends(interpreter.start(outcomes, traitors))];
   try {
-    return interpreter.take(world, action);
+    for (const action of actions) taken.push(interpreter.take(taken.at(-1)!.world, action));
+    return taken;
   } catch (error) {
     if (!(error instanceof NotEnabled)) throw error;
     const message = `it is not deterministic: when the trace was run again, ${error.message}`;
@@ -73,39 +70,50 @@ export const actionReplayer = (interpreter: Interpreter): Replayer<PlainPath> =>
 
 /** Returns the trace of a path, whether or not it violates a property. */
 export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexample => {
+  const { instance, envelopes } = interpreter;
   const taken = followPath(interpreter, path);
   const fired = path.actions.map((action) => firedBy(interpreter, action));
   const places = locateRules(fired.map((event) => event?.written ?? {}));
   const clientEvents = clientEventsIn(interpreter, path.actions, taken);
-  const steps = path.actions.map((action, at) => ({
-    ...stepOf(interpreter, action, taken[at + 1]!),
-    ...timeIn(interpreter, action, taken[at]!.world, taken[at + 1]!.world),
-    ...lostBy(interpreter, action, taken[at]!.world),
-    ...countedBefore(interpreter, action, taken[at]!.world),
-    ...vanishedBy(interpreter, path, taken, at),
-    ...clientEvents[at],
-    rule: (fired[at]?.written ?? null) === null ? null : fired[at]!.name,
-    section: fired[at]?.written?.section ?? null,
-    source: (fired[at]?.written ?? null) === null ? null : (places[at] ?? null),
-  }));
-  const initial = statesByNode(interpreter.instance, taken[0]!.world.states);
+  const steps = path.actions.map((action, at) => {
+    const [before, result, event] = [taken[at]!.world, taken[at + 1]!, fired[at]];
+    const delivered = deliveredBy(path.actions.slice(0, at));
+    const vanished = vanishedIn(interpreter, { action, before, delivered }, result).map(
+      ({ envelope, reason }) => ({ ...messageOf(interpreter, envelope), reason }),
+    );
+    return {
+      ...stepOf(interpreter, action, result),
+      ...timeIn(interpreter, action, before, result.world),
+      ...(action.kind === "deliver" && passedBy(interpreter, action, before)),
+      ...(vanished.length > 0 && { vanished }),
+      ...clientEvents[at],
+      rule: event?.written ? event.name : null,
+      section: event?.written?.section ?? null,
+      source: event?.written ? (places[at] ?? null) : null,
+    };
+  });
+  const [first, last] = [taken[0]!.world, taken.at(-1)!.world];
+  const initial = statesByNode(instance, first.states);
+  const idOf = (index: number): string => instance.nodes[index]!.id;
+  const down = first.up.flatMap((isUp, index) => (isUp ? [] : [idOf(index)]));
+  const notices = inFlight(last, envelopes).filter(envelopes.isNotice);
   return {
     length: steps.length,
     lies: path.actions.filter(({ said }) => said === "lie").length,
     faults: path.actions.filter(isFault).length,
-    traitors: path.traitors.map((index) => interpreter.instance.nodes[index]!.id),
+    traitors: path.traitors.map(idOf),
     minimal: true,
     initial,
-    ...chosenIn(interpreter.instance, initial, path.traitors),
-    ...downIn(interpreter.instance, taken[0]!.world),
-    ...apartIn(interpreter.instance),
-    ...withoutIn(interpreter.instance),
-    ...timingIn(interpreter.instance),
-    arrays: arraysOf(interpreter.instance),
-    sent: sentIn(interpreter, taken[0]!.world),
+    ...chosenIn(instance, initial, path.traitors),
+    ...(down.length > 0 && { down }),
+    ...(instance.apart.side.length > 0 && { apart: instance.apart.side.map(idOf) }),
+    ...withoutIn(instance),
+    ...timingIn(instance),
+    arrays: arraysOf(instance),
+    sent: sentIn(interpreter, first),
     steps,
-    pending: pendingIn(interpreter, path, taken.at(-1)!.world),
-    ...noticesIn(interpreter, taken.at(-1)!.world),
+    pending: pendingIn(interpreter, path, last),
+    ...(notices.length > 0 && { notices: notices.map((one) => messageOf(interpreter, one)) }),
     path: null,
     why: null,
   };
@@ -119,14 +127,6 @@ export const statesByNode = (
   states: readonly object[],
 ): Counterexample["initial"] =>
   Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(states[index])]));
-
-const downIn = ({ nodes }: Instance, { up }: GlobalState): Pick<Counterexample, "down"> => {
-  const down = nodes.flatMap(({ id, index }) => (up[index]! ? [] : [id]));
-  return down.length === 0 ? {} : { down };
-};
-
-const apartIn = ({ nodes, apart }: Instance): Pick<Counterexample, "apart"> =>
-  apart.side.length === 0 ? {} : { apart: apart.side.map((index) => nodes[index]!.id) };
 
 /** Returns what a replay must know of how time passes, beyond the scenario. */
 export const timingIn = (instance: Instance): Pick<Counterexample, "timing"> => {
@@ -145,15 +145,6 @@ export const withoutIn = (instance: Instance): Pick<Counterexample, "without"> =
 
 export const sentIn = (interpreter: Interpreter, world: GlobalState): Counterexample["sent"] =>
   inFlight(world, interpreter.envelopes).map((envelope) => messageOf(interpreter, envelope));
-
-const noticesIn = (
-  interpreter: Interpreter,
-  world: GlobalState,
-): Pick<Counterexample, "notices"> => {
-  const { envelopes } = interpreter;
-  const notices = inFlight(world, envelopes).filter(envelopes.isNotice);
-  return notices.length === 0 ? {} : { notices: notices.map((one) => messageOf(interpreter, one)) };
-};
 
 /**
  * Returns the messages in flight at the end of a path. A `set` network never removes messages, so
@@ -177,33 +168,12 @@ const pendingIn = (
 const deliveredBy = (actions: readonly Action[]): ReadonlySet<number> =>
   new Set(actions.flatMap((one) => (one.kind === "deliver" ? [one.subject] : [])));
 
-/**
- * Returns the messages that vanish from the network as a side effect of a path's action at index
- * `at`.
- * @param taken the results of replaying the path with `follow`.
- */
-const vanishedBy = (
-  interpreter: Interpreter,
-  { actions }: PlainPath,
-  taken: readonly ActionResult[],
-  at: number,
-): Pick<Step, "vanished"> => {
-  const delivered = deliveredBy(actions.slice(0, at));
-  const situation = { action: actions[at]!, before: taken[at]!.world, delivered };
-  const vanished = vanishedIn(interpreter, situation, taken[at + 1]!).map(
-    ({ envelope, reason }) => ({ ...messageOf(interpreter, envelope), reason }),
-  );
-  return vanished.length === 0 ? {} : { vanished };
-};
-
-type Interned = Pick<Interpreter, "instance" | "envelopes">;
-
 /** Converts an interned message to the format used in reports. */
 export const messageOf = ({ instance, envelopes }: Interned, envelope: number): Message => {
-  const { id, receives } = instance.nodes[envelopes.receiver(envelope)]!;
-  const { tag } = receives[envelopes.tag(envelope)]!;
   const from = instance.nodes[envelopes.sender(envelope)]!.id;
-  return { from, to: id, tag, payload: toJson(envelopes.payload(envelope)) };
+  const to = instance.nodes[envelopes.receiver(envelope)]!.id;
+  const { tag } = envelopes.type(envelope);
+  return { from, to, tag, payload: toJson(envelopes.payload(envelope)) };
 };
 
 /** Returns the message or input that an action refers to, with its rule; null if there is none. */
@@ -217,18 +187,10 @@ export const eventOf = ({ instance, envelopes }: Interned, action: Action): Even
     return instance.nodes[node]!.inputs[subject]!;
   if (!actsOnMessage(kind)) return null;
   const { tag, name, rule, notice } = envelopes.type(subject);
-  const isIgnored = notice !== null && !hasWrittenRule(instance, node, tag);
-  return {
-    tag,
-    name,
-    written: isIgnored ? null : rule,
-    payload: envelopes.payload(subject) as object,
-  };
-};
-
-const hasWrittenRule = ({ model, bug, nodes }: Instance, node: number, tag: string): boolean => {
-  const { role } = nodes[node]!;
-  return (bug?.rules?.[role]?.[tag] ?? model.rules[role]?.[tag]) !== undefined;
+  const { role } = instance.nodes[node]!;
+  const own = instance.bug?.rules?.[role]?.[tag] ?? instance.model.rules[role]?.[tag];
+  const written = notice !== null && own === undefined ? null : rule;
+  return { tag, name, written, payload: envelopes.payload(subject) as object };
 };
 
 /** The event whose rule an action fires; null if it fires none. */
@@ -252,12 +214,8 @@ const stepOf = (
   const { kind, node, subject, leaving } = action;
   const event = eventOf(interpreter, action);
   const idOf = (index: number): string => nodes[index]!.id;
-  const partners =
-    kind === "joint"
-      ? instance.joint[subject]!.partners
-      : kind === "disconnect"
-        ? instance.connections[subject]!.ends.slice(1)
-        : [];
+  const otherEnd = kind === "disconnect" ? instance.connections[subject]!.ends.slice(1) : [];
+  const partners = kind === "joint" ? instance.joint[subject]!.partners : otherEnd;
   return {
     action: kind,
     node: node < 0 ? null : idOf(node),
@@ -301,35 +259,23 @@ const timeIn = (
   return isSlowDrift(subject) ? { partners, duration: unit, drift: -unit } : { drift: unit };
 };
 
-/** Returns the messages that are lost because a delivery overtakes them in a lossy FIFO queue. */
-const lostBy = (
-  { instance, envelopes }: Interpreter,
-  { kind, node, subject }: Action,
-  { inboxes }: GlobalState,
-): Pick<Step, "lost"> => {
-  if (kind !== "deliver" || !envelopes.isLossy) return {};
-  const inbox = inboxes[node]!;
-  const place = inbox.indexOf(subject);
-  // A traitor's message is in no queue, so it overtakes nothing.
-  if (place < 0) return {};
-  const lost = earlierInQueue(inbox, place, envelopes).map((envelope) =>
-    sentContents({ instance, envelopes }, envelope),
-  );
-  return lost.length === 0 ? {} : { lost };
-};
-
-/** For a step that counts several votes at once, returns those counted before the delivered one. */
-const countedBefore = (
-  { instance, envelopes }: Interpreter,
-  { kind, node, subject }: Action,
+/**
+ * Returns what a delivery passes: the messages that it overtakes and loses in a lossy FIFO queue,
+ * and, if it counts several votes at once, those before its own.
+ */
+const passedBy = (
+  interned: Interned,
+  { node, subject }: Action,
   { inboxes, traitors }: GlobalState,
-): Pick<Step, "counted"> => {
-  if (kind !== "deliver" || instance.nodes[node]!.receives[envelopes.tag(subject)]!.votes === null)
-    return {};
-  const voteGroups = new VoteGroups(instance, envelopes);
-  const votes = voteGroups.matching(subject, inboxes[node]!, traitors);
-  const counted = voteGroups.before(votes, subject).map(({ by }) => by);
-  return counted.length === 0 ? {} : { counted };
+): Pick<Step, "lost" | "counted"> => {
+  const { instance, envelopes } = interned;
+  const inbox = inboxes[node]!;
+  const overtaken = envelopes.isLossy ? overtakenBy(inbox, subject, envelopes) : [];
+  const lost = overtaken.map((envelope) => sentContents(interned, envelope));
+  const groups = new VoteGroups(instance, envelopes);
+  const votes = groups.of(subject) === null ? [] : groups.matching(subject, inbox, traitors);
+  const counted = groups.before(votes, subject).map(({ by }) => by);
+  return { ...(lost.length > 0 && { lost }), ...(counted.length > 0 && { counted }) };
 };
 
 export const sentAs = (interned: Interned, envelope: number): Step["sends"][number] => {
@@ -370,10 +316,8 @@ const recordedBy = (
   const { history } = world;
   if (!isRecord(history) || !("unexplained" in history || "outdated" in history)) return [];
   const collecting = { ...world, history: { ...history, [ClientEventsId]: [] } };
-  const after: { [ClientEventsId]?: RecordedEvent[] } | undefined = interpreter.take(
-    collecting,
-    action,
-  ).world.history;
+  const { world: next } = interpreter.take(collecting, action);
+  const after: { [ClientEventsId]?: RecordedEvent[] } | undefined = next.history;
   return after?.[ClientEventsId] ?? [];
 };
 

@@ -9,12 +9,12 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { isTriggered, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { isTraitorControlled, type Action } from "../actions.ts";
-import { whyOf } from "../explanation/why.ts";
+import { whyOf, type PropertySelection } from "../explanation/why.ts";
 import { type Classes, Fairness, Starvation } from "../fairness.ts";
 import { inputAction } from "../interpreter/enabled.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { Impossible, isSameWorld, globalStateKey, type GlobalState } from "../interpreter/world.ts";
-import { actionReplayer, followPath, traceOf, type PlainPath } from "./counterexample.ts";
+import { followPath, traceOf, type PlainPath } from "./counterexample.ts";
 import { seesLostMessages } from "./lost-messages.ts";
 
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
@@ -71,23 +71,18 @@ type Ending = Pick<Counterexample, "loop" | "trap">;
 export const livenessTrace = (
   interpreter: Interpreter,
   path: PlainPath,
-  {
-    property,
-    properties,
-  }: { readonly property: CheckedProperty; readonly properties: readonly CheckedProperty[] },
+  { property, properties }: PropertySelection,
   ending: Ending,
   step: "last" | "sought" | "unknown" = "sought",
 ): Counterexample => {
   const trace = { ...traceOf(interpreter, path), minimal: false };
-  const { snapshots } = actionReplayer(interpreter);
-  const since =
-    ending.trap === undefined || step === "unknown"
-      ? undefined
-      : step === "last"
-        ? trace.length
-        : stepsUntilUnreachable(interpreter, property, path);
+  const worlds = followPath(interpreter, path).map(({ world }) => world);
+  const sinceWhen = () =>
+    step === "last" ? trace.length : stepsUntilUnreachable(interpreter, property, worlds);
+  const since = ending.trap === undefined || step === "unknown" ? undefined : sinceWhen();
   const outOfReach = since !== undefined && { outOfReach: { property, since } };
-  const why = whyOf({ property, properties, trace, snapshots: snapshots(path), ...outOfReach });
+  const snapshots = worlds.map((world) => interpreter.snapshot(world));
+  const why = whyOf({ property, properties, trace, snapshots, ...outOfReach });
   return { ...trace, why, ...ending };
 };
 
@@ -98,11 +93,10 @@ export const livenessTrace = (
 const stepsUntilUnreachable = (
   interpreter: Interpreter,
   property: CheckedProperty,
-  path: PlainPath,
+  worlds: readonly GlobalState[],
 ): number | undefined => {
-  const states = followPath(interpreter, path);
-  for (let steps = states.length - 1; steps > 0; steps--) {
-    const wasPossible = canReach(interpreter, property, states[steps - 1]!.world, MAX_FOLLOWING);
+  for (let steps = worlds.length - 1; steps > 0; steps--) {
+    const wasPossible = canReach(interpreter, property, worlds[steps - 1]!, MAX_FOLLOWING);
     if (wasPossible === null) return undefined;
     if (wasPossible) return steps;
   }
@@ -128,7 +122,7 @@ export const violatesLiveness = (
 ): boolean => {
   const { worlds, loop } = run;
   const { instance } = interpreter;
-  const { kept: lastGoal, isPending } = obligationAfter(interpreter, property, worlds);
+  const { lastGoal, isPending } = obligationAfter(interpreter, property, worlds);
   const closes = worlds[loop] !== undefined && isSameWorld(instance, worlds[loop], worlds.at(-1)!);
   const fails =
     property.definition.kind === "eventuallyAlways"
@@ -151,7 +145,7 @@ export const obligationAfter = (
   const isPending = seen.some(
     (snapshot, at) => at > lastGoal && isTriggered(snapshot, property, at === 0),
   );
-  return { kept: lastGoal, isPending };
+  return { lastGoal, isPending };
 };
 
 /**
@@ -195,16 +189,16 @@ const limitedIn = (
       const { inboxes } = mayLose && sends.every(fairness.isRepeatable) ? world : after;
       return !isSameWorld(instance, world, { ...after, inboxes });
     } catch (error) {
-      if (error instanceof Impossible || error instanceof InvalidModel)
-        return error instanceof InvalidModel;
+      if (error instanceof Impossible) return false;
+      if (error instanceof InvalidModel) return true;
       throw error;
     }
   };
   const inputs = instance.nodes.flatMap((node) =>
     node.inputs.map((_, subject) => inputAction(world, instance, node, subject)),
   );
-  const joint = instance.joint.map(({ node }, subject): Action => ({
-    kind: "joint",
+  const joint = instance.joint.map(({ node }, subject) => ({
+    kind: "joint" as const,
     node,
     subject,
   }));

@@ -6,7 +6,7 @@ import { combinations } from "../../base/combinatorics.ts";
 import { CannotHappen, MalformedStep } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
+import { settles } from "../../model/properties/evaluate.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Message } from "../../results/report.ts";
 import type { Said, Strategy, StrategyPrefix } from "../adversary/strategy.ts";
@@ -15,7 +15,7 @@ import { messageOf } from "./counterexample.ts";
 import type { Recorded, RecordedStep } from "./recorded.ts";
 import {
   atStep,
-  matchingFirst,
+  followFromAny,
   matchingOutcomes,
   nodeNamed,
   traitorsIn,
@@ -32,29 +32,23 @@ export const followRounds = (
   const said = steps.flatMap((step, index) =>
     atStep(index + 1, () => saidIn(instance, traitors, step)),
   );
-  const choices = matchingOutcomes(instance, initial);
-  let refusal: unknown = null;
-  // A node's `initial` may have several results with the recorded state that differ in the messages
-  // sent.
-  const starts = [...combinations(choices)];
-  const strategies = starts.map((outcomes) => ({ traitors, outcomes, said }));
-  for (const strategy of matchingFirst(strategies, sent, (one) => sentAt(instance, one)))
-    try {
-      const run = follow(instance, strategy, steps, (snapshot) => settles(snapshot, property));
-      return {
-        run: { strategy, turns: run.turns.length },
-        length: readsIn(run.turns),
-        isViolated: settles(run.snapshot, property),
-      };
-    } catch (error) {
-      refusal ??= error;
+  const starts = [...combinations(matchingOutcomes(instance, initial))];
+  const sentAt = (outcomes: Strategy["outcomes"]): readonly Message[] => {
+    const run = new RoundRun(instance, { traitors, outcomes, said });
+    return run.initialMessages.map((envelope) => messageOf(run, envelope));
+  };
+  return followFromAny(starts, sent, sentAt, (outcomes) => {
+    const run = new RoundRun(instance, { traitors, outcomes, said });
+    for (const [index, step] of steps.entries()) {
+      if (settles(run.snapshot, property)) break;
+      atStep(index + 1, () => compare(run, step, run.run(index + 1).turns[index]));
     }
-  throw refusal;
-};
-
-const sentAt = (instance: Instance, strategy: Strategy): readonly Message[] => {
-  const run = new RoundRun(instance, strategy);
-  return run.initialMessages.map((envelope) => messageOf(run, envelope));
+    return {
+      run: { strategy: run.strategy, turns: run.turns.length },
+      length: readsIn(run.turns),
+      isViolated: settles(run.snapshot, property),
+    };
+  });
 };
 
 const saidIn = (
@@ -71,23 +65,6 @@ const saidIn = (
     if (message === null || !traitors.includes(sender)) return [];
     return [{ round, from: sender, to: reader.index, ...readMessage(instance, reader, message) }];
   });
-};
-
-const follow = (
-  instance: Instance,
-  strategy: Strategy,
-  steps: readonly RecordedStep[],
-  isOver: (snapshot: Snapshot) => boolean,
-): RoundRun => {
-  const run = new RoundRun(instance, strategy);
-  for (const [index, step] of steps.entries()) {
-    if (isOver(run.snapshot)) break;
-    atStep(index + 1, () => {
-      const turn = run.run(index + 1).turns[index];
-      compare(run, step, turn);
-    });
-  }
-  return run;
 };
 
 /**

@@ -14,16 +14,16 @@ import { settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { Interpreter } from "../interpreter/interpreter.ts";
 import type { GlobalState } from "../interpreter/world.ts";
-import { actionReplayer, sentIn, traceOf, type PlainPath } from "./counterexample.ts";
+import { actionReplayer, sentIn, type PlainPath } from "./counterexample.ts";
 import { endingOf, livenessTrace, TOO_MANY_FOLLOW } from "./lasso-check.ts";
-import type { Recorded, RecordedStep, Trace } from "./recorded.ts";
+import type { Recorded, Trace } from "./recorded.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
 import { actionOfStep } from "./trace-actions.ts";
 import {
   atStep,
-  matchingFirst,
+  followFromAny,
   matchingOutcomes,
   traitorsIn,
   type ReplayedRun,
@@ -51,62 +51,33 @@ export const replayTrace = (model: Model, trace: Trace): ReplayOutcome => {
   const choice = { scenario, parameters, ...(bug !== null && { bug }) };
   const instance = instanceOf(model, choice, counterexample);
   const checked = properties?.map(({ name }) => name) ?? Object.keys(model.properties);
-  const checkedProperties = propertiesOf(
-    instance,
-    [...checked, ...(property ? [property] : [])],
-    false,
-  );
-  const claim = checkedProperties.find(({ name }) => name === property);
+  const all = propertiesOf(instance, [...checked, ...(property ? [property] : [])], false);
+  const claim = all.find(({ name }) => name === property);
   if (claim === undefined) throw new UsageError("the trace names no property that it violates");
+  const selection = { property: claim, properties: all };
   const ended = <T>(
     replayer: Replayer<T>,
     { run, length, isViolated }: ReplayedRun<T>,
+    explain = () => counterexampleOf(replayer, run, { ...selection, minimal: false }),
   ): ReplayOutcome => ({
     outcome: isViolated ? "violates" : "holds",
     property: claim.name,
     length,
-    show: () =>
-      isViolated
-        ? counterexampleOf(replayer, run, {
-            property: claim,
-            properties: checkedProperties,
-            minimal: false,
-          })
-        : replayer.traceOf(run),
+    show: () => (isViolated ? explain() : replayer.traceOf(run)),
   });
   if (instance.inRounds)
     return ended(strategyReplayer(instance), followRounds(instance, claim, counterexample));
-  const interpreter = new Interpreter(instance, readsHistory(instance, checkedProperties));
-  if (propertyScope(claim) === "run")
-    return replayLiveness(
-      interpreter,
-      { property: claim, properties: checkedProperties },
-      counterexample,
-    );
-  return ended(actionReplayer(interpreter), followActions(interpreter, claim, counterexample));
-};
-
-/**
- * Replays a liveness counterexample (a lasso, or a path to an unreachable goal). It can be checked
- * only after the last step.
- */
-const replayLiveness = (
-  interpreter: Interpreter,
-  selection: {
-    readonly property: CheckedProperty;
-    readonly properties: readonly CheckedProperty[];
-  },
-  recorded: Recorded,
-): ReplayOutcome => {
-  const run = endOf(interpreter, recorded);
+  const interpreter = new Interpreter(instance, readsHistory(instance, all));
+  const replayer = actionReplayer(interpreter);
+  if (propertyScope(claim) !== "run")
+    return ended(replayer, followActions(interpreter, claim, counterexample));
+  // A lasso, or a path to an unreachable goal, can be checked only after the last step.
+  const run = endOf(interpreter, counterexample);
   const { length } = run.actions;
-  const { name } = selection.property;
-  const ending = endingOf(interpreter, selection.property, run, recorded.loop ?? length);
-  if (ending === undefined) throw new GaveUp(`${name}: ${TOO_MANY_FOLLOW}`);
-  if (ending === null)
-    return { outcome: "holds", property: name, length, show: () => traceOf(interpreter, run) };
-  const show = (): Counterexample => livenessTrace(interpreter, run, selection, ending);
-  return { outcome: "violates", property: name, length, show };
+  const ending = endingOf(interpreter, claim, run, counterexample.loop ?? length);
+  if (ending === undefined) throw new GaveUp(`${claim.name}: ${TOO_MANY_FOLLOW}`);
+  const explain = () => livenessTrace(interpreter, run, selection, ending!);
+  return ended(replayer, { run, length, isViolated: ending !== null }, explain);
 };
 
 const followActions = (
@@ -115,12 +86,10 @@ const followActions = (
   recorded: Recorded,
 ): ReplayedRun<PlainPath> => {
   // A changed model may violate the property earlier, and not allow the remaining steps.
-  const isSettled = ({ world, previous }: Pick<TraceEnd, "world" | "previous">): boolean =>
-    settles(
-      interpreter.snapshot(world),
-      property,
-      previous === null ? undefined : interpreter.snapshot(previous),
-    );
+  const isSettled = ({ world, previous }: TraceEnd): boolean => {
+    const before = previous === null ? undefined : interpreter.snapshot(previous);
+    return settles(interpreter.snapshot(world), property, before);
+  };
   const end = endOf(interpreter, recorded, isSettled);
   return { run: end, length: end.actions.length, isViolated: isSettled(end) };
 };
@@ -133,9 +102,7 @@ export interface TraceEnd extends PlainPath {
 }
 
 /**
- * Executes the recorded steps. Several initial global states may match the recorded node states but
- * differ in their messages. Those with the recorded messages are tried first, and the first in
- * which all steps are enabled is used.
+ * Executes the recorded steps, from the first initial state in which all of them are enabled.
  * @param isOver called before each step; returning true skips the remaining steps.
  * @throws UsageError naming the step that is not enabled.
  */
@@ -144,41 +111,22 @@ export const endOf = (
   { traitors: named = [], initial, sent = [], steps }: Recorded,
   isOver: (end: TraceEnd) => boolean = () => false,
 ): TraceEnd => {
-  let refusal: Error | null = null;
   const { instance } = interpreter;
   const traitors = traitorsIn(instance, named);
   const starts = [...allowedStarts(instance, matchingOutcomes(instance, initial))];
   const sentAt = (one: (typeof starts)[number]) =>
     sentIn(interpreter, interpreter.start(one, traitors));
-  for (const outcomes of matchingFirst(starts, sent, sentAt))
-    try {
-      let end: TraceEnd = {
-        world: interpreter.start(outcomes, traitors),
-        previous: null,
-        outcomes,
-        traitors,
-        actions: [],
-      };
-      for (const [index, step] of steps.entries()) {
-        if (isOver(end)) break;
-        end = takeStep(interpreter, end, step, index + 1);
-      }
-      return end;
-    } catch (error) {
-      if (!(error instanceof Error)) throw error;
-      refusal ??= error;
+  return followFromAny(starts, sent, sentAt, (outcomes) => {
+    const start = interpreter.start(outcomes, traitors);
+    let end: TraceEnd = { world: start, previous: null, outcomes, traitors, actions: [] };
+    for (const [index, step] of steps.entries()) {
+      if (isOver(end)) break;
+      end = atStep(index + 1, () => {
+        const action = actionOfStep(interpreter, end.world, step);
+        const { world } = interpreter.take(end.world, action);
+        return { ...end, world, previous: end.world, actions: [...end.actions, action] };
+      });
     }
-  throw refusal ?? new UsageError("initial: this combination of initial states is not allowed");
-};
-
-const takeStep = (
-  interpreter: Interpreter,
-  end: TraceEnd,
-  step: RecordedStep,
-  number: number,
-): TraceEnd =>
-  atStep(number, () => {
-    const action = actionOfStep(interpreter, end.world, step);
-    const { world } = interpreter.take(end.world, action);
-    return { ...end, world, previous: end.world, actions: [...end.actions, action] };
+    return end;
   });
+};

@@ -2,8 +2,7 @@
  * Every reported trace is first replayed on plain values, so that no report relies on memos and
  * packed states alone.
  */
-import { whyOf } from "../explanation/why.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { whyOf, type PropertySelection } from "../explanation/why.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 
@@ -23,10 +22,7 @@ export interface Replayer<T> {
   readonly withFewestLies?: (run: T) => T;
 }
 
-export interface CounterexampleOptions {
-  readonly property: CheckedProperty;
-  /** All properties being checked. */
-  readonly properties: readonly CheckedProperty[];
+export interface CounterexampleOptions extends PropertySelection {
   /** Whether the run is known to be minimal: first in lies, then in steps. */
   readonly minimal: boolean;
 }

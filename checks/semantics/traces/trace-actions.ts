@@ -1,6 +1,7 @@
 /** Converts the steps of a recorded trace to actions. */
 import { equal } from "../../../models/language/protocol.ts";
 import { MalformedStep, unlessThrows, UsageError } from "../../base/errors.ts";
+import type { FileCrash } from "../../model/faults/file-crashes.ts";
 import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
@@ -54,20 +55,15 @@ export const actionOfStep = (
 
 const eventOf = (interpreter: Interpreter, world: GlobalState, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
-  const { message = null, unsent = null } = step;
-  const senderOf = interpreter.envelopes.sender;
-  if (message === null) throw new MalformedStep(`a ${step.action} without a message`);
-  const subject = actsOnMessage(step.action)
+  const { action: kind, message = null, unsent = null } = step;
+  if (message === null) throw new MalformedStep(`a ${kind} without a message`);
+  const subject = actsOnMessage(kind)
     ? envelopeOf(interpreter, world, node, step, message)
-    : inputOf(interpreter.instance, node, step.action, message);
-  const isOfTraitor = step.action === "deliver" && world.traitors.includes(senderOf(subject));
+    : inputOf(interpreter.instance, node, kind, message);
+  const isOfTraitor =
+    kind === "deliver" && world.traitors.includes(interpreter.envelopes.sender(subject));
   const said = step.lie === false ? "truth" : "lie";
-  const action: Action = {
-    kind: step.action,
-    node: node.index,
-    subject,
-    ...(isOfTraitor && { said }),
-  };
+  const action: Action = { kind, node: node.index, subject, ...(isOfTraitor && { said }) };
   if (step.interrupted !== undefined) return fileCrashOf(interpreter, world, [action], step);
   return unsent === null
     ? action
@@ -144,14 +140,11 @@ const fileCrashOf = (
 ): Action => {
   const node = nodeNamed(interpreter.instance, id);
   if (state === undefined) throw new MalformedStep("an interrupted step without a state");
+  const isRecorded = (crash: FileCrash): boolean =>
+    crash.fault === interrupted?.fault &&
+    equal(toJson(canonicalNodeState(node, crash.state)), state);
   for (const action of actions) {
-    const fileCrash = interpreter
-      .fileCrashes(world, action)
-      .findIndex(
-        (one) =>
-          one.fault === interrupted?.fault &&
-          equal(toJson(canonicalNodeState(node, one.state)), state),
-      );
+    const fileCrash = interpreter.fileCrashes(world, action).findIndex(isRecorded);
     if (fileCrash >= 0) return { ...action, leaving: 0, fileCrash };
   }
   throw new Impossible(`no crash between its file calls leaves ${node.id} in the recorded state`);
@@ -165,14 +158,9 @@ const textOf = ({ to, tag, payload }: Sent): string => JSON.stringify([to, tag, 
  */
 const restartOf = (interpreter: Interpreter, world: GlobalState, step: RecordedStep): Action => {
   const node = nodeNamed(interpreter.instance, step.node);
-  const restarts = node.inputs.flatMap(({ kind }, subject) =>
-    kind === "restart" ? [subject] : [],
+  const actions = node.inputs.flatMap(({ kind }, subject): readonly Action[] =>
+    kind === "restart" ? [{ kind, node: node.index, subject }] : [],
   );
-  const actions = restarts.map((subject): Action => ({
-    kind: "restart",
-    node: node.index,
-    subject,
-  }));
   if (step.interrupted !== undefined) return fileCrashOf(interpreter, world, actions, step);
   const recorded = [JSON.stringify(step.state ?? null), ...(step.sends ?? []).map(textOf)].join();
   const found = actions.find((action) => restarted(interpreter, world, action) === recorded);

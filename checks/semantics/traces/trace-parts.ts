@@ -38,10 +38,11 @@ export const matchingOutcomes = (
   initialOutcomes(instance).map((outcomes, index) => {
     const node = instance.nodes[index]!;
     const bytes = (state: unknown): string => node.state.encode(state).join();
-    const wanted = caught(OutsideSchema, () => bytes(readState(instance, node, initial)));
+    const recorded = initial[node.id] ?? null;
+    const read = () => bytes(fromJson(node.shape, instance.setting.everyone, recorded));
+    const wanted = caught(OutsideSchema, read);
     const same = outcomes.filter(({ state }) => bytes(state) === wanted);
     if (same.length > 0) return same;
-    const recorded = initial[node.id] ?? null;
     const similar = outcomes.filter(({ state }) => haveEqualCommonFields(toJson(state), recorded));
     if (similar.length > 0) return similar;
     const why = wanted instanceof OutsideSchema ? wanted.message : "not one of its initial states";
@@ -60,28 +61,32 @@ const haveEqualCommonFields = (state: Json, recorded: Json): boolean => {
 };
 
 /**
- * Sorts initial configurations so that those which send exactly the recorded messages come first.
+ * Follows a trace from the first start that allows all its steps. Starts with the recorded node
+ * states may differ in their messages, so those that send exactly the recorded ones are tried first.
+ * @throws the error of the first start, if all fail.
  */
-export const matchingFirst = <T>(
-  starts: readonly T[],
+export const followFromAny = <Start, End>(
+  starts: readonly Start[],
   recorded: NonNullable<Recorded["sent"]>,
-  sentAt: (start: T) => readonly Message[],
-): readonly T[] => {
+  sentAt: (start: Start) => readonly Message[],
+  follow: (start: Start) => End,
+): End => {
   const textOf = (messages: NonNullable<Recorded["sent"]>): string =>
     messages
       .map(({ from, to, tag, payload = {} }) => JSON.stringify([from, to, tag, payload]))
       .toSorted()
       .join();
   const text = textOf(recorded);
-  const fits = (start: T): boolean => textOf(sentAt(start)) === text;
-  return starts.length < 2 ? starts : starts.toSorted((a, b) => Number(fits(b)) - Number(fits(a)));
+  const fits = (start: Start): boolean => textOf(sentAt(start)) === text;
+  let refusal: unknown = null;
+  for (const start of starts.toSorted((a, b) => Number(fits(b)) - Number(fits(a))))
+    try {
+      return follow(start);
+    } catch (error) {
+      refusal ??= error;
+    }
+  throw refusal ?? new UsageError("initial: this combination of initial states is not allowed");
 };
-
-const readState = (
-  instance: Instance,
-  { id, shape }: Node,
-  initial: Counterexample["initial"],
-): unknown => fromJson(shape, instance.setting.everyone, initial[id] ?? null);
 
 /** Prefixes errors with the part of the trace that they come from. */
 const inPart = <T>(where: string, read: () => T): T => {
@@ -117,15 +122,8 @@ export const atStep = <T>(number: number, read: () => T): T =>
 
 export const nodeNamed = ({ nodes, indexOf }: Instance, name: string | null | undefined): Node => {
   const index = indexOf.get(name ?? "");
-  if (index === undefined)
-    throw new UsageError(
-      unknownName(
-        "node",
-        String(name ?? null),
-        nodes.map(({ id }) => id),
-      ),
-    );
-  return nodes[index]!;
+  if (index !== undefined) return nodes[index]!;
+  throw new UsageError(unknownName("node", String(name ?? null), [...indexOf.keys()]));
 };
 
 /** Decodes a recorded message by its receiver's schema. */

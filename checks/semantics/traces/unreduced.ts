@@ -2,7 +2,7 @@
 import { caught } from "../../base/errors.ts";
 import { actsOnMessage } from "../../results/constants.ts";
 import type { Action } from "../actions.ts";
-import { earlierInQueue } from "../network/inbox.ts";
+import { overtakenBy } from "../network/inbox.ts";
 import { VoteGroups } from "../network/votes.ts";
 import { followPath, type PlainPath } from "./counterexample.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
@@ -53,10 +53,8 @@ export class UnreducedRun {
     const { instance, envelopes } = this.#reduced;
     const voteGroups = new VoteGroups(instance, envelopes);
     for (; this.#taken < to; this.#taken++) {
-      const [action, { inboxes, traitors }] = [
-        this.#path.actions[this.#taken]!,
-        this.#before[this.#taken]!,
-      ];
+      const action = this.#path.actions[this.#taken]!;
+      const { inboxes, traitors } = this.#before[this.#taken]!;
       const { kind, node, subject } = action;
       const isReceived = kind === "deliver" || kind === "discard";
       if (isReceived && voteGroups.of(subject) !== null && this.#drops("countsVotes")) {
@@ -69,9 +67,9 @@ export class UnreducedRun {
         this.#try(this.#translated(action));
         continue;
       }
-      const place = isReceived && this.#drops("lossy") ? inboxes[node]!.indexOf(subject) : -1;
-      for (const lost of place < 0 ? [] : earlierInQueue(inboxes[node]!, place, envelopes))
-        this.#take(this.#translated({ kind: "drop", node, subject: lost }));
+      if (isReceived && this.#drops("lossy"))
+        for (const lost of overtakenBy(inboxes[node]!, subject, envelopes))
+          this.#take(this.#translated({ kind: "drop", node, subject: lost }));
       this.#take(this.#translated(action));
     }
   }
@@ -104,11 +102,9 @@ export class UnreducedRun {
     if (!actsOnMessage(action.kind)) return action;
     const { envelopes } = this.#reduced;
     const { node, subject } = action;
-    const parts = [envelopes.tag(subject), envelopes.payload(subject)] as const;
-    return {
-      ...action,
-      subject: this.#plain.envelopes.intern(envelopes.sender(subject), node, ...parts),
-    };
+    const [from, tag] = [envelopes.sender(subject), envelopes.tag(subject)];
+    const translated = this.#plain.envelopes.intern(from, node, tag, envelopes.payload(subject));
+    return { ...action, subject: translated };
   }
 
   #take(action: Action): void {

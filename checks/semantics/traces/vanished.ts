@@ -1,6 +1,6 @@
 /** Finds the messages that leave the network as a side effect of a step. */
 import type { Action } from "../actions.ts";
-import { earlierInQueue } from "../network/inbox.ts";
+import { overtakenBy } from "../network/inbox.ts";
 import type { Vanished } from "../../results/trace.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
 import { inFlight, type ActionResult, type GlobalState } from "../interpreter/world.ts";
@@ -86,7 +86,6 @@ const takenBy = (
   { inboxes }: GlobalState,
 ): readonly number[] => {
   if (kind !== "deliver" && kind !== "discard" && kind !== "drop") return [];
-  const place = inboxes[node]!.indexOf(subject);
-  if (place < 0) return [];
-  return [subject, ...(kind === "drop" ? [] : earlierInQueue(inboxes[node]!, place, envelopes))];
+  if (!inboxes[node]!.includes(subject)) return [];
+  return [subject, ...(kind === "drop" ? [] : overtakenBy(inboxes[node]!, subject, envelopes))];
 };
