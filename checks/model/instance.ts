@@ -23,7 +23,7 @@ import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
 import { slotOf, type Slot } from "./byzantine/slot.ts";
 import { surplusOf, traitorsOf, type Traitors } from "./byzantine/traitors.ts";
-import { type Budgets, budgetsFor, budgetsOf, budgetedFaults } from "./faults/budgets.ts";
+import { type Budgets, budgetsFor, budgetsOf, enabledFaults } from "./faults/budgets.ts";
 import {
   type Connection,
   connectionsOf,
@@ -258,7 +258,7 @@ export const instanceWithout = (
   };
   prefixed(() => validateConnections(roles, scenario, has));
   const declared = { ...scenario, obsolete: model.obsolete ?? bug?.obsolete };
-  refuseUnsound(declared, budgetedFaults(budgets), refuse);
+  refuseUnsound(declared, enabledFaults(budgets), refuse);
   return instance;
 };
 

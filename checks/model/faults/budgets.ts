@@ -41,7 +41,7 @@ export interface Budgets {
 }
 
 /** The faults that have a budget above 0. */
-export const budgetedFaults = ({ pools }: Budgets): readonly Fault[] =>
+export const enabledFaults = ({ pools }: Budgets): readonly Fault[] =>
   SCENARIO_FAULTS.filter((fault) => pools.some((one) => one.unusedName === fault && !one.isLimit));
 
 export const isStabilising = ({ timely }: Scenario): boolean => timely === "eventually";

@@ -5,7 +5,7 @@
 import type { Context, Model, Role, Scenario } from "../../../models/language/protocol.ts";
 import { type AnyRule, outcomesOf } from "../apply.ts";
 import { refuserIn, refuseUnknown } from "../validation/validators.ts";
-import { type Budgets, budgetedFaults } from "./budgets.ts";
+import { type Budgets, enabledFaults } from "./budgets.ts";
 import { refuseUnsound } from "./soundness.ts";
 
 export const NOTICES = ["Disconnected", "Reconnected"] as const;
@@ -49,7 +49,7 @@ export const noticeRule = (rule: AnyRule | undefined): AnyRule =>
 
 /** Whether a scenario gives any role connections that can break. */
 export const hasConnections = ({ connections }: Scenario, budgets: Budgets): boolean =>
-  (connections?.of ?? []).length > 0 || budgetedFaults(budgets).includes("disconnect");
+  (connections?.of ?? []).length > 0 || enabledFaults(budgets).includes("disconnect");
 
 interface Member {
   readonly index: number;
