@@ -74,7 +74,7 @@ const cellFields = {
 };
 /** One cell of the `bounds` table: the result for a number of nodes and of Byzantine traitors. */
 export interface Cell extends Decoded<typeof cellFields> {}
-const CellSchema = struct<Cell>(cellFields).annotations({ identifier: "Cell" });
+const CellSchema = struct<Cell>(cellFields, "Cell");
 
 export const boundsReportFields = {
   /** The version of the JSON format. */

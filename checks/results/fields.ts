@@ -55,8 +55,12 @@ export type Decoded<Fields extends S.Struct.Fields> = S.Struct.Type<Fields>;
 /**
  * The schema of an interface that extends `Decoded<typeof fields>`. Types that contain it then have
  * its name, where they would otherwise repeat all its fields, in editors and in declaration files.
+ * @param identifier the name of its definition in a JSON Schema.
  */
-export const struct = <A>(fields: { readonly [Key in keyof A]: S.Struct.Field }): S.Schema<
-  A,
-  unknown
-> => S.Struct(fields as S.Struct.Fields) as unknown as S.Schema<A, unknown>;
+export const struct = <A>(
+  fields: { readonly [Key in keyof A]: S.Struct.Field },
+  identifier?: string,
+): S.Schema<A, unknown> => {
+  const schema = S.make<A, unknown>(S.Struct(fields as S.Struct.Fields).ast);
+  return identifier === undefined ? schema : schema.annotations({ identifier });
+};

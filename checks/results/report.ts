@@ -222,9 +222,7 @@ const adversaryFields = {
 };
 /** The size of the Byzantine adversary's strategy space. */
 export interface Adversary extends Decoded<typeof adversaryFields> {}
-export const AdversarySchema = struct<Adversary>(adversaryFields).annotations({
-  identifier: "Adversary",
-});
+export const AdversarySchema = struct<Adversary>(adversaryFields, "Adversary");
 
 const refinementReportFields = {
   model: S.String,
@@ -261,9 +259,7 @@ const propertyReportFields = {
 };
 /** The result for one property. */
 export interface PropertyReport extends Decoded<typeof propertyReportFields> {}
-const PropertyReportSchema = struct<PropertyReport>(propertyReportFields).annotations({
-  identifier: "Property",
-});
+const PropertyReportSchema = struct<PropertyReport>(propertyReportFields, "Property");
 
 const problemFields = {
   message: S.String,
@@ -281,7 +277,7 @@ const problemFields = {
  * return, or returns values outside its schema.
  */
 export interface Problem extends Decoded<typeof problemFields> {}
-export const ProblemSchema = struct<Problem>(problemFields).annotations({ identifier: "Problem" });
+export const ProblemSchema = struct<Problem>(problemFields, "Problem");
 
 const unboundedChannelFields = {
   /** The type of the messages that accumulate. */
@@ -334,7 +330,7 @@ const coverageFields = {
 };
 /** Coverage statistics of a search. Only fully expanded states are counted. */
 export interface Coverage extends Decoded<typeof coverageFields> {}
-const CoverageSchema = struct<Coverage>(coverageFields).annotations({ identifier: "Coverage" });
+const CoverageSchema = struct<Coverage>(coverageFields, "Coverage");
 
 /** Fields that identify what was checked; part of every document about one scenario. */
 export const subjectFields = {

@@ -68,7 +68,7 @@ const sceneFields = {
  * One run in a chain of indistinguishable runs, summarized by the messages that each node received.
  */
 export interface Scene extends Decoded<typeof sceneFields> {}
-const SceneSchema = struct<Scene>(sceneFields).annotations({ identifier: "Scene" });
+const SceneSchema = struct<Scene>(sceneFields, "Scene");
 
 const voteTallyFields = {
   /** The votes that the node counted, by sender. */
@@ -94,7 +94,7 @@ const caseFields = {
  * the values that the commander can order.
  */
 export interface Case extends Pick<Scene, "traitors" | "order">, Decoded<typeof caseFields> {}
-const CaseSchema = struct<Case>(caseFields).annotations({ identifier: "Case" });
+const CaseSchema = struct<Case>(caseFields, "Case");
 
 export const scenesReportFields = {
   version: S.Literal(1),

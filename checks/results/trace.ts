@@ -49,7 +49,7 @@ const readFields = {
 };
 /** A message that a node receives in a synchronous round, or the omission of an expected one. */
 export interface Read extends Decoded<typeof readFields> {}
-const ReadSchema = struct<Read>(readFields).annotations({ identifier: "Read" });
+const ReadSchema = struct<Read>(readFields, "Read");
 
 const sentFields = { to: S.String, tag: S.String, payload: JsonValue };
 /** A message sent in a step; the sender is the step's node. */
@@ -87,9 +87,7 @@ const clientEventFields = {
   }),
 };
 export interface ClientEvent extends Decoded<typeof clientEventFields> {}
-const ClientEventSchema = struct<ClientEvent>(clientEventFields).annotations({
-  identifier: "ClientEvent",
-});
+const ClientEventSchema = struct<ClientEvent>(clientEventFields, "ClientEvent");
 
 const interruptedFields = {
   /** The fault whose budget the crash spends. */
@@ -187,7 +185,7 @@ export const stepFields = {
 };
 /** One action of a trace, with its effects. */
 export interface Step extends Decoded<typeof stepFields> {}
-export const StepSchema = struct<Step>(stepFields).annotations({ identifier: "Step" });
+export const StepSchema = struct<Step>(stepFields, "Step");
 
 const Arrays = described(
   recordOf(recordOf(S.Literal("list", "map"))),
@@ -280,12 +278,12 @@ const whyFields = {
 };
 /** Explains why a trace violates a property, or meets a witness (reachability goal). */
 export interface Why extends Decoded<typeof whyFields> {}
-const WhySchema = struct<Why>(whyFields).annotations({ identifier: "Why" });
+const WhySchema = struct<Why>(whyFields, "Why");
 
 const messageFields = { from: S.String, to: S.String, tag: S.String, payload: JsonValue };
 /** A message in flight, with its sender and receiver. */
 export interface Message extends Decoded<typeof messageFields> {}
-const MessageSchema = struct<Message>(messageFields).annotations({ identifier: "Message" });
+const MessageSchema = struct<Message>(messageFields, "Message");
 
 export const InitiallyDown = optional(
   Texts,
@@ -319,7 +317,8 @@ const unreachableGoalReportFields = {
 export interface UnreachableGoalReport extends Decoded<typeof unreachableGoalReportFields> {}
 const UnreachableGoalReportSchema = struct<UnreachableGoalReport>(
   unreachableGoalReportFields,
-).annotations({ identifier: "Trap" });
+  "Trap",
+);
 
 export const InitiallyPartitioned = optional(
   Texts,
@@ -416,6 +415,4 @@ export const counterexampleFields = {
 };
 /** A trace: initial states and a sequence of steps. Also used for witnesses and samples. */
 export interface Counterexample extends Decoded<typeof counterexampleFields> {}
-export const CounterexampleSchema = struct<Counterexample>(counterexampleFields).annotations({
-  identifier: "Counterexample",
-});
+export const CounterexampleSchema = struct<Counterexample>(counterexampleFields, "Counterexample");

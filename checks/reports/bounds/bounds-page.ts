@@ -2,6 +2,7 @@
  * Builds the HTML page data for a parameter sweep (`bounds`): the table of verdicts, with a
  * counterexample for each violation.
  */
+import { filled } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { strategiesText } from "../check/bounds-text.ts";
@@ -9,6 +10,7 @@ import { secondsText, statesText } from "../render/numbers.ts";
 import type { BoundsPage, CellView, ScenesPage } from "../render/page-document.ts";
 import { excerptsIn, traceView, violationWords } from "../trace/trace-page.ts";
 import { type CellTexts, type Grid, gridTexts } from "./grid.ts";
+import { mapCells } from "./layout.ts";
 
 /**
  * A counterexample from a parameter sweep, and the model with the parameter values that gave it.
@@ -29,51 +31,32 @@ export const pageOfGrid = (
   cases: readonly (ScenesPage | null)[] = [],
 ): BoundsPage => {
   const grid = gridTexts(drawn);
-  const viewOf = (cell: CellTexts): CellView => {
+  const views = grid.cells.map((cell, at): CellView => {
     const { verdict, place, word, difference, property, command } = cell;
-    const at = grid.cells.indexOf(cell);
     const failure = failures[at] ?? null;
-    return {
-      verdict,
-      place,
-      word,
-      details: detailsOf(cell),
-      difference,
-      counterexample:
-        failure && traceView(failure.trace, failure.instance, violationWords(property, command)),
-      cases: cases[at] ?? null,
-    };
-  };
-  const views = new Map(grid.cells.map((cell) => [cell, viewOf(cell)]));
+    const counterexample =
+      failure && traceView(failure.trace, failure.instance, violationWords(property, command));
+    const details = detailsOf(cell);
+    return { verdict, place, word, details, difference, counterexample, cases: cases[at] ?? null };
+  });
   const differing = grid.differing.map(({ place, difference }) => `${place}: ${difference}`);
   return {
     kind: "bounds",
     title: `${grid.model}: ${grid.subject}`,
     bounds: grid.bounds,
-    rowAxes: grid.rowAxes,
-    columnAxis: grid.columnAxis,
-    columns: grid.columns,
-    rows: grid.rows.map(({ values, cells }) => ({
-      values,
-      cells: cells.map((cell) => views.get(cell)!),
-    })),
+    ...mapCells(grid, (cell) => views[grid.cells.indexOf(cell)]!),
     resilience: grid.resilience,
     legend: grid.legend,
     summary: [grid.time, grid.agreement, ...differing],
     metrics: grid.metrics,
-    excerpts: excerptsIn([...views.values()].flatMap(({ counterexample }) => counterexample ?? [])),
+    excerpts: excerptsIn(views.flatMap(({ counterexample }) => counterexample ?? [])),
   };
 };
 
-const detailsOf = ({
-  failure,
-  method,
-  states,
-  seconds,
-  strategies,
-}: CellTexts): readonly string[] => [
-  ...(failure === null ? [] : [failure]),
-  ...(method === null ? [] : [`${statesText(states, method)} by ${method}`]),
-  ...(strategies === null ? [] : [strategiesText(strategies)]),
-  ...(method === null ? [] : [secondsText(seconds)]),
-];
+const detailsOf = ({ failure, method, states, seconds, strategies }: CellTexts) =>
+  filled([
+    failure,
+    method && `${statesText(states, method)} by ${method}`,
+    strategies !== null && strategiesText(strategies),
+    method && secondsText(seconds),
+  ]);

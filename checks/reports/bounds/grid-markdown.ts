@@ -1,13 +1,14 @@
 /** Renders the verdicts of a parameter sweep (`bounds`) as a Markdown table for GitHub. */
-import { capitalised } from "../../base/text.ts";
+import { capitalised, filled } from "../../base/text.ts";
 import { code, escaped, markdownTable } from "../render/markdown.ts";
+import { paragraphs } from "../render/terminal.ts";
 import { type Grid, type GridTexts, gridTexts } from "./grid.ts";
-import type { GridLayout } from "./layout.ts";
+import { type GridLayout, mapCells } from "./layout.ts";
 
 export const gridMarkdown = (drawn: Grid): string => {
   const grid = gridTexts(drawn);
   const title = escaped(`## ${grid.model}: ${grid.subject}`);
-  return `${[title, ...partsOf(grid, `${grid.time}; ${grid.agreement}`)].join("\n\n")}\n`;
+  return `${title}\n\n${bodyOf(grid, `${grid.time}; ${grid.agreement}`)}\n`;
 };
 
 /**
@@ -16,34 +17,25 @@ export const gridMarkdown = (drawn: Grid): string => {
  */
 export const gridBody = (drawn: Grid): string => {
   const grid = gridTexts(drawn);
-  return partsOf(grid, capitalised(grid.agreement)).join("\n\n");
+  return bodyOf(grid, capitalised(grid.agreement));
 };
 
-const partsOf = (grid: GridTexts, sentence: string): readonly string[] => {
-  const parts = [
-    [escaped(grid.bounds.join("; "))],
-    tableOf(grid, ({ word }) => word),
-    [escaped(grid.resilience ?? "")],
+const bodyOf = (grid: GridTexts, sentence: string): string =>
+  paragraphs([
+    filled([escaped(grid.bounds.join("; "))]),
+    tableOf(mapCells(grid, ({ word }) => word)),
+    grid.resilience === null ? [] : [escaped(grid.resilience)],
     grid.legend.map((line) => `- ${escaped(line)}`),
     [escaped(sentence)],
     grid.differing.map(({ place, difference }) => `- ${escaped(`${place}: ${difference}`)}`),
-    ...grid.metrics.flatMap((metric) => [
-      [escaped(`${capitalised(metric.title)}:`)],
-      tableOf(metric, (value) => value),
-    ]),
+    ...grid.metrics.flatMap((one) => [[escaped(`${capitalised(one.title)}:`)], tableOf(one)]),
     failuresOf(grid),
-  ];
-  const filled = parts.filter((lines) => lines.some((line) => line !== ""));
-  return filled.map((lines) => lines.join("\n"));
-};
+  ]);
 
-const tableOf = <C>(
-  { rowAxes, columnAxis, columns, rows }: GridLayout<C>,
-  textOf: (cell: C) => string,
-): readonly string[] =>
+const tableOf = ({ rowAxes, columnAxis, columns, rows }: GridLayout<string>): readonly string[] =>
   markdownTable(
     [...rowAxes, ...columns.map((value) => `${columnAxis} ${value}`)].map(escaped),
-    rows.map(({ values, cells }) => [...values.map(String), ...cells.map(textOf)].map(escaped)),
+    rows.map(({ values, cells }) => [...values.map(String), ...cells].map(escaped)),
     (column) => column < rowAxes.length,
   );
 

@@ -4,32 +4,29 @@ import { headLines } from "../render/summary-text.ts";
 import { TONES } from "../render/summary.ts";
 import { aligned, paint, paragraphs, wrapped } from "../render/terminal.ts";
 import { type Grid, type GridTexts, gridTexts } from "./grid.ts";
-import type { GridLayout } from "./layout.ts";
+import { type GridLayout, mapCells } from "./layout.ts";
 
 export const gridText = (drawn: Grid): string => {
   const grid = gridTexts(drawn);
+  const verdicts = mapCells(grid, ({ verdict, word }) =>
+    paint(verdict === "n/a" ? "faint" : TONES[conclusionOf(verdict)], word),
+  );
+  const { agreement } = grid;
+  const differing = grid.differing.map((one) => wrapped("  ", `${one.place}: ${one.difference}`));
   const parts = [
     headLines({ title: grid.model, subtitle: `: ${grid.subject}`, bounds: grid.bounds }),
-    tableOf(grid, ({ verdict, word }) =>
-      paint(verdict === "n/a" ? "faint" : TONES[conclusionOf(verdict)], word),
-    ),
+    tableOf(verdicts),
     grid.resilience === null ? [] : [paint("strong", wrapped("", grid.resilience, 2))],
     grid.legend.map((line) => wrapped("", line, 2)),
-    [grid.time, ...agreementLines(grid)],
-    ...grid.metrics.map((metric) => [
-      paint("strong", metric.title),
-      ...tableOf(metric, (value) => value),
-    ]),
+    [grid.time, differing.length === 0 ? agreement : paint("bad", agreement), ...differing],
+    ...grid.metrics.map((metric) => [paint("strong", metric.title), ...tableOf(metric)]),
     failureLines(grid),
   ];
   return `${paragraphs(parts)}\n`;
 };
 
-const tableOf = <C>(
-  { rowAxes, columnAxis, columns, rows }: GridLayout<C>,
-  textOf: (cell: C) => string,
-): readonly string[] => {
-  const body = rows.map(({ values, cells }) => [...values.map(String), ...cells.map(textOf)]);
+const tableOf = ({ rowAxes, columnAxis, columns, rows }: GridLayout<string>): readonly string[] => {
+  const body = rows.map(({ values, cells }) => [...values.map(String), ...cells]);
   const heads = [
     [...rowAxes.map(() => ""), columnAxis],
     [...rowAxes, ...columns.map(String)],
@@ -38,19 +35,7 @@ const tableOf = <C>(
   return aligned([...faint, ...body]).map((line) => `  ${line}`);
 };
 
-const agreementLines = ({ agreement, differing }: GridTexts): readonly string[] =>
-  differing.length === 0
-    ? [agreement]
-    : [
-        paint("bad", agreement),
-        ...differing.map(({ place, difference }) => wrapped("  ", `${place}: ${difference}`)),
-      ];
-
 const failureLines = ({ failures }: GridTexts): readonly string[] => {
-  const rows = failures.map(({ place, failure, command }) => [
-    `  ${place}`,
-    failure ?? "",
-    command,
-  ]);
+  const rows = failures.map((one) => [`  ${one.place}`, one.failure ?? "", one.command]);
   return rows.length === 0 ? [] : [paint("strong", "counterexamples"), ...aligned(rows)];
 };

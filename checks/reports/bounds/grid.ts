@@ -4,7 +4,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { type BoundsOptions, defaultTimeout } from "../../analyses/bounds/bounds.ts";
 import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { groupedBy } from "../../base/collections.ts";
-import { commandLine, counted, grouped, listed, optionWords } from "../../base/text.ts";
+import { commandLine, counted, filled, grouped, listed, optionWords } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { boundsOf } from "../check/bounds-text.ts";
@@ -13,12 +13,9 @@ import { lengthUnit, liesText, secondsText } from "../render/numbers.ts";
 import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { type GridLayout, layoutOf, type MetricTable, metricTables, valueOn } from "./layout.ts";
 
-export interface Grid {
-  readonly model: string;
-  readonly bug: string | null;
+export interface Grid extends Pick<BoundsReport, "model" | "bug" | "cells"> {
   /** The model parameters that are swept; the last one varies across the table's columns. */
   readonly axes: readonly string[];
-  readonly cells: readonly Cell[];
   /**
    * Bounds shared by all checks of a parameter sweep: network, faults and time limit, one clause
    * each.
@@ -86,15 +83,12 @@ export const tableTexts = <C extends Cell>(
   cells: readonly C[],
   axes: readonly string[],
   bug: string | null,
-): TableTexts<C> => {
-  const differing = cells.filter(differs);
-  return {
-    ...layoutOf(cells, axes),
-    legend: legendOf(cells, axes),
-    agreement: agreementOf(cells, differing.length, bug),
-    differing,
-  };
-};
+): TableTexts<C> => ({
+  ...layoutOf(cells, axes),
+  legend: legendOf(cells, axes),
+  agreement: agreementOf(cells, bug),
+  differing: cells.filter(differs),
+});
 
 export interface CellTexts extends Cell {
   /** The parameter values of this check, such as `nodes 3, traitors 1`. */
@@ -211,30 +205,21 @@ const legendOf = (cells: readonly Cell[], axes: readonly string[]): readonly str
   const vectors = composed.reduce((sum, { states }) => sum + states, 0);
   const others = cells.some(({ method }) => method === "search") ? "; the others by search" : "";
   const unchecked = [...new Set(cells.flatMap((cell) => cell.unchecked ?? []))];
-  return [
-    ...(composed.length === 0
-      ? []
-      : [
-          `* by composition of sub-instances, ${counted(vectors, "outcome vector")} in all` +
-            others,
-        ]),
+  const searched = cells.filter(({ method }) => method !== "composition");
+  return filled([
+    composed.length > 0 &&
+      `* by composition of sub-instances, ${counted(vectors, "outcome vector")} in all${others}`,
     ...assumedIn("*", composed),
-    ...assumedIn(
-      "†",
-      cells.filter(({ method }) => method !== "composition"),
-    ),
-    ...(has("holds-within-bounds")
-      ? ["holds: no violation at this size; larger sizes are not covered"]
-      : []),
-    ...(unchecked.length > 0 ? [`not checked in synchronous rounds: ${listed(unchecked)}`] : []),
-    ...(cells.some(({ verdict, surplus }) => verdict === "n/a" && !surplus) ? [skipped] : []),
-    ...(cells.some(({ surplus }) => surplus) ? [SURPLUS] : []),
-    ...(has("vacuous")
-      ? ["vacuous: no property is violated, but only because too little happens in the model"]
-      : []),
-    ...(has("budget-exceeded") ? [UNKNOWN] : []),
-    ...(cells.some(({ interrupted }) => interrupted) ? [INTERRUPTED] : []),
-  ];
+    ...assumedIn("†", searched),
+    has("holds-within-bounds") && "holds: no violation at this size; larger sizes are not covered",
+    unchecked.length > 0 && `not checked in synchronous rounds: ${listed(unchecked)}`,
+    cells.some(({ verdict, surplus }) => verdict === "n/a" && !surplus) && skipped,
+    cells.some(({ surplus }) => surplus) && SURPLUS,
+    has("vacuous") &&
+      "vacuous: no property is violated, but only because too little happens in the model",
+    has("budget-exceeded") && UNKNOWN,
+    cells.some(({ interrupted }) => interrupted) && INTERRUPTED,
+  ]);
 };
 
 const assumedIn = (mark: string, cells: readonly Cell[]): readonly string[] =>
@@ -250,33 +235,26 @@ const UNKNOWN =
   "unknown: stopped at a limit, or skipped since traitors have more than " +
   `${grouped(MAX_SEARCHED_STRATEGIES)} strategies`;
 
-const agreementOf = (cells: readonly Cell[], differing: number, bug: string | null): string => {
+const agreementOf = (cells: readonly Cell[], bug: string | null): string => {
   // A predicted verdict of "n/a" predicts nothing, so an actual verdict neither confirms nor
   // refutes it.
-  const unpredictedCells = cells.filter(
-    ({ expected, verdict }) => expected === "n/a" && verdict !== "n/a",
-  );
-  const predicted = cells.filter(
-    (cell) => cell.expected !== null && !unpredictedCells.includes(cell),
-  );
+  const isOpen = ({ expected, verdict }: Cell): boolean => expected === "n/a" && verdict !== "n/a";
+  const unpredictedCells = cells.filter(isOpen);
+  const predicted = cells.filter((cell) => cell.expected !== null && !isOpen(cell));
   const violated = unpredictedCells.filter(({ verdict }) => verdict === "violated").length;
   const some = violated === 0 ? "" : ` (${grouped(violated)} violated)`;
   const unpredicted = `no prediction for ${counted(unpredictedCells.length, "cell")}${some}`;
-  if (unpredictedCells.length === 0) return comparisonOf(predicted, differing, bug);
+  if (unpredictedCells.length === 0) return comparisonOf(predicted, bug);
   if (predicted.length === 0) return unpredicted;
-  return `${unpredicted}; ${comparisonOf(predicted, differing, bug)}`;
+  return `${unpredicted}; ${comparisonOf(predicted, bug)}`;
 };
 
-const comparisonOf = (
-  predicted: readonly Cell[],
-  differing: number,
-  bug: string | null,
-): string => {
+const comparisonOf = (predicted: readonly Cell[], bug: string | null): string => {
   if (predicted.length === 0) return "the model predicts nothing, so nothing was compared";
   const theory = `theory predicts${bug === null ? "" : " of the model without the bug"}`;
   const all = counted(predicted.length, "verdict");
   const same = predicted.filter(({ verdict, expected }) => verdict === expected).length;
-  if (differing > 0) return `as ${theory}: ${grouped(same)} of ${all}; mismatches:`;
+  if (predicted.some(differs)) return `as ${theory}: ${grouped(same)} of ${all}; mismatches:`;
   if (predicted.some(({ verdict }) => verdict === "budget-exceeded"))
     return `as ${theory}: ${grouped(same)} of ${all}; the others are unknown`;
   return predicted.length === 1
@@ -292,11 +270,11 @@ const differs = ({ expected, verdict }: Cell): boolean =>
   expected !== null && expected !== "n/a" && expected !== verdict && verdict !== "budget-exceeded";
 
 const failureText = ({ unit }: Grid, { property, lies, length }: Cell): string =>
-  [
+  filled([
     property ?? "violated",
-    ...(lies === null ? [] : [liesText(lies)]),
-    ...(length === null ? [] : [counted(length, unit)]),
-  ].join(", ");
+    lies !== null && liesText(lies),
+    length !== null && counted(length, unit),
+  ]).join(", ");
 
 // Infers a resilience bound such as n > 3m from the verdicts of a grid of nodes by traitors.
 

@@ -53,6 +53,12 @@ export const layoutOf = <C extends Cell>(
   };
 };
 
+export const mapCells = <C, D>(layout: GridLayout<C>, convert: (cell: C) => D): GridLayout<D> => {
+  const { rowAxes, columnAxis, columns } = layout;
+  const rows = layout.rows.map(({ values, cells }) => ({ values, cells: cells.map(convert) }));
+  return { rowAxes, columnAxis, columns, rows };
+};
+
 // Tables of the metrics that a model computes from its parameters, shown below the verdict grid.
 
 export interface MetricTable extends GridLayout<string> {
@@ -94,15 +100,10 @@ const layoutOfMetric = (
   const representatives = groupedOn(varying, cells).map(
     (group) => group.find((cell) => valueIn(cell) !== undefined) ?? group[0]!,
   );
-  const { rows, ...layout } = layoutOf(representatives, varying);
-  const textOf = (cell: Cell): string => {
+  return mapCells(layoutOf(representatives, varying), (cell) => {
     const value = valueIn(cell);
     return value === undefined ? "n/a" : metricText(value);
-  };
-  return {
-    ...layout,
-    rows: rows.map(({ values, cells: some }) => ({ values, cells: some.map(textOf) })),
-  };
+  });
 };
 
 /** Drops the swept parameters on which a metric does not depend, but keeps at least one. */

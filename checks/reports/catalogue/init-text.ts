@@ -1,4 +1,5 @@
 /** Renders the output of `init`: the files that it wrote, and the next steps. */
+import { filled } from "../../base/text.ts";
 import { paint, paragraphs, wrapped } from "../render/terminal.ts";
 
 interface Initialised {
@@ -23,32 +24,18 @@ export const initText = (initialised: Initialised): string => {
   const added = Object.entries(scripts).map(
     ([name, line]) => `added to ${manifest}: the script ${name}, which runs ${line}`,
   );
-  const kept =
-    added.length > 0
-      ? []
-      : [
-          wrapped(
-            "",
-            `${manifest} already has a ${script} script, which was kept; the command is ${command}`,
-          ),
-        ];
-  const ending = isModule
-    ? []
-    : [wrapped("", `${manifest} lacks "type": "module", so the file names end in mjs or mts`)];
-  const place = folder === "" ? [] : [`the files are in ${folder}, a folder of the project`];
+  const notes = filled([
+    folder !== "" && `the files are in ${folder}, a folder of the project`,
+    !isModule &&
+      wrapped("", `${manifest} lacks "type": "module", so the file names end in mjs or mts`),
+  ]);
+  const kept = `${manifest} already has a ${script} script, which was kept; the command is ${command}`;
+  const race = `Both find a race. A comment in ${files[1]} says how to fix it.`;
+  const wrote = files.map((file) => paint("good", `wrote ${file}`));
   const install = missing.length > 0 ? [`  npm install --save-dev ${missing.join(" ")}`] : [];
-  const parts = [
-    [
-      ...files.map((file) => paint("good", `wrote ${file}`)),
-      ...place,
-      ...ending,
-      ...added,
-      ...kept,
-    ],
+  return `${paragraphs([
+    [...wrote, ...notes, ...(added.length > 0 ? added : [wrapped("", kept)])],
     ["next:", ...install, `  npx strategos ${script} ${files[0]}`, "  npx vitest run"],
-    ...(script === "simulate"
-      ? [[wrapped("", `Both find a race. A comment in ${files[1]} says how to fix it.`)]]
-      : []),
-  ];
-  return `${paragraphs(parts)}\n`;
+    script === "simulate" ? [wrapped("", race)] : [],
+  ])}\n`;
 };

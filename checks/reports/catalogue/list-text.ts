@@ -55,27 +55,23 @@ export const catalogueText = (entries: readonly ModelEntry[]): string => {
 
 export const modelText = (listed: ModelEntry): string => {
   const entry = sanitizeDeep(listed);
-  const parts = [
+  const sections = {
+    parameters: entry.parameters.map(parameterRow),
+    roles: entry.roles.map(({ name, ordered }) => [
+      name,
+      ordered === null ? "" : `ordered: ${ordered}`,
+    ]),
+    scenarios: entry.scenarios.map(scenarioRow),
+    properties: entry.properties.map(({ name, kind, forEach = [] }) => [
+      name,
+      [kind, ...forEach].join(", for each "),
+    ]),
+    bugs: entry.bugs.map((bug) => bugRow(bug, entry)),
+  };
+  return `${paragraphs([
     [paint("strong", entry.name), `  ${entry.source}`, ...summaryLines(entry)],
-    section("parameters", entry.parameters.map(parameterRow)),
-    section(
-      "roles",
-      entry.roles.map(({ name, ordered }) => [name, ordered === null ? "" : `ordered: ${ordered}`]),
-    ),
-    section("scenarios", entry.scenarios.map(scenarioRow)),
-    section(
-      "properties",
-      entry.properties.map(({ name, kind, forEach = [] }) => [
-        name,
-        [kind, ...forEach].join(", for each "),
-      ]),
-    ),
-    section(
-      "bugs",
-      entry.bugs.map((bug) => bugRow(bug, entry)),
-    ),
-  ];
-  return `${paragraphs(parts)}\n`;
+    ...Object.entries(sections).map(([title, rows]) => section(title, rows)),
+  ])}\n`;
 };
 
 const summaryLines = ({ summary }: ModelEntry): readonly string[] =>
@@ -89,12 +85,8 @@ const section = (title: string, rows: readonly (readonly string[])[]): readonly 
   return [paint("faint", title), ...lines];
 };
 
-const parameterRow = ({
-  name,
-  range,
-  default: computed,
-  meaning,
-}: ModelEntry["parameters"][number]): readonly string[] => {
+const parameterRow = (parameter: ModelEntry["parameters"][number]): readonly string[] => {
+  const { name, range, default: computed, meaning } = parameter;
   const values = computed ? `${range}, derived from other parameters unless given` : range;
   return [name, meaning === undefined ? values : `${values}. ${meaning}`];
 };
@@ -110,11 +102,9 @@ const scenarioRow = (scenario: ModelEntry["scenarios"][number]): readonly string
 const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]): string => {
   if (!pinned) return "no expected result is pinned";
   if (expect.verdict === "violated") {
-    const length =
-      expect.length === undefined
-        ? ""
-        : ` in ${counted(expect.length, lengthUnit(network === "rounds"))}`;
-    return `violates ${expect.property}${length}`;
+    const { property, length } = expect;
+    const unit = lengthUnit(network === "rounds");
+    return `violates ${property}${length === undefined ? "" : ` in ${counted(length, unit)}`}`;
   }
   const { states, generated, depth } = expect;
   const counts = [

@@ -1,12 +1,11 @@
 /** Describes what a check covers: its scenario, its bounds and its Byzantine adversary. */
 import {
-  type Connections,
   equal,
   type Faults,
   type Model,
   type Scenario,
 } from "../../../models/language/protocol.ts";
-import { counted, grouped, listed } from "../../base/text.ts";
+import { counted, filled, grouped, listed } from "../../base/text.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/instance/parameters.ts";
@@ -104,79 +103,59 @@ const withValues = (bounds: Bounds): Bounds =>
     }
   });
 
-const connectionsText = ({ reroutesReplies, ...roles }: Connections): readonly string[] => [
-  ...(
-    [
-      ["a crash breaks the connections of", roles.of],
-      ["closes before it reconnects:", roles.closesFirst],
-      ["may never notice a break:", roles.halfOpen],
-      ["reads after the close:", roles.readsAfterClose],
-    ] as const
-  ).flatMap(([what, some]) =>
-    some === undefined ? [] : [`${what} ${some.join(", ") || "no role"}`],
-  ),
-  ...(reroutesReplies === undefined
-    ? []
-    : [`replies to late messages are ${reroutesReplies ? "rerouted" : "lost"}`]),
-];
+const CONNECTIONS = [
+  ["of", "a crash breaks the connections of"],
+  ["closesFirst", "closes before it reconnects:"],
+  ["halfOpen", "may never notice a break:"],
+  ["readsAfterClose", "reads after the close:"],
+] as const;
 
-const clausesOf = ({
-  network,
-  faults = {},
-  limits = {},
-  lossy,
-  down = [],
-  apart = [],
-  resetsLinks,
-  connections = {},
-  perfect = [],
-  silence = [],
-  caps = {},
-  within,
-  symmetric,
-  countsVotes,
-  unfair = [],
-  stronglyFair = [],
-  ...timing
-}: Bounds): readonly string[] => [
-  network === null ? "no messages" : networkText(network),
-  ...timeText({ network, ...timing }),
-  ...(lossy === true ? ["any message may be lost"] : []),
-  ...(resetsLinks === true ? ["a crash resets links"] : []),
-  ...(network === "rounds" ? [] : faultsText(faults)),
-  ...connectionsText(connections),
-  ...(down.length > 0 ? [`${down.join(", ")} initially down`] : []),
-  ...(apart.length > 0 ? [`${apart.join(", ")} initially partitioned from all others`] : []),
-  ...(perfect.length > 0 ? [`perfect failure detectors: ${perfect.join(", ")}`] : []),
-  ...(unfair.length > 0 ? [`no fairness for: ${unfair.join(", ")}`] : []),
-  ...(stronglyFair.length > 0 ? [`strong fairness for: ${stronglyFair.join(", ")}`] : []),
-  ...(silence.length > 0 ? [`timeouts on crash or partition: ${silence.join(", ")}`] : []),
-  ...limitsText(limits),
-  ...(caps.inFlight === undefined || caps.inFlight === Infinity
-    ? []
-    : [`at most ${counted(caps.inFlight, "message")} in flight`]),
-  ...(caps.copies === undefined ? [] : [`at most ${caps.copies} of each message`]),
-  ...(within === undefined ? [] : ["pruned by a state constraint"]),
-  ...(countsVotes === true ? ["vote-counting reduction (a quorum arrives in one step)"] : []),
-  ...(symmetric === true ? ["symmetry reduction over nodes"] : []),
-];
+const clausesOf = (bounds: Bounds): readonly string[] => {
+  const { network, faults = {}, connections = {}, limits = {}, caps = {} } = bounds;
+  const {
+    down = [],
+    apart = [],
+    perfect = [],
+    silence = [],
+    unfair = [],
+    stronglyFair = [],
+  } = bounds;
+  const { reroutesReplies, ...roles } = connections;
+  const { inFlight = Infinity, copies } = caps;
+  return filled([
+    network === null ? "no messages" : networkText(network),
+    ...timeText(bounds),
+    bounds.lossy === true && "any message may be lost",
+    bounds.resetsLinks === true && "a crash resets links",
+    ...(network === "rounds" ? [] : faultsText(faults)),
+    ...CONNECTIONS.map(
+      ([key, what]) => roles[key] && `${what} ${roles[key].join(", ") || "no role"}`,
+    ),
+    reroutesReplies !== undefined &&
+      `replies to late messages are ${reroutesReplies ? "rerouted" : "lost"}`,
+    down.length > 0 && `${down.join(", ")} initially down`,
+    apart.length > 0 && `${apart.join(", ")} initially partitioned from all others`,
+    perfect.length > 0 && `perfect failure detectors: ${perfect.join(", ")}`,
+    unfair.length > 0 && `no fairness for: ${unfair.join(", ")}`,
+    stronglyFair.length > 0 && `strong fairness for: ${stronglyFair.join(", ")}`,
+    silence.length > 0 && `timeouts on crash or partition: ${silence.join(", ")}`,
+    ...limitsText(limits),
+    inFlight !== Infinity && `at most ${counted(inFlight, "message")} in flight`,
+    copies !== undefined && `at most ${copies} of each message`,
+    bounds.within !== undefined && "pruned by a state constraint",
+    bounds.countsVotes === true && "vote-counting reduction (a quorum arrives in one step)",
+    bounds.symmetric === true && "symmetry reduction over nodes",
+  ]);
+};
 
-const timeText = ({
-  network,
-  delay,
-  timely,
-  resolution,
-  discrete,
-  isRefined,
-}: Bounds): readonly string[] => {
+const timeText = (bounds: Bounds): readonly string[] => {
+  const { network, delay, timely, resolution, discrete, isRefined } = bounds;
   if (resolution === undefined) return [];
   const when = timely === "eventually" ? " from some time on" : "";
   const delays =
     delay === undefined ? "messages take any time" : `message delay at most ${delay}${when}`;
-  return [
-    ...(network === null ? [] : [delays]),
-    ...(isRefined === true ? [] : [`${discrete ? "discrete " : ""}${passingText(resolution)}`]),
-  ];
+  const passing = `${discrete ? "discrete " : ""}${passingText(resolution)}`;
+  return filled([network !== null && delays, !isRefined && passing]);
 };
 
 const networkText = (network: ScenarioNetwork): string => {
@@ -193,17 +172,15 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
   const has = (fault: string): boolean => amountsOf(faults[fault] as Budget).length > 0;
   const isLive = properties.some(({ kind }) => kind === "eventually");
   const times = (values: readonly number[]): string => `${values.map(grouped).join(", ")} ms`;
-  return [
+  return filled([
     hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${nodeRanges(hosts)}`,
     ...faultsText(faults),
     `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
-    ...(isLive ? [`${times([settle])} to settle`] : []),
+    isLive && `${times([settle])} to settle`,
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
-    ...(outages.length > 0 && LASTING.some(({ key }) => has(key))
-      ? [`outages of ${times(outages)}`]
-      : []),
-    ...(has("clockDrift") ? [`drift ${drift}`] : []),
-  ];
+    outages.length > 0 && LASTING.some(({ key }) => has(key)) && `outages of ${times(outages)}`,
+    has("clockDrift") && `drift ${drift}`,
+  ]);
 };
 
 const LASTING = faultNames("simulator")
@@ -312,13 +289,8 @@ const nodesOf = ({ traitors, coalitions }: Adversary): number => {
 // Names the model, scenario and bug of a trace.
 
 /** Formats a title: `two-phase-commit, scenario nobody-crashes, bug decides-on-first-vote`. */
-export const instanceTitle = ({
-  model,
-  scenario,
-  scenarioName,
-  bugName,
-  parameters,
-}: Instance): string => {
+export const instanceTitle = (instance: Instance): string => {
+  const { model, scenario, scenarioName, bugName, parameters } = instance;
   const own = parametersOf(model, scenario.parameters, {});
   const other = equal({ ...parameters }, { ...own }) ? "" : " with other parameters";
   const variant = bugName === null ? "" : `, bug ${bugName}`;

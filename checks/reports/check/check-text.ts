@@ -1,5 +1,5 @@
 /** Renders the report of `check` for a terminal. */
-import { counted, grouped } from "../../base/text.ts";
+import { counted, filled, grouped } from "../../base/text.ts";
 import { estimateSize } from "../../engine/search/levels.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
@@ -54,7 +54,7 @@ export interface CheckTextOptions extends ReportContext {
    * The number of counterexamples that the user requested, and whether sample traces were
    * requested.
    */
-  readonly wanted: RequestedTraces;
+  readonly wanted: { readonly counterexamples: number; readonly samples: boolean };
   /** Whether to print the full coverage tables, not only a summary. */
   readonly hasAllCoverage: boolean;
   /** Differences from the expected result; empty if there are none. */
@@ -82,7 +82,7 @@ export const checkText = (reported: CheckReport, surroundings: CheckTextOptions)
         ? [coverageLines(report, options), propertiesOf(report, options)]
         : [problemLines(report.problem)]),
       ...tracesText(report, options.inRounds),
-      missingTracesText(report, options.wanted),
+      missingTracesText(report, options),
       adviceText(report, options.remedies),
       endOf(report, options),
     ],
@@ -94,10 +94,8 @@ const checkSummary = (report: CheckReport, options: CheckTextOptions): Summary =
   setting: adversaryRows(report),
   ...verdictSummary(report.verdict, wordingOf(report, options), qualifiersOf(report)),
   notes: [
-    ...[...caveatNotes(report), ...report.properties.flatMap(refinementNote)].map((text): Row => [
-      "note",
-      text,
-    ]),
+    ...caveatNotes(report).map((text): Row => ["note", text]),
+    ...report.properties.flatMap(refinementNote),
     ...report.warnings.map((text): Row => ["warning", text]),
   ],
 });
@@ -122,13 +120,10 @@ const wordingOf = (report: CheckReport, options: CheckTextOptions): Wording => {
   }
 };
 
-const coveredText = (
-  { method, cut }: CheckReport,
-  { continuesTrace }: CheckTextOptions,
-): string => {
+const coveredText = ({ method, cut }: CheckReport, options: CheckTextOptions): string => {
   if (method !== "search") return "Every outcome of every sub-instance was computed.";
   if (cut > 0) return "Every state within the scenario's bound was visited.";
-  return continuesTrace
+  return options.continuesTrace
     ? "Every state that can be reached from there was visited."
     : "Every reachable state was visited.";
 };
@@ -136,11 +131,11 @@ const coveredText = (
 const NO_WITNESS =
   "No sometimes property (witness) was checked: a model that does nothing would also pass.";
 
-const refinementNote = ({ name, refinement }: PropertyReport): readonly string[] => {
+const refinementNote = ({ name, refinement }: PropertyReport): readonly Row[] => {
   if (refinement === undefined) return [];
   const { untaken } = refinement;
   const never = untaken.length === 0 ? "" : `; no step implements ${untaken.join(", ")}`;
-  return [`${name} refines ${specificationText(refinement)} in safety only${never}`];
+  return [["note", `${name} refines ${specificationText(refinement)} in safety only${never}`]];
 };
 
 const idle = "No property is violated, but only because too little happens in the model:";
@@ -225,33 +220,27 @@ const propertiesOf = (
 
   const isCutShort =
     verdict === "violated" && properties.some(({ status }) => status === "unknown");
-  const others = properties.filter(
-    ({ status, name }) => status === "violated" && name !== property,
-  );
-  const more = others.slice(0, 1).map(({ name }) => moreText(name, property !== null));
+  const other = properties.find(({ status, name }) => status === "violated" && name !== property);
+  const hints = filled([
+    isCutShort && !inRounds && CONTINUE_HINT,
+    other && moreText(other, property),
+  ]);
   return [
     ...headedTable(["property", "kind", "status"], rows),
-    ...(isCutShort && !inRounds ? [CONTINUE_HINT] : []),
-    ...more,
+    ...hints.map((hint) => paint("faint", hint)),
   ];
 };
 
 /**
  * Returns a hint on how to show the counterexample of another violated property.
- * @param isOneShown false if an injected bug violates only properties other than the intended one.
+ * @param shown null if an injected bug violates only properties other than the intended one.
  */
-const moreText = (name: string, isOneShown: boolean): string =>
-  paint(
-    "faint",
-    isOneShown
-      ? `one counterexample is shown; --property ${name} shows another`
-      : `only the bug's target property sets the verdict; --property ${name} shows that violation`,
-  );
+const moreText = ({ name }: PropertyReport, shown: string | null): string =>
+  shown === null
+    ? `only the bug's target property sets the verdict; --property ${name} shows that violation`
+    : `one counterexample is shown; --property ${name} shows another`;
 
-const CONTINUE_HINT = paint(
-  "faint",
-  "the search stopped at the violation; --continue checks the other properties",
-);
+const CONTINUE_HINT = "the search stopped at the violation; --continue checks the other properties";
 
 const styleOf: Readonly<Record<PropertyReport["status"], Style>> = {
   holds: "good",
@@ -293,18 +282,16 @@ const endOf = (report: CheckReport, options: CheckTextOptions): readonly string[
 
 // Explains why a report shows fewer traces than were requested.
 
-interface RequestedTraces {
-  readonly counterexamples: number;
-  readonly samples: boolean;
-}
-
-const missingTracesText = (report: CheckReport, wanted: RequestedTraces): readonly string[] => {
+const missingTracesText = (
+  report: CheckReport,
+  { wanted }: CheckTextOptions,
+): readonly string[] => {
   const { counterexample, others, samples } = report;
   const missing = counterexample === null ? 0 : wanted.counterexamples - 1 - others.length;
-  return [
-    ...(missing <= 0 ? [] : [wrapped("", fewerText(report, wanted.counterexamples))]),
-    ...(!wanted.samples || samples.length > 0 ? [] : [NO_SAMPLES]),
-  ];
+  return filled([
+    missing > 0 && wrapped("", fewerText(report, wanted.counterexamples)),
+    wanted.samples && samples.length === 0 && NO_SAMPLES,
+  ]);
 };
 
 const NO_SAMPLES = "no sample traces: they are taken only if all properties hold";
@@ -346,14 +333,9 @@ const coverageLines = (report: CheckReport, options: CheckTextOptions): readonly
   ];
   const growth =
     verdict === "budget-exceeded" && coverage && growthText(coverage, states, options.pinnedStates);
+  const rows = { explored: counts.join(", "), rules: rulesText(rules), growth };
   return [
-    ...rowLines(
-      filledRows([
-        ["explored", counts.join(", ")],
-        ["rules", rulesText(rules)],
-        ["growth", growth],
-      ]),
-    ),
+    ...rowLines(filledRows(Object.entries(rows))),
     ...(options.hasAllCoverage && coverage !== null ? allText(rules, coverage) : []),
   ];
 };
@@ -375,16 +357,13 @@ const growthText = (coverage: Coverage, states: number, pinned = 0): string => {
     pinned > states
       ? ({ states: pinned, precision: "pinned" } as const)
       : estimateSize(levels.slice(0, -1), states - (levels.at(-1) ?? 0), states);
-  const most = fields.slice(0, MAX_FIELDS).map(({ role, field, values }) => {
-    return `${role}.${field} (${grouped(values)})`;
-  });
-  return [
+  const most = fields.map(({ role, field, values }) => `${role}.${field} (${grouped(values)})`);
+  const hasCause = explosionCauses(coverage).length > 0;
+  return filled([
     `the last BFS levels have ${levels.slice(-MAX_LEVELS).map(grouped).join(", ")} states`,
-    ...(estimate === null ? [] : [`${estimateText(estimate)} are expected in all`]),
-    ...(explosionCauses(coverage).length > 0
-      ? []
-      : [`fields with most values: ${most.join(", ")}`]),
-  ].join("; ");
+    estimate && `${estimateText(estimate)} are expected in all`,
+    !hasCause && `fields with most values: ${most.slice(0, MAX_FIELDS).join(", ")}`,
+  ]).join("; ");
 };
 
 const allText = (

@@ -1,6 +1,6 @@
 /** Says why a search ended early: a limit, or an error of the model. */
 import { match } from "ts-pattern";
-import { grouped } from "../../base/text.ts";
+import { filled, grouped } from "../../base/text.ts";
 import type { CheckReport, LimitOptions, Problem } from "../../results/report.ts";
 
 const OPTIONS = {
@@ -49,4 +49,4 @@ const memoryText = (limit: number | null): string => {
 // Formats the error of an invalid model in one line: location, rule, field and message.
 
 export const problemLine = ({ source, rule, field, message }: Problem): string =>
-  [source, rule, field, message].filter((part) => part !== null && part !== "").join(": ");
+  filled([source, rule, field, message]).join(": ");

@@ -4,7 +4,7 @@ import { counted, grouped } from "../../base/text.ts";
 import type { WitnessReport } from "../../results/report.ts";
 import { lengthUnit, secondsText } from "../render/numbers.ts";
 import { againLines, headLines, rowLines, summaryText } from "../render/summary-text.ts";
-import { verdictSummary, type Wording } from "../render/summary.ts";
+import { type Summary, verdictSummary, type Wording } from "../render/summary.ts";
 import { paint, paragraphs, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { type ReportContext, scenarioHead } from "./bounds-text.ts";
@@ -14,27 +14,16 @@ import { stopText } from "./stop-text.ts";
 export const witnessText = (found: WitnessReport, options: ReportContext): string => {
   const { property, status, states, depth, seconds, witness } = found;
   const words = { title: "witness", end: paint("good", `meets ${sanitize(property)}`) };
-  return summaryText(
-    {
-      ...scenarioHead(found, options),
-      ...verdictSummary(
-        status,
-        wordingOf(found, options),
-        status === "unknown" ? "" : assumingText(found),
-      ),
-      notes: caveatNotes(found).map((text) => ["note", text]),
-      rows: [["explored", `${grouped(states)} states, depth ${depth}, ${secondsText(seconds)}`]],
-    },
-    {
-      sections:
-        witness === null
-          ? []
-          : [
-              traceText(sanitizeReport(witness), words, options.inRounds),
-              againLines(options.again),
-            ],
-    },
-  );
+  const caveat = status === "unknown" ? "" : assumingText(found);
+  const summary: Summary = {
+    ...scenarioHead(found, options),
+    ...verdictSummary(status, wordingOf(found, options), caveat),
+    notes: caveatNotes(found).map((text) => ["note", text]),
+    rows: [["explored", `${grouped(states)} states, depth ${depth}, ${secondsText(seconds)}`]],
+  };
+  if (witness === null) return summaryText(summary);
+  const trace = traceText(sanitizeReport(witness), words, options.inRounds);
+  return summaryText(summary, { sections: [trace, againLines(options.again)] });
 };
 
 const wordingOf = (found: WitnessReport, { inRounds, limits }: ReportContext): Wording => {

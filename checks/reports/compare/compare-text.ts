@@ -4,7 +4,7 @@
  */
 import type { CheckedVariant } from "../../analyses/compare/run-check.ts";
 import { scenarioNameOf } from "../../analyses/compare/split-brain.ts";
-import { commandLine, counted } from "../../base/text.ts";
+import { commandLine, counted, filled } from "../../base/text.ts";
 import type {
   ComparedProtocol,
   PartitionResult,
@@ -128,7 +128,7 @@ export const comparedText = (protocol: ComparedProtocol, bounds: readonly string
 };
 
 export const protocolNotes = (protocol: ComparedProtocol): readonly string[] =>
-  [sanitize(protocol.because), ...assumedOf(protocol)].filter((text) => text !== "");
+  filled([sanitize(protocol.because), ...assumedOf(protocol)]);
 
 export const FAULTLESS = "a decision without faults";
 export const UNFINISHED = "the search did not finish";

@@ -101,6 +101,7 @@ export const ListDocument = S.Struct({
   ),
 });
 
+/** Its `source` is a location such as `models/consensus/paxos.ts:88`; null for a generated text. */
 const Passage = S.Struct({ source: Text, text: S.String }).annotations({ identifier: "Passage" });
 
 /** A bug's counterexample and the model parts that it changes; set only if one bug is selected. */

@@ -12,18 +12,8 @@ import { excerptsOf } from "../trace/excerpts.ts";
 export type FamousBug = typeof Schema.Type;
 
 /** One part of a model, with the bug and without it. */
-export interface ModelChange {
-  /** Name of the changed part of the model: `acceptor.Accept`, `quorum`, `scenario`. */
-  readonly part: string;
-  readonly faulty: CodePassage;
-  readonly mended: CodePassage;
-}
-
-export interface CodePassage {
-  /** Source location such as `models/consensus/paxos.ts:88`; null if the text is generated. */
-  readonly source: string | null;
-  readonly text: string;
-}
+export type ModelChange = NonNullable<FamousBug["told"]>["changes"][number];
+type CodePassage = ModelChange["faulty"];
 
 /**
  * Returns the parts of the model that a bug replaces or, for a flaw of the protocol itself, the
@@ -34,16 +24,12 @@ export const changesOf = (
   model: Model,
   shown: FamousBug["shown"],
   sound: Model = model,
-): readonly ModelChange[] =>
-  "bug" in shown
-    ? changesOfBug(model, model.bugs[shown.bug]!)
-    : [
-        {
-          part: "scenario",
-          faulty: scenarioText(model, shown.fails, [sound, shown.holds]),
-          mended: scenarioText(sound, shown.holds, [model, shown.fails]),
-        },
-      ];
+): readonly ModelChange[] => {
+  if ("bug" in shown) return changesOfBug(model, model.bugs[shown.bug]!);
+  const faulty = scenarioText(model, shown.fails, [sound, shown.holds]);
+  const mended = scenarioText(sound, shown.holds, [model, shown.fails]);
+  return [{ part: "scenario", faulty, mended }];
+};
 
 /** Returns the headings for the faulty and the fixed version of a model part. */
 export const changeTitles = (
@@ -112,7 +98,7 @@ const scenarioText = (
     ...parametersText(Object.fromEntries(own)),
     ...boundsOf(model, { scenario: name }),
   ];
-  return plain([`${name}:`, ...lines.map((line) => `  ${line}`)].join("\n"));
+  return plain([`${name}:`, ...lines].join("\n  "));
 };
 
 const parametersIn = ({ scenarios }: Model, name: string): ReadonlyMap<string, unknown> =>

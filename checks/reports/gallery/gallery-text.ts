@@ -18,15 +18,8 @@ export const galleryText = (bugs: readonly FamousBug[]): string => {
   return `${aligned(rows).join("\n")}\n`;
 };
 
-export const famousBugText = ({
-  famous,
-  instance,
-  property,
-  propertyDoc,
-  changes,
-  counterexample,
-  command,
-}: FoundBug): string => {
+export const famousBugText = (found: FoundBug): string => {
+  const { famous, instance, property, propertyDoc, changes, counterexample, command } = found;
   const { name, year, where, sentence, report, shown } = famous;
   const words = { title: "counterexample", end: paint("bad", `violates ${property}`) };
   const parts = [

@@ -1,5 +1,5 @@
 /** Progress line on a terminal, which is overwritten while a search runs. */
-import { counted, grouped } from "../../base/text.ts";
+import { counted, filled, grouped } from "../../base/text.ts";
 import type { Progress } from "../../results/report.ts";
 import { estimateText, memoryText, rateText, secondsText } from "./numbers.ts";
 import { sanitize } from "./terminal.ts";
@@ -45,15 +45,13 @@ export const progressLine = (
 
 export const progressText = (progress: Progress): string => {
   const { states, estimate, depth, frontier, memory, seconds, workers } = progress;
-  return [
+  return filled([
     estimate ? `${grouped(states)} of ${estimateText(estimate)}` : counted(states, "state"),
     rateText(states, seconds),
     `depth ${depth}`,
     `frontier ${grouped(frontier)}`,
     memoryText(memory),
-    workers ? counted(workers.threads, "thread") : "",
+    workers && counted(workers.threads, "thread"),
     secondsText(seconds),
-  ]
-    .filter((part) => part !== "")
-    .join(", ");
+  ]).join(", ");
 };

@@ -16,7 +16,7 @@ export const casesViews = (report: ScenesReport, cases: readonly Case[]): readon
   const numbers = new Map(cases.map((one, at) => [one, at + 1]));
   const groups = groupedBy(cases, ({ traitors, order }) => JSON.stringify([traitors, order]));
   return [...groups.values()].map((group) => {
-    const [{ order, traitors }] = group as readonly [Case, ...Case[]];
+    const { order, traitors } = group[0]!;
     const senders = sendersIn(report, group);
     return {
       title: sceneTitles(report, { order, traitors }).join("; "),
@@ -70,10 +70,9 @@ const whyObeyed = (cases: readonly Case[], order: string): string | null => {
   );
   if (others.length > 0 || 2 * minVotes <= all) return null;
   if (tallies.some(({ decides }) => decides !== order)) return null;
-  const [{ traitors }] = cases as readonly [Case, ...Case[]];
   return minVotes === all
     ? `Every vote that a loyal node counts is for ${order}.`
-    : `${whateverSaid(traitors)}, each loyal node counts at least ${minVotes} of ${all} votes for ` +
+    : `${whateverSaid(cases[0]!)}, each loyal node counts at least ${minVotes} of ${all} votes for ` +
         `${order}: a majority.`;
 };
 
@@ -87,17 +86,14 @@ const whyAgreed = (cases: readonly Case[]): string | null => {
     const texts = tallies.map(({ votes, decides }) => JSON.stringify([votes.toSorted(), decides]));
     return new Set(texts).size === 1;
   });
-  const [{ traitors }] = cases as readonly [Case, ...Case[]];
-  const isOneVote = all.flat().every(({ votes }) => votes.length === 1);
-  if (areEqual && isOneVote)
-    return `${whateverSaid(traitors)}, all loyal nodes end with the same information, and agree.`;
-  return areEqual
-    ? `${whateverSaid(traitors)}, all loyal nodes reach the same tally of votes, and ` +
-        "therefore agree."
-    : null;
+  if (!areEqual) return null;
+  const how = all.flat().every(({ votes }) => votes.length === 1)
+    ? "end with the same information, and agree"
+    : "reach the same tally of votes, and therefore agree";
+  return `${whateverSaid(cases[0]!)}, all loyal nodes ${how}.`;
 };
 
-const whateverSaid = (traitors: readonly string[]): string =>
+const whateverSaid = ({ traitors }: Case): string =>
   `Whatever ${traitors.join(" and ")} ${traitors.length === 1 ? "says" : "say"}`;
 
 /**

@@ -58,45 +58,28 @@ const sideBySide = (
     `scene ${at + 1}`,
     ...title.flatMap((text) => fit({ text, hang: 2 }, width)),
   ]);
-  const empty = rowsOf(
-    titles.map(() => [""]),
-    width,
-  );
+  const rowsOf = (lists: readonly (readonly string[])[]) =>
+    transpose(lists).map((row) => row.map((text) => text.padEnd(width)));
   const table = [
-    ...rowsOf(heads, width, (text) => paint("strong", text)),
-    ...fitting.flatMap((block) => [
-      ...empty,
-      ...rowsOf(
-        block.map((lines) => lines.flat()),
-        width,
-      ),
-    ]),
+    ...rowsOf(heads).map((row) => row.map((text) => paint("strong", text))),
+    ...fitting.flatMap((block) => rowsOf(block.map((lines) => ["", ...lines.flat()]))),
   ];
-  return table.length > MAX_HEIGHT ? null : table.map((line) => line.trimEnd());
+  return table.length > MAX_HEIGHT ? null : table.map((row) => row.join(BETWEEN).trimEnd());
 };
-
-const rowsOf = (
-  columns: readonly (readonly string[])[],
-  width: number,
-  painted: (text: string) => string = (text) => text,
-): readonly string[] =>
-  transpose(columns).map((row) => row.map((text) => painted(text.padEnd(width))).join(BETWEEN));
 
 const stacked = (
   titles: readonly (readonly string[])[],
   readings: readonly Block[],
 ): readonly string[] =>
-  titles.flatMap((title, scene) => [
-    ...(scene === 0 ? [] : [""]),
-    ...fit({ text: `scene ${scene + 1}: ${title.join("; ")}`, hang: 2 }, widthMax).map((line) =>
-      paint("strong", line),
-    ),
-    ...readings.flatMap((block) =>
-      block[scene]!.flatMap(({ text, hang }) =>
-        fit({ text: `  ${text}`, hang: hang + 2 }, widthMax),
-      ),
-    ),
-  ]);
+  titles.flatMap((title, scene) => {
+    const head = fit({ text: `scene ${scene + 1}: ${title.join("; ")}`, hang: 2 }, widthMax);
+    const lines = readings.flatMap((block) => block[scene]!);
+    return [
+      ...(scene === 0 ? [] : [""]),
+      ...head.map((line) => paint("strong", line)),
+      ...lines.flatMap(({ text, hang }) => fit({ text: `  ${text}`, hang: hang + 2 }, widthMax)),
+    ];
+  });
 
 const fit = ({ text, hang }: Line, width: number): readonly string[] => {
   const indent = /^ */.exec(text)![0];

@@ -7,20 +7,13 @@ import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json, LimitOptions } from "../../results/report.ts";
-import type {
-  Case,
-  ReportedLie,
-  Scene,
-  ScenesReport,
-  VoteTally,
-} from "../../results/scenes-report.ts";
+import type { Case, ReportedLie, Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { confinementText, parametersText, strategiesText } from "../check/bounds-text.ts";
 import { stopText } from "../check/stop-text.ts";
 import { liesText, secondsText } from "../render/numbers.ts";
 import type {
   ArgumentStep,
   DecisionCondition,
-  ReadingView,
   ScenesPage,
   SceneView,
 } from "../render/page-document.ts";
@@ -70,19 +63,13 @@ const sceneView = (report: ScenesReport, chain: readonly Scene[], at: number): S
     traitors,
     titles: sceneTitles(report, scene),
     givers: report.givers,
-    readings: report.readers.map((node) => readingView(chain, at, node)),
+    readings: report.readers.map((node) => ({
+      node,
+      lines: scene.views[node] === undefined ? null : viewTexts(scene.views[node]),
+      twin: twinOf(chain, at, node),
+    })),
     lieCount: liesText(lies),
     lies: told.map(lieText),
-  };
-};
-
-const readingView = (chain: readonly Scene[], at: number, node: string): ReadingView => {
-  const view = chain[at]!.views[node];
-  const twin = twinOf(chain, at, node);
-  return {
-    node,
-    lines: view === undefined ? null : viewTexts(view),
-    twin: twin === null ? null : twin + 1,
   };
 };
 
@@ -184,12 +171,12 @@ const stopOf = (report: ScenesReport, limits: LimitOptions): string => {
 };
 
 /**
- * Returns the index of the adjacent run in the impossibility proof that this node cannot
+ * Returns the number of the adjacent run in the impossibility proof that this node cannot
  * distinguish from the given run; null if the proof does not use this node there.
  */
 const twinOf = (chain: readonly Scene[], at: number, node: string): number | null => {
-  if (chain[at]!.shared === node) return at + 1;
-  return chain[at - 1]?.shared === node ? at - 1 : null;
+  if (chain[at]!.shared === node) return at + 2;
+  return chain[at - 1]?.shared === node ? at : null;
 };
 
 /** Renders a node's view (the messages that it has read), line by line. */
@@ -223,48 +210,36 @@ const isOrAre = (nodes: readonly string[], what: string): string =>
  */
 const proofSteps = ({ givers }: ScenesReport, chain: readonly Scene[]): readonly ArgumentStep[] => {
   const order = chain[0]?.order ?? "";
-  const last = chain.at(-1)?.order ?? "";
-  const ordered = (scene: number, what: string): string =>
-    `In scene ${scene} ${isOrAre(givers, "loyal")} and ${ordersOf(givers)} ${what}`;
-  const steps = chain.slice(0, -1).flatMap(({ shared }, at) => {
-    const [here, next, node] = [at + 1, at + 2, shared ?? ""];
-    const before = chain[at - 1]?.shared ?? null;
-    const must: ArgumentStep =
-      before === null
-        ? {
-            sentence: `${ordered(here, order)}, so ${node} must decide ${order} (IC2).`,
-            nodes: [...givers, node],
-            decides: { scene: here, node, order },
-            scenes: [here],
-          }
-        : {
-            sentence:
-              `In scene ${here} ${before} and ${node} are both loyal, ` +
-              `so ${node} decides ${order} too (IC1).`,
-            nodes: [before, node],
-            decides: { scene: here, node, order },
-            scenes: [here],
-          };
-    const indistinguishable: ArgumentStep = {
-      sentence:
-        `${node} reads the same in scene ${next}, and cannot distinguish it from scene ${here}: ` +
-        `it decides ${order} there too.`,
-      nodes: [node],
-      decides: { scene: next, node, order },
-      scenes: [here, next],
-    };
-    return [must, indistinguishable];
-  });
-  const node = chain.at(-2)?.shared ?? "";
-  const contradiction: ArgumentStep = {
+  const obeys = (scene: number, node: string, given: string, end = ""): ArgumentStep => ({
     sentence:
-      `${ordered(chain.length, last)}, so ${node} must decide ${last} (IC2). ` +
-      "That is a contradiction.",
+      `In scene ${scene} ${isOrAre(givers, "loyal")} and ${ordersOf(givers)} ${given}, ` +
+      `so ${node} must decide ${given} (IC2).${end}`,
     nodes: [...givers, node],
-    decides: { scene: chain.length, node, order: last },
-    scenes: [chain.length],
-  };
-  return [...steps, contradiction];
+    decides: { scene, node, order: given },
+    scenes: [scene],
+  });
+  const agrees = (scene: number, node: string, other: string): ArgumentStep => ({
+    sentence: `In scene ${scene} ${other} and ${node} are both loyal, so ${node} decides ${order} too (IC1).`,
+    nodes: [other, node],
+    decides: { scene, node, order },
+    scenes: [scene],
+  });
+  const confuses = (scene: number, node: string): ArgumentStep => ({
+    sentence:
+      `${node} reads the same in scene ${scene + 1}, and cannot distinguish it from scene ${scene}: ` +
+      `it decides ${order} there too.`,
+    nodes: [node],
+    decides: { scene: scene + 1, node, order },
+    scenes: [scene, scene + 1],
+  });
+  const nodes = chain.slice(0, -1).map(({ shared }) => shared ?? "");
+  return [
+    ...nodes.flatMap((node, at) => [
+      at === 0 ? obeys(1, node, order) : agrees(at + 1, node, nodes[at - 1]!),
+      confuses(at + 1, node),
+    ]),
+    obeys(chain.length, nodes.at(-1) ?? "", chain.at(-1)?.order ?? "", " That is a contradiction."),
+  ];
 };
 
 // Escapes control characters in the names of an indistinguishability report. Model values are left
@@ -278,19 +253,15 @@ const sanitizeScenes = (report: ScenesReport): ScenesReport => ({
 
 const sanitizeCase = (one: Case): Case => ({
   ...sanitizeReport({ ...one, votes: {} }),
-  votes: Object.fromEntries(
-    Object.entries(one.votes).map(([node, { counts, decides }]) => [
-      sanitize(node),
-      { counts: sanitizeView(counts) as VoteTally["counts"], decides: shallow(decides) },
-    ]),
-  ),
+  votes: sanitizeEntries(one.votes, ({ counts, decides }) => ({
+    counts: sanitizeEntries(counts, shallow),
+    decides: shallow(decides),
+  })),
 });
 
 const sanitizeScene = (scene: Scene): Scene => ({
   ...sanitizeReport({ ...scene, views: {} }),
-  views: Object.fromEntries(
-    Object.entries(scene.views).map(([node, view]) => [sanitize(node), sanitizeView(view)]),
-  ),
+  views: sanitizeEntries(scene.views, sanitizeView),
 });
 
 /**
@@ -298,12 +269,11 @@ const sanitizeScene = (scene: Scene): Scene => ({
  * the value itself, its items and its field names.
  */
 const sanitizeView = (view: Json): Json => {
-  if (typeof view === "string") return sanitize(view);
   if (Array.isArray(view)) return view.map(shallow);
-  if (typeof view !== "object" || view === null) return view;
-  return Object.fromEntries(
-    Object.entries(view).map(([name, value]) => [sanitize(name), shallow(value)]),
-  );
+  return isRecord(view) ? sanitizeEntries(view, shallow) : shallow(view);
 };
+
+const sanitizeEntries = <T>(record: Readonly<Record<string, T>>, escape: (value: T) => T) =>
+  Object.fromEntries(Object.entries(record).map(([name, one]) => [sanitize(name), escape(one)]));
 
 const shallow = (value: Json): Json => (typeof value === "string" ? sanitize(value) : value);

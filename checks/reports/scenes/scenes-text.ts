@@ -13,13 +13,9 @@ import { pageOfScenes, scenesSubject } from "./scenes-page.ts";
 
 export const scenesText = (report: ScenesReport, limits: LimitOptions): string => {
   const page = pageOfScenes(report, limits, "");
-  const setting = page.looked.map((line, at): Row => [at === 0 ? "explored" : "", line]);
-  const head = {
-    title: report.model,
-    subtitle: `: ${scenesSubject(report)}`,
-    bounds: page.bounds,
-    setting,
-  };
+  const { bounds, looked } = page;
+  const setting = looked.map((line, at): Row => [at === 0 ? "explored" : "", line]);
+  const head = { title: report.model, subtitle: `: ${scenesSubject(report)}`, bounds, setting };
   return `${paragraphs([headLines(head, { labelWidth: 11 }), ...resultParts(page)])}\n`;
 };
 

@@ -1,5 +1,5 @@
 /** Renders the report of `simulate` for a terminal. */
-import { counted, grouped } from "../../base/text.ts";
+import { counted, filled, grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { MAX_STATES, NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
@@ -51,12 +51,12 @@ const expectationOf = (
 };
 
 const simulateSummary = (report: SimulateReport, options: SimulateTextOptions): Summary => {
-  const {
-    verdict,
-    random: { seed, runs, steps, guided },
-  } = report;
+  const { seed, runs, steps, guided } = report.random;
   const schedules = counted(runs, guided ? "guided schedule" : "schedule");
-  const { conclusion, headline, sentences } = verdictSummary(verdict, wordingOf(report, options));
+  const { conclusion, headline, sentences } = verdictSummary(
+    report.verdict,
+    wordingOf(report, options),
+  );
   const gaps = gapsOf(report);
   const isPass = conclusion === "passed";
   return {
@@ -137,27 +137,20 @@ const coverageRows = (report: SimulateReport, options: SimulateTextOptions): rea
   const { coverage, random, seconds } = report;
   const { steps, states, wrongs, rules, witnesses } = coverage;
   const [shortest, median] = [coverage.shortest, coverage.median].map(grouped);
+  const longest = counted(coverage.longest, "step");
   const silent = rules.filter(({ times }) => times === 0).map(({ rule }) => rule);
-  const known =
-    states >= MAX_STATES || random.guided
-      ? `at least ${counted(states, "state")}`
-      : counted(states, "state");
-  const counts = [
+  const isLowerBound = states >= MAX_STATES || random.guided;
+  const counts = filled([
     counted(random.done, "schedule"),
     counted(steps, "step"),
-    known,
-    ...(wrongs > 0
-      ? [`${grouped(wrongs)} ${wrongs === 1 ? "fault or lie" : "faults or lies"}`]
-      : []),
+    `${isLowerBound ? "at least " : ""}${counted(states, "state")}`,
+    wrongs > 0 && `${grouped(wrongs)} ${wrongs === 1 ? "fault or lie" : "faults or lies"}`,
     secondsText(seconds),
-  ];
+  ]);
   const met = witnesses.map(({ property, runs }) => `${property} in ${counted(runs, "schedule")}`);
   return filledRows([
     ["ran", counts.join(", ")],
-    [
-      "length",
-      `shortest ${shortest}, median ${median}, longest ${counted(coverage.longest, "step")}`,
-    ],
+    ["length", `shortest ${shortest}, median ${median}, longest ${longest}`],
     ["ended", endsOf(report, options)],
     ["rules", firedText(rules.length, silent)],
     ["met", met.join(", ")],

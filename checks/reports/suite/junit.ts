@@ -1,14 +1,15 @@
 /** Reporter that prints JUnit's XML, for build servers. */
 import { labelOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/collections.ts";
+import { filled } from "../../base/text.ts";
 import type { CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
+import { conclusionOfCheck } from "../../results/conclusion.ts";
 import { qualifiersOf } from "../check/caveats.ts";
 import { type JunitCase, type JunitSuite, junitText } from "../render/junit.ts";
 import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { documentReporter, type Reporter, type RerunCommand } from "./reporter.ts";
 import {
   CACHED,
-  conclusionOfResult,
   counterexampleLines,
   failureReasonsOf,
   failureSource,
@@ -30,10 +31,8 @@ export const junitReporter = (again: RerunCommand, folder: string | null): Repor
       ...results.map((result) => caseOf(sanitizeReport(result), sanitize(again(result)), folder)),
       ...nightly.map((check) => skippedCase(sanitizeReport(check), sanitize(again(check)))),
     ];
-    const suites = [...groupedBy(cases, ({ model }) => model)].map(([name, some]) => ({
-      name,
-      cases: some,
-    }));
+    const models = groupedBy(cases, ({ model }) => model);
+    const suites = [...models].map(([name, cases]) => ({ name, cases }));
     return junitText(RUN_NAME, interrupted ? [...suites, INTERRUPTION] : suites);
   });
 
@@ -62,18 +61,13 @@ const skippedCase = (check: NightlyCheck, again: string): ModelCase => ({
 
 const caseOf = (result: CheckResult, again: string, folder: string | null): ModelCase => {
   const { model, ok, seconds, verdict } = result;
-  const output = [
-    ...(ok && qualifiersOf(result) !== "" ? [verdictTextOf(result)] : []),
-    ...(result.cached ? [CACHED] : []),
-    ...(result.notCached === undefined ? [] : [`not cached: ${result.notCached}`]),
-  ].join("; ");
-  const always = {
-    model,
-    name: labelOf(result),
-    seconds,
-    conclusion: conclusionOfResult(result),
-    output,
-  };
+  const output = filled([
+    ok && qualifiersOf(result) !== "" && verdictTextOf(result),
+    result.cached && CACHED,
+    result.notCached !== undefined && `not cached: ${result.notCached}`,
+  ]).join("; ");
+  const conclusion = conclusionOfCheck(result, result.differences);
+  const always = { model, name: labelOf(result), seconds, conclusion, output };
   if (ok) return always;
   const reasons = failureReasonsOf(result);
   const picture = counterexampleLines(result);

@@ -42,13 +42,7 @@ export const markdownReporter = (again: RerunCommand): Reporter =>
     const tables = [...models].flatMap(([model, results]) => modelBlocks(model, results));
     const blocksWith = (pictures: number): readonly Block[] => [
       head,
-      ...failures.flatMap(({ description, picture, command }, at) => [
-        ...description,
-        ...(at < pictures || picture.length === 0
-          ? picture
-          : [[`The counterexample is ${LEFT_OUT}`]]),
-        command,
-      ]),
+      ...failures.flatMap(({ whole, short }, at) => (at < pictures ? whole : short)),
       warningTexts(run).map((text) => `- warning: ${code(text)}`),
       ...tables,
       ...left,
@@ -65,38 +59,25 @@ const isShort = (text: string): boolean => Buffer.byteLength(text) <= MAX_BYTES;
 
 const textOf = (blocks: readonly Block[]): string => `${paragraphs(blocks)}\n`;
 
-interface Failure {
-  readonly description: readonly Block[];
-  /** The rendered counterexample; empty if there is none. */
-  readonly picture: readonly Block[];
-  readonly command: Block;
-}
-
-const failureOf = (result: CheckResult, again: string): Failure => {
+/** The blocks of a failure: with its counterexample, and with a note in place of that. */
+const failureOf = (result: CheckResult, again: string) => {
   const picture = counterexampleLines(result);
+  const around = (...shown: readonly Block[]): readonly Block[] => [
+    [`### Not as expected: ${code(`${result.model} ${labelOf(result)}`)}`],
+    failureReasonsOf(result).map((fault) => `- ${code(fault)}`),
+    ...(picture.length === 0 ? [] : shown),
+    block("sh", again),
+  ];
+  const summary = "<details><summary>The counterexample</summary>";
   return {
-    description: [
-      [`### Not as expected: ${code(`${result.model} ${labelOf(result)}`)}`],
-      failureReasonsOf(result).map((fault) => `- ${code(fault)}`),
-    ],
-    picture:
-      picture.length === 0
-        ? []
-        : [
-            ["<details><summary>The counterexample</summary>"],
-            block("text", picture.join("\n")),
-            ["</details>"],
-          ],
-    command: block("sh", again),
+    whole: around([summary], block("text", picture.join("\n")), ["</details>"]),
+    short: around([`The counterexample is ${LEFT_OUT}`]),
   };
 };
 
 const HEADS = ["check", "verdict", "states", "length", "time", "memory", "as expected"];
 
-const modelBlocks = (
-  model: string,
-  results: readonly CheckResult[],
-): readonly (readonly string[])[] => [
+const modelBlocks = (model: string, results: readonly CheckResult[]): readonly Block[] => [
   [`### ${code(model)}`],
   markdownTable(HEADS, results.map(rowOf), (column) => column >= 2 && column <= 5),
   gridOfResults(results),
@@ -135,16 +116,13 @@ export const gridOfResults = (results: readonly CheckResult[]): readonly string[
   if (grid.rows.length * columns.length < 2) return [];
   const roles = results.find(({ adversary }) => adversary?.roles)?.adversary?.roles;
   const legend = [...confinementText(roles?.map(({ role }) => role) ?? null), ...grid.legend];
+  const heads = ["nodes", ...columns.map((traitors) => `traitors ${traitors}`)];
   const rows = grid.rows.map((row) => [
     row.values.join(),
     ...columns.map((traitors) => cellText(row.cells.filter((cell) => cell.traitors === traitors))),
   ]);
   return [
-    ...markdownTable(
-      ["nodes", ...columns.map((traitors) => `traitors ${traitors}`)],
-      rows,
-      (column) => column === 0,
-    ),
+    ...markdownTable(heads, rows, (column) => column === 0),
     "",
     ...legend.map((line) => `- ${escaped(line)}`),
     `- ${escaped(grid.agreement)}`,

@@ -15,27 +15,19 @@ export const warnIfNightly = (
   choices: Choices & { readonly reduce?: boolean },
   command: readonly string[] = ["check", name],
 ): void => {
-  const lines = linesOf(model, name, choices, command);
-  if (lines.length > 0) process.stderr.write(`${lines.map(sanitize).join("\n  ")}\n`);
-};
-
-const linesOf = (
-  model: Model,
-  name: string,
-  choices: Choices & { readonly reduce?: boolean },
-  command: readonly string[],
-): readonly string[] => {
+  const warn = (...lines: readonly string[]): void =>
+    void process.stderr.write(`${lines.map(sanitize).join("\n  ")}\n`);
   const bug = choices.bug === undefined ? undefined : model.bugs[choices.bug];
   const scenario = choices.scenario ?? bug?.in ?? Object.keys(model.scenarios)[0] ?? "";
   // A search ends at the violation, so the size of a bug's own scenario says nothing about it.
-  if (bug?.in === scenario)
-    return bug.nightly
-      ? [
-          `${model.name}: the search for the bug ${choices.bug} may take minutes`,
-          `a random search may be quicker: ${commandLine("simulate", name, ...choiceWords(choices))}`,
-        ]
-      : [];
-  if (!model.scenarios[scenario]?.nightly) return [];
+  if (bug?.in === scenario) {
+    if (!bug.nightly) return;
+    return warn(
+      `${model.name}: the search for the bug ${choices.bug} may take minutes`,
+      `a random search may be quicker: ${commandLine("simulate", name, ...choiceWords(choices))}`,
+    );
+  }
+  if (!model.scenarios[scenario]?.nightly) return;
   const sizeOf = (of: string): string => {
     const { expect, reduce } = model.scenarios[of]!;
     if (expect?.verdict !== "holds-within-bounds" || expect.states === undefined) return "";
@@ -45,13 +37,10 @@ const linesOf = (
     return ` (${counted(expect.states, "state")}${how})`;
   };
   const quick = quickScenarioOf(model);
-  const words = (other: string) => [...command, ...choiceWords({ ...choices, scenario: other })];
-  return [
-    `${model.name}: scenario ${scenario} is large${sizeOf(scenario)}, and may take minutes`,
-    ...(quick === undefined
-      ? []
-      : [`a quick one${sizeOf(quick)}: ${commandLine(...words(quick))}`]),
-  ];
+  const large = `${model.name}: scenario ${scenario} is large${sizeOf(scenario)}, and may take minutes`;
+  if (quick === undefined) return warn(large);
+  const words = choiceWords({ ...choices, scenario: quick });
+  warn(large, `a quick one${sizeOf(quick)}: ${commandLine(...command, ...words)}`);
 };
 
 /** The first scenario that is not nightly; one that is expected to hold is preferred. */

@@ -6,13 +6,12 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { labelOf, checkNameOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import type { Conclusion } from "../../results/conclusion.ts";
+import { type Conclusion, conclusionOfCheck } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import type { Reporter, RerunCommand, UpdateStatus } from "./reporter.ts";
 import {
   CACHED,
-  conclusionOfResult,
   counterexampleLines,
   failureReasonsOf,
   hasFailed,
@@ -50,21 +49,14 @@ const resultText = (result: CheckResult, again: string, status: UpdateStatus): s
 
 /** @param result a check result whose names are already escaped by `sanitizeReport`. */
 const failedCheckText = (result: CheckResult, again: string, status: UpdateStatus): string => {
-  const faults = [
-    ...failureReasonsOf(result),
-    ...(status === "refused"
-      ? ["--update never rewrites a changed verdict or violated property"]
-      : []),
-    `try ${again}`,
-  ];
+  const refusal = status === "refused" ? [REFUSAL] : [];
+  const faults = [...failureReasonsOf(result), ...refusal, `try ${again}`];
   const mark = result.cached ? `  ${CACHED}` : "";
-  return [
-    `${paint("bad", "FAIL")}  ${result.model} ${labelOf(result)}${mark}`,
-    ...faults.map((fault) => wrapped("      ", fault)),
-  ]
-    .map((line) => `${line}\n`)
-    .join("");
+  const head = `${paint("bad", "FAIL")}  ${result.model} ${labelOf(result)}${mark}\n`;
+  return head + faults.map((fault) => `${wrapped("      ", fault)}\n`).join("");
 };
+
+const REFUSAL = "--update never rewrites a changed verdict or violated property";
 
 const unfiredRuleText = (model: string, rule: string): string =>
   `${paint("bad", "FAIL")}  ${sanitize(model)}  ${deadRulesText(sanitize(rule))}\n`;
@@ -87,7 +79,7 @@ const skippedLine = (check: Parameters<typeof checkNameOf>[0], why: string): str
 // Reporter that prints one character for each check, and then each failure with its counterexample.
 
 export const dotReporter = (again: RerunCommand): Reporter => ({
-  onResult: (result) => MARKS[conclusionOfResult(result)],
+  onResult: (result) => MARKS[conclusionOfCheck(result, result.differences)],
   silentRules: () => "",
   end: (run) => {
     const failed = run.results.filter(hasFailed);

@@ -2,9 +2,8 @@
 import { posix } from "node:path";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/collections.ts";
-import { counted, grouped } from "../../base/text.ts";
+import { counted, filled, grouped } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
@@ -22,16 +21,12 @@ export const verdictTextOf = (result: CheckResult): string => {
 /** Marks a result that is from the cache. */
 export const CACHED = "cached";
 
-export const statisticsText = ({
-  states,
-  method,
-  seconds,
-  memory,
-  cached,
-}: CheckResult): string => {
-  if (cached) return `${statesText(states, method)}, ${CACHED}`;
-  const statistics = `${statesText(states, method)}, ${secondsText(seconds)}`;
-  return memory === undefined ? statistics : `${statistics}, ${memoryText(memory)}`;
+export const statisticsText = (result: CheckResult): string => {
+  const { states, method, seconds, memory, cached } = result;
+  const cost = cached
+    ? [CACHED]
+    : [secondsText(seconds), memory !== undefined && memoryText(memory)];
+  return filled([statesText(states, method), ...cost]).join(", ");
 };
 
 /** Returns one line for each reason why a check failed: mismatch, violation, vacuity or error. */
@@ -121,12 +116,6 @@ export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
   stopped === "interrupt" && verdict === "budget-exceeded";
 
 export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
-
-/** The conclusion of a check, by whether its result is the expected one. */
-export const conclusionOfResult = ({ ok, verdict }: CheckResult): Conclusion => {
-  if (ok) return "passed";
-  return conclusionOf(verdict) === "passed" ? "failed" : conclusionOf(verdict);
-};
 
 export const tallyText = (run: CheckAllReport): string => {
   const { results, interrupted, nightly = [], shard, updated } = run;
