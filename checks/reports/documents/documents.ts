@@ -23,14 +23,14 @@ import { CounterexampleSchema } from "../../results/trace.ts";
 import { validateReportFields } from "../../results/validate-report.ts";
 import { worldReportFields } from "../../results/world-report.ts";
 
-export const schemaField = {
+const schemaField = {
   $schema: S.optional(
     described(S.String, "This JSON Schema, as the package exports it; set in files only."),
   ),
 };
 
 /** Optional, since the documents of earlier versions lack it. */
-export const conclusionField = {
+const conclusionField = {
   conclusion: S.optional(
     described(
       S.Literal(...CONCLUSIONS),
