@@ -24,24 +24,20 @@ const statesOf = ({ initial, steps }: Counterexample): readonly Counterexample["
 };
 
 describe("ITF and ShiViz agree with the trace", () => {
-  it.each(violations)(
-    "%s",
-    async (_, model, choice) => {
-      const { counterexample: trace } = await found(model, choice);
-      const instance = instanceOf(model, choice);
+  it.each(violations)("%s", async (_, model, choice) => {
+    const { counterexample: trace } = await found(model, choice);
+    const instance = instanceOf(model, choice);
 
-      const itf = JSON.parse(itfText(instance, trace, "a trace"));
-      expect(faultsOf(itf)).toEqual([]);
-      const locals = itf.states.map(({ nodes }: { nodes: unknown }) => toJson(valueOf(nodes)));
-      expect(locals).toEqual(
-        statesOf(trace).map((states) => toJson(new Map(Object.entries(states)))),
-      );
+    const itf = JSON.parse(itfText(instance, trace, "a trace"));
+    expect(faultsOf(itf)).toEqual([]);
+    const locals = itf.states.map(({ nodes }: { nodes: unknown }) => toJson(valueOf(nodes)));
+    expect(locals).toEqual(
+      statesOf(trace).map((states) => toJson(new Map(Object.entries(states)))),
+    );
 
-      const text = shivizText(instance, trace, "ends");
-      const log = readLog(text);
-      expect(parsed(DEFAULT_PARSER, text)).toEqual(log.map((one) => expect.objectContaining(one)));
-      expectCausalClocks(instance, trace, log);
-    },
-    60_000,
-  );
+    const text = shivizText(instance, trace, "ends");
+    const log = readLog(text);
+    expect(parsed(DEFAULT_PARSER, text)).toEqual(log.map((one) => expect.objectContaining(one)));
+    expectCausalClocks(instance, trace, log);
+  });
 });

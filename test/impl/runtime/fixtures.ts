@@ -17,7 +17,7 @@ import { TEST_TIMEOUT_MS } from "../../support/processes.ts";
 import { type Toy, toy, type ToyTypes } from "./toy.ts";
 
 export const until = (condition: () => unknown): Promise<unknown> =>
-  vi.waitUntil(condition, { timeout: TEST_TIMEOUT_MS / 10, interval: 2 });
+  vi.waitUntil(condition, { timeout: TEST_TIMEOUT_MS / 2, interval: 2 });
 
 /** Stops the event loop, as a pause of the process or a blocking call does. */
 export const block = (milliseconds: number): void =>

@@ -53,46 +53,42 @@ const seenBefore = (
 };
 
 describe("the explanation of each counterexample in the catalogue is consistent", () => {
-  it.each(violations)(
-    "%s",
-    async (_, model, choice) => {
-      const { report, counterexample } = await found(model, choice);
-      const why = counterexample.why!;
-      const { steps } = counterexample;
-      const instance = instanceOf(model, choice);
+  it.each(violations)("%s", async (_, model, choice) => {
+    const { report, counterexample } = await found(model, choice);
+    const why = counterexample.why!;
+    const { steps } = counterexample;
+    const instance = instanceOf(model, choice);
 
-      expect(why.property).toBe(report.property);
-      // Models in one folder may share a predicate.
-      const file = `(?:${model.name}|shared/[a-z]+)`;
-      expect(why.source).toMatch(new RegExp(String.raw`^models/[a-z]+/${file}\.ts:\d+$`));
+    expect(why.property).toBe(report.property);
+    // Models in one folder may share a predicate.
+    const file = `(?:${model.name}|shared/[a-z]+)`;
+    expect(why.source).toMatch(new RegExp(String.raw`^models/[a-z]+/${file}\.ts:\d+$`));
 
-      const { holds } = why.truths.find(({ property }) => property === why.property)!;
-      const property = prepared(instance, {
-        name: why.property,
-        definition: model.properties[why.property]!,
-      }).definition;
-      // For a reachability (`sometimes`) property, the trace ends in the state that satisfies it.
-      const isMet = property.kind === "sometimes";
-      // For liveness, check only the last state: a goal may be pending earlier without a violation.
-      const isLiveness = KINDS[property.kind].scope === "run";
-      expect(isLiveness ? holds.at(-1) : holds).toEqual(
-        isLiveness ? false : [...steps.map(() => !isMet), isMet],
-      );
-      expect(why.truths.map(({ property }) => property)).toEqual(
-        report.properties.map(({ name }) => name),
-      );
+    const { holds } = why.truths.find(({ property }) => property === why.property)!;
+    const property = prepared(instance, {
+      name: why.property,
+      definition: model.properties[why.property]!,
+    }).definition;
+    // For a reachability (`sometimes`) property, the trace ends in the state that satisfies it.
+    const isMet = property.kind === "sometimes";
+    // For liveness, check only the last state: a goal may be pending earlier without a violation.
+    const isLiveness = KINDS[property.kind].scope === "run";
+    expect(isLiveness ? holds.at(-1) : holds).toEqual(
+      isLiveness ? false : [...steps.map(() => !isMet), isMet],
+    );
+    expect(why.truths.map(({ property }) => property)).toEqual(
+      report.properties.map(({ name }) => name),
+    );
 
-      const { predecessors } = causesOf(counterexample, circumstancesOf(instance, steps));
-      const before = why.past.flatMap((step) => predecessors[step - 1]!);
-      expect(why.past).toContain(steps.length);
-      expect(why.past).toEqual(expect.arrayContaining(before));
+    const { predecessors } = causesOf(counterexample, circumstancesOf(instance, steps));
+    const before = why.past.flatMap((step) => predecessors[step - 1]!);
+    expect(why.past).toContain(steps.length);
+    expect(why.past).toEqual(expect.arrayContaining(before));
 
-      const views = [...seenBefore(instance, property, counterexample, why), why.seen];
-      // A violation that depends only on the history variable is attributed to no node.
-      expect(why.seen).not.toEqual([]);
-      expect(why.seen.flatMap(({ node }) => node ?? [])).toEqual(why.nodes);
-      expect(property.holds(...views.map((seen) => seenOf(instance, property, seen)))).toBe(isMet);
-    },
-    60_000,
-  );
+    const views = [...seenBefore(instance, property, counterexample, why), why.seen];
+    // A violation that depends only on the history variable is attributed to no node.
+    expect(why.seen).not.toEqual([]);
+    expect(why.seen.flatMap(({ node }) => node ?? [])).toEqual(why.nodes);
+    expect(property.holds(...views.map((seen) => seenOf(instance, property, seen)))).toBe(isMet);
+  });
 });
