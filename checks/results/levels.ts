@@ -54,76 +54,43 @@ export const levelsFrom = (isolation: Isolation, order: Order): readonly Level[]
       ORDERS.indexOf(STRENGTHS[level][1]) >= ORDERS.indexOf(order),
   );
 
-interface Kind {
-  /** The weakest isolation level that forbids every anomaly of this kind. */
-  readonly excludes: Level;
-  readonly title: string;
-}
-
 /**
- * All isolation anomalies, most severe first.
+ * All isolation anomalies, most severe first: the weakest level that forbids each, and its title.
  *
  * Adya, Liskov and O'Neil, "Generalized Isolation Level Definitions" (2000), define G0 to G2.
  * Cerone and Gotsman, "Analysing Snapshot Isolation" (2016), show that snapshot isolation allows a
  * cycle only if it has two adjacent anti-dependencies.
  */
 export const ANOMALIES = {
-  "garbage-read": {
-    excludes: "read-uncommitted",
-    title: "a read of something that was never written",
-  },
-  "repeated-element": {
-    excludes: "read-uncommitted",
-    title: "an append that took effect twice",
-  },
-  G0: { excludes: "read-uncommitted", title: "dirty write" },
-  "incompatible-orders": {
-    excludes: "read-committed",
-    title: "reads that disagree about the order of appends",
-  },
-  "future-read": {
-    excludes: "read-committed",
-    title: "a read of the transaction's own later write",
-  },
-  G1a: { excludes: "read-committed", title: "aborted read" },
-  G1b: { excludes: "read-committed", title: "intermediate read" },
-  G1c: { excludes: "read-committed", title: "circular information flow" },
-  internal: {
-    excludes: "snapshot-isolation",
-    title: "a read that contradicts the transaction's own reads and writes",
-  },
-  "lost-update": { excludes: "snapshot-isolation", title: "two updates of the same version" },
-  "G-single": { excludes: "snapshot-isolation", title: "read skew" },
-  "G-nonadjacent": {
-    excludes: "snapshot-isolation",
-    title: "snapshots that contradict each other",
-  },
-  "long-fork": {
-    excludes: "snapshot-isolation",
-    title: "reads that see writes in contradictory orders",
-  },
-  "no-snapshot-order": {
-    excludes: "strong-snapshot-isolation",
-    title: "reads of registers that no order of snapshots and commits explains",
-  },
-  "write-skew": {
-    excludes: "serializable",
-    title: "G2 of two transactions, which overwrite what the other has read",
-  },
-  G2: { excludes: "serializable", title: "anti-dependency cycle" },
-  "no-serial-order": {
-    excludes: "strict-serializable",
-    title: "reads of registers that no serial order explains",
-  },
-  "real-time": {
-    excludes: "strict-serializable",
-    title: "a dependency cycle that violates real-time order",
-  },
-  session: {
-    excludes: "strong-session-serializable",
-    title: "a dependency cycle that violates the order of a process",
-  },
-} as const satisfies Readonly<Record<string, Kind>>;
+  "garbage-read": ["read-uncommitted", "a read of something that was never written"],
+  "repeated-element": ["read-uncommitted", "an append that took effect twice"],
+  G0: ["read-uncommitted", "dirty write"],
+  "incompatible-orders": ["read-committed", "reads that disagree about the order of appends"],
+  "future-read": ["read-committed", "a read of the transaction's own later write"],
+  G1a: ["read-committed", "aborted read"],
+  G1b: ["read-committed", "intermediate read"],
+  G1c: ["read-committed", "circular information flow"],
+  internal: [
+    "snapshot-isolation",
+    "a read that contradicts the transaction's own reads and writes",
+  ],
+  "lost-update": ["snapshot-isolation", "two updates of the same version"],
+  "G-single": ["snapshot-isolation", "read skew"],
+  "G-nonadjacent": ["snapshot-isolation", "snapshots that contradict each other"],
+  "long-fork": ["snapshot-isolation", "reads that see writes in contradictory orders"],
+  "no-snapshot-order": [
+    "strong-snapshot-isolation",
+    "reads of registers that no order of snapshots and commits explains",
+  ],
+  "write-skew": ["serializable", "G2 of two transactions, which overwrite what the other has read"],
+  G2: ["serializable", "anti-dependency cycle"],
+  "no-serial-order": ["strict-serializable", "reads of registers that no serial order explains"],
+  "real-time": ["strict-serializable", "a dependency cycle that violates real-time order"],
+  session: [
+    "strong-session-serializable",
+    "a dependency cycle that violates the order of a process",
+  ],
+} as const satisfies Readonly<Record<string, readonly [excludes: Level, title: string]>>;
 export type AnomalyName = keyof typeof ANOMALIES;
 
 /** Elle's other spellings. */

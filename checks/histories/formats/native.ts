@@ -62,7 +62,7 @@ export class NativeReader {
   }
 
   #invocationOf(entry: HistoryEntry): InvocationEvent | null {
-    const { fields, line, index } = entry;
+    const { fields, written, line, index } = entry;
     const { purpose, keyOf, ignore } = this.#pass;
     const client = this.#clientIn(entry);
     const name = this.#callNamed(fields["do"]!);
@@ -74,11 +74,7 @@ export class NativeReader {
     if (this.#ignored.size > 0) this.#ignored.delete(client);
     const { key = null, node, final } = fields;
     if (purpose === "transactions" && key !== null)
-      throw formatError(
-        line,
-        'a transaction whose keys are in its steps, without "key"',
-        entry.written,
-      );
+      throw formatError(line, 'a transaction whose keys are in its steps, without "key"', written);
     return {
       kind: "call",
       client,

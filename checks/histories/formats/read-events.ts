@@ -22,14 +22,8 @@ import { JepsenReader } from "./jepsen.ts";
 import { entriesOfJson } from "./json.ts";
 import { isNative, NativeReader } from "./native.ts";
 import { byIndex, byTime, indexWatch, type Timed, parseTime, TimeWatch } from "./order.ts";
-import {
-  type HistoryLayout,
-  type Pass,
-  type Purpose,
-  type Remarks,
-  unknownLayout,
-} from "./reading.ts";
-import type { Spellings } from "./spellings.ts";
+import type { HistoryLayout, Pass, Purpose } from "./reading.ts";
+import { Spellings } from "./spellings.ts";
 import { TextWindow } from "./text-window.ts";
 import { entriesOfTimeline } from "./timeline.ts";
 
@@ -42,8 +36,7 @@ export const readEvents = <T>(
   chunks: () => Iterable<string>,
   purpose: Purpose,
   consume: Consumer<T>,
-): Consumed<T> =>
-  readPasses(purpose, consume, ({ spellings }, remarks) => recordsOf(chunks(), spellings, remarks));
+): Consumed<T> => readPasses(purpose, consume, (pass) => recordsOf(chunks(), pass));
 
 /**
  * Reads the transactions among Jepsen's maps or native records. Other operations are counted.
@@ -60,11 +53,7 @@ export const readTransactionRecords = <T>(
     }
   }
   try {
-    return readPasses("transactions", consume, () => ({
-      format: "json",
-      entries: entries(),
-      ifEmpty: null,
-    }));
+    return readPasses("transactions", consume, () => ({ format: "json", entries: entries() }));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(
@@ -76,10 +65,10 @@ export const readTransactionRecords = <T>(
 const readPasses = <T>(
   purpose: Purpose,
   consume: Consumer<T>,
-  open: (layout: HistoryLayout, remarks: Remarks) => Records,
+  open: (pass: Opening) => Records,
 ): Consumed<T> => {
-  const layout = unknownLayout();
-  const { spellings } = layout;
+  const spellings = new Spellings();
+  const layout: HistoryLayout = { order: "unknown", hasKeys: null, spellings };
   for (;;) {
     const [ignored, warnings] = [new Map<string, number>(), new Map<string, string>()];
     const ignore = (noun: string): void => void ignored.set(noun, (ignored.get(noun) ?? 0) + 1);
@@ -87,7 +76,7 @@ const readPasses = <T>(
       if (!warnings.has(warning)) warnings.set(warning, `${line}: ${warning}`);
     };
     try {
-      const records = open(layout, { ignore, warn });
+      const records = open({ layout, ignore, warn });
       const usually = records.format === "log" ? "observed" : "skipped";
       const keyOf = records.format === "json" ? keyText : (key: Json) => spellings.keyOf(key);
       const events = eventsOf(records, { purpose, layout, usually, keyOf, ignore, warn });
@@ -148,7 +137,7 @@ function* eventsOf({ entries, ifEmpty }: Records, pass: Pass): Generator<Event> 
     if (layout.order === "time") timed.push({ event, time: time! });
     else yield event;
   }
-  if (position === 0 && ifEmpty !== null) throw ifEmpty;
+  if (position === 0 && ifEmpty !== undefined) throw ifEmpty;
   if (position === 0 && pass.purpose !== "transactions") throw noHistory("nothing");
   times.end(pass);
   yield* byTime(timed, layout.order === "time");
@@ -169,11 +158,14 @@ const clientFilter = (pass: Pass): ((entry: HistoryEntry) => boolean) => {
   };
 };
 
-export interface Records {
+/** What a pass has before the format is known. */
+type Opening = Pick<Pass, "layout" | "ignore" | "warn">;
+
+interface Records {
   readonly format: "json" | "edn" | "log" | "timeline";
   readonly entries: Iterable<HistoryEntry>;
-  /** The error if there turn out to be no entries; null if the text is an empty sequence. */
-  readonly ifEmpty: UsageError | null;
+  /** The error if there turn out to be no entries; none if the text is an empty sequence. */
+  readonly ifEmpty?: UsageError;
 }
 
 /** How much of the text is looked at. */
@@ -184,15 +176,11 @@ const RECORDS = /^(?:[{(;#]|\[\s*[{\];#]|\[?\s*$)/;
 const LOG = /\b(?:INFO|WARN|DEBUG)\b|jepsen\./;
 
 /** Detects the format of a history from its content. */
-const recordsOf = (
-  chunks: Iterable<string>,
-  spellings: Spellings,
-  { ignore, warn }: Remarks,
-): Records => {
+const recordsOf = (chunks: Iterable<string>, { layout, ignore, warn }: Opening): Records => {
   const window = new TextWindow(chunks);
   while (!window.isLast && window.text.trimStart().length < HEAD) window.slide(0);
   const head = window.text.trimStart().slice(0, HEAD);
-  const parser = new EdnParser(spellings);
+  const parser = new EdnParser(layout.spellings);
   if (head.startsWith("<"))
     return {
       format: "timeline",
@@ -203,16 +191,13 @@ const recordsOf = (
   if (RECORDS.test(head) || (head.startsWith("[") && !isLog))
     // The first key of a record is a string in JSON, and a keyword in EDN.
     return /^[^{;]*\{\s*"/.test(head)
-      ? { format: "json", entries: entriesOfJson(window, warn), ifEmpty: null }
-      : { format: "edn", entries: parser.entries(window), ifEmpty: null };
+      ? { format: "json", entries: entriesOfJson(window, warn) }
+      : { format: "edn", entries: parser.entries(window) };
   const ifEmpty = isLog
     ? new UsageError("this log has no calls, which look like 0 :invoke :read nil")
     : noHistory(head);
-  return {
-    format: "log",
-    entries: entriesOfLog(window, parser, () => ignore("other line")),
-    ifEmpty,
-  };
+  const entries = entriesOfLog(window, parser, () => ignore("other line"));
+  return { format: "log", entries, ifEmpty };
 };
 
 const noHistory = (text: string): UsageError =>

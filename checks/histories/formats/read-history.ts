@@ -17,9 +17,13 @@ import { briefly, computable, isJsonList } from "./entry.ts";
 import type { Event, Ignored, Interpretation, InvocationEvent } from "./event.ts";
 import { readEvents } from "./read-events.ts";
 
-export interface ReadHistoryOptions extends AmbiguityPolicy {
+export interface ReadHistoryOptions {
   /** Default: inferred from the calls. */
   readonly object?: ObjectKind | OwnObject;
+  /** The interpretation of a failed compare-and-set in Jepsen's formats. Default: by the format. */
+  readonly failedCas?: Interpretation;
+  /** The same for a read of nil. */
+  readonly readsOfNil?: Interpretation;
 }
 
 export interface History {
@@ -51,9 +55,9 @@ export const readHistory = (
   const read = readEvents(chunks, purpose, (events) => operationsOf(events, options));
   const { result } = read;
   const others = [...result.failed, ...result.absences];
-  const {
-    object = objectOf(others.length === 0 ? result.operations : [...result.operations, ...others]),
-  } = options;
+  const object =
+    options.object ??
+    objectOf(others.length === 0 ? result.operations : [...result.operations, ...others]);
   const { operations, failed, skipped, strays } = withAbsences(result, object, options);
   if (typeof object === "string") for (const some of [operations, failed]) adaptTo(object, some);
   const ignored = {
@@ -68,7 +72,7 @@ export const readHistory = (
 const withAbsences = (
   all: Operations,
   object: ObjectKind | OwnObject,
-  { readsOfNil }: AmbiguityPolicy,
+  { readsOfNil }: ReadHistoryOptions,
 ): Operations => {
   const { operations, failed, absences, skipped } = all;
   if (absences.length === 0) return all;
@@ -81,13 +85,6 @@ const withAbsences = (
     : { ...all, operations: byInvocation([...operations, ...absences]) };
 };
 
-/** The interpretation of ambiguous responses. The defaults depend on the format. */
-interface AmbiguityPolicy {
-  /** Of a failed compare-and-set in Jepsen's formats. */
-  readonly failedCas?: Interpretation;
-  readonly readsOfNil?: Interpretation;
-}
-
 interface Operations extends Pick<History, "operations" | "failed" | "skipped"> {
   /** The reads that failed since their key does not exist. Of a register, they are reads of null. */
   readonly absences: readonly Operation[];
@@ -96,7 +93,7 @@ interface Operations extends Pick<History, "operations" | "failed" | "skipped"> 
 }
 
 /** Turns the events of a history into the operations that a consistency check takes. */
-const operationsOf = (events: Iterable<Event>, policy: AmbiguityPolicy): Operations => {
+const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Operations => {
   const [operations, failed, absences]: [Operation[], Operation[], Operation[]] = [[], [], []];
   let [skipped, strays] = [0, 0];
   const add = ({ invoked, completed }: EventPair<Event>): void => {

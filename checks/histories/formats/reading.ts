@@ -1,7 +1,7 @@
 /** What is known about a history while it is read, in one pass or in several. */
 import type { Json } from "../../results/trace.ts";
 import type { Interpretation } from "./event.ts";
-import { Spellings } from "./spellings.ts";
+import type { Spellings } from "./spellings.ts";
 
 /**
  * What the calls are read as: those of the built-in objects, any calls of an object of the user's
@@ -18,12 +18,6 @@ export interface HistoryLayout {
   readonly spellings: Spellings;
 }
 
-export const unknownLayout = (): HistoryLayout => ({
-  order: "unknown",
-  hasKeys: null,
-  spellings: new Spellings(),
-});
-
 /** One pass over a history. */
 export interface Pass {
   readonly purpose: Purpose;
@@ -36,5 +30,3 @@ export interface Pass {
   /** Only the first line of each warning is reported. */
   readonly warn: (line: number, warning: string) => void;
 }
-
-export type Remarks = Pick<Pass, "ignore" | "warn">;

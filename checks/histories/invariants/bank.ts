@@ -31,6 +31,8 @@ export const bankChecker: Checker<Name> = {
   vacuity: "no read returned a balance, or none showed a transfer",
   check(operations, findings, { initial, negativeBalances = false }) {
     const given = givenBy(initial);
+    const balances = isRecord(initial) ? (initial as Record<string, number>) : null;
+    const isInitial = ({ answer }: Operation) => sortedJson(answer!) === sortedJson(balances);
     for (const part of byKey(operations)) {
       const reads = successfulReads(part);
       if (reads.length === 0) continue;
@@ -39,33 +41,24 @@ export const bankChecker: Checker<Name> = {
       if (whole.length === 0) continue;
       const total = given.total ?? commonest(whole, totalOf);
       findings.hasChecked ||= accounts.value.length > 0;
-      if (given.total === undefined)
+      if (given.total === undefined) {
         findings.note(
           whole.length === 1
             ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
             : `no initial total is given: ${total.value} was inferred from the reads`,
         );
-      if (given.total === undefined) findings.assume(`the initial total is ${total.value}`);
+        findings.assume(`the initial total is ${total.value}`);
+      }
       const sound = whole.filter((read) => checkBalances(read, total, negativeBalances, findings));
-      checkTransfers(
-        part,
-        sound,
-        isRecord(initial) ? (initial as Record<string, number>) : null,
-        findings,
-      );
+      checkTransfers(part, sound, balances, findings);
     }
     if (!operations.some(({ call, end }) => call.do === "transfer" && end !== null))
       findings.note("no transfer succeeded");
     // A bank that ignores all transfers keeps its total too.
-    else if (isRecord(initial) && successfulReads(operations).every(shows(initial)))
+    else if (balances !== null && successfulReads(operations).every(isInitial))
       findings.hasChecked = false;
   },
 };
-
-const shows =
-  (balances: Json) =>
-  ({ answer }: Operation): boolean =>
-    sortedJson(answer!) === sortedJson(balances);
 
 const givenBy = (
   initial: Json | undefined,
@@ -165,7 +158,7 @@ const checkTransfers = (
   part: readonly Operation[],
   reads: readonly Operation[],
   initial: Readonly<Record<string, number>> | null,
-  findings: Pick<CheckerFindings<"wrong-balance">, "report" | "assume">,
+  findings: CheckerFindings<Name>,
 ): void => {
   const changes = part.filter(({ call }) => call.do === "transfer").flatMap(changesOf);
   const finals = reads.filter(({ isFinal }) => isFinal);

@@ -20,14 +20,11 @@ export const counterChecker: Checker<Name> = {
       const adds = part.filter(({ call }) => call.do !== "read");
       const reads = successfulReads(part);
       const finals = isMarked ? reads.filter(({ isFinal }) => isFinal) : reads.slice(-1);
+      const others = isMarked ? reads.filter(({ isFinal }) => !isFinal) : reads.slice(0, -1);
       const amounts = adds.map(amountOf);
       if (amounts.every(Number.isInteger) && Number.isSafeInteger(sumOf(amounts.map(Math.abs)))) {
         checkReads(finals, adds, findings, budget);
-        checkRanges(
-          isMarked ? reads.filter(({ isFinal }) => !isFinal) : reads.slice(0, -1),
-          byInvocation(adds),
-          findings,
-        );
+        checkRanges(others, byInvocation(adds), findings);
       } else findings.undecided = "sums are exact only for whole amounts with a total below 2^53";
       for (const { end } of adds)
         if (end !== null && !(end < (finals.at(-1)?.start ?? -Infinity))) {

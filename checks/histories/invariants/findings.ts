@@ -64,9 +64,8 @@ export class CheckerFindings<Name extends string> {
       const [explanation, calls] = found.example;
       return [{ name, count: found.count, explanation, calls: byInvocation(new Set(calls)) }];
     });
-    const counts = Array.from(
-      this.#counts,
-      ([rest, { count, noun }]) => `${counted(count, noun)} ${rest}`,
+    const counts = [...this.#counts].map(
+      ([rest, one]) => `${counted(one.count, one.noun)} ${rest}`,
     );
     const found = { anomalies, notes: [...this.#notes, ...counts] };
     if (anomalies.length > 0)

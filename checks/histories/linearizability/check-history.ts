@@ -63,11 +63,7 @@ export const checkValidHistory = async (
     return { ...bare, ...(assumptions.length > 0 && { assumptions }) };
   }
   const holds = guarantee === "linearizable" ? guarantee : "consistent";
-  return {
-    ...bare,
-    verdict: "vacuous",
-    reason: `no call succeeded, so it is trivially ${holds}`,
-  };
+  return { ...bare, verdict: "vacuous", reason: `no call succeeded, so it is trivially ${holds}` };
 };
 
 /** A refused compare-and-set does not count, since some formats drop it and others keep it. */

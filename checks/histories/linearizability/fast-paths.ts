@@ -51,14 +51,11 @@ export const isQueueLinearizable = (operations: readonly Operation[]): boolean |
  * element. Greedy matching suffices: any operation that must wait for a younger element to leave
  * the queue must also wait for an older one.
  */
-const matchPendingDequeues = (
-  elements: readonly Element[],
-  operations: readonly Operation[],
-): void => {
+const matchPendingDequeues = (elements: readonly Element[], all: readonly Operation[]): void => {
   const left = elements
     .filter(({ out, end }) => out === null && end < Infinity)
     .toSorted((one, other) => one.end - other.end);
-  const pendingDequeues = byInvocation(operations.filter(isPendingDequeue));
+  const pendingDequeues = byInvocation(all.filter(isPendingDequeue));
   for (const [at, { start }] of pendingDequeues.slice(0, left.length).entries())
     left[at]!.out = { start, end: Infinity };
 };
@@ -145,12 +142,6 @@ const areCompatible = (zones: readonly Zone[]): boolean => {
     .filter(({ end, start }) => end < start)
     .toSorted((one, other) => one.end - other.end);
   if (forward.some(({ end }, index) => index > 0 && end < forward[index - 1]!.start)) return false;
-  let last = 0;
-  return zones
-    .filter(({ end, start }) => end >= start)
-    .toSorted((one, other) => one.start - other.start)
-    .every(({ end, start }) => {
-      while (last < forward.length && forward[last]!.end < start) last++;
-      return last === 0 || end >= forward[last - 1]!.start;
-    });
+  const heldUntil = latestStart(forward);
+  return zones.every(({ end, start }) => end < start || end >= heldUntil(start));
 };

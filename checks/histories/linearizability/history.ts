@@ -68,7 +68,7 @@ export type HistorySpec = Required<Pick<CheckHistoryOptions, "object" | "guarant
 /** The type of the sequential specifications that the search applies. */
 export interface AnyObject extends SharedObject<unknown, Operation, unknown> {
   /** Whether the object's states are arrays, which must be compared by content. */
-  readonly isList: boolean;
+  readonly isList?: boolean;
   /** Pending operations for which this is equal are interchangeable. Default: the call. */
   readonly effectOf?: (operation: Operation) => Json;
 }

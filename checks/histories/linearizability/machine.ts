@@ -25,7 +25,10 @@ export class SpecMachine {
   readonly #ids = new Map<unknown, number>();
 
   constructor(operations: readonly Operation[], spec: HistorySpec) {
-    const intern = interner();
+    const known = new Map<string, Json>();
+    /** Interns arrays and records, so that `===` compares them by value. */
+    const intern = (value: Json): Json =>
+      isCompound(value) ? getOrCreate(known, sortedJson(value), () => value) : value;
     this.#operations = operations.map((operation) => interned(operation, intern));
     const object = objectOf(this.#operations, { ...spec, initial: intern(spec.initial) });
     const hasGaps = operations.some(({ call }) => call === HAVOC);
@@ -79,11 +82,4 @@ const interned = (operation: Operation, intern: (value: Json) => Json): Operatio
     call: Object.fromEntries(fields),
     answer: answer === undefined ? undefined : intern(answer),
   };
-};
-
-/** Creates an interner for arrays and records, so that `===` compares them by value. */
-const interner = (): ((value: Json) => Json) => {
-  const known = new Map<string, Json>();
-  return (value) =>
-    isCompound(value) ? getOrCreate(known, sortedJson(value), () => value) : value;
 };

@@ -116,18 +116,18 @@ export const projectionsOf = (
     const footprint = operation.call as Footprint;
     const [reads, writes] = [new Map(footprint.reads), new Map(footprint.writes)];
     for (const register of new Set(registersOf(footprint))) {
-      const [from, to] = [reads.get(register), writes.get(register)];
-      const projected =
-        to === undefined
-          ? { call: { do: "read" }, answer: from }
-          : from === undefined
-            ? { call: { do: "write", value: to } }
-            : { call: { do: "compare-and-set", from, to }, answer: true };
-      getOrCreate(projections, register, () => new Map()).set(
-        { ...operation, ...projected },
-        operation,
-      );
+      const projected = {
+        ...operation,
+        ...registerCall(reads.get(register), writes.get(register)),
+      };
+      getOrCreate(projections, register, () => new Map()).set(projected, operation);
     }
   }
   return [...projections.values()];
+};
+
+const registerCall = (from: string | undefined, to: string | undefined) => {
+  if (to === undefined) return { call: { do: "read" }, answer: from };
+  if (from === undefined) return { call: { do: "write", value: to } };
+  return { call: { do: "compare-and-set", from, to }, answer: true };
 };

@@ -30,20 +30,15 @@ const objectOfKey = (part: readonly Operation[], spec: HistorySpec): AnyObject =
   return object === "counter" ? counter : registerOf(initial, visibleIn(part, initial));
 };
 
-const queueOf = (part: readonly Operation[], { guarantee }: HistorySpec): AnyObject => {
-  if (guarantee !== "linearizable" || part.some(isPendingDequeue)) return anyOf(queue(), true);
-  const { initial, apply } = partlyOrderedQueue(part);
-  return { initial, apply: (state, operation) => apply(state as string, operation), isList: false };
-};
+const queueOf = (part: readonly Operation[], { guarantee }: HistorySpec): AnyObject =>
+  guarantee === "linearizable" && !part.some(isPendingDequeue)
+    ? partlyOrderedQueue(part)
+    : { ...anyOf(queue()), isList: true };
 
 /** Erases an object's types. Safe because operations are validated first, in `validate.ts`. */
-const anyOf = <State, Call, Answer>(
-  { initial, apply }: SharedObject<State, Call, Answer>,
-  isList = false,
-): AnyObject => ({
+const anyOf = <State, Call>({ initial, apply }: SharedObject<State, Call, unknown>): AnyObject => ({
   initial,
   apply: (state, { call }) => apply(state as State, call as Call),
-  isList,
 });
 
 /**
@@ -56,7 +51,6 @@ const lock: AnyObject = {
     const [before, after] = call.do === "acquire" ? [null, client] : [client, null];
     return holder === before ? { state: after, answer: null } : null;
   },
-  isList: false,
   effectOf: ({ client, call }) => [client, call.do],
 };
 
@@ -67,7 +61,6 @@ const counter: AnyObject = {
     const sum = (count as number) + (call["amount"] as number);
     return { state: sum, answer: call.do === "add" ? null : sum };
   },
-  isList: false,
 };
 
 /** Abstract value for all strings that no operation observes; merging them shrinks the search. */
@@ -102,7 +95,6 @@ const registerOf = (initial: unknown, isVisible: (value: unknown) => boolean): A
       if (effect === null || effect.state === value || isVisible(effect.state)) return effect;
       return { state: unseen(effect.state), answer: effect.answer };
     },
-    isList: false,
     effectOf: (operation) => {
       const value = isRelative(operation) ? undefined : writtenBy(operation);
       if (value === undefined || isVisible(value)) return operation.call;
@@ -162,16 +154,15 @@ const storeOf = (parts: readonly (readonly Operation[])[], spec: HistorySpec): A
  * A state is a string of ascending enqueue ranks (by completion time), so it is its own map key.
  * @param operations ordered by real time; no dequeue may be pending.
  */
-const partlyOrderedQueue = (
-  operations: readonly Operation[],
-): SharedObject<string, Operation, unknown> => {
+const partlyOrderedQueue = (operations: readonly Operation[]): AnyObject => {
   const enqueues = operations
     .filter(({ call }) => call.do === "enqueue")
     .toSorted((one, other) => endOf(one) - endOf(other));
   const ranks = new Map(enqueues.map((enqueue, rank) => [enqueue, rank]));
   return {
     initial: "",
-    apply: (state, operation) => {
+    apply: (queued, operation) => {
+      const state = queued as string;
       const { call, answer } = operation;
       if (call.do === "enqueue")
         return { state: withRank(state, ranks.get(operation)!), answer: null };

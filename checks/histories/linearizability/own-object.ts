@@ -53,7 +53,6 @@ export const ownObjectOf = (object: OwnObject): AnyObject => ({
     if (wrapped.do === "query" && state !== before) refuse("changes the state despite isRead");
     return { state, answer };
   },
-  isList: false,
 });
 
 const guarded = <T>(

@@ -98,12 +98,8 @@ export const programOrder = (
 
 /** In one loop: the kind of array that `map` returns changes once V8 optimises it. */
 const columnsOf = (operations: readonly Operation[], isOptional: IsOptional) => {
-  const [readOnly, optional, starts, ends]: [boolean[], boolean[], number[], number[]] = [
-    [],
-    [],
-    [],
-    [],
-  ];
+  const [readOnly, optional]: [boolean[], boolean[]] = [[], []];
+  const [starts, ends]: [number[], number[]] = [[], []];
   for (const operation of operations) {
     readOnly.push(isReadOnly(operation));
     optional.push(isOptional(operation));

@@ -7,7 +7,7 @@
  * Without monotonic reads, a client cannot observe the order of other clients' writes. Monotonic
  * writes and writes-follow-reads are therefore checked together with monotonic reads.
  */
-import { groupedBy } from "../../base/collections.ts";
+import { groupedBy, cached } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
@@ -85,12 +85,11 @@ function* checkSessions(
   const byName = new Map(writes.map((write) => [nameOf(write), write]));
   const later = new Map<Operation, Operation[]>(writes.map((write) => [write, []]));
   const pasts = new Map<Operation, Writes>();
-  const clients = new Map<string, Client>();
+  const clientNamed = cached((_: string): Client => ({ seen: new Map(), written: new Map() }));
   for (const { operation, isEnd } of eventsOf(operations)) {
     const { client, key, call, answer } = operation;
     yield 1;
-    const { seen, written } = clients.get(client) ?? { seen: new Map(), written: new Map() };
-    clients.set(client, { seen, written });
+    const { seen, written } = clientNamed(client);
     if (!isRead(call.do)) {
       if (isEnd) {
         // The client's earlier writes to this key precede this one, so keep only the latest.

@@ -37,16 +37,12 @@ export const transactions = (
   { level = "serializable", initial }: TransactionsOptions = {},
 ): TransactionsReport => {
   const checked = levelNamed(level);
-  const {
-    result: history,
-    ignored,
-    warnings,
-  } = readTransactionRecords(operations, (events) =>
+  const { result: history, ...reading } = readTransactionRecords(operations, (events) =>
     new TxnHistory(() => {}, initial).read(events),
   );
   const findings = new TxnFindings();
   for (const _ of analyse(history, findings));
-  return transactionsReport({ history, findings, ignored, warnings, stopped: null }, checked);
+  return transactionsReport({ history, findings, ...reading, stopped: null }, checked);
 };
 
 /**
@@ -105,10 +101,9 @@ export class LimitedCheck {
     initial?: Json,
   ): Promise<void> {
     await this.#untilLimit(async () => {
-      const { ignored, warnings } = await source((events) =>
+      this.#reading = await source((events) =>
         (this.#history = new TxnHistory(() => this.#poll(), initial)).read(events),
       );
-      this.#reading = { ignored, warnings };
     });
   }
 
@@ -128,11 +123,8 @@ export class LimitedCheck {
 
   /** An anomaly that was found before a limit still excludes its levels. */
   reportFor(level: Level): TransactionsReport {
-    const [history, findings] = [this.#history, this.#findings];
-    return transactionsReport(
-      { history, findings, ...this.#reading, stopped: this.#stopped },
-      level,
-    );
+    const found = { history: this.#history, findings: this.#findings, stopped: this.#stopped };
+    return transactionsReport({ ...this.#reading, ...found }, level);
   }
 
   async #untilLimit(work: () => Promise<void>): Promise<void> {

@@ -10,7 +10,7 @@ import {
   type Subgraph,
   wholeOf,
 } from "./cycles.ts";
-import type { Dependencies, TxnEdge, Explain, EdgeKind, Work } from "./dependencies.ts";
+import type { Dependencies, TxnEdge, EdgeKind, Work, KeyAnalysis } from "./dependencies.ts";
 import type { TxnFinding, TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 
@@ -36,18 +36,19 @@ const ADJACENT: Pattern = {
 };
 const SNAPSHOTS = anyOf("snapshot", "ww", "wr", "order");
 
-/** The cycles that each isolation forbids together with an order, beyond the weaker ones. */
-const WITH_ORDER: readonly (readonly [Isolation, Pattern])[] = [
-  ["writes", anyOf("order", "ww")],
-  ["reads", anyOf("order", "ww", "wr")],
+type Forbidden = readonly [isolation: Isolation, cycle: Pattern, withOrder?: Pattern];
+
+/** The cycles that each isolation forbids beyond the weaker ones; and with an order, if others. */
+const FORBIDDEN: readonly Forbidden[] = [
+  ["writes", anyOf("ww"), anyOf("order", "ww")],
+  ["reads", anyOf("wr", "ww"), anyOf("order", "ww", "wr")],
   ["snapshots", NONADJACENT],
   ["snapshots", SNAPSHOTS],
   ["serial", ADJACENT],
 ];
 
-interface Context {
+interface Context extends Pick<KeyAnalysis, "explain"> {
   readonly history: TxnHistory;
-  readonly explain: Explain;
   /** The anomalies so far, to which the cycles are added. */
   readonly findings: TxnFindings;
 }
@@ -60,10 +61,9 @@ export function* findCycles(graph: Dependencies, context: Context): Work {
   const inProcesses = cyclicPart(inRealTime, "process");
   yield;
   yield* findWithoutOrder(cyclicPart(inProcesses, "none"), context);
-  const isOpen = WITH_ORDER.filter(([isolation]) => !isExcluded(isolation, context));
-  yield* findWithOrder(inProcesses, "process", isOpen, context);
-  if (context.history.hasInvocations)
-    yield* findWithOrder(inRealTime, "real-time", isOpen, context);
+  const open = FORBIDDEN.filter(([isolation]) => !isExcluded(isolation, context));
+  yield* findWithOrder(inProcesses, "process", open, context);
+  if (context.history.hasInvocations) yield* findWithOrder(inRealTime, "real-time", open, context);
 }
 
 const isExcluded = (isolation: Isolation, { findings }: Context): boolean =>
@@ -72,13 +72,7 @@ const isExcluded = (isolation: Isolation, { findings }: Context): boolean =>
 function* findWithoutOrder(subgraph: Subgraph, context: Context): Work {
   const { history, findings } = context;
   const isWanted = findings.has("lost-update") ? isNotLostUpdate : undefined;
-  for (const [isolation, pattern] of [
-    ["writes", anyOf("ww")],
-    ["reads", anyOf("wr", "ww")],
-    ["snapshots", NONADJACENT],
-    ["snapshots", SNAPSHOTS],
-    ["serial", ADJACENT],
-  ] as const) {
+  for (const [isolation, pattern] of FORBIDDEN) {
     const mayGiveUp = isExcluded(isolation, context);
     // Such a cycle is mostly another view of one that was found already.
     if (subgraph.edges.length === 0 || (pattern === SNAPSHOTS && mayGiveUp)) continue;
@@ -92,10 +86,10 @@ function* findWithoutOrder(subgraph: Subgraph, context: Context): Work {
 function* findWithOrder(
   subgraph: Subgraph,
   order: Order,
-  patterns: typeof WITH_ORDER,
+  open: readonly Forbidden[],
   context: Context,
 ): Work {
-  for (const [isolation, pattern] of subgraph.edges.length === 0 ? [] : patterns) {
+  for (const [isolation, alone, pattern = alone] of subgraph.edges.length === 0 ? [] : open) {
     const cycle = yield* shortestCycle(subgraph, pattern, { mayGiveUp: false });
     yield;
     if (cycle === null) continue;

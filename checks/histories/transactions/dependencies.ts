@@ -7,6 +7,7 @@
 import { firstIndex } from "../../base/collections.ts";
 import { type Order, ORDERS } from "../../results/levels.ts";
 import { Column, type TxnHistory, MISSING } from "./history.ts";
+import type { TxnNames } from "./steps.ts";
 
 /**
  * The kinds of edge from transaction T1 to T2:
@@ -36,12 +37,10 @@ export interface TxnEdge extends Cause {
   readonly kind: EdgeKind;
 }
 
-/** Explains an edge that a key causes. `call` gives a transaction's name, such as `T1`. */
-export type Explain = (edge: TxnEdge, call: (by: number) => string) => string;
-
 /** What the analysis of the keys leaves for the search for cycles, and for after it. */
 export interface KeyAnalysis {
-  readonly explain: Explain;
+  /** Explains an edge that a key causes. */
+  readonly explain: (edge: TxnEdge, call: TxnNames) => string;
   readonly conclude?: () => void;
 }
 

@@ -19,8 +19,16 @@ export interface TxnFinding {
   readonly forbiddenBy?: readonly Level[];
 }
 
-export const forbiddenBy = (finding: TxnFinding): readonly Level[] =>
-  finding.forbiddenBy ?? levelsFrom(...strengthOf(ANOMALIES[finding.name].excludes));
+export const forbiddenBy = (finding: TxnFinding): readonly Level[] => {
+  const [weakest] = ANOMALIES[finding.name];
+  return finding.forbiddenBy ?? levelsFrom(...strengthOf(weakest));
+};
+
+export const lostUpdate = (transactions: number[], read: string, wrote: string): TxnFinding => {
+  const both = `T1 and T2 both read ${read}, and then both ${wrote} to it`;
+  const why = [`${both}: one of them did not see what the other did`];
+  return { name: "lost-update", transactions, why };
+};
 
 /** Keeps the anomaly with the shortest explanation of each kind. */
 export class TxnFindings {

@@ -1,17 +1,11 @@
 /** Analyses a list-append history: the anomalies within each list, and the edges that it causes. */
 import { cached } from "../../base/collections.ts";
 import { LEVELS, strengthOf } from "../../results/levels.ts";
-import {
-  type Dependencies,
-  type TxnEdge,
-  type KeyAnalysis,
-  type EdgeKind,
-  type Work,
-} from "./dependencies.ts";
+import type { Dependencies, TxnEdge, KeyAnalysis, EdgeKind, Work } from "./dependencies.ts";
 import type { TxnFindings } from "./finding.ts";
 import type { TxnHistory } from "./history.ts";
 import { findingsInReads, internalFindings, type List, indexList } from "./lists.ts";
-import { listText, nameText, wholeList } from "./steps.ts";
+import { listText, nameText, wholeList, type TxnNames } from "./steps.ts";
 
 /** Holds the index of only one list at a time. */
 export function* analyseLists(
@@ -37,9 +31,7 @@ export function* analyseLists(
     yield;
   }
   const listAt = cached((key: number) => indexList(history, key));
-  return {
-    explain: (edge, call) => reasonOf(edge, listAt(edge.key), call(edge.from), call(edge.to)),
-  };
+  return { explain: (edge, call) => reasonOf(edge, listAt(edge.key), call) };
 }
 
 /** Only these forbid concurrent appends without ordering whole transactions, which needs a search. */
@@ -78,12 +70,8 @@ const addEdges = (
   }
 };
 
-const reasonOf = (
-  { kind, version, to }: TxnEdge,
-  list: List,
-  before: string,
-  after: string,
-): string => {
+const reasonOf = ({ kind, version, from, to }: TxnEdge, list: List, call: TxnNames): string => {
+  const [before, after] = [call(from), call(to)];
   const { name, versions, writeOf, positionOf } = list;
   const last = nameText(versions[version - 1]?.value ?? null);
   if (kind === "wr") return `${after} read ${last} in ${name}, which ${before} had appended`;

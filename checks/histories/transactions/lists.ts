@@ -1,5 +1,5 @@
 /** Indexes the appends and reads of one list, and finds the anomalies that need no cycle. */
-import type { TxnFinding } from "./finding.ts";
+import { type TxnFinding, lostUpdate } from "./finding.ts";
 import type { TxnHistory } from "./history.ts";
 import { listText, type Name, nameText, type Prefix, type TxnStep, wholeList } from "./steps.ts";
 import { type Writes, indexWrites } from "./writes.ts";
@@ -182,10 +182,8 @@ const intermediate = (read: ListRead, list: List): readonly TxnFinding[] => {
 };
 
 const incompatible = (read: ListRead, { name, longest, longestBy }: List): TxnFinding => {
-  const why = [
-    `T1 read ${listText(read)} in ${name}, and T2 read ${listText(longest)}: ` +
-      "neither is a prefix of the other",
-  ];
+  const reads = `T1 read ${listText(read)} in ${name}, and T2 read ${listText(longest)}`;
+  const why = [`${reads}: neither is a prefix of the other`];
   return { name: "incompatible-orders", transactions: [read.by, longestBy], why };
 };
 
@@ -206,18 +204,13 @@ function* disordered({ name, writeOf, positionOf, longest }: List): Generator<Tx
 }
 
 /** Lost update: two transactions read the same version of a list, and both appended to it. */
-function* lostUpdates(list: List): Generator<TxnFinding> {
+function* lostUpdates({ name, reads, lastOf }: List): Generator<TxnFinding> {
   const updaters = new Map<number, number>();
-  for (const read of list.reads) {
+  for (const read of reads) {
     const { by, length, isOwn, isPrefix } = read;
-    if (!list.lastOf.has(by) || isOwn || !isPrefix) continue;
+    if (!lastOf.has(by) || isOwn || !isPrefix) continue;
     const other = updaters.get(length) ?? by;
     updaters.set(length, other);
-    if (other === by) continue;
-    const why = [
-      `T1 and T2 both read ${listText(read)} in ${list.name}, and then both appended to it: ` +
-        "one of them did not see what the other did",
-    ];
-    yield { name: "lost-update", transactions: [other, by], why };
+    if (other !== by) yield lostUpdate([other, by], `${listText(read)} in ${name}`, "appended");
   }
 }

@@ -6,7 +6,7 @@ import type { TxnFindings } from "./finding.ts";
 import { type TxnHistory, MISSING } from "./history.ts";
 import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
-import { type Name, nameText } from "./steps.ts";
+import { type Name, nameText, type TxnNames } from "./steps.ts";
 import { INITIAL, type Succession, type VersionOrder, versionOrderOf } from "./version-order.ts";
 import { indexWrites } from "./writes.ts";
 
@@ -126,7 +126,7 @@ const reasonOf = (
   { from, to, kind, version }: TxnEdge,
   { name, lastOf, initial }: Register,
   { successors }: VersionOrder,
-  call: (by: number) => string,
+  call: TxnNames,
 ): string => {
   const [before, after] = [call(from), call(to)];
   const older = nameText(lastOf.get(version)?.value ?? initial);
@@ -148,7 +148,7 @@ const evidenceText = (
   { order, earlier, later }: Succession,
   didEarlier: string,
   didLater: string,
-  call: (by: number) => string,
+  call: TxnNames,
 ): string => {
   const [first, second] = [call(earlier), call(later)];
   if (earlier === later) return `${first} ${didEarlier} first`;
@@ -168,11 +168,7 @@ const addEdgesOfReads = (graph: Dependencies, { steps }: Register, key: number):
   for (const { by } of empty) addToFull(by, "snapshot", { order: "none", key, version: INITIAL });
 };
 
-const reasonOfReads = (
-  { from, to, key }: TxnEdge,
-  history: TxnHistory,
-  call: (by: number) => string,
-): string => {
+const reasonOfReads = ({ from, to, key }: TxnEdge, history: TxnHistory, call: TxnNames): string => {
   const { value } = history.stepsOf(to).find((step) => step.key === key && step.value !== null)!;
   return `${call(from)} read null in ${history.keyText(key)}, and ${call(to)} read ${nameText(value)}`;
 };

@@ -1,5 +1,5 @@
 /** Finds the anomalies that show in the steps on one register, without a dependency cycle. */
-import type { TxnFinding } from "./finding.ts";
+import { type TxnFinding, lostUpdate } from "./finding.ts";
 import type { TxnHistory } from "./history.ts";
 import { type Name, nameText, type TxnStep } from "./steps.ts";
 import type { Writes } from "./writes.ts";
@@ -33,12 +33,7 @@ export function* findingsInRegister(
     if (previous !== null || !lastOf.has(by) || writeOf.get(value)?.by === by) continue;
     const other = updaters.get(value) ?? by;
     updaters.set(value, other);
-    if (other === by) continue;
-    const why = [
-      `T1 and T2 both read ${nameText(value)} in ${name}, and then both wrote to it: ` +
-        "one of them did not see what the other did",
-    ];
-    yield { name: "lost-update", transactions: [other, by], why };
+    if (other !== by) yield lostUpdate([other, by], `${nameText(value)} in ${name}`, "wrote");
   }
 }
 
@@ -48,11 +43,7 @@ const invalidRead = (
   { outcomes }: TxnHistory,
 ): readonly TxnFinding[] => {
   const write = writeOf.get(value);
-  const found = (
-    name: TxnFinding["name"],
-    rest: string,
-    ...others: number[]
-  ): readonly TxnFinding[] => [
+  const found = (name: TxnFinding["name"], rest: string, ...others: number[]) => [
     { name, transactions: [by, ...others], why: [`T1 read ${nameText(value)} in ${key}${rest}`] },
   ];
   if (write === undefined)

@@ -10,7 +10,6 @@ import { type TxnHistory, MISSING } from "./history.ts";
 export interface Analysis extends Omit<Consumed<unknown>, "result"> {
   readonly history: TxnHistory;
   readonly findings: TxnFindings;
-
   /** Why the analysis ended early; null if it is complete. */
   readonly stopped: string | null;
 }
@@ -107,9 +106,11 @@ const assumptionsOf = (history: TxnHistory, level: Level): readonly string[] => 
 
 const anomalyOf = (finding: TxnFinding, history: TxnHistory): Anomaly => {
   const { name, transactions, why, cycle } = finding;
+  const [excludes, title] = ANOMALIES[name];
   return {
     name,
-    ...ANOMALIES[name],
+    excludes,
+    title,
     forbiddenBy: forbiddenBy(finding),
     transactions: transactions.map((by) => ({
       operation: history.operations[by]!,

@@ -21,6 +21,9 @@ export interface TxnStep extends Prefix {
   readonly value: Name | null;
 }
 
+/** Gives the name of a transaction in an explanation, such as `T1`. */
+export type TxnNames = (by: number) => string;
+
 export const toName = (value: unknown): Name =>
   typeof value === "number" || typeof value === "string" ? value : stepJson(value);
 

@@ -60,10 +60,7 @@ export const diagramOf = (
 ): MessageDiagram | null => {
   const { messages = [], omitted = 0 } = run;
   if (messages.length === 0) return null;
-  const callOf = ([message]: Burst): NamedCall | undefined =>
-    calls.findLast((call) => isPartOf(call, message!));
-  const all = burstsOf(messages, limits.isCompact);
-  const bursts = mostRelevant(all, limits.rows);
+  const bursts = mostRelevant(burstsOf(messages, limits.isCompact), limits.rows);
   const shown = bursts.flat();
   const { own, others } = lanesOf(run, calls, shown, limits.lanes);
   const laneOf = (name: string): number => (own.includes(name) ? own.indexOf(name) : own.length);
@@ -75,10 +72,11 @@ export const diagramOf = (
       time: sentAt,
       from: laneOf(from),
       arrows: burst.map(({ to, receivedAt }) => ({ to: laneOf(to), receivedAt })),
-      call: callOf(burst)?.name ?? null,
+      call: calls.findLast((call) => isPartOf(call, burst[0]!))?.name ?? null,
       text: excerpt(route + bodyText(burst, limits.isCompact), limits.text),
     };
   });
+  const names = own.map((name) => excerpt(name, MAX_NAME_LENGTH));
   const total = omitted + messages.length;
   return {
     caption: [
@@ -87,10 +85,7 @@ export const diagramOf = (
       ...(shown.some(({ receivedAt }) => receivedAt === null) ? ["× marks a lost one"] : []),
       ...(others.length > 0 ? [`the lane ${OTHERS} is ${excerpt(nodeRanges(others), 200)}`] : []),
     ].join("; "),
-    lanes: [
-      ...own.map((name) => excerpt(name, MAX_NAME_LENGTH)),
-      ...(others.length > 0 ? [OTHERS] : []),
-    ],
+    lanes: others.length > 0 ? [...names, OTHERS] : names,
     rows: withFaults(rows, run.report.faults),
   };
 };
@@ -128,12 +123,7 @@ const mostRelevant = (bursts: readonly Burst[], most: number): readonly Burst[] 
 };
 
 /** If lanes are scarce, they go to the nodes and clients of the calls, then to the busiest. */
-const lanesOf = (
-  { report }: AnyRun,
-  calls: readonly NamedCall[],
-  messages: Burst,
-  most: number,
-) => {
+const lanesOf = (run: AnyRun, calls: readonly NamedCall[], messages: Burst, most: number) => {
   const uses = groupedBy(
     messages.flatMap(({ from, to }) => [from, to]),
     (name) => name,
@@ -145,7 +135,7 @@ const lanesOf = (
     (one, other) => rankOf(one) - rankOf(other) || uses.get(other)!.length - uses.get(one)!.length,
   );
   const kindOf = (name: string): number =>
-    report.bounds.nodes.includes(name) ? 1 : /^c\d+$/.test(name) ? 0 : 2;
+    run.report.bounds.nodes.includes(name) ? 1 : /^c\d+$/.test(name) ? 0 : 2;
   const inOrder = (names: readonly string[]): readonly string[] =>
     names.toSorted(
       (one, other) =>

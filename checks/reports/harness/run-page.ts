@@ -1,7 +1,7 @@
 /** Builds the page of a run against a real system, with its plot of latency over time. */
 import { counted, grouped } from "../../base/text.ts";
-import type { ProgramRun } from "../../harness/maelstrom/report.ts";
 import type { Completion, RecordedCall } from "../../harness/run/recorder.ts";
+import type { StderrTail } from "../../results/test-report.ts";
 import type { LatencyPlot, LogView, PlotPoint, RunPage } from "../render/page-document.ts";
 import { plain, sanitize } from "../render/terminal.ts";
 import { anomalyViewOf } from "../transactions/anomaly-view.ts";
@@ -36,10 +36,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
   };
 };
 
-const logViewOf = (
-  { node, file, text, isCut }: ProgramRun["logs"][number],
-  most: number,
-): LogView => {
+const logViewOf = ({ node, file, text, isCut }: StderrTail, most: number): LogView => {
   const lines = text
     .slice(-most)
     .replace(/\r?\n$/, "")
@@ -77,16 +74,13 @@ const plotOf = (run: AnyRun, conflict: readonly NamedCall[]): LatencyPlot | null
     thinOut(calls.filter(({ completion }) => completion!.outcome === outcome).map(pointOf), cellOf);
   const points = { ok: pointsOf("ok"), failed: pointsOf("failed"), unknown: pointsOf("unknown") };
   const drawn = Object.values(points).flat().length;
+  const caption = [
+    `The latency of ${counted(calls.length, "call")}, by the time of invocation.`,
+    drawn < calls.length && `Of marks that would overlap, one is drawn: ${grouped(drawn)} in all.`,
+    faults.length > MAX_FAULTS && `Only the first ${grouped(MAX_FAULTS)} faults are shown.`,
+  ];
   return {
-    caption: [
-      `The latency of ${counted(calls.length, "call")}, by the time of invocation.`,
-      ...(drawn < calls.length
-        ? [`Of marks that would overlap, one is drawn: ${grouped(drawn)} in all.`]
-        : []),
-      ...(faults.length > MAX_FAULTS
-        ? [`Only the first ${grouped(MAX_FAULTS)} faults are shown.`]
-        : []),
-    ].join(" "),
+    caption: caption.filter((sentence) => sentence !== false).join(" "),
     end,
     powers: [low, high],
     points,
@@ -95,12 +89,8 @@ const plotOf = (run: AnyRun, conflict: readonly NamedCall[]): LatencyPlot | null
     ),
     faults: faults.slice(0, MAX_FAULTS).map((fault) => {
       const { name, from, to } = fault;
-      return {
-        name: excerpt(name, 40),
-        text: `${periodText(from, to)}: ${faultText(fault)}`,
-        from,
-        to,
-      };
+      const text = `${periodText(from, to)}: ${faultText(fault)}`;
+      return { name: excerpt(name, 40), text, from, to };
     }),
   };
 };

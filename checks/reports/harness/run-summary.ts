@@ -1,19 +1,19 @@
 /** Words the verdict, the bounds and the metrics of a run, for the terminal, pages and JUnit. */
 import { groupedBy } from "../../base/collections.ts";
 import { capitalised, counted, grouped, listed, quoted, truncated } from "../../base/text.ts";
-import type { ProgramReport, ProgramRun } from "../../harness/maelstrom/report.ts";
+import type { ProgramRun } from "../../harness/maelstrom/report.ts";
 import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { RunReport } from "../../harness/run/report.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
-import type { HistoryReport } from "../../results/linearize-report.ts";
-import type { CallCounts, Latencies } from "../../results/test-report.ts";
+import type { CallCounts, Latencies, ProgramFacts } from "../../results/test-report.ts";
 import {
   caveatText,
   furtherAnomaliesOf,
   historyNotes,
   unwrittenOf,
   verdictText,
+  type CheckedHistory,
 } from "../histories/history-report.ts";
 import { filledRows, type Row, type Summary, type Wording } from "../render/summary.ts";
 import { firstFew, sanitize } from "../render/terminal.ts";
@@ -24,7 +24,7 @@ export interface AnyRun extends Partial<Pick<ProgramRun, "messages" | "omitted" 
   readonly calls: readonly RecordedCall[];
 }
 
-type AnyReport = RunReport & Partial<Omit<ProgramReport, keyof RunReport>>;
+type AnyReport = RunReport & Partial<ProgramFacts>;
 
 const MAX_ERRORS = 3;
 const MAX_REASONS = 5;
@@ -32,6 +32,7 @@ const MAX_REASONS = 5;
 /** All its texts are escaped and of limited length. */
 export const runSummary = (report: AnyReport): Summary => {
   const { workload, program = [] } = report;
+  const title = program.length === 0 ? workload : `${workload}: ${program.map(quoted).join(" ")}`;
   const [headline, ...sentences] = wordingOf(report);
   const reasons = firstFew(
     // Beside a conflict, they must not read as its explanation.
@@ -40,10 +41,7 @@ export const runSummary = (report: AnyReport): Summary => {
     (more) => `--json lists ${counted(more, "further reason")}`,
   );
   return {
-    title: excerpt(
-      [workload, ...(program.length > 0 ? [program.map(quoted).join(" ")] : [])].join(": "),
-      200,
-    ),
+    title: excerpt(title, 200),
     bounds: boundsOf(report).map((clause) => excerpt(clause, 200)),
     conclusion: conclusionOf(report.verdict),
     headline: excerpt(headline, 600),
@@ -136,20 +134,12 @@ const logsText = (validation: RunReport["validation"]): string | null => {
   return `${validation.model} does not explain the logs`;
 };
 
-const predicateOf = (history: HistoryReport): string =>
+const predicateOf = (history: CheckedHistory): string =>
   verdictText(history).replace(/^(?!satisfies)/, "is ");
 
 /** The result of `checkHistory`, as the wording of `linearize` takes it. */
-export const historyOf = ({ history, workload, calls, bounds }: RunReport): HistoryReport | null =>
-  history && {
-    ...history,
-    object: typeof history.object === "string" ? history.object : "own",
-    guarantee: history.guarantee ?? "linearizable",
-    file: workload,
-    calls: calls.ok + calls.unknown,
-    clients: bounds.concurrency,
-    skipped: 0,
-  };
+export const historyOf = ({ history }: RunReport): CheckedHistory | null =>
+  history && { ...history, guarantee: history.guarantee ?? "linearizable" };
 
 const metricRows = (report: AnyReport): Parameters<typeof filledRows>[0] => {
   const { calls, finalReads, errors, latency, stableLatency, messages, faults } = report;
@@ -157,24 +147,19 @@ const metricRows = (report: AnyReport): Parameters<typeof filledRows>[0] => {
     ([kind, counts]) => `${kind} ${grouped(counts.ok)} of ${grouped(totalOf(counts))}`,
   );
   const isMixed = kinds.length > 1 && calls.ok < totalOf(calls);
+  const byKind = isMixed ? ` (ok: ${kinds.join(", ")})` : "";
   const reads = totalOf(finalReads);
-  const periods = [...groupedBy(faults, ({ name }) => name)];
+  const commonest = errors
+    .slice(0, MAX_ERRORS)
+    .map(({ error, count }) => `${grouped(count)} × ${truncated(error, 76)}`);
+  const periods = [...groupedBy(faults, ({ name }) => name)].map(
+    ([name, { length }]) => `${name} ${counted(length, "time")}`,
+  );
   return [
-    [
-      "calls",
-      totalOf(calls) > 0 && countsText(calls) + (isMixed ? ` (ok: ${kinds.join(", ")})` : ""),
-    ],
+    ["calls", totalOf(calls) > 0 && countsText(calls) + byKind],
     ["final", reads > 0 && `${counted(reads, "read")}: ${countsText(finalReads)}`],
-    ...errors
-      .slice(0, MAX_ERRORS)
-      .map(({ error, count }, at): Row => [
-        at === 0 ? "errors" : "",
-        `${grouped(count)} × ${truncated(error, 76)}`,
-      ]),
-    [
-      "faults",
-      periods.map(([name, { length }]) => `${name} ${counted(length, "time")}`).join(", "),
-    ],
+    ...commonest.map((text, at): Row => [at === 0 ? "errors" : "", text]),
+    ["faults", periods.join(", ")],
     ["latency", latency && latenciesText(latency)],
     ["stable", stableLatency && `${latenciesText(stableLatency)}, until all reads include a value`],
     ["messages", messages && messages.perOperation !== null ? messagesText(messages) : null],
@@ -207,7 +192,7 @@ const latenciesText = ({ median, p95, p99, max }: Latencies): string =>
     .map(([name, ms]) => `${name} ${ms < 10 ? ms.toFixed(1) : grouped(Math.round(ms))} ms`)
     .join(", ");
 
-const messagesText = ({ all, servers, perOperation, lost }: ProgramReport["messages"]): string =>
+const messagesText = ({ all, servers, perOperation, lost }: ProgramFacts["messages"]): string =>
   `${grouped(servers)} between servers, ${perOperation!.toFixed(2)} per operation` +
   `; ${grouped(all)} in all${lost > 0 ? `, ${grouped(lost)} lost` : ""}`;
 

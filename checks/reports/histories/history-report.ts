@@ -12,61 +12,32 @@ import { firstFew } from "../render/terminal.ts";
 import { sentenceText, valueText } from "./shortened.ts";
 import { MAX_DRAWN_CALLS } from "./time-axis.ts";
 
-interface Words {
-  readonly yes: string;
-  readonly no: string;
-  /** The order that it demands, if any, worded to follow "cannot be ordered so that". */
-  readonly requirement?: string;
-}
-
-const WORDS: Readonly<Record<Guarantee, Words>> = {
-  linearizable: {
-    yes: "linearizable",
-    no: "not linearizable",
-    requirement: "each takes effect between its invocation and its response",
-  },
-  sequential: {
-    yes: "sequentially consistent",
-    no: "not sequentially consistent",
-    requirement: "each client's program order is preserved",
-  },
-  "read-your-writes": {
-    yes: "satisfies read-your-writes",
-    no: "violates read-your-writes",
-    requirement: "each client sees its own writes",
-  },
-  "monotonic-reads": {
-    yes: "satisfies monotonic-reads",
-    no: "violates monotonic-reads",
-    requirement: "no client reads an older value than it has read before",
-  },
-  "monotonic-writes": {
-    yes: "satisfies monotonic-writes",
-    no: "violates monotonic-writes",
-    requirement: "each client's writes become visible in order, and stay visible",
-  },
-  "writes-follow-reads": {
-    yes: "satisfies writes-follow-reads",
-    no: "violates writes-follow-reads",
-    requirement:
-      "each write becomes visible after those that its client had read, and all stay visible",
-  },
-  eventual: {
-    yes: "eventually consistent",
-    no: "not eventually consistent",
-  },
-  invariants: {
-    yes: "valid",
-    no: "not valid",
-  },
+/** What a history with a guarantee is called. One with a session guarantee "satisfies" it. */
+const ADJECTIVES: Partial<Record<Guarantee, string>> = {
+  linearizable: "linearizable",
+  sequential: "sequentially consistent",
+  eventual: "eventually consistent",
+  invariants: "valid",
 };
 
+/** The order that a guarantee demands, worded to follow "cannot be ordered so that". */
+const REQUIREMENTS: Partial<Record<Guarantee, string>> = {
+  linearizable: "each takes effect between its invocation and its response",
+  sequential: "each client's program order is preserved",
+  "read-your-writes": "each client sees its own writes",
+  "monotonic-reads": "no client reads an older value than it has read before",
+  "monotonic-writes": "each client's writes become visible in order, and stay visible",
+  "writes-follow-reads":
+    "each write becomes visible after those that its client had read, and all stay visible",
+};
+
+export type CheckedHistory = CheckHistoryResult & Pick<HistoryReport, "guarantee">;
+
 /** Formats a verdict: `linearizable`, `not linearizable`, `unknown whether linearizable`. */
-export const verdictText = ({
-  verdict,
-  guarantee,
-}: Pick<HistoryReport, "verdict" | "guarantee">): string => {
-  const { yes, no } = WORDS[guarantee];
+export const verdictText = ({ verdict, guarantee }: CheckedHistory): string => {
+  const adjective = ADJECTIVES[guarantee];
+  const yes = adjective ?? `satisfies ${guarantee}`;
+  const no = adjective === undefined ? `violates ${guarantee}` : `not ${adjective}`;
   return { yes, no, unknown: `unknown whether ${yes}`, vacuous: "vacuous" }[verdict];
 };
 
@@ -129,12 +100,12 @@ export const unwrittenOf = (
 type Violation = Pick<HistoryReport, "guarantee" | "conflict" | "isFewest" | "anomalies">;
 
 /** Returns the sentence above the timeline of conflicting calls. */
-export const drawingText = (report: Violation, most = MAX_DRAWN_CALLS): string =>
-  (report.conflict ?? []).length > most
-    ? `${conflictText(report)}. Here are ${most} of ${
-        report.anomalies === undefined ? "them" : `its ${counted(report.conflict!.length, "call")}`
-      }; --json lists all:`
-    : `${conflictText(report)}:`;
+export const drawingText = (report: Violation, most = MAX_DRAWN_CALLS): string => {
+  const { length } = report.conflict ?? [];
+  if (length <= most) return `${conflictText(report)}:`;
+  const all = report.anomalies === undefined ? "them" : `its ${counted(length, "call")}`;
+  return `${conflictText(report)}. Here are ${most} of ${all}; --json lists all:`;
+};
 
 /** Says why a set of calls conflicts: by their anomaly, or by the order that they cannot have. */
 export const conflictText = ({ guarantee, conflict, isFewest, anomalies }: Violation): string => {
@@ -145,7 +116,7 @@ export const conflictText = ({ guarantee, conflict, isFewest, anomalies }: Viola
   const where = key === null || keys.size > 1 ? "" : ` on the key ${valueText(key)}`;
   const these = calls.length === 1 ? "this call" : `these ${counted(calls.length, "call")}`;
   const caveat = isFewest === false ? "; this set may not be minimal" : "";
-  return `${these}${where} cannot be ordered so that ${WORDS[guarantee].requirement}${caveat}`;
+  return `${these}${where} cannot be ordered so that ${REQUIREMENTS[guarantee]}${caveat}`;
 };
 
 const anomalyText = ({ name, count, explanation, calls }: HistoryAnomaly): string => {

@@ -1,6 +1,6 @@
 /** Draws calls on a time axis with one line for each client: `ann  ├ write 3 ─┤`. */
 import { clip } from "../render/terminal.ts";
-import type { PlacedCall, TimeAxis } from "./time-axis.ts";
+import type { TimeAxis } from "./time-axis.ts";
 
 /** Minimum columns between two events on the time axis, so that adjacent calls do not touch. */
 const MIN_GAP = 2;
@@ -16,12 +16,10 @@ export const timeAxisText = (axis: TimeAxis, width: number, indent = ""): readon
   const { calls } = axis;
   const nameWidth = Math.min(MAX_NAME_LENGTH, Math.max(...clients.map(({ length }) => length)));
   const available = width - indent.length - nameWidth - MIN_GAP;
-  const drawings = [
-    drawingOf(axis, ({ text }) => widen(text)),
-    drawingOf(axis, (call) => String(call.index ?? calls.indexOf(call) + 1)),
-  ] as const;
-  const { lanes, columns } =
-    drawings.find((drawing) => drawing.columns <= available) ?? drawings[1];
+  const texts = calls.map(({ text }) => widen(text));
+  const numbers = calls.map(({ index }, at) => String(index ?? at + 1));
+  const labelled = drawingOf(axis, texts);
+  const { lanes, columns } = labelled.columns <= available ? labelled : drawingOf(axis, numbers);
   const names = clients.map((client) => clip(client, nameWidth).padEnd(nameWidth + MIN_GAP));
   return Array.from({ length: Math.ceil(columns / available) }, (_, part) => [
     ...(part === 0 ? [] : [""]),
@@ -43,54 +41,22 @@ const FILLER = "\0";
 
 const widen = (text: string): string => text.replaceAll(WIDE, `$&${FILLER}`);
 
-type LabelOf = (call: PlacedCall) => string;
-
-interface TimeAxisText {
-  readonly lanes: readonly string[];
-  /** Width of the longest line of the drawing. */
-  readonly columns: number;
-}
-
-const drawingOf = ({ clients, calls, moments }: TimeAxis, labelOf: LabelOf): TimeAxisText => {
-  const columns = columnsOf(calls, moments, labelOf);
-  const lanes = clients.map((client) =>
-    laneText(
-      calls.filter((call) => call.client === client),
-      columns,
-      labelOf,
-    ),
-  );
-  return { lanes, columns: columns.at(-1)! + 1 };
-};
-
-/** Assigns each event on the time axis the leftmost column that leaves space for the labels. */
-const columnsOf = (
-  calls: readonly PlacedCall[],
-  moments: number,
-  labelOf: LabelOf,
-): readonly number[] => {
+/** Returns a line for each client, and the width of the longest. */
+const drawingOf = ({ clients, calls, moments }: TimeAxis, labels: readonly string[]) => {
+  const starts = labels.map((label) => `├ ${label} `);
+  // Each event on the time axis gets the leftmost column that leaves space for the labels.
   const columns = [0];
   for (let moment = 1; moment < moments; moment++) {
-    const ends = calls
-      .filter(({ to }) => to === moment)
-      .map((call) => columns[call.from]! + `├ ${labelOf(call)} ┤`.length - 1);
+    const ends = calls.flatMap(({ from, to }, at) =>
+      to === moment ? columns[from]! + starts[at]!.length : [],
+    );
     columns.push(Math.max(columns.at(-1)! + MIN_GAP, ...ends));
   }
-  return columns;
-};
-
-const laneText = (
-  calls: readonly PlacedCall[],
-  columns: readonly number[],
-  labelOf: LabelOf,
-): string => {
-  let line = "";
-  for (const call of calls) {
-    const { from, to, hasResponse } = call;
+  const lanes = new Map(clients.map((client) => [client, ""]));
+  for (const [at, { client, from, to, hasResponse }] of calls.entries()) {
     const [fill, end] = hasResponse ? ["─", "┤"] : ["╌", " "];
-    const label = `├ ${labelOf(call)} `;
-    line = line.padEnd(columns[from]!) + label;
-    line = line.padEnd(columns[to]!, fill) + end;
+    const begun = lanes.get(client)!.padEnd(columns[from]!) + starts[at];
+    lanes.set(client, begun.padEnd(columns[to]!, fill) + end);
   }
-  return line;
+  return { lanes: [...lanes.values()], columns: columns.at(-1)! + 1 };
 };

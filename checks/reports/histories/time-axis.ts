@@ -107,13 +107,7 @@ const argumentsText = ({ do: name, ...fields }: Call): string => {
 };
 
 /** Operations that return a value, so that a null response is meaningful. */
-const READ_OPERATIONS: ReadonlySet<string> = new Set([
-  "read",
-  "get",
-  "dequeue",
-  "echo",
-  "generate",
-]);
+const READ_OPERATIONS = new Set(["read", "get", "dequeue", "echo", "generate"]);
 
 // The table below a time axis, for the terminal and for pages.
 

@@ -25,14 +25,9 @@ export const contentsOf = (
   const entries = new Map<number, LogMessage>();
   const disputed = new Set<number>();
   const place = (offset: number, value: Json, witness: Operation): LogMessage | null => {
-    const entry = entries.get(offset) ?? {
-      offset,
-      value,
-      witness,
-      poll: null,
-      isInFinalPoll: false,
-    };
-    entries.set(offset, entry);
+    if (!entries.has(offset))
+      entries.set(offset, { offset, value, witness, poll: null, isInFinalPoll: false });
+    const entry = entries.get(offset)!;
     const isSecondSend = witness.call.do === "send" && witness !== entry.witness;
     if (!isSecondSend && mapKey(entry.value) === mapKey(value)) return entry;
     if (!disputed.has(offset))

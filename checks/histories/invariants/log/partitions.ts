@@ -57,10 +57,8 @@ export const logPartitions = (operations: readonly Operation[]): Iterable<LogPar
         partition(name).polls.push({ operation, from, messages });
       }
     } else {
-      const [requested, got] = [
-        (call["keys"] as readonly Json[]).map(nameOf),
-        mapOf<number>(answer),
-      ];
+      const requested = (call["keys"] as readonly Json[]).map(nameOf);
+      const got = mapOf<number>(answer);
       for (const name of new Set([...requested, ...got.keys()]))
         partition(name).offsets.push({ operation, offset: Math.max(0, got.get(name) ?? 0) });
     }

@@ -5,6 +5,7 @@
  */
 import { byInvocation, type Operation } from "../history.ts";
 import type { StepBudget } from "./budget.ts";
+import type { Alternatives } from "./sources.ts";
 import type { Subsets } from "./subsets.ts";
 
 /**
@@ -13,6 +14,10 @@ import type { Subsets } from "./subsets.ts";
  */
 const STEPS = 256;
 const STEPS_PER_OPERATION = 4;
+/** Cost model: scanning this many set elements takes about as long as one search step. */
+const ELEMENTS_PER_STEP = 32;
+/** Cost model: the fixed overhead of a set equals scanning this many elements. */
+const SET_ELEMENTS = 12;
 
 export class ConflictsBySize {
   /**
@@ -40,13 +45,7 @@ export class ConflictsBySize {
    * null.
    */
   async find(maxSize: number): Promise<readonly Operation[] | null> {
-    const candidates = hittingSets({
-      sets: this.#corrections,
-      impliedBy: (operation) => this.#subsets.sourcesOf(operation),
-      maxSize,
-      budget: this.#budget,
-    });
-    for (const some of candidates) {
+    for (const some of this.#hittingSets(maxSize)) {
       const isConflict = await this.#subsets.isConflict(some, this.#budget);
       if (isConflict === true) return byInvocation(some);
       if (isConflict === null) this.isExact = false;
@@ -115,63 +114,50 @@ export class ConflictsBySize {
     const steps = STEPS + STEPS_PER_OPERATION * some.length;
     return (await this.#subsets.isConflict(some, this.#budget, { steps })) === false;
   }
-}
 
-type Sets<T> = readonly (readonly T[])[];
-
-interface HittingSetProblem<T> {
-  /** The sets to hit. The caller may add more after each hitting set that is yielded. */
-  readonly sets: Sets<T>;
-  /** Additional sets that a hitting set must intersect if it contains the given element. */
-  readonly impliedBy: (element: T) => Sets<T>;
-  /** The maximum size of a hitting set. */
-  readonly maxSize: number;
-  readonly budget: StepBudget;
-}
-
-/** Cost model: scanning this many set elements takes about as long as one search step. */
-const ELEMENTS_PER_STEP = 32;
-/** Cost model: the fixed overhead of a set equals scanning this many elements. */
-const SET_ELEMENTS = 12;
-
-/** Yields all minimal hitting sets until the budget runs out. The yielded Set is reused. */
-const hittingSets = <T>(problem: HittingSetProblem<T>): Iterable<ReadonlySet<T>> => {
-  const { sets, impliedBy, maxSize, budget } = problem;
-  const chosen = new Set<T>();
-  const excluded = new Set<T>();
-  const unhitOf = (implied: Sets<T>): Sets<T> => {
-    const all = [...sets, ...implied];
-    budget.spend(
-      all.reduce((sum, { length }) => sum + (SET_ELEMENTS + length) / ELEMENTS_PER_STEP, 1),
-    );
-    return all
-      .filter((set) => !set.some((element) => chosen.has(element)))
-      .map((set) => set.filter((element) => !excluded.has(element)))
-      .toSorted((one, other) => one.length - other.length);
-  };
-  function* completed(implied: Sets<T>): Generator<ReadonlySet<T>> {
-    let unhit = unhitOf(implied);
-    if (unhit.length === 0) {
-      yield chosen;
-      unhit = unhitOf(implied);
+  /**
+   * Yields all minimal hitting sets of the correction sets, which may grow in between, until the
+   * budget runs out. The yielded Set is reused.
+   */
+  #hittingSets(maxSize: number): Iterable<ReadonlySet<Operation>> {
+    const [subsets, budget] = [this.#subsets, this.#budget];
+    const chosen = new Set<Operation>();
+    const excluded = new Set<Operation>();
+    const unhitOf = (implied: Alternatives): Alternatives => {
+      const all = [...this.#corrections, ...implied];
+      budget.spend(
+        all.reduce((sum, { length }) => sum + (SET_ELEMENTS + length) / ELEMENTS_PER_STEP, 1),
+      );
+      return all
+        .filter((set) => !set.some((element) => chosen.has(element)))
+        .map((set) => set.filter((element) => !excluded.has(element)))
+        .toSorted((one, other) => one.length - other.length);
+    };
+    /** @param implied the sets to hit besides: the writes that the chosen operations may have read. */
+    function* completed(implied: Alternatives): Generator<ReadonlySet<Operation>> {
+      let unhit = unhitOf(implied);
+      if (unhit.length === 0) {
+        yield chosen;
+        unhit = unhitOf(implied);
+      }
+      if (chosen.size + countDisjoint(unhit) > maxSize) return;
+      const [tried = []] = unhit;
+      for (const element of tried) {
+        if (budget.isSpent) return;
+        chosen.add(element);
+        yield* completed([...implied, ...subsets.sourcesOf(element)]);
+        chosen.delete(element);
+        excluded.add(element);
+      }
+      for (const element of tried) excluded.delete(element);
     }
-    if (chosen.size + countDisjoint(unhit) > maxSize) return;
-    const [tried = []] = unhit;
-    for (const element of tried) {
-      if (budget.isSpent) return;
-      chosen.add(element);
-      yield* completed([...implied, ...impliedBy(element)]);
-      chosen.delete(element);
-      excluded.add(element);
-    }
-    for (const element of tried) excluded.delete(element);
+    return completed([]);
   }
-  return completed([]);
-};
+}
 
 /** Greedily counts pairwise disjoint sets: a lower bound on the size of a hitting set. */
-const countDisjoint = (sets: Sets<unknown>): number => {
-  const taken = new Set<unknown>();
+const countDisjoint = (sets: Alternatives): number => {
+  const taken = new Set<Operation>();
   let count = 0;
   for (const set of sets) {
     if (set.some((element) => taken.has(element))) continue;

@@ -1,4 +1,5 @@
 /** Minimizes a counterexample: finds a smallest set of operations that has no valid order. */
+import type { CheckHistoryResult } from "../../../results/linearize-report.ts";
 import type { OrderLimits, Refuted } from "../decide.ts";
 import { byInvocation, type Operation, type HistorySpec } from "../history.ts";
 import { fastPathVerdict, searchFor } from "../dispatch.ts";
@@ -9,11 +10,9 @@ import { Subsets } from "./subsets.ts";
 /** Step budget (base, and per operation) for each phase: shrinking, then exact minimization. */
 const STEPS = 2 ** 20;
 const STEPS_PER_OPERATION = 16;
+const APPROXIMATE = { isApproximate: true };
 
-interface Smallest {
-  readonly conflict: readonly Operation[];
-  readonly isFewest: boolean;
-}
+type Smallest = Required<Pick<CheckHistoryResult, "conflict" | "isFewest">>;
 
 /** @param parts the independently checked partitions of the history. */
 export const smallestConflict = async (
@@ -46,17 +45,14 @@ const firstConflict = async (
   if (fastPathVerdict(subsets.all, spec) === false) {
     // The fast linearizability check, which needs no search, also applies to a subset of the
     // history if that includes every operation that its members may depend on.
-    const isConflict = async (some: readonly Operation[]): Promise<boolean> => {
+    const isRefuted: IsConflict = async (some) => {
       const supported = subsets.withSupport(some);
       return (await budget.run(searchFor(supported, spec), supported.length)) === false;
     };
-    conflict = subsets.withSupport(await shrinkConflict(conflict, isConflict, budget));
+    conflict = subsets.withSupport(await shrinkConflict(conflict, isRefuted, budget));
   }
-  return shrinkConflict(
-    conflict,
-    (some) => subsets.isConflict(some, budget, { isApproximate: true }),
-    budget,
-  );
+  const isConflict: IsConflict = (some) => subsets.isConflict(some, budget, APPROXIMATE);
+  return shrinkConflict(conflict, isConflict, budget);
 };
 
 /**
@@ -68,8 +64,8 @@ const explained = (
   subsets: Subsets,
   budget: StepBudget,
 ): Promise<readonly Operation[]> => {
-  const isConflict = async (some: readonly Operation[]): Promise<boolean | null> =>
-    (await subsets.isConflict(some, budget, { isApproximate: true })) &&
+  const isConflict: IsConflict = async (some) =>
+    (await subsets.isConflict(some, budget, APPROXIMATE)) &&
     subsets.withSources(some).length === some.length;
   // Put reads first, since a write can be removed only after the reads that observe it.
   return shrinkConflict(subsets.withSources(conflict).toReversed(), isConflict, budget);

@@ -37,18 +37,6 @@ export const sourcesIn = (
   };
 };
 
-/**
- * Returns the writes that a read may have read from: one list of alternatives per value or appended
- * substring, latest first. Writes invoked after the read completed are used only if there are no
- * others.
- */
-export const candidateSources = (operation: Operation, sourcesOf: GroupsOf): Alternatives =>
-  sourcesOf(operation).flatMap((group) => {
-    const others = group.filter((other) => other !== operation);
-    const early = others.filter(({ start }) => start < (operation.end ?? Infinity));
-    return others.length === 0 ? [] : [(early.length > 0 ? early : others).toReversed()];
-  });
-
 /** Builds one index per key, and dispatches each lookup on the operation's key. */
 const forEachKey = (
   all: readonly Operation[],
@@ -74,10 +62,8 @@ export const closureOf = (some: Iterable<Operation>, groupsOf: GroupsOf): Set<Op
 /** A release depends on acquires (of its client, if locks are owned), as a read does on writes. */
 const acquiresIn = (part: readonly Operation[], isOwned: boolean): GroupsOf => {
   const ownerOf = ({ client }: Operation): string => (isOwned ? client : "");
-  const byOwner = groupedBy(
-    part.filter(({ call }) => call.do === "acquire"),
-    ownerOf,
-  );
+  const acquires = part.filter(({ call }) => call.do === "acquire");
+  const byOwner = groupedBy(acquires, ownerOf);
   return (one) => (one.call.do === "release" ? [byOwner.get(ownerOf(one)) ?? []] : []);
 };
 

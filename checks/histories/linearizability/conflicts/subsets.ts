@@ -7,7 +7,6 @@ import { HAVOC } from "../havoc.ts";
 import { byInvocation, type HistorySpec, type Operation } from "../history.ts";
 import type { StepBudget } from "./budget.ts";
 import {
-  candidateSources,
   closureOf,
   type Alternatives,
   type GroupsOf,
@@ -57,11 +56,16 @@ export class Subsets {
   }
 
   /**
-   * For each value that an operation observed, the writes that may have produced it. A
-   * counterexample includes one write per value.
+   * For each value or appended substring that an operation observed, the writes that may have
+   * produced it, latest first. Writes invoked after it completed are used only if there are no
+   * others. A counterexample includes one write per value.
    */
   sourcesOf(operation: Operation): Alternatives {
-    return candidateSources(operation, this.#sourcesOf);
+    return this.#sourcesOf(operation).flatMap((group) => {
+      const others = group.filter((other) => other !== operation);
+      const early = others.filter(({ start }) => start < (operation.end ?? Infinity));
+      return others.length === 0 ? [] : [(early.length > 0 ? early : others).toReversed()];
+    });
   }
 
   /**
@@ -100,11 +104,8 @@ export class Subsets {
   ): Promise<boolean | null> {
     const required = byInvocation(closureOf(some, (one) => this.#onlySourcesOf(one, budget)));
     if (budget.isSpent) return null;
-    const isOrderedAlone = await budget.run(
-      searchFor(required, this.#spec),
-      required.length,
-      effort.steps,
-    );
+    const alone = searchFor(required, this.#spec);
+    const isOrderedAlone = await budget.run(alone, required.length, effort.steps);
     if (isOrderedAlone === true) return false;
     const supported = this.withSupport(required);
     budget.spend(supported.length / OPERATIONS_PER_STEP);
