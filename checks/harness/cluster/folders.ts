@@ -21,7 +21,7 @@ import {
   readDataFolder,
 } from "../../../impl/runtime.ts";
 import { NodeError } from "../../../impl/runtime/node-error.ts";
-import { UsageError } from "../../base/errors.ts";
+import { UsageError, caught } from "../../base/errors.ts";
 import { isFolder } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { destinationIn } from "../../io/files/destination.ts";
@@ -103,14 +103,8 @@ export const writeJson = async (file: string, json: object): Promise<void> => {
 };
 
 /** A node's copy, or why it cannot be read. */
-const copyOf = (folder: string): ClusterConfig | Error => {
-  try {
-    return readConfig(folder);
-  } catch (error) {
-    if (error instanceof UsageError || error instanceof NodeError) return error;
-    throw error;
-  }
-};
+const copyOf = (folder: string): ClusterConfig | Error =>
+  caught(UsageError, () => caught(NodeError, () => readConfig(folder)));
 
 /** The folders in `root` that have a configuration, by the number of their node. */
 export const nodeFoldersIn = (root: string): readonly string[] =>

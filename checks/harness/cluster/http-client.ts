@@ -77,12 +77,9 @@ export interface MembersView {
 }
 
 /** The voters according to the leader, or else the founders. */
-export const currentVoters = (
-  { founders }: ClusterConfig,
-  statuses: Statuses,
-): readonly number[] => {
+export const currentVoters = (config: ClusterConfig, statuses: Statuses): readonly number[] => {
   const { voters }: { voters?: unknown } = statuses[leaderOf(statuses)?.node ?? -1]?.view ?? {};
-  return Array.isArray(voters) ? voters.filter((node) => node in statuses) : founders;
+  return Array.isArray(voters) ? voters.filter((node) => node in statuses) : config.founders;
 };
 
 const PROBES: Partial<Record<Service["kind"], string>> = { store: "/kv/-", bank: "/accounts" };

@@ -3,6 +3,7 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../base/errors.ts";
+import { commandLine } from "../../base/text.ts";
 import { destinationIn } from "../../io/files/destination.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { printError } from "../../io/process/print-error.ts";
@@ -28,12 +29,10 @@ import {
   canReplace,
   isLoss,
   NEVER_RESTORE,
-  quorumSize,
-  replaceCommand,
   replaceMember,
   saveReplacement,
 } from "./replacements.ts";
-import type { Service } from "./service.ts";
+import { type Service, quorumSize } from "./service.ts";
 
 interface LocalOptions extends FolderOptions {
   /** The protocol, as the command line names it. */
@@ -150,8 +149,9 @@ class LocalCluster {
     const { argument, service, root } = this.#setting;
     const start = `${nodeName(node)} cannot start: ${reason}. The cluster runs without it`;
     if (!isLoss(reason)) return `${start}. To start it later: ${this.#commandOf(node)}`;
+    const command = commandLine("cluster", argument, "--data", root, "--replace", nodeName(node));
     return canReplace(service)
-      ? `${start}. To replace it, stop the cluster and run: ${replaceCommand(argument, root, node)}`
+      ? `${start}. To replace it, stop the cluster and run: ${command}`
       : `${start}, and cannot replace it, since its membership is fixed. ${NEVER_RESTORE}`;
   }
 
@@ -266,17 +266,14 @@ class LocalCluster {
     });
     const members = currentVoters(config, statuses).filter((node) => statuses[node] !== null);
     const entry = members.find((node) => node !== (leader?.node ?? 0)) ?? members[0]!;
-    const url = urlOf(config.nodes[entry]!);
-    const temporary = data === undefined;
-    const folder = resolve(root);
     return {
       event: "ready",
       version: 1,
       protocol: argument,
-      folder,
-      temporary,
+      folder: resolve(root),
+      temporary: data === undefined,
       leader,
-      url,
+      url: urlOf(config.nodes[entry]!),
       nodes,
       absent: [...this.#absent].map(([node, reason]) => ({ node, reason })),
     };

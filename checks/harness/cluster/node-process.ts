@@ -4,13 +4,10 @@ import { once } from "node:events";
 import { UsageError } from "../../base/errors.ts";
 import { moduleFile } from "../../base/host/paths.ts";
 import { Lines } from "../processes/lines.ts";
+import type { ServeOptions } from "./serve-node.ts";
 
 /** The argument of `node-program.ts`. */
-export interface NodeOrder {
-  readonly folder: string;
-  readonly module: string | undefined;
-  /** The folder in which to write the trace. */
-  readonly trace: string | undefined;
+export interface NodeOrder extends Pick<ServeOptions, "folder" | "module" | "trace"> {
   /** Only under chaos: the port at which to reach each peer. */
   readonly proxyPorts?: readonly number[];
 }

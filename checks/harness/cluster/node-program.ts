@@ -4,10 +4,10 @@ import type { NodeOrder } from "./node-process.ts";
 import { serveNode } from "./serve-node.ts";
 
 reportUnexpectedExits();
-const { folder, module, trace, proxyPorts } = JSON.parse(process.argv[2]!) as NodeOrder;
+const { proxyPorts, ...options } = JSON.parse(process.argv[2]!) as NodeOrder;
 try {
   const chaos = proxyPorts && (await import("./chaos/volatile-disk.ts")).nodeHooks(proxyPorts);
-  await serveNode({ folder, module, trace, chaos }, () => process.stdout.write("serving\n"));
+  await serveNode({ ...options, chaos }, () => process.stdout.write("serving\n"));
   exitWith(0);
 } catch (error) {
   exitWith(reportError(error));

@@ -67,10 +67,8 @@ export const startPipeNode = async (options: PipeNodeOptions): Promise<PipeNode>
       send: (to, messages) => {
         for (const message of messages) {
           const { kind: type = protocol.name }: { kind?: string } = message;
-          send(names[to]!, {
-            type,
-            message: protocol.codecs.message.encode(message) as MessageBody,
-          });
+          const encoded = protocol.codecs.message.encode(message) as MessageBody;
+          send(names[to]!, { type, message: encoded });
         }
       },
       deliver: (event) => {
@@ -159,10 +157,7 @@ const OPERATIONS = new Map<unknown, Operation>(
 );
 
 /** Performs a client's request, and returns the body of the reply. */
-export const perform = async (
-  body: MessageBody,
-  ask: (request: ServiceRequest) => Promise<Answer<string>>,
-): Promise<MessageBody> => {
+export const perform = async (body: MessageBody, ask: PipeNode["ask"]): Promise<MessageBody> => {
   const operation = OPERATIONS.get(body["type"]);
   if (operation === undefined)
     return errorBody("not-supported", "this node serves the workload lin-kv: read, write and cas");
@@ -171,8 +166,6 @@ export const perform = async (
   const fields = operation.fields.map((field) => JSON.stringify(body[field]));
   const answer = await ask(operation.request(...fields));
   if (answer.outcome === "done") return operation.reply(answer.result);
-  return errorBody(
-    answer.outcome === "refused" ? "temporarily-unavailable" : "timeout",
-    answer.reason,
-  );
+  const error = answer.outcome === "refused" ? "temporarily-unavailable" : "timeout";
+  return errorBody(error, answer.reason);
 };

@@ -7,9 +7,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Schema as S } from "@effect/schema";
 import type { ClusterConfig } from "../../../impl/runtime.ts";
-import { commandLine } from "../../base/text.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
-import { nodeName } from "../maelstrom/names.ts";
 import { abortableSleep } from "../processes/sleep.ts";
 import { writeJson } from "./folders.ts";
 import { leaderOf, type MembersView, requestNode, fetchStatuses } from "./http-client.ts";
@@ -98,12 +96,3 @@ export const canReplace = ({ changesMembers, log }: Service): boolean =>
   changesMembers &&
   log !== undefined &&
   "voters" in log.start({ self: 0, peers: [0], incarnation: 1, records: [] }).core.view();
-
-export const replaceCommand = (argument: string, root: string, node: number): string =>
-  commandLine("cluster", argument, "--data", root, "--replace", nodeName(node));
-
-/** How many of these members must be up for the service to answer. */
-export const quorumSize = ({ name, kind, log }: Service, members: number): number => {
-  if (log !== undefined) return Math.floor(members / 2) + 1;
-  return name === "pbft" && kind === "store" ? members - Math.floor((members - 1) / 3) : members;
-};

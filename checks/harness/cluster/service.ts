@@ -76,3 +76,9 @@ export const clusterSize = (service: Service, options: SizeOptions): ClusterSize
     throw new UsageError(`--spares: ${service.name} has a fixed membership`);
   return { founders: nodes, all: nodes + spares };
 };
+
+/** How many of these members must be up for the service to answer. */
+export const quorumSize = ({ name, kind, log }: Service, members: number): number => {
+  if (log !== undefined) return Math.floor(members / 2) + 1;
+  return name === "pbft" && kind === "store" ? members - Math.floor((members - 1) / 3) : members;
+};

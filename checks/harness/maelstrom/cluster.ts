@@ -1,4 +1,5 @@
 /** A cluster on pipes: the nodes and services of a run, and the clients' calls to them. */
+import { getOrCreate } from "../../base/collections.ts";
 import type { FaultOf } from "../../results/faults.ts";
 import { type Disturbance, injectFault, type NemesisTarget } from "../nemesis/faults.ts";
 import type { FaultRandom, Injected } from "../nemesis/schedule.ts";
@@ -29,7 +30,7 @@ import {
 } from "./message.ts";
 import type { LatencyDist } from "./names.ts";
 import { isClient, PipeNetwork } from "./network.ts";
-import { ProgramNode } from "./node.ts";
+import { ProgramNode, type ProgramNodeOptions } from "./node.ts";
 import type { JournalEntry } from "./report.ts";
 import { createServices } from "./services.ts";
 import { MalformedReply, type WireWorkload } from "./workloads.ts";
@@ -83,9 +84,11 @@ interface Context {
   readonly now: () => number;
 }
 
+type Interpret = (reply: MessageBody) => unknown;
+
 interface PendingCall {
   readonly node: ProgramNode;
-  readonly interpret: (reply: MessageBody) => unknown;
+  readonly interpret: Interpret;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -124,22 +127,18 @@ export class PipeCluster implements NemesisTarget {
     this.#journal = new MessageJournal(folder, options.onMessage);
     this.#services = createServices(random);
     this.#addresses = new Set([...names, ...Object.keys(this.#services)]);
-    const command = absoluteCommand(options.program);
-    this.#nodes = names.map(
-      (name) =>
-        new ProgramNode(name, {
-          supervisor,
-          folder,
-          now,
-          command,
-          // A node may be silent while it waits for a few round trips.
-          patience: options.patience ?? Math.max(10, latency / 50),
-          isFaulty: () => this.#isFaulty,
-          onLine: (node, line, at) => this.#route(node, line, at),
-          onDrain: () => this.network.flushSoon(),
-          onProblem: (node, message, line) => this.#fail(node, message, line),
-        }),
-    );
+    const setting: ProgramNodeOptions = {
+      ...options,
+      supervisor,
+      command: absoluteCommand(options.program),
+      // A node may be silent while it waits for a few round trips.
+      patience: options.patience ?? Math.max(10, latency / 50),
+      isFaulty: () => this.#isFaulty,
+      onLine: (node, line, at) => this.#route(node, line, at),
+      onDrain: () => this.network.flushSoon(),
+      onProblem: (node, message, line) => this.#fail(node, message, line),
+    };
+    this.#nodes = names.map((name) => new ProgramNode(name, setting));
     const [nodes, journal] = [this.#nodes, this.#journal];
     const serve = (envelope: PipeEnvelope): void => this.#serve(envelope);
     this.network = new PipeNetwork({ nodes, journal, latency, latencyDist, random, now, serve });
@@ -195,12 +194,7 @@ export class PipeCluster implements NemesisTarget {
   }
 
   /** Sends a client's request, and resolves to what `interpret` makes of the reply. */
-  async call(
-    client: string,
-    name: string,
-    body: MessageBody,
-    interpret: PendingCall["interpret"],
-  ): Promise<unknown> {
+  async call(client: string, name: string, body: MessageBody, interpret: Interpret) {
     const node = this.#nodes.find((one) => one.name === name)!;
     if (node.state === "down" || node.state === "starting") throw new Failed("the node is down");
     if (!this.#isFaulty) {
@@ -257,18 +251,12 @@ export class PipeCluster implements NemesisTarget {
     if (node.state === "starting") node.serve();
   }
 
-  #request(
-    src: string,
-    node: ProgramNode,
-    body: MessageBody,
-    interpret: PendingCall["interpret"],
-  ): Promise<unknown> {
-    if (!this.#clients.has(src)) this.#clients.set(src, { lastId: 0, pending: new Map() });
+  #request(src: string, node: ProgramNode, body: MessageBody, interpret: Interpret) {
+    const client = getOrCreate(this.#clients, src, () => ({ lastId: 0, pending: new Map() }));
     this.#addresses.add(src);
     this.#calls++;
-    const client = this.#clients.get(src)!;
     const message = { src, dest: node.name, body: { ...body, msg_id: ++client.lastId } };
-    return new Promise((resolve, reject) => {
+    return new Promise<unknown>((resolve, reject) => {
       client.pending.set(client.lastId, { node, interpret, resolve, reject });
       this.network.send(src, message, JSON.stringify(message), this.#options.now());
     });
@@ -278,15 +266,11 @@ export class PipeCluster implements NemesisTarget {
     const message = parseMessage(line);
     if (typeof message === "string") return this.#refuse(node, message, line);
     const { src, dest, body } = message;
-    for (const name of [src, dest])
-      if (!this.#addresses.has(name)) {
-        const address = `${name === src ? "from" : "to"} "${lineExcerpt(name)}"`;
-        return this.#refuse(
-          node,
-          `a message ${address}, which is no node, client or service`,
-          line,
-        );
-      }
+    const unknown = [src, dest].find((name) => !this.#addresses.has(name));
+    if (unknown !== undefined) {
+      const what = `a message ${unknown === src ? "from" : "to"} "${lineExcerpt(unknown)}"`;
+      return this.#refuse(node, `${what}, which is no node, client or service`, line);
+    }
     if ((isClient(dest) || dest in this.#services) && isTooDeep(body))
       return this.#refuse(node, `a message that is nested more than ${MAX_BODY_DEPTH} deep`, line);
     this.network.send(node.name, message, line, at);
@@ -317,18 +301,13 @@ export class PipeCluster implements NemesisTarget {
     const [id, { lastId, pending }] = [body.in_reply_to, this.#clients.get(client)!];
     // A repeated reply is no mistake: the network may have repeated the request.
     const isRepeat = typeof id === "number" && id >= 1 && id <= lastId;
-    if (
-      !isRepeat &&
-      client === SETUP_CLIENT &&
-      [...pending.values()].some((call) => call.node === node)
-    )
-      return this.#refuse(
-        node,
-        'a reply whose "in_reply_to" is not the "msg_id" of the request',
-        line,
-      );
+    const refuse = (what: string): void => this.#refuse(node, what, line);
+    const isSetup =
+      client === SETUP_CLIENT && [...pending.values()].some((one) => one.node === node);
+    if (isSetup && !isRepeat)
+      return refuse('a reply whose "in_reply_to" is not the "msg_id" of the request');
     if (++this.#repeatsAndStrays > MAX_STRAYS + 100 * this.#calls)
-      return this.#refuse(node, "a flood of messages to clients that answer no call", line);
+      return refuse("a flood of messages to clients that answer no call");
     if (isRepeat) return;
     if (this.#strays++ === 0)
       this.#firstStray = `line ${grouped(node.lines)} of ${node.name}: ${lineExcerpt(line)}`;
@@ -338,11 +317,8 @@ export class PipeCluster implements NemesisTarget {
     if (this.#stopped !== null) return;
     const { src, body } = JSON.parse(maskNumbers(line)) as WireMessage;
     const id = body.msg_id === undefined ? {} : { in_reply_to: body.msg_id };
-    const reply = {
-      src: service,
-      dest: src,
-      body: { ...this.#services[service]!(src, body), ...id },
-    };
+    const result = this.#services[service]!(src, body);
+    const reply = { src: service, dest: src, body: { ...result, ...id } };
     const text = unmaskNumbers(JSON.stringify(reply));
     // A service that answered services would never stop.
     if (src in this.#services) return;

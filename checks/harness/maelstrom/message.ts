@@ -1,6 +1,7 @@
 /** Maelstrom's messages: their error codes, and how to read them without rounding their numbers. */
 import { mapNumbers, truncated } from "../../base/text.ts";
-import { isRecord } from "../../base/values.ts";
+import { isRecord, isCompound } from "../../base/values.ts";
+import type { Json } from "../../results/trace.ts";
 import { MAX_BODY_DEPTH } from "../processes/limits.ts";
 import type { JournalEntry } from "./report.ts";
 
@@ -35,7 +36,7 @@ export const errorBody = (name: keyof typeof ERROR_CODES, text: string = name): 
 
 /** Returns the message, or what is wrong with the line. */
 export const parseMessage = (line: string): WireMessage | string => {
-  let value: unknown;
+  let value: Json;
   try {
     value = JSON.parse(line);
   } catch {
@@ -44,19 +45,17 @@ export const parseMessage = (line: string): WireMessage | string => {
       : "a line that is not JSON (logs belong on standard error)";
   }
   if (!isRecord(value)) return "JSON that is not an object";
-  if (typeof value.src !== "string") return 'a message without a string "src"';
-  if (typeof value.dest !== "string") return 'a message without a string "dest"';
-  return isRecord(value.body)
-    ? (value as unknown as WireMessage)
-    : 'a message without an object "body"';
+  const { id, src, dest, body } = value;
+  if (typeof src !== "string") return 'a message without a string "src"';
+  if (typeof dest !== "string") return 'a message without a string "dest"';
+  return isRecord(body) ? { id, src, dest, body } : 'a message without an object "body"';
 };
 
 export const lineExcerpt = (line: string): string => truncated(line, 200);
 
 /** Code that recurses over a value, such as `JSON.stringify`, overflows the stack on a deep one. */
 export const isTooDeep = (value: unknown, limit = MAX_BODY_DEPTH): boolean =>
-  typeof value === "object" &&
-  value !== null &&
+  isCompound(value) &&
   (limit === 0 || Object.values(value).some((part) => isTooDeep(part, limit - 1)));
 
 const MAX_FIELDS = 100;

@@ -8,7 +8,7 @@ import type { WireMessage } from "./message.ts";
 import type { LatencyDist } from "./names.ts";
 import type { ProgramNode } from "./node.ts";
 
-export interface NetworkOptions {
+interface NetworkOptions {
   readonly nodes: readonly ProgramNode[];
   readonly journal: MessageJournal;
   /** The mean, in ms. */

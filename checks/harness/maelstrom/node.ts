@@ -6,7 +6,7 @@ import { MAX_LINE, megabytes } from "../processes/limits.ts";
 import { Lines } from "../processes/lines.ts";
 import { lineExcerpt } from "./message.ts";
 
-interface NodeOptions {
+export interface ProgramNodeOptions {
   readonly supervisor: Supervisor;
   /** The run's folder. */
   readonly folder: string;
@@ -33,7 +33,7 @@ export class ProgramNode {
   crashedAt = -1;
   /** The number of lines on standard output, through all restarts. */
   lines = 0;
-  readonly #options: NodeOptions;
+  readonly #options: ProgramNodeOptions;
   readonly #folder: string;
   #process: SupervisedProcess | null = null;
   #output: Lines | null = null;
@@ -41,7 +41,7 @@ export class ProgramNode {
   #awaited: { readonly type: string; ticks: number } | null = null;
   #blockedTicks = 0;
 
-  constructor(name: string, options: NodeOptions) {
+  constructor(name: string, options: ProgramNodeOptions) {
     this.name = name;
     this.#options = options;
     this.#folder = join(options.folder, "nodes", name);

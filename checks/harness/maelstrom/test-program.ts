@@ -1,4 +1,5 @@
 /** Tests a program that speaks Maelstrom's protocol: runs a workload on a cluster of it. */
+import { range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { Random } from "../../base/random.ts";
 import { stableLatencies } from "../../histories/invariants/elements.ts";
@@ -38,7 +39,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
   if (process.platform === "win32")
     throw new UsageError("testing a program needs process groups, which Windows lacks: use WSL");
   const { program, folder, nodeCount, seed = randomSeed() } = options;
-  const { names = Array.from({ length: nodeCount }, (_, node) => nodeName(node)) } = options;
+  const { names = range(nodeCount).map(nodeName) } = options;
   const wire = MAELSTROM_WORKLOADS[options.workload]({ ...options, nodes: names });
   const wanted = [...new Set(options.faults)];
   const faults = wanted.filter((name) => nodeCount > 1 || !isLinkFault(name));
@@ -88,6 +89,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
       ? await withValidation(run, options.validate)
       : worsenVerdict(run, "budget-exceeded", "a log is incomplete, so no log was validated");
   const { all, servers, lost } = network.counts;
+  const perOperation = calls.length > 0 ? servers / calls.length : null;
   const idle = network.hasUsedLinks ? [] : wanted.filter(isLinkFault);
   const why = nodeCount > 1 ? "no node sent a message to another" : "there is only one node";
   const report = withoutIdleAssumptions<ProgramReport>({
@@ -106,12 +108,7 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
     }),
     program,
     problem,
-    messages: {
-      all,
-      servers,
-      perOperation: calls.length > 0 ? servers / calls.length : null,
-      lost,
-    },
+    messages: { all, servers, perOperation, lost },
     stableLatency: run.history?.object === "set" ? stableLatencyOf(recorder) : null,
   });
   const starts = new Set(run.conflict);
@@ -123,13 +120,9 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 /** Faults of links matter only to nodes that talk to each other. */
 const assumptionsOf = (run: RunReport, hasUsedLinks: boolean): readonly string[] => {
   const known = faultNames("harness").filter((name) => hasUsedLinks || !isLinkFault(name));
-  const hasCrashed = run.faults.some(({ name }) => name === "crash");
-  return [
-    ...assumptionsOfRun(run, [...known, "clock skew"]),
-    ...(hasCrashed
-      ? ["nodes fsync what must survive a power loss (SIGKILL keeps unsynced files)"]
-      : []),
-  ];
+  const assumptions = assumptionsOfRun(run, [...known, "clock skew"]);
+  const fsync = "nodes fsync what must survive a power loss (SIGKILL keeps unsynced files)";
+  return run.faults.some(({ name }) => name === "crash") ? [...assumptions, fsync] : assumptions;
 };
 
 const stableLatencyOf = (recorder: Recorder): ProgramReport["stableLatency"] => {

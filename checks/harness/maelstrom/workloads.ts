@@ -1,4 +1,5 @@
 /** Maelstrom's workloads: our generators, with their calls translated to and from its messages. */
+import { range } from "../../base/collections.ts";
 import { listed, truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import type { CasRefusal } from "../../histories/linearizability/history.ts";
@@ -111,6 +112,9 @@ const stepsOf = (read: string, parse: (value: Json) => Json | undefined): Shape 
   },
 });
 
+const LIST_STEPS = stepsOf("a list of integers", (value) => listOf(value, Number.isInteger));
+const REGISTER_STEPS = stepsOf("an integer", (value) => (value === null ? null : integer(value)));
+
 /** How one kind of call appears on the wire. */
 interface Rpc {
   readonly type: string;
@@ -122,13 +126,16 @@ interface Rpc {
   readonly observations?: Readonly<Record<string, Json>>;
 }
 
-const wire = (workload: Workload, rpcs: Readonly<Record<string, Rpc>>): WireWorkload => ({
-  workload,
+type Rpcs = Readonly<Record<string, Rpc>>;
+
+/** @param name Maelstrom's name for the workload. */
+const wire = (name: string, workload: Workload, rpcs: Rpcs): WireWorkload => ({
+  workload: { ...workload, name },
   timeout: 5,
   setup: [],
   bodyOf: ({ do: kind, ...fields }) => {
     const { type, renamed } = rpcs[kind]!;
-    const entries = Object.entries(fields).map(([name, value]) => [renamed?.[name] ?? name, value]);
+    const entries = Object.entries(fields).map(([key, value]) => [renamed?.[key] ?? key, value]);
     return { type, ...Object.fromEntries(entries) };
   },
   answerOf: (request, reply) => answerOf(rpcs[request.do]!, request, reply),
@@ -165,13 +172,10 @@ const malformed = (what: string, field: string, expected: string, actual?: Json)
 };
 
 const counterOf = (name: WorkloadName, decrements: boolean): WireWorkload =>
-  wire(
-    { ...counter({ guarantee: "eventual", decrements }), name },
-    {
-      add: { type: "add", renamed: { amount: "delta" } },
-      read: { type: "read", answer: ["value", INTEGER] },
-    },
-  );
+  wire(name, counter({ guarantee: "eventual", decrements }), {
+    add: { type: "add", renamed: { amount: "delta" } },
+    read: { type: "read", answer: ["value", INTEGER] },
+  });
 
 const transactionsOf = (
   create: (options: TransactionOptions) => Workload,
@@ -179,86 +183,66 @@ const transactionsOf = (
   steps: Shape,
 ): WireWorkload => {
   const workload = create({ keyCount, maxWritesPerKey, maxTxnLength, levels });
-  return wire(
-    { ...workload, name: `txn-${workload.name}` },
-    { txn: { type: "txn", renamed: { value: "txn" }, answer: ["txn", steps] } },
-  );
+  return wire(`txn-${workload.name}`, workload, {
+    txn: { type: "txn", renamed: { value: "txn" }, answer: ["txn", steps] },
+  });
 };
 
 export const MAELSTROM_WORKLOADS: Readonly<
   Record<WorkloadName, (options: WorkloadOptions) => WireWorkload>
 > = {
   echo: () =>
-    wire(echo(), { echo: { type: "echo", renamed: { value: "echo" }, answer: ["echo", ANY] } }),
+    wire("echo", echo(), {
+      echo: { type: "echo", renamed: { value: "echo" }, answer: ["echo", ANY] },
+    }),
 
-  "unique-ids": () => wire(uniqueIds(), { generate: { type: "generate", answer: ["id", ANY] } }),
+  "unique-ids": () =>
+    wire("unique-ids", uniqueIds(), { generate: { type: "generate", answer: ["id", ANY] } }),
 
   broadcast: ({ nodes, topology = "grid" }) => ({
-    ...wire(
-      { ...set({ guarantee: "eventual" }), name: "broadcast" },
-      {
-        add: { type: "broadcast", renamed: { value: "message" } },
-        read: { type: "read", answer: ["messages", LIST] },
-      },
-    ),
+    ...wire("broadcast", set({ guarantee: "eventual" }), {
+      add: { type: "broadcast", renamed: { value: "message" } },
+      read: { type: "read", answer: ["messages", LIST] },
+    }),
     setup: [{ type: "topology", topology: TOPOLOGIES[topology](nodes) }],
   }),
 
   "g-set": () =>
-    wire(
-      { ...set({ guarantee: "eventual" }), name: "g-set" },
-      {
-        add: { type: "add", renamed: { value: "element" } },
-        read: { type: "read", answer: ["value", LIST] },
-      },
-    ),
+    wire("g-set", set({ guarantee: "eventual" }), {
+      add: { type: "add", renamed: { value: "element" } },
+      read: { type: "read", answer: ["value", LIST] },
+    }),
 
   "g-counter": () => counterOf("g-counter", false),
 
   "pn-counter": () => counterOf("pn-counter", true),
 
   "lin-kv": ({ keyCount, maxWritesPerKey, latency = 0 }) => ({
-    ...wire(
-      { ...keyValue({ keyCount, maxWritesPerKey }), name: "lin-kv" },
-      {
-        get: { type: "read", answer: ["value", ANY], observations: { "key-does-not-exist": null } },
-        put: { type: "write" },
-        "compare-and-set": {
-          type: "cas",
-          observations: {
-            "key-does-not-exist": "absent",
-            "precondition-failed": "mismatch",
-          } satisfies Record<string, CasRefusal>,
-        },
+    ...wire("lin-kv", keyValue({ keyCount, maxWritesPerKey }), {
+      get: { type: "read", answer: ["value", ANY], observations: { "key-does-not-exist": null } },
+      put: { type: "write" },
+      "compare-and-set": {
+        type: "cas",
+        observations: {
+          "key-does-not-exist": "absent",
+          "precondition-failed": "mismatch",
+        } satisfies Record<string, CasRefusal>,
       },
-    ),
+    }),
     timeout: Math.max(1, (10 * latency) / 1000),
   }),
 
-  "txn-list-append": (options) =>
-    transactionsOf(
-      listAppend,
-      options,
-      stepsOf("a list of integers", (value) => listOf(value, Number.isInteger)),
-    ),
+  "txn-list-append": (options) => transactionsOf(listAppend, options, LIST_STEPS),
 
-  "txn-rw-register": (options) =>
-    transactionsOf(
-      rwRegister,
-      options,
-      stepsOf("an integer", (value) => (Number.isInteger(value ?? 0) ? value : undefined)),
-    ),
+  "txn-rw-register": (options) => transactionsOf(rwRegister, options, REGISTER_STEPS),
 
   kafka: ({ keyCount, maxWritesPerKey }) =>
-    wire(
-      { ...log({ keyCount, maxWritesPerKey }), name: "kafka" },
-      {
-        send: { type: "send", renamed: { value: "msg" }, answer: ["offset", INTEGER] },
-        poll: { type: "poll", answer: ["msgs", MESSAGES] },
-        "commit-offsets": { type: "commit_offsets" },
-        "list-committed-offsets": { type: "list_committed_offsets", answer: ["offsets", OFFSETS] },
-      },
-    ),
+    wire("kafka", log({ keyCount, maxWritesPerKey }), {
+      send: { type: "send", renamed: { value: "msg" }, answer: ["offset", INTEGER] },
+      poll: { type: "poll", answer: ["msgs", MESSAGES] },
+      "commit-offsets": { type: "commit_offsets" },
+      "list-committed-offsets": { type: "list_committed_offsets", answer: ["offsets", OFFSETS] },
+    }),
 };
 
 /** The neighbours that the broadcast workload suggests to each node. Links are symmetric. */
@@ -275,12 +259,12 @@ const topologyOf =
       ]),
     );
 
-const range = (from: number, length: number): number[] =>
-  Array.from({ length }, (_, index) => from + index);
-
 /** Laid out like a heap: the parent, then the children. */
 const tree = (width: number): Topology =>
-  topologyOf((index) => [Math.floor((index - 1) / width), ...range(index * width + 1, width)]);
+  topologyOf((index) => [
+    Math.floor((index - 1) / width),
+    ...range(width).map((child) => index * width + 1 + child),
+  ]);
 
 export const TOPOLOGIES: Readonly<Record<TopologyName, Topology>> = {
   grid: topologyOf((index, count) => {
@@ -291,7 +275,7 @@ export const TOPOLOGIES: Readonly<Record<TopologyName, Topology>> = {
     return [index + side, index - side, ...inRow];
   }),
   line: tree(1),
-  total: topologyOf((index, count) => range(0, count).toSpliced(index, 1)),
+  total: topologyOf((index, count) => range(count).toSpliced(index, 1)),
   tree: tree(2),
   tree2: tree(2),
   tree3: tree(3),

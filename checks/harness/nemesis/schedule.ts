@@ -19,7 +19,7 @@ export type FaultRandom = Pick<Random, "next" | "below">;
  */
 export type Fault = (random: FaultRandom) => Heal | Injected | Promise<Heal | Injected>;
 
-export interface NemesisOptions {
+interface NemesisOptions {
   readonly faults: Readonly<Record<string, Fault>>;
   readonly seed: number;
   readonly seconds: number;
@@ -57,32 +57,26 @@ export const runNemesis = async (
   signal: AbortSignal,
   onChange: (fault: string | null) => void,
 ): Promise<readonly FaultPeriod[]> => {
+  const { faults, seed, seconds, faultTimeout } = options;
   const periods: FaultPeriod[] = [];
   const since = clock.now();
-  const end = since + options.seconds * 1000;
+  const end = since + seconds * 1000;
   const until = (time: number): Promise<void> => abortableSleep(since + time - clock.now(), signal);
   for (const planned of scheduleOf(options)) {
     await until(planned.from);
     // Slow hooks delay the schedule, but do not extend the run.
     if (signal.aborted || clock.now() >= end) break;
     const [{ name }, from] = [planned, clock.now()];
-    const injecting = inject(
-      name,
-      options.faults[name]!,
-      new Random(options.seed, 2 + periods.length),
-    );
-    const { description, heal } = await within(
-      options.faultTimeout,
-      `injecting the fault "${name}"`,
-      injecting,
-    ).catch((error: unknown) => {
+    const injecting = inject(name, faults[name]!, new Random(seed, 2 + periods.length));
+    const injected = within(faultTimeout, `injecting the fault "${name}"`, injecting);
+    const { description, heal } = await injected.catch((error: unknown) => {
       // An injection that was only slow must not leave its fault behind.
       injecting.then((late) => late.heal()).catch(() => {});
       throw error;
     });
     onChange(name);
     await abortableSleep(Math.min(planned.to - planned.from, end - clock.now()), signal);
-    await within(options.faultTimeout, `healing the fault "${name}"`, heal());
+    await within(faultTimeout, `healing the fault "${name}"`, heal());
     onChange(null);
     periods.push({ name, description, from, to: clock.now() });
   }

@@ -19,13 +19,15 @@ export interface Caller {
 /** Performs a call and returns its response. Throws `Failed` if it certainly had no effect. */
 export type Invoke<R extends Request = Request> = (request: R, caller: Caller) => unknown;
 
-export interface ClientOptions<R extends Request> {
+interface ClientOptions<R extends Request> {
   readonly invoke: Invoke<R>;
   readonly nodes: readonly string[];
   readonly concurrency: number;
   /** Seconds after which the outcome of a call is unknown. */
   readonly timeout: number;
-  readonly check: Workload["check"];
+  readonly workload: Workload<R>;
+  readonly recorder: Recorder;
+  readonly signal: AbortSignal;
 }
 
 /** The pause before a final read is repeated, in ms. */
@@ -37,28 +39,19 @@ const SPARE_READS = 1000;
 export class Clients<R extends Request> {
   readonly #options: ClientOptions<R>;
   readonly #generator: CallGenerator<R>;
-  readonly #recorder: Recorder;
-  readonly #signal: AbortSignal;
   #named = 0;
 
-  constructor(
-    options: ClientOptions<R>,
-    generator: CallGenerator<R>,
-    recorder: Recorder,
-    signal: AbortSignal,
-  ) {
+  constructor(options: ClientOptions<R>, generator: CallGenerator<R>) {
     this.#options = options;
     this.#generator = generator;
-    this.#recorder = recorder;
-    this.#signal = signal;
   }
 
   /** Makes calls for some seconds, `rate` a second in all, with uniformly random gaps. */
   async run(seconds: number, rate: number, random: Random): Promise<void> {
-    const [recorder, signal] = [this.#recorder, this.#signal];
+    const { concurrency, recorder, signal } = this.#options;
     const end = recorder.now() + seconds * 1000;
     let nextAt = rate === 0 ? end : 0;
-    await this.#each(this.#options.concurrency, async (worker) => {
+    await this.#each(concurrency, async (worker) => {
       const call = this.#client(worker, false);
       for (;;) {
         const at = Math.max(nextAt, recorder.now());
@@ -76,8 +69,7 @@ export class Clients<R extends Request> {
    * @returns why they are incomplete; empty if they are not.
    */
   async readFinally(isOnEveryNode: boolean, patience: number): Promise<readonly string[]> {
-    const { nodes, concurrency } = this.#options;
-    const [recorder, signal] = [this.#recorder, this.#signal];
+    const { nodes, concurrency, recorder, signal } = this.#options;
     const sequences = () => [...(this.#generator.finalReads?.() ?? [])].values();
     const isPinned = isOnEveryNode && nodes.length > 0;
     const shared = isPinned ? null : sequences();
@@ -116,16 +108,13 @@ export class Clients<R extends Request> {
   }
 
   /** A client, as the function that makes its next call to the node of a given number. */
-  #client(
-    worker: number,
-    isFinal: boolean,
-  ): (node: number, next: (client: string) => R) => Promise<Completion> {
-    const { invoke, nodes, timeout, check } = this.#options;
-    const object = "object" in check ? check.object : null;
+  #client(worker: number, isFinal: boolean) {
+    const { invoke, nodes, timeout, workload, recorder } = this.#options;
+    const object = "object" in workload.check ? workload.check.object : null;
     // The responses of a user's own object may be anything.
     const isOwnObject = object !== null && typeof object !== "string";
     let name: string | null = null;
-    return async (number, next) => {
+    return async (number: number, next: (client: string) => R): Promise<Completion> => {
       const client = (name ??= `c${++this.#named}`);
       const [node, request] = [nodes[number % nodes.length] ?? null, next(client)];
       const waiting = new AbortController();
@@ -143,7 +132,7 @@ export class Clients<R extends Request> {
         return !isOwnObject && isAcknowledged(request) ? null : answer;
       };
       const options = { node, isFinal, timeout: timeout * 1000 };
-      const completion = await this.#recorder.record(client, request, perform, options);
+      const completion = await recorder.record(client, request, perform, options);
       if (completion.outcome === "unknown") {
         name = null;
         waiting.abort();

@@ -3,14 +3,12 @@ import { createWriteStream } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { shown } from "../../base/options.ts";
-import type { Operation } from "../../histories/linearizability/history.ts";
+import type { EntryFields } from "../../histories/formats/entry.ts";
+import type { Call, Operation } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
 
 /** A call such as `{ do: "put", key: "x", value: 1 }`, in the terms of docs/HISTORIES.md. */
-export interface Request {
-  readonly do: string;
-  readonly [field: string]: Json;
-}
+export interface Request extends Call {}
 
 /** Thrown by a client for a call that did not take effect, and never will. */
 export class Failed extends Error {
@@ -114,7 +112,7 @@ export class Recorder {
   }
 
   /** The history in the native format: one record for each line of a `history.jsonl`. */
-  history(): readonly { readonly [field: string]: Json }[] {
+  history(): readonly EntryFields[] {
     return historyOf(this.#calls);
   }
 }
@@ -127,11 +125,9 @@ export function* historyLines(calls: readonly RecordedCall[]): Generator<string>
 export const writeHistory = (folder: string, calls: readonly RecordedCall[]): Promise<void> =>
   pipeline(historyLines(calls), createWriteStream(join(folder, "history.jsonl")));
 
-const historyOf = (
-  calls: readonly RecordedCall[],
-): readonly { readonly [field: string]: Json }[] => {
+const historyOf = (calls: readonly RecordedCall[]): readonly EntryFields[] => {
   const length = calls.reduce((sum, { end }) => sum + (end === null ? 1 : 2), 0);
-  const lines = Array.from<{ readonly [field: string]: Json }>({ length });
+  const lines = Array.from<EntryFields>({ length });
   for (const call of calls) {
     const { client, node, request, completion, isFinal, start, end } = call;
     const where = { ...(node !== null && { node }), ...(isFinal && { final: true }) };

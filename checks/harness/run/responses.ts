@@ -13,13 +13,13 @@ const ACKNOWLEDGED = new Set(
 /** Whether a call has no result, so that whatever a client returns for it is ignored. */
 export const isAcknowledged = (request: Request): boolean => ACKNOWLEDGED.has(request.do);
 
+const jsonExcerpt = (value: unknown): string => truncated(JSON.stringify(value), 200);
+
 /** @throws UsageError if the checker would refuse the call or its response. */
 export const expectValid = (call: Request, answer: Json, object: ObjectKind): void => {
   const error = callErrorOf({ call, answer }, object);
   if (error !== null)
-    throw new UsageError(
-      `invoke(${truncated(JSON.stringify(call), 200)}): ${truncated(error, 400)}`,
-    );
+    throw new UsageError(`invoke(${jsonExcerpt(call)}): ${truncated(error, 400)}`);
 };
 
 /**
@@ -28,7 +28,7 @@ export const expectValid = (call: Request, answer: Json, object: ObjectKind): vo
  */
 export const expectSameSteps = ({ do: kind, value }: Request, answer: Json): void => {
   if (kind !== "txn" || withoutResults(answer) === withoutResults(value)) return;
-  const [expected, actual] = [value, answer].map((steps) => truncated(JSON.stringify(steps), 200));
+  const [expected, actual] = [value, answer].map(jsonExcerpt);
   throw new UsageError(
     `invoke must return the steps ${expected} with the results of their reads; actual ${actual}`,
   );

@@ -4,7 +4,7 @@ import { Random } from "../../base/random.ts";
 import type { CallCounts } from "../../results/test-report.ts";
 import { defaultInterval, runNemesis, type Fault } from "../nemesis/schedule.ts";
 import { abortableSleep } from "../processes/sleep.ts";
-import { assumptionsOfRun } from "./assumptions.ts";
+import { assumptionsOfRun, withoutIdleAssumptions } from "./assumptions.ts";
 import { checkRun, WORKLOAD_INTERRUPTED, type CheckRunOptions } from "./check-run.ts";
 import { Clients, type Invoke } from "./clients.ts";
 import { Recorder, type RecordedCall, type Request } from "./recorder.ts";
@@ -80,35 +80,30 @@ export const driveWorkload = async <R extends Request>(
   options.signal?.addEventListener("abort", abort);
 
   const since = recorder.now();
-  const state: { phase: RunProgress["phase"]; fault: string | null } = {
-    phase: "calls",
-    fault: null,
-  };
+  let phase: RunProgress["phase"] = "calls";
+  let fault: string | null = null;
   const showProgress = async (): Promise<void> =>
     options.onProgress?.({
-      ...state,
+      phase,
+      fault,
       ...countsOf(recorder.calls.filter(({ completion }) => completion !== null)),
       seconds: (recorder.now() - since) / 1000,
     });
   const ticking = setInterval(() => void showProgress().catch(fail), PROGRESS_MS);
   try {
-    const clients = new Clients(
-      { invoke, nodes, concurrency, timeout, check: workload.check },
-      workload.start(new Random(seed)),
-      recorder,
-      signal,
-    );
+    const clientOptions = { invoke, nodes, concurrency, timeout, workload, recorder, signal };
+    const clients = new Clients(clientOptions, workload.start(new Random(seed)));
     const nemesis = { faults, seed, seconds, interval, faultTimeout };
     const [periods] = await Promise.all([
-      runNemesis(nemesis, recorder, signal, (fault) => (state.fault = fault)).catch(fail),
+      runNemesis(nemesis, recorder, signal, (active) => (fault = active)).catch(fail),
       clients.run(seconds, rate, new Random(seed, -2)).catch(fail),
     ]);
 
     const isEventual = workload.isEventual === true;
-    state.phase = "recovery";
+    phase = "recovery";
     if (!signal.aborted) await options.beforeFinalReads?.();
     if (isEventual) await abortableSleep(recovery * 1000, signal);
-    state.phase = "final reads";
+    phase = "final reads";
     const { readsEveryNode = isEventual } = options;
     const incomplete = await clients.readFinally(readsEveryNode, recovery).catch(fail);
     if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
@@ -116,16 +111,12 @@ export const driveWorkload = async <R extends Request>(
     await options.beforeCheck?.();
     const unfinished = signal.aborted ? [WORKLOAD_INTERRUPTED] : incomplete;
 
-    state.phase = "check";
+    phase = "check";
     const absent = names.filter((name) => !periods.some((period) => period.name === name));
     const limited = rate === Infinity ? null : rate;
     // The history of an interrupted run is still checked.
-    const checked = await checkRun(
-      recorder,
-      options,
-      unfinished,
-      signal.aborted ? undefined : signal,
-    );
+    const interrupt = signal.aborted ? undefined : signal;
+    const checked = await checkRun(recorder, options, unfinished, interrupt);
     const run: RunReport = {
       version: 1,
       workload: workload.name,
@@ -138,9 +129,7 @@ export const driveWorkload = async <R extends Request>(
       bounds: { seed, seconds, rate: limited, concurrency, nodes, faults: names, interval },
       faults: periods,
     };
-    return run.verdict === "nothing-found"
-      ? { ...run, assumptions: assumptionsOfRun(run, []) }
-      : run;
+    return withoutIdleAssumptions({ ...run, assumptions: assumptionsOfRun(run, []) });
   } finally {
     clearInterval(ticking);
     options.signal?.removeEventListener("abort", abort);

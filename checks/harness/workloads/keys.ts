@@ -19,12 +19,13 @@ const REVISIT = 10;
 
 /** Keys are integers from 0. */
 export class Keys {
+  /** Every key that a write was generated for. */
+  readonly written: number[] = [];
   readonly #random: Pick<Random, "next" | "below">;
   readonly #maxWrites: number;
   readonly #active: number[];
   /** The values written to each key, the latest last. */
   readonly #values: number[][];
-  readonly #written: number[] = [];
   #lastValue = 0;
 
   constructor(options: KeyOptions, random: Pick<Random, "next" | "below">) {
@@ -35,18 +36,13 @@ export class Keys {
     this.#values = this.#active.map(() => []);
   }
 
-  /** Every key that a write was generated for. */
-  get written(): readonly number[] {
-    return this.#written;
-  }
-
   valuesOf(key: number): readonly number[] {
     return this.#values[key]!;
   }
 
   /** Picks a key to read. */
   read(): number {
-    const [random, written] = [this.#random, this.#written];
+    const [random, written] = [this.#random, this.written];
     return written.length > 0 && random.below(REVISIT) === 0
       ? written[random.below(written.length)]!
       : this.#active[this.#slot()]!;
@@ -57,7 +53,7 @@ export class Keys {
     const slot = this.#slot();
     const [key, value] = [this.#active[slot]!, ++this.#lastValue];
     const writes = this.#values[key]!.push(value);
-    if (writes === 1) this.#written.push(key);
+    if (writes === 1) this.written.push(key);
     if (writes === this.#maxWrites) this.#active[slot] = this.#values.push([]) - 1;
     return { key, value };
   }

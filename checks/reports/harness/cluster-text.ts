@@ -83,6 +83,9 @@ const readyLines = (ready: Ready, kind: ServiceKind): readonly string[] => {
   const { protocol, folder, temporary, leader, url, nodes, absent } = ready;
   const rows = nodes.map((one) => [`  ${nodeName(one.node)}`, `pid ${one.pid}`, one.url, one.role]);
   const victim = nodes.find(({ node }) => node === (kind === "bank" ? 0 : leader?.node));
+  const role = leader ? "leader" : "coordinator";
+  const kill = victim === undefined ? [] : [[`Kill the ${role}:`, `kill -9 ${victim.pid}`]];
+  const data = `${sanitize(folder)}${temporary ? " (temporary; --data DIR keeps them)" : ""}`;
   const without =
     absent.length === 0 ? "" : `, without ${listed(absent.map(({ node }) => nodeName(node)))}`;
   return [
@@ -92,16 +95,7 @@ const readyLines = (ready: Ready, kind: ServiceKind): readonly string[] => {
     "Any member takes requests:",
     ...EXAMPLES[kind](url).map((line) => `  ${line}`),
     "",
-    ...aligned([
-      ["Status page:", `${url}/`],
-      ...(victim === undefined
-        ? []
-        : [[`Kill the ${leader ? "leader" : "coordinator"}:`, `kill -9 ${victim.pid}`]]),
-      [
-        "Data and logs:",
-        `${sanitize(folder)}${temporary ? " (temporary; --data DIR keeps them)" : ""}`,
-      ],
-    ]),
+    ...aligned([["Status page:", `${url}/`], ...kill, ["Data and logs:", data]]),
     "Ctrl-C stops the cluster.",
     "",
   ];

@@ -34,7 +34,7 @@ export class ChaosCluster implements NemesisTarget {
   /** Why the cluster did not recover from a fault. */
   readonly outages: string[] = [];
   readonly #options: ChaosClusterOptions;
-  readonly #proxyPorts = new Map<number, readonly number[]>();
+  readonly #proxyPorts: Promise<readonly number[]>[] = [];
   readonly #processes = new Map<string, NodeProcess>();
   #stopping: Promise<void> | null = null;
 
@@ -91,12 +91,9 @@ export class ChaosCluster implements NemesisTarget {
   async #start(name: string): Promise<void> {
     const { folder, module, config } = this.#options;
     const [{ supervisor }, node] = [this, this.names.indexOf(name)];
-    const proxyPorts =
-      this.#proxyPorts.get(node) ??
-      (await Promise.all(
-        config.nodes.map(({ peerPort }, peer) => this.proxies.open(node, peer, peerPort)),
-      ));
-    this.#proxyPorts.set(node, proxyPorts);
+    const proxyPorts = await (this.#proxyPorts[node] ??= Promise.all(
+      config.nodes.map(({ peerPort }, peer) => this.proxies.open(node, peer, peerPort)),
+    ));
     const trace = join(folder, "traces");
     const order = { folder: nodeFolder(join(folder, "nodes"), node), module, trace, proxyPorts };
     const started = await startNodeProcess(supervisor, name, order);

@@ -19,11 +19,8 @@ export interface HttpWorkload<R extends Request = Request> {
   call(request: R, send: Send): Promise<unknown>;
 }
 
-export const storeClient = ({
-  keyCount,
-  maxWritesPerKey,
-}: KeyOptions): HttpWorkload<KeyValueCall> => ({
-  workload: keyValue({ keyCount, maxWritesPerKey }),
+export const storeClient = (keys: KeyOptions): HttpWorkload<KeyValueCall> => ({
+  workload: keyValue({ keyCount: keys.keyCount, maxWritesPerKey: keys.maxWritesPerKey }),
   call: async (call, send) => {
     const path = `/kv/${call.key}`;
     if (call.do === "put") return send("PUT", path, String(call.value));

@@ -72,17 +72,12 @@ const transfer: Inject = async (cluster, random) => {
   let target = order[0]!;
   const bodyFor = (leader: number) => ({ leader: (target = order.find((n) => n !== leader)!) });
   const error = await administer(cluster, "/leader", bodyFor, TRY_MS);
-  return {
-    description: `to ${nodeName(target)}${noted(cluster, "transfer", error)}`,
-    heal: () => {},
-  };
+  const description = `to ${nodeName(target)}${noted(cluster, "transfer", error)}`;
+  return { description, heal: () => {} };
 };
 
-const noted = (
-  { refusals }: ChaosCluster,
-  name: FaultOf<"cluster">,
-  error: string | null,
-): string => {
+/** Records a refusal, if there was one, and returns it as the end of the fault's description. */
+const noted = ({ refusals }: ChaosCluster, name: string, error: string | null): string => {
   if (error !== null) refusals.push({ name, error });
   return error === null ? "" : ` (${error})`;
 };

@@ -5,7 +5,7 @@ import { Transform } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import { LOOPBACK } from "../../../../impl/runtime/config.ts";
 
-export interface ProxyPartition {
+interface ProxyPartition {
   /** `reset` closes connections, as a firewall's REJECT does; `silent` holds their bytes back. */
   readonly mode: "reset" | "silent";
   readonly drops: (from: number, to: number) => boolean;

@@ -8,6 +8,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Disk, type DiskFile, nodeDisk } from "../../../../impl/runtime.ts";
 import { LOOPBACK } from "../../../../impl/runtime/config.ts";
+import { getOrCreate } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import type { ServeOptions } from "../serve-node.ts";
 
@@ -127,9 +128,7 @@ export class VolatileDisk implements Disk {
 
   #name(naming: Naming): void {
     for (const [path, file] of naming) this.#current.set(path, file);
-    const folder = dirname(naming.at(-1)![0]);
-    if (this.#unsynced.get(folder)?.push(naming) === undefined)
-      this.#unsynced.set(folder, [naming]);
+    getOrCreate(this.#unsynced, dirname(naming.at(-1)![0]), () => []).push(naming);
   }
 
   #persist(namings: readonly Naming[]): void {
