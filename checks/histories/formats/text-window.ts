@@ -7,12 +7,13 @@ export class TextWindow {
   text = "";
   /** Whether the view reaches the end of the whole text. */
   isLast = false;
+  /** Where the line last asked for ends, or else the view. */
+  lineEnd = 0;
   readonly #chunks: Iterator<string>;
   #endsInReturn = false;
-  /** The line last asked for, and its offsets. It may start before the view. */
+  /** The line last asked for, and its start. It may start before the view. */
   #line = 1;
   #lineStart = 0;
-  #lineEnd = 0;
 
   constructor(chunks: Iterable<string>) {
     this.#chunks = chunks[Symbol.iterator]();
@@ -37,22 +38,17 @@ export class TextWindow {
     }
     this.text = parts.join("");
     this.#lineStart -= from;
-    this.#lineEnd = this.#endOfLine(0);
+    this.lineEnd = this.#endOfLine(0);
   }
 
   /** The number of the line at an offset. Offsets must not decrease. */
   lineAt(offset: number): number {
-    while (this.#lineEnd < offset) {
+    while (this.lineEnd < offset) {
       this.#line++;
-      this.#lineStart = this.#lineEnd + 1;
-      this.#lineEnd = this.#endOfLine(this.#lineStart);
+      this.#lineStart = this.lineEnd + 1;
+      this.lineEnd = this.#endOfLine(this.#lineStart);
     }
     return this.#line;
-  }
-
-  /** Where the line last asked for ends, or else the view. */
-  get lineEnd(): number {
-    return this.#lineEnd;
   }
 
   /** `LINE:COLUMN` of an offset. Offsets must not decrease. */

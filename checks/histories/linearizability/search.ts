@@ -15,6 +15,8 @@ const DONE = -1;
 const VARINT = 5;
 
 export class OrderSearch implements ResumableSearch {
+  reached = -Infinity;
+  steps = 0;
   readonly #precedence: PrecedenceOrder;
   readonly #machine: SpecMachine;
   readonly #visited: VisitedConfigurations;
@@ -33,8 +35,6 @@ export class OrderSearch implements ResumableSearch {
   readonly #key: Uint8Array;
   /** Views of `#key` by length, since creating one costs more than the rest of a step. */
   readonly #views: Uint8Array[] = [];
-  #reached = -Infinity;
-  #steps = 0;
 
   constructor(precedence: PrecedenceOrder, machine: SpecMachine) {
     const { chains, pending } = precedence;
@@ -55,17 +55,9 @@ export class OrderSearch implements ResumableSearch {
     return this.#visited.bytes + this.#stack.byteLength + this.#machine.bytes;
   }
 
-  get steps(): number {
-    return this.#steps;
-  }
-
-  get reached(): number {
-    return this.#reached;
-  }
-
   advance(steps: number): boolean | null {
-    const last = this.#steps + steps;
-    for (; this.#steps < last && this.#size > 0; this.#steps++) if (this.#expand()) return true;
+    const last = this.steps + steps;
+    for (; this.steps < last && this.#size > 0; this.steps++) if (this.#expand()) return true;
     return this.#size === 0 ? false : null;
   }
 
@@ -78,7 +70,7 @@ export class OrderSearch implements ResumableSearch {
     if (deadline === DONE) return true;
     if (this.#visited.checkAndAdd(this.#keyOf(deadline), this.#used)) return false;
     const { ends } = this.#precedence;
-    this.#reached = Math.max(this.#reached, ends[deadline]!);
+    this.reached = Math.max(this.reached, ends[deadline]!);
     this.#pushPending(ends[deadline]!);
     this.#pushSkipped(ends[deadline]!);
     this.#pushCompleted(deadline);

@@ -55,24 +55,17 @@ export const sessionSearch = (
   guarantee: Guarantee,
 ): ResumableSearch => {
   const work = checkSessions(operations, initial, guarantee);
-  let steps = 0;
-  return {
-    advance: (more) => {
-      for (const last = steps + more; steps < last;) {
-        const { done, value } = work.next();
-        if (done === true) return value;
-        steps += value;
-      }
-      return null;
-    },
-    get bytes() {
-      return EDGE_BYTES * steps;
-    },
-    get steps() {
-      return steps;
-    },
-    reached: Infinity,
+  const advance = (more: number): boolean | null => {
+    for (const last = search.steps + more; search.steps < last;) {
+      const { done, value } = work.next();
+      if (done === true) return value;
+      search.steps += value;
+      search.bytes += EDGE_BYTES * value;
+    }
+    return null;
   };
+  const search = { advance, bytes: 0, steps: 0, reached: Infinity };
+  return search;
 };
 
 /** Builds the order on writes, and returns whether the guarantee holds. Yields the work done. */

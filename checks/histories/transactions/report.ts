@@ -23,14 +23,7 @@ export const transactionsReport = (analysis: Analysis, level: Level): Transactio
   const reason = stopped ?? vacuityOf(history);
   const undecided = stopped === null ? "vacuous" : "unknown";
   const notes = reason === null ? [...findings.notes, ...gapsOf(history, level)] : [];
-  const assumptions =
-    reason === null && !isExcluded
-      ? [
-          ...findings.assumptionsAt(level),
-          ...assumptionsOf(history, level),
-          ...assumptionsOfReading(analysis),
-        ]
-      : [];
+  const assumptions = reason === null && !isExcluded ? assumptionsOf(analysis, level) : [];
   const rankOf = (finding: TxnFinding): number => (forbiddenBy(finding).includes(level) ? 0 : 1);
   return {
     level,
@@ -51,10 +44,7 @@ export const transactionsReport = (analysis: Analysis, level: Level): Transactio
 };
 
 /** Omits a cycle through real time or a process unless it is the first to exclude one of the levels. */
-const telling = (
-  findings: readonly TxnFinding[],
-  levels: readonly Level[],
-): readonly TxnFinding[] =>
+const telling = (findings: readonly TxnFinding[], levels: readonly Level[]) =>
   findings.filter((finding, at) => {
     const known = new Set(findings.slice(0, at).flatMap(forbiddenBy));
     return (
@@ -87,12 +77,14 @@ const gapsOf = (history: TxnHistory, level: Level): readonly string[] => {
   ].filter((gap) => gap !== false);
 };
 
-/** The same as assumptions, also where only some transactions lack an invocation or a process. */
-const assumptionsOf = (history: TxnHistory, level: Level): readonly string[] => {
+/** What a pass rests on. The gaps count even if only some transactions have them. */
+const assumptionsOf = (analysis: Analysis, level: Level): readonly string[] => {
+  const { history, findings } = analysis;
   const [, order] = strengthOf(level);
   const lacks = (column: TxnHistory["starts"]): boolean =>
     history.outcomes.some((outcome, by) => outcome === "committed" && column.get(by) === MISSING);
   return [
+    ...findings.assumptionsAt(level),
     !history.hasReads && "reads would have shown no anomaly (there are none)",
     history.altered > 0 && "the steps that a completion lacks did not take effect",
     order === "real-time" &&
@@ -101,6 +93,7 @@ const assumptionsOf = (history: TxnHistory, level: Level): readonly string[] => 
     order === "process" &&
       lacks(history.processes) &&
       "the transactions without a process keep the order of their clients",
+    ...assumptionsOfReading(analysis),
   ].filter((assumption) => assumption !== false);
 };
 

@@ -6,16 +6,13 @@ import { groupedBy, runningBest } from "../../../base/collections.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import {
   isCommit,
-  type LogFindings,
   type OffsetCall,
   type LogPartition,
   offsetText,
+  type KnownLog,
 } from "./partitions.ts";
 
-/** The highest offset whose commit had begun at a position of the history, or `-Infinity`. */
-export type CommittedBy = (position: number) => number;
-
-export const committedOffsets = ({ offsets }: LogPartition): CommittedBy => {
+export const committedOffsets = ({ offsets }: LogPartition): KnownLog["committedBy"] => {
   const highest = runningBest(
     offsets.filter(isCommit),
     ({ operation }) => operation.start,
@@ -24,11 +21,7 @@ export const committedOffsets = ({ offsets }: LogPartition): CommittedBy => {
   return (position) => highest(position)?.offset ?? -Infinity;
 };
 
-export const checkCommits = (
-  partition: LogPartition,
-  committedBy: CommittedBy,
-  findings: LogFindings,
-): void => {
+export const checkCommits = ({ partition, committedBy, findings }: KnownLog): void => {
   const mayOverwrite = overwritesIn(partition);
   const commits = partition.offsets.filter(isCommit);
   const missedBy = missedCommits(commits);

@@ -4,18 +4,13 @@ import type { Json } from "../../../results/trace.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { mapKey, sortedJson } from "../../linearizability/values.ts";
 import { type FailedWriteOf, valueExcerpt } from "../findings.ts";
-import { type LogFindings, type LogPartition, offsetText } from "./partitions.ts";
-
-/** A message that is known to be at an offset. */
-export interface LogMessage {
-  readonly offset: number;
-  readonly value: Json;
-  /** The acknowledged send of the message; without one, the first poll to return it. */
-  readonly witness: Operation;
-  /** The first poll with the message to end. */
-  poll: Operation | null;
-  isInFinalPoll: boolean;
-}
+import {
+  type LogFindings,
+  type LogPartition,
+  offsetText,
+  type KnownLog,
+  type LogMessage,
+} from "./partitions.ts";
 
 /** The entries in the order of their offsets, which may be sparse. */
 export const contentsOf = (
@@ -51,12 +46,8 @@ export const contentsOf = (
 };
 
 /** Checks that each entry has a send of its own, which began before the entry was polled. */
-export const checkOrigins = (
-  partition: LogPartition,
-  entries: readonly LogMessage[],
-  failedSend: FailedWriteOf,
-  findings: LogFindings,
-): void => {
+export const checkOrigins = (log: KnownLog, failedSend: FailedWriteOf): void => {
+  const { partition, entries, findings } = log;
   const sendsOf = groupedBy(partition.sends, ({ call }) => sortedJson(call["value"]!));
   for (const [text, copies] of groupedBy(entries, ({ value }) => sortedJson(value))) {
     const sends = sendsOf.get(text) ?? [];
@@ -83,7 +74,7 @@ export const checkOrigins = (
 };
 
 /** Checks that the sends of each client get ascending offsets. */
-export const checkSendOrder = (partition: LogPartition, findings: LogFindings): void => {
+export const checkSendOrder = ({ partition, findings }: KnownLog): void => {
   const latest = new Map<string, Operation>();
   for (const send of partition.sends) {
     if (send.end === null) continue;

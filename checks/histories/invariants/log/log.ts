@@ -2,16 +2,15 @@
 import { firstIndex, runningBest } from "../../../base/collections.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { type Checker, failedWriteOf, hasFinalMarks, valueExcerpt } from "../findings.ts";
-import { checkCommits, type CommittedBy, committedOffsets } from "./commits.ts";
-import { checkOrigins, checkSendOrder, contentsOf, type LogMessage } from "./contents.ts";
+import { checkCommits, committedOffsets } from "./commits.ts";
+import { checkOrigins, checkSendOrder, contentsOf } from "./contents.ts";
 import {
   LOG_ANOMALIES,
   type LogAnomaly,
-  type LogFindings,
-  type LogPartition,
   logPartitions,
   offsetText,
   type Poll,
+  type KnownLog,
 } from "./partitions.ts";
 
 export const logChecker: Checker<LogAnomaly> = {
@@ -23,12 +22,12 @@ export const logChecker: Checker<LogAnomaly> = {
     const failedSend = failedWriteOf(options);
     for (const partition of logPartitions(operations)) {
       const entries = contentsOf(partition, findings);
-      const committedBy = committedOffsets(partition);
-      checkOrigins(partition, entries, failedSend, findings);
-      checkSendOrder(partition, findings);
-      checkPolls(partition, entries, committedBy, findings);
-      checkDelivery(partition, entries, committedBy, finalStart, findings);
-      checkCommits(partition, committedBy, findings);
+      const log = { partition, entries, committedBy: committedOffsets(partition), findings };
+      checkOrigins(log, failedSend);
+      checkSendOrder(log);
+      checkPolls(log);
+      checkDelivery(log, finalStart);
+      checkCommits(log);
     }
   },
 };
@@ -42,12 +41,7 @@ const lastFinalStart = (operations: readonly Operation[]): number =>
 const RETENTION = "the committed messages that polls left out were discarded on purpose";
 
 /** A poll may lag and may stop early, but what it returns starts where it asked, without gaps. */
-const checkPolls = (
-  partition: LogPartition,
-  entries: readonly LogMessage[],
-  committedBy: CommittedBy,
-  findings: LogFindings,
-): void => {
+const checkPolls = ({ partition, entries, committedBy, findings }: KnownLog): void => {
   const positions = new Map<string, number>();
   for (const { operation, from, messages } of partition.polls) {
     if (messages.length === 0) continue;
@@ -85,13 +79,8 @@ const checkPolls = (
  * @param finalStart when the last final poll of any key began; null if the history does not say
  * which polls are final. Then the last one may be.
  */
-const checkDelivery = (
-  partition: LogPartition,
-  entries: readonly LogMessage[],
-  committedBy: CommittedBy,
-  finalStart: number | null,
-  findings: LogFindings,
-): void => {
+const checkDelivery = (log: KnownLog, finalStart: number | null): void => {
+  const { partition, entries, committedBy, findings } = log;
   const [{ polls }, isMarked] = [partition, finalStart !== null];
   const fromOf = ({ from }: Poll): number => from ?? -Infinity;
   const lastOf = ({ messages }: Poll): number => messages.at(-1)?.[0] ?? -Infinity;

@@ -29,6 +29,26 @@ export interface LogPartition {
   readonly offsets: OffsetCall[];
 }
 
+/** A message that is known to be at an offset. */
+export interface LogMessage {
+  readonly offset: number;
+  readonly value: Json;
+  /** The acknowledged send of the message; without one, the first poll to return it. */
+  readonly witness: Operation;
+  /** The first poll with the message to end. */
+  poll: Operation | null;
+  isInFinalPoll: boolean;
+}
+
+/** The calls on one key and what follows from them, as the checks take it. */
+export interface KnownLog {
+  readonly partition: LogPartition;
+  readonly entries: readonly LogMessage[];
+  /** The highest offset whose commit had begun at a position of the history, or `-Infinity`. */
+  readonly committedBy: (position: number) => number;
+  readonly findings: LogFindings;
+}
+
 export const isCommit = ({ operation }: OffsetCall): boolean =>
   operation.call.do === "commit-offsets";
 
