@@ -78,7 +78,7 @@ function* checkSessions(
   const byName = new Map(writes.map((write) => [nameOf(write), write]));
   const later = new Map<Operation, Operation[]>(writes.map((write) => [write, []]));
   const pasts = new Map<Operation, Writes>();
-  const clientNamed = cached((_: string): Client => ({ seen: new Map(), written: new Map() }));
+  const clientNamed = cached<Client, string>(() => ({ seen: new Map(), written: new Map() }));
   for (const { operation, isEnd } of eventsOf(operations)) {
     const { client, key, call, answer } = operation;
     yield 1;
