@@ -80,7 +80,10 @@ export class LockstepActions extends Lockstep<LockstepStep> {
 
   trace(count: number): Counterexample {
     // Nothing is marked as a lie: the run does not track what a traitor would have sent if honest.
-    const actions = this.#actions.slice(0, count).map(({ said: _, ...action }) => action);
+    const actions = this.#actions.slice(0, count).map((action) => {
+      const { said: _, ...unmarked } = action;
+      return unmarked;
+    });
     return traceOf(this.#interpreter, { ...this.start, actions });
   }
 

@@ -51,7 +51,7 @@ export class InterruptionCounts {
 }
 
 /** A running node of the model, with the events that can reach it next. */
-export interface ArrivingEvents {
+interface ArrivingEvents {
   readonly node: Node;
   readonly local: number;
   readonly inbox: Inbox;

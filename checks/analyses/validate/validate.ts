@@ -81,9 +81,12 @@ const resultOf = async (
     const read = logs.reduce((sum, { length }) => sum + length, 0);
     return { read, explained: run.tip.position, undone: coverage.undone, skipped: feed.skipped };
   };
-  const stop = await searchUntilStopped(search, feed, options, lineCounts).finally(() =>
-    feed.close(),
-  );
+  let stop: Stop;
+  try {
+    stop = await searchUntilStopped(search, feed, options, lineCounts);
+  } finally {
+    await feed.close();
+  }
 
   const { outcome } = search;
   const hasFailed = outcome !== null && outcome !== "explained" && outcome !== "violated";
