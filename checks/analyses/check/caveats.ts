@@ -144,11 +144,16 @@ export const qualifyPasses = (
  * The rules that decline every single vote. One may wait for a quorum in flight, which a reduced
  * search that was abandoned early has not shown.
  */
-const decliningRules = ({ votes = {} }: Model, { rules = [] }: PartialReport) => {
-  const names = Object.entries(votes).flatMap(([role, tags]) =>
-    Object.keys(tags).map((tag) => `${role}.${tag}`),
+const decliningRules = (
+  { votes = {} }: Model,
+  { rules = [] }: PartialReport,
+): readonly string[] => {
+  const names = new Set(
+    Object.entries(votes).flatMap(([role, tags]) =>
+      Object.keys(tags).map((tag) => `${role}.${tag}`),
+    ),
   );
   return rules
-    .filter(({ rule, fired, declined }) => names.includes(rule) && !fired && declined > 0)
+    .filter(({ rule, fired, declined }) => names.has(rule) && !fired && declined > 0)
     .map(({ rule }) => rule);
 };
