@@ -26,7 +26,7 @@ export const [stat, fstat, lstat] = [statting(""), statting("f"), statting("l")]
 
 const X_OK = 1;
 
-export function* access(system: System, file: unknown, mode?: unknown): Steps {
+function* access(system: System, file: unknown, mode?: unknown): Steps {
   const path = pathOf(file);
   validateInteger(mode ?? 0, "mode", 0, 7);
   yield* call("access", path, "reads", () => {
@@ -83,5 +83,9 @@ const settingTimes = (prefix: Prefix) =>
   });
 
 export const [chmod, fchmod] = [settingMode(""), settingMode("f")];
-export const [chown, fchown, lchown] = [settingOwner(""), settingOwner("f"), settingOwner("l")];
-export const [utimes, futimes, lutimes] = [settingTimes(""), settingTimes("f"), settingTimes("l")];
+export const fchown = settingOwner("f");
+export const [utimes, futimes] = [settingTimes(""), settingTimes("f")];
+const [chown, lchown, lutimes] = [settingOwner(""), settingOwner("l"), settingTimes("l")];
+
+export const PATH_ATTRIBUTES = { access, chmod, chown, lchown, lstat, lutimes, stat, utimes };
+export const DESCRIPTOR_ATTRIBUTES = { fchmod, fchown, fstat, futimes };

@@ -22,7 +22,7 @@ import { awaited, call, type FsOperation, shownData, type Steps } from "./call.t
 import { throwErrno } from "./errno.ts";
 import type { System } from "./system.ts";
 
-export function* open(system: System, file: unknown, how?: unknown, mode?: unknown): Steps<number> {
+function* open(system: System, file: unknown, how?: unknown, mode?: unknown): Steps<number> {
   const [path, flags, permissions] = [pathOf(file), flagsOf(how), modeOf(mode, 0o666)];
   const changes = flags & CONSTANTS.O_TRUNC ? "changes" : "reads";
   const effect = flags & CONSTANTS.O_CREAT ? "creates" : changes;
@@ -55,7 +55,7 @@ export function* ftruncate(system: System, file: unknown, length: unknown = 0): 
   yield* call("ftruncate", fd, "changes", () => system.ftruncate(fd, size), { detail });
 }
 
-export function* truncate(system: System, file: unknown, length: unknown = 0): Steps {
+function* truncate(system: System, file: unknown, length: unknown = 0): Steps {
   validateInteger(length, "len");
   yield* withFile(system, file, "r+", undefined, (fd) => ftruncate(system, fd, length));
 }
@@ -135,10 +135,13 @@ const writing = (defaultFlag: string, takesIterables: boolean) =>
     });
   };
 
-export const writeFile = writing("w", false);
-export const appendFile = writing("a", false);
+const writeFile = writing("w", false);
+const appendFile = writing("a", false);
 export const writeIterable = writing("w", true);
 export const appendIterable = writing("a", true);
+
+export const PATH_CONTENTS = { appendFile, open, readFile, truncate, writeFile };
+export const DESCRIPTOR_CONTENTS = { close, fdatasync, fsync, ftruncate, readv, writev };
 
 type Chunks = Iterable<unknown> | AsyncIterable<unknown>;
 

@@ -14,7 +14,6 @@ import { type FsOperation, unless } from "./call.ts";
 import { copyFile, cp } from "./copy-operations.ts";
 import { FileHandle, type Streams, streamsOn } from "./file-handle.ts";
 import * as files from "./file-operations.ts";
-
 import * as names from "./name-operations.ts";
 import { type Done, type Runner, runnerOf } from "./runner.ts";
 import { Dirent, Stats } from "./stats.ts";
@@ -22,24 +21,18 @@ import { Dirent, Stats } from "./stats.ts";
 type Fn = (...args: unknown[]) => unknown;
 type Exports = Record<string, unknown>;
 
-const pick = <Name extends string>(module: Record<NoInfer<Name>, FsOperation>, ...keys: Name[]) =>
-  Object.fromEntries(keys.map((key) => [key, module[key]]));
-
 /** The operations that exist in all three forms. */
 const ON_PATHS: Readonly<Record<string, FsOperation>> = {
-  ...pick(attributes, "access", "chmod", "chown", "lchown", "lstat", "lutimes", "stat", "utimes"),
-  ...pick(files, "appendFile", "open", "readFile", "truncate", "writeFile"),
-  ...pick(names, "link", "mkdir", "mkdtemp", "rename", "rm", "rmdir", "symlink", "unlink"),
-  ...pick(names, "opendir", "readdir", "readlink", "realpath"),
+  ...attributes.PATH_ATTRIBUTES,
+  ...files.PATH_CONTENTS,
+  ...names.NAME_CHANGES,
+  ...names.NAME_LOOKUPS,
   copyFile,
   cp,
 };
 
 /** The operations whose promise forms are methods of `FileHandle`. */
-const ON_DESCRIPTORS: Readonly<Record<string, FsOperation>> = {
-  ...pick(attributes, "fchmod", "fchown", "fstat", "futimes"),
-  ...pick(files, "close", "fdatasync", "fsync", "ftruncate", "readv", "writev"),
-};
+const ON_DESCRIPTORS = { ...attributes.DESCRIPTOR_ATTRIBUTES, ...files.DESCRIPTOR_CONTENTS };
 
 /** Only the synchronous forms of `stat` can return nothing for a missing file. */
 const tolerant = (stat: FsOperation): FsOperation =>
@@ -49,7 +42,7 @@ const tolerant = (stat: FsOperation): FsOperation =>
     return (yield* unless(isTolerant ? ["ENOENT", "ENOTDIR"] : [], steps)) ?? undefined;
   };
 
-const CALLBACK_FORMS = Object.entries({ ...ON_PATHS, ...ON_DESCRIPTORS });
+const CALLBACK_FORMS = Object.entries<FsOperation>({ ...ON_PATHS, ...ON_DESCRIPTORS });
 
 const SYNC_FORMS = Object.entries<FsOperation>({
   ...ON_PATHS,

@@ -26,7 +26,7 @@ export function* mkdir(system: System, file: unknown, given?: unknown): Steps<st
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
 
-export function* mkdtemp(system: System, given: unknown, options?: unknown): Steps<Name> {
+function* mkdtemp(system: System, given: unknown, options?: unknown): Steps<Name> {
   const [prefix, { encoding }] = [pathOf(given, "prefix"), optionsOf(options)];
   const letter = (): string => LETTERS[system.incarnation.random.below(LETTERS.length)]!;
   const path = prefix + Array.from({ length: 6 }, letter).join("");
@@ -40,8 +40,8 @@ const ofTwoPaths = (name: "rename" | "link" | "symlink", first: string, second: 
     yield* call(name, target, "creates", () => system[name](target, dest), { dest });
   };
 
-export const rename = ofTwoPaths("rename", "oldPath", "newPath");
-export const link = ofTwoPaths("link", "existingPath", "newPath");
+const rename = ofTwoPaths("rename", "oldPath", "newPath");
+const link = ofTwoPaths("link", "existingPath", "newPath");
 export const symlink = ofTwoPaths("symlink", "target", "path");
 
 export function* unlink(system: System, file: unknown): Steps {
@@ -49,7 +49,7 @@ export function* unlink(system: System, file: unknown): Steps {
   yield* call("unlink", target, "changes", () => system.unlink(target));
 }
 
-export function* rmdir(system: System, file: unknown, options?: unknown): Steps {
+function* rmdir(system: System, file: unknown, options?: unknown): Steps {
   const target = pathOf(file);
   const isRecursive = optionsOf(options)["recursive"] === true;
   if (isRecursive && (yield* lstat(system, target)).isDirectory())
@@ -57,7 +57,7 @@ export function* rmdir(system: System, file: unknown, options?: unknown): Steps 
   yield* call("rmdir", target, "changes", () => system.rmdir(target));
 }
 
-export function* rm(system: System, file: unknown, options?: unknown): Steps {
+function* rm(system: System, file: unknown, options?: unknown): Steps {
   const [path, { force = false, recursive = false }] = [pathOf(file), optionsOf(options)];
   validateBoolean(force, "options.force");
   validateBoolean(recursive, "options.recursive");
@@ -100,7 +100,7 @@ function* descend(system: System, entries: Dirent[], encoding: Encoding): Steps 
 const pathOfEntry = ({ parentPath, name }: Dirent): string =>
   posix.join(parentPath, name.toString());
 
-export const readdir: FsOperation = function* (system, file, options) {
+const readdir: FsOperation = function* (system, file, options) {
   const [path, { encoding, recursive, withFileTypes }] = [pathOf(file), optionsOf(options)];
   const entries = yield* scan(system, path, encoding);
   if (recursive) yield* descend(system, entries, encoding);
@@ -123,14 +123,17 @@ const resolving = (isNative: boolean) =>
     return encoded(yield* call(name, target, "reads", () => system.realpath(target)), encoding);
   };
 
-export const realpath = resolving(false);
+const realpath = resolving(false);
 export const nativeRealpath = resolving(true);
 
-export function* opendir(system: System, file: unknown, given?: unknown): Steps<Dir> {
+function* opendir(system: System, file: unknown, given?: unknown): Steps<Dir> {
   const [path, options] = [pathOf(file), optionsOf(given)];
   const directory = yield* call("opendir", path, "reads", () => system.directoryAt(path));
   return new Dir(runnerOf(system.incarnation), directory, path, options);
 }
+
+export const NAME_CHANGES = { link, mkdir, mkdtemp, rename, rm, rmdir, symlink, unlink };
+export const NAME_LOOKUPS = { opendir, readdir, readlink, realpath };
 
 /** The first read lists all entries; POSIX leaves open whether later changes are seen. */
 export class Dir {

@@ -37,7 +37,7 @@ const standInFor = (name: string, real: unknown, depth: number): unknown => {
   );
 };
 
-/** Returns a function that adds to a facade the stand-ins, shared by all, for what a sample lacks. */
+/** Returns a function that adds to a facade shared stand-ins for all that a sample lacks. */
 export const completerOf = (name: string, real: object, sample: object) => {
   const values: [string, unknown][] = [];
   const getters: PropertyDescriptorMap = {};
