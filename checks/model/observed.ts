@@ -48,13 +48,8 @@ const read = (part: unknown, place: DefectLocation, at: () => string): Seen => {
   }
   if (part instanceof Map) return readMap(part, place, at);
   if (typeof part === "object" && isPlain(part)) return readRecord(part, place, at);
-  throw new InvalidModel(
-    `it returns ${describeValue(part)}, which is not plain data: ${EXPECTED}`,
-    {
-      ...place,
-      ...(at() !== "" && { field: at().replace(/^\./, "") }),
-    },
-  );
+  const why = `it returns ${describeValue(part)}, which is not plain data: ${EXPECTED}`;
+  throw new InvalidModel(why, at() === "" ? place : { ...place, field: at().replace(/^\./, "") });
 };
 
 const readMap = (

@@ -26,45 +26,31 @@ interface Parts<Node extends Signing = Signing> {
 
 /** Wraps each node's rules to throw if they send or store a forged signature. */
 export const withForgeryChecks = <Node extends Signing>(parts: Parts<Node>): readonly Node[] => {
-  if (parts.signatures.isEmpty) return parts.nodes;
-  return parts.nodes.map((node) => {
-    const guarded = <T extends NamedRule>(handler: T, event: Shape | null): T => ({
-      ...handler,
-      rule: withForgeryCheck(parts, node, handler, event),
-    });
-    return {
-      ...node,
-      receives: node.receives.map((message) => guarded(message, message.shape)),
-      inputs: node.inputs.map((input) => guarded(input, null)),
-      roundEnd: node.roundEnd && guarded(node.roundEnd, null),
+  const { signatures, nodes } = parts;
+  const guarded = <T extends NamedRule>(node: Node, handler: T, eventShape?: Shape): T => {
+    const { name, rule } = handler;
+    const place = { rule: name };
+    const checked: AnyRule = (state, event, context) => {
+      const outcome = checkedOutcome(rule(state, event, context), place);
+      if (outcome === null) return null;
+      const given = (): readonly SignedValue[] => [
+        ...signatures.within(node.shape, state),
+        ...(eventShape === undefined ? [] : signatures.within(eventShape, event)),
+      ];
+      assertNoForgery(parts, context.self, { state, given }, outcome, place);
+      return outcome;
     };
-  });
-};
-
-const withForgeryCheck = (
-  parts: Parts,
-  node: Signing,
-  { name, rule }: NamedRule,
-  eventShape: Shape | null,
-): AnyRule => {
-  const { signatures } = parts;
-  const place = { rule: name };
-  const checked: AnyRule = (state, event, context) => {
-    const outcome = checkedOutcome(rule(state, event, context), place);
-    if (outcome === null) return null;
-    const given = (): readonly SignedValue[] => [
-      ...signatures.within(node.shape, state),
-      ...(eventShape === null ? [] : signatures.within(eventShape, event)),
-    ];
-    assertNoForgery(parts, context.self, { state, given }, outcome, place);
-    return outcome;
+    const { written = rule } = rule as { readonly written?: AnyRule };
+    const marks = { ...(rule.section && { section: rule.section }), written, unchecked: rule };
+    return { ...handler, rule: Object.assign(checked, marks) };
   };
-  const { written = rule } = rule as { readonly written?: AnyRule };
-  return Object.assign(checked, {
-    ...(rule.section && { section: rule.section }),
-    written,
-    unchecked: rule,
-  });
+  if (signatures.isEmpty) return nodes;
+  return nodes.map((node) => ({
+    ...node,
+    receives: node.receives.map((message) => guarded(node, message, message.shape)),
+    inputs: node.inputs.map((input) => guarded(node, input)),
+    roundEnd: node.roundEnd && guarded(node, node.roundEnd),
+  }));
 };
 
 /** Unwraps a rule, removing the check for forged signatures. */

@@ -101,13 +101,17 @@ const poolsOf = (
   const where = `faults.${fault}`;
   if (budget === undefined) return [];
   if (typeof budget !== "number") expectRecord(where, budget);
+  const checked = (path: string, given: unknown): number => {
+    const amount = amountOf(path, given);
+    // Only the remaining amount distinguishes a state after a power loss from one after a crash.
+    if (fault === "powerLoss" && amount === Infinity)
+      throw new UsageError("faults.powerLoss: expected a whole number, actual Infinity");
+    return amount;
+  };
 
   if (typeof budget === "number" || faultKeys("checker", "sides").some((key) => key === fault)) {
     const amount =
-      typeof budget === "number"
-        ? amountOf(where, budget)
-        : amountOf(`${where}.times`, budget.times);
-    rejectInfinite(fault, amount);
+      typeof budget === "number" ? checked(where, budget) : checked(`${where}.times`, budget.times);
     if (amount > 0 && known.length === 0)
       throw new UsageError(
         `${where}: ${NOT_APPLICABLE[fault] ?? "the model has nothing that this fault applies to"}`,
@@ -116,20 +120,10 @@ const poolsOf = (
   }
   refuseUnknown(where, Object.keys(budget), known, all, NOT_APPLICABLE[fault]);
   return Object.entries(budget).flatMap(([name, given]): readonly Entry[] => {
-    const amount = given === undefined ? 0 : amountOf(`${where}.${name}`, given);
-    rejectInfinite(fault, amount);
+    const amount = given === undefined ? 0 : checked(`${where}.${name}`, given);
     const entry = { ...of, name: `${of.name} for ${name}`, key: `${fault} ${name}`, amount };
     return amount === 0 ? [] : [entry];
   });
-};
-
-/**
- * Rejects an infinite power-loss budget: only the remaining amount distinguishes a state after a
- * power loss from one after a crash.
- */
-const rejectInfinite = (fault: Fault, amount: number): void => {
-  if (fault === "powerLoss" && amount === Infinity)
-    throw new UsageError("faults.powerLoss: expected a whole number, actual Infinity");
 };
 
 /** Error hints that explain why a fault does not apply to a given role, message or timer. */

@@ -106,10 +106,7 @@ export const powerLossOf =
 
 const CRASHES = ["crash", "crashMidStep", "powerLoss"] as const;
 
-interface Declared {
-  readonly timers?: object;
-  readonly unsynced?: object;
-}
+type Declared = Pick<Model["vocabulary"]["roles"][string], "timers" | "unsynced">;
 
 /** Whether `fileSystem` has given a role its disk. */
 export const hasFiles = ({ timers = {}, unsynced = {} }: Declared): boolean =>

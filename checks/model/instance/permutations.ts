@@ -5,16 +5,11 @@ import { refuserIn } from "../validation/validators.ts";
 /** A permutation of nodes: maps each node's index to the index of its image. */
 export type Permutation = readonly number[];
 
-type Permutable = Pick<
-  Instance,
-  "model" | "nodes" | "partitions" | "scenarioName" | "scenario" | "parameters"
->;
-
 /**
  * @throws UsageError if the symmetry group is trivial with the scenario's own parameters, or does
  * not preserve the scenario's partitions.
  */
-export const expectSymmetric = (instance: Permutable): void => {
+export const expectSymmetric = (instance: Instance): void => {
   const { partitions, scenarioName, scenario, parameters } = instance;
   const refuse = refuserIn(`scenario ${scenarioName}: symmetric`);
   const generators = generatorsOf(instance);

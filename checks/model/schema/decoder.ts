@@ -20,10 +20,7 @@ export const decoderOf = (shape: Shape, nodes: readonly string[]): Decoder => {
     case "string":
       return (input) => input.text();
     case "struct":
-      return struct(
-        shape.fields,
-        shape.fields.map((field) => decoder(field.shape)),
-      );
+      return struct(shape.fields, decoder);
     case "tuple": {
       const items = shape.items.map(decoder);
       return (input) => items.map((read) => read(input));
@@ -56,7 +53,8 @@ const whole = (min: number, max: number): Decoder => {
   return width === 1 ? (input) => min + input.byte() : (input) => min + input.number(width);
 };
 
-const struct = (fields: readonly Field[], decoders: readonly Decoder[]): Decoder => {
+const struct = (fields: readonly Field[], decoder: (shape: Shape) => Decoder): Decoder => {
+  const decoders = fields.map(({ shape }) => decoder(shape));
   const names = fields.map(({ name }) => name);
   const optional = fields.map((field) => field.optional);
   return (input) => {

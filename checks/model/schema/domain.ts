@@ -24,13 +24,15 @@ export class NotFinite extends UsageError {
  * Enumerates all values of a schema.
  * @param peers the node ids allowed in a `Peer` field. Default: all nodes, for when the receiver is
  * unknown.
+ * @param sign restricts which signed values are enumerated. By default any node may have signed.
  * @throws NotFinite if the domain is infinite or has more than a million values.
  */
 export const domainOf = (
   shape: Shape,
   nodes: readonly string[],
   peers: readonly string[] = nodes,
-): readonly unknown[] => valuesOf(shape, { nodes, peers }, "");
+  sign?: Sign,
+): readonly unknown[] => valuesOf(shape, { nodes, peers, sign }, "");
 
 /**
  * Enumerates all payloads of a timer, request or multi-node step.
@@ -43,16 +45,6 @@ export const payloadsOf = (rule: string, ...of: Parameters<typeof domainOf>): re
 };
 
 /**
- * Enumerates the values of a schema, restricting cryptographically signed values to those that
- * `sign` returns.
- */
-export const signedDomainOf = (
-  shape: Shape,
-  nodes: readonly string[],
-  sign: Sign,
-): readonly unknown[] => valuesOf(shape, { nodes, peers: nodes, sign }, "");
-
-/**
  * Returns the values of a schema that can be produced without forging a signature.
  * @param contents enumerates the unsigned contents.
  */
@@ -61,8 +53,7 @@ export type Sign = (shape: SignedShape, contents: () => readonly object[]) => re
 interface Ids {
   readonly nodes: readonly string[];
   readonly peers: readonly string[];
-  /** Restricts which signed values are enumerated. By default any node may have signed. */
-  readonly sign?: Sign;
+  readonly sign: Sign | undefined;
 }
 
 const valuesOf = (shape: Shape, ids: Ids, path: string): readonly unknown[] => {

@@ -29,10 +29,7 @@ export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
         return true;
       };
     case "struct":
-      return struct(
-        shape.fields,
-        shape.fields.map((field) => encoder(field.shape)),
-      );
+      return struct(shape.fields, encoder);
     case "tuple":
       return tuple(shape.items.map(encoder));
     case "list":
@@ -46,7 +43,7 @@ export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
         ? record(encoder(shape.key), encoder(shape.value))
         : map(shape, encoder(shape.key), encoder(shape.value));
     case "union":
-      return union(shape.members, shape.members.map(encoder), nodes);
+      return union(shape.members, nodes);
     case "refined": {
       const write = encoder(shape.of);
       return (value, out) => write(value, out) && shape.holds(value);
@@ -92,7 +89,8 @@ const wide =
     return true;
   };
 
-const struct = (fields: readonly Field[], encoders: readonly Write[]): Write => {
+const struct = (fields: readonly Field[], encoder: (shape: Shape) => Write): Write => {
+  const encoders = fields.map(({ shape }) => encoder(shape));
   const names = fields.map(({ name }) => name);
   const optional = fields.map((field) => field.optional);
   return (value, out) => {
@@ -161,11 +159,8 @@ const entry =
   (pair, out) =>
     Array.isArray(pair) && key(pair[0], out) && item(pair[1], out);
 
-const union = (
-  members: readonly Shape[],
-  encoders: readonly Write[],
-  nodes: readonly string[],
-): Write => {
+const union = (members: readonly Shape[], nodes: readonly string[]): Write => {
+  const encoders = members.map((member) => encoderOf(member, nodes));
   refuseAmbiguity(members, nodes);
   const width = widthOf(members.length);
   const choose = chooserOf(members, accepts);

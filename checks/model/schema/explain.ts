@@ -72,10 +72,7 @@ export const schemaErrorOf = (
       return errorInUnion(shape.members, value, path, within, wrong);
     case "refined":
       return (
-        within(shape.of, value, path) ??
-        (shape.holds(value)
-          ? null
-          : new OutsideSchema(path, shape.expected, shortenedText(refinedText(value))))
+        within(shape.of, value, path) ?? (shape.holds(value) ? null : wrong(refinedText(value)))
       );
   }
 };
@@ -100,7 +97,7 @@ type Within = (inner: Shape, item: unknown, at: string) => OutsideSchema | null;
  * to print.
  */
 const refinedText = (value: unknown): string =>
-  typeof value === "string" ? literalText(value) : print(value);
+  shortenedText(typeof value === "string" ? literalText(value) : print(value));
 
 /** Unknown fields are reported before missing ones: a misspelt name explains both. */
 const errorInFields = (

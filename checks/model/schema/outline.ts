@@ -13,94 +13,85 @@ export interface ValueOutline {
   readonly pairs: readonly (readonly [number, number])[];
 }
 
+const CHOOSERS = new WeakMap<Shape, Choose>();
+
 /** @param value must match the schema. */
 export const valueOutlineOf = (
   shape: Shape,
   value: unknown,
   colourOf: (id: string) => number,
 ): ValueOutline => {
-  const outliner = new Outliner(colourOf);
-  const hash = outliner.hashOf(shape, value);
-  return { hash, mentions: outliner.mentions, pairs: outliner.pairs };
-};
+  const mentions: { readonly id: string; place: number }[] = [];
+  const pairs: [number, number][] = [];
 
-const CHOOSERS = new WeakMap<Shape, Choose>();
-
-class Outliner {
-  readonly mentions: { readonly id: string; place: number }[] = [];
-  readonly pairs: [number, number][] = [];
-  readonly #colourOf: (id: string) => number;
-
-  constructor(colourOf: (id: string) => number) {
-    this.#colourOf = colourOf;
-  }
-
-  hashOf(shape: Shape, value: unknown): number {
+  const hashOf = (shape: Shape, value: unknown): number => {
     if (value === undefined) return 0;
     switch (shape.kind) {
       case "node":
-        this.mentions.push({ id: value as string, place: 0 });
-        return this.#colourOf(value as string);
+        mentions.push({ id: value as string, place: 0 });
+        return colourOf(value as string);
       case "struct":
         return shape.fields.reduce(
           (hash, field, at) =>
-            mix(hash, this.#part(at, field.shape, (value as Record<string, unknown>)[field.name])),
+            mix(hash, part(at, field.shape, (value as Record<string, unknown>)[field.name])),
           1,
         );
       case "tuple":
       case "list":
         return (value as readonly unknown[]).reduce<number>((hash, item, at) => {
           const of = shape.kind === "list" ? shape.item : shape.items[at]!;
-          return mix(hash, this.#part(at, of, item));
+          return mix(hash, part(at, of, item));
         }, 2);
       case "set":
-        return this.#unordered(value as Set<unknown>, (item) => this.hashOf(shape.item, item));
+        return unordered(value as Set<unknown>, (item) => hashOf(shape.item, item));
       case "map":
-        return this.#unordered(
+        return unordered(
           shape.record ? Object.entries(value as object) : (value as Map<unknown, unknown>),
-          ([key, item]) => mix(this.#part(0, shape.key, key), this.#part(1, shape.value, item)),
+          ([key, item]) => mix(part(0, shape.key, key), part(1, shape.value, item)),
         );
       case "union": {
         if (!CHOOSERS.has(shape)) CHOOSERS.set(shape, chooserOf(shape.members, accepts));
         const at = CHOOSERS.get(shape)!(value);
-        return mix(at, this.#part(at, shape.members[at]!, value));
+        return mix(at, part(at, shape.members[at]!, value));
       }
       case "refined":
-        return this.hashOf(shape.of, value);
+        return hashOf(shape.of, value);
       case "literal":
       case "int":
       case "string":
         return typeof value === "number" ? mix(3, value) : hashText(JSON.stringify(value));
     }
-  }
+  };
 
   /** Hashes the part at a fixed position of a value. */
-  #part(position: number, shape: Shape, value: unknown): number {
-    const first = this.mentions.length;
-    const hash = this.hashOf(shape, value);
-    this.#locate(first, position);
+  const part = (position: number, shape: Shape, value: unknown): number => {
+    const first = mentions.length;
+    const hash = hashOf(shape, value);
+    locate(first, position);
     return hash;
-  }
+  };
 
   /** Hashes members whose order depends on the nodes' names. Their hashes serve as positions. */
-  #unordered<T>(members: Iterable<T>, hashOf: (member: T) => number): number {
+  const unordered = <T>(members: Iterable<T>, hashOfMember: (member: T) => number): number => {
     let sum = 4;
     for (const member of members) {
-      const first = this.mentions.length;
-      const hash = hashOf(member);
-      this.#locate(first, hash);
-      for (let one = first; one < this.mentions.length; one++)
-        for (let other = first; other < one; other++) this.pairs.push([one, other]);
+      const first = mentions.length;
+      const hash = hashOfMember(member);
+      locate(first, hash);
+      for (let one = first; one < mentions.length; one++)
+        for (let other = first; other < one; other++) pairs.push([one, other]);
       sum = (sum + mix(5, hash)) | 0;
     }
     return sum;
-  }
+  };
 
-  #locate(first: number, position: number): void {
-    for (let at = first; at < this.mentions.length; at++)
-      this.mentions[at]!.place = mix(this.mentions[at]!.place, position);
-  }
-}
+  const locate = (first: number, position: number): void => {
+    for (let at = first; at < mentions.length; at++)
+      mentions[at]!.place = mix(mentions[at]!.place, position);
+  };
+
+  return { hash: hashOf(shape, value), mentions, pairs };
+};
 
 const hashText = (text: string): number => {
   let hash = 6;

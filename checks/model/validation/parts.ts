@@ -39,13 +39,12 @@ import {
   names,
   exactly,
   maybe,
-  orUndefined,
   partial,
   record,
   schema,
   table,
   text,
-  textOrTable,
+  typeOr,
   type Validator,
 } from "./validators.ts";
 
@@ -102,6 +101,8 @@ const notASchema: Validator = (value, of, part) => {
 type History = NonNullable<Model["history"]>;
 type Expected = NonNullable<Scenario["expect"]>;
 type Named<Verdict> = Extract<Expected, { readonly verdict: Verdict }>;
+
+const orUndefined = (one: Validator): Validator => typeOr("undefined", one);
 
 const tags = each(all(notASchema, each(schema)));
 const role = record<Role>({
@@ -180,11 +181,7 @@ const JOINT: FieldValidators<Joint> = {
   rule: callable,
 };
 /** Validates a table that has, per role, one function or one function per event type. */
-const functions = each(
-  orUndefined((value, of, part) => {
-    if (typeof value !== "function") each(orUndefined(callable))(value, of, part);
-  }),
-);
+const functions = each(orUndefined(typeOr("function", each(orUndefined(callable)))));
 const history = record<History>({ initial: table, record: functions });
 const scenes = record<Scenes>({
   order: observation,
@@ -248,11 +245,9 @@ const expected: Validator = (value, of, part) => {
  */
 const scenario = record<Scenario>({
   parameters: maybe(table),
-  network: maybe(textOrTable),
+  network: maybe(typeOr("string", table)),
   lossy: maybe(exactly(true)),
-  delay: maybe((value, of, part) => {
-    if (typeof value !== "string") natural(value, of, part);
-  }),
+  delay: maybe(typeOr("string", natural)),
   timely: maybe(exactly("eventually")),
   resolution: maybe(natural),
   discrete: maybe(exactly(true)),

@@ -5,6 +5,7 @@
 import { Schema as S, type SchemaAST as AST } from "@effect/schema";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import { isFunction, isListOf, isText } from "../../base/options.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import { describeValue, print } from "../schema/print.ts";
 
@@ -58,27 +59,19 @@ const form =
 
 /** Accepts any value. For fields that are validated later, against the rest of the model. */
 export const anything: Validator = () => undefined;
-export const text: Validator = form((value) => typeof value === "string", "a text");
+export const text: Validator = form(isText, "a text");
 export const natural: Validator = form(
   (value) => Number.isInteger(value) && Number(value) >= 0,
   "a whole number",
 );
-export const callable: Validator = form((value) => typeof value === "function", "a function");
+export const callable: Validator = form(isFunction, "a function");
 export const schema: Validator = (value, of, part) => assertSchema(placeOf(of, part), value);
 export const table: Validator = form(isRecord, "a record such as { name: ... }");
-/** Accepts a string or a record. */
-export const textOrTable: Validator = (value, of, part) => {
-  if (typeof value !== "string") table(value, of, part);
-};
-export const names: Validator = form(
-  (value) => Array.isArray(value) && value.every((name) => typeof name === "string"),
-  "a list of names",
-);
+const areNames = (value: unknown): boolean => isListOf(value, isText);
+export const names: Validator = form(areNames, "a list of names");
 
-export const exactly =
-  (...known: readonly unknown[]): Validator =>
-  (value, of, part) =>
-    form((one) => known.includes(one), known.join(" or "))(value, of, part);
+export const exactly = (...known: readonly unknown[]): Validator =>
+  form((one) => known.includes(one), known.join(" or "));
 
 /**
  * Validates a record that has exactly the given fields.
@@ -138,11 +131,11 @@ export const all =
     for (const one of forms) one(value, of, part);
   };
 
-/** Wraps a validator so that it also accepts undefined. */
-export const orUndefined =
-  (one: Validator): Validator =>
+/** Wraps a validator so that it also accepts any value of a JavaScript type. */
+export const typeOr =
+  (type: "undefined" | "string" | "function", one: Validator): Validator =>
   (value, of, part) => {
-    if (value !== undefined) one(value, of, part);
+    if (typeof value !== type) one(value, of, part);
   };
 
 /** @throws UsageError if the value is not a schema, or is from another library or version. */
@@ -216,7 +209,7 @@ export const expectRecord = (where: string, value: unknown): void => {
 
 /** @throws UsageError unless the value is a list of strings. */
 export const expectNames = (where: string, value: unknown): void => {
-  if (Array.isArray(value) && value.every((name) => typeof name === "string")) return;
+  if (areNames(value)) return;
   throw new UsageError(`${where}: expected a list of names, actual ${print(value)}`);
 };
 

@@ -10,7 +10,7 @@ import { subsetsOf } from "../../base/combinatorics.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { codecOf } from "../../model/schema/codec.ts";
-import { signedDomainOf } from "../../model/schema/domain.ts";
+import { domainOf } from "../../model/schema/domain.ts";
 import {
   hasSignatures,
   isCertificate,
@@ -121,7 +121,7 @@ class Forger {
    */
   #list(shape: Shape, known: CollectedSignatures, parts: string): ForgeableValues {
     const { everyone } = this.#instance.setting;
-    const values = signedDomainOf(shape, everyone, (inner, contentsOf) => {
+    const values = domainOf(shape, everyone, everyone, (inner, contentsOf) => {
       if (inner !== shape) return this.#all(inner, known).values;
       const all = getOrCreate(this.#signable, shape, () => new Map());
       const signable = getOrCreate(all, parts, () => this.#signableOf(inner, contentsOf()));

@@ -59,16 +59,14 @@ export const abstractRunOf = (
     instead: others
       .toSorted((a, b) => distance(a) - distance(b))
       .slice(0, MAX_LISTED)
-      .map(({ after, move }) => stepOf(specification, after, move)),
+      .map((one) => stepOf(specification, one.after, "rule" in one ? one : undefined)),
     unlisted: Math.max(0, others.length - MAX_LISTED),
   };
   return { refinement };
 };
 
-interface Alternative {
-  readonly after: AbstractState;
-  readonly move?: AbstractMove;
-}
+/** A step of the specification, or one of its initial states. */
+type Alternative = AbstractMove | Pick<AbstractMove, "after">;
 
 /** The distinct successors of a state or, without one, the initial states. */
 const alternativesAfter = (
@@ -76,9 +74,7 @@ const alternativesAfter = (
   before: AbstractState | undefined,
 ): readonly Alternative[] => {
   if (before !== undefined)
-    return distinctBy(specification.moves(before), ({ after }) => abstractStateKey(after)).map(
-      (move) => ({ after: move.after, move }),
-    );
+    return distinctBy(specification.moves(before), ({ after }) => abstractStateKey(after));
   const found = new Map<string, Alternative>();
   for (const after of specification.initialStates())
     if (found.set(abstractStateKey(after), { after }).size === MAX_STARTS) break;

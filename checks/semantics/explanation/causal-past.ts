@@ -37,16 +37,13 @@ export const finalClocks = (
     })),
   );
   const last = lastStepsOf(steps);
-  return Object.fromEntries(
-    nodes.map((node) => {
-      const clock = clocks[(last.get(node) ?? 0) - 1];
-      const others = nodes.filter((other) => other !== node);
-      return [
-        node,
-        Object.fromEntries(others.map((other) => [other, clock?.[place.get(other)!] ?? 0])),
-      ];
-    }),
-  );
+  const clockOf = (node: string) => {
+    const clock = clocks[(last.get(node) ?? 0) - 1];
+    return Object.fromEntries(
+      nodes.flatMap((other, at) => (other === node ? [] : [[other, clock?.[at] ?? 0]])),
+    );
+  };
+  return Object.fromEntries(nodes.map((node) => [node, clockOf(node)]));
 };
 
 /**

@@ -102,10 +102,8 @@ export class InFlightMessages {
    * in flight.
    */
   sentBy(from: string, message: InFlightMessage): readonly number[] {
-    const channel = this.#channelOf(from, message);
-    if (channel === undefined) return [];
-    const earliest = copiesIn(channel)[0]?.since ?? channel.first;
-    return [earliest, ...channel.shared].filter((step) => step > 0);
+    const since = this.earliest(from, message)?.since ?? 0;
+    return [since, ...(this.#channelOf(from, message)?.shared ?? [])].filter((step) => step > 0);
   }
 
   /**

@@ -79,7 +79,7 @@ export class EnabledActions {
   *#fileCrashes(world: GlobalState, node: Node, steps: readonly Action[]): Generator<Action> {
     if (!node.interruptedBy.some((fault) => hasBudget(world, node.faults[fault]))) return;
     for (const step of steps)
-      for (const [fileCrash, { fault }] of this.#rules.fileCrashes(world, node, step).entries())
+      for (const [fileCrash, { fault }] of this.#rules.fileCrashes(world, step).entries())
         if (hasBudget(world, node.faults[fault])) yield { ...step, leaving: 0, fileCrash };
   }
 

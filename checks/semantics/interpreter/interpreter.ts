@@ -182,7 +182,7 @@ export class Interpreter {
 
   /** The crashes between the file calls of an action's rule, as `fileCrash` numbers them. */
   fileCrashes(world: GlobalState, action: Action): readonly FileCrash[] {
-    return this.#rules.fileCrashes(world, this.instance.nodes[action.node]!, action);
+    return this.#rules.fileCrashes(world, action);
   }
 
   /** Ends a step. One that crashes between file calls sends nothing, and is not recorded. */

@@ -79,15 +79,12 @@ export class RuleRunner {
   }
 
   /** The crashes between the file calls of the rule that an action runs, whatever their budgets. */
-  fileCrashes(
-    { states }: GlobalState,
-    node: Node,
-    { kind, subject }: Action,
-  ): readonly FileCrash[] {
+  fileCrashes(world: GlobalState, { kind, node: index, subject }: Action): readonly FileCrash[] {
+    const node = this.#instance.nodes[index]!;
     if (!isInterruptible(node) || kind === "discard") return [];
     const message = kind === "deliver" ? this.#envelopes.type(subject) : null;
     if (message !== null && message.votes !== null) return [];
-    const [state, key] = [states[node.index]!, `${node.index} ${kind} ${subject}`];
+    const [state, key] = [world.states[index]!, `${index} ${kind} ${subject}`];
     const known = getOrCreate(this.#fileCrashes, state, () => new Map());
     return getOrCreate(known, key, () => {
       const handler = message ?? node.inputs[subject]!;

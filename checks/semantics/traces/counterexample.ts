@@ -78,7 +78,7 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
   const steps = path.actions.map((action, at) => {
     const [before, result, event] = [taken[at]!.world, taken[at + 1]!, fired[at]];
     const delivered = deliveredBy(path.actions.slice(0, at));
-    const vanished = vanishedIn(interpreter, { action, before, delivered }, result).map(
+    const vanished = vanishedIn(interpreter, action, before, delivered, result).map(
       ({ envelope, reason }) => ({ ...messageOf(interpreter, envelope), reason }),
     );
     return {

@@ -6,7 +6,7 @@ import { settles } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Read, Step } from "../../results/report.ts";
 import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
-import { readsIn, type Received, RoundRun, type Turn } from "../rounds/run.ts";
+import { readsIn, type Received, RoundRun } from "../rounds/run.ts";
 import {
   arraysOf,
   chosenIn,
@@ -82,17 +82,16 @@ export const turnsUntil = (
   return run.turns.length;
 };
 
-const stepsOf = (run: RoundRun): readonly Step[] => {
-  const places = sourcesOf(run.turns);
-  return run.turns.map((turn) => {
+const stepsOf = (run: RoundRun): readonly Step[] =>
+  run.turns.map((turn) => {
     const { id } = run.instance.nodes[turn.node]!;
-    const reads = turn.heard.map((heard) => readOf(run, heard, places));
+    const reads = turn.heard.map((heard) => readOf(run, heard));
     return {
       action: "turn",
       node: id,
       from: null,
       message: null,
-      ...citationOf(turn.ended, places),
+      ...citationOf(turn.ended),
       lie: reads.some(({ lie }) => lie),
       round: turn.round,
       reads,
@@ -103,40 +102,20 @@ const stepsOf = (run: RoundRun): readonly Step[] => {
       partners: [],
     };
   });
-};
 
-type SourceLocations = ReadonlyMap<object, string | null>;
+const citationOf = (named: Received["rule"]): Pick<Read, "rule" | "section" | "source"> => ({
+  rule: named?.name ?? null,
+  section: named?.rule.section ?? null,
+  source: named && locateRules([named.rule])[0]!,
+});
 
-/**
- * Finds the source location of each fired rule, once per rule: a long counterexample has thousands
- * of deliveries.
- */
-const sourcesOf = (turns: readonly Turn[]): SourceLocations => {
-  const fired = turns.flatMap(({ heard, ended }) => [...heard.map(({ rule }) => rule), ended]);
-  const rules = [...new Set(fired.flatMap((named) => (named === null ? [] : [named.rule])))];
-  const places = locateRules(rules);
-  return new Map(rules.map((rule, at) => [rule, places[at] ?? null]));
-};
-
-const citationOf = (
-  named: Received["rule"],
-  places: SourceLocations,
-): Pick<Read, "rule" | "section" | "source"> =>
-  named === null
-    ? { rule: null, section: null, source: null }
-    : {
-        rule: named.name,
-        section: named.rule.section ?? null,
-        source: places.get(named.rule) ?? null,
-      };
-
-const readOf = (run: RoundRun, heard: Received, places: SourceLocations): Read => {
+const readOf = (run: RoundRun, heard: Received): Read => {
   const said = (envelope: number | null) =>
     envelope === null ? null : sentContents(run, envelope);
   return {
     from: run.instance.nodes[heard.from]!.id,
     message: said(heard.envelope),
-    ...citationOf(heard.rule, places),
+    ...citationOf(heard.rule),
     lie: heard.lie,
     truth: said(heard.truth),
   };

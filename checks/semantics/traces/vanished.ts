@@ -13,7 +13,9 @@ import { inFlight, type ActionResult, type GlobalState } from "../interpreter/wo
  */
 export const vanishedIn = (
   { instance, envelopes }: Interpreter,
-  { action, before, delivered }: Situation,
+  action: Action,
+  before: GlobalState,
+  delivered: ReadonlySet<number>,
   { world: after, sends, cutOff = [] }: ActionResult,
 ): readonly { readonly envelope: number; readonly reason: Vanished["reason"] }[] => {
   const { receiver, sender, tag, kind } = envelopes;
@@ -70,12 +72,6 @@ export const vanishedIn = (
     ...cutOff.map((envelope) => ({ envelope, reason: "disconnected" as const })),
   ];
 };
-
-interface Situation {
-  readonly action: Action;
-  readonly before: GlobalState;
-  readonly delivered: ReadonlySet<number>;
-}
 
 /**
  * Returns the messages that an action itself removes from an inbox, including those it overtakes.
