@@ -78,11 +78,12 @@ export const followFromAny = <Start, End>(
       .join();
   const text = textOf(recorded);
   const fits = (start: Start): boolean => textOf(sentAt(start)) === text;
-  let refusal: unknown = null;
+  let refusal: Error | null = null;
   for (const start of starts.toSorted((a, b) => Number(fits(b)) - Number(fits(a))))
     try {
       return follow(start);
     } catch (error) {
+      if (!(error instanceof Error)) throw error;
       refusal ??= error;
     }
   throw refusal ?? new UsageError("initial: this combination of initial states is not allowed");
