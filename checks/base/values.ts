@@ -32,6 +32,10 @@ type Defined<T> = { [Key in keyof T]?: Exclude<T[Key], undefined> };
 export const withoutUndefined = <T extends object>(fields: T): Defined<T> =>
   Object.fromEntries(Object.entries(fields).filter(([, one]) => one !== undefined)) as Defined<T>;
 
+/** Those of the named fields that are defined, in the order of the names. */
+export const picked = <T extends object, Key extends keyof T>(fields: T, ...names: Key[]) =>
+  withoutUndefined(Object.fromEntries(names.map((name) => [name, fields[name]])) as Pick<T, Key>);
+
 /** Whether a value is an array or any other object, except a function. */
 export const isCompound = (value: unknown): value is object =>
   typeof value === "object" && value !== null;

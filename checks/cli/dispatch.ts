@@ -11,14 +11,17 @@ import { OF_ALL_CHECKS, OF_MODELS, OF_ONE_CHECK, OF_WORLDS } from "./commands/ch
 import { OF_PATHS } from "./commands/understanding.ts";
 import { type DeclaredCommand, flagOf } from "./options/declaration.ts";
 
-/** Takes one or two operands, the flags, and `commander`'s command. Returns the exit status. */
+/** The exit status; nothing for a command that has succeeded by ending. */
+type Ending = Promise<number | void>;
+
+/** Takes one or two operands, the flags, and `commander`'s command. */
 type Action<F> =
-  | ((operand: never, flags: F, command: Command) => Promise<number>)
-  | ((first: never, second: never, flags: F) => Promise<number>);
+  | ((operand: never, flags: F, command: Command) => Ending)
+  | ((first: never, second: never, flags: F) => Ending);
 
 interface Runnable {
   readonly declared: DeclaredCommand & { readonly name: string };
-  readonly load: () => Promise<(...parsed: never[]) => Promise<number>>;
+  readonly load: () => Promise<(...parsed: never[]) => Ending>;
 }
 
 const runs = <Name extends CommandName>(

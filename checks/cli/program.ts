@@ -55,7 +55,7 @@ export const programOf = (version: string, done: (status: number) => void): Comm
       command.action(async () => {
         const parsed = [...command.processedArgs, withFormat(command.opts()), command];
         const action = await load();
-        done(await action(...(parsed as never[])));
+        done((await action(...(parsed as never[]))) ?? 0);
       });
     }
   }

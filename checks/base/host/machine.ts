@@ -92,12 +92,7 @@ export const host: Platform = {
 
 /** Truncated SHA-256. Loads `node:crypto` lazily: it takes 2 MiB, and few commands need it. */
 export const digestOf = (text: string): string =>
-  process
-    .getBuiltinModule("node:crypto")
-    .createHash("sha256")
-    .update(text)
-    .digest("hex")
-    .slice(0, 16);
+  process.getBuiltinModule("node:crypto").hash("sha256", text).slice(0, 16);
 
 /** Holds the CPU time allowed in a period, or `max`, and then that period. */
 const QUOTA_FILE = "/sys/fs/cgroup/cpu.max";

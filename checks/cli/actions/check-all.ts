@@ -6,7 +6,7 @@ import {
 } from "../../analyses/suite/check-all.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { UsageError } from "../../base/errors.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { picked } from "../../base/values.ts";
 import { loadCatalogue } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { updatesOf } from "../../io/pins/rewrite.ts";
@@ -14,57 +14,47 @@ import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { checkCommand } from "../../reports/render/command-lines.ts";
 import type { RerunCommand } from "../../reports/suite/reporter.ts";
 import { uncheckableText } from "../../reports/suite/text.ts";
-import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
+import type { CheckResult } from "../../results/check-all-report.ts";
 import type { Flags } from "../commands/all.ts";
-import type { ExitStatus, CommandSession } from "../execute.ts";
+import type { ExitStatus } from "../execute.ts";
 import { limitsGiven } from "../options/given.ts";
-import { executeSuite, type SuiteOutput } from "../output/suite-output.ts";
+import { executeSuite } from "../output/suite-output.ts";
 import { progressOfChecks } from "../run-checks.ts";
 
 /** @param name the model to check; null for the whole catalogue. */
 export const runAll = (name: string | null, flags: Flags<"check">): Promise<ExitStatus> => {
   assertUpdateFlags(flags);
   const again: RerunCommand = (check) => checkCommand(name ?? check.model, check);
-  return executeSuite(flags, again, (session, output) => checkAll(name, flags, session, output));
-};
-
-const checkAll = async (
-  name: string | null,
-  flags: Flags<"check">,
-  session: CommandSession,
-  { reporter, hasLines }: SuiteOutput,
-): Promise<CheckAllReport> => {
-  const { cache, queue } = flags;
-  const withCache =
-    cache === undefined
-      ? null
-      : (await import("../../jobs/cache/check-cache.ts")).openCache(cache, name, !!queue);
-  const subjects = name === null ? await wholeCatalogue() : [await loadModel(name)];
-  const updates = flags.update ? updatesOf(subjects) : null;
-  const options = {
-    ...limitsGiven(flags),
-    ...withoutUndefined({ shard: flags.shard, nightly: flags.nightly }),
-    ...progressOfChecks<RunningCheck>(
-      session,
-      (one) => `${one.place} of ${one.count}, ${checkNameOf(one)}`,
-    ),
-    onResult: (result: CheckResult) =>
-      session.print(reporter.onResult(result, updates?.statusOf(result) ?? null)),
-  };
-  const listener: ModelListener = {
-    accepted: ({ model }, results) => updates?.write(model, results) ?? results,
-    ended: ({ model }, deadRules) => {
-      session.print(reporter.silentRules(model.name, deadRules));
-      if (hasLines) session.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
-    },
-  };
-  let runner = checkRunnerFor(flags, subjects);
-  if (flags.checkpoint !== undefined) {
-    const { withSubfolders } = await import("../../jobs/checkpoint/checkpoints.ts");
-    runner = withSubfolders(runner, subjects, flags);
-  }
-  const report = await checkSubjects(subjects, options, listener, withCache?.(runner) ?? runner);
-  return updates === null ? report : { ...report, updated: updates.all() };
+  return executeSuite(flags, again, async (session, { reporter, hasLines }) => {
+    const { cache, queue } = flags;
+    const withCache =
+      cache === undefined
+        ? null
+        : (await import("../../jobs/cache/check-cache.ts")).openCache(cache, name, !!queue);
+    const subjects = name === null ? await wholeCatalogue() : [await loadModel(name)];
+    const updates = flags.update ? updatesOf(subjects) : null;
+    const options = {
+      ...limitsGiven(flags),
+      ...picked(flags, "shard", "nightly"),
+      ...progressOfChecks(session, titleOf),
+      onResult: (result: CheckResult) =>
+        session.print(reporter.onResult(result, updates?.statusOf(result) ?? null)),
+    };
+    const listener: ModelListener = {
+      accepted: ({ model }, results) => updates?.write(model, results) ?? results,
+      ended: ({ model }, deadRules) => {
+        session.print(reporter.silentRules(model.name, deadRules));
+        if (hasLines) session.print(uncheckableText(model) + (updates?.textOf(model) ?? ""));
+      },
+    };
+    let runner = checkRunnerFor(flags, subjects);
+    if (flags.checkpoint !== undefined) {
+      const { withSubfolders } = await import("../../jobs/checkpoint/checkpoints.ts");
+      runner = withSubfolders(runner, subjects, flags);
+    }
+    const report = await checkSubjects(subjects, options, listener, withCache?.(runner) ?? runner);
+    return updates === null ? report : { ...report, updated: updates.all() };
+  });
 };
 
 /**
@@ -80,6 +70,8 @@ const assertUpdateFlags = (flags: Flags<"check">): void => {
   if (reporter !== "text" && reporter !== "json")
     throw new UsageError(`--update needs the format text or json, not ${reporter}`);
 };
+
+const titleOf = (one: RunningCheck): string => `${one.place} of ${one.count}, ${checkNameOf(one)}`;
 
 const wholeCatalogue = async (): Promise<readonly Loaded[]> =>
   (await loadCatalogue()).map((model) => ({ model, module: null }));

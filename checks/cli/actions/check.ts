@@ -11,7 +11,7 @@ import {
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
 import { withThreads } from "../../jobs/cores.ts";
@@ -73,18 +73,14 @@ const optionsOf = async (
   name: string,
   flags: Flags<"check">,
 ): Promise<CheckOptions> => {
-  const { method, from, counterexamples, samples } = flags;
+  const { from, samples } = flags;
   return withoutUndefined({
     ...(await configurationGiven(model, flags)),
-    method,
+    ...picked(flags, "method", "verifyReductions", "reduce", "counterexamples"),
     goOn: flags.continue,
-    verifyReductions: flags.verifyReductions,
-    reduce: flags.reduce,
-    counterexamples,
     samples: samples === true ? SAMPLES : samples,
-    ...(from === undefined
-      ? {}
-      : (await import("../options/from.ts")).readFrom(model, name, from, flags)),
+    ...(from !== undefined &&
+      (await import("../options/from.ts")).readFrom(model, name, from, flags)),
     ...limitsGiven(flags),
   });
 };

@@ -21,7 +21,7 @@ const NOT_OF_CHAOS = new Set(["data", "port", "init", "trace", "replace"]);
 export const runCluster = async (
   protocol: string,
   flags: Flags<"cluster">,
-): Promise<ExitStatus> => {
+): Promise<ExitStatus | void> => {
   const { chaos, init } = flags;
   if (chaos !== undefined) {
     refuse(flags, (name) => NOT_OF_CHAOS.has(name), "with --chaos");
@@ -29,16 +29,14 @@ export const runCluster = async (
     return runChaos(protocol, await loadService(protocol), flags);
   }
   if (flags.format === "junit") throw new UsageError("--format junit needs --chaos");
-  if (init === undefined) {
-    refuse(flags, (name) => !OF_LOCAL.has(name), "without --chaos");
-    if (flags.replace !== undefined && flags.data === undefined)
-      throw new UsageError("--replace needs the cluster's folder, as in --data data");
-    await runLocal(protocol, flags);
-  } else {
+  if (init !== undefined) {
     refuse(flags, (name) => !OF_INIT.has(name), "with --init");
-    await writeFolders(protocol, init, flags);
+    return writeFolders(protocol, init, flags);
   }
-  return 0;
+  refuse(flags, (name) => !OF_LOCAL.has(name), "without --chaos");
+  if (flags.replace !== undefined && flags.data === undefined)
+    throw new UsageError("--replace needs the cluster's folder, as in --data data");
+  return runLocal(protocol, flags);
 };
 
 const refuse = (flags: Flags<"cluster">, isIdle: (name: string) => boolean, when: string): void => {

@@ -12,7 +12,6 @@ import { choiceWords } from "../../reports/render/command-lines.ts";
 import { htmlOf } from "../../reports/render/html.ts";
 import { sanitize } from "../../reports/render/terminal.ts";
 import type { Flags } from "../commands/all.ts";
-import type { ExitStatus } from "../execute.ts";
 import { assertForceHasOut, type OutFlags } from "../output/out-folder.ts";
 import { explorePage } from "../playground/page.ts";
 import { type PageServer, servePage } from "../playground/server.ts";
@@ -20,7 +19,7 @@ import { type PageServer, servePage } from "../playground/server.ts";
 export const runExplore = async (
   name: string | undefined,
   flags: Flags<"explore">,
-): Promise<ExitStatus> => {
+): Promise<void> => {
   const file = pageFile(flags);
   if (file === undefined) assertForceHasOut(flags);
   const { property, ...choices } = flags;
@@ -35,7 +34,6 @@ export const runExplore = async (
     throw new UsageError(`--port and ${flags.out ? "--out" : "--output-file"} exclude each other`);
   else if (file === "-") process.stdout.write(await build());
   else await write(file, build, flags);
-  return 0;
 };
 
 /** Where the page goes; undefined if it is served. `--out` once named a file, and still may. */

@@ -25,9 +25,13 @@ export const runGallery = (
   return execute(flags, "gallery", async (session) => {
     // Merely listing the bugs needs no search.
     const isReproduced = name !== undefined || flags.out !== undefined;
-    const found = isReproduced ? await reproduceAll(session, bugs) : [];
-    if (found === null)
-      return { conclusion: "incomplete", errors: ["stopped before all bugs were reproduced"] };
+    const found: FoundBug[] = [];
+    for (const famous of isReproduced ? bugs : []) {
+      const one = await reproduce(session, famous);
+      if (one === null)
+        return { conclusion: "incomplete", errors: ["stopped before all bugs were reproduced"] };
+      found.push(one);
+    }
     return {
       document: { version: 1, bugs: isReproduced ? found.map(withReproduction) : bugs },
       text: () => (name === undefined ? galleryText(bugs) : found.map(famousBugText).join("")),
@@ -44,21 +48,12 @@ const famousBugNamed = (name: string): FamousBug => {
   throw new UsageError(unknownName("bug", name, known, { of: "the gallery", list }));
 };
 
-/** Reproduces each bug by checking its model; null if Ctrl-C or `--timeout` stopped a search. */
-const reproduceAll = async (
-  session: CommandSession,
-  bugs: readonly FamousBug[],
-): Promise<readonly FoundBug[] | null> => {
-  const all: FoundBug[] = [];
-  for (const famous of bugs) {
-    const { model } = await loadModel(famous.model);
-    const { model: sound } = await loadModel(fixedModelOf(famous));
-    const report = await checkWithProgress(session, model, choiceOf(famous), famous.name);
-    const found = foundBug({ model, sound }, famous, report);
-    if (found === null) return null;
-    all.push(found);
-  }
-  return all;
+/** Reproduces a bug by checking its model; null if Ctrl-C or `--timeout` stopped the search. */
+const reproduce = async (session: CommandSession, famous: FamousBug): Promise<FoundBug | null> => {
+  const { model } = await loadModel(famous.model);
+  const { model: sound } = await loadModel(fixedModelOf(famous));
+  const report = await checkWithProgress(session, model, choiceOf(famous), famous.name);
+  return foundBug({ model, sound }, famous, report);
 };
 
 const withReproduction = ({ famous, property, changes, counterexample }: FoundBug): FamousBug => ({

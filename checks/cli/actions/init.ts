@@ -75,7 +75,7 @@ const projectHere = () => {
     throw new UsageError("there is no package.json in this folder or above; run npm init -y first");
   const manifest = relative("", join(root, "package.json"));
   const text = readText(manifest);
-  const fields = parseManifest(manifest, text);
+  const fields: unknown = forOption(`${manifest} is not JSON`, () => JSON.parse(text), firstLineOf);
   if (!isRecord(fields)) throw new UsageError(`${manifest}: expected an object`);
   const scripts = fields["scripts"] ?? {};
   if (!isRecord(scripts)) throw new UsageError(`${manifest}: scripts: expected an object`);
@@ -94,14 +94,7 @@ const projectHere = () => {
 /** Looks for a file as Node and compilers do. */
 const isHereOrAbove = (name: string): boolean => folderWith(name, resolve("")) !== undefined;
 
-const parseManifest = (manifest: string, text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    const [message = ""] = String(error instanceof Error ? error.message : error).split("\n");
-    throw new UsageError(`${manifest} is not JSON: ${message}`);
-  }
-};
+const firstLineOf = (error: unknown): string => String(Object(error).message).split("\n")[0]!;
 
 const isInstalled = (name: string): boolean =>
   isHereOrAbove(join("node_modules", name, "package.json"));

@@ -1,7 +1,7 @@
 /** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
-import { isRecord, withoutUndefined } from "../../base/values.ts";
+import { isRecord, picked, withoutUndefined } from "../../base/values.ts";
 import { type History, readHistory } from "../../histories/formats/read-history.ts";
 import { defaultGuarantee } from "../../histories/invariants/check-invariants.ts";
 import { checkValidHistory } from "../../histories/linearizability/check-history.ts";
@@ -14,7 +14,7 @@ import { historiesText } from "../../reports/histories/histories-text.ts";
 import { historiesTestText } from "../../reports/histories/test-file.ts";
 import { secondsText } from "../../reports/render/numbers.ts";
 import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
-import { OBJECTS, GUARANTEES } from "../../results/constants.ts";
+import { GUARANTEES, OBJECTS } from "../../results/constants.ts";
 import type { HistoryReport } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
 import type { Flags } from "../commands/all.ts";
@@ -47,31 +47,20 @@ export const runLinearize = async (
   return execute(flags, "linearize", async (session) => {
     const reports: HistoryReport[] = [];
     for (const history of histories) reports.push(await checkFile(session, history, flags));
+    const conclusions = reports.map(({ verdict }) => conclusionOf(verdict));
     return {
-      conclusion:
-        unreadable.length > 0
-          ? "invalid"
-          : worstConclusion(reports.map(({ verdict }) => conclusionOf(verdict))),
+      conclusion: unreadable.length > 0 ? "invalid" : worstConclusion(conclusions),
       document: { version: 1, histories: reports, ...(unreadable.length > 0 && { unreadable }) },
       text: () => historiesText(reports, unreadable.length),
-      files: (folder) =>
-        pageFiles(pageOfHistories(reports, command), {
-          "test.ts": testText(reports, command, folder),
-        }),
+      files: (folder) => {
+        // Each violation gets a regression test.
+        const violating = reports.filter(({ conflict }) => conflict !== null);
+        const module = violating[0]?.module && specifierOf(folder, violating[0].module);
+        const test = violating.length === 0 ? null : historiesTestText(violating, command, module);
+        return pageFiles(pageOfHistories(reports, command), { "test.ts": test });
+      },
     };
   });
-};
-
-/** A regression test for each violation; null if there is none. */
-const testText = (
-  reports: readonly HistoryReport[],
-  command: string,
-  folder: string,
-): string | null => {
-  const conflicting = reports.filter(({ conflict }) => conflict !== null);
-  if (conflicting.length === 0) return null;
-  const { module } = conflicting[0]!;
-  return historiesTestText(conflicting, command, module && specifierOf(folder, module));
 };
 
 /** The options that a flag sets, or else the report of a run. */
@@ -83,18 +72,17 @@ type Choices = Partial<
 >;
 
 const choicesOf = async (flags: Flags<"linearize">): Promise<Choices> => {
-  const { object, guarantee, initial, negativeBalances } = flags;
+  const { object, initial } = flags;
   return {
-    ...(object !== undefined && {
-      object:
-        OBJECTS.find((name) => name === object) ??
-        (await (await import("../../io/loaders/load-object.ts")).loadObject(object)),
-    }),
-    ...(guarantee !== undefined && { guarantee }),
+    ...picked(flags, "guarantee", "negativeBalances"),
+    ...(object !== undefined && { object: await objectNamed(object) }),
     ...(initial !== undefined && { initial: initialOf(initial) }),
-    ...(negativeBalances && { negativeBalances }),
   };
 };
+
+const objectNamed = async (name: string) =>
+  OBJECTS.find((known) => known === name) ??
+  (await import("../../io/loaders/load-object.ts")).loadObject(name);
 
 /** What `strategos test` checked in a run's folder, unless the user has chosen another object. */
 const choicesOfRun = (argument: string, chosen: Choices): Choices => {

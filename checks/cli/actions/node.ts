@@ -17,13 +17,12 @@ import {
 import { printError } from "../../io/process/print-error.ts";
 import { exitWith, reportError } from "../../io/process/process-exit.ts";
 import type { Flags } from "../commands/all.ts";
-import type { ExitStatus } from "../execute.ts";
 
 /** Less than the second for which a client waits, so that it learns of a definite failure. */
 const TIMEOUT_MS = 900;
 
 /** Runs until standard input ends and all requests are answered. */
-export const runNode = async (argument: string, flags: Flags<"node">): Promise<ExitStatus> => {
+export const runNode = async (argument: string, flags: Flags<"node">): Promise<void> => {
   const service = replicated(await logOf(argument), keyValueStore, { timeout: TIMEOUT_MS });
   const protocol = flags.trace ? traced(service, printTrace) : service;
   const replies = new Set<Promise<unknown>>();
@@ -72,7 +71,6 @@ export const runNode = async (argument: string, flags: Flags<"node">): Promise<E
   }
   await Promise.all(replies);
   await (node as PipeNode | null)?.stop();
-  return 0;
 };
 
 const logOf = async (argument: string) => {

@@ -7,9 +7,8 @@ import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Flags } from "../commands/all.ts";
-import type { ExitStatus } from "../execute.ts";
 
-export const runServe = async (folder: string, flags: Flags<"serve">): Promise<ExitStatus> => {
+export const runServe = async (folder: string, flags: Flags<"serve">): Promise<void> => {
   const { listen } = flags;
   if (listen !== undefined && isIP(listen) === 0)
     throw new UsageError(
@@ -27,5 +26,4 @@ export const runServe = async (folder: string, flags: Flags<"serve">): Promise<E
       "If a node has lost its data, the others go on without it; with Raft, cluster --replace or a spare takes its place";
     throw new UsageError(`${error.message}. ${remedy}. ${NEVER_RESTORE}`, { cause: error });
   });
-  return 0;
 };

@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted, optionWords } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { picked } from "../../base/values.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { simulateOn } from "../../jobs/kinds/simulations.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
@@ -35,17 +35,18 @@ export const runSimulate = async (
     const found = commandLine("simulate", name, ...choicesOf(flags, report));
     const again = (trace: Counterexample) => pathLines(name, [trace], choiceWords(flags));
     // An invalid model may lack the bug or the scenario.
+    const scenario = model.scenarios[report.scenario];
     const expected = report.problem === null ? expectedOf(model, report, flags) : null;
     const text = (saved: string | null): string =>
       simulateText(report, {
         inRounds: model.vocabulary.synchronous === true,
-        isBounded: isBounded(model, report),
+        isBounded: (scenario?.within ?? scenario?.caps) !== undefined,
         hasOtherParameters: assignmentsOf(flags).length > 0,
         bounds: boundsOf(model, {
           ...report,
           fallbacks: [{ reduction: "symmetric", property: null }],
         }),
-        limits: withoutUndefined({ maxMemory: flags.maxMemory }),
+        limits: picked(flags, "maxMemory"),
         expected,
         again: [
           found,
@@ -69,11 +70,6 @@ const optionsOf = async (model: Model, flags: Flags<"simulate">): Promise<Simula
   if (!guided && flags.jobs !== undefined)
     throw new UsageError("--jobs: only guided schedules run in parallel; add --guided");
   return { ...(await configurationGiven(model, flags)), ...limitsGiven(flags), guided, ...random };
-};
-
-const isBounded = (model: Model, { scenario }: SimulateReport): boolean => {
-  const { within, caps } = model.scenarios[scenario]!;
-  return within !== undefined || caps !== undefined;
 };
 
 /**

@@ -24,6 +24,7 @@ export const runTest = async (
   // `--node-count` overrides `--nodes`, and both are printed as the latter.
   const nodes = flags.nodeCount && { nodes: undefined };
   const check = await logCheckOf(flags, options.names, options.checkSeconds);
+  const argumentWords = args.length === 0 ? [] : ["--", ...args];
   return runTests(flags, {
     name: options.workload,
     seed: options.seed,
@@ -34,7 +35,7 @@ export const runTest = async (
         ? undefined
         : (folder) => commandLine("validate", model, folder, ...flagWords(logFlagsOf(flags))),
     commandOf: (seed) =>
-      commandLine("test", ...flagWords({ ...flags, ...nodes, seed }), ...argumentWords(args)),
+      commandLine("test", ...flagWords({ ...flags, ...nodes, seed }), ...argumentWords),
     run: (setting, log) => {
       const logMessage = ({ from, to, body, receivedAt }: JournalEntry): void => {
         if (receivedAt === null && !logNetSend) return;
@@ -46,9 +47,6 @@ export const runTest = async (
     },
   });
 };
-
-const argumentWords = (args: readonly string[]): readonly string[] =>
-  args.length === 0 ? [] : ["--", ...args];
 
 /** The flags that `test` shares with `validate`. */
 const logFlagsOf = (flags: Flags<"test">): Flags<"validate"> =>

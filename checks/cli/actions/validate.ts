@@ -3,6 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted, grouped, optionWords } from "../../base/text.ts";
+import { picked } from "../../base/values.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { FollowedLogs } from "../../io/logs/followed-logs.ts";
 import { logFilesOf } from "../../io/logs/log-files.ts";
@@ -152,18 +153,12 @@ const optionsOf = (
   chosen: ChosenMapping | undefined,
   ofRun: readonly string[] | undefined,
 ): ValidateOptions => {
-  const { scenario, bug, unlogged, maxUnlogged, window, maxStates, maxMemory } = flags;
   const { nodes, param = [] } = flags;
   const names = typeof nodes === "object" ? nodes : namesFor(chosen?.mapping, ofRun);
   const assignments = assignmentsOf({ param, ...(typeof nodes === "number" && { nodes }) });
   return {
-    scenario,
-    bug,
-    unlogged,
-    maxUnlogged,
-    window,
-    maxStates,
-    maxMemory,
+    ...picked(flags, "scenario", "bug", "unlogged", "maxUnlogged", "window"),
+    ...picked(flags, "maxStates", "maxMemory"),
     mapping: chosen?.mapping,
     properties: flags.property,
     nodes: names,

@@ -7,12 +7,11 @@ import { checkoutOf } from "../../jobs/queue/checkout.ts";
 import { connectToQueue } from "../../jobs/queue/connection.ts";
 import { QueueWorker, say } from "../../jobs/queue/queue-worker.ts";
 import type { Flags } from "../commands/all.ts";
-import type { ExitStatus } from "../execute.ts";
 
 export const runWorker = async (
   modules: readonly string[],
   flags: Flags<"worker">,
-): Promise<ExitStatus> => {
+): Promise<void> => {
   const queue = flags.queue!;
   if (queue.hasSettings)
     throw new UsageError(
@@ -28,5 +27,4 @@ export const runWorker = async (
   } finally {
     await connection.close();
   }
-  return 0;
 };

@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { picked, withoutUndefined } from "../../base/values.ts";
 import { recordedModule } from "../../io/loaders/load-model.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import type { ExecutorOptions } from "../../jobs/executors.ts";
@@ -67,8 +67,11 @@ export const runReplayWorld = async (
   if (path === null)
     throw new UsageError(`${file}: does not say where its world is; name it with --model`);
   const loaded = await loadWorld(path, exported === "default" ? undefined : exported);
-  const limits = withoutUndefined({ timeout: flags.timeout });
-  const options = { ...recordedOptions(recorded), ...limits, replay: schedule.token };
+  const options = {
+    ...recordedOptions(recorded),
+    ...picked(flags, "timeout"),
+    replay: schedule.token,
+  };
   return execute(flags, "trace", async (session) => {
     const report = await search(session, loaded, options).catch((error: unknown) => {
       throw error instanceof UsageError ? new UsageError(`${file}: ${error.message}`) : error;
@@ -146,21 +149,14 @@ const recordedOptions = ({ bounds, properties }: typeof WorldDocument.Type): Wor
 };
 
 const optionsOf = ({ world }: LoadedWorld, flags: Flags<"simulate">): WorldOptions => {
-  const { fault, property, duration, steps, stepTimeout, seed, deviations, replay, timeout } =
-    flags;
+  const { fault, property, deviations, replay } = flags;
   if (flags.runs !== undefined && flags.runs > MAX_RUNS)
     throw new UsageError(`--runs: expected a whole number up to ${MAX_RUNS}, actual ${flags.runs}`);
   return withoutUndefined({
     faults: fault && withFaults(world.bounds.faults ?? {}, fault),
     properties: property,
     runs: flags.runs ?? (deviations === undefined && replay === undefined ? RUNS : undefined),
-    duration,
-    steps,
-    stepTimeout,
-    seed,
-    deviations,
-    replay,
-    timeout,
+    ...picked(flags, "duration", "steps", "stepTimeout", "seed", "deviations", "replay", "timeout"),
   });
 };
 

@@ -3,16 +3,9 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import { quote } from "../../model/schema/print.ts";
 import { UNLIMITED } from "../../reports/render/terminal.ts";
-import { type FaultOf, FAULTS, findFault } from "../../results/faults.ts";
+import { FAULTS, findFault } from "../../results/faults.ts";
 import type { WorldFaults } from "../../results/world-report.ts";
 import { isSides } from "../../sim/kernel/budgets.ts";
-
-interface FaultFlag {
-  readonly fault: FaultOf<"simulator">;
-  /** A host or a role; null for all hosts together. */
-  readonly host: string | null;
-  readonly times: number;
-}
 
 /**
  * Overrides budgets. The world's other faults remain, as do its sides of a partition and its budgets
@@ -38,7 +31,8 @@ export const withFaults = (own: WorldFaults, texts: readonly string[]): WorldFau
 
 const FLAG = new RegExp(`^([^.=]+)(?:\\.([^=]+))?(?:=(\\d{1,9}|${UNLIMITED}))?$`);
 
-const faultFlag = (text: string): FaultFlag => {
+/** `host` is a host or a role; null for all hosts together. */
+const faultFlag = (text: string) => {
   const [, name = "", host = null, times = "1"] = FLAG.exec(text) ?? [];
   const fault = findFault(name, "simulator");
   if (fault === undefined)

@@ -1,15 +1,13 @@
 /** Picks the options of a search from the flags: its limits, random runs and parameters. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { picked, withoutUndefined } from "../../base/values.ts";
 import { assignmentsOf, type Choices } from "../../reports/render/command-lines.ts";
 import type { LimitOptions } from "../../results/report.ts";
 
 /** Picks the search limits from the flags, omitting those that were not set. */
-export const limitsGiven = (flags: LimitOptions): LimitOptions => {
-  const { maxStates, maxDepth, maxMemory, timeout } = flags;
-  return withoutUndefined({ maxStates, maxDepth, maxMemory, timeout });
-};
+export const limitsGiven = (flags: LimitOptions): LimitOptions =>
+  picked(flags, "maxStates", "maxDepth", "maxMemory", "timeout");
 
 /** Upper limits of the flags. Seeds are 32-bit integers; larger runs would never finish. */
 const MAX = { seed: 2 ** 31 - 1, steps: 100_000, runs: 1_000_000_000 };

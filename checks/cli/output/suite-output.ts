@@ -21,7 +21,7 @@ type ReporterName = NonNullable<Flags<"merge">["format"]>;
 /** Whether a reporter makes one document, which can go to a file. The others stream lines. */
 const isDocument = (name: ReporterName): boolean => !["text", "dot", "github"].includes(name);
 
-export interface SuiteOutput {
+interface SuiteOutput {
   /** Whether standard output receives line-by-line results rather than one document. */
   readonly hasLines: boolean;
   /** The reporter of standard output. */

@@ -2,7 +2,7 @@
 import { Game } from "../../analyses/play/game.ts";
 import { fragmentOf } from "../../analyses/play/link.ts";
 import { sanitize } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { picked } from "../../base/values.ts";
 import { allEntries, describe, modelSourceText } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
@@ -35,10 +35,9 @@ export const explorePage = async (
 };
 
 const startOf = ({ model }: Loaded, flags: Flags<"explore">): string => {
-  const { scenario, bug, property } = flags;
   const link = {
     model: model.name,
-    ...withoutUndefined({ scenario, bug, property }),
+    ...picked(flags, "scenario", "bug", "property"),
     parameters: Object.fromEntries(inModelNames(model, assignmentsOf(flags))),
     moves: [],
   };

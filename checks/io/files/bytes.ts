@@ -24,19 +24,6 @@ export function* chunksOf(descriptor: number, start: number | null = 0): Generat
   }
 }
 
-/** Makes the first chunk long enough to tell the compression and the encoding. */
-async function* withHead(bytes: Bytes): AsyncGenerator<Buffer, void> {
-  let head: Buffer | null = Buffer.alloc(0);
-  for await (const chunk of bytes) {
-    if (head === null) yield chunk;
-    else if ((head = Buffer.concat([head, chunk])).length >= 4) {
-      yield head;
-      head = null;
-    }
-  }
-  if (head !== null && head.length > 0) yield head;
-}
-
 const isGzip = (head: Buffer): boolean => head[0] === 0x1f && head[1] === 0x8b;
 
 export const isDamagedGzip = (error: unknown): boolean =>
@@ -47,9 +34,17 @@ export const isDamagedGzip = (error: unknown): boolean =>
  * @param maxExpansion the factor by which more than a record's length of them may grow.
  */
 export async function* uncompressed(bytes: Bytes, maxExpansion = Infinity): AsyncGenerator<Buffer> {
-  const chunks = withHead(bytes);
-  const { value: head } = await chunks.next();
-  if (head === undefined) return;
+  const chunks = (async function* () {
+    yield* bytes;
+  })();
+  // Four bytes tell the compression and the encoding.
+  let head = Buffer.alloc(0);
+  while (head.length < 4) {
+    const next = await chunks.next();
+    if (next.done) break;
+    head = Buffer.concat([head, next.value]);
+  }
+  if (head.length === 0) return;
   const all = (async function* () {
     yield head;
     yield* chunks;

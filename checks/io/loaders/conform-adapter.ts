@@ -5,7 +5,7 @@ import type { Adapter } from "../../../impl/adapter.ts";
 import type { AsyncAdapter } from "../../analyses/conform/async/async-adapter.ts";
 import { UsageError } from "../../base/errors.ts";
 import { implFiles } from "../../base/host/paths.ts";
-import { defaultExportAt } from "./load-model.ts";
+import { defaultExportOf, exportsAt } from "./load-model.ts";
 
 const ADAPTER = /^strategos\/impl\/adapters\/[^/]+\/([^/]+)$/;
 
@@ -41,7 +41,7 @@ export const loadAdapter = async (
 const adapterAt = async (path: string): Promise<Adapter | AsyncAdapter> => {
   if (path === "") throw new UsageError("--impl: expected a path, actual nothing");
   const [exported, { validateAdapter }, { isModel }] = await Promise.all([
-    defaultExportAt(path),
+    exportsAt(path).then(defaultExportOf),
     import("../../analyses/conform/adapter.ts"),
     import("../../model/validation/validate.ts"),
   ]);

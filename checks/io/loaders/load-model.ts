@@ -67,16 +67,13 @@ const validators = () =>
 
 /** The model among the exports of a module; null if the default export is none. */
 export const modelIn = async (exports: unknown, path: string): Promise<Loaded | null> => {
-  const [model, [{ isModel }, { validateParts }]] = [defaultOf(exports), await validators()];
+  const [model, [{ isModel }, { validateParts }]] = [defaultExportOf(exports), await validators()];
   if (!isModel(model)) return null;
   validateParts(model);
   return { model, module: relative("", resolve(path)) };
 };
 
-const defaultOf = (exports: unknown): unknown => Object(exports).default ?? exports;
-
-export const defaultExportAt = async (path: string): Promise<unknown> =>
-  defaultOf(await exportsAt(path));
+export const defaultExportOf = (exports: unknown): unknown => Object(exports).default ?? exports;
 
 /**
  * Imports a user's module, and returns its exports.

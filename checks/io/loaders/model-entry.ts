@@ -1,6 +1,6 @@
 /** Describes one model for `list`: its parameters, scenarios, properties and bugs. */
-import type { Bug, Model, Scenario } from "../../../models/language/protocol.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import type { Model, Scenario } from "../../../models/language/protocol.ts";
+import { picked } from "../../base/values.ts";
 import { budgetsOf } from "../../model/faults/budgets.ts";
 import { inScenario } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
@@ -48,7 +48,13 @@ export const entryOf = (model: Model, source: string): ModelEntry => {
       kind,
       ...(forEach !== undefined && { forEach }),
     })),
-    bugs: Object.entries(model.bugs).map(([name, bug]) => bugOf(name, bug)),
+    bugs: Object.entries(model.bugs).map(([name, bug]) => ({
+      name,
+      breaks: bug.breaks,
+      in: bug.in,
+      length: bug.length,
+      ...(bug.nightly && { nightly: true }),
+    })),
   };
 };
 
@@ -61,26 +67,18 @@ const scenarioOf = (
   parameters: toJsonRecord(scenario.parameters ?? {}),
   network: networkOf(model, scenario),
   ...(scenario.lossy === true && { lossy: true }),
-  ...withoutUndefined({ delay: scenario.delay, timely: scenario.timely }),
+  ...picked(scenario, "delay", "timely"),
   ...resolutionOf(model, scenario),
   faults: scenario.faults ?? {},
-  ...withoutUndefined({ down: scenario.down, apart: scenario.apart }),
+  ...picked(scenario, "down", "apart"),
   resetsLinks: scenario.resetsLinks === true,
   perfect: scenario.perfect ?? [],
   silence: scenario.silence ?? [],
-  ...withoutUndefined({ unfair: scenario.unfair, stronglyFair: scenario.stronglyFair }),
+  ...picked(scenario, "unfair", "stronglyFair"),
   caps: scenario.caps ?? {},
   limits: scenario.limits ?? {},
   outOfReach: scenario.outOfReach ?? [],
   ...(scenario.nightly && { nightly: true }),
   pinned: scenario.expect !== undefined,
   expect: scenario.expect ?? { verdict: "holds-within-bounds" },
-});
-
-const bugOf = (name: string, bug: Bug): ModelEntry["bugs"][number] => ({
-  name,
-  breaks: bug.breaks,
-  in: bug.in,
-  length: bug.length,
-  ...(bug.nightly && { nightly: true }),
 });

@@ -55,7 +55,7 @@ const KINDS = {
 
 export type ReadKind = keyof typeof KINDS;
 
-export const splitKey = (key: string): readonly [kind: string, name: string] => {
+const splitKey = (key: string): readonly [kind: string, name: string] => {
   const at = key.indexOf(":");
   return [key.slice(0, at), key.slice(at + 1)];
 };

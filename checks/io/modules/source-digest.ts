@@ -97,20 +97,15 @@ const filesFrom = (
   return files;
 };
 
-interface Engine {
-  readonly digest: string;
-  readonly files: ReadonlySet<string>;
-}
-
-let engine: Engine | undefined;
+let engine: { readonly digest: string; readonly files: ReadonlySet<string> } | undefined;
 
 /**
  * The code that runs checks and simulations: this package without its catalogue, and the versions
  * of its libraries. It is read once. A build has another digest than its sources.
  */
-export const readEngine = (): Engine => (engine ??= engineNow());
+export const readEngine = () => (engine ??= engineNow());
 
-const engineNow = (): Engine => {
+const engineNow = () => {
   const built = builtFile("");
   const own = ["checks", "impl", "models/language", ...(built === null ? [] : ["chunks"])]
     .flatMap((folder) => modulesIn(join(built ?? packageRoot, folder)))

@@ -4,22 +4,20 @@
  */
 import { dirname, extname, sep } from "node:path";
 import { createJiti, type Jiti } from "jiti";
+import { getOrCreate } from "../../base/collections.ts";
 import { builtFile, moduleFile, shownPath } from "../../base/host/paths.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
 import type { SourceFile, ModuleSources } from "../../io/modules/source-digest.ts";
 import type { AstNode } from "../../sim/modules/babel.ts";
 
-/** Says where a model may read an input that its sources lack; null if nowhere. */
-export const findUnknownInput = (sources: ModuleSources): string | null =>
-  findUse(sources, () => false);
-
-/** The same for the inputs that are not recorded either, such as the output of a child process. */
+/** Like `findUnknownInput`, for inputs that are not recorded either, such as a child's output. */
 export const findUnrecordedInput = (sources: ModuleSources): string | null =>
-  findUse(sources, isRecorded);
+  findUnknownInput(sources, isRecorded);
 
-const findUse = (
+/** Says where a model may read an input that its sources lack; null if nowhere. */
+export const findUnknownInput = (
   { roots, files }: ModuleSources,
-  isIgnored: (use: Use, text: string) => boolean,
+  isIgnored?: (use: Use, text: string) => boolean,
 ): string | null => {
   const reached = new Set(roots);
   for (const file of reached) {
@@ -27,7 +25,7 @@ const findUse = (
     const uses = usesOf(file, source);
     if (uses === null) return `${shownPath(file)} cannot be analysed`;
     for (const use of uses) {
-      if (isIgnored(use, source.text)) continue;
+      if (isIgnored?.(use, source.text)) continue;
       const place = `${shownPath(file)}:${use.line}`;
       if ("impurity" in use) return `${place} ${use.impurity}`;
       if (isPureImport(use.specifier, use.names)) continue;
@@ -60,9 +58,7 @@ const analysed = new Map<string, ReturnType<typeof usesIn>>();
 const usesOf = (file: string, { text }: SourceFile): ReturnType<typeof usesIn> => {
   if (extname(file) === ".json") return [];
   if (!isModule(file)) return null;
-  const key = `${extname(file)} ${text}`;
-  if (!analysed.has(key)) analysed.set(key, usesIn(file, text));
-  return analysed.get(key) ?? null;
+  return getOrCreate(analysed, `${extname(file)} ${text}`, () => usesIn(file, text));
 };
 
 /** The package is all of Effect, which also has clocks, random numbers and configuration. */

@@ -1,5 +1,4 @@
 /** What it takes to trust checkpoints of format 1, which knew a model only by its sources' text. */
-import { splitKey, type Reads } from "../../io/modules/reads.ts";
 import { type ModuleSources, namedVariables, READ } from "../../io/modules/source-digest.ts";
 
 /** A model as format 1 describes it. */
@@ -19,14 +18,7 @@ export const format1Of = (sources: ModuleSources, lasting: string): Format1 => (
   named: namedVariables(sources),
 });
 
-/** The key of a read of which format 1 has kept no digest. */
-export const firstUnsaved = (reads: Reads, named: readonly string[]): string | undefined =>
-  Object.keys(reads).find((key) => {
-    const [kind, name] = splitKey(key);
-    return kind !== "variable" || !named.includes(name);
-  });
-
-/** Whether a model may have had such reads in states that a resumed search does not look at. */
+/** Whether a model may have had unsaved reads, in states that a resumed search skips. */
 export const mayHaveUnsaved = ({ files }: ModuleSources): boolean =>
   [...files].some(([file, { text }]) => {
     const rest = file.includes("node_modules") ? text : text.replaceAll(READ, "\0");

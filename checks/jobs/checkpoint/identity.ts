@@ -14,7 +14,7 @@ import {
   readEngine,
   type Variables,
 } from "../../io/modules/source-digest.ts";
-import { firstUnsaved, type Format1 } from "./format-1.ts";
+import type { Format1 } from "./format-1.ts";
 
 interface Common {
   /** The digests of the model's sources, and of the engine. */
@@ -79,7 +79,8 @@ const differenceOfReads = (
 
 /** Says what the model has read that a checkpoint of format 1 knows nothing of; null if nothing. */
 export const unsavedOf = (now: CurrentCheck): string | null => {
-  const key = firstUnsaved(ownReads(readsSoFar(), now), now.format1?.named ?? []);
+  const saved = (now.format1?.named ?? []).map((name) => `variable:${name}`);
+  const key = Object.keys(ownReads(readsSoFar(), now)).find((one) => !saved.includes(one));
   return key === undefined
     ? null
     : `an earlier strategos wrote it, which did not notice that the model reads ${describeRead(key)}`;
