@@ -79,8 +79,8 @@ const differenceOfReads = (
 
 /** Says what the model has read that a checkpoint of format 1 knows nothing of; null if nothing. */
 export const unsavedOf = (now: CurrentCheck): string | null => {
-  const saved = (now.format1?.named ?? []).map((name) => `variable:${name}`);
-  const key = Object.keys(ownReads(readsSoFar(), now)).find((one) => !saved.includes(one));
+  const saved = new Set(now.format1?.named.map((name) => `variable:${name}`));
+  const key = Object.keys(ownReads(readsSoFar(), now)).find((one) => !saved.has(one));
   return key === undefined
     ? null
     : `an earlier strategos wrote it, which did not notice that the model reads ${describeRead(key)}`;
