@@ -28,7 +28,7 @@ import type { RunFlags } from "./options/program-options.ts";
 import { assertForceHasOut, jsonFileText, type OutFlags } from "./output/out-folder.ts";
 
 /** What differs from run to run, and where a run reports to. */
-export interface RunSetting {
+interface RunSetting {
   readonly seed: number;
   readonly folder: string;
   readonly signal: AbortSignal;

@@ -9,7 +9,7 @@ import { defaultExportOf, exportsAt } from "./load-model.ts";
 
 const ADAPTER = /^strategos\/impl\/adapters\/[^/]+\/([^/]+)$/;
 
-export interface LoadedAdapter {
+interface LoadedAdapter {
   readonly adapter: Adapter | AsyncAdapter;
   /** The adapter's path relative to the current folder; null for a bundled adapter. */
   readonly impl: string | null;
