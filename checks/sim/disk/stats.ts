@@ -40,22 +40,44 @@ abstract class Typed {
 }
 
 export class Stats extends Typed {
-  declare mode: number | bigint;
-  declare ino: number;
-  declare atime: Date;
-  declare mtime: Date;
+  dev = 1;
+  mode: number;
+  nlink: number;
+  uid: number;
+  gid: number;
+  rdev = 0;
+  blksize = BLOCK;
+  ino: number;
+  size: number;
+  blocks: number;
+  atimeMs: number;
+  mtimeMs: number;
+  ctimeMs: number;
+  birthtimeMs: number;
+  atime: Date;
+  mtime: Date;
+  ctime: Date;
+  birthtime: Date;
 
   constructor(inode: Inode) {
     super();
-    const { mode, nlink, uid, gid, ino, size } = inode;
-    const storage = { blksize: BLOCK, ino, size, blocks: Math.ceil(size / BLOCK) * (BLOCK / 512) };
-    Object.assign(this, { dev: 1, mode, nlink, uid, gid, rdev: 0 }, storage);
-    for (const time of TIMES) Reflect.set(this, `${time}Ms`, inode[time]);
-    for (const time of TIMES) Reflect.set(this, time, new Date(Math.round(inode[time])));
+    this.mode = inode.mode;
+    this.nlink = inode.nlink;
+    this.uid = inode.uid;
+    this.gid = inode.gid;
+    this.ino = inode.ino;
+    this.size = inode.size;
+    this.blocks = Math.ceil(inode.size / BLOCK) * (BLOCK / 512);
+    this.atime = new Date(Math.round((this.atimeMs = inode.atime)));
+    this.mtime = new Date(Math.round((this.mtimeMs = inode.mtime)));
+    this.ctime = new Date(Math.round((this.ctimeMs = inode.ctime)));
+    this.birthtime = new Date(Math.round((this.birthtimeMs = inode.birthtime)));
   }
 
   [TYPE](): number {
-    return Number(this.mode) & S_IFMT;
+    const mode: unknown = this.mode;
+    // It is a bigint if the caller has asked for those.
+    return Number(mode) & S_IFMT;
   }
 }
 
