@@ -72,22 +72,22 @@ const vectorCounting = (countName: string, operation: FsOperation): FsOperation 
     return bare({ [countName]: yield* operation(system, fd, buffers, position), buffers });
   };
 
-/** The methods of a handle that run an operation on its descriptor, each with its `syscall`. */
-const METHODS: Readonly<Record<string, readonly [string, FsOperation]>> = {
-  appendFile: ["writeFile", files.appendIterable],
-  writeFile: ["writeFile", files.writeIterable],
-  readFile: ["readFile", files.readFile],
-  chmod: ["fchmod", fchmod],
-  chown: ["fchown", fchown],
-  utimes: ["futimes", futimes],
-  stat: ["fstat", fstat],
-  truncate: ["ftruncate", files.ftruncate],
-  sync: ["fsync", files.fsync],
-  datasync: ["fdatasync", files.fdatasync],
-  read: ["read", readCounting],
-  write: ["write", writeCounting],
-  readv: ["readv", vectorCounting("bytesRead", files.readv)],
-  writev: ["writev", vectorCounting("bytesWritten", files.writev)],
+/** The methods that run an operation on a handle's descriptor, with Node's `syscall` and `length`. */
+const METHODS: Readonly<Record<string, readonly [string, FsOperation, number]>> = {
+  appendFile: ["writeFile", files.appendIterable, 2],
+  writeFile: ["writeFile", files.writeIterable, 2],
+  readFile: ["readFile", files.readFile, 1],
+  chmod: ["fchmod", fchmod, 1],
+  chown: ["fchown", fchown, 2],
+  utimes: ["futimes", futimes, 2],
+  stat: ["fstat", fstat, 1],
+  truncate: ["ftruncate", files.ftruncate, 0],
+  sync: ["fsync", files.fsync, 0],
+  datasync: ["fdatasync", files.fdatasync, 0],
+  read: ["read", readCounting, 4],
+  write: ["write", writeCounting, 4],
+  readv: ["readv", vectorCounting("bytesRead", files.readv), 2],
+  writev: ["writev", vectorCounting("bytesWritten", files.writev), 2],
 };
 
 export class FileHandle extends EventEmitter {
@@ -112,11 +112,11 @@ export class FileHandle extends EventEmitter {
   }
 
   static {
-    for (const [name, [syscall, operation]] of Object.entries(METHODS)) {
+    for (const [name, [syscall, operation, length]] of Object.entries(METHODS)) {
       const value = function (this: FileHandle, ...args: unknown[]): Promise<unknown> {
         return this.#run(syscall, operation, ...args);
       };
-      Object.defineProperty(value, "name", { value: name });
+      Object.defineProperties(value, { name: { value: name }, length: { value: length } });
       Object.defineProperty(this.prototype, name, { value, writable: true, configurable: true });
     }
   }

@@ -21,18 +21,29 @@ import { Dirent, Stats } from "./stats.ts";
 type Fn = (...args: unknown[]) => unknown;
 type Exports = Record<string, unknown>;
 
+type Operations = Readonly<Record<string, FsOperation>>;
+
+/** Roughly the order in which `node:fs` lists its functions. */
+const alphabetical = (operations: Operations): Operations =>
+  Object.fromEntries(
+    Object.entries(operations).toSorted(([a], [b]) => (a.toLowerCase() < b.toLowerCase() ? -1 : 1)),
+  );
+
 /** The operations that exist in all three forms. */
-const ON_PATHS: Readonly<Record<string, FsOperation>> = {
+const ON_PATHS = alphabetical({
   ...attributes.PATH_ATTRIBUTES,
   ...files.PATH_CONTENTS,
   ...names.NAME_CHANGES,
   ...names.NAME_LOOKUPS,
   copyFile,
   cp,
-};
+});
 
 /** The operations whose promise forms are methods of `FileHandle`. */
-const ON_DESCRIPTORS = { ...attributes.DESCRIPTOR_ATTRIBUTES, ...files.DESCRIPTOR_CONTENTS };
+const ON_DESCRIPTORS = alphabetical({
+  ...attributes.DESCRIPTOR_ATTRIBUTES,
+  ...files.DESCRIPTOR_CONTENTS,
+});
 
 /** Only the synchronous forms of `stat` can return nothing for a missing file. */
 const tolerant = (stat: FsOperation): FsOperation =>
@@ -163,10 +174,10 @@ export const fsPromises = (incarnation: Incarnation): object => {
     promises[name] = (...args: unknown[]) => runner.promise(operation(system, ...args));
   for (const name of ["appendFile", "readFile", "writeFile"]) {
     const ofPath = promises[name] as Fn;
-    promises[name] = (file: unknown, ...args: unknown[]) =>
+    promises[name] = (file: unknown, first: unknown, second: unknown) =>
       file instanceof FileHandle
-        ? Reflect.apply(Reflect.get(file, name), file, args)
-        : ofPath(file, ...args);
+        ? Reflect.apply(Reflect.get(file, name), file, [first, second])
+        : ofPath(file, first, second);
   }
   const open = promises["open"] as (...args: unknown[]) => Promise<number>;
   promises["open"] = async (...args: unknown[]) =>

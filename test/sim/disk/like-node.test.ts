@@ -173,6 +173,14 @@ const SCRIPTS: Readonly<Record<string, Script>> = {
     ];
   },
 
+  "the methods of a file handle have Node's names and lengths": async (fs, root) => {
+    const file = await fs.promises.open(`${root}/f`, "w");
+    await file.close();
+    const methods = ["appendFile", "chmod", "readFile", "stat", "sync", "writev"] as const;
+    const lengths = methods.map((name) => [file[name].name, file[name].length]);
+    return [lengths, fs.promises.writeFile.length, Object.keys(Object.getPrototypeOf(file))];
+  },
+
   "closing a file handle waits for its stream": async (fs, root) => {
     const file = await fs.promises.open(`${root}/f`, "w");
     const writer = file.createWriteStream();
