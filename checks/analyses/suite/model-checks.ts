@@ -26,7 +26,8 @@ const allChecksOf = ({ name: model, scenarios, bugs }: Model): readonly ModelChe
     breaks: expect?.verdict === "violated" ? expect.property : undefined,
     isNightly: nightly,
   })),
-  ...Object.entries(bugs).map(([bug, { in: scenario, breaks, nightly = false }]) => ({
+  // A model that is not type-checked may leave out `in`.
+  ...Object.entries(bugs).map(([bug, { in: scenario = "", breaks, nightly = false }]) => ({
     name: { model, scenario, bug },
     options: { bug },
     breaks,

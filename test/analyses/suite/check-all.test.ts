@@ -47,6 +47,12 @@ describe("checkAll", () => {
     expect(results).toMatchObject([{ ok: false, differences: ["states: expected 9, actual 2"] }]);
   });
 
+  it("lists a skipped nightly bug with a scenario field, even if it names no scenario", async () => {
+    const bugs = { late: { breaks: "anything", nightly: true } };
+    const { nightly } = await checkAll({ ...walk, bugs } as never);
+    expect(nightly).toEqual([{ model: "graph", scenario: "", bug: "late" }]);
+  });
+
   it("reports the memory of the process for each check", async () => {
     const { results } = await checkAll([walk, count]);
     // A bare Node process already uses about 30 MiB.
