@@ -138,8 +138,9 @@ export class NodeFaults {
 
   #crash(kind: "crash" | "power-loss", local: number, gate: number): void {
     const { node, list, inbox } = this.#writer;
+    const next = this.#crashed(local, inbox);
     const signals = signalsOf(node.index, "crash", this.#sources.envelopes);
-    list.write(actionOf(kind, 0), this.#crashed(local, inbox), NONE, gate, signals);
+    list.write(actionOf(kind, 0), next, NONE, gate, signals);
   }
 
   /** Returns the node's cell after a crash, given its local state and inbox at that moment. */
