@@ -3,13 +3,13 @@ import { labelOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { filled } from "../../base/text.ts";
 import type { CheckResult, NightlyCheck } from "../../results/check-all-report.ts";
-import { conclusionOfCheck } from "../../results/conclusion.ts";
 import { qualifiersOf } from "../check/caveats.ts";
 import { type JunitCase, type JunitSuite, junitText } from "../render/junit.ts";
 import { sanitize, sanitizeReport } from "../render/terminal.ts";
 import { documentReporter, type Reporter, type RerunCommand } from "./reporter.ts";
 import {
   CACHED,
+  conclusionOfResult,
   counterexampleLines,
   failureReasonsOf,
   failureSource,
@@ -66,7 +66,7 @@ const caseOf = (result: CheckResult, again: string, folder: string | null): Mode
     result.cached && CACHED,
     result.notCached !== undefined && `not cached: ${result.notCached}`,
   ]).join("; ");
-  const conclusion = conclusionOfCheck(result, result.differences);
+  const conclusion = conclusionOfResult(result);
   const always = { model, name: labelOf(result), seconds, conclusion, output };
   if (ok) return always;
   const reasons = failureReasonsOf(result);

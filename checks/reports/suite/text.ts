@@ -6,12 +6,13 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { labelOf, checkNameOf, unsupportedChecksOf } from "../../analyses/suite/model-checks.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
-import { type Conclusion, conclusionOfCheck } from "../../results/conclusion.ts";
+import type { Conclusion } from "../../results/conclusion.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import type { Reporter, RerunCommand, UpdateStatus } from "./reporter.ts";
 import {
   CACHED,
+  conclusionOfResult,
   counterexampleLines,
   failureReasonsOf,
   hasFailed,
@@ -79,7 +80,7 @@ const skippedLine = (check: Parameters<typeof checkNameOf>[0], why: string): str
 // Reporter that prints one character for each check, and then each failure with its counterexample.
 
 export const dotReporter = (again: RerunCommand): Reporter => ({
-  onResult: (result) => MARKS[conclusionOfCheck(result, result.differences)],
+  onResult: (result) => MARKS[conclusionOfResult(result)],
   silentRules: () => "",
   end: (run) => {
     const failed = run.results.filter(hasFailed);

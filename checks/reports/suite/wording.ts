@@ -4,6 +4,7 @@ import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { counted, filled, grouped } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
+import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
 import { caveatNotes, qualifiersOf } from "../check/caveats.ts";
 import { problemLine } from "../check/stop-text.ts";
 import { memoryText, secondsText, statesText } from "../render/numbers.ts";
@@ -116,6 +117,12 @@ export const isInterrupted = ({ stopped, verdict }: CheckResult): boolean =>
   stopped === "interrupt" && verdict === "budget-exceeded";
 
 export const hasFailed = (result: CheckResult): boolean => !result.ok && !isInterrupted(result);
+
+/** Follows `ok`, like the tally: in a file that `merge` reads, `differences` may not agree with it. */
+export const conclusionOfResult = ({ ok, verdict }: CheckResult): Conclusion => {
+  if (ok) return "passed";
+  return conclusionOf(verdict) === "passed" ? "failed" : conclusionOf(verdict);
+};
 
 export const tallyText = (run: CheckAllReport): string => {
   const { results, interrupted, nightly = [], shard, updated } = run;
