@@ -17,7 +17,7 @@ export interface ConflictView {
   readonly axis: TimeAxis;
 }
 
-export interface PlacedCall {
+interface PlacedCall {
   readonly client: string;
   /** Label of the call: `write 3`, `read: 3`, or `[x] get: 3` if there are several keys. */
   readonly text: string;
