@@ -15,7 +15,7 @@ import { InvalidResult } from "./call-results.ts";
 import type { Comparer } from "./comparer.ts";
 import { compareInterruption, type Interruption, interruptionsOf } from "./interruptions.ts";
 import { Lockstep, type RunStart } from "./lockstep.ts";
-import { firstDivergence, type Situation, withEvents } from "./test-cases.ts";
+import { divergenceInBatch, type Situation, withEvents } from "./test-cases.ts";
 
 /**
  * An event whose rule is disabled in the model. It is delivered to the implementation, which must
@@ -119,8 +119,7 @@ export class LockstepActions extends Lockstep<LockstepStep> {
   /**
    * Delivers to a node every event that is currently disabled in the model. Calling this before
    * each action of the node suffices: an event that is disabled between two of its actions is also
-   * disabled just before the second. The node must ignore them, so they are checked as a batch, and
-   * individually only if the batch fails.
+   * disabled just before the second. The node must ignore them, so they are checked as a batch.
    */
   deliverDeclined(node: Node): void {
     if (this.found !== null) return;
@@ -130,12 +129,10 @@ export class LockstepActions extends Lockstep<LockstepStep> {
     if (declined.length === 0 || pair.core === null || pair.core instanceof InvalidResult) return;
     this.pairs += declined.length;
     this.nodes.add(node.id);
+    const reaction = this.comparer.firstReaction(pair.core, node, pair.local, declined);
+    if (reaction !== null)
+      this.found = divergenceInBatch(this.comparer, this.situation(node), declined, reaction, true);
     pair.past = withEvents(pair.past, declined, this.at, true);
-    const stimuli = declined.map((event) => ({ event }));
-    if (this.comparer.ignores(pair.core, node, pair.local, stimuli)) return;
-    this.found = firstDivergence(this.comparer, this.situation(node), pair.past);
-    // A nondeterministic bug may not recur on replay, so redeliver to the running node.
-    for (const event of declined) if (this.found === null) this.deliver(node, event, true);
   }
 
   /** Lists what may interrupt an event that a running node is about to get. */

@@ -35,6 +35,13 @@ export type Mismatch = Pick<
   "expected" | "actual" | "durable" | "fields" | "crashed" | "timers"
 >;
 
+/** The event of a batch to which a node reacted, and its index there. */
+export interface Reacted {
+  readonly index: number;
+  readonly event: number;
+  readonly mismatch: Mismatch;
+}
+
 /** A running node of the implementation. A restart replaces `running`. */
 export interface Core {
   running: RunningNode;
@@ -110,15 +117,21 @@ export class Comparer {
   }
 
   /**
-   * Whether a node ignores all the given events: it sends nothing and its state is unchanged after
-   * each. Durable state is compared only after the last event.
+   * Delivers events that the model disables, and returns the first that the node does not ignore.
+   * Durable state is compared only after the last event.
    */
-  ignores(core: Core | InvalidResult, node: Node, local: number, events: readonly Stimulus[]) {
-    if (core instanceof InvalidResult) return false;
-    const isIgnored = (event: Stimulus): boolean =>
-      this.deliver(core, node, event).length === 0 && this.#stateMatches(core, node, local);
-    const areIgnored = () => events.every(isIgnored) && this.#durableMatches(core, node, local);
-    return caught(InvalidResult, areIgnored) === true;
+  firstReaction(
+    core: Core | InvalidResult,
+    node: Node,
+    local: number,
+    events: readonly number[],
+  ): Reacted | null {
+    for (const [index, event] of events.entries()) {
+      const isLast = index === events.length - 1;
+      const mismatch = this.compare(core, node, local, { event }, NONE, isLast);
+      if (mismatch !== null) return { index, event, mismatch };
+    }
+    return null;
   }
 
   /** Starts a node and compares it with the model. Returns null if they agree. */
@@ -135,13 +148,21 @@ export class Comparer {
    * Delivers an event to an implementation node, unless it failed earlier, and compares the result
    * with `step`, the model's transition from `local` (`NONE` if disabled). Null if they agree.
    */
-  compare(core: Core | InvalidResult, node: Node, local: number, stimulus: Stimulus, step: number) {
+  compare(
+    core: Core | InvalidResult,
+    node: Node,
+    local: number,
+    stimulus: Stimulus,
+    step: number,
+    comparesDisk = true,
+  ) {
     const { instance, steps } = this.sources;
     const expected =
       step === NONE ? { local, sends: [] } : { local: steps.after(step), sends: steps.sends(step) };
     if (core instanceof InvalidResult) return this.#failed(node, expected, core);
     const round = instance.inRounds ? this.eventOf(node, stimulus.event).round + 1 : 0;
-    return this.#compared(node, expected, round, core, () => this.deliver(core, node, stimulus));
+    const sent = () => this.deliver(core, node, stimulus);
+    return this.#compared(node, expected, round, core, sent, comparesDisk);
   }
 
   /** Compares the last move of an asynchronous node with the model. Returns null if they agree. */
@@ -179,6 +200,7 @@ export class Comparer {
     round: number,
     core: Core,
     sent: () => readonly Send[],
+    comparesDisk = true,
   ): Mismatch | null {
     try {
       const given = sent();
@@ -186,7 +208,7 @@ export class Comparer {
       const agrees =
         areSameSends(sends, expected.sends, this.sources.envelopes) &&
         this.#stateMatches(core, node, expected.local) &&
-        this.#durableMatches(core, node, expected.local);
+        (!comparesDisk || this.#durableMatches(core, node, expected.local));
       return agrees ? null : this.#explained(core, node, expected, sends);
     } catch (error) {
       if (!(error instanceof InvalidResult)) throw error;

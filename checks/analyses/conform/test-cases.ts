@@ -9,7 +9,7 @@ import type { Node } from "../../model/instance.ts";
 import type { Overlap } from "../../results/conform-report.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { InvalidResult } from "./call-results.ts";
-import type { Comparer, Core, Stimulus, Mismatch } from "./comparer.ts";
+import type { Comparer, Core, Mismatch, Reacted, Stimulus } from "./comparer.ts";
 
 /** The events delivered to a node, as a persistent linked list with the newest event first. */
 export interface EventHistory extends Stimulus {
@@ -99,13 +99,34 @@ export const runTestCase = (comparer: Comparer, testCase: TestCase): Divergence 
   // Events that are disabled in the model may have no effect, so all are delivered to one node. If
   // that fails, they are tested individually to find the culprit.
   const declined = expectations.filter(({ step }) => step === NONE);
-  if (declined.length > 0 && !comparer.ignores(fresh(), node, local, declined)) {
-    const events = declined.map(({ event }) => event);
-    const found =
-      testEach(declined) ?? firstDivergence(comparer, testCase, withEvents(past, events, at));
-    if (found !== null) return found;
-  }
+  const events = declined.map(({ event }) => event);
+  const reaction = events.length > 0 && comparer.firstReaction(fresh(), node, local, events);
+  if (reaction)
+    return testEach(declined) ?? divergenceInBatch(comparer, testCase, events, reaction);
   return testEach(expectations.filter(({ step }) => step !== NONE));
+};
+
+/**
+ * Locates a node's reaction to a batch of disabled events by replaying them. A nondeterministic bug
+ * may not recur on replay; then the reaction is reported as it was observed.
+ */
+export const divergenceInBatch = (
+  comparer: Comparer,
+  situation: Situation,
+  events: readonly number[],
+  { index, event, mismatch }: Reacted,
+  isOffPath = false,
+): Divergence => {
+  const after = (some: readonly number[]) =>
+    withEvents(situation.past, some, situation.at, isOffPath);
+  const observed = {
+    ...situation,
+    past: after(events.slice(0, index)),
+    event,
+    step: NONE,
+    mismatch,
+  };
+  return firstDivergence(comparer, situation, after(events)) ?? observed;
 };
 
 /** Starts a node and replays the event history of a situation. @throws InvalidResult */

@@ -298,3 +298,23 @@ describe("an invalid result from the implementation", () => {
     expect(JSON.stringify(found)).toContain("read only");
   });
 });
+
+describe("a failure that does not recur", () => {
+  it.each([
+    ["exhaustively", {}],
+    ["in random runs", { random: { runs: 20, seed: 1 } }],
+  ])("is found on an event that the model disables, %s", async (_, options) => {
+    let hasFailed = false;
+    const adapter = withBug(askers, "asker", (good, event) => {
+      const { phase } = good.state() as { phase: string };
+      if (hasFailed || event.tag !== "GiveUp" || phase !== "idle") return good.take(event);
+      hasFailed = true;
+      throw new Error("only once");
+    });
+    expect(await differenceIn(one, adapter, options)).toMatchObject({
+      event: { tag: "GiveUp" },
+      enabled: false,
+      actual: { error: expect.stringContaining("only once") },
+    });
+  });
+});
