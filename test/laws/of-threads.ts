@@ -51,5 +51,6 @@ export const OF_THREADS: readonly Law[] = [
     VERDICTS,
   ),
   lawOf("traitors", randomByzantineRecipe, fuzzedModelOf, 15),
+  // Workers must leave to the main thread every state in which time can pass, so they expand few.
   lawOf("time", randomTimedSpec, timedModelOf, 15),
 ];
