@@ -384,3 +384,7 @@ export const canonicalNodeState = (node: Node, state: object): object =>
 /** `canonicalNodeState` for a state that a function of the model has returned. @throws InvalidModel */
 export const checkedState = (node: Node, state: object, place: DefectLocation): object =>
   insideSchema("state", place, () => canonicalNodeState(node, state));
+
+/** `checkedState` for a state that the model's `initial` has returned. @throws InvalidModel */
+export const checkedInitialState = (node: Node, state: object): object =>
+  checkedState(node, state, { rule: `initial.${node.role}` });

@@ -8,6 +8,7 @@ import { callModel } from "../../model/apply.ts";
 import type { FileCrash } from "../../model/faults/file-crashes.ts";
 import {
   canonicalNodeState,
+  checkedInitialState,
   checkedState,
   type Instance,
   type Node,
@@ -90,7 +91,7 @@ export class Interpreter {
         : this.#rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
     );
     const quiet: GlobalState = {
-      states: nodes.map((node) => canonicalNodeState(node, outcomes[node.index]!.state)),
+      states: nodes.map((node) => checkedInitialState(node, outcomes[node.index]!.state)),
       up: nodes.map(({ startsDown }) => !startsDown),
       inboxes: nodes.map(() => []),
       left: budgets.pools.map(({ amount }) => amount),

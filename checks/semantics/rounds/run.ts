@@ -10,7 +10,7 @@ import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import {
-  canonicalNodeState,
+  checkedInitialState,
   checkedState,
   type Instance,
   type Node,
@@ -63,7 +63,7 @@ export class RoundRun {
     this.#inboxes = instance.nodes.map(() => []);
     this.#nextInboxes = instance.nodes.map(() => []);
     this.states = instance.nodes.map((node) =>
-      canonicalNodeState(node, strategy.outcomes[node.index]!.state),
+      checkedInitialState(node, strategy.outcomes[node.index]!.state),
     );
     for (const { index, role } of instance.nodes) {
       const place = { rule: `initial.${role}` };

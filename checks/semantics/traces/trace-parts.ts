@@ -12,7 +12,7 @@ import { unknownName } from "../../base/names.ts";
 import { counted } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { initialOutcomes } from "../../model/initial.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import { checkedInitialState, type Instance, type Node } from "../../model/instance.ts";
 import { fromJson } from "../../model/schema/json.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Json, Message } from "../../results/report.ts";
@@ -30,6 +30,7 @@ export interface ReplayedRun<T> {
  * Returns each node's possible initial states that match the recorded one, with the messages sent
  * on startup. If the model's fields have changed, only the common fields are compared.
  * @throws CannotHappen if a node has no match.
+ * @throws InvalidModel
  */
 export const matchingOutcomes = (
   instance: Instance,
@@ -41,7 +42,7 @@ export const matchingOutcomes = (
     const recorded = initial[node.id] ?? null;
     const read = () => bytes(fromJson(node.shape, instance.setting.everyone, recorded));
     const wanted = caught(OutsideSchema, read);
-    const same = outcomes.filter(({ state }) => bytes(state) === wanted);
+    const same = outcomes.filter(({ state }) => bytes(checkedInitialState(node, state)) === wanted);
     if (same.length > 0) return same;
     const similar = outcomes.filter(({ state }) => haveEqualCommonFields(toJson(state), recorded));
     if (similar.length > 0) return similar;
