@@ -61,7 +61,10 @@ const fairTime = law({
   statement: "liveness with time that jumps is that of a brute-force check in single units",
   draw: (prng) => ({ ...randomTimedSpec(prng), properties: [], outOfReach: [] }),
   test: async (spec) => {
-    const compared = await compareLiveness(timedModelOf(spec), checked);
+    const model = timedModelOf(spec);
+    // Outside the comparison, which would report a skipped model as an error of the engine.
+    const report = await checked(model);
+    const compared = await compareLiveness(model, async () => report);
     assert.deepEqual(compared?.differences ?? [], []);
     return compared && compared.verdicts.map((verdict) => verdict.replace(/^\w+ /, ""));
   },
