@@ -27,6 +27,7 @@ const allChecksOf = ({ name: model, scenarios, bugs }: Model): readonly ModelChe
     isNightly: nightly,
   })),
   // A model that is not type-checked may leave out `in`.
+  // oxlint-disable-next-line typescript/no-useless-default-assignment
   ...Object.entries(bugs).map(([bug, { in: scenario = "", breaks, nightly = false }]) => ({
     name: { model, scenario, bug },
     options: { bug },
