@@ -6,9 +6,9 @@ import { equal } from "../../../models/language/protocol.ts";
 import { groupedBy, distinctBy } from "../../base/collections.ts";
 import { subsetsOf } from "../../base/combinatorics.ts";
 import { isRecord } from "../../base/values.ts";
-import { applyRule, insideSchema } from "../../model/apply.ts";
+import { applyRule } from "../../model/apply.ts";
 import { deepFreeze } from "../../model/freeze.ts";
-import { canonicalNodeState, type Instance, type Node } from "../../model/instance.ts";
+import { checkedState, type Instance, type Node } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import { sameJson } from "../../model/schema/to-json.ts";
@@ -178,7 +178,7 @@ const acceptedOf = ({ envelopes, states }: RoundRun, node: Node, readable: reado
       const outcome = applyRule(rule, state, event, node.context, place);
       if (outcome === null) continue;
       accepted.add(envelope);
-      reached.push(insideSchema("state", place, () => canonicalNodeState(node, outcome.state)));
+      reached.push(checkedState(node, outcome.state, place));
     }
     // The state before the turn is always kept: a turn is skipped if nothing is accepted in it.
     reached.splice(1, Math.max(0, reached.length - MAX_STATES));
