@@ -27,25 +27,25 @@ export const changesOf = (
 ): readonly ModelChange[] => {
   if ("bug" in shown) return changesOfBug(model, model.bugs[shown.bug]!);
   const faulty = scenarioText(model, shown.fails, [sound, shown.holds]);
-  const mended = scenarioText(sound, shown.holds, [model, shown.fails]);
-  return [{ part: "scenario", faulty, mended }];
+  const fixed = scenarioText(sound, shown.holds, [model, shown.fails]);
+  return [{ part: "scenario", faulty, mended: fixed }];
 };
 
 /** Returns the headings for the faulty and the fixed version of a model part. */
 export const changeTitles = (
   { part }: ModelChange,
   { model, shown }: FamousBug,
-): readonly [faulty: string, mended: string] =>
+): readonly [faulty: string, fixed: string] =>
   "bug" in shown
     ? [`${part} with the bug`, `${part} without it`]
     : [`${model} fails in this scenario`, `${shown.of ?? model} holds in this one`];
 
 const changesOfBug = (model: Model, bug: Bug): readonly ModelChange[] => {
-  const [faulty, mended] = [functionsOf(bug), functionsOf(model)];
+  const [faulty, fixed] = [functionsOf(bug), functionsOf(model)];
   const replaced = Object.keys(faulty).map((part) => ({
     part,
     faulty: passageOf(faulty[part]),
-    mended: passageOf(mended[part]),
+    mended: passageOf(fixed[part]),
   }));
   const durableChanges = Object.entries(bug.durable ?? {}).map(([role, fields]) => ({
     part: `${role}.durable`,

@@ -39,11 +39,11 @@ export const famousBugText = (found: FoundBug): string => {
 
 /** Renders the faulty code on the left, and the fixed code on the right. */
 const changeText = (
-  { faulty, mended }: ModelChange,
+  { faulty, mended: fixed }: ModelChange,
   [bad, good]: readonly [string, string],
 ): readonly string[] => {
   const left = [paint("bad", bad), ...passageText(faulty)];
-  const right = [paint("good", good), ...passageText(mended)];
+  const right = [paint("good", good), ...passageText(fixed)];
   return aligned(transpose([left, right]), " │ ");
 };
 
