@@ -6,6 +6,7 @@ import { MAX_SEARCHED_STRATEGIES } from "../../analyses/check/plan.ts";
 import { groupedBy } from "../../base/collections.ts";
 import { commandLine, counted, filled, grouped, listed, optionWords } from "../../base/text.ts";
 import { print } from "../../model/schema/print.ts";
+import { chosenScenario } from "../../model/validation/named.ts";
 import type { BoundsReport, Cell } from "../../results/bounds-report.ts";
 import { boundsOf } from "../check/bounds-text.ts";
 import { type Assignment, assignmentWords } from "../render/command-lines.ts";
@@ -40,8 +41,7 @@ export const gridOf = (
   options: Pick<BoundsOptions, "bug" | "timeout">,
   commandOf: Grid["commandOf"],
 ): Grid => {
-  const [first = ""] = Object.keys(model.scenarios);
-  const scenario = model.bugs[bug ?? ""]?.in ?? first;
+  const scenario = chosenScenario(model, { bug: bug ?? undefined });
   const timeout = defaultTimeout(model, options);
   const limit = `${timeout} s per cell, since this bug rules out compositional checking`;
   return {

@@ -1,6 +1,7 @@
 /** The notice before a search that the model marks as `nightly`, and that may take minutes. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine, counted } from "../../base/text.ts";
+import { chosenScenario } from "../../model/validation/named.ts";
 import { assignmentsOf, choiceWords, type Choices } from "../render/command-lines.ts";
 import { sanitize } from "../render/terminal.ts";
 
@@ -18,7 +19,7 @@ export const warnIfNightly = (
   const warn = (...lines: readonly string[]): void =>
     void process.stderr.write(`${lines.map(sanitize).join("\n  ")}\n`);
   const bug = choices.bug === undefined ? undefined : model.bugs[choices.bug];
-  const scenario = choices.scenario ?? bug?.in ?? Object.keys(model.scenarios)[0] ?? "";
+  const scenario = chosenScenario(model, choices);
   // A search ends at the violation, so the size of a bug's own scenario says nothing about it.
   if (bug?.in === scenario) {
     if (!bug.nightly) return;
