@@ -7,6 +7,30 @@ import { chromium, type Browser, type BrowserContext, type Page } from "playwrig
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { findChromium, NOT_FOUND } from "../../scripts/chromium.mjs";
 
+/** Chromium reads only the last `--disable-features`, so ours must repeat those of Playwright. */
+const DISABLED_BY_PLAYWRIGHT = [
+  "AimEnabled",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsFirstBalancedModeAutoEnable",
+  "HttpsUpgrades",
+  "LensOverlay",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PaintHolding",
+  "PreconnectToSearch",
+  "TcpPortRandomizationWin",
+  "ThirdPartyStoragePartitioning",
+];
+/** Each context would start renderers for the address bar and in reserve: a second of CPU time. */
+const UNUSED_RENDERERS = [
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  "SpareRendererForSitePerProcess",
+];
+
 const FLAGS = [
   "--no-sandbox",
   "--disable-gpu",
@@ -15,6 +39,7 @@ const FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
+  `--disable-features=${[...DISABLED_BY_PLAYWRIGHT, ...UNUSED_RENDERERS].join()}`,
 ];
 /** Default timeout for page operations, in milliseconds. */
 const TIMEOUT = 10_000;
