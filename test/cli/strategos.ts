@@ -1,5 +1,5 @@
 /** Test helpers that run the CLI as a user would, and create temporary folders for it. */
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -87,9 +87,13 @@ export const strategosHere = async (
     // Evict temporary modules, so that the next run reloads changed files as a new process would.
     // The repository itself may be in the temporary folder.
     for (const file of Object.keys(modules))
-      if (file.startsWith(tmpdir()) && !file.startsWith(root)) delete modules[file];
+      if (TEMPORARY.some((folder) => file.startsWith(folder)) && !file.startsWith(root))
+        delete modules[file];
   }
 };
+
+/** On macOS the temporary folder is behind a symbolic link. */
+const TEMPORARY = [tmpdir(), realpathSync(tmpdir())];
 
 /** Node's cache of loaded modules. */
 const modules = createRequire(import.meta.url).cache;

@@ -1,6 +1,6 @@
 /** The default search finds the bug of each example, in packages as they come from npm. */
 import { describe, expect, it } from "vitest";
-import { simulate, type World } from "../../checks/sim.ts";
+import { simulate, type World, type WorldReport } from "../../checks/sim.ts";
 import "../../checks/vitest.ts";
 import doubleCharge from "../../examples/double-charge.ts";
 import oversold from "../../examples/oversold.ts";
@@ -12,6 +12,7 @@ import redlockTwoHolders, { withClockJump } from "../../examples/redlock-two-hol
 import savedFile, { withAtomically } from "../../examples/saved-file.ts";
 import staleLock from "../../examples/stale-lock.ts";
 import twoLeaders from "../../examples/two-leaders.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 
 interface Bug {
   readonly world: World;
@@ -22,6 +23,8 @@ interface Bug {
   readonly shows: RegExp;
   /** Default: 1. A rare bug in a slow world has a seed that finds it early. */
   readonly seed?: number;
+  /** The token that a slow search ends with. A short run searches only if it is outdated. */
+  readonly known?: string;
 }
 
 const BUGS: Readonly<Record<string, Bug>> = {
@@ -48,12 +51,15 @@ const BUGS: Readonly<Record<string, Bug>> = {
     property: "a new lock has not expired",
     faults: [],
     shows: /message to \S+ (?:takes [\d,]{5,} ms|is delayed until)[^]*holds the lock for -\d+ ms/,
+    known: "333027; split a>redis3 #3=first; net redis1>b #4=11000",
   },
   "redlock has two holders after a Redis restarts empty": {
     world: redlockTwoHolders,
     property: "one holder",
     faults: ["crash"],
     shows: /^redis\d restarts[^]*holds the lock/m,
+    known:
+      "333040; start b #1=5; net redis1>a #4=40; split b>redis2 #3=first; after redis2 #12=crash 5",
   },
   "redlock has two holders after the clock of a Redis jumps": {
     world: withClockJump,
@@ -61,6 +67,8 @@ const BUGS: Readonly<Record<string, Bug>> = {
     faults: ["clockJump"],
     shows: /^redis\d has its clock set forward[^]*holds the lock/m,
     seed: 4,
+    known:
+      "149997; split a>redis1 #2=first; net a>redis2 #3=5; split b>redis1 #3=last; before redis1 #15=clockJump 1100",
   },
   "liferaft forgets its vote in a restart": {
     world: raftElection,
@@ -74,6 +82,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
     property: "one leader in a term",
     faults: [],
     shows: /^(\w): votes for (\w) in term (\d+)[^]*^\1: votes for (?!\2)\w in term \3/m,
+    known: "333090; split c>a #1=first; net c>a #2=race; net c>a #3=race; net c>b #2=race",
   },
   "liferaft overwrites a committed command after a partition": {
     world: raftLog,
@@ -113,9 +122,19 @@ const BUGS: Readonly<Record<string, Bug>> = {
   },
 };
 
+const reportOf = async ({ world, property, seed = 1, known }: Bug): Promise<WorldReport> => {
+  const properties = [property];
+  if (IS_SHORT_RUN && known !== undefined) {
+    const replayed = await simulate(world, { properties, replay: known });
+    if (replayed.verdict === "violated") return replayed;
+  }
+  return simulate(world, { properties, seed, runs: 1_000 });
+};
+
 describe("the default search finds that", () => {
-  it.each(Object.entries(BUGS))("%s", async (_, { world, property, faults, shows, seed = 1 }) => {
-    const report = await simulate(world, { properties: [property], seed, runs: 1_000 });
+  it.each(Object.entries(BUGS))("%s", async (_, bug) => {
+    const { world, property, faults, shows } = bug;
+    const report = await reportOf(bug);
     expect(report).toMatchObject({ verdict: "violated", property, warnings: [] });
 
     const { token } = report.schedule!;

@@ -9,8 +9,9 @@ import { sized } from "../../support/tiers.ts";
 import { runBank } from "../bank/random-run.ts";
 import { InvariantViolation } from "../invariant-violation.ts";
 import { mutate, type Mutation } from "./defect.ts";
+import { runOrder } from "./planted-bugs.ts";
 
-const BUGS: readonly (Mutation & { readonly part: string })[] = [
+const BUGS: readonly (Mutation & { readonly part: string; readonly knownRun?: number })[] = [
   {
     name: "forgotten-transaction-is-prepared-again",
     part: "participant.ts",
@@ -19,6 +20,7 @@ const BUGS: readonly (Mutation & { readonly part: string })[] = [
   },
   {
     name: "abort-on-inquiry-is-not-logged",
+    knownRun: 95,
     part: "participant.ts",
     find: `site.phase === "aborted") this.#log(`,
     replace: `site.phase === "aborted") this.#apply(`,
@@ -43,6 +45,7 @@ const BUGS: readonly (Mutation & { readonly part: string })[] = [
   },
   {
     name: "committed-credit-is-overlooked",
+    knownRun: 24,
     part: "accounts.ts",
     find: ` + payer.expected`,
     replace: ``,
@@ -110,7 +113,7 @@ it.each(BUGS.map((bug) => [bug.name, bug] as const))(
     writeFileSync(file, mutate(readFileSync(file, "utf8"), bug));
     const faulty: { bank: typeof bank } = await import(join(services, "bank.ts"));
     expect(() => {
-      for (let run = 0; run < 300; run++) runBank(faulty.bank, prngOf(1, run));
+      for (const run of runOrder(300, bug.knownRun)) runBank(faulty.bank, prngOf(1, run));
     }).toThrow(InvariantViolation);
   },
 );

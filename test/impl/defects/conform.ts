@@ -43,14 +43,17 @@ export const conformQuickly = async (
   return soon.verdict === "budget-exceeded" ? await conform(model, ...args) : soon;
 };
 
-/** Plants a defect in a fresh copy of the implementations, and returns the `conform` arguments. */
+/**
+ * Plants a defect in a fresh copy of the implementations, and returns the `conform` arguments. The
+ * copy replaces the last one, since the module loader caches by path what it has compiled.
+ */
 export const argumentsFor = (
   folder: string,
   model: string,
   defect: Defect,
   scenario: string = defect.scenario,
 ): readonly string[] => {
-  return ["--impl", copyOf(folder, model, defect), "--scenario", scenario];
+  return ["--impl", copyOf(folder, model, defect, "planted"), "--scenario", scenario];
 };
 
 /** Converts a reported mismatch of model and implementation to the format that the tests expect. */

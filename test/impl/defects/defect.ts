@@ -66,9 +66,15 @@ export const mutate = (text: string, { name, find, replace }: Mutation): string 
 /**
  * Copies the implementations, plants a bug in the one for `model`, and returns the path of its
  * adapter. The copy is self-contained, since it imports only types and packages.
+ * @param name of the copy's folder. An earlier copy there is overwritten.
  */
-export const copyOf = (folder: string, model: string, mutation?: Mutation): string => {
-  const copy = join(folder, mutation?.name ?? "sound");
+export const copyOf = (
+  folder: string,
+  model: string,
+  mutation?: Mutation,
+  name: string = mutation?.name ?? "sound",
+): string => {
+  const copy = join(folder, name);
   cpSync(join(root, "impl"), copy, { recursive: true });
   if (!existsSync(join(copy, "node_modules")))
     symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");

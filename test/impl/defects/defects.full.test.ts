@@ -3,15 +3,16 @@ import { temporaryFolder } from "../../cli/strategos.ts";
 import { argumentsFor, conform, conformQuickly } from "./conform.ts";
 import { mutate, copyOf, StaleDefect } from "./defect.ts";
 import { sized } from "../../support/tiers.ts";
-import { TABLES } from "./tables.ts";
+import { TABLES, WITH_LONG_RUNS } from "./tables.ts";
 
 const folder = temporaryFolder();
 const [FIRST] = Object.keys(TABLES);
 
 describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) => {
+  const firstDrawn = WITH_LONG_RUNS.includes(model) ? table.findIndex(({ drawn }) => drawn) : -1;
   // Each defect needs a separate search, so the default test run checks only every third.
   const selected = table.filter(({ nightly }, at) =>
-    sized(nightly === undefined && at % 3 === 0, true),
+    sized(nightly === undefined && (at % 3 === 0 || at === firstDrawn), true),
   );
   const defects = selected.map((defect) => [defect.name, defect] as const);
 

@@ -76,6 +76,7 @@ testPlantedBugs<Options>("multi-paxos", [
   },
   {
     name: "new-leader-reads-before-it-knows-what-was-chosen",
+    knownRun: 9,
     find: `Math.max(lastChosen, this.#inherited)`,
     replace: `lastChosen`,
     size: 3,
@@ -95,6 +96,7 @@ testPlantedBugs<Options>("multi-paxos", [
   },
   {
     name: "follower-promises-in-spite-of-a-lease",
+    knownRun: 9,
     find: `|| (this.#options.checkQuorum && this.#inLease)`,
     replace: ``,
     ...LEASES,

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import type { ReplicatedLog } from "../../../impl/consensus/replicated-log.ts";
 import { temporaryFolder } from "../../cli/strategos.ts";
 import { prngOf } from "../../fuzz/prng.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { type Probabilities, runRandomSchedule } from "../random-schedule.ts";
 import { copyOf, type Mutation } from "./defect.ts";
 
@@ -14,9 +15,18 @@ export interface PlantedBug<Options> extends Mutation {
   readonly size?: number;
   /** Matches the error message of the first invariant violation that the planted bug causes. */
   readonly shows: RegExp;
+  /** The first run that shows it, if that is late: see `runOrder`. */
+  readonly knownRun?: number;
 }
 
 const RUNS_MAX = 200;
+
+/**
+ * The numbers of `count` runs. A short run starts at the one that is known to show a bug, and wraps
+ * around, so an outdated number costs only time.
+ */
+export const runOrder = (count: number, knownRun = 0): readonly number[] =>
+  Array.from({ length: count }, (_, at) => (IS_SHORT_RUN ? (knownRun + at) % count : at));
 
 /** Defines a test for each bug, planted in a copy of the replicated log that implements `model`. */
 export const testPlantedBugs = <Options>(
@@ -31,7 +41,7 @@ export const testPlantedBugs = <Options>(
       const log: ReplicatedLog = (await import(file)).default(bug.options);
       const { probabilities, size = 5 } = bug;
       expect(() => {
-        for (let run = 0; run < RUNS_MAX; run++)
+        for (const run of runOrder(RUNS_MAX, bug.knownRun))
           runRandomSchedule(log, prngOf(1, run), { ticks: 600, probabilities, size });
       }).toThrow(bug.shows);
     },

@@ -33,6 +33,7 @@ const BUGS: readonly PlantedBug<RaftOptions>[] = [
   },
   {
     name: "old-leader-is-not-told-of-a-newer-term",
+    knownRun: 10,
     part: "server.ts",
     find: `if (message.term < this.voter.term) return [this.#newerTerm(from)];`,
     replace: `if (message.term < this.voter.term) return [];`,
@@ -50,6 +51,7 @@ const BUGS: readonly PlantedBug<RaftOptions>[] = [
   },
   {
     name: "follower-votes-in-spite-of-a-lease",
+    knownRun: 121,
     part: "voter.ts",
     find: `respectsLease && this.inLease`,
     replace: `false`,
@@ -59,6 +61,7 @@ const BUGS: readonly PlantedBug<RaftOptions>[] = [
   },
   {
     name: "hands-over-with-its-lease",
+    knownRun: 30,
     part: "leadership.ts",
     find: `    this.#hasLease = false;\n`,
     replace: ``,
@@ -73,6 +76,7 @@ const BUGS: readonly PlantedBug<RaftOptions>[] = [
   },
   {
     name: "acknowledges-an-overwritten-proposal",
+    knownRun: 11,
     part: "requests.ts",
     find: `if (pending.kind === "entry" && pending.term < term) this.refuse(id, "overwritten");`,
     replace: `if (pending.kind === "entry" && pending.term < term) this.complete(id);`,

@@ -3,7 +3,7 @@ import { temporaryFolder } from "../../cli/strategos.ts";
 import { argumentsFor, conform } from "./conform.ts";
 import type { Shows } from "./defect.ts";
 import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
-import { TABLES } from "./tables.ts";
+import { TABLES, WITH_LONG_RUNS } from "./tables.ts";
 
 const folder = temporaryFolder();
 
@@ -18,8 +18,7 @@ const kindOf = (shows: Shows | null) =>
     differs: shows.differs,
   };
 
-/** Their runs are long. A short run finds the same defects exhaustively, in `defects.full.test.ts`. */
-const SLOW = IS_SHORT_RUN ? ["chang-roberts", "two-phase-commit"] : [];
+const SLOW = IS_SHORT_RUN ? WITH_LONG_RUNS : [];
 
 const drawn = Object.entries(TABLES).filter(
   ([model, table]) => !SLOW.includes(model) && table.some((defect) => defect.drawn !== undefined),

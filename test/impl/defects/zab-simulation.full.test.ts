@@ -45,6 +45,7 @@ const BUGS: readonly PlantedBug<ZabOptions>[] = [
   },
   {
     name: "snapshot-erases-a-log-that-reaches-it",
+    knownRun: 27,
     part: "follower.ts",
     find: `!this.#ledger.history.has(zxid)`,
     replace: `true`,
