@@ -15,6 +15,9 @@ import { isInThisRun, isNightly } from "./tiers.ts";
 
 const PAUSE_MS = 20;
 
+/** `.ci/run` names an empty folder, so that its second tier reuses the reports of the first. */
+const SHARED_FOLDER = process.env["STRATEGOS_CHECK_REPORTS"];
+
 /**
  * Returns a cached check report. Throws for a nightly scenario or bug outside the nightly run:
  * tests must filter those with `isInThisRun`.
@@ -38,7 +41,7 @@ const fileOf = (model: Model, options: CheckOptions): string => {
   const name = createHash("sha256")
     .update(JSON.stringify([model.name, key]))
     .digest("hex");
-  return join(inject("folders"), `${name}.json`);
+  return join(SHARED_FOLDER ?? inject("folders"), `${name}.json`);
 };
 
 /** Computes and caches a report. Returns false if it exists or another process is computing it. */
