@@ -8,7 +8,7 @@ import type { PromelaModel } from "../../bench/case.ts";
 import { measurementOf, withSpin } from "../../bench/spin.ts";
 import { unreducedMultiPaxos } from "../../bench/unreduced.ts";
 import { check } from "../../checks/index.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 
 const PROMELA_FOLDER = fileURLToPath(new URL("../../bench/spin", import.meta.url));
 const OUTPUT = `
@@ -95,14 +95,17 @@ describe("the temporary folder of SPIN", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it.skipIf(!isInstalled)("holds a verifier with the engine's counts for Multi-Paxos", async () => {
-    const [size, scenario] = sized([1, "one-ballot"] as const, [2, "two-ballots"] as const);
-    const { verdict, states, generated } = await check(unreducedMultiPaxos, { scenario });
-    const found = await withSpin(PROMELA_FOLDER, false, (spin) =>
-      spin!.measure(spin!.variants[0]!, { name: "multi-paxos", size }, states),
-    );
-    expect(found).toMatchObject({ verdict, states, generated });
-  });
+  it.skipIf(!isInstalled || IS_SHORT_RUN)(
+    "holds a verifier with the engine's counts for Multi-Paxos",
+    async () => {
+      const [size, scenario] = sized([1, "one-ballot"] as const, [2, "two-ballots"] as const);
+      const { verdict, states, generated } = await check(unreducedMultiPaxos, { scenario });
+      const found = await withSpin(PROMELA_FOLDER, false, (spin) =>
+        spin!.measure(spin!.variants[0]!, { name: "multi-paxos", size }, states),
+      );
+      expect(found).toMatchObject({ verdict, states, generated });
+    },
+  );
 
   it("is not created if SPIN is not installed", async () => {
     process.env["PATH"] = folder;

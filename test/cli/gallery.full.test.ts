@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { changesOf } from "../../checks/reports/gallery/changes.ts";
 import { fixedModelOf } from "../../checks/reports/gallery/found-bug.ts";
-import { gallery } from "../../models/gallery.ts";
+import { type FamousBug, gallery } from "../../models/gallery.ts";
 import { catalogue } from "../../models/index.ts";
 import { cachedCheck } from "../support/cached-check.ts";
-import { sampled } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 import { root, strategosHere as strategos } from "./strategos.ts";
 
 const modelOf = (name: string) => catalogue.find((model) => model.name === name)!;
@@ -19,6 +19,9 @@ const bare = (text: string): string =>
     .replaceAll(/\bcite\( ?"[^"]*", /g, "")
     .trim();
 
+/** The model of `raft-membership` takes seconds to check. */
+const isAffordable = ({ name }: FamousBug): boolean => !IS_SHORT_RUN || name !== "raft-membership";
+
 describe("the gallery", () => {
   it("has unique kebab-case names, sorted by year", () => {
     const names = gallery.map(({ name }) => name);
@@ -28,7 +31,7 @@ describe("the gallery", () => {
     expect(years).toEqual(years.toSorted((one, other) => one - other));
   });
 
-  it.for(sampled(gallery, 4))(
+  it.for(sampled(gallery, 4).filter(isAffordable))(
     "has a model that reproduces the bug: $name",
     async ({ model: name, shown }) => {
       const model = modelOf(name);

@@ -31,7 +31,7 @@ const excerpts: Readonly<Record<string, number>> = {
 };
 
 describe("a page with commands", () => {
-  it.concurrent.for(sampled(pages, 3))(
+  it.concurrent.for(sampled(pages, 9))(
     "shows their actual output: $path",
     async (one, { expect }) => {
       const { path, page, project } = one;

@@ -105,7 +105,7 @@ describe("random models", () => {
   it.each(
     sampled(
       Object.entries(bugs).filter((_, at) => sized(at % 2 === 1, true)),
-      3,
+      5,
     ),
   )("expose a buggy reference that %s", async (_, bug) => {
     const { difference } = await runAll({ ...RUNS, bug });

@@ -6,7 +6,9 @@ import { sized } from "../support/tiers.ts";
 import { runSchedule } from "./pbft/schedule.ts";
 
 it("PBFT's correct nodes agree, keep their votes and their acknowledged writes, and converge", () => {
-  const runs = Array.from({ length: sized(8, 200) }, (_, run) => runSchedule(pbft, prngOf(1, run)));
+  const runs = Array.from({ length: sized(8, 200, 5) }, (_, run) =>
+    runSchedule(pbft, prngOf(1, run)),
+  );
   for (const name of ["done", "unknown", "installs", "views"] as const)
     expect(
       runs.some((counts) => counts[name] > 1),

@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import { timeless } from "../cli/reporter-fixtures.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
 import { texts } from "../cli/texts.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 
 /**
  * A model with three checks. The first blocks until the file `told` exists, which forces a worker
@@ -67,7 +68,7 @@ describe.concurrent("a run with worker processes", () => {
     expect(timeless(several.out)).toBe(timeless(alone.out));
   });
 
-  it("writes the same page as a sequential run", async () => {
+  it.skipIf(IS_SHORT_RUN)("writes the same page as a sequential run", async () => {
     const cwd = folderWith("tell();");
     const bounds = ["bounds", "shared.ts", "--traitors", "0"];
     await strategos([...bounds, "--jobs", "2", "--out", "several"], { cwd });

@@ -33,9 +33,16 @@ export const SLOW_CHECKS: Readonly<Record<string, readonly string[]>> = {
   pbft: ["one-view", "one-client", "single-lies"],
   "raft-atomic": ["three-terms"],
   "raft-open": ["membership"],
+  "raft-reads": ["confirmed-reads"],
   "reliable-broadcast": ["counted-votes"],
   "ten-generals": ["four-traitors-and-oral-messages", "five-traitors"],
-  "zab-membership": ["adds-and-removes", "replaces-all", "leader-leaves", "names-anybody"],
+  "zab-membership": [
+    "adds-and-removes",
+    "replaces-all",
+    "leader-leaves",
+    "names-anybody",
+    "asks-the-new-members-only",
+  ],
   "zab-reads": ["two-leaders"],
   "zen-discovery": ["grown-to-five"],
 };

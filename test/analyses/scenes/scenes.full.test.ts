@@ -13,7 +13,7 @@ describe("the scenes (abstracted final states) of oral-messages", () => {
   it.each([
     [3, 1, 1, 12, 8, 3],
     [4, 1, 1, 32, 24, null],
-    [7, 2, 1, 13_824, 384, 4],
+    ...(IS_SHORT_RUN ? [] : [[7, 2, 1, 13_824, 384, 4] as const]),
     [4, 1, 2, 104, 78, null],
     ...sized([], [[5, 2, 2, 65_536, 3_880, 3] as const]),
   ] as const)(

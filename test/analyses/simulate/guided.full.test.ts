@@ -56,7 +56,7 @@ describe("a guided search", () => {
 
   it.each(names)("of %s does not depend on what the memos hold", async (name) => {
     const instance = instanceOf(named(name), {});
-    const options = { seed: 1, runs: 150, steps: 100 };
+    const options = { seed: 1, runs: sized(150, 150, 60), steps: 100 };
     const [cold, warm] = [
       new GuidedSearcher(instance, options),
       new GuidedSearcher(instance, options),

@@ -51,7 +51,7 @@ const tried = async (run: number): Promise<Tried | null> => {
   return { run, report, differences };
 };
 
-const MODELS = sized(25, 200);
+const MODELS = sized(25, 200, 12);
 
 it("counterexamples of random models have the minimal cost for their length", async () => {
   const all: Tried[] = [];

@@ -98,7 +98,7 @@ test("a link delivers a prefix of its messages, and comes back after a silent cu
     w.sometimes("a cut is noticed", () => lines.some((line) => line.endsWith("is silent")));
   });
   const faults = { partition: 1, oneWay: 1, crash: 1 };
-  const options = { faults, duration: 1200, outages: [700], runs: sized(60, 5000) };
+  const options = { faults, duration: 1200, outages: [700], runs: sized(60, 5000, 30) };
   expect(summaryOf(await simulate(pair, options))).toMatch(/^nothing-found|^holds/);
 });
 

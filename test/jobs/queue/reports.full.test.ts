@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, it as plainIt } from "vitest";
 import { machineOf, main, write } from "../../cli/strategos.ts";
 import { texts } from "../../cli/texts.ts";
 import { counterFolder } from "../../cli/worlds.ts";
-import { sampled, sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 import { CHECK_ALL, Farm, gated, it, nightly, reportOf } from "./farm.ts";
 
 /** One state of its trace is 1.2 MB large. Its bug throws an error. */
@@ -68,11 +68,14 @@ describe.concurrent("workers in another checkout", () => {
     },
   );
 
-  plainIt("give a page the excerpts of the coordinator's files", async ({ expect }) => {
-    await farm.coordinator(["bounds", "gated.ts", "--traitors", "0", "--out", "page"]).ended;
-    const page = readFileSync(join(farm.folder, "page/bounds.html"), "utf8");
-    expect(page).toContain("nodes === 2 ? most : LIMIT");
-  });
+  plainIt.skipIf(IS_SHORT_RUN)(
+    "give a page the excerpts of the coordinator's files",
+    async ({ expect }) => {
+      await farm.coordinator(["bounds", "gated.ts", "--traitors", "0", "--out", "page"]).ended;
+      const page = readFileSync(join(farm.folder, "page/bounds.html"), "utf8");
+      expect(page).toContain("nodes === 2 ? most : LIMIT");
+    },
+  );
 });
 
 describe.concurrent("a job in a queue", () => {
