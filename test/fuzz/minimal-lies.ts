@@ -118,12 +118,28 @@ const shadowSteps = (
   at: number,
 ): readonly Successor[] => {
   const free = { ...arena, scenario: { ...arena.scenario, ...NO_FAULTS }, remembers: false };
-  return steps(free, shadow, at).map(({ next }) => ({
-    world,
-    shadow: next,
-    lies: 0,
-    isViolated: false,
-  }));
+  return [
+    ...steps(free, shadow, at).map(({ next }) => next),
+    ...afterSuspectingTraitors(free, { world, shadow }, at),
+  ].map((next) => ({ world, shadow: next, lies: 0, isViolated: false }));
+};
+
+/** Like any correct node, one in a Byzantine node's place may suspect the other Byzantine nodes. */
+const afterSuspectingTraitors = (
+  arena: Arena,
+  { world, shadow }: StatePair,
+  at: number,
+): readonly World[] => {
+  const { self } = arena.nodes[at]!;
+  const others = world.traitors.filter((traitor) => traitor !== self);
+  if (others.length === 0) return [];
+  return steps(arena, { ...shadow, traitors: others }, at)
+    .filter(({ isInduced }) => isInduced)
+    .map(({ next, sends }) => {
+      // The step has dropped its messages to the others, whose shadows must receive them.
+      const dropped = sends.filter(({ to }) => others.includes(to));
+      return post(arena, { ...next, traitors: [] }, self, dropped);
+    });
 };
 
 /**
