@@ -47,6 +47,14 @@ export const TRAITORS: readonly Mutant[] = [
     tests: ALONE,
   },
   {
+    name: "shadow-suspects-itself",
+    class: "lie not counted",
+    file: "checks/engine/transitions/detection.ts",
+    find: " && this.#peer !== node.index",
+    replace: "",
+    tests: ["test/fuzz/minimal-lies.test.ts"],
+  },
+  {
     name: "lies-cost-nothing-without-rounds",
     class: "lie not counted",
     file: "checks/engine/states/moves.ts",

@@ -66,8 +66,9 @@ export class Detector {
   }
 
   /** Returns the guards in the cell whose list is being written. */
-  suspicions({ traitors, messages, messageCount }: OfferWriter): Suspicions {
-    if (traitors.has(this.#peer)) return this.#ofTraitor;
+  suspicions({ node, traitors, messages, messageCount }: OfferWriter): Suspicions {
+    // A traitor's shadow is a loyal node in its place, so it does not play dead to itself.
+    if (traitors.has(this.#peer) && this.#peer !== node.index) return this.#ofTraitor;
     const { sender, isOrdinary } = this.#sources.envelopes;
     for (let at = 0; at < messageCount; at++)
       if (sender(messages[at]!) === this.#peer && isOrdinary(messages[at]!)) return this.#ofHeard;
