@@ -17,6 +17,7 @@ import { currentIncarnation, trackPromises, within } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
 import { patchGlobalScope } from "./modules/globals.ts";
+import { hideHints } from "./modules/prototypes.ts";
 import { BroadcastChannel } from "./net/broadcast-channel.ts";
 import { fetchIn } from "./net/fetch.ts";
 
@@ -50,6 +51,7 @@ const install = (): void => {
   guardClocks(patches, () => patchGlobals(patches));
   patchNetwork(patches);
   patchGlobalScope(patches);
+  hideHints(patches);
   patches.add(trackPromises());
   patches.add(catchErrors());
   syncBuiltinESMExports();

@@ -8,6 +8,7 @@ import { orNull } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { stepBeat } from "../kernel/driver.ts";
 import { ADDON, type Place, Unloadable } from "./load-error.ts";
+import { hintPrototypes } from "./prototypes.ts";
 import { type Condition, packageOf, readRealText, resolveFile } from "./resolve.ts";
 import { moduleSyntaxError, transform, TYPESCRIPT } from "./transform.ts";
 
@@ -176,8 +177,8 @@ const compileFactory = (
   filename = file,
 ): Factory | Unloadable => {
   try {
-    const options = { filename, lineOffset: -1 };
-    return compileFunction(`return (${head} {\n${body}\n})`, SCOPE, options) as Factory;
+    const code = hintPrototypes(`return (${head} {\n${body}\n})`, compiles);
+    return compileFunction(code, SCOPE, { filename, lineOffset: -1 }) as Factory;
   } catch (error) {
     const { stack = "", message } = error as Error;
     const line = Number(/^.*:(\d+)\n/.exec(stack)?.[1] ?? 1);
