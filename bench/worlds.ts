@@ -2,8 +2,12 @@
  * Measures the simulator: `worlds.js` prints JSON; `--smoke` takes few runs. Each world is searched
  * as a user would, with its audits and checks of determinism.
  */
+import { existsSync } from "node:fs";
 import type * as Files from "node:fs/promises";
 import type * as Http from "node:http";
+import type * as Net from "node:net";
+import { resolve } from "node:path";
+import { Requests } from "../checks/sim/redis/resp.ts";
 import { simulate } from "../checks/sim/search/simulate.ts";
 import { world, type World } from "../checks/sim/world/world.ts";
 import { cpuSeconds } from "./usage.ts";
@@ -66,6 +70,33 @@ const http = world(
   { name: "HTTP", faults: { crash: 1 } },
 );
 
+/** A package of the examples, which `node scripts/ready.mjs --examples` installs. */
+const IOREDIS = resolve("examples/node_modules/ioredis/built/index.js");
+
+/** Measures what it costs to evaluate a large package in each incarnation. */
+const ioredis = world(
+  (w) => {
+    w.host("server", async (host) => {
+      const { createServer } = await host.import<typeof Net>("node:net");
+      createServer((socket) => {
+        const requests = new Requests();
+        socket.on("data", (bytes) => {
+          requests.add(bytes.toString("latin1"));
+          while (requests.next() !== null) socket.write("+OK\r\n");
+        });
+      }).listen(6379);
+    });
+    for (const name of ["a", "b"])
+      w.host(name, { start: 100 }, async (host) => {
+        const { Redis } = await host.import(IOREDIS);
+        const client = new Redis(6379, "server").on("error", () => {});
+        await client.set("key", name);
+        await client.get("key");
+      });
+  },
+  { name: "ioredis" },
+);
+
 const liveHeap = (): number => {
   globalThis.gc?.();
   return process.memoryUsage().heapUsed;
@@ -84,7 +115,9 @@ const measure = async (subject: World, runs: number): Promise<WorldTiming> => {
   return { name: subject.name, runs, steps, simulatedSeconds, seconds: cpuSeconds() - began, heap };
 };
 
+const isSmoke = process.argv.includes("--smoke");
 const timings: WorldTiming[] = [];
 for (const subject of [timers, remote, disk, http])
-  timings.push(await measure(subject, process.argv.includes("--smoke") ? 20 : 10_000));
+  timings.push(await measure(subject, isSmoke ? 20 : 10_000));
+if (existsSync(IOREDIS)) timings.push(await measure(ioredis, isSmoke ? 20 : 1_000));
 console.log(JSON.stringify(timings));
