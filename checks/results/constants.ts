@@ -142,3 +142,14 @@ export const ORDER_GUARANTEES = [
 ] as const;
 /** `eventual` is for a set or a counter; `invariants` is the only one of a bank, log, echo or ids. */
 export const GUARANTEES = [...ORDER_GUARANTEES, "eventual", "invariants"] as const;
+
+/** The kinds of choice in a world, as a report groups them. */
+export const CHOICE_GROUPS = ["delays", "faults", "orders", "cuts"] as const;
+
+export type ChoiceGroup = (typeof CHOICE_GROUPS)[number];
+
+/** The longest time for which a busy host stalls without the fault `pause`, in ms. */
+export const MAX_STALL = 5;
+
+/** A TCP write of up to this many bytes is cut after each of them. */
+export const SHORT_WRITE = 64;

@@ -3,7 +3,7 @@
  * Scripts rely on them.
  */
 import { Schema as S } from "@effect/schema";
-import { STATUSES, WORLD_EVENTS } from "./constants.ts";
+import { CHOICE_GROUPS, STATUSES, WORLD_EVENTS } from "./constants.ts";
 import {
   recordOf,
   count,
@@ -66,7 +66,10 @@ export interface WorldBounds {
   readonly duration?: number;
   /** The time that `eventually` properties have, after the last fault has ended. Default: 30,000. */
   readonly settle?: number;
-  /** The network delays to try besides 1 ms. Default: 5, 40, and just above the timers seen. */
+  /**
+   * The network delays to try besides 1 ms. The largest also limits the delays that meet a timer or
+   * another operation. Default: 5, 40, and just above the timers seen, without that limit.
+   */
   readonly delays?: readonly number[];
   /** The lengths of pauses, partitions, downtimes and clock jumps. Default: from the timers seen. */
   readonly outages?: readonly number[];
@@ -227,6 +230,10 @@ export const worldReportFields = {
     duration: described(S.NullOr(S.NonNegative), "In virtual ms; null for the default."),
     settle: S.NonNegative,
     delays: S.Array(S.NonNegative),
+    longest: optional(
+      S.NonNegative,
+      "The longest delay that meets a timer or another operation, in ms.",
+    ),
     outages: S.Array(S.NonNegative),
     drift: S.NonNegative,
   }),
@@ -240,6 +247,18 @@ export const worldReportFields = {
     complete: described(S.NullOr(count), "All schedules with up to this many deviations were run."),
     /** The number of schedules with one deviation. */
     singles: count,
+    skipped: optional(count, "Further single delays that were left out, since they cannot matter."),
+    choices: optional(
+      S.Array(
+        S.Struct({
+          kind: S.Literal(...CHOICE_GROUPS),
+          schedules: described(count, "The schedules with one deviation, of this kind."),
+          tried: described(count, "How many of them were run."),
+          depth: described(count, "Exhausted up to this many deviations; 0 if only sampled."),
+        }),
+      ),
+      "How far each kind of choice was searched. Absent in a replay.",
+    ),
     /** The token that was replayed in place of a search, if any. */
     replayed: described(Text, "The token that was replayed in place of a search."),
   }),

@@ -139,7 +139,7 @@ const outcomeOf = (
 
 /** The bounds and properties of the recorded search, which may differ from the world's own. */
 const recordedOptions = ({ bounds, properties }: typeof WorldDocument.Type): WorldOptions => {
-  const { faults, duration, ...rest } = bounds;
+  const { faults, duration, longest: _, ...rest } = bounds;
   return {
     ...rest,
     ...(duration !== null && { duration }),

@@ -184,8 +184,8 @@ A counterexample is shrunk until no action can be removed. Finding none proves l
 random sample of schedules is run. The report names every property that was not checked.
 
 A world is ordinary asynchronous code on simulated hosts (see strategos init --sim). A schedule is a
-list of deviations from the fault-free run, such as a late message or a crash. Up to half of the
-runs try single deviations in turn, and the rest are random. The result does not depend on --jobs. A
+list of deviations from the fault-free run, such as a late message or a crash. Some of the runs
+try single deviations in turn, and the rest are random. The result does not depend on --jobs. A
 violation is shrunk, and printed with a token for --replay.
 
 --fault crash=2 allows two crashes in a run; --fault crash.server=1 allows one of the host named

@@ -56,7 +56,7 @@ const runParts = async (
  * world depends on its process.
  */
 const fingerprintOf = ({ baseline, singles, subject, totals }: WorldSearcher): string =>
-  JSON.stringify([baseline.run.digest, singles, subject.menus, totals.found === null]);
+  JSON.stringify([baseline.run.digest, singles.length, subject.menus, totals.found === null]);
 
 /** Differs between two processes of one machine if a source file was saved meanwhile. */
 const stampsOf = (module: string): string => JSON.stringify([...stampSources(module)]);

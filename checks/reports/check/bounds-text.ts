@@ -168,7 +168,7 @@ const networkText = (network: ScenarioNetwork): string => {
 
 /** Returns the bounds of a world, one clause each. Menus that no fault uses are left out. */
 export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): readonly string[] => {
-  const { faults, duration, settle, delays, outages, drift } = bounds;
+  const { faults, duration, settle, delays, longest = 0, outages, drift } = bounds;
   const has = (fault: string): boolean => amountsOf(faults[fault] as Budget).length > 0;
   const isLive = properties.some(({ kind }) => kind === "eventually");
   const times = (values: readonly number[]): string => `${values.map(grouped).join(", ")} ms`;
@@ -178,6 +178,7 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
     `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
     isLive && `${times([settle])} to settle`,
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
+    longest > Math.max(1, ...delays) && `up to ${times([longest])} to meet another event`,
     outages.length > 0 && LASTING.some(({ key }) => has(key)) && `outages of ${times(outages)}`,
     has("clockDrift") && `drift ${drift}`,
   ]);

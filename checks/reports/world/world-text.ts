@@ -1,6 +1,11 @@
 /** Renders the report of a world for a terminal. */
-import { counted, grouped } from "../../base/text.ts";
-import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
+import { counted, filled, grouped } from "../../base/text.ts";
+import {
+  type ChoiceGroup,
+  MAX_STALL,
+  NO_UNCAUGHT_ERROR,
+  SHORT_WRITE,
+} from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { worldBoundsText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
@@ -30,7 +35,10 @@ export const worldSummary = (report: WorldReport): Summary => ({
   title: report.world,
   subtitle: ", a simulated world",
   bounds: worldBoundsText(report),
-  setting: [["search", searchText(report)]],
+  setting: filledRows([
+    ["search", searchText(report)],
+    ["choices", choicesText(report)],
+  ]),
   ...verdictSummary(report.verdict, wordingOf(report), assumingText(report)),
   rows: coverageRows(report),
 });
@@ -44,6 +52,30 @@ const searchText = ({ search }: WorldReport): string => {
       ? `all schedules with up to ${counted(complete, "deviation")}`
       : `the fault-free run${others > 0 ? `, ${grouped(others)} of ${counted(singles, "schedule")} with 1 deviation` : ""}`;
   return `seed ${seed}; ${systematic}${random > 0 ? `; ${counted(random, "random run")}` : ""}`;
+};
+
+const CHOICES: Readonly<Record<ChoiceGroup, string>> = {
+  delays: "delays",
+  faults: "faults",
+  orders: `event orders (a host stalls for at most ${MAX_STALL} ms)`,
+  cuts: `TCP cuts (only likely ones in writes above ${SHORT_WRITE} bytes)`,
+};
+
+/** For a pass, which kinds of choice were exhausted, and which only sampled. */
+const choicesText = ({ verdict, search: { choices = [], skipped = 0 } }: WorldReport): string => {
+  if (verdict !== "holds-within-bounds" && verdict !== "nothing-found") return "";
+  const exhausted = choices.filter(({ depth }) => depth > 0);
+  const sampled = choices
+    .filter(({ depth }) => depth === 0)
+    .map(
+      ({ kind, tried, schedules }) => `${grouped(tried)} of ${grouped(schedules)} ${CHOICES[kind]}`,
+    );
+  const names = exhausted.map(({ kind }) => CHOICES[kind]).join(", ");
+  return filled([
+    names !== "" && `exhausted to depth ${exhausted[0]!.depth}: ${names}`,
+    sampled.length > 0 && `sampled: ${sampled.join(", ")}`,
+    skipped > 0 && `${counted(skipped, "delay")} cannot matter`,
+  ]).join("; ");
 };
 
 const coverageRows = ({ search, coverage, seconds, warnings }: WorldReport): readonly Row[] => {

@@ -92,7 +92,8 @@ class Port extends EventTarget {
     this.#inbox.length = 0;
     for (const port of [this, this.#peer]) {
       port.#isClosed = true;
-      deliver(this.#incarnation, "port closes", () => void port.dispatchEvent(new Event("close")));
+      const emit = (): void => void port.dispatchEvent(new Event("close"));
+      deliver(this.#incarnation, "port closes", emit, "close");
     }
   }
 
@@ -111,11 +112,12 @@ class Port extends EventTarget {
   }
 
   #wake(): void {
-    deliver(this.#incarnation, "message on a port", () => {
+    const read = (): void => {
       if (this.#inbox.length === 0) return;
       const fields = { data: this.#inbox.shift(), ports: [] };
       this.dispatchEvent(Object.assign(new Event("message"), fields));
-    });
+    };
+    deliver(this.#incarnation, "message on a port", read, "poll");
   }
 }
 

@@ -4,6 +4,7 @@ import timers from "node:timers";
 import promises from "node:timers/promises";
 import { isRecord } from "../../base/values.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
+import { ordersOf } from "../kernel/orders.ts";
 import type { Patches } from "../kernel/patch.ts";
 import { type Incarnation, type SimEvent, type Task, TICK } from "../kernel/run.ts";
 import { AbortError, invalidType, validateCallback } from "./errors.ts";
@@ -22,11 +23,12 @@ const numbered = (): Map<string, Timer> => new Map();
 /** As an `AsyncResource`, a timer keeps the user's `AsyncLocalStorage` context. */
 export class Timer extends AsyncResource implements Task {
   readonly kind: "timer" | "immediate";
+  readonly phase: "timers" | "check";
+  /** In ms on the host's clock; undefined for an immediate. */
+  readonly duration: number | undefined;
   readonly #incarnation: Incarnation;
   readonly #callback: Callback;
   readonly #args: readonly unknown[];
-  /** In ms on the host's clock; null for an immediate. */
-  readonly #duration: number | null;
   readonly #repeats: boolean;
   /** Null once the timer has fired or was cleared. */
   #event: SimEvent | null = null;
@@ -43,12 +45,16 @@ export class Timer extends AsyncResource implements Task {
   ) {
     super("SimTimer", { requireManualDestroy: true });
     this.kind = duration === null ? "immediate" : "timer";
+    this.phase = duration === null ? "check" : "timers";
+    this.duration = duration ?? undefined;
     this.#incarnation = incarnation;
     this.#callback = callback;
     this.#args = args;
-    this.#duration = duration;
     this.#repeats = repeats;
-    if (duration !== null) incarnation.run.timers.add(duration);
+    const { run, machine } = incarnation;
+    if (duration !== null) run.timers.add(duration);
+    if (duration !== null && machine.main !== null)
+      ordersOf(run).tick(machine, duration / machine.clockRate);
     this.refresh();
   }
 
@@ -58,7 +64,7 @@ export class Timer extends AsyncResource implements Task {
   }
 
   get _idleTimeout(): number {
-    return this.#isCleared ? -1 : (this.#duration ?? -1);
+    return this.#isCleared ? -1 : (this.duration ?? -1);
   }
 
   get _onTimeout(): Callback | null {
@@ -71,8 +77,8 @@ export class Timer extends AsyncResource implements Task {
   }
 
   label(): string {
-    if (this.#duration === null) return "immediate";
-    return `${this.#repeats ? "interval" : "timer"} of ${this.#duration} ms`;
+    if (this.duration === undefined) return "immediate";
+    return `${this.#repeats ? "interval" : "timer"} of ${this.duration} ms`;
   }
 
   run(): void {
@@ -87,7 +93,7 @@ export class Timer extends AsyncResource implements Task {
   refresh(): this {
     if (this.#event !== null) this.#event.isCancelled = true;
     const delay =
-      this.#duration === null ? TICK : this.#duration / this.#incarnation.machine.clockRate;
+      this.duration === undefined ? TICK : this.duration / this.#incarnation.machine.clockRate;
     this.#event = this.#isCleared ? null : this.#incarnation.schedule(delay, this);
     return this;
   }
@@ -109,7 +115,7 @@ export class Timer extends AsyncResource implements Task {
   }
 
   hasRef(): boolean {
-    return this.#hasRef && (this.#duration !== null || this.#event !== null);
+    return this.#hasRef && (this.duration !== undefined || this.#event !== null);
   }
 
   [Symbol.dispose](): void {

@@ -3,12 +3,13 @@ import { AsyncResource } from "node:async_hooks";
 import { createError } from "@jsonjoy.com/fs-core";
 import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { withoutStackTraces } from "../../base/errors.ts";
+import { poolOf } from "../builtins/deliver.ts";
 import { AbortError } from "../builtins/errors.ts";
 import type { ChoicePoint } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
 import { hold, Killed } from "../kernel/lifecycle.ts";
-import { type Incarnation, Refusal, type Task, TICK } from "../kernel/run.ts";
+import { type Incarnation, Refusal, type SimEvent, type Task, TICK } from "../kernel/run.ts";
 import type { SystemCall, Steps } from "./call.ts";
 import { type DiskErrorCode, Errno, throwErrno } from "./errno.ts";
 import { System } from "./system.ts";
@@ -22,12 +23,14 @@ const SLOW_AFTER_STEP = "a slow synchronous disk call delays only the later step
 
 export class Runner {
   readonly system: System;
-  #point: ChoicePoint | null = null;
+  /** The choice point of the latency of asynchronous calls. */
+  readonly point: ChoicePoint;
   /** The latest step with a synchronous call. */
   #syncStep = -1;
 
   constructor(incarnation: Incarnation) {
     this.system = new System(incarnation);
+    this.point = incarnation.run.jitterPoint(`disk ${incarnation.machine.name}`);
   }
 
   sync<T>(steps: Steps<T>): T {
@@ -50,11 +53,6 @@ export class Runner {
     return new Promise((resolve, reject) => {
       this.start(steps, (error, value) => (error === null ? resolve(value as T) : reject(error)));
     });
-  }
-
-  latency(): number {
-    const { run, machine } = this.system.incarnation;
-    return run.latency((this.#point ??= run.jitterPoint(`disk ${machine.name}`)));
   }
 
   faultIn({ effect, target }: SystemCall): DiskFault | null {
@@ -101,7 +99,7 @@ export class Runner {
     const fault = this.faultIn(call);
     if (fault !== null && "delay" in fault) {
       run.assumptions.add(SLOW_AFTER_STEP);
-      hold(machine, fault.delay, false);
+      hold(machine, fault.delay, "timers");
     }
     run.mixData(call.name);
     if (run.log === null) return this.perform(call, fault);
@@ -130,6 +128,8 @@ export const runnerOf = (incarnation: Incarnation): Runner => incarnation.extens
  */
 class Request extends AsyncResource implements Task {
   readonly kind = "disk";
+  readonly phase = "poll";
+  readonly source: string;
   readonly #runner: Runner;
   readonly #steps: Steps<unknown>;
   readonly #done: Done;
@@ -141,6 +141,7 @@ class Request extends AsyncResource implements Task {
 
   constructor(runner: Runner, steps: Steps<unknown>, done: Done) {
     super("SimDisk", { requireManualDestroy: true });
+    this.source = poolOf(runner.system.incarnation);
     this.#runner = runner;
     this.#steps = steps;
     this.#done = done;
@@ -194,23 +195,30 @@ class Request extends AsyncResource implements Task {
         (awaited) => this.#resume({ value: awaited }),
         (error: unknown) => this.#resume({ error }),
       );
-    const latency = runner.latency();
+    const { point, system } = runner;
+    const latency = system.incarnation.run.latency(point);
     const fault = (this.#fault = runner.faultIn((this.#call = value)));
-    runner.system.incarnation.run.mixData(value.name);
-    this.#schedule(fault !== null && "delay" in fault ? fault.delay : latency, this);
+    system.incarnation.run.mixData(value.name);
+    const event = this.#schedule(fault !== null && "delay" in fault ? fault.delay : latency, this);
+    event.latency = { site: point.name, index: point.count };
   }
 
   #answer(error: unknown, value?: unknown): void {
     const run = (): void => this.runInAsyncScope(this.#done, null, error, value);
     // Without a call no time has passed, and a loop of such operations would starve the timers.
     const delay = this.#call === null ? TICK : 0;
-    this.#schedule(delay, { kind: "immediate", label: () => this.#label, run });
+    const { phase, source } = this;
+    const label = (): string => this.#label;
+    const event = this.#schedule(delay, { kind: "immediate", phase, source, label, run });
+    // The callback belongs to the poll in which the last call has completed.
+    if (this.#call !== null) event.earliest--;
   }
 
-  #schedule(delay: number, task: Task): void {
+  #schedule(delay: number, task: Task): SimEvent {
     const event = this.#runner.system.incarnation.schedule(delay, task);
     if (event.origin !== null)
       event.origin = { ...event.origin, stack: (this.#stack ??= event.origin.stack) };
+    return event;
   }
 }
 

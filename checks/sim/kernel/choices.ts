@@ -6,6 +6,7 @@
 
 import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
+import type { Random } from "../../base/random.ts";
 
 /** A choice that differs from the fault-free run: the `index`-th at its point, from 1. */
 export interface Deviation {
@@ -19,17 +20,27 @@ export interface Deviation {
 export interface RunSchedule {
   readonly seed: number;
   readonly deviations: readonly Deviation[];
+  /** In version 1, events ran in the order of their due times, without the event loop's phases. */
+  readonly version: 1 | 2;
 }
 
 /**
- * - `timing`: a delay, or another variation that needs no budget;
+ * - `timing`: a latency, or a late timer;
+ * - `order`: a delay or a stall that makes an event meet another one;
+ * - `cut`: where a TCP stream is cut;
  * - `outcome`: the effect of a fault that has occurred, such as which unsynced data is lost;
  * - `before`, `after`, `io`: a fault before a step, after a step, or in a disk call.
  */
-export type ChoiceKind = "timing" | "outcome" | "before" | "after" | "io";
+export type ChoiceKind = "timing" | "order" | "cut" | "outcome" | "before" | "after" | "io";
 
 /** The alternatives to the default, in groups: a random search first draws a group. */
 export type ChoiceMenu = readonly (readonly string[])[];
+
+/** The sources of the I/O that is about to complete, and the values that let each go first. */
+export interface Rivals {
+  readonly own: string;
+  readonly others: readonly { readonly source: string; readonly value: string }[];
+}
 
 /** A place where the same choice recurs, such as the delays on one link. */
 export interface ChoicePoint {
@@ -39,6 +50,9 @@ export interface ChoicePoint {
   readonly menu: () => ChoiceMenu;
   /** Whether a replayed value can be taken. It need not be on the menu. */
   readonly allows: (value: string) => boolean;
+  /** Draws a value that need not be on the menu. */
+  draw?: (random: Random) => string;
+  rivals?: () => Rivals;
   /** The number of choices made here so far. */
   count: number;
 }
@@ -97,20 +111,28 @@ export class RunChoices {
 }
 
 // Replay tokens: a seed, then each deviation, as in `1; disk a #4=5; before b #2=pause 110`. A
-// token of a later format would start with its version, as in `v2; `.
+// token of version 2 starts with `v2; `. A seed alone is the fault-free run of the latest version.
 
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
-export const tokenOf = ({ seed, deviations }: RunSchedule): string =>
-  [seed, ...deviations.map(deviationToken)].join("; ");
+export const tokenOf = ({ seed, deviations, version }: RunSchedule): string => {
+  const prefix = version > 1 && deviations.length > 0 ? [`v${version}`] : [];
+  return [...prefix, seed, ...deviations.map(deviationToken)].join("; ");
+};
 
 /** @throws UsageError if the token is malformed. */
 export const scheduleOf = (token: string): RunSchedule => {
-  const [seed = "", ...parts] = token.split(";").map((part) => part.trim().replaceAll(/\s+/g, " "));
+  const words = token.split(";").map((part) => part.trim().replaceAll(/\s+/g, " "));
+  const prefix = /^v\d+$/i.test(words[0]!) ? words.shift()!.toLowerCase() : null;
+  if (prefix !== null && prefix !== "v1" && prefix !== "v2")
+    throw new UsageError(`replay: a token that starts with ${prefix} needs a later Strategos`);
+  const [seed = "", ...parts] = words;
   if (!/^\d+$/.test(seed) || Number(seed) >= 2 ** 32)
     throw new UsageError(`replay: a token starts with its seed, as in "1; disk a #4=5"`);
-  return { seed: Number(seed), deviations: parts.filter((part) => part !== "").map(deviationOf) };
+  const deviations = parts.filter((part) => part !== "").map(deviationOf);
+  const version = prefix === "v2" || deviations.length === 0 ? 2 : 1;
+  return { seed: Number(seed), deviations, version };
 };
 
 const deviationOf = (part: string): Deviation => {

@@ -183,7 +183,9 @@ export class Faults {
   #pause(machine: Machine, duration: number, isIoFirst: boolean): void {
     this.#log("pause", machine, `pauses for ${duration} ms`);
     const label = `resumes, and ${isIoFirst ? "polls for I/O" : "runs its timers"} first`;
-    hold(machine, duration, isIoFirst, () => this.#log("resume", machine, label));
+    hold(machine, duration, isIoFirst ? "poll" : "timers", () =>
+      this.#log("resume", machine, label),
+    );
   }
 
   #jump(machine: Machine, offset: number): void {

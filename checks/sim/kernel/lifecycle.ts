@@ -19,7 +19,8 @@ export const boot = (machine: Machine, delay: number): void => {
   };
   const label = (): string => (incarnation.number === 0 ? "starts" : "restarts");
   const fail = (error: unknown): void => raise(incarnation, error, true);
-  incarnation.schedule(delay, { kind: "start", label, run: () => void start().catch(fail) });
+  const begin = (): void => void start().catch(fail);
+  incarnation.schedule(delay, { kind: "start", phase: "close", label, run: begin });
   run.mix(incarnation.number);
 };
 
@@ -40,39 +41,47 @@ export const kill = (machine: Machine, death: Death, label: string): void => {
   if (incarnation !== null) run.log?.add({ time: run.now, kind: death, host: name, label });
   within(null, () => incarnation?.end(death));
   if (death === "power-loss") machine.backlog = [...(machine.backlog ?? [])];
-  else release(machine, false);
+  else release(machine, "timers");
 };
+
+type Resumption = "timers" | "poll" | null;
 
 /**
  * Holds back all events of a machine for some time.
- * @param isIoFirst after a stall Node may poll for I/O before it runs the timers, or after.
+ * @param first after a stall Node may poll for I/O before it runs the timers, or after. With null
+ * the loop goes on where it is.
  * @param onResume called at the end, unless the process has died.
  */
 export const hold = (
   machine: Machine,
   duration: number,
-  isIoFirst: boolean,
+  first: Resumption,
   onResume: () => void = () => {},
 ): void => {
   const backlog: SimEvent[] = [];
   machine.backlog = backlog;
-  machine.run.disturb(duration);
+  if (duration > 0) machine.run.disturb(duration);
   machine.run.after(duration, () => {
     if (machine.backlog !== backlog) return;
     onResume();
-    release(machine, isIoFirst);
+    release(machine, first);
   });
 };
 
-/** Queues the backlog of a machine before all other events, by the phases of Node's event loop. */
-const release = (machine: Machine, isIoFirst: boolean): void => {
-  const phaseOf = ({ task: { kind } }: SimEvent): number => {
-    if (kind === "start" || kind === "immediate") return 0;
-    return (kind === "timer") === isIoFirst ? 2 : 1;
-  };
+/** Lets the backlog of a machine run before all other events. */
+const release = (machine: Machine, first: Resumption): void => {
   const backlog = machine.backlog ?? [];
   machine.backlog = null;
-  for (const event of backlog.toSorted((a, b) => phaseOf(a) - phaseOf(b))) {
+  if (machine.run.hasPhases) {
+    if (first !== null) machine.loop.stallBefore(first);
+    for (const event of backlog) machine.defer(event);
+    return;
+  }
+  const rankOf = ({ task: { kind } }: SimEvent): number => {
+    if (kind === "start" || kind === "immediate") return 0;
+    return (kind === "timer") === (first === "poll") ? 2 : 1;
+  };
+  for (const event of backlog.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     event.due = 0;
     machine.run.queue.push(event);
   }

@@ -12,6 +12,11 @@ export interface Packet {
   readonly label: () => string;
   /** Runs as a step of the receiver's incarnation; with null, and in no host, if it is down. */
   readonly deliver: (incarnation: Incarnation | null) => void;
+  /**
+   * Whether it may be read in the same poll as the packet before it. By default it may not: Node
+   * reads a socket once in each turn.
+   */
+  readonly sharesPoll?: () => boolean;
 }
 
 /**
@@ -23,6 +28,12 @@ export const RACE = "race";
 interface InFlight {
   readonly packet: Packet;
   readonly due: number;
+  /** The time and the receiver's position when it was sent. */
+  readonly since: number;
+  readonly position: number;
+  readonly id: number;
+  /** The number of the choice of its latency. */
+  readonly index: number;
   readonly isRacing: boolean;
   readonly origin: Origin | null;
 }
@@ -69,10 +80,11 @@ export const watchPartitions = (run: Run, watcher: () => void): void =>
 export class Link implements DeliveryGate {
   readonly from: Machine;
   readonly to: Machine;
+  /** Whether the link stays within one machine, where no partition affects it. */
+  readonly isLocal: boolean;
   readonly #network: Network;
   readonly #point: ChoicePoint;
-  /** Whether the link stays within one machine, where no partition or long delay affects it. */
-  readonly #isLocal: boolean;
+  readonly #source: string;
   readonly #queue: InFlight[] = [];
   /** The event of the first message. Later ones get theirs when it is delivered. */
   #event: SimEvent | null = null;
@@ -86,8 +98,9 @@ export class Link implements DeliveryGate {
     this.from = from;
     this.to = to;
     this.#network = network;
-    this.#isLocal = medium === "ipc" || from === to;
-    this.#point = this.#isLocal
+    this.isLocal = medium === "ipc" || from === to;
+    this.#source = `arrive ${from.name}>${to.name}`;
+    this.#point = this.isLocal
       ? run.jitterPoint(name)
       : run.choices.point(name, "timing", () => network.menu, allows);
   }
@@ -99,7 +112,19 @@ export class Link implements DeliveryGate {
     const delay = isRacing ? Math.max(LATENCY, ...run.delays) : Number(value ?? LATENCY);
     if (value !== null) run.disturb(delay);
     const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
-    if (this.#queue.push({ packet, due: run.now + delay, isRacing, origin }) === 1) this.#next();
+    if (this.#event !== null) this.#event.latency = null;
+    const { length } = this.#queue;
+    this.#queue.push({
+      packet,
+      due: run.now + delay,
+      since: run.now,
+      position: this.to.loop.position,
+      id: run.events++,
+      index: this.#point.count,
+      isRacing,
+      origin,
+    });
+    if (length === 0) this.#next();
   }
 
   /** Discards the messages in flight, which a machine without power can no longer retransmit. */
@@ -112,7 +137,7 @@ export class Link implements DeliveryGate {
   /** Whether a partition blocks this link now. */
   get isCut(): boolean {
     const { cuts } = this.#network;
-    return cuts.size > 0 && !this.#isLocal && [...cuts].some((cut) => cut(this.from, this.to));
+    return cuts.size > 0 && !this.isLocal && [...cuts].some((cut) => cut(this.from, this.to));
   }
 
   admits(): boolean {
@@ -140,16 +165,22 @@ export class Link implements DeliveryGate {
   }
 
   #schedule(due: number): void {
-    const { run } = this.to;
-    const { packet, origin } = this.#queue[0]!;
+    const { run, loop } = this.to;
+    const { packet, since, position, id, index, origin } = this.#queue[0]!;
     const deliver = (): void => {
       this.#queue.shift();
       this.#next();
       packet.deliver(this.to.incarnation);
     };
-    const task = { kind: "message", label: packet.label, run: deliver } as const;
+    const [source, label] = [this.#source, packet.label];
+    const task = { kind: "message", phase: "poll", source, label, run: deliver } as const;
     const event = new SimEvent(Math.max(due, run.now), this.to, null, task);
     event.gate = this;
+    event.since = since;
+    event.id = id;
+    event.earliest = (packet.sharesPoll?.() === true ? position : loop.position) + 1;
+    if (this.#queue.length === 1 && due > run.now)
+      event.latency = { site: this.#point.name, index };
     event.origin = origin;
     run.queue.push((this.#event = event));
   }

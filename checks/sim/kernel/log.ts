@@ -62,12 +62,20 @@ export class RunLog {
   onState: () => void = () => {};
 
   readonly sendings: Sending[] = [];
+  /** The event that each deviation has delayed when it was due. */
+  readonly postponed = new Map<Deviation, Origin>();
   #latest: Deviation | null = null;
 
   origin(): Origin {
     const deviation = this.#latest;
     this.#latest = null;
     return { cause: this.entries.length - 1, stack: deepStack(), deviation };
+  }
+
+  /** Attributes the latest deviation to an event that is already scheduled. */
+  postpone(origin: Origin | null): void {
+    if (origin !== null) this.postponed.set(this.#latest!, origin);
+    this.#latest = null;
   }
 
   send(from: string, to: string, label: () => string): Origin {

@@ -4,6 +4,7 @@
  */
 import { Random } from "../../base/random.ts";
 import { RunChoices, type ChoiceMenu, type ChoicePoint, type ChoiceStrategy } from "./choices.ts";
+import { EventLoop, isLive, type Phase } from "./event-loop.ts";
 import { EventQueue } from "./event-queue.ts";
 import { deepStack, type RunLog, type Origin, type TaskKind } from "./log.ts";
 
@@ -21,6 +22,11 @@ const MAX_CLOCK_READS = 10_000;
 
 export interface Task {
   readonly kind: TaskKind;
+  readonly phase: Phase;
+  /** For I/O that may complete at any time, the name of its choice point: `pool a`. */
+  readonly source?: string | undefined;
+  /** For a timer that the host's code has set, its length in ms. */
+  readonly duration?: number | undefined;
   /** Describes the task for a trace. Called only if the run has a log, just before `run`. */
   readonly label: () => string;
   readonly run: () => void;
@@ -29,13 +35,24 @@ export interface Task {
 /** Sees a message before its delivery, and may keep it back. */
 export interface DeliveryGate {
   readonly from: Machine;
+  /** Whether the message stays within one machine. */
+  readonly isLocal: boolean;
+  /** Whether a partition blocks it now. */
+  readonly isCut: boolean;
   readonly admits: () => boolean;
 }
 
 export class SimEvent {
   due: number;
   order = 0;
+  id = 0;
+  /** The time at which the operation began, and the first position of the loop that may run it. */
+  since = 0;
+  earliest = 0;
   isCancelled = false;
+  isPostponed = false;
+  /** The choice of its latency, if that delays nothing else directly. */
+  latency: { readonly site: string; readonly index: number } | null = null;
   /** Whether the choices before this event have been made. It may then wait for a pause to end. */
   isChosen = false;
   /** Set for a message, which goes to whichever process runs on the machine when it arrives. */
@@ -67,11 +84,22 @@ export interface RunProblem {
   readonly stack: Error | null;
 }
 
+/** How far the delays of a run may go. */
+export interface Reach {
+  /** The longest time that a message may take, in ms. */
+  readonly longest: number;
+  /** By host, the times at which messages arrive in the fault-free run. */
+  readonly arrivals: ReadonlyMap<string, readonly number[]>;
+}
+
 export interface RunSetup {
   readonly seed: number;
   readonly strategy: ChoiceStrategy;
   /** The network delays that a message may have, besides the default. */
   readonly delays: readonly number[];
+  readonly reach?: Reach | undefined;
+  /** Whether hosts have the phases of Node's event loop. Without, due times alone order events. */
+  readonly hasPhases: boolean;
   readonly log: RunLog | null;
   /** Any object that all runs of one search share, and those of a concurrent search do not. */
   readonly search?: object;
@@ -85,11 +113,16 @@ export class Run {
   steps = 0;
   /** A hash of all that has happened. Two runs of one schedule must agree on it. */
   digest = 0;
+  /** A hash of the order in which events ran, by their numbers in the order of their creation. */
+  sequence = 0;
+  events = 0;
   problem: RunProblem | null = null;
   /** The first exception or rejection that no host handled. */
   uncaught: { readonly host: string; readonly error: unknown } | null = null;
   /** Clock reads in the current step. */
   clockReads = 0;
+  /** The latest step in which, or after which, some code has read a clock. */
+  clockReadAt = 0;
   /** Probable mistakes in the world, each with the stack trace of its place, if known. */
   readonly warnings = new Map<string, Error | null>();
   /** What the search does not explore; each completes "assuming that". */
@@ -100,22 +133,30 @@ export class Run {
   readonly onEnd: (() => void)[] = [];
   /** Called when a host has crashed within a step, before the exception that stops it. */
   onMidStepCrash: (host: string) => void = () => {};
+  /** Called before each step, after its event has left the queue. */
+  onStep: ((event: SimEvent) => void) | null = null;
   /** Takes what hosts print; null unless their logs are checked. */
   onPrint: ((machine: Machine, text: string) => void) | null = null;
   /** By lower-case name. */
   readonly machines = new Map<string, Machine>();
   readonly queue = new EventQueue<SimEvent>();
+  /** The machines whose loops have waiting events. */
+  readonly waiting = new Set<Machine>();
   readonly seed: number;
   readonly delays: readonly number[];
+  readonly reach: Reach;
+  readonly hasPhases: boolean;
   readonly choices: RunChoices;
   readonly log: RunLog | null;
   readonly search: object;
   readonly #extensions = new Map<object, unknown>();
 
-  constructor({ seed, strategy, delays, log, search }: RunSetup) {
+  constructor({ seed, strategy, delays, reach, hasPhases, log, search }: RunSetup) {
     this.search = search ?? this;
     this.seed = seed;
     this.delays = delays;
+    this.reach = reach ?? { longest: LATENCY, arrivals: new Map() };
+    this.hasPhases = hasPhases;
     this.log = log;
     this.choices = new RunChoices(strategy, (deviation) => log?.deviate(deviation));
   }
@@ -126,9 +167,15 @@ export class Run {
     return this.#extensions.get(create) as T;
   }
 
+  /** The events of hosts that are yet to run, in no particular order. Paused hosts hold back more. */
+  pending(): readonly SimEvent[] {
+    const waiting = [...this.waiting].flatMap(({ loop }) => loop.waiting);
+    return [...waiting, ...this.queue.pending].filter((one) => one.machine !== null && isLive(one));
+  }
+
   /** Schedules an action of the simulator itself. It runs in no host, and is not a step. */
   after(delay: number, run: () => void): void {
-    const task = { kind: "immediate", label: () => "", run } as const;
+    const task = { kind: "immediate", phase: "check", label: () => "", run } as const;
     this.queue.push(new SimEvent(this.now + delay, null, null, task));
   }
 
@@ -144,8 +191,9 @@ export class Run {
   }
 
   /** The choice point of a latency within one machine, such as `disk a`. */
-  jitterPoint(name: string): ChoicePoint {
-    return this.choices.point(name, "timing", () => JITTER_MENU, isDelay);
+  jitterPoint(name: string, canBeInstant = true): ChoicePoint {
+    const menu = canBeInstant ? INSTANT_MENU : JITTER_MENU;
+    return this.choices.point(name, "timing", () => menu, isDelay);
   }
 
   /** Chooses a latency at a choice point of delays, in ms. */
@@ -173,6 +221,8 @@ export class Run {
 }
 
 const JITTER_MENU: ChoiceMenu = JITTER.map((delay) => [String(delay)]);
+/** The thread pool and the loopback device can answer within one turn of the event loop. */
+const INSTANT_MENU: ChoiceMenu = [...JITTER_MENU, ["0"]];
 const MAX_HASHED = 512;
 
 export const isDelay = (value: string): boolean => /^\d+(?:\.\d+)?$/.test(value);
@@ -219,6 +269,7 @@ export class Machine {
   clockRate = 1;
   /** The monotonic clock, extrapolated back to time 0 at the current rate. */
   clockBase = 0;
+  readonly loop = new EventLoop();
   readonly run: Run;
   readonly name: string;
   /** The position among the machines of the run, from 0. */
@@ -242,9 +293,16 @@ export class Machine {
     return [...this.run.machines.values()].filter(({ disk }) => disk === this.disk);
   }
 
+  /** Keeps an event that is due until the loop admits it. */
+  defer(event: SimEvent): void {
+    this.loop.waiting.push(event);
+    this.run.waiting.add(this);
+  }
+
   /** Reads the monotonic clock, in ms. */
   monotonic(): number {
     const { run } = this;
+    run.clockReadAt = run.steps;
     if (++run.clockReads > MAX_CLOCK_READS) run.now++;
     return this.clockBase + run.now * this.clockRate;
   }
@@ -293,6 +351,9 @@ export class Incarnation {
     const { run } = this;
     const event = new SimEvent(run.now + delay, this.machine, this, task);
     event.origin = run.log?.origin() ?? null;
+    event.since = run.now;
+    event.id = run.events++;
+    if (run.hasPhases) this.machine.loop.add(event);
     run.queue.push(event);
     return event;
   }

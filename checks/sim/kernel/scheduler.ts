@@ -1,11 +1,13 @@
 /** Takes the steps of a run in the order of virtual time, and decides when the run is over. */
 import { grouped } from "../../base/text.ts";
-import { DURATION, EXTRA_STEPS } from "../../results/constants.ts";
+import { DURATION, EXTRA_STEPS, MAX_STALL } from "../../results/constants.ts";
 import type { ChoicePoint } from "./choices.ts";
 import { enter } from "./context.ts";
+import { isLive, isReady } from "./event-loop.ts";
 import { type Faults, faultsOf } from "./faults.ts";
 import { hold, raise } from "./lifecycle.ts";
-import { isDelay, JITTER, type Incarnation, type Machine, type Run, type SimEvent } from "./run.ts";
+import { type Orders, ordersOf } from "./orders.ts";
+import { isDelay, type Incarnation, type Machine, type Run, type SimEvent } from "./run.ts";
 
 /** Evaluates properties between steps. */
 export interface Monitor {
@@ -23,13 +25,14 @@ export interface RunLimits {
 }
 
 /** The extra steps of the default duration end at this time, in ms. */
-const MAX_DURATION = 3_600_000;
+export const MAX_DURATION = 3_600_000;
 
-const LATE_MENU = [[String(JITTER[0])]];
+const LATE_MENU = [[String(MAX_STALL)]];
 
 export class Scheduler {
   readonly #run: Run;
   readonly #faults: Faults;
+  readonly #orders: Orders;
   readonly #monitor: Monitor;
   readonly #limits: RunLimits;
   readonly #duration: number;
@@ -37,6 +40,7 @@ export class Scheduler {
   readonly #latePoints: ChoicePoint[] = [];
   /** The incarnation that took the latest step. */
   #last: Incarnation | null = null;
+  #lastBeganAt = 0;
   #extraSteps = 0;
   /** When faults stopped. */
   #closedAt = 0;
@@ -44,6 +48,7 @@ export class Scheduler {
   constructor(run: Run, monitor: Monitor, limits: RunLimits) {
     this.#run = run;
     this.#faults = faultsOf(run);
+    this.#orders = ordersOf(run);
     this.#monitor = monitor;
     this.#limits = limits;
     this.#duration = limits.duration ?? DURATION;
@@ -59,8 +64,14 @@ export class Scheduler {
     if (this.#last?.isAlive === true) {
       this.#faults.after(this.#last.machine);
       if (!this.#last.isAlive && !this.#isSound()) return false;
+      this.#catchUp(this.#last.machine);
     }
     for (;;) {
+      const waiting = run.waiting.size === 0 ? undefined : this.#admitted();
+      if (waiting !== undefined) {
+        if (this.#isReady(waiting, waiting.machine!)) return this.#take(waiting, waiting.machine!);
+        continue;
+      }
       const event = this.#first();
       if (event === undefined) this.#monitor.isSettled(true);
       if (event === undefined || this.#endsBefore(event)) return false;
@@ -79,10 +90,26 @@ export class Scheduler {
     return isHolding && run.problem === null;
   }
 
+  /** After a step that took time, the phases order all events that have become due meanwhile. */
+  #catchUp(machine: Machine): void {
+    const { hasPhases, now } = this.#run;
+    if (hasPhases && now > this.#lastBeganAt && machine.backlog === null) hold(machine, 0, null);
+  }
+
+  /** Removes and returns a waiting event whose phase has come. */
+  #admitted(): SimEvent | undefined {
+    for (const machine of this.#run.waiting) {
+      const event = machine.loop.takeWaiting();
+      if (machine.loop.waiting.length === 0) this.#run.waiting.delete(machine);
+      if (event !== undefined) return event;
+    }
+    return undefined;
+  }
+
   #first(): SimEvent | undefined {
     const { queue } = this.#run;
     for (let event = queue.peek(); event !== undefined; event = queue.peek()) {
-      if (!event.isCancelled && event.incarnation?.isAlive !== false) return event;
+      if (isLive(event)) return event;
       queue.shift();
     }
     return undefined;
@@ -105,31 +132,49 @@ export class Scheduler {
 
   /** Makes the choices before an event. Returns false if the event has to wait. */
   #isReady(event: SimEvent, machine: Machine): boolean {
-    if (machine.backlog === null && event.gate?.admits() === false) return false;
+    if (machine.backlog === null && !this.#isAdmitted(event, machine)) return false;
     if (machine.backlog === null && !event.isChosen && machine.incarnation !== null) {
       const { length } = this.#run.choices.taken;
       event.isChosen = true;
       this.#faults.before(machine);
       const isStruck = this.#run.choices.taken.length > length;
       if (isStruck && machine.backlog === null) return this.#isReady(event, machine);
-      if (!isStruck && event.task.kind === "timer") this.#delayTimer(machine);
+      if (!isStruck && machine.main !== null) this.#stall(event, machine);
     }
     machine.backlog?.push(event);
     return machine.backlog === null;
   }
 
-  /** A timer fires late if its process is busy, which delays all its other events too. */
-  #delayTimer(machine: Machine): void {
-    if (machine.main === null) return;
-    const { choices } = this.#run;
-    const create = () => choices.point(`timer ${machine.name}`, "timing", () => LATE_MENU, isDelay);
-    const point = (this.#latePoints[machine.id] ??= create());
-    const delay = choices.choose(point);
-    if (delay !== null) hold(machine, Number(delay), false);
+  /** Whether the event's phase has come, and neither a delay nor a partition keeps it back. */
+  #isAdmitted(event: SimEvent, machine: Machine): boolean {
+    const { source } = event.task;
+    if (this.#run.hasPhases && !machine.loop.admits(event)) {
+      machine.defer(event);
+      return false;
+    }
+    const isOpen = source !== undefined && event.gate?.isCut !== true;
+    if (isOpen && this.#orders.postpones(event, source)) return false;
+    return event.gate?.admits() !== false;
   }
 
-  #take({ task, gate, origin }: SimEvent, machine: Machine): boolean {
+  /** A busy process runs its next timer or immediate late, and so all its other events too. */
+  #stall(event: SimEvent, machine: Machine): void {
+    const isTimer = event.task.kind === "timer";
+    if (isTimer) {
+      const { choices } = this.#run;
+      const create = () =>
+        choices.point(`timer ${machine.name}`, "timing", () => LATE_MENU, isDelay);
+      const delay = choices.choose((this.#latePoints[machine.id] ??= create()));
+      if (delay !== null) return hold(machine, Number(delay), "timers");
+    }
+    const { loop } = machine;
+    if ((isTimer || isReady(event)) && loop.positionOf(event) > loop.position)
+      this.#orders.stall(event, machine);
+  }
+
+  #take(event: SimEvent, machine: Machine): boolean {
     const run = this.#run;
+    const { task, gate, origin } = event;
     const { incarnation, name, id } = machine;
     if (++run.steps > this.#limits.steps) {
       const steps = `${grouped(this.#limits.steps)} steps in ${grouped(Math.round(run.now))} ms`;
@@ -137,11 +182,15 @@ export class Scheduler {
       run.report(`the run does not end: ${steps}; ${advice}`, name, origin?.stack ?? null);
       return false;
     }
+    if (run.hasPhases) machine.loop.enter(event, run);
+    run.onStep?.(event);
+    run.sequence = (Math.imul(run.sequence, 31) + event.id) | 0;
     run.mix(run.now * 128 + id * 0x1000000 + task.kind.length);
     const { kind } = task;
     const from = gate?.from.name ?? null;
     run.log?.add({ time: run.now, kind, host: name, from, label: task.label(), origin });
     this.#last = incarnation;
+    this.#lastBeganAt = run.now;
     enter(incarnation);
     try {
       task.run();

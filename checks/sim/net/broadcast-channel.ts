@@ -65,6 +65,7 @@ export class BroadcastChannel extends EventTarget {
       this.#linkTo(other.#incarnation).send({
         label: () => shortened(`${this.#name}: ${describe(sent)}`),
         deliver: () => other.#receive(data),
+        sharesPoll: () => true,
       });
     }
   }

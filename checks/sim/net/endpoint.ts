@@ -3,30 +3,29 @@
  * socket, so its public members have the names that `node:net` uses.
  */
 import { AsyncResource } from "node:async_hooks";
-import type { ChoicePoint } from "../kernel/choices.ts";
+import type { Phase } from "../kernel/event-loop.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
 import { type Death, type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
+import { cutOf } from "./cuts.ts";
 import { type Address, type NetErrorCode, NO_PORT, streamError } from "./errors.ts";
 import { describeBytes } from "./labels.ts";
 
 /** The bytes that the buffers of both ends hold together. A write beyond them stalls. */
 const WINDOW = 1 << 20;
-/** The most that Node reads at once. */
-const MAX_CHUNK = 1 << 16;
 
 /** Linux retransmits unacknowledged data for this many ms. */
 const RETRANSMISSION_TIMEOUT = 924_600;
 /** Node asks for ten keep-alive probes, one a second. */
 const PROBING = 10_000;
 
-/** A cut after the first byte splits a length prefix, and one before the last splits a body. */
-const SPLITS = [["first", "last"]];
 const MERGES = [["previous"]];
 
 /** What an endpoint needs of its socket. */
 export interface Reader {
   /** The ms of silence before the first keep-alive probe; 0 without keep-alive. */
   readonly keepAlive: number;
+  /** The most bytes that the next read takes. */
+  readonly capacity: number;
   /** Takes a chunk, or null at the end of the stream. Returns false if it has enough for now. */
   readonly read: (chunk: Buffer | null) => boolean;
   /** Notes progress of a stalled write. */
@@ -89,7 +88,6 @@ export class Endpoint extends AsyncResource {
   #fin: "none" | "received" | "read" = "none";
   /** Why the connection is broken. The next read or write reports it. */
   #error: NetErrorCode | null = null;
-  #splitPoint: ChoicePoint | null = null;
   #timer: SimEvent | null = null;
   /** How this end would notice that its peer is silent; null while the peer answers. */
   #detection: "retransmission" | "lost probes" | "probe" | null = null;
@@ -118,7 +116,7 @@ export class Endpoint extends AsyncResource {
   readStart(): number {
     this.reading = true;
     if (this.#inbox.length > 0 || this.#fin === "received" || this.#error !== null)
-      this.soon("socket reads on", () => this.#flush());
+      this.soon("poll", "socket reads on", () => this.#flush());
     return 0;
   }
 
@@ -136,17 +134,19 @@ export class Endpoint extends AsyncResource {
   shutdown(): void {
     if (this.#hasSentFin || this.#error !== null || !this.isOpen) return;
     this.#hasSentFin = true;
-    this.#signal("FIN", (peer) => {
+    const receive = (peer: Endpoint): void => {
       peer.#fin = "received";
       peer.#flush();
-    });
+    };
+    // If both directions are shut down, the poll reports a hang-up together with the last data.
+    this.#signal("FIN", receive, () => this.peer!.#hasSentFin);
     this.watch(true);
   }
 
   close(onClosed: () => void): void {
     const stalled = this.#stalled;
     this.#close(this.resetsOnClose);
-    this.soon("socket closes", () => {
+    this.soon("close", "socket closes", () => {
       stalled?.done();
       onClosed();
     });
@@ -165,16 +165,17 @@ export class Endpoint extends AsyncResource {
     this.#close(mayReset && incarnation.run.outcome(point, ["FIN", "RST"]) === "RST");
   }
 
-  /** Calls back in a later turn of the event loop. */
-  soon(label: string, callback: () => void): void {
+  /** Calls back in the next such phase of the event loop. */
+  soon(phase: Phase, label: string, callback: () => void): void {
     const run = (): void => this.runInAsyncScope(callback);
-    this.incarnation.schedule(TICK, { kind: "immediate", label: () => label, run });
+    this.incarnation.schedule(TICK, { kind: "immediate", phase, label: () => label, run });
   }
 
   /** Starts the connection's one timer, in place of an earlier one. */
   setTimer(delay: number, label: string, run: () => void): void {
     this.clearTimer();
-    this.#timer = this.incarnation.schedule(delay, { kind: "timer", label: () => label, run });
+    const task = { kind: "timer", phase: "timers", label: () => label, run } as const;
+    this.#timer = this.incarnation.schedule(delay, task);
   }
 
   clearTimer(): void {
@@ -241,14 +242,14 @@ export class Endpoint extends AsyncResource {
   }
 
   /** Sends a segment without data, unless the peer is closed and would ignore it. */
-  #signal(label: string, handle: (peer: Endpoint) => void): void {
+  #signal(label: string, handle: (peer: Endpoint) => void, sharesPoll = () => false): void {
     const { peer } = this;
     if (peer === null || !(peer.isOpen || peer.#isLost)) return;
     const deliver = (): void => {
       if (peer.#isLost) peer.#reset();
       else if (peer.isOpen && peer.#error === null) peer.runInAsyncScope(handle, null, peer);
     };
-    this.link!.send({ label: () => label, deliver });
+    this.link!.send({ label: () => label, deliver, sharesPoll });
   }
 
   #write(bytes: Buffer, done: Done): void {
@@ -262,30 +263,25 @@ export class Endpoint extends AsyncResource {
     if (this.#stalled === null) done();
   }
 
-  /** TCP has no message boundaries: a write may join the previous one, or arrive in two parts. */
+  /** TCP has no message boundaries: a write may join the previous one, or arrive in parts. */
   #transmit(bytes: Buffer): void {
     const { run } = this.incarnation;
+    const name = `${this.link!.from.name}>${this.link!.to.name}`;
     this.#outstanding += bytes.length;
     run.mixData(bytes);
-    if (this.#latest !== null && run.choices.choose(this.#point("merge", MERGES)) !== null) {
+    const merge = () => run.choices.choose(run.choices.point(`merge ${name}`, "cut", () => MERGES));
+    if (this.#latest !== null && merge() !== null) {
       this.#latest.bytes = Buffer.concat([this.#latest.bytes, bytes]);
       return;
     }
-    const split =
-      bytes.length > 1
-        ? run.choices.choose((this.#splitPoint ??= this.#point("split", SPLITS)))
-        : null;
-    if (split === null) return this.#send(bytes, describeBytes);
-    const at = split === "first" ? 1 : bytes.length - 1;
-    const [head, tail] = at === 1 ? ["first byte", "rest"] : ["all but the last byte", "last byte"];
+    const offsets = cutOf(run, `split ${name}`, bytes);
+    if (offsets === null) return this.#send(bytes, describeBytes);
     const whole = run.log === null ? "" : describeBytes(bytes);
-    this.#send(bytes.subarray(0, at), () => `${whole} (${head})`);
-    this.#send(bytes.subarray(at), () => `${whole} (${tail})`);
-  }
-
-  #point(word: string, menu: readonly string[][]): ChoicePoint {
-    const { from, to } = this.link!;
-    return from.run.choices.point(`${word} ${from.name}>${to.name}`, "timing", () => menu);
+    for (const [at, from] of [0, ...offsets].entries()) {
+      const to = offsets[at] ?? bytes.length;
+      const part = to === from + 1 ? `byte ${to}` : `bytes ${from + 1} to ${to}`;
+      this.#send(bytes.subarray(from, to), () => `${whole} (${part} of ${bytes.length})`);
+    }
   }
 
   #send(bytes: Buffer, describe: (bytes: Buffer) => string): void {
@@ -299,8 +295,7 @@ export class Endpoint extends AsyncResource {
 
   #receive(bytes: Buffer): void {
     if (!this.isOpen || this.#error !== null) return this.#reset();
-    for (let at = 0; at < bytes.length; at += MAX_CHUNK)
-      this.#inbox.push(bytes.length > MAX_CHUNK ? bytes.subarray(at, at + MAX_CHUNK) : bytes);
+    this.#inbox.push(bytes);
     this.runInAsyncScope(() => this.#flush());
   }
 
@@ -308,7 +303,10 @@ export class Endpoint extends AsyncResource {
   #flush(): void {
     const reader = this.reader!;
     while (this.isOpen && this.reading && this.#inbox.length > 0) {
-      const chunk = this.#inbox.shift()!;
+      const [bytes, { capacity }] = [this.#inbox.shift()!, reader];
+      if (capacity === 0) return reader.fail(streamError("read", "ENOBUFS"));
+      const chunk = bytes.length > capacity ? bytes.subarray(0, capacity) : bytes;
+      if (chunk !== bytes) this.#inbox.unshift(bytes.subarray(capacity));
       this.bytesRead += chunk.length;
       this.#acknowledge(chunk.length);
       if (!reader.read(chunk)) this.reading = false;

@@ -7,6 +7,7 @@ const SYSTEM = {
   EADDRINUSE: [-98, "address already in use"],
   EADDRNOTAVAIL: [-99, "address not available"],
   ECONNRESET: [-104, "connection reset by peer"],
+  ENOBUFS: [-105, "no buffer space available"],
   ETIMEDOUT: [-110, "connection timed out"],
   ECONNREFUSED: [-111, "connection refused"],
   EHOSTUNREACH: [-113, "host is unreachable"],

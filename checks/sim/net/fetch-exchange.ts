@@ -155,6 +155,7 @@ export class Exchange {
     const code = `UND_ERR_${what.toUpperCase()}_TIMEOUT`;
     this.#timer = this.#incarnation.schedule(TIMEOUTS[what], {
       kind: "timer",
+      phase: "timers",
       label: () => `fetch times out after ${TIMEOUTS[what]} ms`,
       run: () => this.#fail(undiciError(`${what}TimeoutError`, code, `${what} Timeout Error`)),
     });
@@ -251,7 +252,8 @@ const gather = async (incarnation: Incarnation, reader: Reader): Promise<Outgoin
   let giveUp: (nothing: null) => void;
   const later = new Promise<null>((resolve) => (giveUp = resolve));
   const label = (): string => "fetch streams its body";
-  const event = incarnation.schedule(TICK, { kind: "immediate", label, run: () => giveUp(null) });
+  const run = (): void => giveUp(null);
+  const event = incarnation.schedule(TICK, { kind: "immediate", phase: "pending", label, run });
   for (;;) {
     const next = reader.read();
     const result = await Promise.race([next, later]);

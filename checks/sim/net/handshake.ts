@@ -102,7 +102,8 @@ export const connect = (
   };
   if (target === null) {
     if (!isPath) warnOfUnknown(incarnation, to.address);
-    return client.soon(`cannot reach ${address}`, () => answer(isPath ? "ENOENT" : "EHOSTUNREACH"));
+    const code = isPath ? "ENOENT" : "EHOSTUNREACH";
+    return client.soon("pending", `cannot reach ${address}`, () => answer(code));
   }
   const medium = isPath ? "ipc" : "net";
   const link = (client.link = new Link(machine, target, medium));

@@ -133,6 +133,7 @@ class HttpConnections {
   #schedule(): void {
     this.#sweep = this.#incarnation.schedule(this.#server.connectionsCheckingInterval || 1, {
       kind: "timer",
+      phase: "timers",
       label: () => "HTTP server checks for slow requests",
       run: () => this.#expire(),
     });

@@ -4,6 +4,8 @@
  */
 import type { LookupAddress } from "node:dns";
 import net from "node:net";
+import { isUint8Array } from "node:util/types";
+import { deliver } from "../builtins/deliver.ts";
 import type { Incarnation, Run, SimEvent } from "../kernel/run.ts";
 import { normalize, type SocketPlace, portOf, resolve, warnOfUnknown } from "./addresses.ts";
 import { Endpoint, type Reader } from "./endpoint.ts";
@@ -12,7 +14,7 @@ import { connect } from "./handshake.ts";
 import { subclass } from "./subclass.ts";
 
 export type SocketOptions = net.SocketConstructorOpts & {
-  readonly onread?: unknown;
+  readonly onread?: net.OnReadOpts;
   readonly handle?: Endpoint;
   readonly keepAlive?: boolean;
   readonly keepAliveInitialDelay?: number;
@@ -32,6 +34,9 @@ interface Chunk {
 /** Linux's default silence before keep-alive probes, in ms. */
 const KEEP_ALIVE = 7_200_000;
 
+/** The most that Node reads at once. */
+const MAX_CHUNK = 1 << 16;
+
 const STATE = Symbol("simulated socket");
 
 /** Passes what an endpoint reads to its socket, and keeps the socket's idle timer. */
@@ -39,19 +44,40 @@ class State implements Reader {
   keepAlive = 0;
   readonly incarnation: Incarnation;
   readonly #socket: Socket;
+  /** With the option `onread`: its callback, and the buffer for the next read. */
+  readonly #onread: net.OnReadOpts | null;
+  #buffer: Uint8Array | null = null;
   #timer: SimEvent | null = null;
 
-  constructor(incarnation: Incarnation, socket: Socket) {
+  constructor(incarnation: Incarnation, socket: Socket, onread?: net.OnReadOpts) {
     this.incarnation = incarnation;
     this.#socket = socket;
+    const hasBuffer = isUint8Array(onread?.buffer) || typeof onread?.buffer === "function";
+    this.#onread = hasBuffer && typeof onread?.callback === "function" ? onread : null;
+  }
+
+  get capacity(): number {
+    return this.#onread === null ? MAX_CHUNK : this.#bufferOf(this.#onread).length;
   }
 
   read(chunk: Buffer | null): boolean {
     const socket = this.#socket;
     this.touch();
+    if (chunk !== null && this.#onread !== null) return this.#fill(this.#onread, chunk);
     const wantsMore = socket.push(chunk);
     if (chunk === null) socket.read(0);
     return wantsMore;
+  }
+
+  #bufferOf({ buffer }: net.OnReadOpts): Uint8Array {
+    return (this.#buffer ??= typeof buffer === "function" ? buffer() : buffer);
+  }
+
+  #fill(onread: net.OnReadOpts, chunk: Buffer): boolean {
+    const buffer = this.#bufferOf(onread);
+    this.#buffer = null;
+    const result: unknown = onread.callback.call(this.#socket, chunk.copy(buffer), buffer);
+    return result !== false;
   }
 
   fail(error: Error): void {
@@ -68,6 +94,8 @@ class State implements Reader {
     const emit = (): void => void socket.emit("timeout");
     this.#timer = incarnation.schedule(timeout / incarnation.machine.clockRate, {
       kind: "timer",
+      phase: "timers",
+      duration: timeout,
       label: () => `socket is idle for ${timeout} ms`,
       run: () => (socket._handle === null ? emit() : socket._handle.runInAsyncScope(emit)),
     });
@@ -145,8 +173,10 @@ export class Socket extends net.Socket {
 
   override _final(done: Done): void {
     if (this.connecting) return void this.once("connect", () => this._final(done));
-    this._handle?.shutdown();
-    done();
+    const endpoint = this._handle;
+    endpoint?.shutdown();
+    if (endpoint?.incarnation.run.hasPhases) endpoint.soon("pending", "socket finishes", done);
+    else done();
   }
 
   override _destroy(error: Error | null, done: Done): void {
@@ -207,7 +237,7 @@ const lookUp = (
   const address = resolve(incarnation.run, host);
   if (address !== null) return process.nextTick(proceed, null, address);
   warnOfUnknown(incarnation, host);
-  endpoint.soon(`cannot resolve ${host}`, () => proceed(notFound(host)));
+  deliver(incarnation, `cannot resolve ${host}`, () => proceed(notFound(host)));
 };
 
 const open = (socket: Socket, endpoint: Endpoint, to: Address): void => {
@@ -245,8 +275,7 @@ export const socketClassOf = subclass(
   (socket, incarnation, options?: SocketOptions) => {
     if (typeof options === "number" || options?.fd !== undefined)
       incarnation.refuse("a socket on a file descriptor is not simulated");
-    if (options?.onread) incarnation.refuse("the option onread of a socket is not simulated");
-    const state = (socket[STATE] = new State(incarnation, socket));
+    const state = (socket[STATE] = new State(incarnation, socket, options?.onread));
     incarnation.run.extension(socketsOf).add(socket);
     if (options?.handle) options.handle.reader = state;
     Reflect.apply(net.Socket, socket, [Object.assign(presets(), options)]);

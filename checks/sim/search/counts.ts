@@ -94,6 +94,7 @@ export const addRunCounts = (totals: RunCounts, more: RunCounts): void => {
 export const scheduleIn = ({ run }: RunResult): RunSchedule => ({
   seed: run.seed,
   deviations: run.choices.taken,
+  version: run.hasPhases ? 2 : 1,
 });
 
 export const findingOf = (result: RunResult): Finding | null => {

@@ -4,7 +4,7 @@ import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { audit } from "../guards/audit.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
-import type { ChoiceStrategy } from "../kernel/choices.ts";
+import type { ChoiceStrategy, RunSchedule } from "../kernel/choices.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -39,13 +39,14 @@ export interface RunResult {
 /** @param strategyOf is given the run before its first choice. */
 export const play = async (
   { world, settings, menus, explained }: Subject,
-  seed: number,
+  { seed, version = 2 }: { readonly seed: number; readonly version?: RunSchedule["version"] },
   strategyOf: (run: () => Run) => ChoiceStrategy,
   mode: RunMode = "plain",
 ): Promise<RunResult> => {
   const log = mode === "traced" ? new RunLog() : null;
   const strategy = strategyOf(() => run);
-  const run: Run = new Run({ seed, strategy, delays: menus.delays, log, search: settings });
+  const [{ delays, reach }, hasPhases] = [menus, version > 1];
+  const run: Run = new Run({ seed, strategy, delays, reach, hasPhases, log, search: settings });
   const faults = faultsOf(run);
   faults.budgets = new RunBudgets(settings.faults);
   faults.menus = { outages: menus.outages, drift: settings.drift };

@@ -1,10 +1,17 @@
 /**
- * Random schedules. No one distribution finds all bugs, so runs alternate between a few deviations
- * at random places (the idea of PCT) and delays at a rate, each run with its own rate and its own
- * part of the menus (swarm testing).
+ * Random schedules. No one distribution finds all bugs, so runs take turns: a few deviations at
+ * random places; delays and cuts at a rate, each run with its own rate and its own part of the menus
+ * (swarm testing); a few changes of order, or many; and I/O by random priorities, as in probabilistic
+ * concurrency testing (PCT; Burckhardt et al., 2010).
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { fmix32, type Random } from "../../base/random.ts";
-import type { ChoiceMenu, ChoiceKind, ChoiceStrategy } from "../kernel/choices.ts";
+import {
+  type ChoiceKind,
+  type ChoicePoint,
+  type ChoiceStrategy,
+  FAULT_FREE,
+} from "../kernel/choices.ts";
 
 /** The number of choices of each kind in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
@@ -18,6 +25,9 @@ const MAX_FAULTS = 4;
 export const seedOfRun = (seed: number, index: number): number =>
   ((fmix32(seed) >>> 12) + index) >>> 0;
 
+/** Each style is used equally often. */
+const STYLES = ["rate", "few", "orders", "rate", "few", "priorities", "dense"] as const;
+
 /** @param budgets the total budget of the faults of each kind of choice point. */
 export const randomStrategy = (
   random: Random,
@@ -25,34 +35,96 @@ export const randomStrategy = (
   counts: ChoiceCounts,
   budgets: ChoiceCounts,
 ): ChoiceStrategy => {
-  const rate = index % 2 === 0 ? RATES[random.below(RATES.length)]! : 0;
+  const style = STYLES[index % STYLES.length]!;
+  const rate = style === "rate" || style === "dense" ? RATES[random.below(RATES.length)]! : 0;
   const faultsAt = (kind: ChoiceKind): Set<number> => {
     const most = Math.min(budgets[kind], MAX_FAULTS);
     return placesOf(random, random.next() < 0.5 ? most : random.below(most + 1), counts[kind]);
   };
+  const few = (kind: ChoiceKind, most: number): Set<number> =>
+    placesOf(random, rate > 0 ? 0 : random.below(most + 1), counts[kind]);
   const places = {
-    timing: placesOf(random, rate > 0 ? 0 : random.below(MAX_FEW + 1), counts.timing),
+    timing: few("timing", style === "few" ? MAX_FEW : 1),
+    cut: few("cut", style === "few" ? MAX_FEW / 2 : 1),
     before: faultsAt("before"),
     after: faultsAt("after"),
     io: faultsAt("io"),
   };
-  const seen = { timing: 0, before: 0, after: 0, io: 0 };
+  const seen = { timing: 0, cut: 0, before: 0, after: 0, io: 0 };
   // Frequent long delays would only stall the world, so most runs with a rate use few kinds of them.
   const palette = rate > 0 && random.next() < 0.75 ? [random.next(), random.next()] : null;
-  return ({ kind, menu }) => {
-    if (kind === "outcome")
-      return random.next() < 0.5 ? drawn(menu(), random.next(), random) : null;
-    const isTiming = kind === "timing";
-    if (!places[kind].has(seen[kind]++) && !(isTiming && random.next() < rate)) return null;
-    return drawn(menu(), isTiming && palette ? palette[random.below(2)]! : random.next(), random);
+  const order =
+    style === "rate" || style === "few" ? FAULT_FREE : ORDERS[style](random, counts.order);
+  return (point) => {
+    const { kind } = point;
+    if (kind === "order") return order(point);
+    if (kind === "outcome") return random.next() < 0.5 ? drawn(point, random) : null;
+    const isFree = kind === "timing" || kind === "cut";
+    if (!places[kind].has(seen[kind]++) && !(isFree && random.next() < rate)) return null;
+    return drawn(point, random, isFree && palette ? palette[random.below(2)]! : random.next());
   };
 };
 
+/** Most choices of order have no alternative, so a place counts for this many of the next ones. */
+const PATIENCE = 16;
+/** The most changes of order in a run, which keeps its schedule short enough to shrink. */
+const MAX_CHANGES = 48;
+const MAX_PRIORITY_CHANGES = 2;
+
+/** A request and its response are one chain of events: `arrive a>b` is that of `arrive b>a`. */
+const chainOf = (source: string): string => source.split(/[ >]/).toSorted().join();
+
+const ORDERS = {
+  orders: (random: Random, count: number): ChoiceStrategy => {
+    const places = placesOf(random, 1 + random.below(MAX_FEW), count);
+    let [seen, patience] = [0, 0];
+    return (point) => {
+      if (places.has(seen++)) patience = PATIENCE;
+      const value = patience-- > 0 ? drawn(point, random) : null;
+      if (value !== null) patience = 0;
+      return value;
+    };
+  },
+  /** Shuffles the events of one stretch of the run, mostly with their nearest neighbours. */
+  dense: (random: Random, count: number): ChoiceStrategy => {
+    const start = random.next() < 0.5 ? 0 : random.below(count);
+    let [seen, left] = [0, MAX_CHANGES];
+    return (point) => {
+      if (seen++ < start || left === 0 || random.next() < 0.6) return null;
+      left--;
+      return drawn(point, random, random.next() ** 3);
+    };
+  },
+  /** Each pair of hosts and each thread pool has a priority, and waits while a higher one has work. */
+  priorities: (random: Random, count: number): ChoiceStrategy => {
+    const start = random.next() < 0.5 ? 0 : random.below(count);
+    const changes = placesOf(random, random.below(MAX_PRIORITY_CHANGES + 1), count);
+    const priorities = new Map<string, number>();
+    const priorityOf = (source: string): number =>
+      getOrCreate(priorities, chainOf(source), () => random.next());
+    let [seen, left] = [0, MAX_CHANGES];
+    return ({ rivals }) => {
+      if (seen++ < start || left === 0 || rivals === undefined) return null;
+      const { own, others } = rivals();
+      if (changes.has(seen - 1)) priorities.set(chainOf(own), -seen);
+      const ahead = others.filter(({ source }) => priorityOf(source) > priorityOf(own));
+      if (ahead.length === 0) return null;
+      left--;
+      return String(Math.max(...ahead.map(({ value }) => Number(value))));
+    };
+  },
+};
+
 /** @param which selects the group, as a number in [0, 1). */
-const drawn = (menu: ChoiceMenu, which: number, random: Random): string | null => {
-  const group = menu[Math.floor(which * menu.length)];
-  if (group === undefined) return null;
-  return group[random.below(group.length)] ?? null;
+const drawn = (
+  { menu, draw }: ChoicePoint,
+  random: Random,
+  which = random.next(),
+): string | null => {
+  if (draw !== undefined && random.next() < 0.5) return draw(random);
+  const groups = menu();
+  const group = groups[Math.floor(which * groups.length)];
+  return group?.[random.below(group.length)] ?? null;
 };
 
 /**

@@ -1,16 +1,14 @@
-/** Runs a known schedule again: to check determinism, to shrink it, and to trace it. */
-import { ddminAsync } from "../../base/ddmin.ts";
-import { following, type Deviation, type RunSchedule } from "../kernel/choices.ts";
+/** Runs a known schedule again: to check determinism, and to trace it. */
+import { following, type RunSchedule } from "../kernel/choices.ts";
 import type { Entry } from "../kernel/log.ts";
-import { JITTER } from "../kernel/run.ts";
 import { type Finding, findingOf, problemIn, scheduleIn } from "./counts.ts";
 import { play, type RunResult, type RunMode, type Subject } from "./play.ts";
 
 export const rerun = (
   subject: Subject,
-  { seed, deviations }: RunSchedule,
+  schedule: RunSchedule,
   mode: RunMode = "plain",
-): Promise<RunResult> => play(subject, seed, () => following(deviations), mode);
+): Promise<RunResult> => play(subject, schedule, () => following(schedule.deviations), mode);
 
 export const isSameRun = (one: RunResult, other: RunResult): boolean =>
   one.run.digest === other.run.digest && one.property === other.property;
@@ -58,27 +56,12 @@ const entryText = (entry: Entry | undefined): string => {
   return JSON.stringify(text.slice(0, 200));
 };
 
-/**
- * Removes deviations, and shortens delays, while the same property is violated.
- * @param isStopped ends the shrinking early.
- */
-export const shrink = async (
+/** Whether a run is the same in the other version of its schedule: no phase has changed its order. */
+export const isSameInBothVersions = async (
   subject: Subject,
-  { seed, deviations }: RunSchedule,
-  property: string,
-  isStopped: () => boolean,
-): Promise<RunSchedule> => {
-  const failing = async (some: readonly Deviation[]): Promise<readonly Deviation[] | null> => {
-    if (isStopped()) return null;
-    const result = await rerun(subject, { seed, deviations: some });
-    return result.property === property ? result.run.choices.taken : null;
-  };
-  let least = await ddminAsync(deviations, failing);
-  for (let at = 0; at < least.length; at++)
-    for (const delay of JITTER) {
-      const deviation = least[at];
-      if (deviation === undefined || !(Number(deviation.value) > delay)) break;
-      least = (await failing(least.with(at, { ...deviation, value: String(delay) }))) ?? least;
-    }
-  return { seed, deviations: least };
+  schedule: RunSchedule,
+  result: RunResult,
+): Promise<boolean> => {
+  const other = await rerun(subject, { ...schedule, version: schedule.version === 1 ? 2 : 1 });
+  return isSameRun(result, other) && result.run.sequence === other.run.sequence;
 };

@@ -5,7 +5,7 @@ import { type RunSchedule, tokenOf } from "../kernel/choices.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
 import { reasonOf } from "../trace/reason.ts";
-import { scheduleIn, type RunCounts } from "./counts.ts";
+import type { RunCounts } from "./counts.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
@@ -17,8 +17,12 @@ export interface SearchResult {
   readonly search: Omit<WorldReport["search"], "runs" | "random">;
   /** Applies only if nothing was found. */
   readonly vacuity: readonly string[];
-  /** The traced run of a violation, and its schedule before shrinking. */
-  readonly violation?: { readonly traced: RunResult; readonly found: RunSchedule };
+  /** The traced run of a violation, and its schedule after and before shrinking. */
+  readonly violation?: {
+    readonly traced: RunResult;
+    readonly schedule: RunSchedule;
+    readonly found: RunSchedule;
+  };
 }
 
 export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
@@ -46,7 +50,9 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
       faults: JSON.parse(JSON.stringify(settings.faults)),
       duration: settings.duration,
       settle: settings.settle,
-      ...menus,
+      delays: menus.delays,
+      longest: baseline.run.reach.longest,
+      outages: menus.outages,
       drift: settings.drift,
     },
     search: { ...search, runs: totals.runs, random: totals.random },
@@ -71,7 +77,7 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
     warnings: warningsOf(totals, baseline, settings, found === null && search.replayed === null),
     assumptions: [...totals.assumptions],
     schedule: violation && {
-      token: tokenOf(scheduleIn(violation.traced)),
+      token: tokenOf(violation.schedule),
       deviations: violation.traced.run.choices.taken.map(deviationText),
       before: violation.found.deviations.length,
     },

@@ -1,10 +1,12 @@
 /** Runs the jobs of a search. Every process that is given the same job gets the same counts. */
 import type { Cancellation } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
+import type { ChoiceGroup } from "../../results/constants.ts";
 import { isSides } from "../kernel/budgets.ts";
-import { FAULT_FREE, type Deviation, following } from "../kernel/choices.ts";
+import { FAULT_FREE } from "../kernel/choices.ts";
 import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
+import { type Branch, explore, noCounts } from "./branches.ts";
 import { addRun, emptyCounts, findingOf, scheduleIn } from "./counts.ts";
 import type { Finding, RunCounts } from "./counts.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
@@ -26,11 +28,6 @@ export type Job =
 /** Called after each run. Returns why the search must stop, or null. */
 export type AfterRun = () => Cancellation | null;
 
-/** A deviation that a run could have taken, and the digest of that run up to there. */
-interface Branch extends Deviation {
-  readonly digest: number;
-}
-
 /** One run in this many is repeated under an audit, which finds nondeterminism in faulty runs. */
 const AUDIT_INTERVAL = 25;
 
@@ -43,11 +40,11 @@ export const calibrate = async (
   settings: Settings,
 ): Promise<{ readonly subject: Subject; readonly first: RunResult }> => {
   const menus = { delays: [], outages: [] };
-  const first = await play({ world, settings, menus }, 1, () => FAULT_FREE, "traced");
+  const first = await play({ world, settings, menus }, { seed: 1 }, () => FAULT_FREE, "traced");
   const { run, stage } = first;
   const hosts = stage.hosts.map(({ name }) => name);
   if (run.problem === null) validateNames(settings, hosts, stage.properties.declared);
-  const subject = { world, settings, menus: menusOf(settings, run.timers, run.choices.isOpen) };
+  const subject = { world, settings, menus: menusOf(settings, run) };
   return { subject, first };
 };
 
@@ -56,8 +53,9 @@ export class WorldSearcher {
   /** The fault-free run, and what the runs before the first job have shown. */
   readonly baseline: RunResult;
   readonly totals = emptyCounts();
-  /** The number of schedules with one deviation. */
-  readonly singles: number;
+  /** The group of each schedule with one deviation, and how many more cannot matter. */
+  readonly singles: readonly ChoiceGroup[];
+  readonly skipped: number;
   readonly #branches: readonly Branch[];
   readonly #counts: ChoiceCounts;
   readonly #budgets: ChoiceCounts;
@@ -66,10 +64,11 @@ export class WorldSearcher {
   static async start(world: World, settings: Settings): Promise<WorldSearcher> {
     const { subject, first } = await calibrate(world, settings);
     if (first.run.problem !== null) return new WorldSearcher(subject, first);
-    const schedule = { seed: settings.seed, deviations: [] };
+    const schedule = { seed: settings.seed, deviations: [], version: 2 } as const;
     const before = settings.seed === 1 ? first : await rerun(subject, schedule, "traced");
-    const { result: baseline, branches, counts } = await explore(subject, []);
-    const searcher = new WorldSearcher(subject, baseline, branches, counts);
+    const explored = await explore(subject, [], Math.max(1, settings.deviations ?? 1));
+    const baseline = explored.result;
+    const searcher = new WorldSearcher(subject, baseline, explored);
     const { totals } = searcher;
     for (const [text, stack] of before.run.warnings) baseline.run.warnings.set(text, stack);
     for (const text of sharedModulesIn(before.run, world.file)) baseline.run.assumptions.add(text);
@@ -81,10 +80,11 @@ export class WorldSearcher {
     return searcher;
   }
 
-  constructor(subject: Subject, result: RunResult, branches: Branch[] = [], counts = noCounts()) {
+  constructor(subject: Subject, result: RunResult, { branches, skipped, counts } = unexplored()) {
     this.subject = subject;
     this.baseline = result;
-    this.singles = branches.length;
+    this.singles = branches.map(({ group }) => group);
+    this.skipped = skipped;
     this.#branches = branches;
     this.#counts = counts;
     this.#budgets = budgetsOf(subject.settings);
@@ -121,7 +121,7 @@ export class WorldSearcher {
     const { seed } = this.subject.settings;
     for (let index = job.from; index < job.to; index++) {
       const strategy = randomStrategy(new Random(seed, index), index, this.#counts, this.#budgets);
-      yield play(this.subject, seedOfRun(seed, index), () => strategy);
+      yield play(this.subject, { seed: seedOfRun(seed, index) }, () => strategy);
     }
   }
 
@@ -131,9 +131,9 @@ export class WorldSearcher {
     more: number,
     totals: RunCounts,
   ): AsyncGenerator<RunResult> {
-    const { result, branches, isReached } = await explore(this.subject, path, more > 0);
+    const { result, branches, isReached } = await explore(this.subject, path, more);
     if (!isReached && result.run.problem === null) {
-      const schedule = { seed: result.run.seed, deviations: path.slice(0, -1) };
+      const schedule = { ...scheduleIn(result), deviations: path.slice(0, -1) };
       totals.found ??= await nondeterminismIn(this.subject, schedule);
     }
     if (more === 0 || totals.found !== null) return yield result;
@@ -141,30 +141,7 @@ export class WorldSearcher {
   }
 }
 
-const noCounts = () => ({ timing: 0, outcome: 0, before: 0, after: 0, io: 0 });
-
-/**
- * Runs a path of deviations. Also returns the `branches` that could follow the last one, and as
- * `isReached` whether the run was the same as its parent up to there.
- */
-const explore = async (subject: Subject, path: readonly Branch[], listsBranches = true) => {
-  const [branches, counts, follow] = [[] as Branch[], noCounts(), following(path)];
-  let taken = 0;
-  let isOnPath = true;
-  const result = await play(subject, subject.settings.seed, (run) => (point) => {
-    if (taken < path.length) {
-      const value = follow(point);
-      if (value !== null) isOnPath &&= run().digest === path[taken++]!.digest;
-      return value;
-    }
-    counts[point.kind]++;
-    if (!listsBranches) return null;
-    const place = { site: point.name, index: point.count, digest: run().digest };
-    for (const value of point.menu().flat()) branches.push({ ...place, value });
-    return null;
-  });
-  return { result, branches, counts, isReached: isOnPath && taken === path.length };
-};
+const unexplored = () => ({ branches: [] as Branch[], skipped: 0, counts: noCounts() });
 
 /** The sum of the budgets of the faults at each kind of choice point. */
 const budgetsOf = ({ faults }: Settings): ChoiceCounts => {

@@ -1,4 +1,5 @@
 /** Validates the options of a search, merges them with the world's own, and derives its menus. */
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import {
@@ -20,8 +21,8 @@ import { faultKeys } from "../../results/faults.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { isSides, roleOf } from "../kernel/budgets.ts";
-import { JITTER } from "../kernel/run.ts";
-import type { RunLimits } from "../kernel/scheduler.ts";
+import { JITTER, LATENCY, type Reach, type Run } from "../kernel/run.ts";
+import { MAX_DURATION, type RunLimits } from "../kernel/scheduler.ts";
 import type { World } from "../world/world.ts";
 
 /** What determines the runs of a search. It can be sent to a worker process. */
@@ -139,6 +140,8 @@ export const validateNames = (
 export interface DurationMenus {
   readonly delays: readonly number[];
   readonly outages: readonly number[];
+  /** Absent in the run from which the menus are derived. */
+  readonly reach?: Reach;
 }
 
 /** The longest timer that a delay may outlast, in ms, unless the world has a `duration`. */
@@ -148,18 +151,22 @@ const MAX_LENGTHS = 4;
 /** Outlasts leases of up to a minute, which are often measured with a clock and without a timer. */
 const LONG_OUTAGE = 65_000;
 
-/** @param endsByItself whether the fault-free run ran out of events: long outages are cheap. */
-export const menusOf = (
-  settings: Settings,
-  timers: Iterable<number>,
-  endsByItself: boolean,
-): DurationMenus => {
+/** @param run the fault-free run, with its log. */
+export const menusOf = (settings: Settings, { timers, choices, log }: Run): DurationMenus => {
   const longest = settings.duration ?? MAX_TIMER;
   const lengths = outlasting([...timers].filter((timer) => timer <= longest));
-  const isLong = endsByItself && settings.duration === null;
+  // If the run ran out of events, long outages and delays are cheap.
+  const isLong = choices.isOpen && settings.duration === null;
   // Twice the longest timer outlasts a lease that is renewed at half of its time.
   const last = Math.max(2 * (lengths.at(-1) ?? 500), isLong ? LONG_OUTAGE : 0);
+  const arrivals = new Map<string, number[]>();
+  for (const { host, time } of log!.entries.filter(({ kind }) => kind === "message")) {
+    const times = getOrCreate(arrivals, host!, () => []);
+    if (times.at(-1) !== time) times.push(time);
+  }
+  const horizon = isLong ? MAX_DURATION : longest;
   return {
+    reach: { longest: Math.max(LATENCY, ...(settings.delays ?? [horizon])), arrivals },
     delays: settings.delays ?? [...JITTER, ...lengths.filter((length) => length > JITTER[1])],
     outages: (settings.outages ?? [...lengths, last]).toSorted((a, b) => a - b),
   };

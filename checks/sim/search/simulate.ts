@@ -1,5 +1,4 @@
 /** Searches a world for a run that violates a property: search, shrink, trace, report. */
-import { chunks, range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationBy } from "../../base/pacer.ts";
@@ -8,11 +7,20 @@ import { isLoop } from "../guards/watchdog.ts";
 import { deviationToken, scheduleOf } from "../kernel/choices.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
-import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
-import { leakAfter, nondeterminismIn, recurs, rerun, shrink } from "./replay.ts";
+import {
+  addRun,
+  addRunCounts,
+  emptyCounts,
+  findingOf,
+  type RunCounts,
+  scheduleIn,
+} from "./counts.ts";
+import { coverageOf, planOf } from "./plan.ts";
+import { isSameInBothVersions, leakAfter, nondeterminismIn, recurs, rerun } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
+import { shrink } from "./shrink.ts";
 import { vacuityOf } from "./vacuity.ts";
 
 /** Yields the counts of the jobs, in their order. The caller stops at the first finding. */
@@ -63,7 +71,7 @@ const search = async (
   onProgress: (runs: number) => void,
 ): Promise<SearchResult> => {
   const searcher = await WorldSearcher.start(world, settings);
-  const { subject, baseline, totals, singles } = searcher;
+  const { subject, baseline, totals, singles, skipped } = searcher;
   const { jobs, ends } = planOf(settings, singles);
   let [done, pending] = [0, 0];
   const afterRun: AfterRun = () => {
@@ -79,10 +87,16 @@ const search = async (
       done++;
     }
   const complete = isBaselineSound ? ends.filter((end) => end <= done).length : null;
-  const extent = { seed: settings.seed, complete, singles, replayed: null };
+  const choices = coverageOf(jobs.slice(0, done), singles, complete ?? 0);
+  const { seed } = settings;
+  const extent = { seed, complete, singles: singles.length, skipped, choices, replayed: null };
   const vacuity = vacuityOf(totals, baseline, settings);
   return { subject, baseline, totals, search: extent, vacuity };
 };
+
+const WITHOUT_PHASES =
+  "this token of version 1 replays its run without the phases of Node's event loop, in an order " +
+  "that Node may not produce: search again to confirm the violation";
 
 const replayed = async (world: World, settings: Settings, token: string): Promise<SearchResult> => {
   const schedule = scheduleOf(token);
@@ -93,6 +107,9 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
   addRun(totals, baseline);
   if (baseline.run.problem === null && !(await recurs(subject, schedule, baseline)))
     totals.found = await nondeterminismIn(subject, schedule);
+  const isOutdated = totals.found?.kind === "violation" && schedule.version === 1;
+  if (isOutdated && !(await isSameInBothVersions(subject, schedule, baseline)))
+    totals.warnings.set(WITHOUT_PHASES, null);
   const taken = new Set(baseline.run.choices.taken.map(deviationToken));
   const vacuity = schedule.deviations
     .map(deviationToken)
@@ -119,44 +136,12 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
   if (traced.run.problem !== null) totals.found = findingOf(traced);
   else if (traced.property !== found.property || !(await recurs(subject, least, traced)))
     totals.found = await nondeterminismIn(subject, least, traced);
-  else return { ...result, violation: { traced, found: found.schedule } };
+  else {
+    // A token has the lowest version that replays its run, unless it was given with another.
+    const isFound = result.search.replayed === null;
+    const isPlain = isFound && (await isSameInBothVersions(subject, least, traced));
+    const schedule = { ...scheduleIn(traced), ...(isPlain && { version: 1 as const }) };
+    return { ...result, violation: { traced, schedule, found: found.schedule } };
+  }
   return result;
 };
-
-// Divides a search into jobs. Their order, and so the result, does not depend on the cores.
-
-/** Runs per job: enough to hide a worker's latency, and few enough to waste little after a find. */
-const JOB_SIZE = 25;
-
-interface Plan {
-  readonly jobs: readonly Job[];
-  /** For each bound from 1, the number of jobs after which its schedules have all been run. */
-  readonly ends: readonly number[];
-}
-
-/** @param singles the number of schedules with one deviation. The fault-free run is already done. */
-const planOf = ({ runs, deviations }: Settings, singles: number): Plan => {
-  if (deviations !== null) {
-    const all = range(singles);
-    const levels = range(deviations).map((level) => systematic(level + 1, all));
-    const ends = levels.map((_, level) => levels.slice(0, level + 1).flat().length);
-    return { jobs: [...levels.flat(), ...random(runs)], ends };
-  }
-  const count = Math.min(singles, Math.floor((runs - 1) / 2));
-  const sample = range(count).map((index) => Math.floor((index * singles) / count));
-  const [ones, others] = [systematic(1, sample), random(runs - 1 - count)];
-  const jobs = others.flatMap((job, at) => [...ones.slice(at, at + 1), job]);
-  return { jobs, ends: count === singles ? [Math.max(0, 2 * ones.length - 1)] : [] };
-};
-
-const systematic = (deviations: number, all: readonly number[]): readonly Job[] => {
-  const size = deviations === 1 ? JOB_SIZE : 1;
-  return chunks(all, size).map((firsts) => ({ kind: "systematic", deviations, firsts }));
-};
-
-const random = (runs: number): readonly Job[] =>
-  range(Math.ceil(runs / JOB_SIZE)).map((job) => ({
-    kind: "random",
-    from: job * JOB_SIZE,
-    to: Math.min(runs, (job + 1) * JOB_SIZE),
-  }));

@@ -19,7 +19,12 @@ export const deviationText = (deviation: Deviation): string => {
     net: `${nth(`message to ${peer}`)} ${delay}`,
     ipc: `${nth(`message to ${peer}`)} ${delay}`,
     disk: `${nth("disk call")} takes ${ms(value)}`,
-    split: `a write of ${host} to ${peer} arrives in two parts`,
+    arrive: `${nth(`message to ${peer}`)} arrives ${lateness(value)}`,
+    pool: `work on ${host}'s thread pool completes ${lateness(value)}`,
+    again: `delayed I/O of ${host} completes ${lateness(value)} once more`,
+    loop: stallText(host, value),
+    tick: `${host} is busy for ${ms(parseInt(value))} before it sets its ${ordinal(index)} timer`,
+    split: `a write of ${host} to ${peer} ${cutText(value)}`,
     merge: `two writes of ${host} to ${peer} arrive as one`,
     close: `a connection of ${host} ends with ${value}`,
     unsynced: `after the power loss, ${fileText(rest)} ${fate}`,
@@ -29,6 +34,22 @@ export const deviationText = (deviation: Deviation): string => {
   const text = word in FAULTS_AT ? faultText(host, value) : texts[word];
   return text ?? `${site} #${index}: ${value}`;
 };
+
+const lateness = (value: string): string =>
+  Number(value) === 0 ? "after other I/O that is due" : `${ms(value)} late`;
+
+const stallText = (host: string, value: string): string => {
+  const [amount = "", io] = value.split(" ");
+  const polls = "polls for I/O before it runs its timers";
+  if (Number(amount) < 1 && io === undefined) return `${host} finds more events due in this turn`;
+  if (Number(amount) < 1) return `${host} ${polls}`;
+  return `${host} is busy for ${ms(amount)}${io === undefined ? "" : `, and then ${polls}`}`;
+};
+
+const cutText = (value: string): string =>
+  /^\d/.test(value)
+    ? `is cut after ${value.includes(",") ? "bytes" : "byte"} ${value.replaceAll(",", ", ")}`
+    : "arrives in two parts";
 
 const FATES: Readonly<Record<string, string>> = {
   kept: "keeps its unsynced changes",
@@ -70,7 +91,7 @@ const faultText = (host: string, value: string): string | undefined => {
 };
 
 const ms = (amount: string | number): string =>
-  `${Number.isInteger(Number(amount)) ? grouped(Number(amount)) : amount} ms`;
+  `${Number.isNaN(Number(amount)) ? amount : grouped(Number(amount))} ms`;
 
 const ordinal = (number: number): string => {
   const isTeen = Math.floor(number / 10) % 10 === 1;

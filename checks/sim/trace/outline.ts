@@ -2,7 +2,7 @@
 import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { Deviation } from "../kernel/choices.ts";
-import type { Entry, RunLog } from "../kernel/log.ts";
+import type { Entry, Origin, RunLog } from "../kernel/log.ts";
 import { deviationText, siteWords } from "./deviation-text.ts";
 import type { Recording } from "./recording.ts";
 
@@ -42,7 +42,7 @@ export const outlineOf = (recording: Recording, history: CheckHistoryResult | nu
   );
   const end = conflicting.length === 0 ? Infinity : Math.max(deviating, ...conflicting);
   const entries = log.entries.slice(0, end + 1);
-  const groups = fold(entries, isNotable);
+  const groups = fold(entries, isNotable, (at) => marks.has(at));
   const steps = keptOf(groups, isNotable, isDeviating).map((index, at, kept) => ({
     group: groups[index]!,
     skipped: index - (kept[at - 1] ?? -1) - 1,
@@ -72,23 +72,24 @@ const keptOf = (
 
 /** The choice points whose choice is about the event that is scheduled next. */
 const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk"]);
+/** The choice points that delay the next step of their host. */
+const STALLS = new Set(["timer", "loop"]);
 /** The choice points of faults that have entries of their own. */
 const FAULTS = new Set(["before", "after"]);
 
 /** The deviations in words, by the index of their entry. */
 const marksOf = (log: RunLog): ReadonlyMap<number, readonly string[]> => {
-  const { entries, sendings } = log;
+  const { entries, sendings, postponed } = log;
   const marks = new Map<number, readonly string[]>();
   const mark = (deviation: Deviation, chosen: number): void => {
     const [word, host] = siteWords(deviation);
     if (FAULTS.has(word)) return;
+    const isItsEvent = (origin: Origin | null): boolean =>
+      origin === postponed.get(deviation) || (OF_NEXT.has(word) && origin?.deviation === deviation);
     const later = entries.findIndex((entry, at) =>
-      word === "timer"
-        ? at > chosen && entry.host === host
-        : OF_NEXT.has(word) && entry.origin?.deviation === deviation,
+      STALLS.has(word) ? at > chosen && entry.host === host : isItsEvent(entry.origin),
     );
-    const isInFlight = later < 0 && (word === "net" || word === "ipc");
-    const sending = sendings.find(({ origin }) => isInFlight && origin.deviation === deviation);
+    const sending = sendings.find(({ origin }) => later < 0 && isItsEvent(origin));
     const text = deviationText(deviation) + (sending ? `: ${sending.label()}` : "");
     const at = later < 0 ? chosen : later;
     marks.set(at, [...(marks.get(at) ?? []), text]);
@@ -107,8 +108,13 @@ type Group = readonly [number, ...number[]];
  * An immediate joins the latest step of its host, or the disk call that it answers.
  * @param isNotable whether an entry shows something. To keep all that a trace shows in its true
  * order, such an entry passes no step but other disk calls, and none at all if it has notes.
+ * @param isMarked whether a deviation takes effect in an entry. If that delays it, it is a step.
  */
-const fold = (entries: readonly Entry[], isNotable: (at: number) => boolean): readonly Group[] => {
+const fold = (
+  entries: readonly Entry[],
+  isNotable: (at: number) => boolean,
+  isMarked: (at: number) => boolean,
+): readonly Group[] => {
   const groups: [number, ...number[]][] = [];
   const groupOf: number[] = [];
   /** For each host, its latest step unless a fault has followed. */
@@ -121,7 +127,8 @@ const fold = (entries: readonly Entry[], isNotable: (at: number) => boolean): re
     const group = own !== undefined && isAnswer(entries, entry) ? groupOf[origin!.cause] : own;
     const isStrict = notes.length > 0 || at === entries.length - 1;
     const earliest = isStrict ? groups.length - 1 : isNotable(at) ? barrier : 0;
-    const joins = group !== undefined && group >= earliest;
+    const isLate = isMarked(at) && group !== undefined && isMoved(entries, at, groups[group]![0]);
+    const joins = group !== undefined && group >= earliest && !isLate;
     if (joins) groups[group]!.push(at);
     groupOf.push(joins ? group : groups.push([at]) - 1);
     if (isNotable(at) || (!joins && kind !== "disk")) barrier = Math.max(barrier, groupOf[at]!);
@@ -130,6 +137,9 @@ const fold = (entries: readonly Entry[], isNotable: (at: number) => boolean): re
   }
   return groups;
 };
+
+const isMoved = (entries: readonly Entry[], at: number, first: number): boolean =>
+  entries[at]!.label !== "immediate" || entries[at]!.time >= entries[first]!.time + 1;
 
 /** Whether an entry is the callback of a disk call. */
 export const isAnswer = (entries: readonly Entry[], { kind, origin }: Entry): boolean =>

@@ -56,6 +56,7 @@ export class Stage {
       void this.#declare({ name, kind, holds });
     return {
       get now() {
+        run.clockReadAt = run.steps;
         return run.now;
       },
       host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
@@ -115,7 +116,7 @@ export class Stage {
     };
     const machine = new Machine(this.#run, { name, disk, env, main: run });
     this.hosts.push(machine);
-    const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`)) - LATENCY;
+    const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`, false)) - LATENCY;
     boot(machine, start + jitter);
   }
 }

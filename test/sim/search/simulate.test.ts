@@ -132,7 +132,7 @@ describe("the search", () => {
   });
 
   it("checks only the selected properties", async () => {
-    const options = { properties: ["sold out"], runs: 100 };
+    const options = { properties: ["sold out"], runs: 300 };
     expect((await simulate(seats(2), options)).verdict).toBe("holds-within-bounds");
   });
 

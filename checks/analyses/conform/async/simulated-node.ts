@@ -66,7 +66,9 @@ export class SimulatedNode {
   constructor(setup: NodeSetup, log: RunLog | null) {
     this.#setup = setup;
     const strategy = (point: ChoicePoint): string | null => this.#latencyAt(point);
-    this.run = new Run({ seed: 1, strategy, delays: [], log, search: setup.search });
+    // A second event may come between any two steps, whatever their phase.
+    const { search } = setup;
+    this.run = new Run({ seed: 1, strategy, delays: [], hasPhases: false, log, search });
     this.#machine = new Machine(this.run, { name: setup.id, main: () => {} });
     this.#scheduler = new Scheduler(this.run, NO_MONITOR, NO_LIMITS);
     this.#incarnation = new NodeIncarnation(this.#machine, setup.shortSleep);
@@ -202,7 +204,8 @@ export class SimulatedNode {
 
   /** Makes code the next step of the node's process, before other callbacks that are due now. */
   #step(run: () => void): void {
-    const task = { kind: "immediate", label: () => "a call of the adapter", run } as const;
+    const label = (): string => "a call of the adapter";
+    const task = { kind: "immediate", phase: "check", label, run } as const;
     this.run.queue.push(new SimEvent(0, this.#machine, this.#incarnation, task));
   }
 

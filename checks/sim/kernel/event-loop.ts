@@ -1,0 +1,140 @@
+/**
+ * The phases of Node's event loop in one host. Virtual time says when an event is due; the loop
+ * holds it back until its phase has come, so that the orders that libuv guarantees always hold.
+ *
+ * A position counts phases since the start of the run. Empty phases take no step.
+ */
+import type { Run, SimEvent } from "./run.ts";
+
+/** `pending` has the callbacks of I/O that libuv completed at once, such as a shutdown. */
+export type Phase = "timers" | "pending" | "poll" | "check" | "close";
+
+/** One turn. libuv runs its pending callbacks both before and after it polls. */
+const TURN: readonly Phase[] = ["timers", "pending", "poll", "pending", "check", "close"];
+
+const nextPosition = (from: number, phase: Phase): number => {
+  let position = from;
+  while (TURN[position % TURN.length] !== phase) position++;
+  return position;
+};
+
+/**
+ * Whether an event runs in the very next phase of its kind, as an immediate does. Timers and
+ * unfinished I/O may let any number of turns pass.
+ */
+export const isReady = ({ task }: SimEvent): boolean =>
+  task.phase !== "timers" && task.source === undefined && task.kind !== "start";
+
+const isOfPool = ({ task }: SimEvent): boolean =>
+  task.source !== undefined && task.kind !== "message";
+
+export const isLive = ({ isCancelled, incarnation }: SimEvent): boolean =>
+  !isCancelled && incarnation?.isAlive !== false;
+
+export class EventLoop {
+  position = 0;
+  /** The events that are due, and wait for their phase or for the end of a stall. */
+  readonly waiting: SimEvent[] = [];
+  /** The events for which `isReady` holds, in the order in which they must run. */
+  readonly #ready: SimEvent[] = [];
+  /** The time at which the current phase began. */
+  #since = 0;
+  /** The latest timers phase that has read the clock again. */
+  #rereadAt = -1;
+  /** The latest poll that has collected the thread pool's results, and the next event's id then. */
+  #collected = { position: -1, id: 0 };
+  /** The duration of the timer that ran last; null after any other event. */
+  #list: number | null = null;
+
+  get phase(): Phase {
+    return TURN[this.position % TURN.length]!;
+  }
+
+  /** Registers a new event. No phase runs what was scheduled during it. */
+  add(event: SimEvent): void {
+    event.earliest = this.position + 1;
+    if (!isReady(event)) return;
+    const { phase } = event.task;
+    const position = (event.earliest = nextPosition(event.earliest, phase));
+    // libuv keeps closing handles on a stack.
+    const last = phase === "close" ? position - 1 : position;
+    const at = this.#ready.findLastIndex(({ earliest }) => earliest <= last);
+    this.#ready.splice(at + 1, 0, event);
+  }
+
+  /** The position at which an event would run if it were next. */
+  positionOf(event: SimEvent): number {
+    const { task, earliest, due } = event;
+    if (task.kind === "start") return this.position;
+    const { position, id } = this.#collected;
+    // Work that an earlier callback of the same poll has submitted may be among those results.
+    if (position === this.position && event.id < id && isOfPool(event)) return position;
+    if (task.phase !== "timers") return nextPosition(Math.max(earliest, this.position), task.phase);
+    // The timers phase reads the clock once, in whole milliseconds.
+    const isKnown = earliest <= this.position || this.#rereadAt === this.position;
+    return nextPosition(this.position + (isKnown && due < this.#since + 1 ? 0 : 1), "timers");
+  }
+
+  /**
+   * Lets the current timers phase run another batch of timers, new ones included. In Node 20,
+   * setting a timer updates the clock that libuv compares them with.
+   */
+  rereadClock(): void {
+    [this.#since, this.#rereadAt] = [Infinity, this.position];
+  }
+
+  /** Whether no other event must run before this one. */
+  admits(event: SimEvent): boolean {
+    const first = this.#firstReady();
+    if (first === undefined || first === event) return true;
+    return !isReady(event) && this.positionOf(event) <= first.earliest;
+  }
+
+  /** Moves to the phase of an event that is about to run. */
+  enter(event: SimEvent, { now, events }: Run): void {
+    const { task } = event;
+    // The main script runs just before a turn begins.
+    const position =
+      task.kind === "start" ? nextPosition(this.position, "close") : this.positionOf(event);
+    if (position > this.position || this.#since === Infinity) this.#since = now;
+    this.position = position;
+    if (this.#collected.position < position && isOfPool(event))
+      this.#collected = { position, id: events };
+    this.#list = task.duration ?? null;
+    if (this.#ready[0] === event) this.#ready.shift();
+  }
+
+  /**
+   * Places a stall just before the timers or just before the poll, unless a ready event comes
+   * first. Node guarantees neither.
+   */
+  stallBefore(phase: "timers" | "poll"): void {
+    const position = nextPosition(this.position + 1, phase) - 1;
+    if (position < (this.#firstReady()?.earliest ?? Infinity)) this.position = position;
+  }
+
+  /** Removes and returns the waiting event that runs next; undefined if all must wait on. */
+  takeWaiting(): SimEvent | undefined {
+    const { waiting } = this;
+    let [best, least] = [-1, Infinity];
+    for (let at = 0; at < waiting.length; at++) {
+      const event = waiting[at]!;
+      if (!isLive(event)) waiting.splice(at--, 1);
+      else if (this.admits(event) && this.#rankOf(event) < least)
+        [best, least] = [at, this.#rankOf(event)];
+    }
+    return best < 0 ? undefined : waiting.splice(best, 1)[0];
+  }
+
+  /** Node keeps a list of timers for each duration, and runs all due ones of a list together. */
+  #rankOf(event: SimEvent): number {
+    const position = this.positionOf(event);
+    return position === this.position && event.task.duration === this.#list ? -1 : position;
+  }
+
+  #firstReady(): SimEvent | undefined {
+    const ready = this.#ready;
+    while (ready.length > 0 && !isLive(ready[0]!)) ready.shift();
+    return ready[0];
+  }
+}

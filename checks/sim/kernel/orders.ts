@@ -1,0 +1,202 @@
+/**
+ * The orders that Node leaves open, as choices. Their menus come from the run: an event is moved
+ * only relative to the events that it may depend on, which are mostly those of its own host.
+ */
+import { getOrCreate } from "../../base/collections.ts";
+import { MAX_STALL } from "../../results/constants.ts";
+import type { ChoiceMenu, ChoicePoint, Rivals } from "./choices.ts";
+import { isReady } from "./event-loop.ts";
+import { hold } from "./lifecycle.ts";
+import { isDelay, JITTER, type Machine, type Run, type SimEvent } from "./run.ts";
+
+/** A delay can meet this many of the next messages that reach its host in the fault-free run. */
+const MAX_ARRIVALS = 6;
+
+/**
+ * Offsets from another event, in ms. `before` leaves room for one turn of the event loop, and
+ * `behind` for none.
+ */
+const OFFSETS = { before: -0.01, behind: 0.001, after: MAX_STALL };
+/** Due times are multiples of this fraction of a ms, so that their sums are exact. */
+const RESOLUTION = 1024;
+
+const roundedUp = (value: number, steps: number): number => Math.ceil(value * steps - 1e-4) / steps;
+
+const TICK = /^[1-9]\d*(?: timers)?$/;
+const STALL = /^\d+(?:\.\d+)?(?: io)?$/;
+
+const groupOf = (values: readonly string[]): ChoiceMenu =>
+  values.length === 0 ? [] : [[...new Set(values)].toSorted()];
+
+export class Orders {
+  readonly #run: Run;
+  readonly #points = new Map<string, ChoicePoint>();
+  /** By machine id. */
+  readonly #stalls: ChoicePoint[] = [];
+  readonly #ticks: ChoicePoint[] = [];
+  /** The subject of the current choice: an event, or the due time of a new timer. */
+  #event!: SimEvent;
+  #due = 0;
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** May delay I/O that is about to complete. If it does, the event is back in the queue. */
+  postpones(event: SimEvent, source: string): boolean {
+    const run = this.#run;
+    this.#event = event;
+    // A second delay has a name of its own, so that it does not renumber the later events.
+    const name = event.isPostponed ? `again ${event.machine!.name}` : source;
+    const value = run.choices.choose(getOrCreate(this.#points, name, () => this.#pointOf(name)));
+    if (value === null) return false;
+    event.due = roundedUp(run.now + Number(value), RESOLUTION);
+    event.isPostponed = true;
+    run.log?.postpone(event.origin);
+    run.disturb(Number(value));
+    run.queue.push(event);
+    return true;
+  }
+
+  /** May keep a host busy before a timer or a ready event, until more of its events are due. */
+  stall(event: SimEvent, machine: Machine): void {
+    const { choices } = this.#run;
+    this.#event = event;
+    const point = (this.#stalls[machine.id] ??= choices.point(
+      `loop ${machine.name}`,
+      "order",
+      () => this.#stallMenu(machine),
+      (value) => STALL.test(value),
+    ));
+    const value = choices.choose(point);
+    if (value === null) return;
+    hold(
+      machine,
+      roundedUp(Number.parseFloat(value), RESOLUTION),
+      value.endsWith("io") ? "poll" : "timers",
+    );
+  }
+
+  /**
+   * May let the clock advance before a timer is set. Code takes time, and Node counts whole
+   * milliseconds, so of two timers that are set together the shorter one can fire later.
+   */
+  tick(machine: Machine, delay: number): void {
+    const run = this.#run;
+    this.#due = run.now + delay;
+    const point = (this.#ticks[machine.id] ??= run.choices.point(
+      `tick ${machine.name}`,
+      "order",
+      () => this.#tickMenu(machine),
+      (value) => TICK.test(value),
+    ));
+    const value = run.choices.choose(point);
+    if (value === null) return;
+    run.now += Number.parseInt(value);
+    if (value.endsWith("timers")) machine.loop.rereadClock();
+  }
+
+  /** The new timer fires in the turn of a pending one or in the next, or that one fires at once. */
+  #tickMenu(machine: Machine): ChoiceMenu {
+    const { now } = this.#run;
+    const valuesOf = ({ due }: SimEvent): readonly string[] => {
+      const gap = Math.ceil(due - this.#due);
+      const isInTimers = machine.loop.phase === "timers";
+      return [
+        ...(gap < 0 ? [] : [`${gap}`, `${gap + 1}`]),
+        ...(isInTimers ? [`${Math.ceil(due - now)} timers`] : []),
+      ];
+    };
+    const timers = this.#run
+      .pending()
+      .filter((other) => other.machine === machine && other.task.duration !== undefined);
+    const isShort = (value: string): boolean => TICK.test(value) && parseInt(value) < MAX_STALL;
+    return groupOf(timers.flatMap(valuesOf).filter(isShort));
+  }
+
+  #pointOf(name: string): ChoicePoint {
+    const menu = (): ChoiceMenu => this.#delayMenu();
+    const point = this.#run.choices.point(name, "order", menu, isDelay);
+    point.rivals = () => this.#rivals();
+    return point;
+  }
+
+  /** One group for each time that the event can meet. */
+  #delayMenu(): ChoiceMenu {
+    const { now, reach } = this.#run;
+    const { gate } = this.#event;
+    const machine = this.#event.machine!;
+    const [pending, neighbours] = [this.#run.pending(), machine.colocated()];
+    const around = (time: number, at = 0): readonly number[] =>
+      [OFFSETS.before, at, OFFSETS.after].map((offset) => time + offset);
+    const timesOf = (other: SimEvent): readonly number[] => {
+      const { kind, duration, source } = other.task;
+      const due = Math.max(now, other.due);
+      if (!neighbours.includes(other.machine!))
+        return gate?.isLocal === false && (duration !== undefined || kind === "start")
+          ? [due + OFFSETS.after]
+          : [];
+      if (isReady(other)) return [due];
+      return duration !== undefined || source !== undefined ? around(due) : [];
+    };
+    // Until some other event runs, nothing can be sent.
+    const first = pending.reduce((least, { due }) => Math.min(least, due), Infinity);
+    const arrivals = (reach.arrivals.get(machine.name) ?? [])
+      .filter((time) => time > Math.max(now, first))
+      .slice(0, MAX_ARRIVALS);
+    const groups = [
+      ...pending.toSorted((a, b) => a.due - b.due).map(timesOf),
+      ...arrivals.map((time) => around(time, OFFSETS.behind)),
+    ];
+    const seen = new Set<string>();
+    const isNew = (value: string): boolean => seen.size < seen.add(value).size;
+    return groups
+      .map((times) => times.flatMap((time) => this.#delayTo(time) ?? []).filter(isNew))
+      .filter((group) => group.length > 0);
+  }
+
+  /** The value that moves the event to a time; null if that is past, or beyond the longest delay. */
+  #delayTo(time: number): string | null {
+    const { now, reach } = this.#run;
+    const { since, gate } = this.#event;
+    const longest = gate?.isLocal === false ? reach.longest : Math.max(reach.longest, JITTER[1]);
+    return time < now || time > since + longest ? null : String(roundedUp(time - now, 1000));
+  }
+
+  #rivals(): Rivals {
+    const { now } = this.#run;
+    const others = this.#run.pending().flatMap(({ task: { source }, due }) => {
+      const value = due > now + JITTER[1] ? null : this.#delayTo(Math.max(now, due));
+      return source === undefined || value === null ? [] : [{ source, value }];
+    });
+    return { own: this.#event.task.source!, others };
+  }
+
+  #stallMenu(machine: Machine): ChoiceMenu {
+    const { now } = this.#run;
+    const { loop } = machine;
+    const isTimer = ({ task }: SimEvent): boolean => task.phase === "timers";
+    const event = this.#event;
+    const canOvertake = (other: SimEvent): boolean =>
+      other.machine === machine &&
+      other.due <= now + MAX_STALL &&
+      (other.task.duration !== undefined || other.task.source !== undefined) &&
+      (isTimer(event) || loop.admits(other));
+    const rivals = this.#run.pending().filter(canOvertake);
+    const hasTimer = isTimer(event) || rivals.some(isTimer);
+    const values = rivals.flatMap((other) => {
+      const gap = Math.max(0, other.due - now);
+      // A whole millisecond would make the timers due too.
+      const stall = roundedUp(gap, gap < 0.5 ? 1000 : 1);
+      return [
+        ...(stall > 0 || !isTimer(event) ? [`${stall}`] : []),
+        ...(hasTimer && !isTimer(other) ? [`${stall} io`] : []),
+      ];
+    });
+    return groupOf(values);
+  }
+}
+
+const createOrders = (run: Run): Orders => new Orders(run);
+
+export const ordersOf = (run: Run): Orders => run.extension(createOrders);

@@ -1,0 +1,75 @@
+/** The places at which TCP may cut a write. A value lists their offsets, as in `4,17`. */
+import { range } from "../../base/collections.ts";
+import type { Random } from "../../base/random.ts";
+import { SHORT_WRITE } from "../../results/constants.ts";
+import type { ChoiceMenu } from "../kernel/choices.ts";
+import type { Run } from "../kernel/run.ts";
+
+/** In a long write: the bytes that may be a header or a trailer. */
+const EDGES = { head: 9, tail: 4 };
+/** In a long write: how many delimiters, and how many multi-byte characters, at each end. */
+const EACH_END = 4;
+const MAX_DRAWN = 3;
+
+/** NUL, LF and CR. */
+const DELIMITERS = new Set([0, 10, 13]);
+
+const isContinuation = (byte: number): boolean => (byte & 0xc0) === 0x80;
+
+/** The cuts that the systematic search tries: those that break parsers. */
+const likelyCuts = (bytes: Buffer): ChoiceMenu => {
+  const { length } = bytes;
+  if (length <= SHORT_WRITE) {
+    const all = range(length).slice(1);
+    return [[...new Set([...all, all.join()].map(String))]];
+  }
+  const outermost = (fits: (offset: number) => boolean): readonly number[] =>
+    [1, -1].flatMap((step) => {
+      const found: number[] = [];
+      let offset = step > 0 ? 1 : length - 1;
+      for (; offset > 0 && offset < length && found.length < EACH_END; offset += step)
+        if (fits(offset)) found.push(offset);
+      return found;
+    });
+  const offsets = [
+    ...range(EDGES.head).map((at) => at + 1),
+    ...range(EDGES.tail).map((at) => length - at - 1),
+    ...outermost((offset) => DELIMITERS.has(bytes[offset - 1]!)),
+    ...outermost((offset) => isContinuation(bytes[offset]!)),
+  ];
+  return [[...new Set(offsets.toSorted((a, b) => a - b).map(String))]];
+};
+
+/** A few cuts anywhere. */
+const randomCuts = ({ length }: Buffer, random: Random): string => {
+  const offsets = range(1 + random.below(MAX_DRAWN)).map(() => 1 + random.below(length - 1));
+  return [...new Set(offsets)].toSorted((a, b) => a - b).join();
+};
+
+/** The offsets of a value; null unless they ascend within the write. */
+const offsetsOf = (value: string, { length }: Buffer): readonly number[] | null => {
+  if (value === "first") return [1];
+  if (value === "last") return [length - 1];
+  const offsets = /^\d+(?:,\d+)*$/.test(value) ? value.split(",").map(Number) : [0];
+  return offsets.every((offset, at) => offset > (offsets[at - 1] ?? 0) && offset < length)
+    ? offsets
+    : null;
+};
+
+/** The write of the current choice. */
+const writeOf = () => ({ bytes: Buffer.alloc(0) as Buffer });
+
+/** Chooses where a write is cut, at the choice point of a name; null to leave it whole. */
+export const cutOf = (run: Run, name: string, bytes: Buffer): readonly number[] | null => {
+  if (bytes.length < 2) return null;
+  const write = Object.assign(run.extension(writeOf), { bytes });
+  const point = run.choices.point(
+    name,
+    "cut",
+    () => likelyCuts(write.bytes),
+    (value) => offsetsOf(value, write.bytes) !== null,
+  );
+  point.draw ??= (random) => randomCuts(write.bytes, random);
+  const value = run.choices.choose(point);
+  return value === null ? null : offsetsOf(value, bytes);
+};

@@ -1,0 +1,93 @@
+/** Runs a schedule, and lists the deviations that could follow its last one. */
+import { type ChoiceGroup, DURATION } from "../../results/constants.ts";
+import { type ChoiceKind, type Deviation, following } from "../kernel/choices.ts";
+import { isLive } from "../kernel/event-loop.ts";
+import { RACE } from "../kernel/link.ts";
+import { LATENCY, type Run, type SimEvent } from "../kernel/run.ts";
+import { play, type Subject } from "./play.ts";
+
+/** A deviation that a run could have taken, and the digest of that run up to there. */
+export interface Branch extends Deviation {
+  readonly digest: number;
+  readonly group: ChoiceGroup;
+}
+
+const GROUPS: Readonly<Record<ChoiceKind, ChoiceGroup>> = {
+  timing: "delays",
+  order: "orders",
+  cut: "cuts",
+  outcome: "faults",
+  before: "faults",
+  after: "faults",
+  io: "faults",
+};
+
+export const noCounts = (): Record<ChoiceKind, number> => ({
+  timing: 0,
+  order: 0,
+  cut: 0,
+  outcome: 0,
+  before: 0,
+  after: 0,
+  io: 0,
+});
+
+/**
+ * Runs a path of deviations. `isReached` says whether the run was the same as its parent up to the
+ * last of them.
+ * @param more how many deviations will follow. A delay that cannot matter alone may matter with
+ * another one, so only the last leaves out such `branches`, and counts them as `skipped`.
+ */
+export const explore = async (subject: Subject, path: readonly Branch[], more: number) => {
+  const [all, counts, follow] = [[] as Branch[], noCounts(), following(path)];
+  const slacks = new Map<string, Slack>();
+  let taken = 0;
+  let isOnPath = true;
+  const result = await play(subject, { seed: subject.settings.seed }, (run) => (point) => {
+    if (more === 1) run().onStep ??= (event) => noteSlack(slacks, run(), event);
+    if (taken < path.length) {
+      const value = follow(point);
+      if (value !== null) isOnPath &&= run().digest === path[taken++]!.digest;
+      return value;
+    }
+    counts[point.kind]++;
+    if (more === 0) return null;
+    const [{ name: site, count: index }, { digest }] = [point, run()];
+    for (const value of point.menu().flat())
+      all.push({ site, index, value, digest, group: GROUPS[point.kind] });
+    return null;
+  });
+  const end = subject.settings.duration ?? DURATION;
+  const branches = all.filter((one) => !onlyShifts(one, slacks.get(keyOf(one)), result.run, end));
+  const isReached = isOnPath && taken === path.length;
+  return { result, branches, skipped: all.length - branches.length, counts, isReached };
+};
+
+// A delay is independent of all other events if everything that follows is caused by the delayed
+// event. It then shifts the rest of the run in time, which only a clock can observe.
+
+/** The step of an event, and when the next of the other events was then due. */
+interface Slack {
+  readonly step: number;
+  readonly until: number;
+}
+
+const keyOf = ({ site, index }: Pick<Deviation, "site" | "index">): string => `${site} #${index}`;
+
+const noteSlack = (slacks: Map<string, Slack>, run: Run, { latency }: SimEvent): void => {
+  if (latency === null || run.waiting.size > 0) return;
+  const others = run.queue.pending.filter(isLive);
+  const until = others.reduce((least, { due }) => Math.min(least, due), Infinity);
+  slacks.set(keyOf(latency), { step: run.steps, until });
+};
+
+const onlyShifts = (
+  { value }: Branch,
+  slack: Slack | undefined,
+  run: Run,
+  end: number,
+): boolean => {
+  if (slack === undefined || run.clockReadAt >= slack.step || !run.choices.isOpen) return false;
+  const delay = value === RACE ? Math.max(LATENCY, ...run.delays) : Number(value);
+  return delay >= LATENCY && run.now + delay < Math.min(slack.until, end);
+};

@@ -1,0 +1,89 @@
+/** Divides a search into jobs. Their order, and so the result, does not depend on the cores. */
+import { chunks, range } from "../../base/collections.ts";
+import { CHOICE_GROUPS, type ChoiceGroup } from "../../results/constants.ts";
+import type { WorldReport } from "../../results/world-report.ts";
+import type { Job } from "./searcher.ts";
+import type { Settings } from "./settings.ts";
+
+/** Runs per job: enough to hide a worker's latency, and few enough to waste little after a find. */
+const JOB_SIZE = 25;
+
+/** Systematic and random jobs take turns, this many at a time. */
+const TURN = 4;
+
+/** The part of the runs for single deviations: if that is enough for all of them, and if not. */
+const SHARE = { all: 0.8, sample: 0.5 };
+
+export interface Plan {
+  readonly jobs: readonly Job[];
+  /** For each bound from 1, the number of jobs after which its schedules have all been run. */
+  readonly ends: readonly number[];
+}
+
+/** @param singles the group of each schedule with one deviation. The fault-free run is done. */
+export const planOf = ({ runs, deviations }: Settings, singles: readonly ChoiceGroup[]): Plan => {
+  const groups = CHOICE_GROUPS.map((group) =>
+    range(singles.length).filter((index) => singles[index] === group),
+  );
+  if (deviations !== null) {
+    const levels = range(deviations).map((level) => systematic(level + 1, groups));
+    const ends = levels.map((_, level) => levels.slice(0, level + 1).flat().length);
+    return { jobs: [...levels.flat(), ...random(runs)], ends };
+  }
+  const share = singles.length <= (runs - 1) * SHARE.all ? SHARE.all : SHARE.sample;
+  const samples = samplesOf(groups, Math.floor((runs - 1) * share));
+  const count = samples.flat().length;
+  // Single deviations go first, since their counterexamples are the simplest.
+  const turns = [systematic(1, samples), random(runs - 1 - count)].map((all) => chunks(all, TURN));
+  const jobs = interleaved(turns).flat();
+  const end = jobs.findLastIndex(({ kind }) => kind === "systematic") + 1;
+  return { jobs, ends: count === singles.length ? [end] : [] };
+};
+
+/** Gives each group an equal share of the runs, so that a large one cannot crowd out the others. */
+const samplesOf = (groups: readonly (readonly number[])[], runs: number): readonly number[][] => {
+  const shares = new Map<readonly number[], number>();
+  let left = runs;
+  for (const [at, group] of groups.toSorted((a, b) => a.length - b.length).entries()) {
+    shares.set(group, Math.min(group.length, Math.floor(left / (groups.length - at))));
+    left -= shares.get(group)!;
+  }
+  return groups.map((group) => {
+    const share = shares.get(group)!;
+    return range(share).map((at) => group[Math.floor((at * group.length) / share)]!);
+  });
+};
+
+const interleaved = <T>(lists: readonly (readonly T[])[]): readonly T[] =>
+  range(Math.max(...lists.map(({ length }) => length))).flatMap((at) =>
+    lists.flatMap((list) => list.slice(at, at + 1)),
+  );
+
+const systematic = (deviations: number, groups: readonly (readonly number[])[]): readonly Job[] =>
+  interleaved(groups.map((group) => chunks(group, deviations === 1 ? JOB_SIZE : 1))).map(
+    (firsts) => ({ kind: "systematic", deviations, firsts }),
+  );
+
+const random = (runs: number): readonly Job[] =>
+  range(Math.ceil(runs / JOB_SIZE)).map((job) => ({
+    kind: "random",
+    from: job * JOB_SIZE,
+    to: Math.min(runs, (job + 1) * JOB_SIZE),
+  }));
+
+/** How far the jobs that are done cover each group of choices. */
+export const coverageOf = (
+  done: readonly Job[],
+  singles: readonly ChoiceGroup[],
+  complete: number,
+): NonNullable<WorldReport["search"]["choices"]> => {
+  const firsts = done.flatMap((job) =>
+    job.kind === "systematic" && job.deviations === 1 ? job.firsts : [],
+  );
+  return CHOICE_GROUPS.flatMap((kind) => {
+    const schedules = singles.filter((group) => group === kind).length;
+    const tried = firsts.filter((index) => singles[index] === kind).length;
+    const depth = Math.max(complete, tried === schedules ? 1 : 0);
+    return schedules === 0 ? [] : [{ kind, schedules, tried, depth }];
+  });
+};
