@@ -1,0 +1,199 @@
+/** The orders that Node guarantees hold in every run, and one deviation reaches the others. */
+import { once } from "node:events";
+import { describe, expect, it } from "vitest";
+import { type Host, simulate, world, type WorldOptions } from "../../../checks/sim.ts";
+
+type Note = (name: string) => () => void;
+type Script = (note: Note, host: Host) => unknown;
+
+const worldOf = (script: Script, onOrder: (order: string) => boolean) =>
+  world((w) => {
+    let order = "";
+    w.host("a", (host) => script((name) => () => void (order += name), host));
+    w.eventually("in order", () => onOrder(order));
+  });
+
+/** The orders of all runs of a search, sorted. */
+const ordersOf = async (script: Script, options: WorldOptions = { deviations: 1 }) => {
+  const orders = new Set<string>();
+  const report = await simulate(
+    worldOf(script, (order) => orders.add(order).size > 0),
+    options,
+  );
+  expect(report).toMatchObject({ problem: null, property: null });
+  return [...orders].toSorted();
+};
+
+const socketPair = async (host: Host) => {
+  const net = await host.import("node:net");
+  const server = net.createServer().listen(80);
+  const client = net.connect(80);
+  const [[accepted]] = await Promise.all([once(server, "connection"), once(client, "connect")]);
+  return [client, accepted].map((socket) => socket.on("error", () => {}));
+};
+
+const busy = (ms: number): void => {
+  for (const end = Date.now() + ms; Date.now() < end;);
+};
+
+describe("in every run", () => {
+  it.each<[string, string[], Script]>([
+    [
+      "no timer runs between an I/O callback and its immediate",
+      ["pit", "tpi"],
+      async (note, host) => {
+        (await host.import("node:fs")).stat("/", () => (note("p")(), setImmediate(note("i"))));
+        setTimeout(note("t"), 1);
+      },
+    ],
+    [
+      "immediates that are set together run together",
+      ["12p", "p12"],
+      async (note, host) => {
+        const { randomBytes } = await host.import("node:crypto");
+        setImmediate(note("1"));
+        randomBytes(1, note("p"));
+        setImmediate(note("2"));
+      },
+    ],
+    [
+      "close callbacks follow the immediates, and the last closed comes first",
+      ["i21"],
+      async (note, host) => {
+        const [client, server] = await socketPair(host);
+        client.destroy().on("close", note("1"));
+        server.destroy().on("close", note("2"));
+        setImmediate(note("i"));
+      },
+    ],
+    [
+      "a socket is read once in each turn",
+      ["di", "didi", "dididi"],
+      async (note, host) => {
+        const [client, server] = await socketPair(host);
+        server.on("data", () => (note("d")(), setImmediate(note("i"))));
+        for (const byte of "abc") client.write(byte);
+      },
+    ],
+    [
+      "a timer that is overdue after a busy step precedes an immediate",
+      ["ti"],
+      (note) => [setImmediate(note("i")), setTimeout(note("t"), 1), busy(3)],
+    ],
+    [
+      "a timer that becomes due during the timers phase waits for the next",
+      ["it"],
+      (note) => setTimeout(() => [setTimeout(note("t"), 1), setImmediate(note("i")), busy(3)], 1),
+    ],
+    [
+      "timers of one duration fire in order",
+      ["12"],
+      (note) => [setTimeout(note("1"), 2), setTimeout(note("2"), 2)],
+    ],
+  ])("%s", async (_, orders, script) =>
+    expect(await ordersOf(script, { runs: 150 })).toEqual(orders),
+  );
+});
+
+describe("one deviation", () => {
+  const pool: Record<string, (host: Host) => Promise<(done: () => void) => unknown>> = {
+    files: async (host) => (await host.import("node:fs")).stat.bind(null, "/"),
+    crypto: async (host) =>
+      (await host.import("node:crypto")).pbkdf2.bind(null, "a", "b", 1, 8, "sha1"),
+    zlib: async (host) => (await host.import("node:zlib")).gzip.bind(null, "text"),
+    dns: async (host) => (await host.import("node:dns")).lookup.bind(null, "localhost"),
+    "a remote call": async (host) => (done) => host.remote("db", new Map()).clear().then(done),
+  };
+
+  describe.each(Object.entries(pool))("of %s", (_, load) => {
+    it("swaps two operations", async () => {
+      const script: Script = async (note, host) => {
+        const start = await load(host);
+        start(note("1"));
+        start(note("2"));
+      };
+      expect(await ordersOf(script)).toEqual(["12", "21"]);
+    });
+
+    it("ends one before, with and after a timer that is a minute away", async () => {
+      const script: Script = async (note, host) => {
+        (await load(host))(() => [note("p")(), setTimeout(note("q"), 1)]);
+        setTimeout(() => [note("t")(), setImmediate(note("i"))], 60_000);
+      };
+      expect(await ordersOf(script)).toEqual(["pqti", "ptiq", "tipq", "tpiq"]);
+    });
+
+    it("ends none later than the given delays allow", async () => {
+      const script: Script = async (note, host) => {
+        (await load(host))(note("p"));
+        setTimeout(note("t"), 60_000);
+      };
+      expect(await ordersOf(script, { delays: [50], runs: 100 })).toEqual(["pt"]);
+    });
+  });
+
+  it.each<[string, Script]>([
+    ["a timer and an immediate", (note) => [setTimeout(note("1")), setImmediate(note("2"))]],
+    ["timers of 2 and 1 ms", (note) => [setTimeout(note("1"), 2), setTimeout(note("2"), 1)]],
+    [
+      "a disk call and an immediate",
+      async (note, host) => [
+        (await host.import("node:fs")).stat("/", note("1")),
+        setImmediate(note("2")),
+      ],
+    ],
+  ])("swaps %s", async (_, script) => expect(await ordersOf(script)).toEqual(["12", "21"]));
+
+  it.each([50, 200, 7_000])("makes two requests overlap that are %i ms apart", async (gap) => {
+    const tickets = world((w) => {
+      const [seats, sold] = [new Set([1]), [] as string[]];
+      for (const [name, start] of Object.entries({ ann: 0, bob: gap }))
+        w.host(name, { start }, async (host) => {
+          const db = host.remote("db", seats);
+          if (await db.has(1)) await db.delete(1).then(() => sold.push(name));
+        });
+      w.always("one ticket", () => sold.length <= 1);
+    });
+    expect((await simulate(tickets, { deviations: 1 })).property).toBe("one ticket");
+  });
+});
+
+describe("a token", () => {
+  /** Before the phases, a close callback could precede an immediate. */
+  const closing = worldOf(
+    async (note, host) => {
+      const [client] = await socketPair(host);
+      client.destroy().on("close", note("c"));
+      setImmediate(note("i"));
+    },
+    (order) => order === "ic",
+  );
+
+  it("of version 1 replays its run as it was, and warns if Node orders it otherwise", async () =>
+    expect(await simulate(closing, { replay: "1; net a>a #1=5" })).toMatchObject({
+      verdict: "violated",
+      schedule: { token: "1; net a>a #1=5" },
+      warnings: [expect.stringContaining("without the phases of Node's event loop")],
+    }));
+
+  it.each(["1", "v2; 1; net a>a #1=5", "V2;1;net a>a #1=5"])("%s has the phases", async (replay) =>
+    expect((await simulate(closing, { replay })).verdict).toBe("nothing-found"),
+  );
+
+  it("names version 2 if its run needs the phases", async () => {
+    const racing = worldOf(
+      (note) => setImmediate(() => [setImmediate(note("i")), setTimeout(note("t"))]),
+      (order) => order === "it",
+    );
+    const { schedule, counterexample } = await simulate(racing);
+    expect(schedule?.token).toMatch(/^v2; 1; loop a #\d=1$/);
+    expect(await simulate(racing, { replay: schedule!.token })).toMatchObject({
+      schedule,
+      counterexample,
+      warnings: [],
+    });
+  });
+
+  it("of a later version is refused", () =>
+    expect(simulate(closing, { replay: "v3; 1" })).rejects.toThrow("needs a later Strategos"));
+});

@@ -1,0 +1,86 @@
+/** How the search spends its runs, and what it says about that. */
+import { describe, expect, it } from "vitest";
+import { worldText } from "../../../checks/reports/world/world-text.ts";
+import { type Host, simulate, world, type WorldBuilder } from "../../../checks/sim.ts";
+
+const call = (host: Host) => host.remote("db", new Map()).clear();
+
+describe("a delay that only shifts the rest of the run", () => {
+  it("is skipped", async () => {
+    const alone = world((w) => w.host("a", (host) => call(host).then(() => call(host))));
+    const { search } = await simulate(alone, { deviations: 1 });
+    expect(search).toMatchObject({ singles: 2, skipped: 12, complete: 1 });
+  });
+
+  /** Each world goes wrong only by a delay that would be skipped but for one condition. */
+  it.each<[string, (w: WorldBuilder, host: Host) => Promise<boolean>]>([
+    ["w.now is read", async (w, host) => ((at) => call(host).then(() => w.now - at > 30))(w.now)],
+    [
+      "a clock is read",
+      async (_, host) => ((at) => call(host).then(() => Date.now() - at > 30))(Date.now()),
+    ],
+    [
+      "a timer that is cancelled in the fault-free run may fire",
+      async (_, host) => {
+        let hasFired = false;
+        const timer = setTimeout(() => (hasFired = true), 50);
+        await call(host).then(() => host.sleep(20));
+        clearTimeout(timer);
+        return hasFired;
+      },
+    ],
+  ])("is tried if %s", async (_, goesWrong) => {
+    const subject = world((w) => {
+      let isWrong = false;
+      w.host("a", async (host) => (isWrong = await goesWrong(w, host)));
+      w.always("right", () => !isWrong);
+    });
+    expect((await simulate(subject, { deviations: 1, delays: [40] })).property).toBe("right");
+  });
+
+  it("is tried if a second delay follows", async () => {
+    const subject = world((w) => {
+      let hasFired = false;
+      w.host("a", async (host) => {
+        const timer = setTimeout(() => (hasFired = true), 70);
+        await call(host);
+        clearTimeout(timer);
+      });
+      w.always("in time", () => !hasFired);
+    });
+    const search = async (deviations: number) => simulate(subject, { deviations, delays: [40] });
+    expect((await search(1)).search.skipped).toBeGreaterThan(0);
+    expect((await search(2)).property).toBe("in time");
+  });
+});
+
+it("exhausts the small kinds of choice, and says that it has sampled a large one", async () => {
+  const chatty = world((w) =>
+    w.host("a", async (host) => {
+      const net = await host.import("node:net");
+      net.createServer((socket: any) => socket.resume()).listen(80);
+      net.connect(80).write("x".repeat(60));
+    }),
+  );
+  const report = await simulate(chatty, { runs: 60 });
+  const depths = report.search.choices!.map(({ kind, depth }) => [kind, depth]);
+  expect(Object.fromEntries(depths)).toMatchObject({ delays: 1, cuts: 0 });
+  expect(report.verdict).toBe("nothing-found");
+  expect(worldText(report, { again: [] }).replaceAll(/\s+/g, " ")).toMatch(
+    /exhausted to depth 1: delays.*; sampled: \d+ of 60 TCP cuts/,
+  );
+});
+
+it("reaches an order that is far from the fault-free one, in random runs", async () => {
+  const names = ["a", "b", "c"];
+  const subject = world((w) => {
+    let order = "";
+    for (const name of names)
+      w.host(name, async (host) => {
+        const db = host.remote("db", { note: () => void (order += name) });
+        for (let left = 3; left > 0; left--) await db.note();
+      });
+    w.always("never one after the other, backwards", () => order !== "cccbbbaaa");
+  });
+  expect((await simulate(subject, { deviations: 0, runs: 1000 })).verdict).toBe("violated");
+});
