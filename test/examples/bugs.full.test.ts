@@ -23,7 +23,7 @@ interface Bug {
   readonly shows: RegExp;
   /** Default: 1. A rare bug in a slow world has a seed that finds it early. */
   readonly seed?: number;
-  /** The token that a slow search ends with. A short run searches only if it is outdated. */
+  /** A token of the bug, for a slow search. A short run searches only if it is outdated. */
   readonly known?: string;
 }
 
@@ -75,7 +75,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
     property: "one leader in a term",
     faults: ["crash"],
     shows:
-      /^(\w): votes for (\w) in term (\d+)[^]*^\1 restarts[^]*^\1: (?:votes for (?!\2)\w in|leads) term \3/m,
+      /^(\w): (votes for \w in|leads) term (\d+)[^]*^\1 restarts[^]*^\1: (?!\2)(?:votes for \w in|leads) term \3/m,
   },
   "liferaft with a log votes twice, without any fault": {
     world: withLog,

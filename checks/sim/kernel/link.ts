@@ -82,6 +82,7 @@ export class Link implements DeliveryGate {
   readonly to: Machine;
   /** Whether the link stays within one machine, where no partition affects it. */
   readonly isLocal: boolean;
+  readonly longest: number;
   readonly #network: Network;
   readonly #point: ChoicePoint;
   readonly #source: string;
@@ -99,6 +100,8 @@ export class Link implements DeliveryGate {
     this.to = to;
     this.#network = network;
     this.isLocal = medium === "ipc" || from === to;
+    // Unlike TCP, threads and processes of one machine hand over a message at once.
+    this.longest = Math.max(this.isLocal ? JITTER[1] : 0, medium === "ipc" ? 0 : run.reach.longest);
     this.#source = `arrive ${from.name}>${to.name}`;
     this.#point = this.isLocal
       ? run.jitterPoint(name)

@@ -159,7 +159,7 @@ export class Orders {
   #delayTo(time: number): string | null {
     const { now, reach } = this.#run;
     const { since, gate } = this.#event;
-    const longest = gate?.isLocal === false ? reach.longest : Math.max(reach.longest, JITTER[1]);
+    const longest = gate?.longest ?? Math.max(reach.longest, JITTER[1]);
     return time < now || time > since + longest ? null : String(roundedUp(time - now, 1000));
   }
 

@@ -37,6 +37,8 @@ export interface DeliveryGate {
   readonly from: Machine;
   /** Whether the message stays within one machine. */
   readonly isLocal: boolean;
+  /** The longest time that it may take, in ms. */
+  readonly longest: number;
   /** Whether a partition blocks it now. */
   readonly isCut: boolean;
   readonly admits: () => boolean;

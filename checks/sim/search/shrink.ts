@@ -48,6 +48,7 @@ export const shrink = async (
 function* simplerAt(all: Deviations, at: number): Generator<Deviations> {
   const deviation = all[at]!;
   const [word] = siteWords(deviation);
+  if (word === "again") yield* addedUp(all, at);
   if (word === "merge") yield* renumbered(all, at, [], 1);
   else if (word === "split") {
     const cuts = deviation.value.split(",");
@@ -63,6 +64,23 @@ function* simplerAt(all: Deviations, at: number): Generator<Deviations> {
       if (Number(deviation.value) > delay)
         yield all.with(at, { ...deviation, value: String(delay) });
 }
+
+/** Replaces a second delay of an event by a longer first one. */
+const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
+  const { site, index, value } = all[at]!;
+  const [, host] = siteWords(all[at]!);
+  const rest = all
+    .toSpliced(at, 1)
+    .map((one) =>
+      one.site === site && one.index > index ? { ...one, index: one.index - 1 } : one,
+    );
+  return all.slice(0, at).flatMap((first, position) => {
+    const [word, hosts] = siteWords(first);
+    if (!["arrive", "pool"].includes(word) || hosts.split(">").at(-1) !== host) return [];
+    const sum = Number((Number(first.value) + Number(value)).toFixed(3));
+    return [rest.with(position, { ...first, value: String(sum) })];
+  });
+};
 
 /** A write's own parts are not renumbered, and this many deviations may be about them. */
 const MAX_OWN = 2;

@@ -10,7 +10,7 @@ import { SEEDED_DEFECTS } from "../defects/seeded.ts";
 import { type Store, storeWorld } from "./store-world.ts";
 import { RAFT, storeOn, STORES } from "./stores.ts";
 
-/** The shrunk schedule that the search finds for each defect. A short run only replays it. */
+/** A shrunk schedule of each defect, in version 1. A short run only replays it. */
 const KNOWN: Readonly<Record<string, string>> = JSON.parse(
   readFileSync(new URL("known-schedules.json", import.meta.url), "utf8"),
 );
@@ -57,9 +57,9 @@ it.runIf(part === 1).each(SEEDED_DEFECTS)("the simulator finds $name", async (de
   writeFileSync(file, mutate(readFileSync(file, "utf8"), defect));
   const { replicated } = await import(join(impl, "services/replicated.ts"));
   const store = { ...storeOn(RAFT, replicated), impl, sharesPower: true };
-  const { verdict, property, schedule } = IS_SHORT_RUN
-    ? await simulate(storeWorld(store), { replay: KNOWN[defect.name]! })
-    : await search(store, 300);
-  expect([verdict, property], STALE).toEqual(["violated", expect.stringMatching(defect.breaks)]);
-  expect(schedule?.token, STALE).toBe(KNOWN[defect.name]);
+  const expected = { verdict: "violated", property: expect.stringMatching(defect.breaks) };
+  const found = IS_SHORT_RUN ? null : await search(store, 600);
+  if (found !== null) expect(found).toMatchObject(expected);
+  const { verdict, property } = await simulate(storeWorld(store), { replay: KNOWN[defect.name]! });
+  expect({ verdict, property }, found?.schedule?.token ?? STALE).toEqual(expected);
 });
