@@ -1,4 +1,6 @@
 /** The library: check a model from a program or a test. */
+export { assertHolds, assertViolates } from "./assertions/subjects.ts";
+export type { MatcherOptions, TraceMatcherOptions } from "./assertions/models.ts";
 export { bounds, type BoundsOptions, type CellSize } from "./analyses/bounds/bounds.ts";
 export type { BoundsReport, Cell } from "./results/bounds-report.ts";
 export { check, counts, type Counts } from "./analyses/check/check.ts";
@@ -50,7 +52,8 @@ export {
 } from "./analyses/simulate/arbitrary.ts";
 export { follow, type Followed, type FollowOptions } from "./analyses/simulate/follow.ts";
 export type { SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
-export { simulate } from "./analyses/simulate/simulate.ts";
+export { simulateSubject as simulate } from "./simulate.ts";
+export type { WorldOptions, WorldReport } from "./results/world-report.ts";
 export { scenes } from "./analyses/scenes/scenes.ts";
 export type {
   VoteTally,

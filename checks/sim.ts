@@ -7,6 +7,10 @@ export {
   type StartAsyncNode,
 } from "./analyses/conform/async/async-adapter.ts";
 export { explainedBy, type ExplainedByOptions } from "./analyses/validate/explained-by.ts";
+export {
+  assertWorldHolds as assertHolds,
+  assertWorldViolates as assertViolates,
+} from "./assertions/worlds.ts";
 export type {
   WorldBounds,
   WorldFaults,
@@ -14,8 +18,7 @@ export type {
   WorldReport,
 } from "./results/world-report.ts";
 export type { Disk, DiskContents } from "./sim/disk/disk.ts";
-export { redis } from "./sim/redis/redis.ts";
-export { simulate } from "./sim/search/simulate.ts";
+export { redisMain as redis, searchWorld as simulate } from "./sim/library.ts";
 export { world } from "./sim/world/world.ts";
 export type {
   Host,

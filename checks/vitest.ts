@@ -1,9 +1,11 @@
 /** Vitest matchers for models, worlds and logs. `import "strategos/vitest"` in a test registers them. */
 import { expect } from "vitest";
 import type { Model } from "../models/language/protocol.ts";
+import type { MatcherOptions, TraceMatcherOptions } from "./assertions/models.ts";
+import type { PropertyWords } from "./assertions/outcome.ts";
 import type { LogsOptions, LogsOrPaths } from "./io/logs/validate-any.ts";
 import type { WorldOptions } from "./results/world-report.ts";
-import { type MatcherOptions, matchers, type TraceMatcherOptions } from "./vitest/matchers.ts";
+import { matchers } from "./vitest/matchers.ts";
 
 export type { MatcherOptions, TraceMatcherOptions };
 /** An older name of `MatcherOptions`. */
@@ -44,9 +46,5 @@ type OfSubject<T, ModelWords extends readonly unknown[], WorldWords extends read
   Awaited<T> extends { readonly kind: "strategos.world" }
     ? (...words: WorldWords) => Promise<void>
     : OfModel<T, ModelWords>;
-
-type PropertyWords<Options> =
-  | [options?: Options]
-  | [property: string | undefined, options?: Options];
 
 expect.extend(matchers);

@@ -119,6 +119,11 @@ function writeReExport(name, file) {
       `dist/${name}.${end}`,
       hasDefault ? `${text}export { default } from "./${path}";\n` : text,
     );
+  if (name.startsWith("models"))
+    writeFileSync(
+      `dist/cjs/${name}.cjs`,
+      `module.exports = require("./${path.replace(/js$/, "cjs")}");\n`,
+    );
 }
 
 /** @param {readonly string[]} paths files and folders */

@@ -8,6 +8,9 @@ import { minify } from "rolldown/utils";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
+/** The entry points that also get a CommonJS copy. */
+const required = ["checks/index", "checks/sim", "impl/adapter", ...modulesIn("models")];
+
 /** Entry points: modules that users import, and the CLI's programs and workers. */
 const entries = [
   "checks/cli/main",
@@ -42,40 +45,18 @@ const OPTIONAL = /^@nats-io\//;
 const ENGINE =
   /checks.(?:model.(?!schema)|semantics|engine.(?!composition|shortest|liveness|reductions))/;
 
-const { output } = await build({
-  cwd: root,
-  input: Object.fromEntries(entries.map((entry) => [entry, `${entry}.ts`])),
-  platform: "node",
-  preserveEntrySignatures: "allow-extension",
-  external: (id, importer) =>
-    OPTIONAL.test(id) || (SHARED.has(id) && !importer?.includes("node_modules")),
-  write: false,
-  output: {
-    chunkFileNames: "chunks/[name].js",
-    sourcemap: true,
-    // The package has the sources themselves.
-    sourcemapExcludeSources: true,
-    codeSplitting: {
-      includeDependenciesRecursively: false,
-      groups: [
-        { name: "effect", test: /node_modules.@effect.schema/ },
-        { name: "base", test: /checks.base.(?!names)[\w-]+\.ts/ },
-        { name: "memory", test: /checks.base.memory./ },
-        { name: "engine", test: ENGINE },
-      ],
-    },
-  },
+const chunks = await bundle(entries, { chunkFileNames: "chunks/[name].js" });
+// Jest cannot `require` an ES module. Node can, and never loads this copy.
+await bundle(required, {
+  format: "cjs",
+  entryFileNames: "cjs/[name].cjs",
+  chunkFileNames: "cjs/chunks/[name].cjs",
+  exports: "named",
+  esModule: true,
+  dynamicImportInCjs: false,
+  minify: { compress: false, mangle: false },
+  comments: false,
 });
-
-const chunks = output.filter((part) => part.type === "chunk");
-for (const { name, fileName, code, map, moduleIds } of chunks) {
-  const sources = moduleIds.map((id) => relative(root, id));
-  // Only protocol rules need source maps, for the source locations in reports.
-  const isMapped = sources.some((source) => /^(?:models|impl)\b/.test(source));
-  if (isMapped && map !== null) write(`${fileName}.map`, map.toString());
-  const text = isMapped ? code : code.replace(/\/\/# sourceMappingURL=.*\s*$/, "");
-  write(fileName, name === "effect" ? await minified(text) : text);
-}
 // A search's worker thread is one file of its own: it must not load the rest of the engine.
 const thread = await build({
   cwd: root,
@@ -85,6 +66,47 @@ const thread = await build({
 });
 write("checks/jobs/search-thread.js", thread.output[0].code);
 write("LICENSES.txt", licencesOf(chunks.flatMap(({ moduleIds }) => moduleIds)));
+
+/**
+ * @param {readonly string[]} inputs
+ * @param {import("rolldown").OutputOptions} options
+ */
+async function bundle(inputs, options) {
+  const { output } = await build({
+    cwd: root,
+    input: Object.fromEntries(inputs.map((entry) => [entry, `${entry}.ts`])),
+    platform: "node",
+    preserveEntrySignatures: "allow-extension",
+    external: (id, importer) =>
+      OPTIONAL.test(id) || (SHARED.has(id) && !importer?.includes("node_modules")),
+    write: false,
+    output: {
+      ...options,
+      sourcemap: true,
+      // The package has the sources themselves.
+      sourcemapExcludeSources: true,
+      codeSplitting: {
+        includeDependenciesRecursively: false,
+        groups: [
+          { name: "effect", test: /node_modules.@effect.schema/ },
+          { name: "base", test: /checks.base.(?!names)[\w-]+\.ts/ },
+          { name: "memory", test: /checks.base.memory./ },
+          { name: "engine", test: ENGINE },
+        ],
+      },
+    },
+  });
+  const written = output.filter((part) => part.type === "chunk");
+  for (const { name, fileName, code, map, moduleIds } of written) {
+    const sources = moduleIds.map((id) => relative(root, id));
+    // Only protocol rules need source maps, for the source locations in reports.
+    const isMapped = sources.some((source) => /^(?:models|impl)\b/.test(source));
+    if (isMapped && map !== null) write(`${fileName}.map`, map.toString());
+    const text = isMapped ? code : code.replace(/\/\/# sourceMappingURL=.*\s*$/, "");
+    write(fileName, name === "effect" ? await minified(text) : text);
+  }
+  return written;
+}
 
 /**
  * @param {string} name

@@ -3,6 +3,7 @@
 // below. With `--pack-only` it stops after packing, and so needs no registry.
 import { spawnSync } from "node:child_process";
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -16,7 +17,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** Size limits in bytes, with 5 to 20% headroom. */
-const LIMITS = { tarball: 5_200_000, installed: 52_000_000, page: 180_000, playground: 750_000 };
+const LIMITS = { tarball: 6_000_000, installed: 57_000_000, page: 180_000, playground: 750_000 };
 const TIMEOUT_MS = 5 * 60_000;
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -195,6 +196,65 @@ function tryWorld(project, language) {
   npx(0, "vitest", "run", `test/shop.test.${language}`);
 }
 
+/** The body of a test file. Its head gives it `test`, `assert`, the package and `claims`. */
+const CLAIMS = `
+for (const [name, claim] of Object.entries(claims(library, simulator))) test(name, claim);
+test("a model", async () => {
+  await library.assertHolds(model, { scenario: "nobody-crashes" });
+  const [bug] = Object.keys(model.bugs);
+  await assert.rejects(library.assertHolds(model, { bug }), /two-phase-commit.ts:[^]*strategos replay/);
+});
+test("an infinite loop", async () => {
+  const looping = simulator.world((w) => w.host("a", () => { for (;;); }));
+  await assert.rejects(library.assertHolds(looping, { stepTimeout: 0.5 }), /has not ended/);
+});`;
+
+const JEST_CLAIMS = `
+test("fake timers", async () => {
+  jest.useFakeTimers();
+  await expect(library.simulate(simulator.world(() => {}))).rejects.toThrow("fake timers");
+  jest.useRealTimers();
+});
+test("expect in a host", () =>
+  library.assertViolates(
+    simulator.world((w) => w.host("a", () => expect(1).toBe(2))),
+    "no uncaught error",
+  ));`;
+
+/**
+ * Runs `test/runners/claims.cjs` under Jest and `node:test`, in CommonJS and in ES modules.
+ *
+ * @param {string} tarball
+ * @param {string} jest
+ */
+function tryRunners(tarball, jest) {
+  const project = projectCalled(jest.replace("@^", ""));
+  run(project, "npm", "install", "--no-audit", "--no-fund", tarball, jest);
+  for (const name of ["claims.cjs", "service.cjs"])
+    cpSync(join(root, "test/runners", name), join(project, name));
+  const imports = `import assert from "node:assert";
+    import * as library from "strategos";
+    import model from "strategos/models/two-phase-commit";
+    import * as simulator from "strategos/sim";
+    import claims from "./claims.cjs";`;
+  const requires = `const assert = require("node:assert");
+    const library = require("strategos");
+    const model = require("strategos/models/two-phase-commit").default;
+    const simulator = require("strategos/sim");
+    const claims = require("./claims.cjs");`;
+  const program = ["node_modules/jest/bin/jest.js", "--testTimeout=60000", "--testRegex"];
+  /** @type {(file: string, text: string, ...args: string[]) => void} */
+  const tryFile = (file, text, ...args) => {
+    writeFileSync(join(project, file), `${text}${CLAIMS}`);
+    run(project, process.execPath, ...args, file);
+  };
+  tryFile("in-jest.cjs", requires + JEST_CLAIMS, ...program);
+  const importsJest = `${imports} import { jest } from "@jest/globals";${JEST_CLAIMS}`;
+  tryFile("in-jest.js", importsJest, "--experimental-vm-modules", ...program);
+  tryFile("in-node.cjs", `${requires} const test = require("node:test");`, "--test");
+  tryFile("in-node.js", `${imports} import test from "node:test";`, "--test");
+}
+
 /** @param {string} tarball */
 function tryInstalled(tarball) {
   const alone = projectCalled("alone");
@@ -206,7 +266,8 @@ function tryInstalled(tarball) {
   );
   tryAs(tarball, "ts");
   tryAs(tarball, "js");
-  console.log("the package works in a TypeScript project and in a JavaScript project");
+  for (const jest of ["jest@^29", "jest@^30"]) tryRunners(tarball, jest);
+  console.log("the package works in a TypeScript and a JavaScript project, in Jest and node:test");
 }
 
 try {

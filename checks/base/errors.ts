@@ -6,6 +6,10 @@ export class UsageError extends Error {
   override readonly name: string = "UsageError";
 }
 
+/** Unlike `instanceof`, this recognises the errors of another copy of this package. */
+export const isUsageError = (error: unknown): error is UsageError =>
+  error instanceof UsageError || Reflect.get(Object(error), "name") === "UsageError";
+
 /**
  * A model parameter has an invalid value. The CLI replaces the parameter's name in the message with
  * the flag that the user typed.

@@ -1,5 +1,6 @@
 /** Takes over the globals of the process while a search runs, and restores them afterwards. */
 import { syncBuiltinESMExports } from "node:module";
+import process from "node:process";
 import { patchClocks } from "./builtins/clock.ts";
 import { patchConsole } from "./builtins/console.ts";
 import { patchCrypto } from "./builtins/crypto.ts";
@@ -20,22 +21,29 @@ import { patchGlobalScope } from "./modules/globals.ts";
 import { hideHints } from "./modules/prototypes.ts";
 import { BroadcastChannel } from "./net/broadcast-channel.ts";
 import { fetchIn } from "./net/fetch.ts";
+import { patchRealm, type Realm, realmOf } from "./realms.ts";
 
 const patches = new Patches();
 /** Concurrent tests share one set of patches. */
 let sessions = 0;
+/** The `vm` contexts that are patched too. */
+const contexts = new Set<Realm>();
 
 /**
  * @param stepTimeout the CPU seconds after which a step counts as an infinite loop.
+ * @param code a function of the user, whose realm is taken over too.
  * @throws UsageError if fake timers are installed.
  */
 export const inSession = async <T>(
   work: () => Promise<T>,
   stepTimeout = STEP_TIMEOUT,
+  code: Function = work,
 ): Promise<T> => {
-  assertRealGlobals();
+  const realm = realmOf(code);
+  assertRealGlobals(realm);
   try {
     if (sessions++ === 0) install();
+    if (realm !== globalThis && !contexts.has(realm)) installIn(realm);
     allowSteps(stepTimeout);
     return await work();
   } finally {
@@ -53,8 +61,35 @@ const install = (): void => {
   patchGlobalScope(patches);
   hideHints(patches);
   patches.add(trackPromises());
-  patches.add(catchErrors());
+  keepCatchingErrors(patches);
   syncBuiltinESMExports();
+};
+
+/** Jest replaces all listeners before each file, even if a search has outlived its test. */
+const keepCatchingErrors = (patches: Patches): void => {
+  let restore: (() => void) | null = null;
+  const take = (): void => {
+    restore = catchErrors();
+    process.on("removeListener", onRemove);
+  };
+  const onRemove = (event: string): void => {
+    if (event !== "uncaughtException" || process.listenerCount(event) > 0) return;
+    process.off("removeListener", onRemove);
+    // By then the new listeners are there, and no host has taken a step.
+    queueMicrotask(() => restore && take());
+  };
+  take();
+  patches.add(() => {
+    process.off("removeListener", onRemove);
+    restore?.();
+    restore = null;
+  });
+};
+
+const installIn = (context: Realm): void => {
+  contexts.add(context);
+  patches.add(() => void contexts.delete(context));
+  patchRealm(patches, context);
 };
 
 /** Replaces the globals that read a clock, draw random numbers or call back from outside. */

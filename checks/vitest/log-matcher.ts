@@ -1,12 +1,12 @@
 /** The matcher `toBeExplainedBy`. */
 import type { Model } from "../../models/language/protocol.ts";
+import { isPass, type MatcherResult, matcherResult, type Matching } from "../assertions/outcome.ts";
 import { type LogsOptions, type LogsOrPaths, validateAny } from "../io/logs/validate-any.ts";
 import { printError } from "../io/process/print-error.ts";
 import { problemLine } from "../reports/check/stop-text.ts";
 import { sanitize } from "../reports/render/terminal.ts";
 import { validateText } from "../reports/validate/validate-text.ts";
 import type { LimitOptions } from "../results/report.ts";
-import { isPass, type MatcherResult, matcherResult, type Matching } from "./outcome.ts";
 
 const FOUND = {
   explained: "they are explained",

@@ -1,7 +1,7 @@
 /** Laws of refinement, between the random models of the fuzz tests and random specifications. */
 import { strict as assert } from "node:assert";
 import { UsageError } from "../../checks/base/errors.ts";
-import { type CheckReport, simulate } from "../../checks/index.ts";
+import { type CheckReport, simulate, type SimulateReport } from "../../checks/index.ts";
 import {
   become,
   int,
@@ -181,7 +181,8 @@ const inEveryMode = law({
         cases.push(`${reduction}, ${isViolated ? "violated" : "holds"}`);
     }
     for (const guided of [false, true]) {
-      const { verdict, notChecked } = await simulate(given.model, { guided, runs: 20, steps: 20 });
+      const options = { guided, runs: 20, steps: 20 };
+      const { verdict, notChecked }: SimulateReport = await simulate(given.model, options);
       if (verdict === "violated") assert.ok(isViolated);
       if (outcomeOf(plain) === "stutters") assert.equal(notChecked[0]?.reason, "stutters");
       if (plain.counterexample?.length === 0 && plain.initial === 1)

@@ -49,12 +49,12 @@ const LAYERS = `
   engine/expand engine/parallel engine/search engine/checkpoint
   engine/composition engine/shortest engine/liveness engine/reductions
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/world sim/redis sim/trace
-  sim/search
+  sim/search sim/library.ts
   analyses/check analyses/scenes analyses/conform analyses/simulate analyses/play
   analyses/suite analyses/bounds
   analyses/compare analyses/validate
   harness/processes harness/nemesis harness/run harness/workloads harness/maelstrom
-  reports replay.ts io jobs harness/cluster index.ts sim.ts harness.ts vitest vitest.ts cli
+  reports replay.ts io jobs harness/cluster assertions simulate.ts index.ts sim.ts harness.ts vitest vitest.ts cli
 `
   .trim()
   .split(/\s+/);
@@ -69,7 +69,12 @@ const layerOf = (path: string): string => {
 function upwards(from: string, to: string): string | null {
   const [layer, other] = [layerOf(from), layerOf(to)];
   if (layer === other) return null;
-  if (other === "base/host" && to !== DOOR && !HOST.test(from) && !from.startsWith("checks/vitest"))
+  if (
+    other === "base/host" &&
+    to !== DOOR &&
+    !HOST.test(from) &&
+    !from.startsWith("checks/assertions")
+  )
     return `the checker reaches Node through ${DOOR} only`;
   for (const one of [layer, other]) if (!LAYERS.includes(one)) return `${one} is not in LAYERS`;
   return LAYERS.indexOf(other) < LAYERS.indexOf(layer) ? null : `${other} is above ${layer}`;

@@ -1,5 +1,6 @@
 /** Asks the V8 inspector about values. A session on the same thread calls back before `post` returns. */
 import { type Runtime, Session } from "node:inspector";
+import { mainGlobal } from "./main-realm.ts";
 
 /** Connects only for one query, since a debugger slows V8 down. Null if it is unavailable or in use. */
 export const withInspector = <T>(query: (session: Session) => T): T | null => {
@@ -19,11 +20,11 @@ const GLOBAL = "the value that strategos inspects";
 
 /** The inspector can name only globals, so a value is made one while an expression for it is used. */
 export const asGlobal = (value: object, use: (expression: string) => void): void => {
-  Reflect.set(globalThis, GLOBAL, value);
+  Reflect.set(mainGlobal, GLOBAL, value);
   try {
     use(`globalThis[${JSON.stringify(GLOBAL)}]`);
   } finally {
-    Reflect.deleteProperty(globalThis, GLOBAL);
+    Reflect.deleteProperty(mainGlobal, GLOBAL);
   }
 };
 

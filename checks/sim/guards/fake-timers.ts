@@ -17,8 +17,8 @@ const isFake = (name: string, value: Function): boolean =>
   (name === "Date" && Object.getPrototypeOf(value).name === "Date");
 
 /** The name of a global that is faked for the code that is running, if any. */
-export const fakedGlobal = (): string | undefined =>
-  CLOCKS.find((name) => typeof globalThis[name] === "function" && isFake(name, globalThis[name]));
+export const fakedGlobal = (realm: typeof globalThis = globalThis): string | undefined =>
+  CLOCKS.find((name) => typeof realm[name] === "function" && isFake(name, realm[name]));
 
 /**
  * Refuses a host that replaces a clock, and hides from hosts what a concurrent test installs.

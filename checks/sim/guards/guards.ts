@@ -8,6 +8,7 @@ import process from "node:process";
 import timers from "node:timers";
 import { Worker } from "node:worker_threads";
 import { UsageError } from "../../base/errors.ts";
+import { isInContext } from "../../base/host/main-realm.ts";
 import { binding } from "../builtins/binding.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
@@ -23,16 +24,15 @@ import {
 } from "./refusals.ts";
 
 /** @throws UsageError if the simulator cannot work with the globals as they are. */
-export const assertRealGlobals = (): void => {
-  const faked = fakedGlobal();
-  if (faked !== undefined)
+export const assertRealGlobals = (realm: typeof globalThis): void => {
+  const faked = fakedGlobal(realm) ?? fakedGlobal();
+  const remedy = "restore the real ones first, as by vi.useRealTimers() or jest.useRealTimers()";
+  if (faked !== undefined) throw new UsageError(fakeTimers(faked, remedy));
+  // Worlds never get here, since the library searches them in the main realm.
+  if (isInContext)
     throw new UsageError(
-      fakeTimers(faked, "restore the real ones first, as by vi.useRealTimers()"),
-    );
-  if (Object.getPrototypeOf(timers) !== Object.prototype)
-    throw new UsageError(
-      "the simulator cannot run in a vm context, as in Vitest's pools vmThreads and vmForks: " +
-        "use the pool forks or threads",
+      "an asyncAdapter cannot run in a vm context, as in Jest and Vitest's pools vmThreads and " +
+        "vmForks: use `strategos conform`, node:test, or the pool forks or threads",
     );
 };
 

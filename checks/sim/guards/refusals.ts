@@ -14,7 +14,8 @@ export const realUse = (what: string, module: string): string =>
 /** For a real function that a module kept in a variable before the search could replace it. */
 export const takenEarly = (what: string): string =>
   `${what} would escape from the simulation: its function was taken before the search, as by a ` +
-  "promisify at the top of a file; take it inside the host, or load that file with host.import";
+  "promisify at the top of a file, or a named import in a vm context; take it inside the host, or load " +
+  "that file with host.import";
 
 /** Refuses, in hosts, those of the named methods that this version of Node has. */
 export const refuseCalls = (
@@ -55,8 +56,9 @@ const ORDINARY = { writable: true, enumerable: true, configurable: true };
 
 const isOfNode = (file: string): boolean => file.startsWith("node:");
 
-/** The module loaders of Node and of Vitest. */
-const LOADER = /^node:internal\/modules\/|\/node_modules\/(?:vite-node\/|vite\/.*module-runner)/;
+/** The module loaders of Node, Jest and Vitest. */
+const LOADER =
+  /^node:internal\/modules\/|\/node_modules\/(?:jest-runtime\/|vite-node\/|vite\/.*module-runner)/;
 /** `assert.ok` reads the source line of a failed assertion. */
 const DIAGNOSTICS = /^node:(?:assert|internal\/(?:assert|errors|source_map)\b)/;
 

@@ -12,7 +12,7 @@ import { PLATFORM, processOf } from "./process.ts";
 import { words } from "./stand-ins.ts";
 
 /** The globals that Node 20 adds to the language. Hosts do not see those of later versions. */
-const NODE_GLOBALS = words(`
+export const NODE_GLOBALS: readonly string[] = words(`
   AbortController AbortSignal Blob BroadcastChannel Buffer ByteLengthQueuingStrategy
   CompressionStream CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException
   DecompressionStream Event EventTarget File FormData Headers MessageChannel MessageEvent

@@ -15,10 +15,7 @@ import { STRING_COMMANDS } from "./strings.ts";
 const PORT = 6379;
 const BLOCKING = new Set(["blpop", "brpop", "blmove", "brpoplpush"]);
 
-/**
- * The main function of a Redis server on port 6379, as in `w.host("redis1", redis)`. It has no
- * persistence, so it restarts empty. A command that it lacks ends the search.
- */
+/** The main function of a Redis server. */
 export const redis = async (host: Host): Promise<void> => {
   const net = await host.import<typeof Net>("node:net");
   const connections = new Connections();

@@ -53,14 +53,18 @@ export const simulateWorldWith = async (
   const seconds = (): number => host.now() - start;
   const stopped = cancellationBy(options);
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
-  return inSession(async () => {
-    const result = await (token === undefined
-      ? search(runner, world, settings, stopped, onProgress)
-      : replayed(world, settings, token));
-    // A replay shows its schedule as it was given.
-    const explained = await explain(result, () => token !== undefined || stopped() !== null);
-    return reportOf(explained, seconds());
-  }, settings.stepTimeout);
+  return inSession(
+    async () => {
+      const result = await (token === undefined
+        ? search(runner, world, settings, stopped, onProgress)
+        : replayed(world, settings, token));
+      // A replay shows its schedule as it was given.
+      const explained = await explain(result, () => token !== undefined || stopped() !== null);
+      return reportOf(explained, seconds());
+    },
+    settings.stepTimeout,
+    world.setup,
+  );
 };
 
 const search = async (

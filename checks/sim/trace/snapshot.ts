@@ -2,6 +2,7 @@
 import { types } from "node:util";
 import { truncated } from "../../base/text.ts";
 import type { ArrayKinds, Json } from "../../results/trace.ts";
+import { isObjectPrototype } from "../realms.ts";
 
 const MAX_DEPTH = 5;
 /** The number of values in a snapshot, and of items in one collection. */
@@ -108,8 +109,10 @@ export class ValueSnapshot {
 
 type Field = readonly [name: string, value: unknown];
 
-const isPlain = (value: object): boolean =>
-  [null, Object.prototype].includes(Object.getPrototypeOf(value));
+const isPlain = (value: object): boolean => {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  return prototype === null || isObjectPrototype(prototype);
+};
 
 const primitive = (value: unknown): Json => {
   if (value === undefined || value === null) return null;

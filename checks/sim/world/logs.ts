@@ -1,6 +1,6 @@
 /** Records what the hosts of a run print, and when they crash, for a check of their logs. */
 import { getOrCreate } from "../../base/collections.ts";
-import { UsageError } from "../../base/errors.ts";
+import { isUsageError } from "../../base/errors.ts";
 import type { Incarnation, Machine, Run } from "../kernel/run.ts";
 import type { CheckedLogs, LogCheck, LoggedLine } from "./world.ts";
 
@@ -60,7 +60,7 @@ export class HostLogs {
     try {
       this.result = await check.run([...this.#logs].map(([host, { lines }]) => ({ host, lines })));
     } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
+      if (!isUsageError(error)) throw error;
       this.#run.report(`the logs of "${name}": ${error.message}`, null, null);
     }
     return this.result?.verdict === "no" ? name : null;

@@ -9,6 +9,7 @@ import { isCompound } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation } from "../kernel/run.ts";
+import { isObjectPrototype } from "../realms.ts";
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -243,7 +244,7 @@ const PRIVATE = /\bthis\.#|\b__privateGet\b|_classPrivateField/;
 
 const hasHiddenState = (value: object): boolean => {
   const prototype: object | null = Object.getPrototypeOf(value);
-  if (prototype === null || prototype === Object.prototype || Array.isArray(value)) return false;
+  if (prototype === null || isObjectPrototype(prototype) || Array.isArray(value)) return false;
   if (value instanceof EventTarget || PRIVATE.test(String(prototype.constructor))) return true;
   return hasHiddenState(prototype);
 };
@@ -264,7 +265,7 @@ const isBuiltInData = (value: object): boolean =>
   ArrayBuffer.isView(value);
 
 const methodsOf = (prototype: object | null): readonly unknown[] => {
-  if (prototype === null || prototype === Object.prototype) return [];
+  if (prototype === null || isObjectPrototype(prototype)) return [];
   const own = Object.entries(Object.getOwnPropertyDescriptors(prototype))
     .filter(([key, { value }]) => key !== "constructor" && typeof value === "function")
     .map(([, { value }]): unknown => value);

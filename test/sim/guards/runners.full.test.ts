@@ -22,14 +22,19 @@ test("the module can still be imported", async () => expect((await import("./b.t
 
 const vitest = async (pool: string): Promise<string> => {
   const project = new Project();
-  project.write("a.test.ts", VITEST);
+  // In a `vm` context, a named import keeps the real function.
+  const text = VITEST.replace("{ setTimeout as delay }", "timers").replace(
+    "delay(",
+    "timers.setTimeout(",
+  );
+  project.write("a.test.ts", pool.startsWith("vm") ? text : VITEST);
   project.write("b.ts", "export const b = 1;");
   const [ran] = await project.run([`npx vitest run --pool ${pool}`]);
   return ran!.text;
 };
 
 describe.concurrent("the guards", () => {
-  it.for(["forks", "threads"])(
+  it.for(["forks", "threads", "vmForks", "vmThreads"])(
     "work in concurrent tests of the pool %s",
     async (pool, { expect }) => {
       const text = await vitest(pool);
@@ -37,9 +42,6 @@ describe.concurrent("the guards", () => {
       expect(text).not.toMatch(/Unhandled|printed in a host/);
     },
   );
-
-  it("refuse the pool vmThreads", async ({ expect }) =>
-    expect(await vitest("vmThreads")).toContain("use the pool forks or threads"));
 
   it("refuse the fake timers of node:test, and Node's own import()", async ({ expect }) => {
     const project = new Project();

@@ -1,7 +1,8 @@
-/** The matchers for models. Each runs one check, and words its failure. */
+/** The assertions about models. Each runs one check, and words its failure. */
 import { match } from "ts-pattern";
 import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
+import { UsageError } from "../base/errors.ts";
 import { fileOf } from "../base/host/locate-model.ts";
 import { commandLine, counted, grouped } from "../base/text.ts";
 import { isCompound, withoutUndefined } from "../base/values.ts";
@@ -18,6 +19,16 @@ import { sanitize, sanitizeReport } from "../reports/render/terminal.ts";
 import { tracesText, traceText } from "../reports/trace/counterexample-text.ts";
 import type { CheckOptions, CheckReport, PropertyReport } from "../results/report.ts";
 import { isPass, type MatcherResult, matcherResult, type Matching } from "./outcome.ts";
+
+/** Options that an assertion passes on to `check`. It sets `seek` itself. */
+export type MatcherOptions = Omit<CheckOptions, "seek" | "from">;
+
+export interface TraceMatcherOptions extends MatcherOptions {
+  /**
+   * The maximum trace length: in actions or, for synchronous models, messages read by loyal nodes.
+   */
+  readonly within?: number;
+}
 
 interface Checked {
   readonly model: Model;
@@ -40,9 +51,9 @@ export const checkViolates = async (
   matching: Matching,
   model: Model,
   property: string | undefined,
-  within: number,
-  more: CheckOptions,
+  { within: given, ...more }: TraceMatcherOptions = {},
 ): Promise<MatcherResult> => {
+  const within = maxLengthOf(given);
   if (property !== undefined) assertNotWitness(model, property, more);
   const options = property === undefined ? more : { ...more, properties: [property] };
   const checked = await runCheck(model, options);
@@ -54,18 +65,24 @@ export const checkReaches = async (
   matching: Matching,
   model: Model,
   witness: string,
-  within: number,
-  more: CheckOptions,
+  { within: given, ...more }: TraceMatcherOptions = {},
 ): Promise<MatcherResult> => {
+  const within = maxLengthOf(given);
   assertWitness(model, witness);
   const checked = await runCheck(model, { ...more, seek: witness });
   const expectation = `reach ${witness}${withinText(model, within)}`;
   return resultOf(matching, checked, expectation, isEndingWithin(checked.report, within));
 };
 
+const maxLengthOf = (within: number | undefined): number => {
+  if (within === undefined) return Infinity;
+  if (Number.isInteger(within) && within >= 0) return within;
+  throw new UsageError(`within: expected a whole number of at least 0, actual ${String(within)}`);
+};
+
 /**
  * Runs `check` and prints warnings: about unbounded channels, since the test could otherwise time
- * out unexplained, and about unverified assumptions, since a passing matcher prints nothing.
+ * out unexplained, and about unverified assumptions, since a passing assertion prints nothing.
  */
 const runCheck = async (model: Model, options: CheckOptions): Promise<Checked> => {
   const report = await check(model, {

@@ -1,6 +1,5 @@
-/** The matchers for worlds. Each runs one search. */
+/** The assertions about worlds. Each runs one search. */
 import { match } from "ts-pattern";
-import { onTestFailed } from "vitest";
 import { UsageError } from "../base/errors.ts";
 import { counted, grouped } from "../base/text.ts";
 import { assumingText, warnOfWorld } from "../reports/check/caveats.ts";
@@ -13,18 +12,47 @@ import { worldProblemText, worldStopText, worldSummary } from "../reports/world/
 import { worldTraceText } from "../reports/world/world-trace-text.ts";
 import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
-import { simulate } from "../sim/search/simulate.ts";
+import { searchWorld } from "../sim/library.ts";
 import type { World } from "../sim/world/world.ts";
-import { isPass, type MatcherResult, matcherResult, type Matching } from "./outcome.ts";
+import {
+  assertThat,
+  isPass,
+  type MatcherResult,
+  matcherResult,
+  type Matching,
+  propertyAndOptions,
+  type PropertyWords,
+} from "./outcome.ts";
+
+/** Rejects, with the trace, unless no run violates a property and the result is not vacuous. */
+export const assertWorldHolds = (world: World, options: WorldOptions = {}): Promise<void> =>
+  assertThat("assertHolds", (matching) => worldHolds(matching, world, options));
+
+/** Rejects unless a run violates the given property, or by default any declared one. */
+export const assertWorldViolates = (
+  world: World,
+  ...words: PropertyWords<WorldOptions>
+): Promise<void> =>
+  assertThat("assertViolates", (matching) =>
+    worldViolates(matching, world, ...propertyAndOptions(words)),
+  );
+
+/** A call of an assertion, as far as it is needed to repeat it. */
+interface Invocation {
+  readonly matching: Matching;
+  readonly property?: string | undefined;
+  readonly options: WorldOptions;
+}
 
 export const worldHolds = async (
   matching: Matching,
   world: World,
   options: WorldOptions,
 ): Promise<MatcherResult> => {
-  const report = await searchWorld(matching, world, options);
+  const invocation = { matching, options };
+  const report = await searchInTest(invocation, world);
   const isViolated = violationIn(report, undefined);
-  return resultOf(matching, report, options, "hold", isViolated === null ? null : !isViolated);
+  return resultOf(invocation, report, "hold", isViolated === null ? null : !isViolated);
 };
 
 /** @param property the property that must be violated; undefined accepts any declared one. */
@@ -32,19 +60,25 @@ export const worldViolates = async (
   matching: Matching,
   world: World,
   property: string | undefined,
-  more: WorldOptions,
+  { within, ...options }: WorldOptions & { readonly within?: number } = {},
 ): Promise<MatcherResult> => {
-  const options = property === undefined ? more : { ...more, properties: [property] };
-  const report = await searchWorld(matching, world, options);
-  if (report.properties.some(({ name, kind }) => name === property && kind === "sometimes"))
-    throw new UsageError(`"${property}" is a witness, which no run can violate: use toHold`);
+  if (within !== undefined) throw new UsageError(NO_WITHIN);
+  const invocation = { matching, property, options };
+  const report = await searchInTest(invocation, world);
+  if (report.properties.some(({ name, kind }) => name === property && kind === "sometimes")) {
+    const other = matching.isMatcher ? "toHold" : "assertHolds";
+    throw new UsageError(`"${property}" is a witness, which no run can violate: use ${other}`);
+  }
   const expectation = `violate ${property === undefined ? "a property" : `"${property}"`}`;
-  return resultOf(matching, report, options, expectation, violationIn(report, property));
+  return resultOf(invocation, report, expectation, violationIn(report, property));
 };
+
+const NO_WITHIN =
+  "within: a world's trace is not a shortest one; bound its search with `deviations` or `duration`";
 
 /**
  * Whether the search found a bug that a test may expect; null if it is inconclusive. An uncaught
- * error counts only if it is asked for by name, since any mistake in a test can cause one.
+ * error counts only if it is invocation for by name, since any mistake in a test can cause one.
  */
 const violationIn = (
   { verdict, property }: WorldReport,
@@ -56,19 +90,18 @@ const violationIn = (
 };
 
 const resultOf = (
-  matching: Matching,
+  invocation: Invocation,
   report: WorldReport,
-  options: WorldOptions,
   expectation: string,
   isSatisfied: boolean | null,
 ): MatcherResult => {
   const assertion = { subject: report.world, expectation, isSatisfied, found: foundText(report) };
-  const result = matcherResult(matching, assertion, () => detailsOf(report, options));
-  if (result.pass !== matching.isNot) warnOfWorld(report);
+  const result = matcherResult(invocation.matching, assertion, () => detailsOf(invocation, report));
+  if (result.pass !== invocation.matching.isNot) warnOfWorld(report);
   return result;
 };
 
-const detailsOf = (report: WorldReport, options: WorldOptions): readonly (readonly string[])[] => {
+const detailsOf = (invocation: Invocation, report: WorldReport): readonly (readonly string[])[] => {
   const { bounds, setting = [], rows = [] } = worldSummary(report);
   const token = report.schedule?.token ?? report.problem?.token ?? null;
   return [
@@ -76,8 +109,17 @@ const detailsOf = (report: WorldReport, options: WorldOptions): readonly (readon
       labelWidth: 10,
     }),
     worldTraceText(report),
-    token === null ? [] : [`to see it again: toHold(${inline(replayOptions(options, token))})`],
+    token === null ? [] : [`to see it again: ${replayCall(invocation, token)}`],
   ];
+};
+
+const replayCall = ({ matching, property, options }: Invocation, token: string): string => {
+  const words = [
+    ...(matching.isMatcher ? [] : ["world"]),
+    ...(property === undefined ? [] : [inline(property)]),
+    inline(replayOptions(options, token)),
+  ];
+  return `${matching.isNot ? "not." : ""}${matching.name}(${words.join(", ")})`;
 };
 
 const foundText = (report: WorldReport): string => {
@@ -99,32 +141,27 @@ const foundText = (report: WorldReport): string => {
 };
 
 /**
- * Searches a world. Vitest does not stop a test that has timed out, so this ends the search then,
+ * Searches a world. A runner does not stop a test that has timed out, so this ends the search then,
  * and makes the next test wait until the simulator has restored the globals.
  */
-const searchWorld = async (
-  { task }: Matching,
-  world: World,
-  options: WorldOptions,
-): Promise<WorldReport> => {
+const searchInTest = async (invocation: Invocation, world: World): Promise<WorldReport> => {
+  const { matching, property, options } = invocation;
   const stop = new AbortController();
   const { signal = stop.signal } = options;
-  const search = simulate(world, {
+  const search = searchWorld(world, {
     ...options,
+    ...(property !== undefined && { properties: [property] }),
     signal: signal instanceof AbortSignal ? AbortSignal.any([signal, stop.signal]) : signal,
   });
   let isRunning = true;
-  const onFailed = async (): Promise<void> => {
+  matching.onTestFailed?.(async () => {
     if (!isRunning) return;
     stop.abort();
     const report = await search;
-    throw new Error(paragraphs([[sanitize(outlivedText(report))], ...detailsOf(report, options)]));
-  };
-  try {
-    (task?.context.onTestFailed ?? onTestFailed)(onFailed);
-  } catch {
-    // Outside of a test, as in `beforeAll`, Vitest has no such hook.
-  }
+    throw new Error(
+      paragraphs([[sanitize(outlivedText(report))], ...detailsOf(invocation, report)]),
+    );
+  });
   return search.finally(() => (isRunning = false));
 };
 

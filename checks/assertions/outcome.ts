@@ -1,17 +1,29 @@
-/** What all matchers share: how a verdict decides a test, and the layout of a failure. */
-import type { TestContext } from "vitest";
+/** What all assertions and matchers share: how a verdict decides a test, and how it fails. */
 import { sanitize } from "../base/text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { type AnyVerdict, conclusionOf } from "../results/conclusion.ts";
 
-/** The part of Vitest's `this` that matchers use. */
+/** The function that a test has called. */
 export interface Matching {
+  /** Such as `assertHolds` or `toHold`. */
+  readonly name: string;
+  /** Whether it is a matcher, which follows `expect(subject)` instead of taking the subject. */
+  readonly isMatcher: boolean;
   readonly isNot: boolean;
-  /** The running test; absent outside of tests, and before Vitest 4. */
-  readonly task?:
-    | { readonly context: Pick<TestContext, "onTestFailed" | "onTestFinished"> }
-    | undefined;
+  /** Registers a listener for the failure of the test, if its runner tells of that. */
+  readonly onTestFailed?: (listener: () => Promise<void>) => void;
 }
+
+/** The arguments that follow the subject of `assertViolates` and `toViolate`. */
+export type PropertyWords<Options> =
+  | [options?: Options]
+  | [property: string | undefined, options?: Options];
+
+export const propertyAndOptions = <Options extends object>([
+  first,
+  second,
+]: PropertyWords<Options>): [string | undefined, Options | undefined] =>
+  typeof first === "object" ? [undefined, first] : [first, second];
 
 export interface MatcherResult {
   readonly pass: boolean;
@@ -48,4 +60,13 @@ export const matcherResult = (
     pass: isSatisfied ?? isNot,
     message: () => paragraphs([[sanitize(headline)], ...details()]),
   };
+};
+
+/** Runs a matcher without a test runner. */
+export const assertThat = async (
+  name: string,
+  run: (matching: Matching) => Promise<MatcherResult>,
+): Promise<void> => {
+  const { pass, message } = await run({ name, isMatcher: false, isNot: false });
+  if (!pass) throw new Error(message());
 };

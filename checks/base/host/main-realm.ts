@@ -1,0 +1,17 @@
+/**
+ * Jest, and Vitest's vm pools, load this package into a `vm` context. That is a realm of its own,
+ * with other globals, a copy of `process` and an imitation of `node:module`.
+ */
+import { runInThisContext } from "node:vm";
+import { moduleFile } from "./paths.ts";
+
+/** The global object of Node's own realm, in which `runInThisContext` runs whoever calls it. */
+export const mainGlobal: typeof globalThis = runInThisContext("globalThis");
+
+export const isInContext: boolean = mainGlobal.Object !== Object;
+
+/** Loads a second copy of a module such as `checks/sim`, with Node's own loader. */
+export const requireInMainRealm = (name: string): unknown => {
+  const file = moduleFile(name);
+  return mainGlobal.process.getBuiltinModule("node:module").createRequire(file)(file);
+};

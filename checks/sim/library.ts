@@ -1,0 +1,28 @@
+/**
+ * The simulator as the library offers it. A copy of the library in a `vm` context hands its worlds to
+ * one in the main realm: only that can replace Node's own globals, `process` and module loader.
+ */
+import { isUsageError, UsageError } from "../base/errors.ts";
+import { isInContext, requireInMainRealm } from "../base/host/main-realm.ts";
+import type { WorldOptions, WorldReport } from "../results/world-report.ts";
+import { redis } from "./redis/redis.ts";
+import { simulate } from "./search/simulate.ts";
+import type { Host, World } from "./world/world.ts";
+
+const own = { redis, simulate };
+const simulator = isInContext ? (requireInMainRealm("checks/sim") as typeof own) : own;
+
+/**
+ * The main function of a Redis server on port 6379, as in `w.host("redis1", redis)`. It has no
+ * persistence, so it restarts empty. A command that it lacks ends the search.
+ */
+export const redisMain: (host: Host) => Promise<void> = simulator.redis;
+
+/**
+ * Searches a world in this process.
+ * @throws UsageError for an invalid option.
+ */
+export const searchWorld = (world: World, options: WorldOptions = {}): Promise<WorldReport> =>
+  simulator.simulate(world, options).catch((error: unknown) => {
+    throw isInContext && isUsageError(error) ? new UsageError(error.message) : error;
+  });
