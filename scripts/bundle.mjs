@@ -46,7 +46,8 @@ const ENGINE =
   /checks.(?:model.(?!schema)|semantics|engine.(?!composition|shortest|liveness|reductions))/;
 
 const chunks = await bundle(entries, { chunkFileNames: "chunks/[name].js" });
-// Jest cannot `require` an ES module. Node can, and never loads this copy.
+// Jest cannot `require` an ES module. Node can, and takes the export `module-sync`. This copy is
+// exported under `node-addons`, a condition that Jest sets, but TypeScript and bundlers do not.
 await bundle(required, {
   format: "cjs",
   entryFileNames: "cjs/[name].cjs",
