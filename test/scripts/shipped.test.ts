@@ -17,8 +17,9 @@ const identify = (module: Record<string, { name?: string } | undefined>) => ({
 });
 
 const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const targetsOf = (path: string): readonly string[] =>
-  typeof exports[path] === "string" ? [exports[path]] : Object.values(exports[path]);
+/** The files of an entry of `exports`, whose conditions may be nested. */
+const targetsOf = (entry: string | object): readonly string[] =>
+  typeof entry === "string" ? [entry] : Object.values(entry).flatMap(targetsOf);
 
 /** The source of every module that can be imported. */
 const sources: Readonly<Record<string, string>> = {
@@ -95,7 +96,7 @@ describe("the built package", () => {
     const names = Object.keys(modelFiles()).map((name) => basename(name));
     const read = (path: string): string => readFileSync(join(inject("installed"), path), "utf8");
     for (const path of Object.keys(exports).filter((one) => !one.endsWith("*")))
-      for (const target of targetsOf(path)) expect(read(target)).not.toBe("");
+      for (const target of targetsOf(exports[path])) expect(read(target)).not.toBe("");
     const withDefault = names.filter((name) =>
       /\bdefault\b[^:\n]*;$/m.test(read(`dist/models/${name}.d.ts`)),
     );
