@@ -1,7 +1,7 @@
 /** Results that Node computes on its thread pool are computed at once, and delivered by an event. */
 import { AsyncResource } from "node:async_hooks";
 import { within } from "../kernel/context.ts";
-import type { Phase } from "../kernel/event-loop.ts";
+import type { LoopPhase } from "../kernel/event-loop.ts";
 import { type Incarnation, TICK } from "../kernel/run.ts";
 
 /** The name of the choice point at which a host's work on the thread pool completes. */
@@ -15,7 +15,7 @@ export const deliver = (
   incarnation: Incarnation,
   label: string,
   callback: () => void,
-  phase?: Phase,
+  phase?: LoopPhase,
 ): void => {
   const context = new AsyncResource("SimResult", { requireManualDestroy: true });
   incarnation.schedule(TICK, {

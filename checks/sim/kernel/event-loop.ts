@@ -4,15 +4,35 @@
  *
  * A position counts phases since the start of the run. Empty phases take no step.
  */
-import type { Run, SimEvent } from "./run.ts";
+import type { TaskKind } from "./log.ts";
 
 /** `pending` has the callbacks of I/O that libuv completed at once, such as a shutdown. */
-export type Phase = "timers" | "pending" | "poll" | "check" | "close";
+export type LoopPhase = "timers" | "pending" | "poll" | "check" | "close";
+
+/** How a callback gets into the loop. */
+export interface LoopTask {
+  readonly kind: TaskKind;
+  readonly phase: LoopPhase;
+  /** For I/O that may complete at any time, the name of its choice point: `pool a`. */
+  readonly source?: string | undefined;
+  /** For a timer that the host's code has set, its length in ms. */
+  readonly duration?: number | undefined;
+}
+
+interface LoopEvent {
+  readonly id: number;
+  readonly due: number;
+  /** The first position that may run it. */
+  earliest: number;
+  readonly task: LoopTask;
+  readonly isCancelled: boolean;
+  readonly incarnation: { readonly isAlive: boolean } | null;
+}
 
 /** One turn. libuv runs its pending callbacks both before and after it polls. */
-const TURN: readonly Phase[] = ["timers", "pending", "poll", "pending", "check", "close"];
+const TURN: readonly LoopPhase[] = ["timers", "pending", "poll", "pending", "check", "close"];
 
-const nextPosition = (from: number, phase: Phase): number => {
+const nextPosition = (from: number, phase: LoopPhase): number => {
   let position = from;
   while (TURN[position % TURN.length] !== phase) position++;
   return position;
@@ -22,21 +42,21 @@ const nextPosition = (from: number, phase: Phase): number => {
  * Whether an event runs in the very next phase of its kind, as an immediate does. Timers and
  * unfinished I/O may let any number of turns pass.
  */
-export const isReady = ({ task }: SimEvent): boolean =>
+export const isReady = ({ task }: LoopEvent): boolean =>
   task.phase !== "timers" && task.source === undefined && task.kind !== "start";
 
-const isOfPool = ({ task }: SimEvent): boolean =>
+const isOfPool = ({ task }: LoopEvent): boolean =>
   task.source !== undefined && task.kind !== "message";
 
-export const isLive = ({ isCancelled, incarnation }: SimEvent): boolean =>
+export const isLive = ({ isCancelled, incarnation }: LoopEvent): boolean =>
   !isCancelled && incarnation?.isAlive !== false;
 
-export class EventLoop {
+export class EventLoop<T extends LoopEvent> {
   position = 0;
   /** The events that are due, and wait for their phase or for the end of a stall. */
-  readonly waiting: SimEvent[] = [];
+  readonly waiting: T[] = [];
   /** The events for which `isReady` holds, in the order in which they must run. */
-  readonly #ready: SimEvent[] = [];
+  readonly #ready: T[] = [];
   /** The time at which the current phase began. */
   #since = 0;
   /** The latest timers phase that has read the clock again. */
@@ -46,12 +66,12 @@ export class EventLoop {
   /** The duration of the timer that ran last; null after any other event. */
   #list: number | null = null;
 
-  get phase(): Phase {
+  get phase(): LoopPhase {
     return TURN[this.position % TURN.length]!;
   }
 
   /** Registers a new event. No phase runs what was scheduled during it. */
-  add(event: SimEvent): void {
+  add(event: T): void {
     event.earliest = this.position + 1;
     if (!isReady(event)) return;
     const { phase } = event.task;
@@ -63,7 +83,7 @@ export class EventLoop {
   }
 
   /** The position at which an event would run if it were next. */
-  positionOf(event: SimEvent): number {
+  positionOf(event: T): number {
     const { task, earliest, due } = event;
     if (task.kind === "start") return this.position;
     const { position, id } = this.#collected;
@@ -84,14 +104,14 @@ export class EventLoop {
   }
 
   /** Whether no other event must run before this one. */
-  admits(event: SimEvent): boolean {
+  admits(event: T): boolean {
     const first = this.#firstReady();
     if (first === undefined || first === event) return true;
     return !isReady(event) && this.positionOf(event) <= first.earliest;
   }
 
   /** Moves to the phase of an event that is about to run. */
-  enter(event: SimEvent, { now, events }: Run): void {
+  enter(event: T, now: number, nextId: number): void {
     const { task } = event;
     // The main script runs just before a turn begins.
     const position =
@@ -99,7 +119,7 @@ export class EventLoop {
     if (position > this.position || this.#since === Infinity) this.#since = now;
     this.position = position;
     if (this.#collected.position < position && isOfPool(event))
-      this.#collected = { position, id: events };
+      this.#collected = { position, id: nextId };
     this.#list = task.duration ?? null;
     if (this.#ready[0] === event) this.#ready.shift();
   }
@@ -114,7 +134,7 @@ export class EventLoop {
   }
 
   /** Removes and returns the waiting event that runs next; undefined if all must wait on. */
-  takeWaiting(): SimEvent | undefined {
+  takeWaiting(): T | undefined {
     const { waiting } = this;
     let [best, least] = [-1, Infinity];
     for (let at = 0; at < waiting.length; at++) {
@@ -127,12 +147,12 @@ export class EventLoop {
   }
 
   /** Node keeps a list of timers for each duration, and runs all due ones of a list together. */
-  #rankOf(event: SimEvent): number {
+  #rankOf(event: T): number {
     const position = this.positionOf(event);
     return position === this.position && event.task.duration === this.#list ? -1 : position;
   }
 
-  #firstReady(): SimEvent | undefined {
+  #firstReady(): T | undefined {
     const ready = this.#ready;
     while (ready.length > 0 && !isLive(ready[0]!)) ready.shift();
     return ready[0];

@@ -4,9 +4,9 @@
  */
 import { Random } from "../../base/random.ts";
 import { RunChoices, type ChoiceMenu, type ChoicePoint, type ChoiceStrategy } from "./choices.ts";
-import { EventLoop, isLive, type Phase } from "./event-loop.ts";
+import { EventLoop, isLive, type LoopTask } from "./event-loop.ts";
 import { EventQueue } from "./event-queue.ts";
-import { deepStack, type RunLog, type Origin, type TaskKind } from "./log.ts";
+import { deepStack, type RunLog, type Origin } from "./log.ts";
 
 /** The delay of an immediate, in ms. It is above 0, so that a chain of them lets timers fire. */
 export const TICK = 1 / 128;
@@ -20,13 +20,7 @@ export const JITTER = [5, 40] as const;
 /** A step that reads a clock more often is busy-waiting: each further read takes 1 ms. */
 const MAX_CLOCK_READS = 10_000;
 
-export interface Task {
-  readonly kind: TaskKind;
-  readonly phase: Phase;
-  /** For I/O that may complete at any time, the name of its choice point: `pool a`. */
-  readonly source?: string | undefined;
-  /** For a timer that the host's code has set, its length in ms. */
-  readonly duration?: number | undefined;
+export interface Task extends LoopTask {
   /** Describes the task for a trace. Called only if the run has a log, just before `run`. */
   readonly label: () => string;
   readonly run: () => void;
@@ -48,9 +42,9 @@ export class SimEvent {
   due: number;
   order = 0;
   id = 0;
-  /** The time at which the operation began, and the first position of the loop that may run it. */
-  since = 0;
   earliest = 0;
+  /** The time at which the operation began. */
+  since = 0;
   isCancelled = false;
   isPostponed = false;
   /** The choice of its latency, if that delays nothing else directly. */
@@ -271,7 +265,7 @@ export class Machine {
   clockRate = 1;
   /** The monotonic clock, extrapolated back to time 0 at the current rate. */
   clockBase = 0;
-  readonly loop = new EventLoop();
+  readonly loop = new EventLoop<SimEvent>();
   readonly run: Run;
   readonly name: string;
   /** The position among the machines of the run, from 0. */

@@ -182,7 +182,7 @@ export class Scheduler {
       run.report(`the run does not end: ${steps}; ${advice}`, name, origin?.stack ?? null);
       return false;
     }
-    if (run.hasPhases) machine.loop.enter(event, run);
+    if (run.hasPhases) machine.loop.enter(event, run.now, run.events);
     run.onStep?.(event);
     run.sequence = (Math.imul(run.sequence, 31) + event.id) | 0;
     run.mix(run.now * 128 + id * 0x1000000 + task.kind.length);

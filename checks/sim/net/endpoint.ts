@@ -3,7 +3,7 @@
  * socket, so its public members have the names that `node:net` uses.
  */
 import { AsyncResource } from "node:async_hooks";
-import type { Phase } from "../kernel/event-loop.ts";
+import type { LoopPhase } from "../kernel/event-loop.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
 import { type Death, type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
 import { cutOf } from "./cuts.ts";
@@ -166,7 +166,7 @@ export class Endpoint extends AsyncResource {
   }
 
   /** Calls back in the next such phase of the event loop. */
-  soon(phase: Phase, label: string, callback: () => void): void {
+  soon(phase: LoopPhase, label: string, callback: () => void): void {
     const run = (): void => this.runInAsyncScope(callback);
     this.incarnation.schedule(TICK, { kind: "immediate", phase, label: () => label, run });
   }

@@ -22,7 +22,7 @@ const GROUPS: Readonly<Record<ChoiceKind, ChoiceGroup>> = {
   io: "faults",
 };
 
-export const noCounts = (): Record<ChoiceKind, number> => ({
+export const noChoices = (): Record<ChoiceKind, number> => ({
   timing: 0,
   order: 0,
   cut: 0,
@@ -39,7 +39,7 @@ export const noCounts = (): Record<ChoiceKind, number> => ({
  * another one, so only the last leaves out such `branches`, and counts them as `skipped`.
  */
 export const explore = async (subject: Subject, path: readonly Branch[], more: number) => {
-  const [all, counts, follow] = [[] as Branch[], noCounts(), following(path)];
+  const [all, counts, follow] = [[] as Branch[], noChoices(), following(path)];
   const slacks = new Map<string, Slack>();
   let taken = 0;
   let isOnPath = true;

@@ -72,7 +72,7 @@ const random = (runs: number): readonly Job[] =>
   }));
 
 /** How far the jobs that are done cover each group of choices. */
-export const coverageOf = (
+export const choicesCovered = (
   done: readonly Job[],
   singles: readonly ChoiceGroup[],
   complete: number,

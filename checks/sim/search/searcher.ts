@@ -6,7 +6,7 @@ import { isSides } from "../kernel/budgets.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
 import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
-import { type Branch, explore, noCounts } from "./branches.ts";
+import { type Branch, explore, noChoices } from "./branches.ts";
 import { addRun, emptyCounts, findingOf, scheduleIn } from "./counts.ts";
 import type { Finding, RunCounts } from "./counts.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
@@ -141,11 +141,11 @@ export class WorldSearcher {
   }
 }
 
-const unexplored = () => ({ branches: [] as Branch[], skipped: 0, counts: noCounts() });
+const unexplored = () => ({ branches: [] as Branch[], skipped: 0, counts: noChoices() });
 
 /** The sum of the budgets of the faults at each kind of choice point. */
 const budgetsOf = ({ faults }: Settings): ChoiceCounts => {
-  const totals = noCounts();
+  const totals = noChoices();
   for (const kind of ["before", "after", "io"] as const)
     for (const fault of FAULTS_AT[kind]) {
       const budget = faults[fault] ?? 0;

@@ -15,7 +15,7 @@ import {
   type RunCounts,
   scheduleIn,
 } from "./counts.ts";
-import { coverageOf, planOf } from "./plan.ts";
+import { choicesCovered, planOf } from "./plan.ts";
 import { isSameInBothVersions, leakAfter, nondeterminismIn, recurs, rerun } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
@@ -91,7 +91,7 @@ const search = async (
       done++;
     }
   const complete = isBaselineSound ? ends.filter((end) => end <= done).length : null;
-  const choices = coverageOf(jobs.slice(0, done), singles, complete ?? 0);
+  const choices = choicesCovered(jobs.slice(0, done), singles, complete ?? 0);
   const { seed } = settings;
   const extent = { seed, complete, singles: singles.length, skipped, choices, replayed: null };
   const vacuity = vacuityOf(totals, baseline, settings);

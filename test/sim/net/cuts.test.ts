@@ -1,4 +1,5 @@
 /** A TCP stream is cut anywhere, and a shrunk run keeps no cut that it does not need. */
+import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { expect, it } from "vitest";
 import { simulate, world, type WorldOptions } from "../../../checks/sim.ts";
@@ -9,7 +10,9 @@ const sending = (text: string, isBad: (ends: readonly number[]) => boolean) =>
     const ends: number[] = [];
     w.host("server", async (host) => {
       const read = ({ length }: Buffer) => ends.push((ends.at(-1) ?? 0) + length);
-      (await host.import("node:net")).createServer((one: any) => one.on("data", read)).listen(80);
+      (await host.import("node:net"))
+        .createServer((one: Socket) => one.on("data", read))
+        .listen(80);
     });
     w.host("client", { start: 50 }, async (host) => {
       (await host.import("node:net")).connect(80, "server").write(text);
@@ -66,7 +69,7 @@ it.each([1, 2, 3])("removes cuts that only renumber later messages, with seed %i
     w.host("server", async (host) => {
       const check = (line: string) => w.now - Number(line) > 30 && late.add(line.slice(0, 1));
       (await host.import("node:net"))
-        .createServer((input: any) => createInterface({ input }).on("line", check))
+        .createServer((input: Socket) => createInterface({ input }).on("line", check))
         .listen(80);
     });
     w.host("client", { start: 100 }, async (host) => {

@@ -2,9 +2,9 @@
 import { simulate, world, type WorldOptions } from "../../../checks/sim.ts";
 import type { Prng } from "../../fuzz/prng.ts";
 import { brokenBy } from "./guarantees.ts";
-import { MODULES, type Program, runProgram } from "./programs.ts";
+import { MODULES, type Modules, type Program, runProgram } from "./programs.ts";
 
-const loadedBy = async (load: (name: string) => Promise<unknown>): Promise<any> =>
+const loadedBy = async (load: (name: string) => Promise<unknown>): Promise<Modules> =>
   Object.fromEntries(
     await Promise.all(MODULES.map(async (one) => [one, await load(`node:${one}`)])),
   );

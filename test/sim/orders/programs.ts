@@ -1,11 +1,19 @@
-/** Small random programs of callbacks, which run alike on Node and in a host. */
+/** Small random programs of callbacks, which run unchanged on Node and in a host. */
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import type { Prng } from "../../fuzz/prng.ts";
 
 export const MODULES = ["crypto", "dns", "fs", "net", "stream", "zlib"] as const;
 
-type Modules = Record<(typeof MODULES)[number], any>;
+export interface Modules {
+  readonly crypto: typeof import("node:crypto");
+  readonly dns: typeof import("node:dns");
+  readonly fs: typeof import("node:fs");
+  readonly net: typeof import("node:net");
+  readonly stream: typeof import("node:stream");
+  readonly zlib: typeof import("node:zlib");
+}
+
 type Pair = readonly [client: Socket, server: Socket];
 type Start = (done: () => void, modules: Modules, pair: Pair) => unknown;
 
@@ -57,7 +65,7 @@ export const textOf = (program: Program): string =>
 export const runProgram = async (
   program: Program,
   modules: Modules,
-  jitter = (_: boolean) => {},
+  jitter: (isEnd: boolean) => void = () => {},
 ) => {
   const pairs: Pair[] = [];
   for (const [at, { call }] of program.entries())

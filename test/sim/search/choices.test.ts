@@ -1,4 +1,5 @@
 /** How the search spends its runs, and what it says about that. */
+import type { Socket } from "node:net";
 import { describe, expect, it } from "vitest";
 import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { type Host, simulate, world, type WorldBuilder } from "../../../checks/sim.ts";
@@ -58,7 +59,7 @@ it("exhausts the small kinds of choice, and says that it has sampled a large one
   const chatty = world((w) =>
     w.host("a", async (host) => {
       const net = await host.import("node:net");
-      net.createServer((socket: any) => socket.resume()).listen(80);
+      net.createServer((socket: Socket) => socket.resume()).listen(80);
       net.connect(80).write("x".repeat(60));
     }),
   );
