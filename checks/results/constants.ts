@@ -151,5 +151,8 @@ export type ChoiceGroup = (typeof CHOICE_GROUPS)[number];
 /** The longest time for which a busy host stalls without the fault `pause`, in ms. */
 export const MAX_STALL = 5;
 
+/** The longest latency within one machine that the search tries by default, in ms. */
+export const MAX_JITTER = 40;
+
 /** A TCP write of up to this many bytes is cut after each of them. */
 export const SHORT_WRITE = 64;

@@ -94,7 +94,7 @@ describe("the text of a world's report", () => {
     );
     const complete = worldText(await simulate(shop("atomic"), { deviations: 1 }), { again: [] });
     expect(complete).toContain(
-      "seed 1; all schedules with up to 1 deviation\nchoices   exhausted to depth 1: delays, event orders",
+      "seed 1; all schedules with up to 1 deviation\nchoices   exhausted up to 1 deviation: delays, event orders",
     );
     expect(complete).toContain("\n\nholds within these bounds");
   });

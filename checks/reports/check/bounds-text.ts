@@ -13,7 +13,7 @@ import { namedDuration, passingText, withDurations } from "../../model/instance/
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
-import { DURATION, EXTRA_STEPS, REDUCTIONS } from "../../results/constants.ts";
+import { DURATION, EXTRA_STEPS, MAX_JITTER, REDUCTIONS } from "../../results/constants.ts";
 import { type FaultKey, faultNames, faultRow, FAULTS } from "../../results/faults.ts";
 import type { Adversary, CheckReport, Fallback, LimitOptions } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
@@ -178,6 +178,7 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
     `duration ${times([duration ?? DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
     isLive && `${times([settle])} to settle`,
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
+    longest > 0 && longest < MAX_JITTER && `local delays of up to ${times([MAX_JITTER])}`,
     longest > Math.max(1, ...delays) && `up to ${times([longest])} to meet another event`,
     outages.length > 0 && LASTING.some(({ key }) => has(key)) && `outages of ${times(outages)}`,
     has("clockDrift") && `drift ${drift}`,

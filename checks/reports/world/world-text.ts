@@ -57,7 +57,7 @@ const searchText = ({ search }: WorldReport): string => {
 const CHOICES: Readonly<Record<ChoiceGroup, string>> = {
   delays: "delays",
   faults: "faults",
-  orders: `event orders (a host stalls for at most ${MAX_STALL} ms)`,
+  orders: `event orders (a host stalls for at most ${MAX_STALL} ms; only some later messages are met)`,
   cuts: `TCP cuts (only likely ones in writes above ${SHORT_WRITE} bytes)`,
 };
 
@@ -72,9 +72,9 @@ const choicesText = ({ verdict, search: { choices = [], skipped = 0 } }: WorldRe
     );
   const names = exhausted.map(({ kind }) => CHOICES[kind]).join(", ");
   return filled([
-    names !== "" && `exhausted to depth ${exhausted[0]!.depth}: ${names}`,
+    names !== "" && `exhausted up to ${counted(exhausted[0]!.depth, "deviation")}: ${names}`,
     sampled.length > 0 && `sampled: ${sampled.join(", ")}`,
-    skipped > 0 && `${counted(skipped, "delay")} cannot matter`,
+    skipped > 0 && `skipped: ${counted(skipped, "delay")} with no effect on the order`,
   ]).join("; ");
 };
 

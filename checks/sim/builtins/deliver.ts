@@ -2,29 +2,25 @@
 import { AsyncResource } from "node:async_hooks";
 import { within } from "../kernel/context.ts";
 import type { LoopPhase } from "../kernel/event-loop.ts";
-import { type Incarnation, TICK } from "../kernel/run.ts";
+import { type Incarnation, type Task, TICK } from "../kernel/run.ts";
 
 /** The name of the choice point at which a host's work on the thread pool completes. */
 export const poolOf = ({ machine }: Incarnation): string => `pool ${machine.name}`;
 
-/**
- * Calls back in a later step, with the user's `AsyncLocalStorage` context.
- * @param phase for a callback that needs no thread pool, and runs in the very next such phase.
- */
-export const deliver = (
-  incarnation: Incarnation,
-  label: string,
-  callback: () => void,
-  phase?: LoopPhase,
-): void => {
+/** A task that keeps the user's `AsyncLocalStorage` context. */
+export const taskOf = (phase: LoopPhase, label: string, callback: () => void): Task => {
   const context = new AsyncResource("SimResult", { requireManualDestroy: true });
-  incarnation.schedule(TICK, {
-    kind: "immediate",
-    phase: phase ?? "poll",
-    source: phase === undefined ? poolOf(incarnation) : undefined,
-    label: () => label,
-    run: () => context.runInAsyncScope(callback),
-  });
+  const run = (): void => context.runInAsyncScope(callback);
+  return { kind: "immediate", phase, label: () => label, run };
+};
+
+/** Calls back in a later poll. The work may take as long as a message. */
+export const deliver = (incarnation: Incarnation, label: string, callback: () => void): void => {
+  const { run, machine } = incarnation;
+  const point = run.jitterPoint(`work ${machine.name}`, run.delays);
+  const task = { ...taskOf("poll", label, callback), source: poolOf(incarnation) };
+  const event = incarnation.schedule(run.latency(point, TICK), task);
+  event.latency = { site: point.name, index: point.count };
 };
 
 /** A promise of what `compute` returns or throws. It runs at once, outside of the host. */

@@ -2,11 +2,14 @@
 import threads from "node:worker_threads";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
-import type { Incarnation } from "../kernel/run.ts";
-import { deliver } from "./deliver.ts";
+import { type Incarnation, TICK } from "../kernel/run.ts";
+import { taskOf } from "./deliver.ts";
 
 type Listener = (value: unknown) => void;
 type Transfer = readonly unknown[] | { readonly transfer?: readonly unknown[] };
+
+/** Node reads this many messages of one port before it turns to other events. */
+const MAX_BATCH = 1_000;
 
 /** Like Node's port, it has the methods of both an `EventTarget` and an `EventEmitter`. */
 class Port extends EventTarget {
@@ -93,7 +96,7 @@ class Port extends EventTarget {
     for (const port of [this, this.#peer]) {
       port.#isClosed = true;
       const emit = (): void => void port.dispatchEvent(new Event("close"));
-      deliver(this.#incarnation, "port closes", emit, "close");
+      this.#incarnation.schedule(TICK, taskOf("close", "port closes", emit));
     }
   }
 
@@ -111,13 +114,17 @@ class Port extends EventTarget {
     return this.#hasRef;
   }
 
-  #wake(): void {
-    const read = (): void => {
+  /** @param read the messages that this port has read in the current poll. */
+  #wake(read = 0): void {
+    const next = (): void => {
       if (this.#inbox.length === 0) return;
       const fields = { data: this.#inbox.shift(), ports: [] };
       this.dispatchEvent(Object.assign(new Event("message"), fields));
+      const goesOn = this.#inbox.length > 0 && read + 1 < MAX_BATCH;
+      if (goesOn && this.#incarnation.run.hasPhases) this.#wake(read + 1);
     };
-    deliver(this.#incarnation, "message on a port", read, "poll");
+    const task = taskOf("poll", "message on a port", next);
+    this.#incarnation.schedule(TICK, { ...task, continues: read > 0 });
   }
 }
 

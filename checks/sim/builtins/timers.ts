@@ -6,7 +6,7 @@ import { isRecord } from "../../base/values.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { ordersOf } from "../kernel/orders.ts";
 import type { Patches } from "../kernel/patch.ts";
-import { type Incarnation, type SimEvent, type Task, TICK } from "../kernel/run.ts";
+import { type Incarnation, type SimEvent, type Task } from "../kernel/run.ts";
 import { AbortError, invalidType, validateCallback } from "./errors.ts";
 
 export type Callback = (...args: unknown[]) => void;
@@ -51,10 +51,7 @@ export class Timer extends AsyncResource implements Task {
     this.#callback = callback;
     this.#args = args;
     this.#repeats = repeats;
-    const { run, machine } = incarnation;
-    if (duration !== null) run.timers.add(duration);
-    if (duration !== null && machine.main !== null)
-      ordersOf(run).tick(machine, duration / machine.clockRate);
+    if (duration !== null) incarnation.run.timers.add(duration);
     this.refresh();
   }
 
@@ -86,21 +83,33 @@ export class Timer extends AsyncResource implements Task {
     try {
       this.runInAsyncScope(this.#callback, this, ...this.#args);
     } finally {
-      if (this.#repeats) this.refresh();
+      if (this.#repeats) this.#arm();
     }
   }
 
   refresh(): this {
+    const { run, machine } = this.#incarnation;
     if (this.#event !== null) this.#event.isCancelled = true;
-    const delay =
-      this.duration === undefined ? TICK : this.duration / this.#incarnation.machine.clockRate;
-    this.#event = this.#isCleared ? null : this.#incarnation.schedule(delay, this);
+    if (this.duration !== undefined && machine.main !== null && !this.#isCleared)
+      ordersOf(run).tick(machine, this.duration / machine.clockRate);
+    return this.#arm();
+  }
+
+  #arm(): this {
+    const { run, machine } = this.#incarnation;
+    if (this.#event !== null) this.#event.isCancelled = true;
+    if (this.#isCleared) this.#event = null;
+    else {
+      const { duration } = this;
+      const delay = duration === undefined ? run.turnLength() : duration / machine.clockRate;
+      this.#event = this.#incarnation.schedule(delay, this);
+    }
     return this;
   }
 
   close(): this {
     this.#isCleared = true;
-    return this.refresh();
+    return this.#arm();
   }
 
   /** Has no other effect: a host never exits because it is idle. */

@@ -29,8 +29,9 @@ export class Runner {
   #syncStep = -1;
 
   constructor(incarnation: Incarnation) {
+    const { run, machine } = incarnation;
     this.system = new System(incarnation);
-    this.point = incarnation.run.jitterPoint(`disk ${incarnation.machine.name}`);
+    this.point = run.jitterPoint(`disk ${machine.name}`, [0, ...run.reach.given]);
   }
 
   sync<T>(steps: Steps<T>): T {
@@ -209,9 +210,9 @@ class Request extends AsyncResource implements Task {
     const delay = this.#call === null ? TICK : 0;
     const { phase, source } = this;
     const label = (): string => this.#label;
-    const event = this.#schedule(delay, { kind: "immediate", phase, source, label, run });
     // The callback belongs to the poll in which the last call has completed.
-    if (this.#call !== null) event.earliest--;
+    const continues = this.#call !== null;
+    this.#schedule(delay, { kind: "immediate", phase, source, continues, label, run });
   }
 
   #schedule(delay: number, task: Task): SimEvent {

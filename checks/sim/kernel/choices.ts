@@ -51,7 +51,7 @@ export interface ChoicePoint {
   /** Whether a replayed value can be taken. It need not be on the menu. */
   readonly allows: (value: string) => boolean;
   /** Draws a value that need not be on the menu. */
-  draw?: (random: Random) => string;
+  draw?: (random: Random) => string | null;
   rivals?: () => Rivals;
   /** The number of choices made here so far. */
   count: number;

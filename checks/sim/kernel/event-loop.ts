@@ -13,6 +13,8 @@ export type LoopPhase = "timers" | "pending" | "poll" | "check" | "close";
 export interface LoopTask {
   readonly kind: TaskKind;
   readonly phase: LoopPhase;
+  /** Whether it belongs to the current phase, as the next read of a socket does. */
+  readonly continues?: boolean;
   /** For I/O that may complete at any time, the name of its choice point: `pool a`. */
   readonly source?: string | undefined;
   /** For a timer that the host's code has set, its length in ms. */
@@ -70,14 +72,14 @@ export class EventLoop<T extends LoopEvent> {
     return TURN[this.position % TURN.length]!;
   }
 
-  /** Registers a new event. No phase runs what was scheduled during it. */
+  /** Registers a new event. No phase runs what was scheduled during it, unless it `continues`. */
   add(event: T): void {
-    event.earliest = this.position + 1;
+    event.earliest = this.position + (event.task.continues === true ? 0 : 1);
     if (!isReady(event)) return;
-    const { phase } = event.task;
+    const { phase, continues } = event.task;
     const position = (event.earliest = nextPosition(event.earliest, phase));
     // libuv keeps closing handles on a stack.
-    const last = phase === "close" ? position - 1 : position;
+    const last = phase === "close" || continues ? position - 1 : position;
     const at = this.#ready.findLastIndex(({ earliest }) => earliest <= last);
     this.#ready.splice(at + 1, 0, event);
   }
@@ -107,7 +109,8 @@ export class EventLoop<T extends LoopEvent> {
   admits(event: T): boolean {
     const first = this.#firstReady();
     if (first === undefined || first === event) return true;
-    return !isReady(event) && this.positionOf(event) <= first.earliest;
+    const last = first.task.continues === true ? first.earliest - 1 : first.earliest;
+    return !isReady(event) && this.positionOf(event) <= last;
   }
 
   /** Moves to the phase of an event that is about to run. */

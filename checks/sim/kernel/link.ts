@@ -104,7 +104,7 @@ export class Link implements DeliveryGate {
     this.longest = Math.max(this.isLocal ? JITTER[1] : 0, medium === "ipc" ? 0 : run.reach.longest);
     this.#source = `arrive ${from.name}>${to.name}`;
     this.#point = this.isLocal
-      ? run.jitterPoint(name)
+      ? run.jitterPoint(name, [0])
       : run.choices.point(name, "timing", () => network.menu, allows);
   }
 
@@ -156,8 +156,11 @@ export class Link implements DeliveryGate {
 
   /** Makes the first message due at once. */
   release(): void {
-    if (this.#event !== null) this.#event.isCancelled = true;
-    if (this.#queue.length > 0) this.#schedule(0);
+    const old = this.#event;
+    if (old === null || this.#queue.length === 0) return;
+    old.isCancelled = true;
+    this.#schedule(0);
+    Object.assign(this.#event!, { isOffered: old.isOffered, isPostponed: old.isPostponed });
   }
 
   #next(): void {

@@ -9,8 +9,9 @@ import { isReady } from "./event-loop.ts";
 import { hold } from "./lifecycle.ts";
 import { isDelay, JITTER, type Machine, type Run, type SimEvent } from "./run.ts";
 
-/** A delay can meet this many of the next messages that reach its host in the fault-free run. */
-const MAX_ARRIVALS = 6;
+/** The first few of some times, then ever fewer, and the last. */
+const thinned = (times: readonly number[]): readonly number[] =>
+  times.filter((_, at) => at < 4 || (at & (at - 1)) === 0 || at === times.length - 1);
 
 /**
  * Offsets from another event, in ms. `before` leaves room for one turn of the event loop, and
@@ -49,6 +50,7 @@ export class Orders {
     // A second delay has a name of its own, so that it does not renumber the later events.
     const name = event.isPostponed ? `again ${event.machine!.name}` : source;
     const value = run.choices.choose(getOrCreate(this.#points, name, () => this.#pointOf(name)));
+    event.isOffered = value === null;
     if (value === null) return false;
     event.due = roundedUp(run.now + Number(value), RESOLUTION);
     event.isPostponed = true;
@@ -118,12 +120,17 @@ export class Orders {
     const menu = (): ChoiceMenu => this.#delayMenu();
     const point = this.#run.choices.point(name, "order", menu, isDelay);
     point.rivals = () => this.#rivals();
+    point.draw = (random) => {
+      const times = this.#arrivals(this.#run.pending());
+      if (times.length === 0 || random.next() < 0.5) return null;
+      return this.#delayTo(times[random.below(times.length)]! + OFFSETS.behind);
+    };
     return point;
   }
 
   /** One group for each time that the event can meet. */
   #delayMenu(): ChoiceMenu {
-    const { now, reach } = this.#run;
+    const { now } = this.#run;
     const { gate } = this.#event;
     const machine = this.#event.machine!;
     const [pending, neighbours] = [this.#run.pending(), machine.colocated()];
@@ -139,20 +146,24 @@ export class Orders {
       if (isReady(other)) return [due];
       return duration !== undefined || source !== undefined ? around(due) : [];
     };
-    // Until some other event runs, nothing can be sent.
-    const first = pending.reduce((least, { due }) => Math.min(least, due), Infinity);
-    const arrivals = (reach.arrivals.get(machine.name) ?? [])
-      .filter((time) => time > Math.max(now, first))
-      .slice(0, MAX_ARRIVALS);
     const groups = [
       ...pending.toSorted((a, b) => a.due - b.due).map(timesOf),
-      ...arrivals.map((time) => around(time, OFFSETS.behind)),
+      ...thinned(this.#arrivals(pending)).map((time) => around(time, OFFSETS.behind)),
     ];
     const seen = new Set<string>();
     const isNew = (value: string): boolean => seen.size < seen.add(value).size;
     return groups
       .map((times) => times.flatMap((time) => this.#delayTo(time) ?? []).filter(isNew))
       .filter((group) => group.length > 0);
+  }
+
+  /** When later messages reach the event's host in the fault-free run. */
+  #arrivals(pending: readonly SimEvent[]): readonly number[] {
+    const { now, reach } = this.#run;
+    // Until some other event runs, nothing can be sent.
+    const first = pending.reduce((least, { due }) => Math.min(least, due), Infinity);
+    const all = reach.arrivals.get(this.#event.machine!.name) ?? [];
+    return all.filter((time) => time > Math.max(now, first));
   }
 
   /** The value that moves the event to a time; null if that is past, or beyond the longest delay. */

@@ -3,8 +3,9 @@
  * lives on each. Simulated built-ins are written against these three classes.
  */
 import { Random } from "../../base/random.ts";
+import { MAX_JITTER } from "../../results/constants.ts";
 import { RunChoices, type ChoiceMenu, type ChoicePoint, type ChoiceStrategy } from "./choices.ts";
-import { EventLoop, isLive, type LoopTask } from "./event-loop.ts";
+import { EventLoop, isLive, isReady, type LoopTask } from "./event-loop.ts";
 import { EventQueue } from "./event-queue.ts";
 import { deepStack, type RunLog, type Origin } from "./log.ts";
 
@@ -15,10 +16,12 @@ export const EPOCH = 1_704_067_200_000;
 /** The default latency of a message or a disk call, in ms. */
 export const LATENCY = 1;
 /** The other latencies within one machine, in ms. A network has these and longer ones. */
-export const JITTER = [5, 40] as const;
+export const JITTER: readonly [number, number] = [5, MAX_JITTER];
 
 /** A step that reads a clock more often is busy-waiting: each further read takes 1 ms. */
 const MAX_CLOCK_READS = 10_000;
+
+const MAX_SPINS = 1_000;
 
 export interface Task extends LoopTask {
   /** Describes the task for a trace. Called only if the run has a log, just before `run`. */
@@ -46,6 +49,8 @@ export class SimEvent {
   /** The time at which the operation began. */
   since = 0;
   isCancelled = false;
+  /** Whether the choice to delay it has been made for its due time, and whether it ever was delayed. */
+  isOffered = false;
   isPostponed = false;
   /** The choice of its latency, if that delays nothing else directly. */
   latency: { readonly site: string; readonly index: number } | null = null;
@@ -84,6 +89,8 @@ export interface RunProblem {
 export interface Reach {
   /** The longest time that a message may take, in ms. */
   readonly longest: number;
+  /** The option `delays`, which disks try too; empty if they are derived. */
+  readonly given: readonly number[];
   /** By host, the times at which messages arrive in the fault-free run. */
   readonly arrivals: ReadonlyMap<string, readonly number[]>;
 }
@@ -146,12 +153,14 @@ export class Run {
   readonly log: RunLog | null;
   readonly search: object;
   readonly #extensions = new Map<object, unknown>();
+  /** The immediates that were set while a fault or a delay lasted. */
+  #spins = 0;
 
   constructor({ seed, strategy, delays, reach, hasPhases, log, search }: RunSetup) {
     this.search = search ?? this;
     this.seed = seed;
     this.delays = delays;
-    this.reach = reach ?? { longest: LATENCY, arrivals: new Map() };
+    this.reach = reach ?? { longest: LATENCY, given: [], arrivals: new Map() };
     this.hasPhases = hasPhases;
     this.log = log;
     this.choices = new RunChoices(strategy, (deviation) => log?.deviate(deviation));
@@ -186,18 +195,29 @@ export class Run {
     return (this.choices.choose(point) as T | null) ?? outcomes[0];
   }
 
-  /** The choice point of a latency within one machine, such as `disk a`. */
-  jitterPoint(name: string, canBeInstant = true): ChoicePoint {
-    const menu = canBeInstant ? INSTANT_MENU : JITTER_MENU;
-    return this.choices.point(name, "timing", () => menu, isDelay);
+  /** The choice point of a latency within one machine, such as `disk a`, with `more` to try. */
+  jitterPoint(name: string, more: readonly number[] = []): ChoicePoint {
+    const menu = (): ChoiceMenu => [...new Set([...JITTER, ...more])].map((delay) => [`${delay}`]);
+    return this.choices.point(name, "timing", menu, isDelay);
   }
 
   /** Chooses a latency at a choice point of delays, in ms. */
-  latency(point: ChoicePoint): number {
+  latency(point: ChoicePoint, usual = LATENCY): number {
     const value = this.choices.choose(point);
-    if (value === null) return LATENCY;
+    if (value === null) return usual;
     this.disturb(Number(value));
     return Number(value);
+  }
+
+  /**
+   * The delay of a new immediate. Code that polls with immediates while a long delay lasts would
+   * take millions of steps, so after many turns each one halves the time to the next other event.
+   */
+  turnLength(): number {
+    if (!this.hasPhases || this.now >= this.quietAt || ++this.#spins <= MAX_SPINS) return TICK;
+    const others = this.queue.pending.filter((one) => isLive(one) && !isReady(one));
+    const next = others.reduce((least, { due }) => Math.min(least, due), this.quietAt);
+    return Math.max(1, Math.floor((next - this.now) / 2 / TICK)) * TICK;
   }
 
   /** Adds a 32-bit number to the digest. */
@@ -216,9 +236,6 @@ export class Run {
   }
 }
 
-const JITTER_MENU: ChoiceMenu = JITTER.map((delay) => [String(delay)]);
-/** The thread pool and the loopback device can answer within one turn of the event loop. */
-const INSTANT_MENU: ChoiceMenu = [...JITTER_MENU, ["0"]];
 const MAX_HASHED = 512;
 
 export const isDelay = (value: string): boolean => /^\d+(?:\.\d+)?$/.test(value);

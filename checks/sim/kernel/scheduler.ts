@@ -152,7 +152,7 @@ export class Scheduler {
       machine.defer(event);
       return false;
     }
-    const isOpen = source !== undefined && event.gate?.isCut !== true;
+    const isOpen = source !== undefined && !event.isOffered && event.gate?.isCut !== true;
     if (isOpen && this.#orders.postpones(event, source)) return false;
     return event.gate?.admits() !== false;
   }

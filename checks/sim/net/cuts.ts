@@ -3,7 +3,7 @@ import { range } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import { SHORT_WRITE } from "../../results/constants.ts";
 import type { ChoiceMenu } from "../kernel/choices.ts";
-import type { Run } from "../kernel/run.ts";
+import type { Link } from "../kernel/link.ts";
 
 /** In a long write: the bytes that may be a header or a trailer. */
 const EDGES = { head: 9, tail: 4 };
@@ -48,28 +48,45 @@ const randomCuts = ({ length }: Buffer, random: Random): string => {
 
 /** The offsets of a value; null unless they ascend within the write. */
 const offsetsOf = (value: string, { length }: Buffer): readonly number[] | null => {
-  if (value === "first") return [1];
-  if (value === "last") return [length - 1];
   const offsets = /^\d+(?:,\d+)*$/.test(value) ? value.split(",").map(Number) : [0];
   return offsets.every((offset, at) => offset > (offsets[at - 1] ?? 0) && offset < length)
     ? offsets
     : null;
 };
 
+/** The values that are words. With `previous` a write is merged whole. */
+const WORDS = {
+  merge: new Map([["previous", () => []]]),
+  split: new Map([
+    ["first", () => [1]],
+    ["last", ({ length }: Buffer) => [length - 1]],
+  ]),
+} satisfies Record<string, ReadonlyMap<string, (bytes: Buffer) => readonly number[]>>;
+
 /** The write of the current choice. */
 const writeOf = () => ({ bytes: Buffer.alloc(0) as Buffer });
 
-/** Chooses where a write is cut, at the choice point of a name; null to leave it whole. */
-export const cutOf = (run: Run, name: string, bytes: Buffer): readonly number[] | null => {
-  if (bytes.length < 2) return null;
+/**
+ * Chooses where a write is cut; null to send it as it is.
+ * @param word with `merge`, its first part joins the segment before it.
+ */
+export const cutOf = (
+  { from, to }: Link,
+  word: keyof typeof WORDS,
+  bytes: Buffer,
+): readonly number[] | null => {
+  const { run } = from;
+  if (word === "split" && bytes.length < 2) return null;
   const write = Object.assign(run.extension(writeOf), { bytes });
-  const point = run.choices.point(
-    name,
-    "cut",
-    () => likelyCuts(write.bytes),
-    (value) => offsetsOf(value, write.bytes) !== null,
-  );
-  point.draw ??= (random) => randomCuts(write.bytes, random);
+  const parsed = (value: string): readonly number[] | null =>
+    WORDS[word].get(value)?.(write.bytes) ?? offsetsOf(value, write.bytes);
+  const menu = (): ChoiceMenu => [
+    ...(word === "merge" ? [["previous"]] : []),
+    ...(write.bytes.length > 1 ? likelyCuts(write.bytes) : []),
+  ];
+  const name = `${word} ${from.name}>${to.name}`;
+  const point = run.choices.point(name, "cut", menu, (value) => parsed(value) !== null);
+  point.draw ??= (random) => (write.bytes.length > 1 ? randomCuts(write.bytes, random) : null);
   const value = run.choices.choose(point);
-  return value === null ? null : offsetsOf(value, bytes);
+  return value === null ? null : parsed(value);
 };

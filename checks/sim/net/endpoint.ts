@@ -18,8 +18,6 @@ const RETRANSMISSION_TIMEOUT = 924_600;
 /** Node asks for ten keep-alive probes, one a second. */
 const PROBING = 10_000;
 
-const MERGES = [["previous"]];
-
 /** What an endpoint needs of its socket. */
 export interface Reader {
   /** The ms of silence before the first keep-alive probe; 0 without keep-alive. */
@@ -138,8 +136,11 @@ export class Endpoint extends AsyncResource {
       peer.#fin = "received";
       peer.#flush();
     };
-    // If both directions are shut down, the poll reports a hang-up together with the last data.
-    this.#signal("FIN", receive, () => this.peer!.#hasSentFin);
+    // The poll reports a hang-up together with the last data: if both directions are shut down, or
+    // if a Unix socket is closed.
+    const hangsUp = (): boolean =>
+      this.peer!.#hasSentFin || (!this.isOpen && this.local?.port === NO_PORT);
+    this.#signal("FIN", receive, hangsUp);
     this.watch(true);
   }
 
@@ -166,9 +167,15 @@ export class Endpoint extends AsyncResource {
   }
 
   /** Calls back in the next such phase of the event loop. */
-  soon(phase: LoopPhase, label: string, callback: () => void): void {
+  soon(phase: LoopPhase, label: string, callback: () => void, continues = false): void {
     const run = (): void => this.runInAsyncScope(callback);
-    this.incarnation.schedule(TICK, { kind: "immediate", phase, label: () => label, run });
+    this.incarnation.schedule(TICK, {
+      kind: "immediate",
+      phase,
+      continues,
+      label: () => label,
+      run,
+    });
   }
 
   /** Starts the connection's one timer, in place of an earlier one. */
@@ -266,21 +273,19 @@ export class Endpoint extends AsyncResource {
   /** TCP has no message boundaries: a write may join the previous one, or arrive in parts. */
   #transmit(bytes: Buffer): void {
     const { run } = this.incarnation;
-    const name = `${this.link!.from.name}>${this.link!.to.name}`;
     this.#outstanding += bytes.length;
     run.mixData(bytes);
-    const merge = () => run.choices.choose(run.choices.point(`merge ${name}`, "cut", () => MERGES));
-    if (this.#latest !== null && merge() !== null) {
-      this.#latest.bytes = Buffer.concat([this.#latest.bytes, bytes]);
-      return;
-    }
-    const offsets = cutOf(run, `split ${name}`, bytes);
+    const latest = this.#latest;
+    const merged = latest && cutOf(this.link!, "merge", bytes);
+    const offsets = merged ?? cutOf(this.link!, "split", bytes);
     if (offsets === null) return this.#send(bytes, describeBytes);
     const whole = run.log === null ? "" : describeBytes(bytes);
     for (const [at, from] of [0, ...offsets].entries()) {
       const to = offsets[at] ?? bytes.length;
-      const part = to === from + 1 ? `byte ${to}` : `bytes ${from + 1} to ${to}`;
-      this.#send(bytes.subarray(from, to), () => `${whole} (${part} of ${bytes.length})`);
+      const part = bytes.subarray(from, to);
+      const range = to === from + 1 ? `byte ${to}` : `bytes ${from + 1} to ${to}`;
+      if (at === 0 && latest && merged) latest.bytes = Buffer.concat([latest.bytes, part]);
+      else this.#send(part, () => `${whole} (${range} of ${bytes.length})`);
     }
   }
 
@@ -310,6 +315,10 @@ export class Endpoint extends AsyncResource {
       this.bytesRead += chunk.length;
       this.#acknowledge(chunk.length);
       if (!reader.read(chunk)) this.reading = false;
+      // Ticks and microtasks run between two reads. After a full one, libuv reads on at once.
+      const hasMore = this.#inbox.length > 0 || this.#fin === "received" || this.#error !== null;
+      if (hasMore && this.incarnation.run.hasPhases)
+        return this.soon("poll", "socket reads on", () => this.#flush(), chunk.length === capacity);
     }
     if (!this.isOpen || !this.reading || this.#fin === "read") return;
     if (this.#fin === "received") {

@@ -121,7 +121,8 @@ const drawn = (
   random: Random,
   which = random.next(),
 ): string | null => {
-  if (draw !== undefined && random.next() < 0.5) return draw(random);
+  const anywhere = draw !== undefined && random.next() < 0.5 ? draw(random) : null;
+  if (anywhere !== null) return anywhere;
   const groups = menu();
   const group = groups[Math.floor(which * groups.length)];
   return group?.[random.below(group.length)] ?? null;

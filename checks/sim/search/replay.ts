@@ -1,5 +1,5 @@
 /** Runs a known schedule again: to check determinism, and to trace it. */
-import { following, type RunSchedule } from "../kernel/choices.ts";
+import { deviationToken, following, type RunSchedule } from "../kernel/choices.ts";
 import type { Entry } from "../kernel/log.ts";
 import { type Finding, findingOf, problemIn, scheduleIn } from "./counts.ts";
 import { play, type RunResult, type RunMode, type Subject } from "./play.ts";
@@ -55,6 +55,13 @@ const entryText = (entry: Entry | undefined): string => {
   const text = `${host ?? "the network"} at ${Math.floor(time)} ms: ${[label, ...notes].join(", ")}`;
   return JSON.stringify(text.slice(0, 200));
 };
+
+const IN_VERSION_1 =
+  /^(?:start|timer|net|ipc|disk|before|after|io|close|unsynced|write|fsync) |=[a-z]+$/;
+
+/** Whether tokens without a version have had all these kinds of deviation. */
+export const fitsVersion1 = ({ deviations }: RunSchedule): boolean =>
+  deviations.every((deviation) => IN_VERSION_1.test(deviationToken(deviation)));
 
 /** Whether a run is the same in the other version of its schedule: no phase has changed its order. */
 export const isSameInBothVersions = async (

@@ -166,7 +166,11 @@ export const menusOf = (settings: Settings, { timers, choices, log }: Run): Dura
   }
   const horizon = isLong ? MAX_DURATION : longest;
   return {
-    reach: { longest: Math.max(LATENCY, ...(settings.delays ?? [horizon])), arrivals },
+    reach: {
+      longest: Math.max(LATENCY, ...(settings.delays ?? [horizon])),
+      given: settings.delays ?? [],
+      arrivals,
+    },
     delays: settings.delays ?? [...JITTER, ...lengths.filter((length) => length > JITTER[1])],
     outages: (settings.outages ?? [...lengths, last]).toSorted((a, b) => a - b),
   };

@@ -49,15 +49,16 @@ function* simplerAt(all: Deviations, at: number): Generator<Deviations> {
   const deviation = all[at]!;
   const [word] = siteWords(deviation);
   if (word === "again") yield* addedUp(all, at);
-  if (word === "merge") yield* renumbered(all, at, [], 1);
-  else if (word === "split") {
-    const cuts = deviation.value.split(",");
+  if (word === "merge" || word === "split") {
+    const cuts = deviation.value === "previous" ? [] : deviation.value.split(",");
+    // A merged write has one part fewer of its own.
+    const parts = word === "merge" ? cuts.length : cuts.length + 1;
     const halves = [cuts.slice(0, cuts.length >> 1), cuts.slice(cuts.length >> 1)];
     const fewer = cuts.length > 1 ? [...halves, ...cuts.map((_, i) => cuts.toSpliced(i, 1))] : [];
     for (const kept of [[], ...fewer]) {
       const rest = kept.length === 0 ? [] : [{ ...deviation, value: kept.join() }];
       yield all.toSpliced(at, 1, ...rest);
-      yield* renumbered(all, at, rest, kept.length - cuts.length);
+      yield* renumbered(all, at, rest, kept.length === 0 ? 1 - parts : kept.length - cuts.length);
     }
   } else
     for (const delay of JITTER)

@@ -16,7 +16,14 @@ import {
   scheduleIn,
 } from "./counts.ts";
 import { choicesCovered, planOf } from "./plan.ts";
-import { isSameInBothVersions, leakAfter, nondeterminismIn, recurs, rerun } from "./replay.ts";
+import {
+  fitsVersion1,
+  isSameInBothVersions,
+  leakAfter,
+  nondeterminismIn,
+  recurs,
+  rerun,
+} from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
@@ -142,8 +149,8 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
     totals.found = await nondeterminismIn(subject, least, traced);
   else {
     // A token has the lowest version that replays its run, unless it was given with another.
-    const isFound = result.search.replayed === null;
-    const isPlain = isFound && (await isSameInBothVersions(subject, least, traced));
+    const mayBePlain = result.search.replayed === null && fitsVersion1(least);
+    const isPlain = mayBePlain && (await isSameInBothVersions(subject, least, traced));
     const schedule = { ...scheduleIn(traced), ...(isPlain && { version: 1 as const }) };
     return { ...result, violation: { traced, schedule, found: found.schedule } };
   }

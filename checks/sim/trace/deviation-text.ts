@@ -20,12 +20,16 @@ export const deviationText = (deviation: Deviation): string => {
     ipc: `${nth(`message to ${peer}`)} ${delay}`,
     disk: `${nth("disk call")} takes ${ms(value)}`,
     arrive: `${nth(`message to ${peer}`)} arrives ${lateness(value)}`,
+    work: `${nth("job on the thread pool")} takes ${ms(value)}`,
     pool: `work on ${host}'s thread pool completes ${lateness(value)}`,
     again: `delayed I/O of ${host} completes ${lateness(value)} once more`,
     loop: stallText(host, value),
     tick: `${host} is busy for ${ms(parseInt(value))} before it sets its ${ordinal(index)} timer`,
     split: `a write of ${host} to ${peer} ${cutText(value)}`,
-    merge: `two writes of ${host} to ${peer} arrive as one`,
+    merge:
+      value === "previous"
+        ? `two writes of ${host} to ${peer} arrive as one`
+        : `a write of ${host} to ${peer} joins the one before it, and ${cutText(value)}`,
     close: `a connection of ${host} ends with ${value}`,
     unsynced: `after the power loss, ${fileText(rest)} ${fate}`,
     write: `a write of ${host} to its full disk succeeds in part`,

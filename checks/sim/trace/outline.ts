@@ -24,7 +24,7 @@ export interface Outline {
 
 export const outlineOf = (recording: Recording, history: CheckHistoryResult | null): Outline => {
   const { log, observed, met, positions } = recording;
-  const [marks, witnessing] = [marksOf(log), new Set(met.values())];
+  const [{ marks, delayed }, witnessing] = [marksOf(log), new Set(met.values())];
   const isDeviating = (at: number): boolean => marks.has(at) || isFaultOrRecovery(log.entries[at]!);
   const isNotable = (at: number): boolean =>
     isDeviating(at) ||
@@ -42,7 +42,7 @@ export const outlineOf = (recording: Recording, history: CheckHistoryResult | nu
   );
   const end = conflicting.length === 0 ? Infinity : Math.max(deviating, ...conflicting);
   const entries = log.entries.slice(0, end + 1);
-  const groups = fold(entries, isNotable, (at) => marks.has(at));
+  const groups = fold(entries, isNotable, (at) => delayed.has(at));
   const steps = keptOf(groups, isNotable, isDeviating).map((index, at, kept) => ({
     group: groups[index]!,
     skipped: index - (kept[at - 1] ?? -1) - 1,
@@ -71,16 +71,17 @@ const keptOf = (
 // Finds the entry of the log in which each deviation takes effect.
 
 /** The choice points whose choice is about the event that is scheduled next. */
-const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk"]);
+const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk", "work"]);
 /** The choice points that delay the next step of their host. */
 const STALLS = new Set(["timer", "loop"]);
 /** The choice points of faults that have entries of their own. */
 const FAULTS = new Set(["before", "after"]);
 
-/** The deviations in words, by the index of their entry. */
-const marksOf = (log: RunLog): ReadonlyMap<number, readonly string[]> => {
+/** The deviations in words, by the index of their entry, and the entries that they have delayed. */
+const marksOf = (log: RunLog) => {
   const { entries, sendings, postponed } = log;
   const marks = new Map<number, readonly string[]>();
+  const delayed = new Set<number>();
   const mark = (deviation: Deviation, chosen: number): void => {
     const [word, host] = siteWords(deviation);
     if (FAULTS.has(word)) return;
@@ -92,11 +93,12 @@ const marksOf = (log: RunLog): ReadonlyMap<number, readonly string[]> => {
     const sending = sendings.find(({ origin }) => later < 0 && isItsEvent(origin));
     const text = deviationText(deviation) + (sending ? `: ${sending.label()}` : "");
     const at = later < 0 ? chosen : later;
+    delayed.add(later);
     marks.set(at, [...(marks.get(at) ?? []), text]);
   };
   for (const [at, { deviations }] of [log, ...entries].entries())
     for (const deviation of deviations) mark(deviation, at - 1);
-  return marks;
+  return { marks, delayed };
 };
 
 // Groups the entries of a log into the steps of a trace.
@@ -108,12 +110,12 @@ type Group = readonly [number, ...number[]];
  * An immediate joins the latest step of its host, or the disk call that it answers.
  * @param isNotable whether an entry shows something. To keep all that a trace shows in its true
  * order, such an entry passes no step but other disk calls, and none at all if it has notes.
- * @param isMarked whether a deviation takes effect in an entry. If that delays it, it is a step.
+ * @param isDelayed whether a deviation has moved an entry, which is then a step of its own.
  */
 const fold = (
   entries: readonly Entry[],
   isNotable: (at: number) => boolean,
-  isMarked: (at: number) => boolean,
+  isDelayed: (at: number) => boolean,
 ): readonly Group[] => {
   const groups: [number, ...number[]][] = [];
   const groupOf: number[] = [];
@@ -127,8 +129,7 @@ const fold = (
     const group = own !== undefined && isAnswer(entries, entry) ? groupOf[origin!.cause] : own;
     const isStrict = notes.length > 0 || at === entries.length - 1;
     const earliest = isStrict ? groups.length - 1 : isNotable(at) ? barrier : 0;
-    const isLate = isMarked(at) && group !== undefined && isMoved(entries, at, groups[group]![0]);
-    const joins = group !== undefined && group >= earliest && !isLate;
+    const joins = group !== undefined && group >= earliest && !isDelayed(at);
     if (joins) groups[group]!.push(at);
     groupOf.push(joins ? group : groups.push([at]) - 1);
     if (isNotable(at) || (!joins && kind !== "disk")) barrier = Math.max(barrier, groupOf[at]!);
@@ -137,9 +138,6 @@ const fold = (
   }
   return groups;
 };
-
-const isMoved = (entries: readonly Entry[], at: number, first: number): boolean =>
-  entries[at]!.label !== "immediate" || entries[at]!.time >= entries[first]!.time + 1;
 
 /** Whether an entry is the callback of a disk call. */
 export const isAnswer = (entries: readonly Entry[], { kind, origin }: Entry): boolean =>

@@ -116,7 +116,7 @@ export class Stage {
     };
     const machine = new Machine(this.#run, { name, disk, env, main: run });
     this.hosts.push(machine);
-    const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`, false)) - LATENCY;
+    const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`)) - LATENCY;
     boot(machine, start + jitter);
   }
 }

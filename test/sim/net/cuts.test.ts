@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { simulate, world, type WorldOptions } from "../../../checks/sim.ts";
 
 /** Violated if the server reads chunks whose ends satisfy `isBad`. */
-const sending = (text: string, isBad: (ends: readonly number[]) => boolean) =>
+const sending = (text: string | string[], isBad: (ends: readonly number[]) => boolean) =>
   world((w) => {
     const ends: number[] = [];
     w.host("server", async (host) => {
@@ -15,7 +15,8 @@ const sending = (text: string, isBad: (ends: readonly number[]) => boolean) =>
         .listen(80);
     });
     w.host("client", { start: 50 }, async (host) => {
-      (await host.import("node:net")).connect(80, "server").write(text);
+      const socket = (await host.import("node:net")).connect(80, "server");
+      socket.on("connect", () => [text].flat().forEach((one) => socket.write(one)));
     });
     w.always("parsed", () => !isBad(ends));
   });
@@ -37,6 +38,14 @@ it("cuts a long write in its header, its delimiters and its multi-byte character
   const cuts = await cutsOf(text, { deviations: 1 });
   expect([...cuts]).toEqual(expect.arrayContaining([1, 2, 4, 8, 101, 102, 203, 204, 304]));
   expect(cuts.size).toBeLessThan(25);
+});
+
+it("lets a write arrive with the start of the next", async () => {
+  const subject = sending(["abc", "defg"], ([first]) => first === 5);
+  expect((await simulate(subject, { deviations: 1 })).schedule).toMatchObject({
+    token: "v2; 1; merge client>server #1=2",
+    deviations: ["a write of client to server joins the one before it, and is cut after byte 2"],
+  });
 });
 
 it("samples all other places", async () => {

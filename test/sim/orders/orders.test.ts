@@ -1,5 +1,6 @@
 /** The orders that Node guarantees hold in every run, and one deviation reaches the others. */
 import { once } from "node:events";
+import type { Socket } from "node:net";
 import { describe, expect, it } from "vitest";
 import { type Host, simulate, world, type WorldOptions } from "../../../checks/sim.ts";
 
@@ -86,6 +87,31 @@ describe("in every run", () => {
       (note) => setTimeout(() => [setTimeout(note("t"), 1), setImmediate(note("i")), busy(3)], 1),
     ],
     [
+      "ticks run between two reads of a long write",
+      ["dt"],
+      async (note, host) => {
+        const [client, server] = await socketPair(host);
+        let isTickPending = false;
+        server.once("data", () => [note("d")(), process.nextTick(note("t"))]);
+        server.on("data", () => {
+          if (isTickPending) note("!")();
+          isTickPending = true;
+          process.nextTick(() => (isTickPending = false));
+        });
+        client.write(Buffer.alloc(100_000));
+      },
+    ],
+    [
+      "a port reads all its messages before another one does",
+      ["aab"],
+      (note) => {
+        const [a, b] = [new MessageChannel(), new MessageChannel()];
+        a.port1.on("message", note("a"));
+        b.port1.on("message", note("b"));
+        for (const { port2 } of [a, b, a]) port2.postMessage(0);
+      },
+    ],
+    [
       "timers of one duration fire in order",
       ["12"],
       (note) => [setTimeout(note("1"), 2), setTimeout(note("2"), 2)],
@@ -136,6 +162,25 @@ describe("one deviation", () => {
     ["a timer and an immediate", (note) => [setTimeout(note("1")), setImmediate(note("2"))]],
     ["timers of 2 and 1 ms", (note) => [setTimeout(note("1"), 2), setTimeout(note("2"), 1)]],
     [
+      "a timer and a shorter one that is refreshed",
+      async (note, host) => {
+        const short = setTimeout(note("2"), 100);
+        await host.sleep(50);
+        setTimeout(note("1"), 102);
+        short.refresh();
+      },
+    ],
+    [
+      "a hash and a deadline that only a clock measures",
+      async (note, host) => {
+        const start = Date.now();
+        await new Promise((done) =>
+          host.import("node:crypto").then((one) => one.randomBytes(1, done)),
+        );
+        note(Date.now() - start > 20 ? "21" : "12")();
+      },
+    ],
+    [
       "a disk call and an immediate",
       async (note, host) => [
         (await host.import("node:fs")).stat("/", note("1")),
@@ -144,12 +189,40 @@ describe("one deviation", () => {
     ],
   ])("swaps %s", async (_, script) => expect(await ordersOf(script)).toEqual(["12", "21"]));
 
-  it.each([50, 200, 7_000])("makes two requests overlap that are %i ms apart", async (gap) => {
+  it("reads the end of a closed Unix socket in the turn of its last data", async () => {
+    const script: Script = async (note, host) => {
+      const net = await host.import("node:net");
+      net.createServer((socket: Socket) => socket.write("x", () => socket.destroy())).listen("/s");
+      net
+        .connect("/s")
+        .on("data", () => setImmediate(note("i")))
+        .on("end", note("e"));
+    };
+    expect(await ordersOf(script)).toEqual(["ei", "ie"]);
+  });
+
+  it("outlasts a far timer of a host that polls with immediates", async () => {
+    const script: Script = async (note, host) => {
+      let isDone = false;
+      (await host.import("node:zlib")).gzip("text", () => (isDone = true));
+      setTimeout(note("t"), 30_000);
+      while (!isDone) await new Promise(setImmediate);
+      note("p")();
+    };
+    expect(await ordersOf(script, { deviations: 1, steps: 5_000 })).toEqual(["pt", "tp"]);
+  });
+
+  it.each([
+    [50, 0],
+    [7_000, 0],
+    [200, 40],
+  ])("makes two requests overlap that are %i ms and %i calls apart", async (gap, calls) => {
     const tickets = world((w) => {
       const [seats, sold] = [new Set([1]), [] as string[]];
       for (const [name, start] of Object.entries({ ann: 0, bob: gap }))
         w.host(name, { start }, async (host) => {
           const db = host.remote("db", seats);
+          for (let left = start && calls; left > 0; left--) await db.has(2);
           if (await db.has(1)) await db.delete(1).then(() => sold.push(name));
         });
       w.always("one ticket", () => sold.length <= 1);
@@ -192,6 +265,17 @@ describe("a token", () => {
       counterexample,
       warnings: [],
     });
+  });
+
+  it("counts a message once, even if a fault comes before it", async () => {
+    const calls = worldOf(
+      async (note, host) => note(`${await host.remote("db", new Set()).has(1)}`)(),
+      () => true,
+    );
+    const replay = "v2; 1; before a #2=clockJump 5; arrive db>a #2=5";
+    expect((await simulate(calls, { replay, faults: { clockJump: 1 } })).vacuity).toEqual([
+      expect.stringContaining("arrive db>a #2=5"),
+    ]);
   });
 
   it("of a later version is refused", () =>

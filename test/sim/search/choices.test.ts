@@ -68,7 +68,7 @@ it("exhausts the small kinds of choice, and says that it has sampled a large one
   expect(Object.fromEntries(depths)).toMatchObject({ delays: 1, cuts: 0 });
   expect(report.verdict).toBe("nothing-found");
   expect(worldText(report, { again: [] }).replaceAll(/\s+/g, " ")).toMatch(
-    /exhausted to depth 1: delays.*; sampled: \d+ of 60 TCP cuts/,
+    /exhausted up to 1 deviation: delays.*; sampled: \d+ of 60 TCP cuts/,
   );
 });
 
