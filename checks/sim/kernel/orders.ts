@@ -3,7 +3,8 @@
  * only relative to the events that it may depend on, which are mostly those of its own host.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import { MAX_STALL } from "../../results/constants.ts";
+import type { Random } from "../../base/random.ts";
+import { DURATION, MAX_STALL } from "../../results/constants.ts";
 import type { ChoiceMenu, ChoicePoint, Rivals } from "./choices.ts";
 import { isReady } from "./event-loop.ts";
 import { hold } from "./lifecycle.ts";
@@ -120,11 +121,7 @@ export class Orders {
     const menu = (): ChoiceMenu => this.#delayMenu();
     const point = this.#run.choices.point(name, "order", menu, isDelay);
     point.rivals = () => this.#rivals();
-    point.draw = (random) => {
-      const times = this.#arrivals(this.#run.pending());
-      if (times.length === 0 || random.next() < 0.5) return null;
-      return this.#delayTo(times[random.below(times.length)]! + OFFSETS.behind);
-    };
+    point.draw = (random) => this.#anyDelay(random);
     return point;
   }
 
@@ -155,6 +152,18 @@ export class Orders {
     return groups
       .map((times) => times.flatMap((time) => this.#delayTo(time) ?? []).filter(isNew))
       .filter((group) => group.length > 0);
+  }
+
+  /** Meets any later message, or outlasts a deadline that no pending timer shows. */
+  #anyDelay(random: Random): string | null {
+    const times = this.#arrivals(this.#run.pending());
+    const { kind, continues } = this.#event.task;
+    const choice = random.below(4);
+    if (choice === 0 && times.length > 0)
+      return this.#delayTo(times[random.below(times.length)]! + OFFSETS.behind);
+    // A disk that is slow for no reason is the fault `slowDisk`.
+    if (choice !== 1 || kind === "disk" || continues === true) return null;
+    return this.#delayTo(this.#run.now + Math.round(DURATION ** random.next()));
   }
 
   /** When later messages reach the event's host in the fault-free run. */

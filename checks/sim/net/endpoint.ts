@@ -81,6 +81,8 @@ export class Endpoint extends AsyncResource {
   #outstanding = 0;
   /** The part of a write that does not fit into the window. */
   #stalled: { readonly rest: Buffer; readonly done: Done } | null = null;
+  /** The position of the event loop at the latest read. */
+  #readAt = -1;
   #isUpdatingWindow = false;
   #hasSentFin = false;
   #fin: "none" | "received" | "read" = "none";
@@ -114,7 +116,7 @@ export class Endpoint extends AsyncResource {
   readStart(): number {
     this.reading = true;
     if (this.#inbox.length > 0 || this.#fin === "received" || this.#error !== null)
-      this.soon("poll", "socket reads on", () => this.#flush());
+      this.#readOn(false);
     return 0;
   }
 
@@ -134,7 +136,7 @@ export class Endpoint extends AsyncResource {
     this.#hasSentFin = true;
     const receive = (peer: Endpoint): void => {
       peer.#fin = "received";
-      peer.#flush();
+      peer.#flush(hangsUp());
     };
     // The poll reports a hang-up together with the last data: if both directions are shut down, or
     // if a Unix socket is closed.
@@ -304,21 +306,32 @@ export class Endpoint extends AsyncResource {
     this.runInAsyncScope(() => this.#flush());
   }
 
-  /** Passes to the socket what has arrived, for as long as it reads. */
-  #flush(): void {
+  /** @param continues whether to read in the current poll, or else in the next. */
+  #readOn(continues: boolean): void {
+    this.soon("poll", "socket reads on", () => this.#flush(continues), continues);
+  }
+
+  /**
+   * Passes to the socket what has arrived, for as long as it reads.
+   * @param mayRepeat whether it may read although it has done so in this poll.
+   */
+  #flush(mayRepeat = false): void {
     const reader = this.reader!;
+    const { run, machine } = this.incarnation;
+    if (run.hasPhases && !mayRepeat && this.#readAt === machine.loop.position)
+      return this.#readOn(false);
     while (this.isOpen && this.reading && this.#inbox.length > 0) {
       const [bytes, { capacity }] = [this.#inbox.shift()!, reader];
       if (capacity === 0) return reader.fail(streamError("read", "ENOBUFS"));
       const chunk = bytes.length > capacity ? bytes.subarray(0, capacity) : bytes;
       if (chunk !== bytes) this.#inbox.unshift(bytes.subarray(capacity));
       this.bytesRead += chunk.length;
+      this.#readAt = machine.loop.position;
       this.#acknowledge(chunk.length);
       if (!reader.read(chunk)) this.reading = false;
       // Ticks and microtasks run between two reads. After a full one, libuv reads on at once.
       const hasMore = this.#inbox.length > 0 || this.#fin === "received" || this.#error !== null;
-      if (hasMore && this.incarnation.run.hasPhases)
-        return this.soon("poll", "socket reads on", () => this.#flush(), chunk.length === capacity);
+      if (hasMore && run.hasPhases) return this.#readOn(chunk.length === capacity);
     }
     if (!this.isOpen || !this.reading || this.#fin === "read") return;
     if (this.#fin === "received") {
@@ -348,7 +361,7 @@ export class Endpoint extends AsyncResource {
   #break(code: NetErrorCode): void {
     this.#error = code;
     this.clearTimer();
-    this.#flush();
+    this.#flush(true);
     this.#resume();
   }
 }

@@ -231,6 +231,15 @@ describe("one deviation", () => {
   });
 });
 
+it("random runs outlast a deadline that is measured by counting timers", async () => {
+  const script: Script = async (note, host) => {
+    let beats = 0;
+    const timer = setInterval(() => ++beats === 10 && note("t")(), 10);
+    (await host.import("node:crypto")).randomBytes(1, () => [note("p")(), clearInterval(timer)]);
+  };
+  expect(await ordersOf(script, { runs: 300 })).toEqual(["p", "tp"]);
+});
+
 describe("a token", () => {
   /** Before the phases, a close callback could precede an immediate. */
   const closing = worldOf(
