@@ -58,6 +58,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
     property: "one holder",
     faults: ["crash"],
     shows: /^redis\d restarts[^]*holds the lock/m,
+    seed: 3,
     known:
       "333040; start b #1=5; net redis1>a #4=40; split b>redis2 #3=first; after redis2 #12=crash 5",
   },
