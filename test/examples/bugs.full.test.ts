@@ -2,15 +2,25 @@
 import { describe, expect, it } from "vitest";
 import { simulate, type World, type WorldReport } from "../../checks/sim.ts";
 import "../../checks/vitest.ts";
+import cacheVerify, { inBackground } from "../../examples/cache-verify.ts";
+import cutMessage, { withTwoMessages } from "../../examples/cut-message.ts";
 import doubleCharge from "../../examples/double-charge.ts";
+import ioredisReconnect from "../../examples/ioredis-reconnect.ts";
 import oversold from "../../examples/oversold.ts";
+import pgPoolLeak from "../../examples/pg-pool-leak.ts";
+import queueTimers, { withRateLimit } from "../../examples/queue-timers.ts";
 import raftElection, { withLog } from "../../examples/raft-election.ts";
 import raftLog from "../../examples/raft-log.ts";
 import redisCounter from "../../examples/redis-counter.ts";
 import redlockExpired, { withFix } from "../../examples/redlock-expired.ts";
 import redlockTwoHolders, { withClockJump } from "../../examples/redlock-two-holders.ts";
 import savedFile, { withAtomically } from "../../examples/saved-file.ts";
+import semaphoreLimit from "../../examples/semaphore-limit.ts";
+import socketIoAck from "../../examples/socket-io-ack.ts";
+import socketIoRecovery, { withMiddleware } from "../../examples/socket-io-recovery.ts";
+import staleCache from "../../examples/stale-cache.ts";
 import staleLock from "../../examples/stale-lock.ts";
+import tarnLeak from "../../examples/tarn-leak.ts";
 import twoLeaders from "../../examples/two-leaders.ts";
 import { IS_SHORT_RUN } from "../support/tiers.ts";
 
@@ -25,6 +35,8 @@ interface Bug {
   readonly seed?: number;
   /** A token of the bug, for a slow search. A short run searches only if it is outdated. */
   readonly known?: string;
+  /** Short runs leave it out, since even loading its packages takes long. */
+  readonly isLarge?: true;
 }
 
 const BUGS: Readonly<Record<string, Bug>> = {
@@ -121,6 +133,98 @@ const BUGS: Readonly<Record<string, Bug>> = {
     faults: [],
     shows: /SET n 1[^]*SET n 1/,
   },
+  "json-socket garbles a message that is cut inside a character": {
+    world: cutMessage,
+    property: "all arrive intact",
+    faults: [],
+    shows: /is cut after byte[^]*Could not parse JSON[^]*\uFFFD/,
+  },
+  "the fix of that garbles two messages that arrive together": {
+    world: withTwoMessages,
+    property: "all arrive intact",
+    faults: [],
+    shows: /Could not parse JSON[^]*Request data: "Grüße"9/,
+  },
+  "tarn loses a connection if an acquire is aborted during validation": {
+    world: tarnLeak,
+    property: "no connection stays in use",
+    faults: [],
+    shows: /timer of 1000 ms\napp: fails with Error: aborted/,
+  },
+  "pg-pool loses a connection that opens after its request has timed out": {
+    world: pgPoolLeak,
+    property: "no connection stays in use",
+    faults: [],
+    shows: /timeout exceeded when trying to connect[^]*db → app/,
+    known: "v2; 1; arrive app>db #4=900",
+  },
+  "p-queue emits no event for a task that times out": {
+    world: queueTimers,
+    property: "a task ends with one event",
+    faults: [],
+    shows: /timer of 1000 ms\napp: gets undefined/,
+  },
+  "p-queue exceeds its rate after a slow task": {
+    world: withRateLimit,
+    property: "one task a second",
+    faults: [],
+    shows: /interval of 1000 ms\napp: starts task 2[^]*starts task 3/,
+  },
+  "ioredis forgets a command if it loses its connection twice": {
+    world: ioredisReconnect,
+    property: "the command settles",
+    faults: ["crash", "crash"],
+    shows: /set k v[^]*has connection 2[^]*has connection 3/,
+    isLarge: true,
+  },
+  "socket.io never settles a request whose connection closes": {
+    world: socketIoAck,
+    property: "the request settles",
+    faults: ["crash"],
+    shows: /server crashes[^]*is disconnected/,
+    isLarge: true,
+  },
+  "socket.io delivers an event twice after a recovery": {
+    world: socketIoRecovery,
+    property: "no event comes twice",
+    faults: [],
+    shows: /"offset"[^]*\["news",[^]*has recovered/,
+    isLarge: true,
+  },
+  "socket.io loses an event while the middleware of a recovery runs": {
+    world: withMiddleware,
+    property: "no event is skipped",
+    faults: [],
+    shows: /"offset"[^]*server: timer of 200 ms[^]*users\.check returns[^]*has recovered/,
+    isLarge: true,
+  },
+  "redis-semaphore admits three holders to two places": {
+    world: semaphoreLimit,
+    property: "at most two holders",
+    faults: [],
+    shows: /(?:holds a place[^]*){3}/,
+    isLarge: true,
+  },
+  "cacache loses an entry in a crash during verify": {
+    world: cacheVerify,
+    property: "a stored entry is found",
+    faults: ["crash"],
+    shows: /ftruncate \S+index\S+ to 0[^]*app crashes[^]*No cache entry/,
+    isLarge: true,
+  },
+  "cacache misses an entry during verify": {
+    world: inBackground,
+    property: "a stored entry is found",
+    faults: [],
+    shows: /ftruncate \S+index\S+ to 0[^]*read \S+: ""[^]*No cache entry/,
+    isLarge: true,
+  },
+  "async-cache-dedupe stores an old value after its invalidation": {
+    world: staleCache,
+    property: "no old value after an invalidation",
+    faults: [],
+    shows: /has invalidated[^]*db\.read returns 1/,
+  },
 };
 
 const reportOf = async ({ world, property, seed = 1, known }: Bug): Promise<WorldReport> => {
@@ -133,7 +237,8 @@ const reportOf = async ({ world, property, seed = 1, known }: Bug): Promise<Worl
 };
 
 describe("the default search finds that", () => {
-  it.each(Object.entries(BUGS))("%s", async (_, bug) => {
+  const bugs = Object.entries(BUGS).filter(([, { isLarge }]) => !(IS_SHORT_RUN && isLarge));
+  it.each(bugs)("%s", async (_, bug) => {
     const { world, property, faults, shows } = bug;
     const report = await reportOf(bug);
     expect(report).toMatchObject({ verdict: "violated", property, warnings: [] });

@@ -2,19 +2,31 @@
 import { describe, expect, it } from "vitest";
 import type { World } from "../../checks/sim.ts";
 import "../../checks/vitest.ts";
+import { withoutVerify } from "../../examples/cache-verify.ts";
+import { fixed as jsonSocket, withAscii } from "../../examples/cut-message.ts";
 import { idempotent } from "../../examples/double-charge.ts";
 import expressClients from "../../examples/express-clients.ts";
+import { fixed as ioredis } from "../../examples/ioredis-reconnect.ts";
+import { fixed as pgPool } from "../../examples/pg-pool-leak.ts";
+import { fixed as pQueue, withRateLimitFixed } from "../../examples/queue-timers.ts";
 import { withPartition } from "../../examples/raft-election.ts";
 import { withWatch } from "../../examples/redis-counter.ts";
 import { withFix } from "../../examples/redlock-expired.ts";
 import { withPartitions } from "../../examples/redlock-two-holders.ts";
 import { withAtomically, withCrash } from "../../examples/saved-file.ts";
+import { withOneServer } from "../../examples/semaphore-limit.ts";
+import { fixed as socketIo } from "../../examples/socket-io-ack.ts";
+import { withNeither } from "../../examples/socket-io-recovery.ts";
+import { withWaiting } from "../../examples/stale-cache.ts";
 import { withoutStaleLock } from "../../examples/stale-lock.ts";
+import { fixed as tarn } from "../../examples/tarn-leak.ts";
 import { withoutPause } from "../../examples/two-leaders.ts";
 import websocketEcho from "../../examples/websocket-echo.ts";
-import { sampled, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 
-const CASES: readonly (readonly [title: string, world: World, runs: number])[] = [
+type Case = readonly [title: string, world: World, runs: number];
+
+const CASES: readonly Case[] = [
   ["proper-lockfile without a stale lock", withoutStaleLock, 100],
   ["broadcast-channel without a pause", withoutPause, 50],
   ["redlock under partitions", withPartitions, 20],
@@ -26,8 +38,24 @@ const CASES: readonly (readonly [title: string, world: World, runs: number])[] =
   ["node-redis with WATCH", withWatch, 15],
 ];
 
+/** Short runs leave these out: some need hundreds of runs to meet their witness. */
+const LONGER_CASES: readonly Case[] = [
+  ["json-socket 0.3.0 with one message", jsonSocket, 100],
+  ["json-socket 0.3.0 with ASCII", withAscii, 100],
+  ["tarn 3.0.2", tarn, 100],
+  ["pg-pool 2.0.6", pgPool, 500],
+  ["the timeouts of p-queue 9.0.0", pQueue, 50],
+  ["the rate limit of p-queue 9.0.0", withRateLimitFixed, 100],
+  ["ioredis 5.11.1 after two crashes", ioredis, 500],
+  ["the acknowledgements of socket.io 4.8.4", socketIo, 150],
+  ["socket.io's recovery without middleware, after a drop outside a listener", withNeither, 50],
+  ["redis-semaphore on one server", withOneServer, 20],
+  ["cacache after crashes, without verify", withoutVerify, 100],
+  ["async-cache-dedupe, if an invalidation waits for the fetch", withWaiting, 100],
+];
+
 describe("the default search finds nothing in", () => {
-  it.each(sampled(CASES, 3))("%s", (_, world, runs) =>
+  it.each([...sampled(CASES, 3), ...(IS_SHORT_RUN ? [] : LONGER_CASES)])("%s", (_, world, runs) =>
     expect(world).toHold({ seed: 1, runs: sized(runs, 1_000) }),
   );
 
