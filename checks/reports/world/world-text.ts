@@ -57,7 +57,7 @@ const searchText = ({ search }: WorldReport): string => {
 const CHOICES: Readonly<Record<ChoiceGroup, string>> = {
   delays: "delays",
   faults: "faults",
-  orders: `event orders (a host stalls for at most ${MAX_STALL} ms; only some later messages are met)`,
+  orders: `event orders (a host stalls for at most ${MAX_STALL} ms; of many events, a delay meets a sample)`,
   cuts: `TCP cuts (only likely ones in writes above ${SHORT_WRITE} bytes)`,
 };
 

@@ -57,8 +57,12 @@ export interface ChoicePoint {
   count: number;
 }
 
-/** Decides the latest choice at a point: returns a deviation's value, or null for the default. */
-export type ChoiceStrategy = (point: ChoicePoint) => string | null;
+export interface ChoiceStrategy {
+  /** Decides the latest choice at a point: returns a deviation's value, or null for the default. */
+  (point: ChoicePoint): string | null;
+  /** Promises the default for every choice of order, so that the run need not offer them. */
+  readonly keepsOrders?: boolean;
+}
 
 export const FAULT_FREE: ChoiceStrategy = () => null;
 
@@ -78,12 +82,14 @@ export class RunChoices {
   readonly taken: Deviation[] = [];
   /** Cleared when faults stop: all later choices take the default. */
   isOpen = true;
+  readonly variesOrders: boolean;
   readonly #points = new Map<string, ChoicePoint>();
   readonly #strategy: ChoiceStrategy;
   readonly #onDeviation: (deviation: Deviation) => void;
 
   constructor(strategy: ChoiceStrategy, onDeviation: (deviation: Deviation) => void) {
     this.#strategy = strategy;
+    this.variesOrders = strategy.keepsOrders !== true;
     this.#onDeviation = onDeviation;
   }
 

@@ -35,6 +35,8 @@ interface LoopEvent {
 const TURN: readonly LoopPhase[] = ["timers", "pending", "poll", "pending", "check", "close"];
 
 const nextPosition = (from: number, phase: LoopPhase): number => {
+  // The most frequent case has a short cut.
+  if (phase === "timers") return Math.ceil(from / TURN.length) * TURN.length;
   let position = from;
   while (TURN[position % TURN.length] !== phase) position++;
   return position;
@@ -52,6 +54,9 @@ const isOfPool = ({ task }: LoopEvent): boolean =>
 
 export const isLive = ({ isCancelled, incarnation }: LoopEvent): boolean =>
   !isCancelled && incarnation?.isAlive !== false;
+
+/** How far to look for a timer of the same list. All timers after a long pause would be quadratic. */
+const MAX_LOOKAHEAD = 64;
 
 export class EventLoop<T extends LoopEvent> {
   position = 0;
@@ -140,11 +145,12 @@ export class EventLoop<T extends LoopEvent> {
   takeWaiting(): T | undefined {
     const { waiting } = this;
     let [best, least] = [-1, Infinity];
-    for (let at = 0; at < waiting.length; at++) {
+    for (let at = 0; at < waiting.length && least >= 0; at++) {
       const event = waiting[at]!;
       if (!isLive(event)) waiting.splice(at--, 1);
       else if (this.admits(event) && this.#rankOf(event) < least)
         [best, least] = [at, this.#rankOf(event)];
+      if (least === this.position && at > best + MAX_LOOKAHEAD) break;
     }
     return best < 0 ? undefined : waiting.splice(best, 1)[0];
   }

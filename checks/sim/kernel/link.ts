@@ -2,6 +2,7 @@
  * Ordered delivery between two machines, and partitions. Links are independent of each other. As in
  * TCP, a partition loses nothing: it holds messages back until it heals.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { ChoiceMenu, ChoicePoint } from "./choices.ts";
 import type { Origin } from "./log.ts";
 import { isDelay, JITTER, LATENCY, SimEvent } from "./run.ts";
@@ -50,6 +51,8 @@ class Network {
   /** Called when a partition starts or heals. */
   readonly watchers: (() => void)[] = [];
   readonly menu: ChoiceMenu;
+  /** By machines and medium, the choices of their links. A remote call has links of its own. */
+  readonly routes = new Map<number, { readonly point: ChoicePoint; readonly source: string }>();
 
   constructor({ delays }: Run) {
     const short = delays.filter((delay) => delay <= JITTER[1]).map((delay) => [String(delay)]);
@@ -94,18 +97,25 @@ export class Link implements DeliveryGate {
   constructor(from: Machine, to: Machine, medium: "net" | "ipc" = "net") {
     const { run } = from;
     const network = run.extension(networkOf);
-    const name = `${medium} ${from.name}>${to.name}`;
-    const allows = (value: string): boolean => value === RACE || isDelay(value);
     this.from = from;
     this.to = to;
     this.#network = network;
     this.isLocal = medium === "ipc" || from === to;
     // Unlike TCP, threads and processes of one machine hand over a message at once.
     this.longest = Math.max(this.isLocal ? JITTER[1] : 0, medium === "ipc" ? 0 : run.reach.longest);
-    this.#source = `arrive ${from.name}>${to.name}`;
-    this.#point = this.isLocal
-      ? run.jitterPoint(name, [0])
-      : run.choices.point(name, "timing", () => network.menu, allows);
+    const key = 2 * (from.id * 2 ** 20 + to.id) + (medium === "ipc" ? 1 : 0);
+    const { point, source } = getOrCreate(network.routes, key, () => {
+      const name = `${medium} ${from.name}>${to.name}`;
+      const allows = (value: string): boolean => value === RACE || isDelay(value);
+      return {
+        point: this.isLocal
+          ? run.jitterPoint(name, [0])
+          : run.choices.point(name, "timing", () => network.menu, allows),
+        source: `arrive ${from.name}>${to.name}`,
+      };
+    });
+    this.#point = point;
+    this.#source = source;
   }
 
   send(packet: Packet): void {
@@ -141,6 +151,11 @@ export class Link implements DeliveryGate {
   get isCut(): boolean {
     const { cuts } = this.#network;
     return cuts.size > 0 && !this.isLocal && [...cuts].some((cut) => cut(this.from, this.to));
+  }
+
+  /** Whether the only message in flight was due, and has been delayed. */
+  get isHeldBack(): boolean {
+    return this.#queue.length === 1 && this.#event!.isPostponed;
   }
 
   admits(): boolean {

@@ -10,9 +10,12 @@ import { isReady } from "./event-loop.ts";
 import { hold } from "./lifecycle.ts";
 import { isDelay, JITTER, type Machine, type Run, type SimEvent } from "./run.ts";
 
-/** The first few of some times, then ever fewer, and the last. */
-const thinned = (times: readonly number[]): readonly number[] =>
-  times.filter((_, at) => at < 4 || (at & (at - 1)) === 0 || at === times.length - 1);
+/** How many of the pending events, and of the later messages, a delay meets without a gap. */
+const NEAREST = { pending: 16, arrivals: 4 };
+
+/** The first of some items, then ever fewer, and the last. */
+const thinned = <T>(all: readonly T[], first: number): readonly T[] =>
+  all.filter((_, at) => at < first || (at & (at - 1)) === 0 || at === all.length - 1);
 
 /**
  * Offsets from another event, in ms. `before` leaves room for one turn of the event loop, and
@@ -23,6 +26,10 @@ const OFFSETS = { before: -0.01, behind: 0.001, after: MAX_STALL };
 const RESOLUTION = 1024;
 
 const roundedUp = (value: number, steps: number): number => Math.ceil(value * steps - 1e-4) / steps;
+
+/** Whether a delay may meet an event. It does not seek the timeouts of TCP and HTTP themselves. */
+const isMet = ({ task }: SimEvent): boolean =>
+  task.duration !== undefined || task.source !== undefined;
 
 const TICK = /^[1-9]\d*(?: timers)?$/;
 const STALL = /^\d+(?:\.\d+)?(?: io)?$/;
@@ -47,6 +54,7 @@ export class Orders {
   /** May delay I/O that is about to complete. If it does, the event is back in the queue. */
   postpones(event: SimEvent, source: string): boolean {
     const run = this.#run;
+    if (!run.choices.variesOrders) return false;
     this.#event = event;
     // A second delay has a name of its own, so that it does not renumber the later events.
     const name = event.isPostponed ? `again ${event.machine!.name}` : source;
@@ -61,9 +69,11 @@ export class Orders {
     return true;
   }
 
-  /** May keep a host busy before a timer or a ready event, until more of its events are due. */
+  /** May keep a host busy before a phase of timers or ready events, until more of its events are due. */
   stall(event: SimEvent, machine: Machine): void {
     const { choices } = this.#run;
+    const { loop } = machine;
+    if (!choices.variesOrders || loop.positionOf(event) === loop.position) return;
     this.#event = event;
     const point = (this.#stalls[machine.id] ??= choices.point(
       `loop ${machine.name}`,
@@ -86,6 +96,7 @@ export class Orders {
    */
   tick(machine: Machine, delay: number): void {
     const run = this.#run;
+    if (!run.choices.variesOrders) return;
     this.#due = run.now + delay;
     const point = (this.#ticks[machine.id] ??= run.choices.point(
       `tick ${machine.name}`,
@@ -101,20 +112,17 @@ export class Orders {
 
   /** The new timer fires in the turn of a pending one or in the next, or that one fires at once. */
   #tickMenu(machine: Machine): ChoiceMenu {
-    const { now } = this.#run;
-    const valuesOf = ({ due }: SimEvent): readonly string[] => {
-      const gap = Math.ceil(due - this.#due);
-      const isInTimers = machine.loop.phase === "timers";
-      return [
-        ...(gap < 0 ? [] : [`${gap}`, `${gap + 1}`]),
-        ...(isInTimers ? [`${Math.ceil(due - now)} timers`] : []),
-      ];
-    };
-    const timers = this.#run
-      .pending()
-      .filter((other) => other.machine === machine && other.task.duration !== undefined);
-    const isShort = (value: string): boolean => TICK.test(value) && parseInt(value) < MAX_STALL;
-    return groupOf(timers.flatMap(valuesOf).filter(isShort));
+    const isShort = (ms: number): boolean => ms > 0 && ms < MAX_STALL;
+    const isInTimers = machine.loop.phase === "timers";
+    const values: string[] = [];
+    for (const other of this.#run.pending()) {
+      if (other.machine !== machine || other.task.duration === undefined) continue;
+      const [gap, rest] = [Math.ceil(other.due - this.#due), Math.ceil(other.due - this.#run.now)];
+      if (isShort(gap)) values.push(`${gap}`);
+      if (isShort(gap + 1)) values.push(`${gap + 1}`);
+      if (isInTimers && isShort(rest)) values.push(`${rest} timers`);
+    }
+    return groupOf(values);
   }
 
   #pointOf(name: string): ChoicePoint {
@@ -134,18 +142,22 @@ export class Orders {
     const around = (time: number, at = 0): readonly number[] =>
       [OFFSETS.before, at, OFFSETS.after].map((offset) => time + offset);
     const timesOf = (other: SimEvent): readonly number[] => {
-      const { kind, duration, source } = other.task;
+      const { kind, duration } = other.task;
       const due = Math.max(now, other.due);
       if (!neighbours.includes(other.machine!))
         return gate?.isLocal === false && (duration !== undefined || kind === "start")
           ? [due + OFFSETS.after]
           : [];
       if (isReady(other)) return [due];
-      return duration !== undefined || source !== undefined ? around(due) : [];
+      return isMet(other) ? around(due) : [];
     };
+    const meetings = new Map(pending.map(timesOf).map((times) => [times[0], times]));
+    meetings.delete(undefined);
+    const ascending = [...meetings.values()].toSorted((a, b) => a[0]! - b[0]!);
+    const arrivals = thinned(this.#arrivals(pending), NEAREST.arrivals);
     const groups = [
-      ...pending.toSorted((a, b) => a.due - b.due).map(timesOf),
-      ...thinned(this.#arrivals(pending)).map((time) => around(time, OFFSETS.behind)),
+      ...thinned(ascending, NEAREST.pending),
+      ...arrivals.map((time) => around(time, OFFSETS.behind)),
     ];
     const seen = new Set<string>();
     const isNew = (value: string): boolean => seen.size < seen.add(value).size;
@@ -154,9 +166,11 @@ export class Orders {
       .filter((group) => group.length > 0);
   }
 
-  /** Meets any later message, or outlasts a deadline that no pending timer shows. */
+  /** Meets any later event, or outlasts a deadline that no pending timer shows. */
   #anyDelay(random: Random): string | null {
-    const times = this.#arrivals(this.#run.pending());
+    const pending = this.#run.pending();
+    const own = pending.filter((other) => other.machine === this.#event.machine && isMet(other));
+    const times = [...this.#arrivals(pending), ...own.map(({ due }) => due)];
     const { kind, continues } = this.#event.task;
     const choice = random.below(4);
     if (choice === 0 && times.length > 0)
@@ -200,7 +214,7 @@ export class Orders {
     const canOvertake = (other: SimEvent): boolean =>
       other.machine === machine &&
       other.due <= now + MAX_STALL &&
-      (other.task.duration !== undefined || other.task.source !== undefined) &&
+      isMet(other) &&
       (isTimer(event) || loop.admits(other));
     const rivals = this.#run.pending().filter(canOvertake);
     const hasTimer = isTimer(event) || rivals.some(isTimer);

@@ -21,6 +21,8 @@ export const JITTER: readonly [number, number] = [5, MAX_JITTER];
 /** A step that reads a clock more often is busy-waiting: each further read takes 1 ms. */
 const MAX_CLOCK_READS = 10_000;
 
+/** Menus look at this many events, so that a run with thousands does not take quadratic time. */
+export const MAX_PENDING = 512;
 const MAX_SPINS = 1_000;
 
 export interface Task extends LoopTask {
@@ -172,10 +174,19 @@ export class Run {
     return this.#extensions.get(create) as T;
   }
 
-  /** The events of hosts that are yet to run, in no particular order. Paused hosts hold back more. */
+  /**
+   * Events of hosts that are yet to run, in no particular order: of very many only early ones, and
+   * none that a pause holds back.
+   */
   pending(): readonly SimEvent[] {
-    const waiting = [...this.waiting].flatMap(({ loop }) => loop.waiting);
-    return [...waiting, ...this.queue.pending].filter((one) => one.machine !== null && isLive(one));
+    const found: SimEvent[] = [];
+    const take = (events: readonly SimEvent[]): void => {
+      for (let at = 0; at < events.length && at < MAX_PENDING; at++)
+        if (events[at]!.machine !== null && isLive(events[at]!)) found.push(events[at]!);
+    };
+    for (const { loop } of this.waiting) take(loop.waiting);
+    take(this.queue.pending);
+    return found;
   }
 
   /** Schedules an action of the simulator itself. It runs in no host, and is not a step. */
@@ -306,9 +317,12 @@ export class Machine {
     return [...this.run.machines.values()].filter(({ disk }) => disk === this.disk);
   }
 
-  /** Keeps an event that is due until the loop admits it. */
-  defer(event: SimEvent): void {
-    this.loop.waiting.push(event);
+  /**
+   * Keeps an event that is due until the loop admits it.
+   * @param isFirst whether it was about to run, and so precedes the others of its phase.
+   */
+  defer(event: SimEvent, isFirst = false): void {
+    this.loop.waiting[isFirst ? "unshift" : "push"](event);
     this.run.waiting.add(this);
   }
 

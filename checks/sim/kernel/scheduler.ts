@@ -99,6 +99,7 @@ export class Scheduler {
   /** Removes and returns a waiting event whose phase has come. */
   #admitted(): SimEvent | undefined {
     for (const machine of this.#run.waiting) {
+      if (machine.backlog !== null && machine.incarnation !== null) continue;
       const event = machine.loop.takeWaiting();
       if (machine.loop.waiting.length === 0) this.#run.waiting.delete(machine);
       if (event !== undefined) return event;
@@ -140,6 +141,10 @@ export class Scheduler {
       const isStruck = this.#run.choices.taken.length > length;
       if (isStruck && machine.backlog === null) return this.#isReady(event, machine);
       if (!isStruck && machine.main !== null) this.#stall(event, machine);
+      if (machine.backlog !== null && this.#run.hasPhases) {
+        machine.defer(event, true);
+        return false;
+      }
     }
     machine.backlog?.push(event);
     return machine.backlog === null;
@@ -162,14 +167,14 @@ export class Scheduler {
     const isTimer = event.task.kind === "timer";
     if (isTimer) {
       const { choices } = this.#run;
-      const create = () =>
-        choices.point(`timer ${machine.name}`, "timing", () => LATE_MENU, isDelay);
-      const delay = choices.choose((this.#latePoints[machine.id] ??= create()));
+      const delay = choices.choose((this.#latePoints[machine.id] ??= this.#latePointOf(machine)));
       if (delay !== null) return hold(machine, Number(delay), "timers");
     }
-    const { loop } = machine;
-    if ((isTimer || isReady(event)) && loop.positionOf(event) > loop.position)
-      this.#orders.stall(event, machine);
+    if (isTimer || isReady(event)) this.#orders.stall(event, machine);
+  }
+
+  #latePointOf({ name }: Machine): ChoicePoint {
+    return this.#run.choices.point(`timer ${name}`, "timing", () => LATE_MENU, isDelay);
   }
 
   #take(event: SimEvent, machine: Machine): boolean {

@@ -278,7 +278,9 @@ export class Endpoint extends AsyncResource {
     this.#outstanding += bytes.length;
     run.mixData(bytes);
     const latest = this.#latest;
-    const merged = latest && cutOf(this.link!, "merge", bytes);
+    // What is written behind a segment that is held back is read together with it.
+    const merged =
+      latest && (cutOf(this.link!, "merge", bytes) ?? (this.link!.isHeldBack ? [] : null));
     const offsets = merged ?? cutOf(this.link!, "split", bytes);
     if (offsets === null) return this.#send(bytes, describeBytes);
     const whole = run.log === null ? "" : describeBytes(bytes);

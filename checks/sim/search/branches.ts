@@ -3,7 +3,7 @@ import { type ChoiceGroup, DURATION } from "../../results/constants.ts";
 import { type ChoiceKind, type Deviation, following } from "../kernel/choices.ts";
 import { isLive } from "../kernel/event-loop.ts";
 import { RACE } from "../kernel/link.ts";
-import { LATENCY, type Run, type SimEvent } from "../kernel/run.ts";
+import { LATENCY, MAX_PENDING, type Run, type SimEvent } from "../kernel/run.ts";
 import { play, type Subject } from "./play.ts";
 
 /** A deviation that a run could have taken, and the digest of that run up to there. */
@@ -75,7 +75,7 @@ interface Slack {
 const keyOf = ({ site, index }: Pick<Deviation, "site" | "index">): string => `${site} #${index}`;
 
 const noteSlack = (slacks: Map<string, Slack>, run: Run, { latency }: SimEvent): void => {
-  if (latency === null || run.waiting.size > 0) return;
+  if (latency === null || run.waiting.size > 0 || run.queue.pending.length > MAX_PENDING) return;
   const others = run.queue.pending.filter(isLive);
   const until = others.reduce((least, { due }) => Math.min(least, due), Infinity);
   slacks.set(keyOf(latency), { step: run.steps, until });

@@ -53,9 +53,9 @@ export const randomStrategy = (
   const seen = { timing: 0, cut: 0, before: 0, after: 0, io: 0 };
   // Frequent long delays would only stall the world, so most runs with a rate use few kinds of them.
   const palette = rate > 0 && random.next() < 0.75 ? [random.next(), random.next()] : null;
-  const order =
-    style === "rate" || style === "few" ? FAULT_FREE : ORDERS[style](random, counts.order);
-  return (point) => {
+  const keepsOrders = style === "rate" || style === "few";
+  const order = keepsOrders ? FAULT_FREE : ORDERS[style](random, counts.order);
+  const choose: ChoiceStrategy = (point) => {
     const { kind } = point;
     if (kind === "order") return order(point);
     if (kind === "outcome") return random.next() < 0.5 ? drawn(point, random) : null;
@@ -63,6 +63,7 @@ export const randomStrategy = (
     if (!places[kind].has(seen[kind]++) && !(isFree && random.next() < rate)) return null;
     return drawn(point, random, isFree && palette ? palette[random.below(2)]! : random.next());
   };
+  return Object.assign(choose, { keepsOrders });
 };
 
 /** Most choices of order have no alternative, so a place counts for this many of the next ones. */
@@ -100,13 +101,15 @@ const ORDERS = {
     const start = random.next() < 0.5 ? 0 : random.below(count);
     const changes = placesOf(random, random.below(MAX_PRIORITY_CHANGES + 1), count);
     const priorities = new Map<string, number>();
+    const chains = new Map<string, string>();
+    const keyOf = (source: string): string => getOrCreate(chains, source, () => chainOf(source));
     const priorityOf = (source: string): number =>
-      getOrCreate(priorities, chainOf(source), () => random.next());
+      getOrCreate(priorities, keyOf(source), () => random.next());
     let [seen, left] = [0, MAX_CHANGES];
     return ({ rivals }) => {
       if (seen++ < start || left === 0 || rivals === undefined) return null;
       const { own, others } = rivals();
-      if (changes.has(seen - 1)) priorities.set(chainOf(own), -seen);
+      if (changes.has(seen - 1)) priorities.set(keyOf(own), -seen);
       const ahead = others.filter(({ source }) => priorityOf(source) > priorityOf(own));
       if (ahead.length === 0) return null;
       left--;

@@ -48,6 +48,7 @@ export const shrink = async (
 function* simplerAt(all: Deviations, at: number): Generator<Deviations> {
   const deviation = all[at]!;
   const [word] = siteWords(deviation);
+  if (word === "arrive") yield* renumbered(all, at, [], 1);
   if (word === "again") yield* addedUp(all, at);
   if (word === "merge" || word === "split") {
     const cuts = deviation.value === "previous" ? [] : deviation.value.split(",");
@@ -87,7 +88,7 @@ const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
 const MAX_OWN = 2;
 
 /**
- * Replaces a cut or a merge. That changes the number of messages by `shift`, so the later choices
+ * Replaces a cut, a merge, or a delay that has merged two writes. That changes the number of messages by `shift`, so the later choices
  * that count these messages, or the steps of their receiver, get other numbers.
  */
 const renumbered = (

@@ -48,6 +48,22 @@ it("lets a write arrive with the start of the next", async () => {
   });
 });
 
+it("merges two writes that are a second apart, with one deviation", async () => {
+  const spaced = world((w) => {
+    const chunks: string[] = [];
+    w.host("server", async (host) => {
+      const read = (socket: Socket) => socket.on("data", (chunk) => chunks.push(String(chunk)));
+      (await host.import("node:net")).createServer(read).listen(80);
+    });
+    w.host("client", { start: 50 }, async (host) => {
+      const socket = (await host.import("node:net")).connect(80, "server");
+      for (const text of ["a", "b"]) await host.sleep(1_000).then(() => socket.write(text));
+    });
+    w.always("one write, one chunk", () => !chunks.includes("ab"));
+  });
+  expect((await simulate(spaced, { deviations: 1 })).verdict).toBe("violated");
+});
+
 it("samples all other places", async () => {
   const subject = sending("x".repeat(200), (ends) => ends.some((end) => end >= 90 && end < 95));
   expect((await simulate(subject)).schedule?.token).toMatch(/; split client>server #1=9[0-4]$/);
