@@ -8,7 +8,7 @@ import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { continued, pathFrom } from "../../engine/states/path.ts";
 import { startFrom } from "../../engine/states/starts.ts";
 import { countingTables, tablesOf, type Tables } from "../../engine/states/tables.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
@@ -64,7 +64,7 @@ export const outlookOf = async (
   const { counterexample, property, problem } = report;
   if (counterexample !== null) return reachable(game, position, property!, counterexample);
   if (report.verdict === "budget-exceeded") return STOPPED;
-  if (problem === null) return unviolated(report);
+  if (problem === null) return endsAtLimit(report, goals) ?? unviolated(report);
   const { message, rule, field } = problem;
   throw new InvalidModel(message, { rule, ...(field !== null && { field }) });
 };
@@ -74,6 +74,16 @@ const STOPPED = {
   reason: "the search reached its limit",
   isCut: true,
 } as const;
+
+/** A check lets time go on after a timer has used up its limit. A play ends there, maybe in a goal. */
+const endsAtLimit = (
+  { fallbacks = [] }: CheckReport,
+  goals: readonly CheckedProperty[],
+): Outlook | null =>
+  fallbacks.some(({ reduction }) => reduction === "limits") &&
+  goals.some((goal) => ["final", "deadlock"].includes(propertyScope(goal)))
+    ? { verdict: "unknown", reason: "a used-up limit of a timer may end a play early" }
+    : null;
 
 /** A vacuous check still shows that nothing is violated, unless it left a property undecided. */
 const unviolated = ({ properties, assumptions }: CheckReport): Outlook => {

@@ -109,3 +109,12 @@ describe.each(Object.entries(KINDS))("in random %s models", (_, draw) => {
     expect(compared.unreachable).toBeGreaterThanOrEqual(sized(4, 4, 0));
   });
 });
+
+it("does not call a deadlock unreachable that a play reaches where a limit stops time", async () => {
+  const game = gameOf(KINDS["timed"]!(prngOf(49, 145)), { property: "property-3" })!;
+  expect(distanceFrom(game, game.play([]))).toBe(4);
+  expect(await outlookOf(game, game.play([]), { maxStates: MAX_STATES })).toEqual({
+    verdict: "unknown",
+    reason: "a used-up limit of a timer may end a play early",
+  });
+});
