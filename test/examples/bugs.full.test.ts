@@ -33,7 +33,7 @@ interface Bug {
   readonly shows: RegExp;
   /** Default: 1. A rare bug in a slow world has a seed that finds it early. */
   readonly seed?: number;
-  /** A token of the bug, for a slow search. A short run searches only if it is outdated. */
+  /** A token of the bug, for a slow search. A short run only replays it. */
   readonly known?: string;
   /** Short runs leave it out, since even loading its packages takes long. */
   readonly isLarge?: true;
@@ -231,7 +231,10 @@ const reportOf = async ({ world, property, seed = 1, known }: Bug): Promise<Worl
   const properties = [property];
   if (IS_SHORT_RUN && known !== undefined) {
     const replayed = await simulate(world, { properties, replay: known });
-    if (replayed.verdict === "violated") return replayed;
+    // Tokens of version 1 show that released ones still replay. They may need their old order.
+    const warnings = replayed.warnings.filter((text) => !text.includes("token of version 1"));
+    expect(replayed.verdict, "the known token is outdated").toBe("violated");
+    return { ...replayed, warnings };
   }
   return simulate(world, { properties, seed, runs: 1_000 });
 };

@@ -63,12 +63,12 @@ const IN_VERSION_1 =
 export const fitsVersion1 = ({ deviations }: RunSchedule): boolean =>
   deviations.every((deviation) => IN_VERSION_1.test(deviationToken(deviation)));
 
-/** Whether a run is the same in the other version of its schedule: no phase has changed its order. */
-export const isSameInBothVersions = async (
+/** Whether a run is the same in version 1: no phase has changed its order. */
+export const isSameWithoutPhases = async (
   subject: Subject,
   schedule: RunSchedule,
   result: RunResult,
 ): Promise<boolean> => {
-  const other = await rerun(subject, { ...schedule, version: schedule.version === 1 ? 2 : 1 });
+  const other = await rerun(subject, { ...schedule, version: 1 });
   return isSameRun(result, other) && result.run.sequence === other.run.sequence;
 };

@@ -18,7 +18,7 @@ import {
 import { choicesCovered, planOf } from "./plan.ts";
 import {
   fitsVersion1,
-  isSameInBothVersions,
+  isSameWithoutPhases,
   leakAfter,
   nondeterminismIn,
   recurs,
@@ -118,9 +118,10 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
   addRun(totals, baseline);
   if (baseline.run.problem === null && !(await recurs(subject, schedule, baseline)))
     totals.found = await nondeterminismIn(subject, schedule);
-  const isOutdated = totals.found?.kind === "violation" && schedule.version === 1;
-  if (isOutdated && !(await isSameInBothVersions(subject, schedule, baseline)))
-    totals.warnings.set(WITHOUT_PHASES, null);
+  if (totals.found?.kind === "violation" && schedule.version === 1) {
+    const phased = await rerun(subject, { ...schedule, version: 2 });
+    if (phased.property !== baseline.property) totals.warnings.set(WITHOUT_PHASES, null);
+  }
   const taken = new Set(baseline.run.choices.taken.map(deviationToken));
   const vacuity = schedule.deviations
     .map(deviationToken)
@@ -150,7 +151,7 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
   else {
     // A token has the lowest version that replays its run, unless it was given with another.
     const mayBePlain = result.search.replayed === null && fitsVersion1(least);
-    const isPlain = mayBePlain && (await isSameInBothVersions(subject, least, traced));
+    const isPlain = mayBePlain && (await isSameWithoutPhases(subject, least, traced));
     const schedule = { ...scheduleIn(traced), ...(isPlain && { version: 1 as const }) };
     return { ...result, violation: { traced, schedule, found: found.schedule } };
   }
