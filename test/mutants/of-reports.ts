@@ -2,7 +2,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const FLIGHTS: readonly string[] = ["test/semantics/explanation/flights.test.ts"];
-const DIAGRAM: readonly string[] = ["test/pages/diagram.test.ts"];
+const DIAGRAM: readonly string[] = ["test/pages/diagram.full.test.ts"];
 const EXCERPTS: readonly string[] = ["test/pages/excerpts.test.ts"];
 const LOGS: readonly string[] = ["test/reports/shiviz.test.ts"];
 const MERGED: readonly string[] = ["test/cli/merge.full.test.ts"];
@@ -102,7 +102,7 @@ export const REPORTS: readonly Mutant[] = [
     file: "checks/analyses/suite/merge-reports.ts",
     find: "if (text.digest !== digest)",
     replace: 'if (text.digest === "")',
-    tests: ["test/cli/merge-refusals.test.ts"],
+    tests: ["test/cli/merge-refusals.full.test.ts"],
   },
   {
     name: "merged-results-are-not-interleaved",

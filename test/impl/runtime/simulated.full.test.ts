@@ -66,7 +66,11 @@ const counter = (diskOf = (disk: Runtime.Disk) => disk) =>
 test("the log survives crashes, power losses and disk errors", async () => {
   const faults = { crash: 1, powerLoss: 2, diskError: 1 };
   // The counter does not retry a request that times out.
-  const report = await simulate(counter(), { faults, delays: [5, 40], runs: sized(300, 20_000, 40) });
+  const report = await simulate(counter(), {
+    faults,
+    delays: [5, 40],
+    runs: sized(300, 20_000, 40),
+  });
   expect(summaryOf(report)).toMatch(/^nothing-found|^holds/);
 });
 

@@ -173,10 +173,9 @@ describe("one deviation", () => {
     [
       "a hash and a deadline that only a clock measures",
       async (note, host) => {
+        const { randomBytes } = await host.import("node:crypto");
         const start = Date.now();
-        await new Promise((done) =>
-          host.import("node:crypto").then((one) => one.randomBytes(1, done)),
-        );
+        await new Promise((done) => randomBytes(1, done));
         note(Date.now() - start > 20 ? "21" : "12")();
       },
     ],
@@ -203,10 +202,10 @@ describe("one deviation", () => {
 
   it("outlasts a far timer of a host that polls with immediates", async () => {
     const script: Script = async (note, host) => {
-      let isDone = false;
-      (await host.import("node:zlib")).gzip("text", () => (isDone = true));
+      const work = { isDone: false };
+      (await host.import("node:zlib")).gzip("text", () => (work.isDone = true));
       setTimeout(note("t"), 30_000);
-      while (!isDone) await new Promise(setImmediate);
+      while (!work.isDone) await new Promise(setImmediate);
       note("p")();
     };
     expect(await ordersOf(script, { deviations: 1, steps: 5_000 })).toEqual(["pt", "tp"]);
