@@ -381,7 +381,10 @@ export class Incarnation {
     event.since = run.now;
     event.id = run.events++;
     if (run.hasPhases) this.machine.loop.add(event);
-    run.queue.push(event);
+    // Waiting events run before the queue, so one that belongs to the current phase joins them.
+    const isNow = task.continues === true && delay === 0 && run.waiting.has(this.machine);
+    if (isNow) this.machine.defer(event);
+    else run.queue.push(event);
     return event;
   }
 

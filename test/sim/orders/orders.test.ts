@@ -188,6 +188,14 @@ describe("one deviation", () => {
     ],
   ])("swaps %s", async (_, script) => expect(await ordersOf(script)).toEqual(["12", "21"]));
 
+  it("lets a timer and then a disk call precede an immediate", async () => {
+    const script: Script = async (note, host) => {
+      const { stat } = await host.import("node:fs");
+      setImmediate(() => [setTimeout(note("t")), stat("/", note("p")), setImmediate(note("i"))]);
+    };
+    expect(await ordersOf(script)).toContain("tpi");
+  });
+
   it("reads the end of a closed Unix socket in the turn of its last data", async () => {
     const script: Script = async (note, host) => {
       const net = await host.import("node:net");
