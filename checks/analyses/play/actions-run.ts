@@ -4,6 +4,7 @@ import { StateChecker } from "../../engine/evaluation/state-checker.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
+  isTerminal,
   propertyScope,
   readsHistory,
   type CheckedProperty,
@@ -126,13 +127,12 @@ class ActionsRun implements PlayedRun {
       const isPossible = canReach(interpreter, property, this.#worlds[0], maxFollowing);
       if (isPossible !== false) return isPossible ? null : undefined;
     }
-    const scope = propertyScope(property);
-    if (scope === "run") {
+    if (propertyScope(property) === "run") {
       const ending = endingOf(interpreter, property, this.#path);
       return ending && livenessTrace(interpreter, this.#path, { property, properties }, ending);
     }
-    const isAboutEnd = scope === "final" || scope === "deadlock";
-    if (isAboutEnd && seesLostMessages(interpreter, this.#worlds[0], property)) return null;
+    if (isTerminal(property) && seesLostMessages(interpreter, this.#worlds[0], property))
+      return null;
     const [now, before] = this.#worlds.map((world) => interpreter.snapshot(world!));
     const options = { property, properties, minimal: false };
     return settles(now!, property, before)

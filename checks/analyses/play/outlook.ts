@@ -8,7 +8,7 @@ import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { continued, pathFrom } from "../../engine/states/path.ts";
 import { startFrom } from "../../engine/states/starts.ts";
 import { countingTables, tablesOf, type Tables } from "../../engine/states/tables.ts";
-import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
+import { type CheckedProperty, isTerminal } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import { RoundRun } from "../../semantics/rounds/run.ts";
@@ -80,8 +80,7 @@ const endsAtLimit = (
   { fallbacks = [] }: CheckReport,
   goals: readonly CheckedProperty[],
 ): Outlook | null =>
-  fallbacks.some(({ reduction }) => reduction === "limits") &&
-  goals.some((goal) => ["final", "deadlock"].includes(propertyScope(goal)))
+  fallbacks.some(({ reduction }) => reduction === "limits") && goals.some(isTerminal)
     ? { verdict: "unknown", reason: "a used-up limit of a timer may end a play early" }
     : null;
 

@@ -81,6 +81,10 @@ export const propertiesOf = (
 export const propertyScope = ({ definition }: CheckedProperty): PropertyScope =>
   KINDS[definition.kind].scope;
 
+/** Whether a property is evaluated in the states where a run may end. */
+export const isTerminal = (property: CheckedProperty): boolean =>
+  ["final", "deadlock"].includes(propertyScope(property));
+
 /** Whether a property is a witness: a goal that must be reached within the bounds. */
 export const isWitness = ({ definition, outOfReach }: CheckedProperty): boolean =>
   KINDS[definition.kind].isWitness && !outOfReach;

@@ -10,7 +10,7 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { retimed, type Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { TimeOverrides } from "../../../model/instance/time.ts";
-import { propertyScope } from "../../../model/properties/checked-property.ts";
+import { isTerminal } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
 import { asUndecided, optionsAfter, searchAgain, afterFallback } from "../second-search.ts";
 import type { CheckTask, PartialReport } from "../task.ts";
@@ -65,7 +65,7 @@ export const passBeyondLimits = async (
   timers: readonly string[],
 ): Promise<PartialReport | null> => {
   const violated = properties.find(({ name }) => name === first.property);
-  const isAtEnd = violated !== undefined && ["final", "deadlock"].includes(propertyScope(violated));
+  const isAtEnd = violated !== undefined && isTerminal(violated);
   if (options.from !== undefined || !(isAtEnd || first.verdict === "vacuous")) return null;
   const overdue = retimed(instance, { overdue: true });
   const second = await recheck(overdue, optionsAfter(first, options)).catch(asUndecided);

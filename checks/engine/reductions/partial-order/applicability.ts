@@ -7,7 +7,11 @@ import { isInterruptible } from "../../../model/faults/file-crashes.ts";
 import { messageFaultObstacle, nodeFaultObstacle } from "../../../model/faults/soundness.ts";
 import { type Instance, mayBeDown, type MessageType, type Node } from "../../../model/instance.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
-import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
+import {
+  isTerminal,
+  propertyScope,
+  type CheckedProperty,
+} from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
 import { PARTIAL_ORDER, type PartialOrder } from "../../../results/constants.ts";
 
@@ -73,10 +77,6 @@ export const applicabilityOf = (
   };
   return { messages, fallbacks };
 };
-
-/** Whether a property is evaluated in the states where a run may end. */
-export const isTerminal = (property: CheckedProperty): boolean =>
-  ["final", "deadlock"].includes(propertyScope(property));
 
 interface Case {
   readonly instance: Instance;

@@ -2,7 +2,11 @@
 import { areEqual } from "../../../base/collections.ts";
 import { ddmin } from "../../../base/ddmin.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
-import { propertyScope, type CheckedProperty } from "../../../model/properties/checked-property.ts";
+import {
+  isTerminal,
+  propertyScope,
+  type CheckedProperty,
+} from "../../../model/properties/checked-property.ts";
 import { isOptionalAction, isSameAction, type Action } from "../../../semantics/actions.ts";
 import { StateChecker } from "../../evaluation/state-checker.ts";
 import {
@@ -15,7 +19,6 @@ import {
 import { mayEndIn } from "../../states/quiescence.ts";
 import type { Start } from "../../states/starts.ts";
 import type { Tables } from "../../states/tables.ts";
-import { isTerminal } from "./applicability.ts";
 
 /**
  * Returns the path that takes the given actions, skipping those that would change nothing.
