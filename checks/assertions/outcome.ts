@@ -10,7 +10,7 @@ export interface Matching {
   /** Whether it is a matcher, which follows `expect(subject)` instead of taking the subject. */
   readonly isMatcher: boolean;
   readonly isNot: boolean;
-  /** Registers a listener for the failure of the test, if its runner tells of that. */
+  /** Registers a listener for the failure of the test, if its runner has such a hook. */
   readonly onTestFailed?: (listener: () => Promise<void>) => void;
 }
 

@@ -78,7 +78,7 @@ const NO_WITHIN =
 
 /**
  * Whether the search found a bug that a test may expect; null if it is inconclusive. An uncaught
- * error counts only if it is invocation for by name, since any mistake in a test can cause one.
+ * error counts only if it is asked for by name, since any mistake in a test can cause one.
  */
 const violationIn = (
   { verdict, property }: WorldReport,

@@ -148,8 +148,10 @@ export class EventLoop<T extends LoopEvent> {
     for (let at = 0; at < waiting.length && least >= 0; at++) {
       const event = waiting[at]!;
       if (!isLive(event)) waiting.splice(at--, 1);
-      else if (this.admits(event) && this.#rankOf(event) < least)
-        [best, least] = [at, this.#rankOf(event)];
+      else if (this.admits(event)) {
+        const rank = this.#rankOf(event);
+        if (rank < least) [best, least] = [at, rank];
+      }
       if (least === this.position && at > best + MAX_LOOKAHEAD) break;
     }
     return best < 0 ? undefined : waiting.splice(best, 1)[0];

@@ -26,6 +26,10 @@ export interface Packet {
  */
 export const RACE = "race";
 
+/** The ms that a message takes with a deviation's value; with `race`, at most. */
+export const messageDelay = ({ delays }: Run, value: string | null): number =>
+  value === RACE ? Math.max(LATENCY, ...delays) : Number(value ?? LATENCY);
+
 interface InFlight {
   readonly packet: Packet;
   readonly due: number;
@@ -122,7 +126,7 @@ export class Link implements DeliveryGate {
     const { run } = this.from;
     const value = run.choices.choose(this.#point);
     const isRacing = value === RACE;
-    const delay = isRacing ? Math.max(LATENCY, ...run.delays) : Number(value ?? LATENCY);
+    const delay = messageDelay(run, value);
     if (value !== null) run.disturb(delay);
     const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
     if (this.#event !== null) this.#event.latency = null;

@@ -2,7 +2,7 @@
 import { type ChoiceGroup, DURATION } from "../../results/constants.ts";
 import { type ChoiceKind, type Deviation, following } from "../kernel/choices.ts";
 import { isLive } from "../kernel/event-loop.ts";
-import { RACE } from "../kernel/link.ts";
+import { messageDelay } from "../kernel/link.ts";
 import { LATENCY, MAX_PENDING, type Run, type SimEvent } from "../kernel/run.ts";
 import { play, type Subject } from "./play.ts";
 
@@ -88,6 +88,6 @@ const onlyShifts = (
   end: number,
 ): boolean => {
   if (slack === undefined || run.clockReadAt >= slack.step || !run.choices.isOpen) return false;
-  const delay = value === RACE ? Math.max(LATENCY, ...run.delays) : Number(value);
+  const delay = messageDelay(run, value);
   return delay >= LATENCY && run.now + delay < Math.min(slack.until, end);
 };

@@ -25,7 +25,7 @@ const MAX_FAULTS = 4;
 export const seedOfRun = (seed: number, index: number): number =>
   ((fmix32(seed) >>> 12) + index) >>> 0;
 
-/** Each style is used equally often. */
+/** Runs take these styles in turn. */
 const STYLES = ["rate", "few", "orders", "rate", "few", "priorities", "dense"] as const;
 
 /** @param budgets the total budget of the faults of each kind of choice point. */

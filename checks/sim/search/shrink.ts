@@ -88,8 +88,9 @@ const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
 const MAX_OWN = 2;
 
 /**
- * Replaces a cut, a merge, or a delay that has merged two writes. That changes the number of messages by `shift`, so the later choices
- * that count these messages, or the steps of their receiver, get other numbers.
+ * Replaces a cut, a merge, or a delay that has merged two writes. That changes the number of
+ * messages by `shift`, so the later choices that count these messages, or the steps of their
+ * receiver, get other numbers.
  */
 const renumbered = (
   all: Deviations,
