@@ -1,18 +1,13 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { NODE_FLAGS } from "./test/support/node-flags.mjs";
 import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
 import { filesBeyondQuickTier } from "./test/support/tier-files.ts";
 
 /** Lets Node load the project's own code natively: see `test/support/native-source.mjs`. */
 const asNodeImportsIt = {
-  execArgv: [
-    "--enable-source-maps",
-    "--import",
-    "./test/support/native-source.mjs",
-    // In MiB: searches allocate heavily, and a larger young generation saves a few percent.
-    "--max-semi-space-size=64",
-  ],
+  execArgv: ["--enable-source-maps", ...NODE_FLAGS],
   server: { deps: { external: [/\/(?:checks|impl|models)\/.*\.ts$/] } },
 };
 
@@ -40,8 +35,13 @@ export default defineConfig(({ mode }) => ({
     isolate: false,
     // Watch mode needs Vitest's own module system, which tracks the dependents of a change.
     ...(process.argv.includes("run") && asNodeImportsIt),
-    // Output is compared without colours, whatever the terminal supports.
-    env: { FORCE_COLOR: "0", STRATEGOS_TIER: tierOf(mode) },
+    env: {
+      // Output is compared without colours, whatever the terminal supports.
+      FORCE_COLOR: "0",
+      // Tests need no certificate authority, and a bundle of them adds 0.1 s to each start of Node.
+      NODE_EXTRA_CA_CERTS: "",
+      STRATEGOS_TIER: tierOf(mode),
+    },
     // Long enough to catch only hangs, even on a busy machine.
     testTimeout: mode === "nightly" ? HOUR_MS : TEST_TIMEOUT_MS,
     hookTimeout: TEST_TIMEOUT_MS,

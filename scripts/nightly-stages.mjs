@@ -1,4 +1,5 @@
 // The stages of `npm run nightly`, in their order.
+import { NODE_FLAGS } from "../test/support/node-flags.mjs";
 
 /**
  * @typedef {object} Stage
@@ -12,8 +13,6 @@
 
 const CHECK = ["dist/checks/cli/main.js", "check"];
 const FEW_STATES = ["--max-states", "100", "--expect", "budget-exceeded"];
-/** Runs TypeScript as the tests do, which is faster than with `tsx`. */
-const AS_TESTS = ["--max-semi-space-size=64", "--import", "./test/support/native-source.mjs"];
 /** Random models for each family of the fuzzer, and for each law. */
 const MODELS = { fuzz: 20_000, laws: 10_000 };
 /** The fuzzer's seeds follow this one, so that each night tries other models. */
@@ -92,7 +91,7 @@ export const STAGES = {
     smoke: ["test/browser/world"],
   },
   fuzz: {
-    args: [...AS_TESTS, "test/fuzz/main.ts"],
+    args: [...NODE_FLAGS, "test/fuzz/main.ts"],
     smoke: ["--seed", "1", "--runs", "1"],
     parts: 5,
     shard: (index, count) => [
@@ -103,7 +102,7 @@ export const STAGES = {
     ],
   },
   laws: {
-    args: [...AS_TESTS, "test/laws/main.ts"],
+    args: [...NODE_FLAGS, "test/laws/main.ts"],
     smoke: ["--seed", "1", "--models", "1"],
     parts: 12,
     // Each shard takes its seed from the clock, and prints it.
