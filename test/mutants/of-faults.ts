@@ -155,7 +155,7 @@ export const FAULTS: readonly Mutant[] = [
     file: "checks/analyses/check/statuses.ts",
     find: "amount > 0 && !spent.has(at)",
     replace: "amount > 0 && !spent.has(at) && false",
-    tests: ["test/analyses/check/coverage.full.test.ts"],
+    tests: ["test/analyses/check/coverage.test.ts"],
   },
   {
     name: "coverage-counts-beyond-the-limit",
@@ -163,7 +163,7 @@ export const FAULTS: readonly Mutant[] = [
     file: "checks/engine/expand/expander.ts",
     find: "if (this.#row >= 0 && this.#row < walked) this.stepper.uncount(this.#row);",
     replace: "",
-    tests: ["test/analyses/check/coverage.full.test.ts"],
+    tests: ["test/analyses/check/coverage.test.ts"],
   },
   {
     name: "cap-is-one-too-low",
@@ -203,6 +203,6 @@ export const FAULTS: readonly Mutant[] = [
     file: "checks/engine/expand/row-counts.ts",
     find: "this.rows[lists.pool.words[lists.listAt(place, columns) + COUNTER]!]!--;",
     replace: "continue;",
-    tests: ["test/analyses/check/coverage.full.test.ts"],
+    tests: ["test/analyses/check/coverage.test.ts"],
   },
 ];
