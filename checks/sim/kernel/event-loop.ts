@@ -66,6 +66,8 @@ export class EventLoop<T extends LoopEvent> {
   readonly #ready: T[] = [];
   /** The time at which the current phase began. */
   #since = 0;
+  /** The time at which the latest event ran. */
+  #lastAt = 0;
   /** The latest timers phase that has read the clock again. */
   #rereadAt = -1;
   /** The latest poll that has collected the thread pool's results, and the next event's id then. */
@@ -121,15 +123,25 @@ export class EventLoop<T extends LoopEvent> {
   /** Moves to the phase of an event that is about to run. */
   enter(event: T, now: number, nextId: number): void {
     const { task } = event;
-    // The main script runs just before a turn begins.
-    const position =
-      task.kind === "start" ? nextPosition(this.position, "close") : this.positionOf(event);
+    const position = this.#positionAt(event, now);
+    this.#lastAt = now;
     if (position > this.position || this.#since === Infinity) this.#since = now;
     this.position = position;
     if (this.#collected.position < position && isOfPool(event))
       this.#collected = { position, id: nextId };
     this.#list = task.duration ?? null;
     if (this.#ready[0] === event) this.#ready.shift();
+  }
+
+  #positionAt(event: T, now: number): number {
+    const { kind, source, continues } = event.task;
+    // The main script runs just before a turn begins.
+    if (kind === "start") return nextPosition(this.position, "close");
+    // A loop that had nothing to do has finished its turn, and waits for I/O in the next poll.
+    const wasIdle =
+      now > this.#lastAt && this.waiting.length === 0 && this.#firstReady() === undefined;
+    const isWoken = wasIdle && source !== undefined && continues !== true;
+    return isWoken ? nextPosition(this.position + 1, "poll") : this.positionOf(event);
   }
 
   /**

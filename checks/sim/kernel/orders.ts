@@ -51,7 +51,7 @@ export class Orders {
     this.#run = run;
   }
 
-  /** May delay I/O that is about to complete. If it does, the event is back in the queue. */
+  /** May delay I/O that is about to complete. If it does, the event is pending again. */
   postpones(event: SimEvent, source: string): boolean {
     const run = this.#run;
     if (!run.choices.variesOrders) return false;
@@ -65,7 +65,7 @@ export class Orders {
     event.isPostponed = true;
     run.log?.postpone(event.origin);
     run.disturb(Number(value));
-    run.queue.push(event);
+    event.machine!.enqueue(event);
     return true;
   }
 

@@ -56,8 +56,8 @@ export class SimEvent {
   isPostponed = false;
   /** The choice of its latency, if that delays nothing else directly. */
   latency: { readonly site: string; readonly index: number } | null = null;
-  /** Whether the choices before this event have been made. It may then wait for a pause to end. */
-  isChosen = false;
+  /** The number of steps when the choices before it were last made; null if they have not been. */
+  chosenAt: number | null = null;
   /** Set for a message, which goes to whichever process runs on the machine when it arrives. */
   gate: DeliveryGate | null = null;
   origin: Origin | null = null;
@@ -319,11 +319,20 @@ export class Machine {
 
   /**
    * Keeps an event that is due until the loop admits it.
-   * @param isFirst whether it was about to run, and so precedes the others of its phase.
+   * @param isFirst whether it precedes the others of its phase, except those that continue a step.
    */
   defer(event: SimEvent, isFirst = false): void {
-    this.loop.waiting[isFirst ? "unshift" : "push"](event);
+    const { waiting } = this.loop;
+    const at = isFirst ? waiting.findIndex(({ task }) => task.continues !== true) : -1;
+    waiting.splice(at < 0 ? waiting.length : at, 0, event);
     this.run.waiting.add(this);
+  }
+
+  /** Waiting events run before the queue, so one that is due now joins them to keep its phase. */
+  enqueue(event: SimEvent, isFirst = false): void {
+    const { run } = this;
+    if (event.due <= run.now && run.waiting.has(this)) this.defer(event, isFirst);
+    else run.queue.push(event);
   }
 
   /** Reads the monotonic clock, in ms. */
@@ -381,9 +390,7 @@ export class Incarnation {
     event.since = run.now;
     event.id = run.events++;
     if (run.hasPhases) this.machine.loop.add(event);
-    // Waiting events run before the queue, so one that belongs to the current phase joins them.
-    const isNow = task.continues === true && delay === 0 && run.waiting.has(this.machine);
-    if (isNow) this.machine.defer(event);
+    if (task.continues === true) this.machine.enqueue(event, true);
     else run.queue.push(event);
     return event;
   }

@@ -134,14 +134,16 @@ export class Scheduler {
   /** Makes the choices before an event. Returns false if the event has to wait. */
   #isReady(event: SimEvent, machine: Machine): boolean {
     if (machine.backlog === null && !this.#isAdmitted(event, machine)) return false;
-    if (machine.backlog === null && !event.isChosen && machine.incarnation !== null) {
-      const { length } = this.#run.choices.taken;
-      event.isChosen = true;
-      this.#faults.before(machine);
-      const isStruck = this.#run.choices.taken.length > length;
+    const { choices, steps, hasPhases } = this.#run;
+    const { chosenAt } = event;
+    if (machine.backlog === null && chosenAt !== steps && machine.incarnation !== null) {
+      const { length } = choices.taken;
+      event.chosenAt = steps;
+      if (chosenAt === null) this.#faults.before(machine);
+      const isStruck = choices.taken.length > length;
       if (isStruck && machine.backlog === null) return this.#isReady(event, machine);
-      if (!isStruck && machine.main !== null) this.#stall(event, machine);
-      if (machine.backlog !== null && this.#run.hasPhases) {
+      if (!isStruck && machine.main !== null) this.#stall(event, machine, chosenAt === null);
+      if (machine.backlog !== null && hasPhases) {
         machine.defer(event, true);
         return false;
       }
@@ -162,10 +164,13 @@ export class Scheduler {
     return event.gate?.admits() !== false;
   }
 
-  /** A busy process runs its next timer or immediate late, and so all its other events too. */
-  #stall(event: SimEvent, machine: Machine): void {
+  /**
+   * A busy process runs its next timer or immediate late, and so all its other events too.
+   * @param isFirst false if other steps have overtaken the event: they may take time as well.
+   */
+  #stall(event: SimEvent, machine: Machine, isFirst: boolean): void {
     const isTimer = event.task.kind === "timer";
-    if (isTimer) {
+    if (isTimer && isFirst) {
       const { choices } = this.#run;
       const delay = choices.choose((this.#latePoints[machine.id] ??= this.#latePointOf(machine)));
       if (delay !== null) return hold(machine, Number(delay), "timers");

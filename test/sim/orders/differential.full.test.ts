@@ -18,6 +18,15 @@ it.each(programs)("reaches Node's orders, and breaks no guarantee: %s", async (_
   expect((await compareOrders(program, real)).differences).toEqual([]);
 });
 
+it.each([
+  ["a disk call answers before later work of the pool", 73, "0 1 2 4 3"],
+  ["a host is busy twice in one turn", 235, "0 1 2 3 4"],
+  ["work completes in a later poll than it could", 251, "0 1 3 2 4"],
+])("reaches an order that Node shows rarely: %s", async (_, run, order) => {
+  const program = randomProgram(prngOf(SEED, run), 5);
+  expect((await compareOrders(program, new Set([order]))).differences).toEqual([]);
+});
+
 it("notices an order that breaks a guarantee", () => {
   const calls = ["stat", "timer0", "immediate", "tick"] as const;
   const program: Program = calls.map((call, at) => ({ call, parent: at === 0 ? -1 : 0 }));

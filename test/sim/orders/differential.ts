@@ -39,12 +39,18 @@ const searched = async (program: Program, options: WorldOptions, wanted: string[
   return orders;
 };
 
-/** The search makes at least the first number of runs, and at most the second. */
-const RUNS = { least: 100, most: 20_000 };
+/** The default search makes at least the first number of runs, and at most the second. */
+const RUNS = { least: 100, most: 2_000 };
+/** An order that it has not sampled must be within this bound of the exhaustive search. */
+const DEVIATIONS = 4;
 
 export const compareOrders = async (program: Program, real: ReadonlySet<string>) => {
   const [calm] = await searched(program, { replay: "1" }, []);
   const reached = await searched(program, { runs: RUNS.most }, [...real], RUNS.least);
+  const rare = [...real].filter((order) => !reached.has(order));
+  if (rare.length > 0)
+    for (const order of await searched(program, { deviations: DEVIATIONS }, rare))
+      reached.add(order);
   const broken = (orders: Iterable<string>, where: string): string[] =>
     [...orders].flatMap((order) => {
       const why = brokenBy(program, order);

@@ -9,9 +9,17 @@ const TURN = ["timers", "pending", "poll", "pending", "check", "close"];
 const after = (position: number, phase: string): number =>
   TURN[(position + 1) % TURN.length] === phase ? position + 1 : after(position + 1, phase);
 
-/** Says which guarantee an order breaks; null if none. */
+/** Says which guarantee an order breaks, in whichever turns its I/O completes; null if none. */
 export const brokenBy = (program: Program, text: string): string | null => {
   const order = text.split(" ").map(Number);
+  const reasons = Array.from({ length: 2 ** order.length }, (_, late) =>
+    brokenIf(program, order, (at) => (late & (1 << at)) !== 0),
+  );
+  return reasons.includes(null) ? null : reasons[0]!;
+};
+
+/** @param isLate whether I/O completes one turn later than it could. */
+const brokenIf = (program: Program, order: number[], isLate: (at: number) => boolean) => {
   const phaseOf = (at: number): string => CALLS[program[at]!.call][0];
   /** The calls that were made and have not called back, with the position of the loop then. */
   const open = new Map([[0, -1]]);
@@ -27,6 +35,7 @@ export const brokenBy = (program: Program, text: string): string | null => {
     const mayJoin = phase === "timers" ? timers.length > 1 : isOfPool(at) && collected.has(at);
     const from = mayJoin && madeAt === position ? madeAt - 1 : madeAt;
     if (phase !== "microtask") position = after(Math.max(position - 1, from), phase);
+    if (phase === "poll" && isLate(at)) position += TURN.length;
     if (isOfPool(at) && collectedAt < position)
       [collected, collectedAt] = [new Set(open.keys()), position];
     const earlier = [...open.keys()].slice(0, [...open.keys()].indexOf(at));
