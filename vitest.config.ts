@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { NODE_FLAGS } from "./test/support/node-flags.mjs";
 import { TEST_TIMEOUT_MS } from "./test/support/processes.ts";
+import { SlowFirst } from "./test/support/sequencer.ts";
 import { filesBeyondQuickTier } from "./test/support/tier-files.ts";
 
 /** Lets Node load the project's own code natively: see `test/support/native-source.mjs`. */
@@ -33,6 +34,7 @@ export default defineConfig(({ mode }) => ({
     // Tests of clusters, queues and servers mostly wait, and one more worker uses that time.
     maxWorkers: availableParallelism() + (mode === "ci" || mode === "full" ? 1 : 0),
     isolate: false,
+    sequence: { sequencer: SlowFirst },
     // Watch mode needs Vitest's own module system, which tracks the dependents of a change.
     ...(process.argv.includes("run") && asNodeImportsIt),
     env: {
