@@ -4,7 +4,7 @@ import { misspelt } from "../base/names.ts";
 import { callModel } from "./apply.ts";
 import type { Node } from "./instance.ts";
 import type { Input } from "./instance/inputs.ts";
-import { isPlainObject, partsOf, type Shape, structFields } from "./schema/shape.ts";
+import { isPlainObject, shapesIn, structFields } from "./schema/shape.ts";
 import { warn } from "./warnings.ts";
 
 /** The most states in which one timer is examined. */
@@ -17,7 +17,7 @@ export const warnOfMisspeltCountdown = (node: Node, timer: Input, state: object)
   if (times >= MAX_EXAMINED) return;
   examined.set(timer, times + 1);
   const { left, payload, name, rule } = timer;
-  const fields = fieldsOf(node.shape);
+  const fields = shapesIn(node.shape).flatMap((shape) => structFields(shape).map((it) => it.name));
   const note = (read: string): void => {
     const near = misspelt(read, fields);
     const text = `the time left of ${name} reads ${read}, but a ${node.role} has no such field`;
@@ -36,8 +36,3 @@ export const warnOfMisspeltCountdown = (node: Node, timer: Input, state: object)
     callModel(() => left!(watched(state) as object, payload, node.context), { rule: name }),
   );
 };
-
-const fieldsOf = (shape: Shape): readonly string[] => [
-  ...structFields(shape).map(({ name }) => name),
-  ...partsOf(shape).flatMap(fieldsOf),
-];

@@ -8,9 +8,9 @@ import {
   hasSignatures,
   isCertificate,
   isSameSigned,
-  partsOf,
   type Shape,
   type SignedShape,
+  signedShapesIn,
   type StructShape,
 } from "../schema/shape.ts";
 import { nameCheckerIn, refuserIn } from "../validation/validators.ts";
@@ -113,9 +113,8 @@ const relabelling = (
 /** Names the messages that contain a schema or, if it is a vote that none has, its certificates. */
 const tagsWith = (signed: SignedShape, { messages }: Sources): string => {
   const tagsWhere = (isIt: (shape: SignedShape) => boolean): string => {
-    const has = (shape: Shape): boolean =>
-      (hasSignatures(shape) && isIt(shape)) || partsOf(shape).some(has);
-    return [...new Set(messages.filter(({ shape }) => has(shape)).map(({ tag }) => tag))].join("/");
+    const having = messages.filter(({ shape }) => signedShapesIn(shape).some(isIt));
+    return [...new Set(having.map(({ tag }) => tag))].join("/");
   };
   const exact = tagsWhere((shape) => isSameSigned(shape, signed));
   if (exact !== "" || isCertificate(signed)) return exact;

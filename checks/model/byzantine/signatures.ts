@@ -94,14 +94,6 @@ export class Signatures {
     return proves === null ? [schema] : [schema, proves.votes];
   }
 
-  /**
-   * The schemas of all signed values that may be needed to construct a value of the given schema.
-   */
-  schemasWithin(shape: Shape): readonly number[] {
-    const own = hasSignatures(shape) ? this.schemasOf(shape) : [];
-    return [...own, ...partsOf(shape).flatMap((inner) => this.schemasWithin(inner))];
-  }
-
   /** The schemas of all anonymous (threshold) certificates. */
   get certificates(): readonly Certificate[] {
     return this.#schemas.flatMap(({ proves, shape }, schema) =>

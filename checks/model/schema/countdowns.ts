@@ -1,5 +1,6 @@
 /** Finds and advances the countdowns in a node's state. */
 import { CountdownId } from "../../../models/language/protocol.ts";
+import { isCompound } from "../../base/values.ts";
 import { leavesOf, type Leaves } from "./map-leaves.ts";
 import { hasSignatures, partsOf, type Shape } from "./shape.ts";
 
@@ -11,9 +12,7 @@ export const holdsCountdown: Leaves<number>["occurIn"] = COUNTDOWNS.occurIn;
 
 /** Whether a schema's syntax tree has a countdown. Unlike a shape, it needs no parameters. */
 export const declaresCountdown = (ast: unknown): boolean =>
-  typeof ast === "object" &&
-  ast !== null &&
-  (CountdownId in ast || Object.values(ast).some(declaresCountdown));
+  isCompound(ast) && (CountdownId in ast || Object.values(ast).some(declaresCountdown));
 
 /** The largest value of any countdown in a schema; 0 if it has none. */
 export const longestCountdown = (shape: Shape): number =>

@@ -69,8 +69,7 @@ export interface Field {
 }
 
 /** Whether values of a schema contain cryptographic signatures at any depth. */
-export const isSigned = (shape: Shape): boolean =>
-  hasSignatures(shape) || partsOf(shape).some(isSigned);
+export const isSigned = (shape: Shape): boolean => signedShapesIn(shape).length > 0;
 
 export type SignedShape = (StructShape | SetShape) & { readonly signed: symbol };
 
@@ -80,6 +79,10 @@ export type SignedShape = (StructShape | SetShape) & { readonly signed: symbol }
  */
 export const hasSignatures = (shape: Shape): shape is SignedShape =>
   (shape.kind === "struct" || shape.kind === "set") && shape.signed !== undefined;
+
+/** The signed schemas at any depth of a schema, outermost first. */
+export const signedShapesIn = (shape: Shape): readonly SignedShape[] =>
+  shapesIn(shape).filter(hasSignatures);
 
 /** Whether the values of a signed schema stand for any number of signatures, not for one. */
 export const isCertificate = (shape: SignedShape): boolean =>
@@ -121,6 +124,12 @@ export const partsOf = (shape: Shape): readonly Shape[] => {
       return [];
   }
 };
+
+/** A schema, then all that are nested in it at any depth. */
+export const shapesIn = (shape: Shape): readonly Shape[] => [
+  shape,
+  ...partsOf(shape).flatMap(shapesIn),
+];
 
 /**
  * Whether a value is a plain object. Class instances are not: decoding would lose their methods.

@@ -6,6 +6,7 @@ import { getOrCreate, cached } from "../../base/collections.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance, MessageType, Node } from "../../model/instance.ts";
+import { signedShapesIn } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "../network/envelopes.ts";
 import type { Forgery } from "./forgeries.ts";
 import { forgeriesBy } from "./signing.ts";
@@ -65,9 +66,10 @@ export class Menus implements Journalled {
    */
   readonly #menusByForgeries = new Map<readonly Forgery[], Map<string, Menu>>();
   /** Per message type, the schemas of the signed values that it can contain. */
-  readonly #schemasIn = cached(
-    ({ shape }: MessageType) => new Set(this.#instance.signatures.schemasWithin(shape)),
-  );
+  readonly #schemasIn = cached(({ shape }: MessageType) => {
+    const { signatures } = this.#instance;
+    return new Set(signedShapesIn(shape).flatMap((signed) => signatures.schemasOf(signed)));
+  });
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;

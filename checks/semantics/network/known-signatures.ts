@@ -7,7 +7,7 @@
  * them, the certificate replaces the votes in the list, which merges states.
  */
 import type { Instance, MessageType } from "../../model/instance.ts";
-import { hasSignatures, partsOf, type Shape } from "../../model/schema/shape.ts";
+import { partsOf, signedShapesIn } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import type { Inbox } from "./inbox.ts";
 
@@ -94,11 +94,9 @@ export class SignatureLearner {
   readonly #shownIn = ({ shape, votes }: MessageType): readonly number[] => {
     const { signatures } = this.#instance;
     const isCounted = votes !== null && typeof votes.has === "object";
-    const within = (inner: Shape): readonly number[] => [
-      ...(hasSignatures(inner) && inner.needed === undefined ? [signatures.schemaOf(inner)] : []),
-      ...partsOf(inner).flatMap(within),
-    ];
-    return isCounted ? partsOf(shape).flatMap(partsOf).flatMap(within) : within(shape);
+    const shown = isCounted ? partsOf(shape).flatMap(partsOf) : [shape];
+    const single = shown.flatMap(signedShapesIn).filter(({ needed }) => needed === undefined);
+    return single.map(signatures.schemaOf);
   };
 }
 
