@@ -46,14 +46,31 @@ export const groupedBy = <T, Key>(
   return groups;
 };
 
-/** The first of the items that have each key, in their order. */
-export const distinctBy = <T>(items: Iterable<T>, keyOf: (item: T) => unknown): readonly T[] => {
+/** The first of the items that have each key, in their order; at most `most`. */
+export const distinctBy = <T>(
+  items: Iterable<T>,
+  keyOf: (item: T) => unknown,
+  most = Infinity,
+): readonly T[] => {
   const firsts = new Map<unknown, T>();
   for (const item of items) {
     const key = keyOf(item);
     if (!firsts.has(key)) firsts.set(key, item);
+    if (firsts.size === most) break;
   }
   return [...firsts.values()];
+};
+
+/** The first result of `find` that is not null. The holes of a list are visited too, as undefined. */
+export const firstFound = <T, Found>(
+  items: readonly T[],
+  find: (item: T, index: number) => Found | null,
+): Found | null => {
+  for (const [index, item] of items.entries()) {
+    const found = find(item, index);
+    if (found !== null) return found;
+  }
+  return null;
 };
 
 export const areEqual = (one: readonly number[], other: readonly number[]): boolean =>

@@ -4,6 +4,7 @@
  * use. Running it twice would not suffice, since both runs may fall within one millisecond.
  */
 import { ownKey } from "../../models/language/collections.ts";
+import { firstFound } from "../base/collections.ts";
 import { InvalidModel, type DefectLocation } from "../base/errors.ts";
 import { callUser, onTermination } from "../base/host/host.ts";
 import { isRecord } from "../base/values.ts";
@@ -161,11 +162,10 @@ export const firstDifference = (a: unknown, b: unknown, path = ""): string | nul
   if (a instanceof Map && b instanceof Map) return ofLists([...a], [...b], path);
   if (Array.isArray(a) && Array.isArray(b)) return ofLists(a, b, path);
   if (!isRecord(a) || !isRecord(b)) return path;
-  for (const name of new Set([...Object.keys(a), ...Object.keys(b)])) {
-    const found = firstDifference(a[name], b[name], path === "" ? name : `${path}.${name}`);
-    if (found !== null) return found;
-  }
-  return null;
+  const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
+  return firstFound(names, (name) =>
+    firstDifference(a[name], b[name], path === "" ? name : `${path}.${name}`),
+  );
 };
 
 /**
@@ -174,9 +174,5 @@ export const firstDifference = (a: unknown, b: unknown, path = ""): string | nul
  */
 const ofLists = (a: readonly unknown[], b: readonly unknown[], path: string): string | null => {
   if (a.length !== b.length) return path;
-  for (const [index, item] of a.entries()) {
-    const found = firstDifference(item, b[index], `${path}[${index}]`);
-    if (found !== null) return found;
-  }
-  return null;
+  return firstFound(a, (item, index) => firstDifference(item, b[index], `${path}[${index}]`));
 };

@@ -184,16 +184,14 @@ class ActionMultisets {
   #intern(action: Action): Member {
     const { kind, node, subject, leaving, fileCrash } = action;
     const key = [kind, node, subject, leaving, fileCrash].join();
-    const known = this.#members.get(key);
-    if (known !== undefined) return known;
-    const ids = new Set(this.#tables.instance.nodes.map(({ id }) => JSON.stringify(id)));
-    const scalars = valuesIn(toJson(eventOf(this.#tables, action)?.payload ?? null));
-    const values = scalars.filter((value) => !ids.has(value));
-    const partners = kind === "joint" ? this.#tables.instance.joint[subject]!.partners : [];
-    const nodes = node < 0 ? [] : [node, ...partners];
-    const member = { number: this.#members.size, action, nodes, values };
-    this.#members.set(key, member);
-    return member;
+    return getOrCreate(this.#members, key, () => {
+      const ids = new Set(this.#tables.instance.nodes.map(({ id }) => JSON.stringify(id)));
+      const scalars = valuesIn(toJson(eventOf(this.#tables, action)?.payload ?? null));
+      const values = scalars.filter((value) => !ids.has(value));
+      const partners = kind === "joint" ? this.#tables.instance.joint[subject]!.partners : [];
+      const nodes = node < 0 ? [] : [node, ...partners];
+      return { number: this.#members.size, action, nodes, values };
+    });
   }
 }
 

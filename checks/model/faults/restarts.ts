@@ -1,5 +1,6 @@
 /** Crash recovery: which fields survive a crash or power loss, and the state a node restarts in. */
 import type { Context, Model } from "../../../models/language/protocol.ts";
+import { distinctBy } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { InterruptedRule } from "../../results/trace.ts";
 import { type AnyRule, insideSchema, outcomesOf } from "../apply.ts";
@@ -23,19 +24,16 @@ interface Role {
 
 /** One restart event for each distinct state in which the node may restart. */
 export const restartsOf = (model: Model, context: Context, role: Role): readonly Input[] => {
-  const fresh = new Map<string, Fields>();
-  for (const { state } of outcomesOf(model, role.role, context)) {
-    const start = insideSchema("state", { rule: `initial.${role.role}` }, () =>
-      canonicalCopy(role.state, state as Fields),
-    );
-    const first = fresh.values().next().value ?? start;
-    // Durable fields survive the crash, so merge initial states that differ only in them.
-    const key = role.state.encode(withDurable(start, first, role.durable)).join();
-    if (!fresh.has(key)) fresh.set(key, start);
-  }
+  const place = { rule: `initial.${role.role}` };
+  const starts = outcomesOf(model, role.role, context).map(({ state }) =>
+    insideSchema("state", place, () => canonicalCopy(role.state, state as Fields)),
+  );
+  // Durable fields survive the crash, so merge initial states that differ only in them.
+  const keyOf = (start: Fields): string =>
+    role.state.encode(withDurable(start, starts[0]!, role.durable)).join();
   const name = `${role.role}.Restart`;
   const shape = shapeOfFields({}, {});
-  return [...fresh.values()].map((start) => ({
+  return distinctBy(starts, keyOf).map((start) => ({
     kind: "restart",
     name,
     tag: "Restart",

@@ -2,6 +2,7 @@
  * Schema validation with error messages. Encoders validate faster, and call this only to explain
  * why they rejected a value.
  */
+import { firstFound } from "../../base/collections.ts";
 import { OutsideSchema } from "../../base/errors.ts";
 import { chooserOf, classesOfValues, classOf, literalsOf, tagOf } from "./members.ts";
 import { print } from "./print.ts";
@@ -51,7 +52,7 @@ export const schemaErrorOf = (
       return isPlainObject(value) ? errorInFields(shape.fields, value, path, within) : wrong();
     case "tuple":
       return Array.isArray(value) && value.length === shape.items.length
-        ? firstError(shape.items, (item, i) => within(item, value[i], itemPath(path, i)))
+        ? firstFound(shape.items, (item, i) => within(item, value[i], itemPath(path, i)))
         : wrong(Array.isArray(value) ? items(value.length) : undefined);
     case "list":
       if (!Array.isArray(value)) return wrong();
@@ -59,10 +60,10 @@ export const schemaErrorOf = (
         return new OutsideSchema(path, `at most ${items(shape.max)}`, items(value.length));
       if (value.length < shape.min)
         return new OutsideSchema(path, `at least ${items(shape.min)}`, items(value.length));
-      return firstError(value, (item, i) => within(shape.item, item, itemPath(path, i)));
+      return firstFound(value, (item, i) => within(shape.item, item, itemPath(path, i)));
     case "set":
       return value instanceof Set
-        ? firstError([...value], (item, i) => within(shape.item, item, itemPath(path, i)))
+        ? firstFound([...value], (item, i) => within(shape.item, item, itemPath(path, i)))
         : wrong();
     case "map":
       return value instanceof Map !== shape.record && (value instanceof Map || isPlainObject(value))
@@ -112,7 +113,7 @@ const errorInFields = (
     const known = names.length === 0 ? "no field" : `no field but ${names.join(", ")}`;
     return new OutsideSchema(fieldPath(path, extra), known, actualOf(value[extra]));
   }
-  return firstError(fields, ({ name, shape, optional }) =>
+  return firstFound(fields, ({ name, shape, optional }) =>
     optional && value[name] === undefined
       ? null
       : within(shape, value[name], fieldPath(path, name)),
@@ -127,7 +128,7 @@ const errorInEntries = (
 ): OutsideSchema | null => {
   const entries: readonly (readonly [unknown, unknown])[] =
     value instanceof Map ? [...value] : Object.entries(value);
-  return firstError(entries, ([key, item], i) => {
+  return firstFound(entries, ([key, item], i) => {
     const error = within(shape.key, key, shape.record ? fieldPath(path, String(key)) : path);
     if (error !== null) return error;
     if (entries.slice(0, i).some(([other]) => sameJson(toJson(other), toJson(key))))
@@ -160,16 +161,4 @@ const errorInUnion = (
   const values = sameType.flatMap((member) => literalsOf(member, tag) ?? []);
   const expected = expectedOf({ kind: "literal", values }, null);
   return new OutsideSchema(fieldPath(path, tag), expected, actualOf(value[tag]));
-};
-
-/** `entries` turns the holes of a list into undefined, so that they are checked too. */
-const firstError = <T>(
-  all: readonly T[],
-  error: (one: T, index: number) => OutsideSchema | null,
-): OutsideSchema | null => {
-  for (const [index, one] of all.entries()) {
-    const found = error(one, index);
-    if (found !== null) return found;
-  }
-  return null;
 };

@@ -75,10 +75,8 @@ const alternativesAfter = (
 ): readonly Alternative[] => {
   if (before !== undefined)
     return distinctBy(specification.moves(before), ({ after }) => abstractStateKey(after));
-  const found = new Map<string, Alternative>();
-  for (const after of specification.initialStates())
-    if (found.set(abstractStateKey(after), { after }).size === MAX_STARTS) break;
-  return [...found.values()];
+  const starts = distinctBy(specification.initialStates(), abstractStateKey, MAX_STARTS);
+  return starts.map((after) => ({ after }));
 };
 
 const stepOf = (

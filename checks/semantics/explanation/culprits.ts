@@ -2,6 +2,7 @@
  * Blame analysis: finds the nodes responsible for violating a property, or for satisfying a
  * witness.
  */
+import { distinctBy } from "../../base/collections.ts";
 import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { evaluatePredicate, textOf } from "../../model/observed.ts";
@@ -95,13 +96,9 @@ const differentMoments = (
   moments: readonly (readonly ObservedValue[])[],
   kept: ReadonlySet<number>,
 ): readonly (readonly ObservedValue[])[] => {
-  const found = new Map<string, readonly ObservedValue[]>();
-  for (const moment of moments) {
-    const key = textOf(moment.flatMap(({ value }, at) => (kept.has(at) ? [] : [value])));
-    if (!found.has(key)) found.set(key, moment);
-    if (found.size === MAX_MOMENTS) break;
-  }
-  return [...found.values()];
+  const keyOf = (moment: readonly ObservedValue[]): string =>
+    textOf(moment.flatMap(({ value }, at) => (kept.has(at) ? [] : [value])));
+  return distinctBy(moments, keyOf, MAX_MOMENTS);
 };
 
 /**

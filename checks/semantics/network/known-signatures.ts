@@ -6,6 +6,7 @@
  * Most votes matter only as parts of one anonymous certificate. Once traitors have a quorum of
  * them, the certificate replaces the votes in the list, which merges states.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Instance, MessageType } from "../../model/instance.ts";
 import { partsOf, signedShapesIn } from "../../model/schema/shape.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
@@ -70,20 +71,15 @@ export class SignatureLearner {
   };
 
   #proofOf(value: number): Proof | null {
-    const known = this.#proofs.get(value);
-    if (known !== undefined) return known;
-    const signed = this.#envelopes.known(value);
-    const found = this.#schemas.get(signed.schema);
-    const proof = found === undefined ? null : this.#proofBy(value, found);
-    this.#proofs.set(value, proof);
-    return proof;
-  }
-
-  #proofBy(value: number, { schema, needed }: { schema: number; needed: number }): Proof {
-    const receiver = this.#envelopes.receiver(value);
-    const { by: _, ...contents } = this.#envelopes.known(value).value as { readonly by?: string };
-    const certificate = this.#envelopes.internKnown(receiver, { schema, value: contents }, 0);
-    return { certificate, needed };
+    return getOrCreate(this.#proofs, value, () => {
+      const signed = this.#envelopes.known(value);
+      const found = this.#schemas.get(signed.schema);
+      if (found === undefined) return null;
+      const { by: _, ...contents } = signed.value as { readonly by?: string };
+      const proved = { schema: found.schema, value: contents };
+      const certificate = this.#envelopes.internKnown(this.#envelopes.receiver(value), proved, 0);
+      return { certificate, needed: found.needed };
+    });
   }
 
   /**
