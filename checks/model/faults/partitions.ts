@@ -4,7 +4,7 @@ import { range } from "../../base/collections.ts";
 import { subsetsByMask } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { FaultAction } from "../../results/faults.ts";
-import { expectNames, expectNodes } from "../validation/validators.ts";
+import { expectNames, nameCheckerIn } from "../validation/validators.ts";
 import type { Budgets } from "./budgets.ts";
 
 /** A cut of the network: a set of nodes, and the severed links between them and the rest. */
@@ -88,7 +88,7 @@ export const sideOf = (
   ids: readonly string[],
   hint = "",
 ): readonly number[] => {
-  expectNodes(where, side, ids, hint);
+  for (const id of side) nameCheckerIn(where, hint)("node", id, ids);
   const nodes = [...ids.keys()].filter((node) => side.includes(ids[node]!));
   if (nodes.length > 0 && nodes.length < ids.length) return nodes;
   throw new UsageError(

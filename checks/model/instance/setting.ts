@@ -10,7 +10,7 @@ import { callModel } from "../apply.ts";
 import { twoWayCut, sideOf, type Cut } from "../faults/partitions.ts";
 import { deepFreeze } from "../freeze.ts";
 import { describeValue, print } from "../schema/print.ts";
-import { expectNodes } from "../validation/validators.ts";
+import { nameCheckerIn } from "../validation/validators.ts";
 import { guardedContext, guardedNodes, warn } from "../warnings.ts";
 
 export const settingOf = (model: Model, parameters: object, bug: Bug | null): Setting => {
@@ -77,9 +77,9 @@ const nodesIn = (nodes: unknown): readonly NodeId[] => {
  * @throws UsageError for an unknown node.
  */
 export const initiallyDown = (scenario: Scenario, setting: Setting): ReadonlySet<string> => {
-  const { down } = scenario;
-  if (down === undefined) return new Set();
-  expectNodes("down", down, setting.everyone, changedIn(scenario, setting));
+  const { down = [] } = scenario;
+  for (const id of down)
+    nameCheckerIn("down", changedIn(scenario, setting))("node", id, setting.everyone);
   return new Set(down);
 };
 

@@ -134,43 +134,39 @@ const condition = record<StateProperty | StepProperty>(
 const notForEach: Validator = (_, of) => {
   throw new UsageError(`${of}: a refinement maps all nodes at once, so it takes no forEach`);
 };
-const PROPERTIES: ReadonlyMap<unknown, Validator> = new Map(
-  Object.entries({
-    always: condition,
-    alwaysStep: condition,
-    refines: record<Refinement>(
-      {
-        kind: exactly("refines"),
-        specification: table,
-        observation,
-        forEach: maybe(notForEach),
-        mapping: callable,
-        parameters: maybe(callable),
-        holds: callable,
-      },
-      "refines(specification, observation, mapping)",
-    ),
-    sometimes: condition,
-    atQuiescence: condition,
-    noDeadlock: condition,
-    alwaysPossible: record<Response>(
-      { kind: exactly("alwaysPossible"), due: maybe(callable), ...predicate },
-      "alwaysPossible(observation, predicate)",
-    ),
-    eventually: condition,
-    infinitelyOften: condition,
-    eventuallyAlways: condition,
-    leadsTo: record<Response>(
-      { kind: exactly("leadsTo"), due: callable, ...predicate },
-      "leadsTo(observation, due, predicate)",
-    ),
-  } satisfies Record<PropertyKind, Validator>),
-);
-/** Validates a property, whose fields depend on its kind. */
-const property: Validator = (value, of, part) => {
-  const { kind } = (value ?? {}) as Partial<Property>;
-  (PROPERTIES.get(kind) ?? condition)(value, of, part);
+const PROPERTIES: Readonly<Record<PropertyKind, Validator>> = {
+  always: condition,
+  alwaysStep: condition,
+  refines: record<Refinement>(
+    {
+      kind: exactly("refines"),
+      specification: table,
+      observation,
+      forEach: maybe(notForEach),
+      mapping: callable,
+      parameters: maybe(callable),
+      holds: callable,
+    },
+    "refines(specification, observation, mapping)",
+  ),
+  sometimes: condition,
+  atQuiescence: condition,
+  noDeadlock: condition,
+  alwaysPossible: record<Response>(
+    { kind: exactly("alwaysPossible"), due: maybe(callable), ...predicate },
+    "alwaysPossible(observation, predicate)",
+  ),
+  eventually: condition,
+  infinitelyOften: condition,
+  eventuallyAlways: condition,
+  leadsTo: record<Response>(
+    { kind: exactly("leadsTo"), due: callable, ...predicate },
+    "leadsTo(observation, due, predicate)",
+  ),
 };
+/** Validates a property, whose fields depend on its kind. */
+const property: Validator = (value, of, part) =>
+  (isProperty(value) ? PROPERTIES[value.kind] : condition)(value, of, part);
 
 const JOINT: FieldValidators<Joint> = {
   role: text,

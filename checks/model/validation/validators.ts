@@ -44,11 +44,14 @@ export const refuserIn =
     throw new UsageError(`${where}: ${why}`);
   };
 
-/** Returns a checker that throws a `UsageError`, prefixed with `where`, for an unknown name. */
+/**
+ * Returns a checker that throws a `UsageError`, prefixed with `where`, for an unknown name.
+ * @param hint appended to the message, to explain why the name may be missing.
+ */
 export const nameCheckerIn =
-  (where: string) =>
+  (where: string, hint = "") =>
   (what: string, part: string, known: readonly string[]): void => {
-    if (!known.includes(part)) throw new UsageError(`${where}: ${unknownName(what, part, known)}`);
+    if (!known.includes(part)) refuserIn(where)(unknownName(what, part, known) + hint);
   };
 
 const form =
@@ -211,22 +214,6 @@ export const expectRecord = (where: string, value: unknown): void => {
 export const expectNames = (where: string, value: unknown): void => {
   if (areNames(value)) return;
   throw new UsageError(`${where}: expected a list of names, actual ${print(value)}`);
-};
-
-/**
- * Rejects the first name that is not the name of a node.
- * @param hint appended to the message, to explain why a node may be missing.
- * @throws UsageError
- */
-export const expectNodes = (
-  where: string,
-  given: readonly string[],
-  nodes: readonly string[],
-  hint = "",
-): void => {
-  const unknown = given.find((name) => !nodes.includes(name));
-  if (unknown !== undefined)
-    throw new UsageError(`${where}: ${unknownName("node", unknown, nodes)}${hint}`);
 };
 
 /** The union of the keys of several records. */
