@@ -190,7 +190,7 @@ const moveOf = (interpreter: Interpreter, action: Action, world: GlobalState): P
   const node = (2 * side.length > nodes.length ? rest : nodes[side[0] ?? action.node])?.id ?? null;
   const head = headOf(interpreter, action);
   if (action.fileCrash !== undefined) {
-    const where = interruptedText(interpreter.fileCrashes(world, action)[action.fileCrash]!);
+    const where = interruptedText(interpreter.rules.fileCrashes(world, action)[action.fileCrash]!);
     const name = part("crash", node!, "during", `${head}:`, where);
     return { head: name, kind: "mid-step", node, choices: [] };
   }

@@ -3,11 +3,10 @@
  * false suspicions.
  */
 import type { Node } from "../../model/instance.ts";
+import type { Detection } from "../../model/instance/inputs.ts";
 import { NO_GATE, type Gate } from "../memos/environment.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import type { OfferWriter } from "./offers.ts";
-
-type Detection = NonNullable<Node["inputs"][number]["detects"]>;
 
 /** A condition under which a failure detector correctly suspects its peer. */
 interface Reason {

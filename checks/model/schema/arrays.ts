@@ -11,7 +11,8 @@ export const arrayKindsOf = (shape: Shape): ArrayKinds => Object.fromEntries(kin
 type Kinds = readonly (readonly [path: string, kind: ArrayKinds[string]])[];
 
 const kindsAt = (path: string, shape: Shape): Kinds => {
-  const inside = (name: string, of: Shape): Kinds => kindsAt(belowPath(path, name), of);
+  const inside = (name: string, of: Shape): Kinds =>
+    kindsAt(path === "" ? name : `${path}.${name}`, of);
   switch (shape.kind) {
     case "struct":
       return shape.fields.flatMap(({ name, shape: field }) => inside(name, field));
@@ -33,5 +34,3 @@ const kindsAt = (path: string, shape: Shape): Kinds => {
       return [];
   }
 };
-
-const belowPath = (path: string, name: string): string => (path === "" ? name : `${path}.${name}`);

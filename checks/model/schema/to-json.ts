@@ -1,5 +1,6 @@
 /** Encodes values as JSON: sets become sorted arrays, maps sorted arrays of pairs. */
 import { compareLists } from "../../base/collections.ts";
+import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/report.ts";
 
 /** Converts a value to JSON without a schema. Undefined fields are omitted. */
@@ -23,7 +24,7 @@ const compareJson = (a: Json, b: Json): number => {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
   if (isList(a) && isList(b)) return compareLists(a, b, compareJson);
-  if (isObject(a) && isObject(b)) return compareLists(fieldsOf(a), fieldsOf(b), compareJson);
+  if (isRecord(a) && isRecord(b)) return compareLists(fieldsOf(a), fieldsOf(b), compareJson);
   return rankOf(a) - rankOf(b);
 };
 
@@ -36,8 +37,6 @@ const compareTexts = (a: string, b: string): number => {
 type JsonObject = { readonly [field: string]: Json };
 
 export const isList = (json: Json): json is readonly Json[] => Array.isArray(json);
-const isObject = (json: Json): json is JsonObject =>
-  typeof json === "object" && json !== null && !isList(json);
 
 const fieldsOf = (json: JsonObject): readonly Json[] =>
   Object.entries(json).toSorted(([a], [b]) => compareTexts(a, b));

@@ -7,7 +7,7 @@ import type { Instance } from "../../model/instance.ts";
 import { printShort } from "../../model/schema/truncate.ts";
 import type { Counterexample, Json, Read, Step } from "../../results/trace.ts";
 import { clocksOf } from "../../semantics/explanation/causal-past.ts";
-import { actorsOf, causesOf, carriesNothing } from "../../semantics/explanation/causality.ts";
+import { actorsOf, predecessorsOf, carriesNothing } from "../../semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import { changedBy } from "../../semantics/explanation/step-effects.ts";
 import { liesText } from "../render/numbers.ts";
@@ -34,7 +34,7 @@ const shivizEvents = (instance: Instance, trace: Counterexample): readonly Shivi
   const nodes = Object.keys(trace.initial);
   const steps = [...nodes.map((node) => startOf(trace, node)), ...trace.steps];
   const circumstances = circumstancesOf(instance, steps);
-  const { predecessors } = causesOf({ ...trace, sent: [], steps }, circumstances);
+  const predecessors = predecessorsOf({ ...trace, sent: [], steps }, circumstances);
   const texts = stepTexts(trace);
   const log = new EventLog(nodes);
   for (const node of nodes) log.enter(node, [], startText(trace, node));

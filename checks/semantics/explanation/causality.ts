@@ -75,10 +75,7 @@ export type TraceEvents = Pick<Counterexample, "initial" | "down" | "apart" | "s
 export const predecessorsOf = (
   trace: TraceEvents,
   circumstances: Circumstances = UNKNOWN,
-): Causes["predecessors"] => causesOf(trace, circumstances).predecessors;
-
-export const causesOf = (trace: TraceEvents, circumstances: Circumstances): Causes =>
-  new Causes(trace, circumstances);
+): Causes["predecessors"] => new Causes(trace, circumstances).predecessors;
 
 /** Whether a step orders the steps of several nodes without carrying information between them. */
 export const carriesNothing = ({ action, duration }: Step): boolean =>

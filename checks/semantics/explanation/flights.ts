@@ -1,6 +1,6 @@
 /** Tracks each message of a trace from sending to delivery or loss. */
 import type { Counterexample } from "../../results/trace.ts";
-import { type Causes, causesOf, type Circumstances, type TraceEvents } from "./causality.ts";
+import { Causes, type Circumstances, type TraceEvents } from "./causality.ts";
 import { NO_ORIGIN, PLAIN, type Flight } from "./in-flight.ts";
 
 /**
@@ -11,7 +11,7 @@ export const flightsOf = (
   trace: TraceEvents & Pick<Counterexample, "pending" | "traitors">,
   circumstances: Circumstances,
 ): readonly Flight[] => {
-  const causes = causesOf(trace, circumstances);
+  const causes = new Causes(trace, circumstances);
   const unread = toTraitors(causes, trace);
   // Each pending message is matched with a different send, so that equal copies get different ones.
   const pending = trace.pending.map(({ from, ...message }): Flight => {

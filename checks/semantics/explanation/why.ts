@@ -16,7 +16,7 @@ import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
 import { abstractRunOf } from "./abstract-run.ts";
 import { finalClocks, lastStepsOf, causalPastOf } from "./causal-past.ts";
-import { causesOf, type Causes } from "./causality.ts";
+import { Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
 import { culpritsOf } from "./culprits.ts";
 
@@ -37,7 +37,7 @@ export const whyOf = (ending: Ending): Why => {
   const { properties, property, trace, snapshots } = ending;
   const { instance } = snapshots[0]!;
   const { nodes: culprits, needed } = culpritsOf(property, snapshots);
-  const causes = causesOf(trace, circumstancesOf(instance, trace.steps));
+  const causes = new Causes(trace, circumstancesOf(instance, trace.steps));
   return {
     property: property.name,
     kind: property.definition.kind,

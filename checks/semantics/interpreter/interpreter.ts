@@ -5,7 +5,6 @@
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { callModel } from "../../model/apply.ts";
-import type { FileCrash } from "../../model/faults/file-crashes.ts";
 import {
   canonicalNodeState,
   checkedInitialState,
@@ -61,7 +60,7 @@ export class Interpreter {
   readonly instance: Instance;
   readonly envelopes: EnvelopeTable;
   readonly enabled: EnabledActions;
-  readonly #rules: RuleRunner;
+  readonly rules: RuleRunner;
   readonly #forwarding: Forwarding;
   readonly #keepsHistory: boolean;
 
@@ -78,7 +77,7 @@ export class Interpreter {
     this.#keepsHistory = keepsHistory;
     this.envelopes = envelopes;
     this.enabled = new EnabledActions(instance, envelopes);
-    this.#rules = new RuleRunner(instance, envelopes);
+    this.rules = new RuleRunner(instance, envelopes);
     this.#forwarding = new Forwarding(this);
   }
 
@@ -88,7 +87,7 @@ export class Interpreter {
     const sends = nodes.flatMap(({ index, role }) =>
       traitors.includes(index)
         ? []
-        : this.#rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
+        : this.rules.sends(index, outcomes[index]!, { rule: `initial.${role}` }),
     );
     const quiet: GlobalState = {
       states: nodes.map((node) => checkedInitialState(node, outcomes[node.index]!.state)),
@@ -98,7 +97,7 @@ export class Interpreter {
       cut: new Set(apart.links),
       paused: new Set(),
       history: this.#keepsHistory
-        ? this.#rules.canonicalHistory("history", () => model.history!.initial)
+        ? this.rules.canonicalHistory("history", () => model.history!.initial)
         : undefined,
       traitors,
       known: new Map(),
@@ -181,15 +180,10 @@ export class Interpreter {
     return this.#end(world, fired, node, action);
   }
 
-  /** The crashes between the file calls of an action's rule, as `fileCrash` numbers them. */
-  fileCrashes(world: GlobalState, action: Action): readonly FileCrash[] {
-    return this.#rules.fileCrashes(world, action);
-  }
-
   /** Ends a step. One that crashes between file calls sends nothing, and is not recorded. */
   #end(before: GlobalState, fired: Fired, node: Node, action: Action): ActionResult {
     if (action.fileCrash === undefined) return this.#sendAll(fired, node, action);
-    const crash = this.fileCrashes(before, action)[action.fileCrash];
+    const crash = this.rules.fileCrashes(before, action)[action.fileCrash];
     if (crash === undefined) throw new Impossible(`${node.id} cannot crash there`);
     const { state, fault, done, next } = crash;
     const states = before.states.with(node.index, canonicalNodeState(node, state));
@@ -312,13 +306,13 @@ export class Interpreter {
     const link = this.envelopes.sender(subject) * this.instance.nodes.length + node.index;
     if (needsLink(subject, this.envelopes)) requireLinks(world, this.instance, [link]);
     if (message.votes !== null) {
-      const counted = this.#rules.count(world, node, subject, message.votes);
+      const counted = this.rules.count(world, node, subject, message.votes);
       if (counted instanceof Impossible) throw counted;
       if (kind === "discard") throw new NotEnabled(message.name, "enabled");
       return counted;
     }
     const rest = this.#withoutMessage(world, node, subject);
-    const fired = this.#rules.fire(rest, node, message, this.envelopes.event(subject));
+    const fired = this.rules.fire(rest, node, message, this.envelopes.event(subject));
     const discards = discardsDeclined(this.envelopes.kind(subject));
     if ((fired !== null) !== (kind === "deliver") || (fired === null && !discards))
       throw new NotEnabled(message.name, fired === null ? "not enabled" : "enabled");
@@ -365,7 +359,7 @@ export class Interpreter {
   }
 
   #fire(world: GlobalState, node: Node, input: Input): Fired {
-    const fired = this.#rules.fire(world, node, input, input.payload);
+    const fired = this.rules.fire(world, node, input, input.payload);
     if (fired === null) throw new NotEnabled(input.name, "not enabled");
     return fired;
   }
@@ -379,7 +373,7 @@ export class Interpreter {
     requireRunning(world, nodes);
     requireLinks(world, this.instance, links);
     const spent = budget < 0 ? world : spend(world, budget, tag);
-    const fired = this.#rules.join(spent, step);
+    const fired = this.rules.join(spent, step);
     if (fired === null) throw new NotEnabled(name, "not enabled");
     return { world: this.#post(fired.world, fired.sends), sends: fired.sends, unsent: [] };
   }

@@ -144,7 +144,7 @@ const fileCrashOf = (
     crash.fault === interrupted?.fault &&
     equal(toJson(canonicalNodeState(node, crash.state)), state);
   for (const action of actions) {
-    const fileCrash = interpreter.fileCrashes(world, action).findIndex(isRecorded);
+    const fileCrash = interpreter.rules.fileCrashes(world, action).findIndex(isRecorded);
     if (fileCrash >= 0) return { ...action, leaving: 0, fileCrash };
   }
   throw new Impossible(`no crash between its file calls leaves ${node.id} in the recorded state`);

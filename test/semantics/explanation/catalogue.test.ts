@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../checks/model/kinds.ts";
-import { causesOf } from "../../../checks/semantics/explanation/causality.ts";
+import { predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../../checks/semantics/explanation/circumstances.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { endOf } from "../../../checks/semantics/traces/replay.ts";
@@ -80,7 +80,7 @@ describe("the explanation of each counterexample in the catalogue is consistent"
       report.properties.map(({ name }) => name),
     );
 
-    const { predecessors } = causesOf(counterexample, circumstancesOf(instance, steps));
+    const predecessors = predecessorsOf(counterexample, circumstancesOf(instance, steps));
     const before = why.past.flatMap((step) => predecessors[step - 1]!);
     expect(why.past).toContain(steps.length);
     expect(why.past).toEqual(expect.arrayContaining(before));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { causesOf, predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
+import { Causes, predecessorsOf } from "../../../checks/semantics/explanation/causality.ts";
 import { finalClocks, causalPastOf } from "../../../checks/semantics/explanation/causal-past.ts";
 import {
   requests,
@@ -182,7 +182,7 @@ describe("losses and duplications", () => {
   });
 
   it("count as causes for properties that look at the inbox", () => {
-    const { waitingFor } = causesOf(traceWith(abc, [...sends, lost]), circumstancesWith());
+    const { waitingFor } = new Causes(traceWith(abc, [...sends, lost]), circumstancesWith());
     expect(waitingFor("b")).toEqual([2, 3]);
   });
 });
@@ -297,7 +297,7 @@ describe("synchronous rounds", () => {
 describe("a message in flight at the end", () => {
   it("is traced to the step that sent it", () => {
     const steps = [requests("a", "b Ping"), requests("a", "b Ping"), receives("b", "a", "Ping")];
-    const { waitingFor } = causesOf(traceWith(abc, steps, ["c b Ping"]), circumstancesWith());
+    const { waitingFor } = new Causes(traceWith(abc, steps, ["c b Ping"]), circumstancesWith());
     expect(waitingFor("b")).toEqual([2]);
     expect(waitingFor("c")).toEqual([]);
   });
