@@ -1,7 +1,10 @@
 /** Small tests and functions on plain values. */
 
+/** A record whose fields are not known statically, such as a node's state or the parameters. */
+export type Fields = Readonly<Record<string, unknown>>;
+
 /** Whether a value is an object other than an array, Set or Map. */
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+export const isRecord = (value: unknown): value is Fields =>
   typeof value === "object" &&
   value !== null &&
   !Array.isArray(value) &&

@@ -2,9 +2,8 @@
  * Memoizes a pure function of two records, keyed only by the fields that it reads. A function that
  * reads two small fields is called a few times, however many states differ elsewhere.
  */
+import type { Fields } from "../values.ts";
 import { PairMap } from "./pair-map.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 export class FieldMemo<T> {
   readonly #call: (left: object, right: object) => T;

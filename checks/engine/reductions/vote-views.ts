@@ -7,6 +7,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import { cached } from "../../base/collections.ts";
 import { memoisedTest } from "../../base/memory/pair-map.ts";
+import type { Fields } from "../../base/values.ts";
 import { mayBeDown, type Node } from "../../model/instance.ts";
 import { withoutVotes } from "../../model/instance/votes.ts";
 import { ALL_STANDINGS, type ObserveFunction, readBy } from "../../model/observed.ts";
@@ -14,8 +15,6 @@ import { propertyScope, type CheckedProperty } from "../../model/properties/chec
 import { guardedContext } from "../../model/warnings.ts";
 import type { Tables } from "../states/tables.ts";
 import { hasStored } from "./vote-guards.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 interface Observer {
   readonly name: string;

@@ -1,12 +1,11 @@
 /** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
 import type { NodeId, Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema, type DefectLocation } from "../../base/errors.ts";
+import type { Fields } from "../../base/values.ts";
 import { type AnyRule, checkedOutcome, type NamedRule } from "../apply.ts";
 import { accepts } from "../schema/explain.ts";
 import { hasSignatures, type Shape } from "../schema/shape.ts";
 import type { Signatures, SignedValue } from "./signatures.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The fields of a node that the signature forgery check needs. */
 interface Signing {

@@ -4,6 +4,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { PositionId } from "../../../models/language/protocol.ts";
+import type { Fields } from "../../base/values.ts";
 import { codecOf } from "../schema/codec.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import type { Shape } from "../schema/shape.ts";
@@ -20,8 +21,6 @@ export interface Slot {
    */
   readonly contents: Shape;
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 export const slotOf = (fields: Fields, parameters: object, ids: readonly string[]): Slot => {
   const marked = Object.keys(fields).filter((name) => isPosition(fields[name]));

@@ -2,9 +2,8 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
+import type { Fields } from "../../base/values.ts";
 import { print } from "../schema/print.ts";
-
-type Parameters = Readonly<Record<string, unknown>>;
 
 export interface Traitors {
   /** The number of traitors (Byzantine nodes), over all roles. */
@@ -27,7 +26,7 @@ export const traitorRolesOf = ({ traitors, vocabulary }: Model): readonly string
     : null;
 
 /** @throws InvalidModel unless the parameters that `traitors` names are whole numbers. */
-export const traitorsOf = (model: Model, parameters: Parameters): Traitors => {
+export const traitorsOf = (model: Model, parameters: Fields): Traitors => {
   const { traitors: declared } = model;
   if (declared === undefined && "traitors" in parameters)
     throw new InvalidModel('it has a parameter traitors, but does not set traitors: "traitors"', {
@@ -44,7 +43,7 @@ export const traitorsOf = (model: Model, parameters: Parameters): Traitors => {
   };
 };
 
-const countIn = (parameters: Parameters, name: string): number => {
+const countIn = (parameters: Fields, name: string): number => {
   const count = Object.hasOwn(parameters, name) ? parameters[name] : undefined;
   if (typeof count === "number" && Number.isInteger(count) && count >= 0) return count;
   const actual = count === undefined ? "no such parameter" : print(count);

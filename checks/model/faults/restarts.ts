@@ -2,6 +2,7 @@
 import type { Context, Model } from "../../../models/language/protocol.ts";
 import { distinctBy } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import type { Fields } from "../../base/values.ts";
 import type { InterruptedRule } from "../../results/trace.ts";
 import { type AnyRule, insideSchema, outcomesOf } from "../apply.ts";
 import { canonicalCopy, deepFreeze } from "../freeze.ts";
@@ -11,8 +12,6 @@ import { bareShapes } from "../schema/members.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import type { Shape } from "../schema/shape.ts";
 import { expectNames, refuseUnknown } from "../validation/validators.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 interface Role {
   readonly role: string;

@@ -2,6 +2,7 @@
 import { Either, ParseResult, Schema as S, SchemaAST as AST } from "@effect/schema";
 import type { Model } from "../../../models/language/protocol.ts";
 import { caught, InvalidParameter, OutsideSchema, UsageError } from "../../base/errors.ts";
+import type { Fields } from "../../base/values.ts";
 import type { Json } from "../../results/report.ts";
 import { callModel } from "../apply.ts";
 import { ANY, type DeclaredBounds, declaredBounds } from "../schema/bounds.ts";
@@ -14,15 +15,13 @@ import { actualOf, expectedOf } from "../schema/wording.ts";
 import { unknownPart } from "../validation/named.ts";
 import { guardedParameters } from "../warnings.ts";
 
-type Values = Readonly<Record<string, unknown>>;
-
 /**
  * Merges parameters: `replaced` (command line) overrides `given` (scenario), which overrides the
  * model's defaults.
  * @throws UsageError that names the invalid parameter.
  * @throws InvalidModel if computing a default throws.
  */
-export const parametersOf = (model: Model, given: object, replaced: object): Values => {
+export const parametersOf = (model: Model, given: object, replaced: object): Fields => {
   const known = fieldsOf(model);
   const chosen: Record<string, unknown> = { ...given, ...replaced };
   for (const name of Object.keys(chosen))
@@ -37,29 +36,29 @@ export const parametersOf = (model: Model, given: object, replaced: object): Val
   return withPrototypeOf(guarded, { ...all });
 };
 
-const needsDefault = ({ defaults = {} }: Model, chosen: Values, name: string): boolean =>
+const needsDefault = ({ defaults = {} }: Model, chosen: Fields, name: string): boolean =>
   defaults[name] !== undefined && chosen[name] === undefined;
 
 /** Fills in default parameter values. @throws InvalidModel if computing a default throws. */
-export const withDefaults = (model: Model, chosen: Values): Values => {
+export const withDefaults = (model: Model, chosen: Fields): Fields => {
   const open = Object.entries(model.defaults ?? {}).filter(([name]) =>
     needsDefault(model, chosen, name),
   );
-  return open.reduce<Values>((known, [name, value], at) => {
+  return open.reduce<Fields>((known, [name, value], at) => {
     const later = open.slice(at).map(([other]) => other);
     const given = callModel(() => value(withoutLater(known, later)), { rule: `defaults.${name}` });
     return withPrototypeOf(chosen, { ...known, [name]: given });
   }, chosen);
 };
 
-const withPrototypeOf = (one: object, values: Values): Values =>
-  Object.setPrototypeOf(values, Object.getPrototypeOf(one) as object) as Values;
+const withPrototypeOf = (one: object, values: Fields): Fields =>
+  Object.setPrototypeOf(values, Object.getPrototypeOf(one) as object) as Fields;
 
 /**
  * The parameters passed to a function that computes a default value. Reading a parameter whose
  * default is declared later throws.
  */
-const withoutLater = (known: Values, later: readonly string[]): Values => {
+const withoutLater = (known: Fields, later: readonly string[]): Fields => {
   const given = withPrototypeOf(known, { ...known });
   for (const name of later)
     Object.defineProperty(given, name, {
@@ -71,7 +70,7 @@ const withoutLater = (known: Values, later: readonly string[]): Values => {
 };
 
 /** Decodes parameters from a JSON report, where sets and maps are arrays. @throws UsageError */
-export const parametersFromJson = (model: Model, json: Readonly<Record<string, Json>>): Values => {
+export const parametersFromJson = (model: Model, json: Readonly<Record<string, Json>>): Fields => {
   const known = fieldsOf(model);
   const read = Object.entries(json).map(([name, value]) => {
     const field = known.get(name);
@@ -131,7 +130,7 @@ const fieldsOf = (model: Model): ReadonlyMap<string, Parameter> => {
   );
 };
 
-const assertParameter = (name: string, field: Parameter, values: Values): void => {
+const assertParameter = (name: string, field: Parameter, values: Fields): void => {
   const value = values[name];
   if (value === undefined && field.optional) return;
   const shape = shapeOf(S.make(field.ast), values);
@@ -145,7 +144,7 @@ const assertParameter = (name: string, field: Parameter, values: Values): void =
 };
 
 /** Checks constraints between parameters (filters on the whole struct). @throws UsageError */
-const assertConsistent = (model: Model, values: Values): void => {
+const assertConsistent = (model: Model, values: Fields): void => {
   const decode = S.decodeUnknownEither(S.typeSchema(model.vocabulary.parameters), {
     onExcessProperty: "error",
   });

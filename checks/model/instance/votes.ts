@@ -4,6 +4,7 @@
  */
 import { equal, type Model, type NodeId } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import type { Fields } from "../../base/values.ts";
 import { hasSignatures, isSigned, type Shape, structFields } from "../schema/shape.ts";
 
 /** The set-valued state field in which a node collects the votes of one message type. */
@@ -26,7 +27,7 @@ export interface CastVote {
 export const castBy = (payload: object, by: NodeId, { has }: Votes): object => {
   if (typeof has === "string") return payload;
   const { signed } = has;
-  return { ...payload, [signed]: { ...((payload as State)[signed] as object), by } };
+  return { ...payload, [signed]: { ...((payload as Fields)[signed] as object), by } };
 };
 
 /** A node's id and, per message type, the state field that collects its votes. */
@@ -35,16 +36,14 @@ interface Counting {
   readonly receives: readonly { readonly votes: Votes | null }[];
 }
 
-type State = Readonly<Record<string, unknown>>;
-
 /** Converts a vote to the form in which the node's vote set stores it. */
 const memberOf = ({ has }: Votes, { by, payload }: CastVote): unknown => {
   if (has === "nodes") return by;
-  return has === "records" ? { by, ...payload } : (payload as State)[has.signed];
+  return has === "records" ? { by, ...payload } : (payload as Fields)[has.signed];
 };
 
 const setOf = (state: object, { field }: Votes): ReadonlySet<unknown> =>
-  (state as State)[field] as ReadonlySet<unknown>;
+  (state as Fields)[field] as ReadonlySet<unknown>;
 
 /** Adds received votes to a node's state. */
 export const withVotes = (state: object, votes: Votes, received: readonly CastVote[]): object => ({
