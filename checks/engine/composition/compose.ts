@@ -2,17 +2,14 @@
  * Compositional checking of recursive protocols such as OM(m): computes every reachable combination
  * of decisions, with its minimal number of lies, from those of the recursive calls.
  */
-import type { Observed } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Platform } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
-import { deepFreeze } from "../../model/freeze.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import type { Instance } from "../../model/instance.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
-import { evaluatePredicate, observedBy, type ObserveFunction } from "../../model/observed.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
-import { guardedContext } from "../../model/warnings.ts";
+import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
 import type { SearchLimits } from "../search/limits.ts";
@@ -147,7 +144,7 @@ const casesOf = (
   const length = part.loyal * readsOf(setup.roles.lieutenants.length, setup.roles.relays);
   return properties.flatMap((property) =>
     [...setup.outcomes.known(part)!.values()]
-      .filter(({ outcome }) => settles(setup, property, part, outcome))
+      .filter(({ outcome }) => settles(snapshotOf(setup, part, outcome), property))
       .map(({ outcome, lies }) => ({ property, part, outcome, lies, length })),
   );
 };
@@ -204,33 +201,26 @@ const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
 };
 
 /**
- * Whether the nodes' final decisions violate a property or meet a witness. Nodes of one role are
+ * The final state in which the loyal lieutenants have these decisions. Nodes of one role are
  * symmetric, so one assignment of decisions to nodes represents all.
  */
-const settles = (
-  { roles: { commander, lieutenants }, starts }: ComposedInstance,
-  { definition, name }: CheckedProperty,
+const snapshotOf = (
+  { instance, roles: { commander, lieutenants }, starts }: ComposedInstance,
   part: RecursiveCall,
   outcome: readonly number[],
-): boolean => {
-  const loyal = lieutenants.slice(0, part.loyal);
-  const states = new Map<Node, object>(
-    loyal.map((node, at) => [node, starts.lieutenant[outcome[at]!]!]),
-  );
-  if (part.commander === "loyal") states.set(commander, starts.commander[part.order]!);
-  const seen = Object.entries(definition.observation).map(([role, look]) => {
-    const nodes = [...states].filter(([node]) => node.role === role);
-    return [role, nodes.map(([node, state]) => observed(look as ObserveFunction, node, state))];
-  });
-  const holds = evaluatePredicate(
-    (...it) => definition.holds(...it),
-    [Object.fromEntries(seen) as object],
-    `property ${name}`,
-  );
-  return holds === KINDS[definition.kind].isWitness;
-};
-
-const observed = (look: ObserveFunction, { role, context }: Node, state: object): Observed => {
-  const observerContext = deepFreeze(guardedContext({ ...context, up: true, inboxEmpty: true }));
-  return observedBy(() => look(state, observerContext), { rule: `observation of ${role}` });
+): Snapshot => {
+  const states: object[] = [];
+  if (part.commander === "loyal") states[commander.index] = starts.commander[part.order]!;
+  for (const [at, order] of outcome.entries())
+    states[lieutenants[at]!.index] = starts.lieutenant[order]!;
+  return {
+    instance,
+    states,
+    history: undefined,
+    isUp: () => true,
+    isLoyal: (node) => node in states,
+    isInboxEmpty: () => true,
+    isQuiescent: () => true,
+    isDeadlocked: () => false,
+  };
 };
