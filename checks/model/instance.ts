@@ -3,25 +3,17 @@
  * constants, codecs and fault budgets. The checker reads only this form, never the model's
  * definition.
  */
-import type {
-  Bug,
-  Context,
-  Model,
-  NetworkKind,
-  NodeId,
-  Scenario,
-  Setting,
-} from "../../models/language/protocol.ts";
+import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
 import { type DefectLocation, UsageError } from "../base/errors.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
-import type { InterruptedRule, TraceTiming } from "../results/trace.ts";
-import { type AnyRule, type Handler, insideSchema } from "./apply.ts";
+import type { TraceTiming } from "../results/trace.ts";
+import { type AnyRule, insideSchema } from "./apply.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
-import { slotOf, type Slot } from "./byzantine/slot.ts";
+import { slotOf } from "./byzantine/slot.ts";
 import { surplusOf, traitorsOf, type Traitors } from "./byzantine/traitors.ts";
 import { type Budgets, budgetsFor, budgetsOf, enabledFaults } from "./faults/budgets.ts";
 import {
@@ -30,7 +22,6 @@ import {
   type End,
   endsOf,
   hasConnections,
-  type Notice,
   noticeRule,
   noticeTags,
   validateConnections,
@@ -45,10 +36,11 @@ import {
 import { refuseUnsound } from "./faults/soundness.ts";
 import { canonicalCopy, deepFreeze } from "./freeze.ts";
 import { preceded, precedingRule } from "./instance/before-message.ts";
-import { inputsOf, type Input } from "./instance/inputs.ts";
+import { inputsOf } from "./instance/inputs.ts";
 import { jointStepsOf, type JointStep } from "./instance/joint-steps.ts";
 import { isInOrder, kindOfNetwork } from "./instance/network-kinds.ts";
-import { obsoleteOf, type Obsolete } from "./instance/obsolete.ts";
+import type { MessageType, Node } from "./instance/node.ts";
+import { obsoleteOf } from "./instance/obsolete.ts";
 import { parametersOf } from "./instance/parameters.ts";
 import { initiallyDown, initialPartition, settingOf } from "./instance/setting.ts";
 import {
@@ -62,12 +54,11 @@ import {
   withDurations,
   withTiming,
 } from "./instance/time.ts";
-import { votesOf, type Votes } from "./instance/votes.ts";
+import { votesOf } from "./instance/votes.ts";
 import { unreduced } from "./reductions.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
 import { withFractions } from "./schema/countdowns.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
-import { type Shape } from "./schema/shape.ts";
 import { named, chosenScenario } from "./validation/named.ts";
 import { validateModel, validateBug, validateScenario } from "./validation/validate.ts";
 import { refuserIn } from "./validation/validators.ts";
@@ -106,66 +97,14 @@ export interface Instance extends Traitors {
   readonly signatures: Signatures;
 }
 
-export interface Node {
-  readonly index: number;
-  readonly id: NodeId;
-  readonly role: string;
-  readonly context: Context;
-  readonly state: Codec;
-  readonly shape: Shape;
-  /**
-   * The message types that the node handles, in declaration order. A type's index is its numeric
-   * id.
-   */
-  readonly receives: readonly MessageType[];
-  /** The index of each message type that nodes can send to this one. */
-  readonly tagNumber: ReadonlyMap<string, number>;
-  /**
-   * The node's local events: timers, then requests, each with every payload in canonical order,
-   * then one restart per distinct state that it may restart in.
-   */
-  readonly inputs: readonly Input[];
-  /** The rule that the node runs at the end of each round; null in asynchronous models. */
-  readonly roundEnd: Handler | null;
-  readonly faults: FaultBudgets<typeof NODE_FAULTS>;
-  /** The faults that can fall between the file calls of its rules. */
-  readonly interruptedBy: readonly InterruptedRule["fault"][];
-  /** The fields of the state that survive a crash. */
-  readonly durable: readonly string[];
-  /** Whether the node is down in the initial state. */
-  readonly startsDown: boolean;
-  /** Maps the node's state to its state after a power loss, which discards unsynced writes. */
-  readonly afterPowerLoss: (state: object) => object;
-}
+export type { MessageType, Node };
+
 const NODE_FAULTS = faultKeys("checker", "node", "connection", "clock", "disk");
 const MESSAGE_FAULTS = faultKeys("checker", "message");
-
-/** For each of some faults, the index of the counter that limits it; -1 if it cannot happen. */
-type FaultBudgets<Faults extends readonly string[]> = Readonly<Record<Faults[number], number>>;
 
 /** Whether a node can be down, initially or after a fault. */
 export const mayBeDown = ({ startsDown, faults }: Node): boolean =>
   startsDown || CRASH_KEYS.some((fault) => faults[fault] >= 0);
-
-export interface MessageType extends Handler, FaultBudgets<typeof MESSAGE_FAULTS> {
-  /**
-   * Tests whether the message can never again affect a node in a given state; null if undeclared.
-   */
-  readonly obsolete: Obsolete | null;
-  /**
-   * Set if the vote-counting reduction (`countsVotes`) delivers a whole quorum of these messages in
-   * one step instead of singly.
-   */
-  readonly votes: Votes | null;
-  readonly payload: Codec;
-  readonly shape: Shape;
-  readonly slot: Slot;
-  readonly network: NetworkKind;
-  /** The longest time that the message takes; `Infinity` if nothing bounds it. */
-  readonly delay: number;
-  /** Set if no node sends this: it tells its receiver of a broken connection. */
-  readonly notice: Notice | null;
-}
 
 export interface Choice {
   readonly scenario?: string;

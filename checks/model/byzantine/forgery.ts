@@ -3,28 +3,19 @@ import type { NodeId, Outcome } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema, type DefectLocation } from "../../base/errors.ts";
 import type { Fields } from "../../base/values.ts";
 import { type AnyRule, checkedOutcome, type NamedRule } from "../apply.ts";
+import type { Node } from "../instance/node.ts";
 import { accepts } from "../schema/explain.ts";
 import { hasSignatures, type Shape } from "../schema/shape.ts";
 import type { Signatures, SignedValue } from "./signatures.ts";
 
-/** The fields of a node that the signature forgery check needs. */
-interface Signing {
-  readonly id: NodeId;
-  readonly shape: Shape;
-  readonly receives: readonly (NamedRule & { readonly shape: Shape })[];
-  readonly tagNumber: ReadonlyMap<string, number>;
-  readonly inputs: readonly NamedRule[];
-  readonly roundEnd: NamedRule | null;
-}
-
-interface Parts<Node extends Signing = Signing> {
+interface Parts {
   readonly signatures: Signatures;
   readonly nodes: readonly Node[];
   readonly indexOf: ReadonlyMap<string, number>;
 }
 
 /** Wraps each node's rules to throw if they send or store a forged signature. */
-export const withForgeryChecks = <Node extends Signing>(parts: Parts<Node>): readonly Node[] => {
+export const withForgeryChecks = (parts: Parts): readonly Node[] => {
   const { signatures, nodes } = parts;
   const guarded = <T extends NamedRule>(node: Node, handler: T, eventShape?: Shape): T => {
     const { name, rule } = handler;

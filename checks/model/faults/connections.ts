@@ -2,14 +2,13 @@
  * Connections that break. A break leaves two notices in the inbox of each end, which the end then
  * receives like messages from its peer: `Disconnected` and `Reconnected`.
  */
-import type { Context, Model, Role, Scenario } from "../../../models/language/protocol.ts";
+import type { Model, Role, Scenario } from "../../../models/language/protocol.ts";
 import { type AnyRule, outcomesOf } from "../apply.ts";
+import { type Notice, NOTICES } from "../instance/network-kinds.ts";
+import type { Node } from "../instance/node.ts";
 import { refuserIn, refuseUnknown } from "../validation/validators.ts";
 import { type Budgets, enabledFaults } from "./budgets.ts";
 import { refuseUnsound } from "./soundness.ts";
-
-export const NOTICES = ["Disconnected", "Reconnected"] as const;
-export type Notice = (typeof NOTICES)[number];
 
 export interface Connection {
   readonly ends: readonly [number, number];
@@ -51,17 +50,9 @@ export const noticeRule = (rule: AnyRule | undefined): AnyRule =>
 export const hasConnections = ({ connections }: Scenario, budgets: Budgets): boolean =>
   (connections?.of ?? []).length > 0 || enabledFaults(budgets).includes("disconnect");
 
-interface Member {
-  readonly index: number;
-  readonly id: string;
-  readonly role: string;
-  readonly context: Context;
-  readonly faults: { readonly disconnect: number };
-}
-
 /** The pairs of nodes whose connection may break, once for each budget that an end has. */
 export const connectionsOf = (
-  nodes: readonly Member[],
+  nodes: readonly Node[],
   { connections: { of = [] } = {} }: Scenario,
 ): readonly Connection[] =>
   nodes.flatMap((one) =>
@@ -81,7 +72,7 @@ export const connectionsOf = (
  */
 export const dialling = (
   model: Model,
-  nodes: readonly Member[],
+  nodes: readonly Node[],
 ): ((role: string, other: string) => boolean) => {
   const roleOf = new Map(nodes.map(({ id, role }) => [id, role]));
   const greetings = new Set(
@@ -102,7 +93,7 @@ export const dialling = (
 /** For each node, its ends of connections, in the order of their peers. */
 export const endsOf = (
   { model, scenario, budgets }: { model: Model; scenario: Scenario; budgets: Budgets },
-  nodes: readonly Member[],
+  nodes: readonly Node[],
   connections: readonly Connection[],
 ): readonly (readonly End[])[] => {
   if (connections.length === 0) return nodes.map(() => []);

@@ -4,6 +4,7 @@
  */
 import { type FaultKey, faultKeys, faultNames, FAULTS } from "../../results/faults.ts";
 import { type PartialOrder, type Reduction, REDUCTIONS } from "../../results/constants.ts";
+import type { Node } from "../instance/node.ts";
 import type { Budgets } from "./budgets.ts";
 
 type Fault = FaultKey<"checker">;
@@ -162,16 +163,11 @@ export const refuseUnsound = (
     }
 };
 
-interface StruckNode {
-  readonly role: string;
-  readonly inputs: readonly { readonly tag: string }[];
-}
-
 /** Why a fault of a node, or of its timers, links or clock, makes a reduction unsound; else null. */
 export const nodeFaultObstacle = (
   reduction: Optional,
   budgets: Budgets,
-  { role, inputs }: StruckNode,
+  { role, inputs }: Node,
 ): string | null => {
   const possible = faultNames("checker").flatMap((name) => {
     const { key, target } = FAULTS[name];
@@ -185,7 +181,7 @@ export const nodeFaultObstacle = (
 export const messageFaultObstacle = (
   reduction: Optional,
   budgets: Budgets,
-  { role }: StruckNode,
+  { role }: Node,
   tag: string,
 ): string | null => {
   const possible = faultKeys("checker", "message").filter(

@@ -9,6 +9,7 @@ import { payloadsOf } from "../schema/domain.ts";
 import { print } from "../schema/print.ts";
 import { shapeOfFields } from "../schema/read.ts";
 import type { Shape } from "../schema/shape.ts";
+import type { Node } from "./node.ts";
 
 type Joint = NonNullable<Model["joint"]>[string];
 
@@ -39,14 +40,9 @@ const MAX_PARTNERS = 12;
 /** Wildcard that lets the other participants of an atomic multi-node step have any role. */
 const ANY_ROLE = "*";
 
-interface Participant {
-  readonly index: number;
-  readonly role: string;
-}
-
 interface JointContext {
   readonly bug: Bug | null;
-  readonly nodes: readonly Participant[];
+  readonly nodes: readonly Node[];
   readonly parameters: object;
   readonly ids: readonly string[];
   readonly budgets: Budgets;
@@ -93,7 +89,7 @@ const validateJoint = (
 const stepsOf = (
   tag: string,
   { with: others, partners, fields = {}, when, rule }: Joint,
-  { index, role }: Participant,
+  { index, role }: Node,
   { nodes, parameters, ids, budgets }: JointContext,
 ): readonly JointStep[] => {
   const name = `joint.${tag}`;
@@ -121,7 +117,7 @@ const stepsOf = (
 /** The non-empty subsets of nodes, or those of one size, in bitmask order. */
 const subsets = (
   name: string,
-  among: readonly Participant[],
+  among: readonly Node[],
   size: number | "all" | undefined,
 ): readonly (readonly number[])[] => {
   if (size === "all") return among.length === 0 ? [] : [among.map(({ index }) => index)];

@@ -3,6 +3,10 @@ import type { NetworkKind, Scenario } from "../../../models/language/protocol.ts
 
 export const NETWORKS: readonly NetworkKind[] = ["bag", "set", "fifo", "queue", "latest"];
 
+/** What tells the end of a connection that it has broken, or is back. No node sends these. */
+export const NOTICES = ["Disconnected", "Reconnected"] as const;
+export type Notice = (typeof NOTICES)[number];
+
 /**
  * The delivery semantics of a message type. A `fifo` discards a message that its handler rejects; a
  * `queue` keeps it. A lossy `fifo` is treated as a `queue`, since losing the message has the same

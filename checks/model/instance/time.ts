@@ -9,7 +9,7 @@ import { refuseUnsound } from "../faults/soundness.ts";
 import { resolveBounds } from "../schema/bounds.ts";
 import { holdsCountdown, holdsFixedCountdown, longestCountdown } from "../schema/countdowns.ts";
 import { shapeOf } from "../schema/read.ts";
-import type { Shape } from "../schema/shape.ts";
+import type { Node } from "./node.ts";
 
 export interface Time {
   /** The unit in which time passes. */
@@ -91,13 +91,6 @@ export const withDurations = <Timed extends Pick<Scenario, "delay" | "faults">>(
 export const delayOf = ({ delay = Infinity, unfair = [] }: Scenario, tag: string): number =>
   unfair.includes(tag) ? Infinity : Number(delay);
 
-interface TimedNode {
-  readonly role: string;
-  readonly shape: Shape;
-  readonly receives: readonly { readonly tag: string; readonly network: string }[];
-  readonly faults: { readonly drift: number; readonly pause: number };
-}
-
 /**
  * Returns null if neither the model nor the scenario measures time.
  * @throws UsageError for options that contradict time, or have no meaning without it.
@@ -105,7 +98,7 @@ interface TimedNode {
 export const instanceTimeOf = (
   { vocabulary }: Model,
   scenario: Scenario,
-  nodes: readonly TimedNode[],
+  nodes: readonly Node[],
   parameters: object,
   timing: TimeOverrides,
 ): Time | null => {
@@ -145,7 +138,7 @@ const NO_TIME = "needs time: a countdown in some state, or a delay";
 
 const validateDelay = (
   { delay, resolution = 1, lossy }: Scenario,
-  nodes: readonly TimedNode[],
+  nodes: readonly Node[],
 ): void => {
   if (Number(delay) < 1 || Number(delay) % resolution !== 0)
     refuse(`delay: expected a positive multiple of the resolution ${resolution}, actual ${delay}`);
@@ -159,7 +152,7 @@ const validateDelay = (
 
 /** @throws UsageError if a rule has a deadline that time would not wait for. */
 export const validateDeadlines = (
-  { role, shape, timers = {} }: Pick<TimedNode, "role" | "shape"> & Pick<Role, "timers">,
+  { role, shape, timers = {} }: Pick<Node, "role" | "shape"> & Pick<Role, "timers">,
   rules: Readonly<Record<string, AnyRule>>,
   { perfect = [], silence = [] }: Scenario,
 ): void => {

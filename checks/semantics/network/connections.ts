@@ -6,7 +6,7 @@
  * - `Disconnected`, if it is broken. Taking that closes it, and loses its remaining messages,
  *   unless the end reads after the close.
  */
-import type { Notice } from "../../model/faults/connections.ts";
+import type { Notice } from "../../model/instance/network-kinds.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 import { withMessage, leave, type Inbox } from "./inbox.ts";
 

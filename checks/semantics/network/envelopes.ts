@@ -5,9 +5,10 @@
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
-import type { End, Notice } from "../../model/faults/connections.ts";
+import type { End } from "../../model/faults/connections.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance, MessageType } from "../../model/instance.ts";
+import type { Notice } from "../../model/instance/network-kinds.ts";
 import { compareBytes } from "../../model/schema/bytes.ts";
 import type { InternEnvelope } from "../../model/sends.ts";
 

@@ -6,8 +6,7 @@
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { areEqual } from "../../base/collections.ts";
-import type { Notice } from "../../model/faults/connections.ts";
-import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { isInOrder, type Notice } from "../../model/instance/network-kinds.ts";
 import type { EnvelopeTable } from "./envelopes.ts";
 
 /** Accessors for the interned messages in an inbox. */
