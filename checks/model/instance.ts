@@ -251,26 +251,24 @@ const kindOf = (parts: Parts, role: string) => {
   refuseUnknownFields(role, state, durable, declared.unsynced ?? {});
   validateDeadlines({ ...declared, role, shape: state }, rules, scenario);
   const before = precedingRule(declared, rules);
-  const receives = Object.entries(declared.receives ?? {}).map(([tag, fields]): MessageType => {
+  const encodingOf = (tag: string, fields: Parameters<typeof shapeOfFields>[0]) => {
     const shape = withFractions(shapeOfFields(fields, parameters), parts.scale);
-    const name = `${role}.${tag}`;
     const slot = slotOf(fields, parameters, ids);
-    const shapes = { state, message: shape };
+    return { name: `${role}.${tag}`, tag, shape, slot, payload: codecOf(shape, ids) };
+  };
+  const receives = Object.entries(declared.receives ?? {}).map(([tag, fields]): MessageType => {
+    const encoding = encodingOf(tag, fields);
+    const shapes = { state, message: encoding.shape };
     const votes = scenario.countsVotes === true ? votesOf(model, role, tag, shapes) : null;
     const network = votes === null ? kindOfNetwork(scenario, tag) : "set";
-
-    const payload = codecOf(shape, ids);
     // Never drop obsolete messages from ordered channels: an unread one blocks those behind it.
     const obsolete = isInOrder(network) ? null : obsoleteOf(model, bug, role, tag);
     return {
-      name,
-      tag,
-      rule: before === undefined ? rules[tag]! : preceded(before, rules[tag]!, { rule: name }),
+      rule:
+        before === undefined ? rules[tag]! : preceded(before, rules[tag]!, { rule: encoding.name }),
+      ...encoding,
       obsolete,
       votes,
-      payload,
-      shape,
-      slot,
       network,
       delay: delayOf(scenario, tag),
       notice: null,
@@ -278,24 +276,17 @@ const kindOf = (parts: Parts, role: string) => {
     };
   });
   const mayDisconnect = hasConnections(scenario, budgets);
-  const notices = (mayDisconnect ? noticeTags(declared) : []).map((tag): MessageType => {
-    const shape = shapeOfFields({}, parameters);
-    return {
-      name: `${role}.${tag}`,
-      tag,
-      rule: noticeRule(rules[tag]),
-      obsolete: null,
-      votes: null,
-      payload: codecOf(shape, ids),
-      shape,
-      slot: slotOf({}, parameters, ids),
-      network: "bag",
-      delay: Infinity,
-      notice: tag,
-      // No budget names a notice.
-      ...budgetsFor(budgets, MESSAGE_FAULTS, ""),
-    };
-  });
+  const notices = (mayDisconnect ? noticeTags(declared) : []).map((tag): MessageType => ({
+    rule: noticeRule(rules[tag]),
+    ...encodingOf(tag, {}),
+    obsolete: null,
+    votes: null,
+    network: "bag",
+    delay: Infinity,
+    notice: tag,
+    // No budget names a notice.
+    ...budgetsFor(budgets, MESSAGE_FAULTS, ""),
+  }));
   return {
     role,
     shape: state,

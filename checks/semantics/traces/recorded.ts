@@ -2,6 +2,7 @@
  * The format of stored traces: the data that a replay needs, without anything derivable from the
  * model.
  */
+import { picked } from "../../base/values.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { ActionKind } from "../../results/constants.ts";
 import type { Counterexample, Json, Read, Sent, Step } from "../../results/trace.ts";
@@ -92,7 +93,7 @@ export const recordedOf = (
 ): Trace | null => {
   const { scenario, bug, parameters, property, properties, counterexample } = report;
   if (counterexample === null || property === null) return null;
-  const { traitors, without, timing, initial, sent, steps, loop } = counterexample;
+  const { traitors, initial, sent, steps, loop } = counterexample;
   const checked = new Set(properties.map(({ name }) => name));
   return {
     scenario,
@@ -104,8 +105,7 @@ export const recordedOf = (
     }),
     counterexample: {
       ...(traitors.length > 0 && { traitors }),
-      ...(without !== undefined && { without }),
-      ...(timing !== undefined && { timing }),
+      ...picked(counterexample, "without", "timing"),
       initial,
       ...(sent.length > 0 && { sent }),
       steps: steps.map((step) => recordedStep(step, traitors)),
@@ -119,7 +119,7 @@ const recordedStep = (step: Step, traitors: readonly string[]): RecordedStep => 
   const heard = reads.flatMap((read) =>
     read.message === null ? [] : [{ from: read.from, message: recordedMessage(read.message) }],
   );
-  const { duration, drift, age, late, interrupted } = step;
+  const { duration, interrupted } = step;
   const isRestart = action === "restart";
   const isTime = action === "elapse" || action === "drift";
   return {
@@ -135,9 +135,7 @@ const recordedStep = (step: Step, traitors: readonly string[]): RecordedStep => 
     ...(unsent !== null && { unsent }),
     ...(side.length > 0 && { side }),
     ...(action === "elapse" && { duration: duration! }),
-    ...(drift !== undefined && { drift }),
-    ...(age !== undefined && { age }),
-    ...(late !== undefined && { late }),
+    ...picked(step, "drift", "age", "late"),
     ...(partners.length > 0 &&
       !isTime && { partners: partners.map((partner) => ({ node: partner.node })) }),
     ...(heard.length > 0 && { reads: heard }),
