@@ -15,7 +15,7 @@ import { InvalidResult } from "./call-results.ts";
 import type { Comparer } from "./comparer.ts";
 import { compareInterruption, type Interruption, interruptionsOf } from "./interruptions.ts";
 import { Lockstep, type RunStart } from "./lockstep.ts";
-import { divergenceInBatch, type Situation, withEvents } from "./test-cases.ts";
+import { firstDivergence, firstReaction, type Situation, withEvents } from "./test-cases.ts";
 
 /**
  * An event whose rule is disabled in the model. It is delivered to the implementation, which must
@@ -95,7 +95,7 @@ export class LockstepActions extends Lockstep<LockstepStep> {
   }
 
   /** Disabled events matter only if the implementation wrongly changed its state on one. */
-  attempts(): readonly (readonly LockstepStep[])[] {
+  override attempts(): readonly (readonly LockstepStep[])[] {
     return [this.taken.filter((step) => step.kind !== "aside"), this.taken];
   }
 
@@ -129,10 +129,10 @@ export class LockstepActions extends Lockstep<LockstepStep> {
     if (declined.length === 0 || pair.core === null || pair.core instanceof InvalidResult) return;
     this.pairs += declined.length;
     this.nodes.add(node.id);
-    const reaction = this.comparer.firstReaction(pair.core, node, pair.local, declined);
-    if (reaction !== null)
-      this.found = divergenceInBatch(this.comparer, this.situation(node), declined, reaction, true);
+    const situation = this.situation(node);
+    const reaction = firstReaction(this.comparer, pair.core, situation, declined, true);
     pair.past = withEvents(pair.past, declined, this.at, true);
+    this.found = reaction && (firstDivergence(this.comparer, situation, pair.past) ?? reaction);
   }
 
   /** Lists what may interrupt an event that a running node is about to get. */

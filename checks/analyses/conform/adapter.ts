@@ -5,10 +5,8 @@ import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
 import { unknownName } from "../../base/names.ts";
 import { isPromise, isRecord } from "../../base/values.ts";
-import { insideSchema } from "../../model/apply.ts";
-import { deepFreeze } from "../../model/freeze.ts";
 import { initialOutcomes } from "../../model/initial.ts";
-import type { Instance, Node } from "../../model/instance.ts";
+import { checkedInitialState, type Instance, type Node } from "../../model/instance.ts";
 import { describeValue } from "../../model/schema/print.ts";
 import {
   anything,
@@ -23,7 +21,7 @@ import {
 import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { IMPLEMENTATION, implementationOf, startNode, undeclaredAsync } from "./call-results.ts";
-import { durableOf, restartsIn } from "./disks.ts";
+import { durableOf, restartsIn } from "./sources.ts";
 
 const player: Validator = (value, of, part) => {
   if (typeof value === "function" || value === "model") return;
@@ -85,9 +83,7 @@ export const assertFits = (instance: Instance, adapter: Adapter): void => {
   for (const [role, player] of Object.entries(adapter.roles)) {
     const node = instance.nodes.find((one) => one.role === role);
     if (node === undefined || player === "model") continue;
-    const encode = () => node.state.encode(outcomes[node.index]![0]!.state);
-    const bytes = insideSchema("state", { rule: `initial.${role}` }, encode);
-    const initial = deepFreeze(node.state.decode(bytes) as object);
+    const initial = checkedInitialState(node, outcomes[node.index]![0]!.state);
     let started: unknown;
     try {
       started = callUser(() => startNode(player, node, initial), IMPLEMENTATION);

@@ -26,21 +26,13 @@ import {
   sendsIn,
   startNode,
 } from "./call-results.ts";
-import { durableOf, recoveryOf } from "./disks.ts";
 import { PlaybackNode, UNOBSERVED } from "./playback.ts";
-import type { ModelMemos } from "./sources.ts";
+import { durableOf, type ModelMemos, recoveryOf } from "./sources.ts";
 
 export type Mismatch = Pick<
   Difference,
   "expected" | "actual" | "durable" | "fields" | "crashed" | "timers"
 >;
-
-/** The event of a batch to which a node reacted, and its index there. */
-export interface Reacted {
-  readonly index: number;
-  readonly event: number;
-  readonly mismatch: Mismatch;
-}
 
 /** A running node of the implementation. A restart replaces `running`. */
 export interface Core {
@@ -114,24 +106,6 @@ export class Comparer {
     if (found === UNOBSERVED) return true;
     const bytes = encodeState(node, found, "state");
     return compareBytes(bytes, this.sources.steps.stateBytes(node.index, local)) === 0;
-  }
-
-  /**
-   * Delivers events that the model disables, and returns the first that the node does not ignore.
-   * Durable state is compared only after the last event.
-   */
-  firstReaction(
-    core: Core | InvalidResult,
-    node: Node,
-    local: number,
-    events: readonly number[],
-  ): Reacted | null {
-    for (const [index, event] of events.entries()) {
-      const isLast = index === events.length - 1;
-      const mismatch = this.compare(core, node, local, { event }, NONE, isLast);
-      if (mismatch !== null) return { index, event, mismatch };
-    }
-    return null;
   }
 
   /** Starts a node and compares it with the model. Returns null if they agree. */

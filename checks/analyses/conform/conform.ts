@@ -12,7 +12,7 @@ import { startFrom } from "../../engine/states/starts.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { withAtomicRules } from "../../model/faults/file-crashes.ts";
 import { initialOutcomes } from "../../model/initial.ts";
-import { type Instance, instanceOf } from "../../model/instance.ts";
+import { checkedInitialState, type Instance, instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import { refuseTimeAndBreaks } from "../../model/validation/unsupported.ts";
@@ -21,6 +21,7 @@ import type { ConformResult, Difference } from "../../results/conform-report.ts"
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { NONE } from "../../semantics/network/events.ts";
 import { unlessDefective } from "../check/identity.ts";
 import { assertFits, assertNeedsNoHost, isAsync, validateAdapter } from "./adapter.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
@@ -29,7 +30,7 @@ import { reportDifference } from "./difference.ts";
 import { exhaustive } from "./exhaustive.ts";
 import { type Implementation, isFound, resolveComparison } from "./implementation.ts";
 import { emptyMemos } from "./sources.ts";
-import { startDivergence } from "./test-cases.ts";
+import { noEvents } from "./test-cases.ts";
 
 export type ConformOptions = Pick<
   CheckOptions,
@@ -182,8 +183,12 @@ const startDifference = (instance: Instance, adapter: Adapter): Difference | nul
   const compared = instance.nodes.filter((one) => comparer.isCompared(one) && !one.startsDown);
   for (const node of compared)
     for (const outcome of outcomes[node.index]!) {
-      const found = startDivergence(comparer, node, outcome);
-      if (found === null) continue;
+      const state = checkedInitialState(node, outcome.state);
+      const local = comparer.sources.steps.internState(node.index, state);
+      const mismatch = comparer.compareStart(node, local, outcome);
+      if (mismatch === null) continue;
+      const situation = { node, initial: local, local, past: noEvents, at: 0 };
+      const found = { ...situation, event: null, step: NONE, mismatch };
       const chosen = outcomes.map((some, index) => (index === node.index ? outcome : some[0]!));
       return reportDifference(comparer, found, emptyTrace(instance, chosen));
     }

@@ -9,9 +9,8 @@ import type { Node } from "../../model/instance.ts";
 import { messageEvent, NONE } from "../../semantics/network/events.ts";
 import { deliverable, discardsDeclined, type Inbox, leave } from "../../semantics/network/inbox.ts";
 import type { Comparer, Expected } from "./comparer.ts";
-import { durableOf } from "./disks.ts";
 import type { PlaybackNode } from "./playback.ts";
-import type { ModelMemos } from "./sources.ts";
+import { durableOf, type ModelMemos } from "./sources.ts";
 import {
   type Divergence,
   firstDivergence,
@@ -51,9 +50,7 @@ export class InterruptionCounts {
 }
 
 /** A running node of the model, with the events that can reach it next. */
-interface ArrivingEvents {
-  readonly node: Node;
-  readonly local: number;
+interface ArrivingEvents extends Pick<Situation, "node" | "local"> {
   readonly inbox: Inbox;
   readonly events: readonly number[];
 }

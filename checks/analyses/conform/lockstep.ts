@@ -64,7 +64,9 @@ export abstract class Lockstep<Step = unknown> {
   abstract replay(steps: readonly Step[]): Lockstep<Step>;
 
   /** Lists of steps that may reproduce the failure; the first that does is shrunk. */
-  abstract attempts(): readonly (readonly Step[])[];
+  attempts(): readonly (readonly Step[])[] {
+    return [this.taken];
+  }
 
   /** The model's transition for an event in a node's current state, or `NONE` if disabled. */
   protected step({ index }: Node, event: number): number {

@@ -35,18 +35,18 @@ export type NodeMove =
     };
 
 /** What a node has done when it is quiescent after a move. Nothing in it is validated yet. */
-export interface Observation {
+export class Observation {
   sends: unknown;
   state: unknown;
   /** What the node threw, in the move or in `state()`. */
-  failure: { readonly error: unknown; readonly isOfState: boolean } | null;
+  failure: { readonly error: unknown; readonly isOfState: boolean } | null = null;
   /** The durations of the long timers that the move has started, and that are pending. */
-  timers: readonly number[];
-  readonly points: SuspensionPoint[];
+  timers: readonly number[] = [];
+  readonly points: SuspensionPoint[] = [];
   /** False if the second event of an overlap is a timer that is not running at that point. */
-  isPossible: boolean;
+  isPossible = true;
   /** Where the first event of an overlap was suspended. */
-  suspension: Suspension | null;
+  suspension: Suspension | null = null;
 }
 
 /** A history of moves: a node of the trie of all histories that a comparison has asked for. */

@@ -90,10 +90,6 @@ export class LockstepRounds extends Lockstep<LinkLie> {
     return new LockstepRounds(this.comparer, this.start).play(source);
   }
 
-  attempts(): readonly (readonly LinkLie[])[] {
-    return [this.taken];
-  }
-
   #turn(node: Node, source: LieSource): void {
     const { instance, envelopes } = this.sources;
     if (this.found !== null) return;

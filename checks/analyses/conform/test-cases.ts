@@ -2,14 +2,12 @@
  * Runs conformance test cases. Each starts a fresh implementation node and replays the events that
  * led the model's node to the state under test.
  */
-import type { Outcome } from "../../../models/language/protocol.ts";
 import { caught } from "../../base/errors.ts";
-import { insideSchema } from "../../model/apply.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Overlap } from "../../results/conform-report.ts";
 import { NONE } from "../../semantics/network/events.ts";
 import { InvalidResult } from "./call-results.ts";
-import type { Comparer, Core, Mismatch, Reacted, Stimulus } from "./comparer.ts";
+import type { Comparer, Core, Mismatch, Stimulus } from "./comparer.ts";
 
 /** The events delivered to a node, as a persistent linked list with the newest event first. */
 export interface EventHistory extends Stimulus {
@@ -68,20 +66,6 @@ export interface Divergence extends Situation {
   readonly overlap?: Pick<Overlap, "suspension" | "reversed"> & { readonly event: number };
 }
 
-/** Compares a node's initial state and messages with the model's. Returns null if they agree. */
-export const startDivergence = (
-  comparer: Comparer,
-  node: Node,
-  outcome: Outcome<object>,
-): Divergence | null => {
-  const { steps } = comparer.sources;
-  const place = { rule: `initial.${node.role}` };
-  const local = insideSchema("state", place, () => steps.internState(node.index, outcome.state));
-  const mismatch = comparer.compareStart(node, local, outcome);
-  const situation = { node, initial: local, local, past: noEvents, at: 0 };
-  return mismatch && { ...situation, event: null, step: NONE, mismatch };
-};
-
 /** Runs a test case. Returns the first divergence from the model, or null. */
 export const runTestCase = (comparer: Comparer, testCase: TestCase): Divergence | null => {
   const { node, local, past, at, expectations } = testCase;
@@ -100,33 +84,33 @@ export const runTestCase = (comparer: Comparer, testCase: TestCase): Divergence 
   // that fails, they are tested individually to find the culprit.
   const declined = expectations.filter(({ step }) => step === NONE);
   const events = declined.map(({ event }) => event);
-  const reaction = events.length > 0 && comparer.firstReaction(fresh(), node, local, events);
-  if (reaction)
-    return testEach(declined) ?? divergenceInBatch(comparer, testCase, events, reaction);
-  return testEach(expectations.filter(({ step }) => step !== NONE));
+  const reaction = events.length > 0 && firstReaction(comparer, fresh(), testCase, events);
+  if (!reaction) return testEach(expectations.filter(({ step }) => step !== NONE));
+  const batch = withEvents(past, events, at);
+  return testEach(declined) ?? firstDivergence(comparer, testCase, batch) ?? reaction;
 };
 
 /**
- * Locates a node's reaction to a batch of disabled events by replaying them. A nondeterministic bug
- * may not recur on replay; then the reaction is reported as it was observed.
+ * Delivers events that the model disables, and returns the first that the node does not ignore.
+ * Durable state is compared only after the last event, so callers locate a reaction by a replay,
+ * and report this one only if a nondeterministic bug does not recur.
  */
-export const divergenceInBatch = (
+export const firstReaction = (
   comparer: Comparer,
+  core: Core | InvalidResult,
   situation: Situation,
   events: readonly number[],
-  { index, event, mismatch }: Reacted,
   isOffPath = false,
-): Divergence => {
-  const after = (some: readonly number[]) =>
-    withEvents(situation.past, some, situation.at, isOffPath);
-  const observed = {
-    ...situation,
-    past: after(events.slice(0, index)),
-    event,
-    step: NONE,
-    mismatch,
-  };
-  return firstDivergence(comparer, situation, after(events)) ?? observed;
+): Divergence | null => {
+  const { node, local, at } = situation;
+  for (const [index, event] of events.entries()) {
+    const isLast = index === events.length - 1;
+    const mismatch = comparer.compare(core, node, local, { event }, NONE, isLast);
+    if (mismatch === null) continue;
+    const past = withEvents(situation.past, events.slice(0, index), at, isOffPath);
+    return { ...situation, past, event, step: NONE, mismatch };
+  }
+  return null;
 };
 
 /** Starts a node and replays the event history of a situation. @throws InvalidResult */

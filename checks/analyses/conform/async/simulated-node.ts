@@ -19,7 +19,7 @@ import { placeOf } from "../../../sim/trace/places.ts";
 import { hostOf } from "../../../sim/world/host.ts";
 import type { Host } from "../../../sim/world/world.ts";
 import { hasMethods } from "../call-results.ts";
-import type { NodeMove, Observation, SuspensionPoint } from "../playback.ts";
+import { type NodeMove, Observation, type SuspensionPoint } from "../playback.ts";
 import type { AsyncNode, NodeHost } from "./async-adapter.ts";
 
 export interface NodeSetup {
@@ -80,7 +80,8 @@ export class SimulatedNode {
       const earlier = new Set(this.#incarnation.timers);
       [this.#sends, this.#latencies, this.#isTimerDue] = [[], 0, false];
       this.#slow = move.kind === "overlap" ? move.point.slow : 0;
-      const observation = blankObservation(this.#sends);
+      const observation = new Observation();
+      observation.sends = this.#sends;
       this.observations.push(observation);
       yield* this.#make(move);
       if (this.#isSound()) yield* this.#readState();
@@ -311,16 +312,6 @@ export class SimulatedNode {
     };
   }
 }
-
-const blankObservation = (sends: readonly Send[]): Observation => ({
-  sends,
-  state: undefined,
-  failure: null,
-  timers: [],
-  points: [],
-  isPossible: true,
-  suspension: null,
-});
 
 const isNode = (value: unknown): value is AsyncNode =>
   isRecord(value) && typeof value["take"] === "function" && typeof value["state"] === "function";
