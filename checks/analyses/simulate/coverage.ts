@@ -1,4 +1,5 @@
 /** What the schedules of a simulation, guided or not, have covered and checked. */
+import { increase } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import {
@@ -20,46 +21,31 @@ import { unfiredRules } from "../check/coverage.ts";
 import { isLivenessProperty } from "./liveness.ts";
 
 /** Plain data, so that it can be sent between processes and added. */
-export interface ScheduleCounts {
-  schedules: number;
+export type ScheduleCounts = ReturnType<typeof noCounts>;
+
+export const noCounts = () => ({
+  schedules: 0,
   /** The steps that were taken, without those of the stored paths that schedules continue. */
-  steps: number;
+  steps: 0,
   /** The most distinct states that one search has visited. */
-  states: number;
-  ended: number;
-  faultsAndLies: number;
+  states: 0,
+  ended: 0,
+  faultsAndLies: 0,
   /** Whether any visited state was quiescent, even if a fault followed. */
-  hasSeenQuiescence: boolean;
+  hasSeenQuiescence: false,
   /** The number of schedules of each length. */
-  readonly lengths: Map<number, number>;
+  lengths: new Map<number, number>(),
   /** A guided search omits the `BeforeMessage` hooks, which fire as part of other rules. */
-  readonly rules: Map<string, number>;
-  readonly witnesses: Map<string, number>;
+  rules: new Map<string, number>(),
+  witnesses: new Map<string, number>(),
   /**
    * The liveness properties whose goal a schedule has reached, or could not have reached later; and
    * the refinements whose abstract state a step has changed.
    */
-  readonly decided: Set<string>;
+  decided: new Set<string>(),
   /** The `alwaysPossible` properties for which a search from some state did not end. */
-  readonly open: Set<string>;
-}
-
-export const noCounts = (): ScheduleCounts => ({
-  schedules: 0,
-  steps: 0,
-  states: 0,
-  ended: 0,
-  faultsAndLies: 0,
-  hasSeenQuiescence: false,
-  lengths: new Map(),
-  rules: new Map(),
-  witnesses: new Map(),
-  decided: new Set(),
-  open: new Set(),
+  open: new Set<string>(),
 });
-
-export const countIn = <Key>(counts: Map<Key, number>, key: Key, times = 1): void =>
-  void counts.set(key, (counts.get(key) ?? 0) + times);
 
 export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
   sum.schedules += more.schedules;
@@ -68,9 +54,9 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
   sum.ended += more.ended;
   sum.faultsAndLies += more.faultsAndLies;
   sum.hasSeenQuiescence ||= more.hasSeenQuiescence;
-  for (const [length, times] of more.lengths) countIn(sum.lengths, length, times);
-  for (const [rule, times] of more.rules) countIn(sum.rules, rule, times);
-  for (const [witness, times] of more.witnesses) countIn(sum.witnesses, witness, times);
+  for (const [length, times] of more.lengths) increase(sum.lengths, length, times);
+  for (const [rule, times] of more.rules) increase(sum.rules, rule, times);
+  for (const [witness, times] of more.witnesses) increase(sum.witnesses, witness, times);
   for (const name of more.decided) sum.decided.add(name);
   for (const name of more.open) sum.open.add(name);
 };

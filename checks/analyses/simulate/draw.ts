@@ -1,5 +1,5 @@
 /** Draws one unguided random schedule. */
-import { areEqual, getOrCreate } from "../../base/collections.ts";
+import { areEqual, getOrCreate, increase } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isFault, type Action } from "../../semantics/actions.ts";
@@ -75,7 +75,7 @@ class BiasedPicker {
   pick(moves: readonly WalkedMove[]): WalkedMove {
     const counts = new Map<string, number>();
     const kinds = moves.map((move) => this.#kindOf(move));
-    for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    for (const kind of kinds) increase(counts, kind);
     const longest = kinds.indexOf("elapse");
     const weights = moves.map((move, at) => {
       const count = counts.get(kinds[at]!)!;

@@ -1,5 +1,5 @@
 /** Unguided simulation: runs and checks the random schedules of one seed, one at a time. */
-import { areEqual } from "../../base/collections.ts";
+import { areEqual, increase } from "../../base/collections.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
@@ -11,7 +11,7 @@ import { MAX_STATES } from "../../results/constants.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { firedBy } from "../../semantics/traces/counterexample.ts";
 import { unfiredRules } from "../check/coverage.ts";
-import { countIn, noCounts, type SampledRuns, SimulatedProperties } from "./coverage.ts";
+import { noCounts, type SampledRuns, SimulatedProperties } from "./coverage.ts";
 import { drawSchedule } from "./draw.ts";
 import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { countFaultsAndLies, explainLasso, explainPath } from "./shrink.ts";
@@ -53,7 +53,7 @@ export class Simulation {
     }
     counts.states = this.#visited.size;
     for (const [id, { rule }] of this.#walker.tables.steps.coverage.rules.entries())
-      countIn(counts.rules, rule, this.#stutters[id] ?? 0);
+      increase(counts.rules, rule, this.#stutters[id] ?? 0);
     this.properties.countRefinements(counts);
     return { counts, stopped, explain };
   }
@@ -101,21 +101,21 @@ export class Simulation {
   #countPath(path: WalkedPath, met: ReadonlySet<CheckedProperty>): void {
     const [walker, counts] = [this.#walker, this.#counts];
     const length = walker.lengthOf(path);
-    countIn(counts.lengths, length);
+    increase(counts.lengths, length);
     counts.steps += length;
     counts.faultsAndLies += countFaultsAndLies(path);
     if (walker.mayEndIn(path.moments.at(-1)!)) counts.ended++;
-    for (const { name } of met) countIn(counts.witnesses, name);
+    for (const { name } of met) increase(counts.witnesses, name);
     if (!walker.instance.inRounds) return this.#countRules(path.moves);
     // A synchronous path is re-executed, since the memo tables do not record its rules.
     for (const step of walker.traceOf(path).steps)
-      for (const { rule } of [step, ...step.reads]) if (rule !== null) countIn(counts.rules, rule);
+      for (const { rule } of [step, ...step.reads]) if (rule !== null) increase(counts.rules, rule);
   }
 
   #countRules(moves: RunState["moves"]): void {
     for (const { action } of moves) {
       const event = firedBy(this.#walker.tables, action);
-      if (event !== null && event.written !== null) countIn(this.#counts.rules, event.name);
+      if (event !== null && event.written !== null) increase(this.#counts.rules, event.name);
     }
   }
 }

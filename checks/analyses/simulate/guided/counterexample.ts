@@ -21,11 +21,9 @@ import type { ViolationAt } from "./run.ts";
 import type { Explorer, Found } from "./search.ts";
 
 /** @throws Error if the replayed run does not violate the property, which is an engine bug. */
-export const explainFound = (explorer: Explorer, found: Found): ExplainedViolation =>
-  explorer.tables.instance.inRounds ? inRounds(explorer, found) : byActions(explorer, found);
-
-const byActions = (explorer: Explorer, found: Found): ExplainedViolation => {
+export const explainFound = (explorer: Explorer, found: Found): ExplainedViolation => {
   const { tables, properties } = explorer;
+  if (tables.instance.inRounds) return inRounds(explorer, found);
   const [initial = 0] = found.numbers;
   const { property, moves, ...lasso } = new Shrinker(explorer, found).shrink();
   const run = { ...lasso, path: pathFrom(explorer.starts[initial]!, initial, moves) };

@@ -2,13 +2,14 @@
  * One guided search. Each of its schedules continues the path to a state of a rare class by one
  * phase. What it does depends on its PRNG stream alone, and not on what the memos hold.
  */
+import { increase } from "../../../base/collections.ts";
 import type { Random } from "../../../base/random.ts";
 import { isRetransmitting } from "../../../engine/states/quiescence.ts";
 import { distinctStarts, type Start } from "../../../engine/states/starts.ts";
 import { countingTables, tablesOf, type Tables } from "../../../engine/states/tables.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { readsHistory, type CheckedProperty } from "../../../model/properties/checked-property.ts";
-import { countIn, noCounts, type ScheduleCounts } from "../coverage.ts";
+import { noCounts, type ScheduleCounts } from "../coverage.ts";
 import { ClosedSearch } from "./closed-search.ts";
 import { Novelty } from "./novelty.ts";
 import { Phase } from "./phase.ts";
@@ -100,7 +101,7 @@ export class GuidedSearch {
     }
     this.#counts.schedules++;
     if (run.isQuiescent) this.#counts.ended++;
-    countIn(this.#counts.lengths, run.length);
+    increase(this.#counts.lengths, run.length);
     if (run.violation === null && run.isOutside) trail = trail.before ?? trail;
     if (run.violation === null) return this.#unreachableGoal(trail);
     return { property: run.violation.property.name, numbers: numbersOf(trail) };
@@ -166,7 +167,7 @@ export class GuidedSearch {
       const { property, holds } = run.witnesses[at]!;
       if (this.#metBy[at] === counts.schedules || !holds()) continue;
       this.#metBy[at] = counts.schedules;
-      countIn(counts.witnesses, property.name);
+      increase(counts.witnesses, property.name);
     }
     for (const obligation of run.violation === null ? run.obligations : []) {
       const { name } = obligation.property;
