@@ -4,6 +4,7 @@
  */
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { picked } from "../../base/values.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import { symmetryClasses } from "../../model/instance/permutations.ts";
 import type { CheckOptions, CheckReport } from "../../results/report.ts";
@@ -73,9 +74,7 @@ const trialOf = async (
     const trial = await check(
       { ...model, scenarios },
       {
-        ...selectionOf(options),
-        ...(options.properties && { properties: options.properties }),
-        ...(options.reduce !== undefined && { reduce: options.reduce }),
+        ...picked(options, "scenario", "bug", "parameters", "properties", "reduce"),
         maxStates: Math.max(1, Math.min(share, TRIAL.maxStates, states)),
         maxDepth: Math.max(1, depth),
         timeout: TRIAL.seconds,

@@ -74,15 +74,11 @@ const checkWithFallbacks = async (question: CheckQuestion): Promise<PartialRepor
     const { reduction, message: reason } = refusal;
     const seconds = host.now() - since;
     const options = withTimeSpent(question.options, seconds);
-    const retried = await checkWithFallbacks(
+    const change =
       reduction === "reduce"
-        ? { ...question, options: { ...options, reduce: false } }
-        : {
-            ...question,
-            options,
-            instance: instanceWithout(instance, [...instance.without, reduction]),
-          },
-    );
+        ? { options: { ...options, reduce: false } }
+        : { options, instance: instanceWithout(instance, [...instance.without, reduction]) };
+    const retried = await checkWithFallbacks({ ...question, ...change });
     const result = qualifyPasses(instance.model, refusal, retried);
     return afterFallback({ reduction, property: null, reason }, seconds, result);
   };

@@ -1,5 +1,5 @@
 /** Builds the coverage part of a report. */
-import { groupedBy, getOrCreate } from "../../base/collections.ts";
+import { getOrCreate, groupedBy, increase } from "../../base/collections.ts";
 import { statesByLevel } from "../../engine/search/levels.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { hasFiles } from "../../model/faults/restarts.ts";
@@ -69,7 +69,7 @@ const actionsOf = ({ tables }: Search): Coverage["actions"] => {
   for (const [node, kinds] of steps.coverage.kinds.entries()) {
     const role = instance.nodes[node]?.role ?? null;
     const sums = getOrCreate(byRole, role, () => new Map());
-    for (const [kind, times] of kinds) sums.set(kind, (sums.get(kind) ?? 0) + times);
+    for (const [kind, times] of kinds) increase(sums, kind, times);
   }
   return [...byRole].flatMap(([role, sums]) =>
     [...sums]

@@ -9,14 +9,15 @@ import { Pacer, unlessExhausted } from "../../base/pacer.ts";
 import { grouped } from "../../base/text.ts";
 import { seekViolation } from "../../engine/liveness/check.ts";
 import type { LivenessFallback, LivenessViolation } from "../../engine/liveness/result.ts";
-import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { SearchLimits } from "../../engine/search/limits.ts";
 import type { IsOver } from "../../engine/search/search.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { warn } from "../../model/warnings.ts";
 import type { Reduction } from "../../results/constants.ts";
-import type { CheckTask } from "./task.ts";
+import { startAtEndOf } from "./continue-trace.ts";
+import { type CheckTask, tablesWithout } from "./task.ts";
 
 /** Tests change these, so that tiny searches are looked at. */
 export const lookoutTuning = {
@@ -41,14 +42,6 @@ export interface Sighting {
   readonly fallbacks: readonly LivenessFallback[];
 }
 
-/** Searches again without some reductions, until it has expanded at least `size` states. */
-export type BoundedSearch = (
-  task: CheckTask,
-  without: readonly Reduction[],
-  signal: AbortSignal | undefined,
-  size: number,
-) => Promise<CheckingSearch>;
-
 /** A property, and the incomplete search in which to look for its violation. */
 interface Subject {
   readonly property: CheckedProperty;
@@ -65,15 +58,13 @@ interface Budget {
 export class Lookout {
   readonly sightings = new Map<CheckedProperty, Sighting>();
   readonly #task: CheckTask;
-  readonly #boundedSearch: BoundedSearch;
   readonly #since = host.now();
   readonly #watched: CheckingSearch[] = [];
   /** By property, the most expanded states on which a look has ended. */
   readonly #covered = new Map<CheckedProperty, number>();
 
-  constructor(task: CheckTask, boundedSearch: BoundedSearch) {
+  constructor(task: CheckTask) {
     this.#task = task;
-    this.#boundedSearch = boundedSearch;
   }
 
   /** The limits of a search that starts now. */
@@ -171,12 +162,8 @@ export class Lookout {
    */
   async #look(subjects: readonly Subject[], rows: number, budget: Budget): Promise<true> {
     const unreduced = new Map<string, Promise<CheckingSearch>>();
-    const searchWithout = (without: readonly Reduction[]): Promise<CheckingSearch> => {
-      const task = { ...this.#task, limits: budget.limitsLeft() };
-      return getOrCreate(unreduced, without.join(), () =>
-        this.#boundedSearch(task, without, budget.signal, rows),
-      );
-    };
+    const searchWithout = (without: readonly Reduction[]): Promise<CheckingSearch> =>
+      getOrCreate(unreduced, without.join(), () => this.#searchUpTo(rows, without, budget));
     for (const { property, search: first } of subjects) {
       const fallbacks: LivenessFallback[] = [];
       for (let search = first; !this.sightings.has(property);) {
@@ -198,6 +185,15 @@ export class Lookout {
       this.#covered.set(property, Math.max(rows, this.#covered.get(property) ?? 0));
     }
     return true;
+  }
+
+  /** Searches on one thread, unseen and unsaved, until it has expanded at least `size` states. */
+  async #searchUpTo(size: number, without: readonly Reduction[], { limitsLeft, signal }: Budget) {
+    const tables = tablesWithout(this.#task, without);
+    const search = new CheckingSearch(tables.instance, [], limitsLeft(), host, [], tables);
+    search.atDoubling = () => Promise.resolve(search.found.expanded >= size);
+    await search.run(signal ? { signal } : {}, startAtEndOf(this.#task, tables));
+    return search;
   }
 }
 

@@ -7,18 +7,18 @@ import { searchReduced } from "../../engine/reductions/partial-order/reduced-sea
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Saver, SearchRunOptions } from "../../engine/search/search.ts";
 import { distinctStarts } from "../../engine/states/starts.ts";
-import { tablesOf, type Tables } from "../../engine/states/tables.ts";
-import { type Instance, instanceWithout } from "../../model/instance.ts";
+import { tablesOf } from "../../engine/states/tables.ts";
+import type { Instance } from "../../model/instance.ts";
 import { singlesOutNode } from "../../model/instance/for-each.ts";
-import { propertyScope, readsHistory } from "../../model/properties/checked-property.ts";
+import { propertyScope } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { Reduction } from "../../results/constants.ts";
 import type { CheckOptions, Progress } from "../../results/report.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
-import { Lookout, type BoundedSearch } from "./lookout.ts";
+import { Lookout } from "./lookout.ts";
 import { vacuityReasonsOf, missedWitnesses } from "./statuses.ts";
-import type { CheckQuestion, CheckTask } from "./task.ts";
+import { type CheckQuestion, type CheckTask, tablesWithout } from "./task.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 
 export interface FinishedSearch {
@@ -32,7 +32,7 @@ export interface FinishedSearch {
 }
 
 export const search = async (task: CheckTask): Promise<FinishedSearch> => {
-  const lookout = new Lookout(task, boundedSearch);
+  const lookout = new Lookout(task);
   const known = new Map<string, Promise<CheckingSearch>>();
   const searchWithout = (reductions: readonly Reduction[]) =>
     getOrCreate(known, reductions.join(), () => watchedSearch(task, reductions, lookout));
@@ -60,30 +60,6 @@ const confirmedVacuity = (task: CheckTask, search: CheckingSearch): readonly str
   const missed = missedWitnesses(task.properties, (property) => monitor.settled.has(property));
   if (missed.length > 0 || monitor.hasSeenEnough || task.options.seek !== undefined) return missed;
   throw new NotReducible("reduce", `in the reduced search, ${reasons[0]}`);
-};
-
-const tablesWithout = (
-  { instance, properties, options }: CheckTask,
-  reductions: readonly Reduction[],
-): Tables => {
-  const plain =
-    reductions.length === 0
-      ? instance
-      : instanceWithout(instance, [...instance.without, ...reductions]);
-  const isSymmetric = plain.scenario.symmetric === true;
-  const tables = tablesOf(plain, readsHistory(plain, properties), isSymmetric);
-  const { symmetry } = tables;
-  if (symmetry !== null) symmetry.verification.isExhaustive = options.verifyReductions === true;
-  return tables;
-};
-
-/** Searches on one thread, unseen and unsaved, until it has expanded at least `size` states. */
-const boundedSearch: BoundedSearch = async (task, without, signal, size) => {
-  const tables = tablesWithout(task, without);
-  const search = new CheckingSearch(tables.instance, [], task.limits, host, [], tables);
-  search.atDoubling = () => Promise.resolve(search.found.expanded >= size);
-  await search.run(signal ? { signal } : {}, startAtEndOf(task, tables));
-  return search;
 };
 
 const UNSAVED_REDUCTION =

@@ -1,7 +1,9 @@
-/** The values that the phases of `check` share: its inputs, and the violation found. */
+/** The values that the phases of `check` share: its inputs, their tables, and the violation found. */
 import type { SearchLimits } from "../../engine/search/limits.ts";
-import type { Instance } from "../../model/instance.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { type Tables, tablesOf } from "../../engine/states/tables.ts";
+import { type Instance, instanceWithout } from "../../model/instance.ts";
+import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
+import type { Reduction } from "../../results/constants.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 
 /** The fields of a report that the phases so far have set. */
@@ -28,3 +30,19 @@ export interface FoundViolation {
   readonly others: readonly Counterexample[];
   readonly notLeast: CheckReport["notLeast"];
 }
+
+/** The tables for a search of the task that does without some reductions. */
+export const tablesWithout = (
+  { instance, properties, options }: CheckTask,
+  reductions: readonly Reduction[],
+): Tables => {
+  const plain =
+    reductions.length === 0
+      ? instance
+      : instanceWithout(instance, [...instance.without, ...reductions]);
+  const isSymmetric = plain.scenario.symmetric === true;
+  const tables = tablesOf(plain, readsHistory(plain, properties), isSymmetric);
+  const { symmetry } = tables;
+  if (symmetry !== null) symmetry.verification.isExhaustive = options.verifyReductions === true;
+  return tables;
+};

@@ -1,4 +1,5 @@
 /** Detects unbounded channels, the usual reason why a search does not terminate. */
+import { increase } from "../../base/collections.ts";
 import type { Search } from "../../engine/search/search.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { UnboundedChannel } from "../../results/report.ts";
@@ -32,7 +33,7 @@ export const findUnboundedChannel = (search: Search): UnboundedChannel | null =>
  * found just before state number `to`.
  */
 const peakInFlight = (search: Search, to: number): readonly [string | null, number] => {
-  const { cells, envelopes, instance } = search.tables;
+  const { cells, envelopes } = search.tables;
   let [tag, most]: [string | null, number] = [null, 0];
   for (let row = Math.max(0, to - SAMPLE_SIZE); row < to; row++) {
     const counts = new Map<string, number>();
@@ -41,8 +42,7 @@ const peakInFlight = (search: Search, to: number): readonly [string | null, numb
       for (const envelope of table.messagesOf(columns[node]!)) {
         // `set` and `latest` networks hold no duplicates, so the message schema bounds their size.
         if (["set", "latest"].includes(envelopes.kind(envelope))) continue;
-        const name = instance.nodes[node]!.receives[envelopes.tag(envelope)]!.tag;
-        counts.set(name, (counts.get(name) ?? 0) + 1);
+        increase(counts, envelopes.type(envelope).tag);
       }
     for (const [name, count] of counts) if (count > most) [tag, most] = [name, count];
   }
