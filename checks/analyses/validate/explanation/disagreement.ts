@@ -72,10 +72,7 @@ export const explainMismatch = (
       isRestart(line) ? steps[0] : undefined,
       mayUndo ? notable(barrier) : undefined,
     ],
-    marks: new Map([
-      ...[...lost].map((entry) => [entry, "undone"] as const),
-      [steps.at(-1)!, "rejected"],
-    ]),
+    undone: [...lost],
   };
 };
 
@@ -239,11 +236,9 @@ const withoutAttempt = (
     handler?.rules.length === 0
       ? `the model has no restart of ${node.role}, since that role declares no durable fields`
       : "no choice of messages and of omitted fields fits all steps of the line";
-  const entry = untakenStep(node, line, step, state);
   return {
     reasons: [{ kind: "guard", ...ruleOf(setup.instance, node, handler), guard: null, text }],
-    past: [...past, entry],
+    past: [...past, untakenStep(node, line, step, state)],
     clues: [],
-    marks: new Map([[entry, "rejected"]]),
   };
 };

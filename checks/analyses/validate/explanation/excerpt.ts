@@ -15,16 +15,24 @@ interface Story {
   readonly past: readonly PastStep[];
   /** The steps that lead to the verdict, the most telling first. Missing ones are skipped. */
   readonly clues: readonly (PastStep | undefined)[];
-  /** The steps that the model does not take, and those that a restart undoes. */
-  readonly marks?: ReadonlyMap<PastStep, ExcerptStep["status"]>;
+  /** The steps that a restart undoes. */
+  readonly undone?: readonly PastStep[];
 }
 
 export interface Explanation extends Story {
   readonly reasons: readonly Reason[];
 }
 
-/** The clues and the sends that they receive; if those are few, also the node's previous step. */
-export const logExcerptOf = (instance: Instance, { past, clues, marks }: Story): LogExcerpt => {
+/**
+ * The clues and the sends that they receive; if those are few, also the node's previous step.
+ * @param end whether the model takes the last step.
+ */
+export const logExcerptOf = (
+  instance: Instance,
+  story: Story,
+  end: "taken" | "rejected",
+): LogExcerpt => {
+  const { past, clues, undone = [] } = story;
   const last = past.at(-1)!;
   const known = clues.filter((entry) => entry !== undefined);
   const previous = past.findLast(
@@ -36,8 +44,9 @@ export const logExcerptOf = (instance: Instance, { past, clues, marks }: Story):
   if (previous !== undefined && wanted.size < MIN_STEPS) wanted.add(previous);
   const chosen = new Set([...wanted].slice(0, MAX_STEPS));
   const entries = past.filter((entry) => chosen.has(entry));
+  const earlier = (entry: PastStep) => (undone.includes(entry) ? "undone" : "taken");
   const steps = entries.map((entry) => ({
-    ...stepOf(instance, entry, marks?.get(entry) ?? "taken"),
+    ...stepOf(instance, entry, entry === last ? end : earlier(entry)),
     cause: entries.indexOf(sendingStepOf(past, entry)!) + 1 || null,
   }));
   const initial = instance.nodes.flatMap((node) => {

@@ -3,7 +3,7 @@ import { equal } from "../../../../models/language/protocol.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Line, LineStep } from "../lines/line.ts";
 import type { LogFields } from "../lines/values.ts";
-import type { SentMessage } from "../search/network.ts";
+import { isSameMessage, type SentMessage } from "../search/network.ts";
 import type { RunPoint, SearchParts } from "../search/run.ts";
 import type { Taken } from "../search/stepper.ts";
 
@@ -47,13 +47,6 @@ export const runPastOf = (
       ...pastStepsOf(node, line, taken.slice(kept)),
     ];
   });
-
-export const isSameMessage = (one: SentMessage, other: SentMessage): boolean =>
-  one.hash === other.hash &&
-  one.from === other.from &&
-  one.to === other.to &&
-  one.tag === other.tag &&
-  equal(one.payload, other.payload);
 
 /** The last of some steps that sent a message. */
 export const senderIn = (past: readonly PastStep[], envelope: SentMessage): PastStep | undefined =>

@@ -41,7 +41,7 @@ export const rejectionOf = (
       reasons: explanation.reasons,
       unlogged: undone === null ? missingSteps(parts, obstacle) : [],
     },
-    excerpt: logExcerptOf(parts.setup.instance, explanation),
+    excerpt: logExcerptOf(parts.setup.instance, explanation, "rejected"),
   };
 };
 
@@ -49,7 +49,7 @@ export const rejectionOf = (
 const lossOf = (
   parts: SearchParts,
   { node, line, awaited }: Wait,
-  { undoing, send }: NonNullable<Obstacle["undone"]>,
+  { undoing, ...send }: NonNullable<Obstacle["undone"]>,
 ): Explanation => {
   const { setup, run } = parts;
   const { restart, unfit } = undoing;
@@ -62,7 +62,6 @@ const lossOf = (
   const step = restart.steps[0]!;
   const state = unfit ?? lost.at(-1)!.taken.after;
   const miss = unfit && explainMismatch(parts, { node: sender, line: restart, state }, past, false);
-  const last = miss?.past.at(-1) ?? untakenStep(sender, restart, step, state);
   const message = loggedEventText(awaited.handler!.tag, awaited.fields);
   const text =
     `the restart loses the step at ${linePlaceText(send.line)}, which sent ${message}; ` +
@@ -70,13 +69,13 @@ const lossOf = (
   const rule = ruleOf(setup.instance, sender, step.handler);
   return {
     reasons: [...(miss?.reasons ?? []), { kind: "undone", ...rule, guard: null, text }],
-    past: miss?.past ?? [...past, last],
+    past: miss?.past ?? [...past, untakenStep(sender, restart, step, state)],
     clues: [
       receive,
       lost.find(({ taken }) => taken.sends.includes(send.envelope)),
       ...(miss?.clues ?? []),
     ],
-    marks: new Map([...lost.map((entry) => [entry, "undone"] as const), [last, "rejected"]]),
+    undone: lost,
   };
 };
 

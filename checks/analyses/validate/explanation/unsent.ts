@@ -7,12 +7,12 @@ import { kindOfNetwork } from "../../../model/instance/network-kinds.ts";
 import type { NodeLines, LineStep } from "../lines/line.ts";
 import { describesValue } from "../lines/values.ts";
 import type { SearchParts } from "../search/run.ts";
-import type { SentMessage } from "../search/network.ts";
+import { isSameMessage, type SentMessage } from "../search/network.ts";
 import { type Obstacle, obstaclesOf } from "../search/obstacles.ts";
 import { minimumBy, fieldDifferences, differencesText, loggedEventText } from "./differences.ts";
 import type { Explanation } from "./excerpt.ts";
 import { ruleOf } from "./guard.ts";
-import { untakenStep, type PastStep, isSameMessage, linePlaceText, senderIn } from "./past.ts";
+import { untakenStep, type PastStep, linePlaceText, senderIn } from "./past.ts";
 import { unlessThrown } from "./reads.ts";
 
 /** A node's line, and its step whose message is missing. */
@@ -44,7 +44,6 @@ export const unsentOf = (
     reasons: [{ kind: "unsent", ...rule, guard: null, text: texts.join("; ") }],
     past: [...past, entry],
     clues,
-    marks: new Map([[entry, "rejected"]]),
   };
 };
 

@@ -1,7 +1,7 @@
 /** Shows the steps that lead to a violated invariant, and the values that it observes. */
 import { locateProperty } from "../../../base/host/host.ts";
 import { declaredName, unmarked } from "../../../model/instance/for-each.ts";
-import { prepared, selectedProperties } from "../../../model/properties/checked-property.ts";
+import { propertiesOf } from "../../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../../model/properties/evaluate.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { LogExcerpt } from "../../../results/validate-report.ts";
@@ -16,7 +16,8 @@ import { fieldsRead, watchReads } from "./reads.ts";
 export const violationExcerpt = (parts: SearchParts, violation: RunViolation): LogExcerpt => {
   const { instance } = parts.setup;
   const { property, move, taken, before, after } = violation;
-  const { definition } = selectedProperties(instance, [property])[0]!;
+  const checked = propertiesOf(instance, [property], true)[0]!;
+  const { definition } = checked;
   const snapshotOf = ({ nodes, history }: Observable): Snapshot => ({
     instance,
     states: nodes.map(({ state }) => state),
@@ -28,11 +29,6 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
     isDeadlocked: () => false,
   });
   const snapshots = [...(before === null ? [] : [before]), after].map(snapshotOf);
-  const checked = {
-    ...prepared(instance, { name: property, definition }),
-    outOfReach: false,
-    decides: true,
-  };
   const { nodes: seen } = culpritsOf(checked, snapshots);
 
   // The steps before the move may have left the window.
@@ -55,7 +51,7 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
   });
   // Each value's latest writer comes before anyone's second.
   const ranked = [0, 1, 2].flatMap((rank) => clues.map((writers) => writers[rank]));
-  const excerpt = logExcerptOf(instance, { past, clues: ranked });
+  const excerpt = logExcerptOf(instance, { past, clues: ranked }, "taken");
   const numbers = excerpt.steps.map((_, at) => at + 1);
   const { kind } = definition;
   const why = {

@@ -1,5 +1,5 @@
 /** Finds JSON objects among other text, and inside the objects of logging libraries. */
-import { UsageError } from "../../../base/errors.ts";
+import { unlessThrows, UsageError } from "../../../base/errors.ts";
 import { isRecord } from "../../../base/values.ts";
 import { endOfObject, parseJson } from "../../../histories/formats/json.ts";
 import { MAX_DEPTH } from "../../../histories/formats/limits.ts";
@@ -52,15 +52,9 @@ export interface Embedded {
 export const embeddedIn = (line: ParsedLine, isAnywhere: boolean): Embedded => {
   const found: Embedded = { objects: [], broken: [] };
   const inText = (text: string): readonly Fields[] => {
-    try {
-      const { objects, rests } = splitAtObjects(text, line.number);
-      if (OBJECT.test(rests.at(-1)!)) found.broken.push(text);
-      return objects;
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      found.broken.push(text);
-      return [];
-    }
+    const split = unlessThrows(UsageError, () => splitAtObjects(text, line.number));
+    if (split === null || OBJECT.test(split.rests.at(-1)!)) found.broken.push(text);
+    return split?.objects ?? [];
   };
   const take = (value: unknown, levels: number): void => {
     if (levels === 0) return;

@@ -248,11 +248,6 @@ const undoingMoves = (
         const depth = undone.length;
         const undoes = {
           ...common,
-          get sends() {
-            return undone
-              .slice(0, depth)
-              .flatMap((one) => one.taken.sends.map((envelope) => ({ envelope, line: one.line })));
-          },
           get steps() {
             return undone.slice(0, depth).toReversed();
           },

@@ -19,6 +19,13 @@ export interface SentMessage {
   readonly hash: number;
 }
 
+export const isSameMessage = (one: SentMessage, other: SentMessage): boolean =>
+  one.hash === other.hash &&
+  one.from === other.from &&
+  one.to === other.to &&
+  one.tag === other.tag &&
+  equal(one.payload, other.payload);
+
 /** All sends of equal messages on one channel. */
 interface Message {
   readonly envelope: SentMessage;
@@ -227,11 +234,8 @@ export class SentMessages {
   }
 
   #find(envelope: SentMessage): Message | undefined {
-    const { from, to, tag, payload, hash } = envelope;
-    const messages = this.#channels[to]![from]!.byHash.get(hash);
-    return messages?.find(
-      (one) => one.envelope.tag === tag && equal(one.envelope.payload, payload),
-    );
+    const messages = this.#channels[envelope.to]![envelope.from]!.byHash.get(envelope.hash);
+    return messages?.find((one) => isSameMessage(one.envelope, envelope));
   }
 }
 

@@ -1,7 +1,7 @@
 /** What keeps the nodes of a run from taking their next lines. */
 import type { Node } from "../../../model/instance.ts";
 import { isReceive, type Line, type LineStep } from "../lines/line.ts";
-import { type SentMessages, type Receipt, revertAll } from "./network.ts";
+import { type Receipt, revertAll, type SentMessage, type SentMessages } from "./network.ts";
 import type { SearchParts, Undoing } from "./run.ts";
 
 export interface Obstacle {
@@ -12,7 +12,9 @@ export interface Obstacle {
   /** Set if the missing message was sent by a step that a restart of its sender has undone. */
   readonly undone: {
     readonly undoing: Undoing;
-    readonly send: Undoing["sends"][number];
+    readonly envelope: SentMessage;
+    /** The line of the step that sent it. */
+    readonly line: Line | null;
   } | null;
 }
 
@@ -39,10 +41,11 @@ export const awaitedStep = (
 export const obstaclesOf = ({ run, network, stepper, logs }: SearchParts): readonly Obstacle[] => {
   const undoneSend = (to: number, step: LineStep): Obstacle["undone"] => {
     const senders = step.from === null ? run.nodes : [run.nodes[step.from]!];
-    for (const undoing of senders.flatMap(({ undoings }) => undoings).toReversed()) {
-      const send = undoing.sends.find(({ envelope }) => stepper.isAwaited(to, step, envelope));
-      if (send !== undefined) return { undoing, send };
-    }
+    for (const undoing of senders.flatMap(({ undoings }) => undoings).toReversed())
+      for (const { taken, line } of undoing.steps.toReversed()) {
+        const envelope = taken.sends.find((sent) => stepper.isAwaited(to, step, sent));
+        if (envelope !== undefined) return { undoing, envelope, line };
+      }
     return null;
   };
   return logs.flatMap((log): Obstacle[] => {

@@ -7,7 +7,7 @@ import type { Node } from "../../../model/instance.ts";
 import type { Line, NodeLines } from "../lines/line.ts";
 import type { LogSetup } from "../lines/setup.ts";
 import type { LogInvariants, Observable } from "./invariants.ts";
-import { type SentMessage, type SentMessages, type Receipt, revertAll } from "./network.ts";
+import { type SentMessages, type Receipt, revertAll } from "./network.ts";
 import type { LineStepper, StepChain, Taken } from "./stepper.ts";
 
 /** What one node does without interleaving: it starts, takes a line, or takes unlogged steps. */
@@ -24,8 +24,6 @@ export interface Undoing {
   readonly unfit: object | null;
   /** The number of lines that were explained when the search reached the restart. */
   readonly position: number;
-  /** The messages that the undone steps sent. */
-  readonly sends: readonly { readonly envelope: SentMessage; readonly line: Line | null }[];
   /** The undone steps, in order. */
   readonly steps: readonly { readonly taken: Taken; readonly line: Line | null }[];
 }

@@ -32,7 +32,7 @@ class Visited {
     const nodes = run.nodes.map(({ state, cursor, unlogged }) => [
       cursor,
       unlogged,
-      this.#idOfState(state),
+      getOrCreate(this.#stateIds, state, () => this.#idOf(valueKeyOf(state))),
     ]);
     const key = `${nodes.join(" ")} ${this.#trafficOf(run).join(" ")}`;
     return this.#keys.size < this.#keys.add(key).size;
@@ -54,10 +54,6 @@ class Visited {
       this.#traffic.set(point, (traffic = next));
     }
     return traffic;
-  }
-
-  #idOfState(state: object): number {
-    return getOrCreate(this.#stateIds, state, () => this.#idOf(valueKeyOf(state)));
   }
 
   #idOf(text: string): number {
