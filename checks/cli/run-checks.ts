@@ -26,9 +26,7 @@ export const checkWithProgress = async (
   const onProgress = (now: Progress): void => {
     const scenario = options.scenario ?? Object.keys(model.scenarios)[0]!;
     const isWhole = options.seek === undefined;
-    shown.onProgress(
-      isWhole ? withPinnedSize(now, expectationOf(model, { options }, scenario)) : now,
-    );
+    shown.onProgress(isWhole ? withPinnedSize(now, expectationOf(model, options, scenario)) : now);
   };
   return check(model, { ...options, ...shown, onProgress });
 };

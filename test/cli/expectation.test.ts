@@ -40,7 +40,7 @@ describe("the report of a model's default scenario", () => {
 });
 
 const expected = (options: CheckOptions, scenario: string) => {
-  const { verdict, property, counts } = expectationOf(twoPhaseCommit, { options }, scenario);
+  const { verdict, property, counts } = expectationOf(twoPhaseCommit, options, scenario);
   return { verdict, property, figures: Object.keys(counts) };
 };
 

@@ -64,7 +64,7 @@ const pinnedResults = (
   expect(scenario ?? chosen).toBe(chosen);
   const { expect: pin, outOfReach = [] } = model.scenarios[chosen]!;
   expect(pin).toBeDefined();
-  const { verdict, property } = expectationOf(model, { options }, chosen);
+  const { verdict, property } = expectationOf(model, options, chosen);
   const slow = isNightly(model, options) ? " (slow)" : "";
   if (verdict === "violated") return [`violates \`${property}\`${slow}`];
   if (verdict !== "holds-within-bounds") return [];

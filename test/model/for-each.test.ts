@@ -78,9 +78,7 @@ describe("forEach", () => {
     const model = team({ works });
     const report = await check(model, { bug });
     expect(statuses(report)).toEqual(["works@worker1 holds", "works@worker2 violated"]);
-    expect(unmetExpectations(expectationOf(model, { options: { bug } }, "one"), report)).toEqual(
-      [],
-    );
+    expect(unmetExpectations(expectationOf(model, { bug }, "one"), report)).toEqual([]);
     for (const one of [report, await simulate(model, { bug, guided: true, runs: 20 })]) {
       const counterexample = one.counterexample!;
       const outcome = { outcome: "violates", property: "works@worker2" };
@@ -97,9 +95,7 @@ describe("forEach", () => {
     const model = team({ starts });
     const report = await check(model, { bug });
     expect(report.vacuity).toEqual(["starts@worker2 is never met"]);
-    expect(unmetExpectations(expectationOf(model, { options: { bug } }, "one"), report)).toEqual(
-      [],
-    );
+    expect(unmetExpectations(expectationOf(model, { bug }, "one"), report)).toEqual([]);
     expect(() => assertWitness(model, "starts")).toThrow("name one, as in starts@worker1");
     expect((await check(model, { seek: "starts@worker2" })).counterexample?.steps).toMatchObject([
       { node: "worker2" },

@@ -40,28 +40,18 @@ export interface CellPlan {
 }
 
 /**
- * The combinations of a parameter sweep in row-major order, and the names of the parameters that
- * vary.
- */
-export interface GridPlan {
-  readonly axes: readonly string[];
-  /** Whether the swept parameters are the node and traitor counts, by default or as given. */
-  readonly isNodesByTraitors: boolean;
-  readonly cells: readonly CellPlan[];
-}
-
-/**
- * Plans every check of a parameter sweep. Call it before the first check, so that usage errors
- * surface immediately rather than an hour into the run.
+ * Plans every check of a parameter sweep, in row-major order, and names the parameters that vary.
+ * Call it before the first check, so that usage errors surface at once, not an hour into the run.
  * @throws UsageError
  */
-export const planGrid = (model: Model, options: GridOptions): GridPlan => {
+export const planGrid = (model: Model, options: GridOptions) => {
   const resolved = withSingleAxis(model, withDefaultAxes(model, options));
   const { bug, parameters: others } = resolved;
   assertAxes(model, resolved);
   const axes = axesOf(model, resolved);
   const given = model.scenarios[chosenScenario(model, { bug })]?.parameters ?? {};
   const withBug = { ...given, ...model.bugs[bug ?? ""]?.parameters };
+  /** Whether the swept parameters are the node and traitor counts, by default or as given. */
   const isNodesByTraitors = resolved.axes === undefined && axes.has("nodes");
   const coordinates = [...axes].map(([name, values]) => values.map((one) => [name, one] as const));
   const cells = Array.from(combinations(coordinates), (point) => {

@@ -17,8 +17,8 @@ import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coaliti
 import { actionsRuns } from "./actions-run.ts";
 import type { Setting } from "./link.ts";
 import type { PlayedRun } from "./moves.ts";
-import { firstRunOf } from "./opening.ts";
-import { roundsRuns } from "./rounds-run.ts";
+import { type Begin, firstRunOf } from "./opening.ts";
+import { RoundsRun } from "./rounds-run.ts";
 
 export interface GamePosition {
   /** The moves that were possible, and the run after them. */
@@ -80,8 +80,8 @@ export class Game {
         ? []
         : [name],
     );
-    const begin = instance.inRounds
-      ? roundsRuns(instance, this.goals)
+    const begin: Begin = instance.inRounds
+      ? (start) => new RoundsRun(instance, this.goals, { ...start, said: [] }, 0)
       : actionsRuns(instance, this.goals, maxFollowing);
     this.#line = [this.#positionOf([], firstRunOf(instance, begin), [])];
   }

@@ -48,10 +48,7 @@ export const outlookOf = async (
   const { run } = position;
   if (goals.length === 0) return { verdict: "unknown", reason: "there is no property to violate" };
   if (run.isOutside) return { verdict: "unknown", reason: OUTSIDE };
-  if (run instanceof RoundsRun) {
-    const found = await continueRounds(run.run, goals, limits);
-    return "verdict" in found ? found : reachable(game, position, found.property, found.trace);
-  }
+  if (run instanceof RoundsRun) return continueRounds(game, position, run.run, limits);
   const names = goals.map(({ name }) => name);
   const report = await check(instance.model, {
     ...options,
@@ -118,15 +115,13 @@ const reachable = async (
   return { verdict: "reachable", property: position.end?.property.name ?? property, moves };
 };
 
-/**
- * Continues a played synchronous run with the fewest further lies that reach a goal. Returns the
- * whole trace, or the outlook if it finds none.
- */
+/** Continues a played synchronous run with the fewest further lies that reach a goal. */
 const continueRounds = async (
+  game: Game,
+  position: GamePosition,
   run: RoundRun,
-  goals: readonly CheckedProperty[],
   { maxStates = Infinity, timeout = Infinity, signal }: CheckOptions,
-): Promise<{ readonly property: string; readonly trace: Counterexample } | Outlook> => {
+): Promise<Outlook> => {
   const { instance, strategy } = run;
   const pacer = new Pacer(host, { timeout, signal });
   const tables = countingTables(tablesOf(instance, false));
@@ -141,7 +136,7 @@ const continueRounds = async (
     meter: { isOver: () => pacer.isLate, work: 0 },
   };
   // A `sometimes` goal is sought as if meeting it were a violation.
-  const sought = goals.map((goal) => ({ ...goal, outOfReach: true }));
+  const sought = game.goals.map((goal) => ({ ...goal, outOfReach: true }));
   const result = await unlessInterrupted(async () => ({
     found: await cheapest(tables, sought, () => pacer.isOver(), within),
   }));
@@ -150,7 +145,7 @@ const continueRounds = async (
   const { property, path } = result.found;
   const rest = path.actions.map((action, at) => ({ action, number: path.numbers![at]! }));
   const whole = continued(pathFrom(start, 0, played), rest);
-  return { property: property.name, trace: replayerOf(tables, goals).traceOf(whole) };
+  return reachable(game, position, property.name, replayerOf(tables, game.goals).traceOf(whole));
 };
 
 /**

@@ -30,12 +30,6 @@ import {
   nameParts,
   type PlayedRun,
 } from "./moves.ts";
-import type { Begin } from "./opening.ts";
-
-export const roundsRuns =
-  (instance: Instance, properties: readonly CheckedProperty[]): Begin =>
-  (start) =>
-    new RoundsRun(instance, properties, { ...start, said: [] }, 0);
 
 export class RoundsRun implements PlayedRun {
   readonly isOutside: boolean;

@@ -56,8 +56,7 @@ const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): In
       for (const view of table.of(scene).views) {
         if (view < 0 || passed[view] === 1) continue;
         passed[view] = 1;
-        for (let at = links.starts[view]!; at < links.starts[view + 1]!; at++) {
-          const other = links.scenes[at]!;
+        for (const other of links[view]!) {
           if (steps[other] !== -1) continue;
           next.push(other);
           steps[other] = step;
@@ -68,26 +67,14 @@ const stepsFrom = (table: SceneTable, links: Links, from: readonly number[]): In
   return steps;
 };
 
-/**
- * Inverted index from a node's view (the messages it received) to the runs in which it has that
- * view, in CSR form: a view's runs begin at `starts[view]`.
- */
-interface Links {
-  readonly starts: Int32Array;
-  readonly scenes: Int32Array;
-}
+/** Inverted index from a node's view (the messages it received) to the runs that have it. */
+type Links = readonly (readonly number[])[];
 
 const linksOf = (table: SceneTable): Links => {
-  const starts = new Int32Array(table.views.length + 1);
-  const viewsOf = (scene: number) => table.of(scene).views.filter((view) => view >= 0);
+  const links = table.views.map((): number[] => []);
   for (let scene = 0; scene < table.size; scene++)
-    for (const view of viewsOf(scene)) starts[view + 1]!++;
-  for (let view = 0; view < table.views.length; view++) starts[view + 1]! += starts[view]!;
-  const next = starts.slice();
-  const scenes = new Int32Array(starts[table.views.length]!);
-  for (let scene = 0; scene < table.size; scene++)
-    for (const view of viewsOf(scene)) scenes[next[view]!++] = scene;
-  return { starts, scenes };
+    for (const view of table.of(scene).views) if (view >= 0) links[view]!.push(scene);
+  return links;
 };
 
 interface Tail {

@@ -163,7 +163,7 @@ const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions)
   const planned = subjects.flatMap(({ model, checks }) => checks.map((one) => ({ model, ...one })));
   return planned.map(({ model, name, options: selection }, at): SuiteCheck => {
     const running = { ...name, place: at + 1, count: planned.length };
-    const expected = expectationOf(model, { options: selection }, name.scenario);
+    const expected = expectationOf(model, selection, name.scenario);
     return {
       model,
       options: {
@@ -200,7 +200,7 @@ const resultOf = (
   selection: CheckOptions,
   { report, memory, marks }: CheckOutcome,
 ): CheckResult => {
-  const expected = expectationOf(model, { options: selection }, report.scenario);
+  const expected = expectationOf(model, selection, report.scenario);
   const differences = unmetExpectations(expected, report);
   return {
     ...report,

@@ -28,21 +28,17 @@ export interface Expectation {
 
 const HOLDS: Expectation = { verdict: "holds-within-bounds", counts: {}, of: "" };
 
-export interface ExpectationRequest {
-  readonly options: CheckOptions;
-  /** The verdict given with `--expect`, which overrides the model's expected result. */
-  readonly verdict?: Verdict;
-}
-
 /**
  * Returns the expected result of a check. Pinned counts are valid for one exact search, so they are
  * dropped if parameters or `reduce` are overridden, or properties filtered. `unmetExpectations` also
  * ignores them if a limit stopped the search.
+ * @param verdict given with `--expect`, which overrides the model's expected result.
  */
 export const expectationOf = (
   model: Model,
-  { options, verdict }: ExpectationRequest,
+  options: CheckOptions,
   scenarioName: string,
+  verdict?: Verdict,
 ): Expectation => {
   if (verdict !== undefined) return { verdict, counts: {}, of: "" };
   if (options.from !== undefined) return afterTrace(options.from);
@@ -151,7 +147,7 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
 export const changedCounts = (model: Model, result: CheckReport): readonly ChangedCount[] => {
   const { scenario, bug } = result;
   const options = bug === null ? { scenario } : { bug };
-  const expected = expectationOf(model, { options }, scenario);
+  const expected = expectationOf(model, options, scenario);
   if (!isExpectedVerdict(expected, result)) return [];
   const of = bug === null ? "scenarios" : "bugs";
   return mismatchedCounts(expected, result).map((one) => ({ of, name: bug ?? scenario, ...one }));

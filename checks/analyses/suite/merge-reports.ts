@@ -2,12 +2,7 @@
 import { groupedBy } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
-import type {
-  CheckAllReport,
-  CheckResult,
-  NightlyCheck,
-  Shard,
-} from "../../results/check-all-report.ts";
+import type { CheckAllReport, Shard } from "../../results/check-all-report.ts";
 import { checkNameOf } from "./model-checks.ts";
 import { interleaved, sizeOfShard } from "./shards.ts";
 
@@ -16,20 +11,11 @@ export interface ReportFile {
   readonly document: CheckAllReport;
 }
 
-interface MergedReports {
-  /** Results grouped by model, in the order that an unsharded run would have. */
-  readonly models: ReadonlyMap<string, readonly CheckResult[]>;
-  readonly isSharded: boolean;
-  readonly interrupted: boolean;
-  /** Nightly checks that the merged runs skipped. */
-  readonly nightly: readonly NightlyCheck[];
-}
-
 /**
  * Merges the shards of one run, or the reports of several unsharded runs.
  * @throws UsageError naming the offending file.
  */
-export const mergeReports = (parts: readonly ReportFile[]): MergedReports => {
+export const mergeReports = (parts: readonly ReportFile[]) => {
   assertNamedOnce(parts);
   const shards = parts.flatMap(({ file, document }) =>
     document.shard === undefined ? [] : [{ file, document, shard: document.shard }],
@@ -43,6 +29,7 @@ export const mergeReports = (parts: readonly ReportFile[]): MergedReports => {
   assertDisjoint(lists);
   const results = lists.map(({ document }) => document.results);
   return {
+    /** Results grouped by model, in the order that an unsharded run would have. */
     models: groupedBy(
       first === undefined ? results.flat() : interleaved(results),
       ({ model }) => model,

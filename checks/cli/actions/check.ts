@@ -51,8 +51,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const report = await checkWithProgress(session, model, threaded, model.name, () => {
       if (flags.from === undefined) warnIfNightly(model, name, flags);
     });
-    const request = { options, ...withoutUndefined({ verdict: flags.expect }) };
-    const expected = expectationOf(model, request, report.scenario);
+    const expected = expectationOf(model, options, report.scenario, flags.expect);
     const differences = unmetExpectations(expected, report);
     const result = { name, flags, model, options, report, expected, differences };
     const found = commandOf(name, flags);
