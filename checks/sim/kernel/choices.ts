@@ -42,17 +42,21 @@ export interface Rivals {
   readonly others: readonly { readonly source: string; readonly value: string }[];
 }
 
-/** A place where the same choice recurs, such as the delays on one link. */
-export interface ChoicePoint {
-  readonly name: string;
+/** What can be chosen at a choice point. */
+export interface ChoiceOptions {
   readonly kind: ChoiceKind;
   /** The alternatives at this moment. */
   readonly menu: () => ChoiceMenu;
   /** Whether a replayed value can be taken. It need not be on the menu. */
   readonly allows: (value: string) => boolean;
   /** Draws a value that need not be on the menu. */
-  draw?: (random: Random) => string | null;
-  rivals?: () => Rivals;
+  readonly draw?: ((random: Random) => string | null) | undefined;
+  readonly rivals?: (() => Rivals) | undefined;
+}
+
+/** A place where the same choice recurs, such as the delays on one link. */
+export interface ChoicePoint extends ChoiceOptions {
+  readonly name: string;
   /** The number of choices made here so far. */
   count: number;
 }
@@ -93,14 +97,10 @@ export class RunChoices {
     this.#onDeviation = onDeviation;
   }
 
-  /** The choice point of a name, created on first use. By default it allows what is on its menu. */
-  point(
-    name: string,
-    kind: ChoiceKind,
-    menu: () => ChoiceMenu,
-    allows = (value: string): boolean => menu().some((group) => group.includes(value)),
-  ): ChoicePoint {
-    return getOrCreate(this.#points, name, () => ({ name, kind, menu, allows, count: 0 }));
+  /** The choice point of a name. It keeps the options of its first use. */
+  point(name: string, { kind, menu, allows, draw, rivals }: ChoiceOptions): ChoicePoint {
+    const create = (): ChoicePoint => ({ name, kind, menu, allows, draw, rivals, count: 0 });
+    return getOrCreate(this.#points, name, create);
   }
 
   /** Makes the next choice at a choice point. Returns null for the default. */

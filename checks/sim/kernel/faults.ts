@@ -134,7 +134,7 @@ export class Faults {
         .filter((group) => group.length > 0);
     const allows = (value: string): boolean =>
       allowed().some((f) => value.startsWith(`${f} `) && SYNTAX[f].test(value.slice(f.length + 1)));
-    return this.#run.choices.point(`${moment} ${name}`, moment, menu, allows);
+    return this.#run.choices.point(`${moment} ${name}`, { kind: moment, menu, allows });
   }
 
   #variants(fault: Injected, host: string): readonly (string | number)[] {

@@ -114,7 +114,7 @@ export class Link implements DeliveryGate {
       return {
         point: this.isLocal
           ? run.jitterPoint(name, [0])
-          : run.choices.point(name, "timing", () => network.menu, allows),
+          : run.choices.point(name, { kind: "timing", menu: () => network.menu, allows }),
         source: `arrive ${from.name}>${to.name}`,
       };
     });

@@ -2,10 +2,9 @@
  * The orders that Node leaves open, as choices. Their menus come from the run: an event is moved
  * only relative to the events that it may depend on, which are mostly those of its own host.
  */
-import { getOrCreate } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import { DURATION, MAX_STALL } from "../../results/constants.ts";
-import type { ChoiceMenu, ChoicePoint, Rivals } from "./choices.ts";
+import type { ChoiceMenu, ChoiceOptions, ChoicePoint, Rivals } from "./choices.ts";
 import { isReady } from "./event-loop.ts";
 import { hold } from "./lifecycle.ts";
 import { isDelay, JITTER, type Machine, type Run, type SimEvent } from "./run.ts";
@@ -31,18 +30,27 @@ const roundedUp = (value: number, steps: number): number => Math.ceil(value * st
 const isMet = ({ task }: SimEvent): boolean =>
   task.duration !== undefined || task.source !== undefined;
 
-const TICK = /^[1-9]\d*(?: timers)?$/;
-const STALL = /^\d+(?:\.\d+)?(?: io)?$/;
+const isTick = (value: string): boolean => /^[1-9]\d*(?: timers)?$/.test(value);
+const isStall = (value: string): boolean => /^\d+(?:\.\d+)?(?: io)?$/.test(value);
+const LATE_MENU = [[String(MAX_STALL)]];
 
 const groupOf = (values: readonly string[]): ChoiceMenu =>
   values.length === 0 ? [] : [[...new Set(values)].toSorted()];
 
+type HostPoints = Readonly<Record<"timer" | "loop" | "tick", ChoicePoint>>;
+
 export class Orders {
   readonly #run: Run;
-  readonly #points = new Map<string, ChoicePoint>();
+  /** The options of all choice points at which I/O is delayed. */
+  readonly #delays: ChoiceOptions = {
+    kind: "order",
+    menu: () => this.#delayMenu(),
+    allows: isDelay,
+    draw: (random) => this.#anyDelay(random),
+    rivals: () => this.#rivals(),
+  };
   /** By machine id. */
-  readonly #stalls: ChoicePoint[] = [];
-  readonly #ticks: ChoicePoint[] = [];
+  readonly #points: HostPoints[] = [];
   /** The subject of the current choice: an event, or the due time of a new timer. */
   #event!: SimEvent;
   #due = 0;
@@ -58,7 +66,7 @@ export class Orders {
     this.#event = event;
     // A second delay has a name of its own, so that it does not renumber the later events.
     const name = event.isPostponed ? `again ${event.machine!.name}` : source;
-    const value = run.choices.choose(getOrCreate(this.#points, name, () => this.#pointOf(name)));
+    const value = run.choices.choose(run.choices.point(name, this.#delays));
     event.isOffered = value === null;
     if (value === null) return false;
     event.due = roundedUp(run.now + Number(value), RESOLUTION);
@@ -69,25 +77,25 @@ export class Orders {
     return true;
   }
 
-  /** May keep a host busy before a phase of timers or ready events, until more of its events are due. */
-  stall(event: SimEvent, machine: Machine): void {
+  /**
+   * May keep a host busy, so that it runs a timer late, or finds more of its events due before a
+   * phase of timers or ready events.
+   * @param isFirst false if other steps have overtaken the event: they may take time as well.
+   */
+  stall(event: SimEvent, machine: Machine, isFirst: boolean): void {
     const { choices } = this.#run;
     const { loop } = machine;
+    const isTimer = event.task.kind === "timer";
+    if (!isTimer && !isReady(event)) return;
+    const points = (this.#points[machine.id] ??= this.#pointsOf(machine));
+    const lateness = isTimer && isFirst ? choices.choose(points.timer) : null;
+    if (lateness !== null) return hold(machine, Number(lateness), "timers");
     if (!choices.variesOrders || loop.positionOf(event) === loop.position) return;
     this.#event = event;
-    const point = (this.#stalls[machine.id] ??= choices.point(
-      `loop ${machine.name}`,
-      "order",
-      () => this.#stallMenu(machine),
-      (value) => STALL.test(value),
-    ));
-    const value = choices.choose(point);
+    const value = choices.choose(points.loop);
     if (value === null) return;
-    hold(
-      machine,
-      roundedUp(Number.parseFloat(value), RESOLUTION),
-      value.endsWith("io") ? "poll" : "timers",
-    );
+    const duration = roundedUp(Number.parseFloat(value), RESOLUTION);
+    hold(machine, duration, value.endsWith("io") ? "poll" : "timers");
   }
 
   /**
@@ -98,13 +106,8 @@ export class Orders {
     const run = this.#run;
     if (!run.choices.variesOrders) return;
     this.#due = run.now + delay;
-    const point = (this.#ticks[machine.id] ??= run.choices.point(
-      `tick ${machine.name}`,
-      "order",
-      () => this.#tickMenu(machine),
-      (value) => TICK.test(value),
-    ));
-    const value = run.choices.choose(point);
+    const points = (this.#points[machine.id] ??= this.#pointsOf(machine));
+    const value = run.choices.choose(points.tick);
     if (value === null) return;
     run.now += Number.parseInt(value);
     if (value.endsWith("timers")) machine.loop.rereadClock();
@@ -125,12 +128,14 @@ export class Orders {
     return groupOf(values);
   }
 
-  #pointOf(name: string): ChoicePoint {
-    const menu = (): ChoiceMenu => this.#delayMenu();
-    const point = this.#run.choices.point(name, "order", menu, isDelay);
-    point.rivals = () => this.#rivals();
-    point.draw = (random) => this.#anyDelay(random);
-    return point;
+  #pointsOf(machine: Machine): HostPoints {
+    const point = (word: string, options: ChoiceOptions): ChoicePoint =>
+      this.#run.choices.point(`${word} ${machine.name}`, options);
+    return {
+      timer: point("timer", { kind: "timing", menu: () => LATE_MENU, allows: isDelay }),
+      loop: point("loop", { kind: "order", menu: () => this.#stallMenu(machine), allows: isStall }),
+      tick: point("tick", { kind: "order", menu: () => this.#tickMenu(machine), allows: isTick }),
+    };
   }
 
   /** One group for each time that the event can meet. */

@@ -107,7 +107,7 @@ export interface RunSetup {
   readonly hasPhases: boolean;
   readonly log: RunLog | null;
   /** Any object that all runs of one search share, and those of a concurrent search do not. */
-  readonly search?: object;
+  readonly search: object;
 }
 
 export class Run {
@@ -159,7 +159,7 @@ export class Run {
   #spins = 0;
 
   constructor({ seed, strategy, delays, reach, hasPhases, log, search }: RunSetup) {
-    this.search = search ?? this;
+    this.search = search;
     this.seed = seed;
     this.delays = delays;
     this.reach = reach ?? { longest: LATENCY, given: [], arrivals: new Map() };
@@ -202,14 +202,16 @@ export class Run {
 
   /** Chooses among a few outcomes of a fault. The first is the default. */
   outcome<T extends string>(name: string, outcomes: readonly [T, ...T[]]): T {
-    const point = this.choices.point(name, "outcome", () => outcomes.slice(1).map((one) => [one]));
+    const menu = (): ChoiceMenu => outcomes.slice(1).map((one) => [one]);
+    const allows = (value: string): boolean => menu().flat().includes(value);
+    const point = this.choices.point(name, { kind: "outcome", menu, allows });
     return (this.choices.choose(point) as T | null) ?? outcomes[0];
   }
 
   /** The choice point of a latency within one machine, such as `disk a`, with `more` to try. */
   jitterPoint(name: string, more: readonly number[] = []): ChoicePoint {
     const menu = (): ChoiceMenu => [...new Set([...JITTER, ...more])].map((delay) => [`${delay}`]);
-    return this.choices.point(name, "timing", menu, isDelay);
+    return this.choices.point(name, { kind: "timing", menu, allows: isDelay });
   }
 
   /** Chooses a latency at a choice point of delays, in ms. */
@@ -393,6 +395,11 @@ export class Incarnation {
     if (task.continues === true) this.machine.enqueue(event, true);
     else run.queue.push(event);
     return event;
+  }
+
+  /** Starts a timer of Node itself or of the operating system. */
+  setTimer(delay: number, label: () => string, run: () => void, duration?: number): SimEvent {
+    return this.schedule(delay, { kind: "timer", phase: "timers", duration, label, run });
   }
 
   /** Adds a line to the trace. Use `run.log?.note` for text that takes time to build. */

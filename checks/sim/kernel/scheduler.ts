@@ -1,13 +1,12 @@
 /** Takes the steps of a run in the order of virtual time, and decides when the run is over. */
 import { grouped } from "../../base/text.ts";
-import { DURATION, EXTRA_STEPS, MAX_STALL } from "../../results/constants.ts";
-import type { ChoicePoint } from "./choices.ts";
+import { DURATION, EXTRA_STEPS } from "../../results/constants.ts";
 import { enter } from "./context.ts";
-import { isLive, isReady } from "./event-loop.ts";
+import { isLive } from "./event-loop.ts";
 import { type Faults, faultsOf } from "./faults.ts";
 import { hold, raise } from "./lifecycle.ts";
 import { type Orders, ordersOf } from "./orders.ts";
-import { isDelay, type Incarnation, type Machine, type Run, type SimEvent } from "./run.ts";
+import type { Incarnation, Machine, Run, SimEvent } from "./run.ts";
 
 /** Evaluates properties between steps. */
 export interface Monitor {
@@ -27,8 +26,6 @@ export interface RunLimits {
 /** The extra steps of the default duration end at this time, in ms. */
 export const MAX_DURATION = 3_600_000;
 
-const LATE_MENU = [[String(MAX_STALL)]];
-
 export class Scheduler {
   readonly #run: Run;
   readonly #faults: Faults;
@@ -36,8 +33,6 @@ export class Scheduler {
   readonly #monitor: Monitor;
   readonly #limits: RunLimits;
   readonly #duration: number;
-  /** The choice points at which timers fire late, by machine id. */
-  readonly #latePoints: ChoicePoint[] = [];
   /** The incarnation that took the latest step. */
   #last: Incarnation | null = null;
   #lastBeganAt = 0;
@@ -142,7 +137,7 @@ export class Scheduler {
       if (chosenAt === null) this.#faults.before(machine);
       const isStruck = choices.taken.length > length;
       if (isStruck && machine.backlog === null) return this.#isReady(event, machine);
-      if (!isStruck && machine.main !== null) this.#stall(event, machine, chosenAt === null);
+      if (!isStruck && machine.main !== null) this.#orders.stall(event, machine, chosenAt === null);
       if (machine.backlog !== null && hasPhases) {
         machine.defer(event, true);
         return false;
@@ -162,24 +157,6 @@ export class Scheduler {
     const isOpen = source !== undefined && !event.isOffered && event.gate?.isCut !== true;
     if (isOpen && this.#orders.postpones(event, source)) return false;
     return event.gate?.admits() !== false;
-  }
-
-  /**
-   * A busy process runs its next timer or immediate late, and so all its other events too.
-   * @param isFirst false if other steps have overtaken the event: they may take time as well.
-   */
-  #stall(event: SimEvent, machine: Machine, isFirst: boolean): void {
-    const isTimer = event.task.kind === "timer";
-    if (isTimer && isFirst) {
-      const { choices } = this.#run;
-      const delay = choices.choose((this.#latePoints[machine.id] ??= this.#latePointOf(machine)));
-      if (delay !== null) return hold(machine, Number(delay), "timers");
-    }
-    if (isTimer || isReady(event)) this.#orders.stall(event, machine);
-  }
-
-  #latePointOf({ name }: Machine): ChoicePoint {
-    return this.#run.choices.point(`timer ${name}`, "timing", () => LATE_MENU, isDelay);
   }
 
   #take(event: SimEvent, machine: Machine): boolean {

@@ -2,7 +2,7 @@
 import { range } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import { SHORT_WRITE } from "../../results/constants.ts";
-import type { ChoiceMenu } from "../kernel/choices.ts";
+import type { ChoiceMenu, ChoiceOptions } from "../kernel/choices.ts";
 import type { Link } from "../kernel/link.ts";
 
 /** In a long write: the bytes that may be a header or a trailer. */
@@ -46,47 +46,40 @@ const randomCuts = ({ length }: Buffer, random: Random): string => {
   return [...new Set(offsets)].toSorted((a, b) => a - b).join();
 };
 
+/** With `merge`, the first part of a write joins the segment before it. */
+type CutWord = "merge" | "split";
+
 /** The offsets of a value; null unless they ascend within the write. */
-const offsetsOf = (value: string, { length }: Buffer): readonly number[] | null => {
+const offsetsOf = (word: CutWord, value: string, { length }: Buffer): readonly number[] | null => {
+  // The write is merged whole.
+  if (word === "merge" && value === "previous") return [];
+  if (word === "split" && value === "first") return [1];
+  if (word === "split" && value === "last") return [length - 1];
   const offsets = /^\d+(?:,\d+)*$/.test(value) ? value.split(",").map(Number) : [0];
   return offsets.every((offset, at) => offset > (offsets[at - 1] ?? 0) && offset < length)
     ? offsets
     : null;
 };
 
-/** The values that are words. With `previous` a write is merged whole. */
-const WORDS = {
-  merge: new Map([["previous", () => []]]),
-  split: new Map([
-    ["first", () => [1]],
-    ["last", ({ length }: Buffer) => [length - 1]],
-  ]),
-} satisfies Record<string, ReadonlyMap<string, (bytes: Buffer) => readonly number[]>>;
+/** The options of a run's cuts, which read the bytes of the write that is being cut. */
+const cutterOf = () => {
+  const write = { bytes: Buffer.alloc(0) as Buffer };
+  const optionsOf = (word: CutWord, uncut: ChoiceMenu): ChoiceOptions => ({
+    kind: "cut",
+    menu: () => (write.bytes.length > 1 ? [...uncut, ...likelyCuts(write.bytes)] : uncut),
+    allows: (value) => offsetsOf(word, value, write.bytes) !== null,
+    draw: (random) => (write.bytes.length > 1 ? randomCuts(write.bytes, random) : null),
+  });
+  return { write, merge: optionsOf("merge", [["previous"]]), split: optionsOf("split", []) };
+};
 
-/** The write of the current choice. */
-const writeOf = () => ({ bytes: Buffer.alloc(0) as Buffer });
-
-/**
- * Chooses where a write is cut; null to send it as it is.
- * @param word with `merge`, its first part joins the segment before it.
- */
-export const cutOf = (
-  { from, to }: Link,
-  word: keyof typeof WORDS,
-  bytes: Buffer,
-): readonly number[] | null => {
-  const { run } = from;
+/** Chooses where a write is cut; null to send it as it is. */
+export const cutOf = (link: Link, word: CutWord, bytes: Buffer): readonly number[] | null => {
+  const { run, name } = link.from;
   if (word === "split" && bytes.length < 2) return null;
-  const write = Object.assign(run.extension(writeOf), { bytes });
-  const parsed = (value: string): readonly number[] | null =>
-    WORDS[word].get(value)?.(write.bytes) ?? offsetsOf(value, write.bytes);
-  const menu = (): ChoiceMenu => [
-    ...(word === "merge" ? [["previous"]] : []),
-    ...(write.bytes.length > 1 ? likelyCuts(write.bytes) : []),
-  ];
-  const name = `${word} ${from.name}>${to.name}`;
-  const point = run.choices.point(name, "cut", menu, (value) => parsed(value) !== null);
-  point.draw ??= (random) => (write.bytes.length > 1 ? randomCuts(write.bytes, random) : null);
+  const cutter = run.extension(cutterOf);
+  cutter.write.bytes = bytes;
+  const point = run.choices.point(`${word} ${name}>${link.to.name}`, cutter[word]);
   const value = run.choices.choose(point);
-  return value === null ? null : parsed(value);
+  return value === null ? null : offsetsOf(word, value, bytes);
 };

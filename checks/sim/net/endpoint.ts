@@ -183,8 +183,7 @@ export class Endpoint extends AsyncResource {
   /** Starts the connection's one timer, in place of an earlier one. */
   setTimer(delay: number, label: string, run: () => void): void {
     this.clearTimer();
-    const task = { kind: "timer", phase: "timers", label: () => label, run } as const;
-    this.#timer = this.incarnation.schedule(delay, task);
+    this.#timer = this.incarnation.setTimer(delay, () => label, run);
   }
 
   clearTimer(): void {

@@ -31,17 +31,6 @@ const DECODERS = new Map<string | undefined, (bytes: Buffer) => Buffer>([
 
 /** The connections of `fetch`, which shares none with `node:http`. */
 class Pool extends http.Agent {
-  readonly #incarnation: Incarnation;
-
-  constructor(incarnation: Incarnation) {
-    super({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE });
-    this.#incarnation = incarnation;
-  }
-
-  override createConnection(options: object): Socket {
-    return openSocket(this.#incarnation, options);
-  }
-
   /** Closes an idle connection before the server would. */
   override keepSocketAlive(
     socket: Socket & { _httpMessage: { res: http.IncomingMessage } },
@@ -57,7 +46,10 @@ class Pool extends http.Agent {
   }
 }
 
-const poolOf = (incarnation: Incarnation): Pool => new Pool(incarnation);
+const poolOf = (incarnation: Incarnation): Pool =>
+  Object.assign(new Pool({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE }), {
+    createConnection: (options: object) => openSocket(incarnation, options),
+  });
 
 const undiciError = (name: string, code: string, message: string): Error =>
   Object.assign(new Error(message), { name, code });
@@ -153,12 +145,9 @@ export class Exchange {
     if (this.#timer !== null) this.#timer.isCancelled = true;
     if (what === null || this.#request.destroyed) return;
     const code = `UND_ERR_${what.toUpperCase()}_TIMEOUT`;
-    this.#timer = this.#incarnation.schedule(TIMEOUTS[what], {
-      kind: "timer",
-      phase: "timers",
-      label: () => `fetch times out after ${TIMEOUTS[what]} ms`,
-      run: () => this.#fail(undiciError(`${what}TimeoutError`, code, `${what} Timeout Error`)),
-    });
+    const label = (): string => `fetch times out after ${TIMEOUTS[what]} ms`;
+    const error = (): Error => undiciError(`${what}TimeoutError`, code, `${what} Timeout Error`);
+    this.#timer = this.#incarnation.setTimer(TIMEOUTS[what], label, () => this.#fail(error()));
   }
 
   readonly #onAbort = (): void => this.#abort(this.#signal!.reason);

@@ -131,12 +131,9 @@ class HttpConnections {
   }
 
   #schedule(): void {
-    this.#sweep = this.#incarnation.schedule(this.#server.connectionsCheckingInterval || 1, {
-      kind: "timer",
-      phase: "timers",
-      label: () => "HTTP server checks for slow requests",
-      run: () => this.#expire(),
-    });
+    const interval = this.#server.connectionsCheckingInterval || 1;
+    const label = (): string => "HTTP server checks for slow requests";
+    this.#sweep = this.#incarnation.setTimer(interval, label, () => this.#expire());
   }
 
   #expire(): void {

@@ -92,13 +92,10 @@ class State implements Reader {
     if (!timeout || destroyed) return;
     const { incarnation } = this;
     const emit = (): void => void socket.emit("timeout");
-    this.#timer = incarnation.schedule(timeout / incarnation.machine.clockRate, {
-      kind: "timer",
-      phase: "timers",
-      duration: timeout,
-      label: () => `socket is idle for ${timeout} ms`,
-      run: () => (socket._handle === null ? emit() : socket._handle.runInAsyncScope(emit)),
-    });
+    const label = (): string => `socket is idle for ${timeout} ms`;
+    const run = () => (socket._handle === null ? emit() : socket._handle.runInAsyncScope(emit));
+    const delay = timeout / incarnation.machine.clockRate;
+    this.#timer = incarnation.setTimer(delay, label, run, timeout);
   }
 }
 
