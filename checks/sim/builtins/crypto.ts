@@ -17,10 +17,8 @@ export const ADVICE = {
   encryption: "encrypt with AES",
 };
 
-export const refuseUnseeded = (incarnation: Incarnation, what: string, advice: string): never =>
-  incarnation.refuse(
-    `${what} draws real random numbers, so its runs cannot be replayed: ${advice}`,
-  );
+export const unseeded = (what: string, advice: string): string =>
+  `${what} draws real random numbers, so its runs cannot be replayed: ${advice}`;
 
 const UNSEEDED = {
   generateKeyPair: ADVICE.key,
@@ -62,17 +60,14 @@ const assertRepeatable = (incarnation: Incarnation, key: unknown): void => {
   const isPss = padding === crypto.constants.RSA_PKCS1_PSS_PADDING;
   const what = `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`;
   if (isPss || !["rsa", "ed25519", "ed448", undefined].includes(type))
-    refuseUnseeded(incarnation, what, ADVICE.signature);
+    incarnation.refuse(unseeded(what, ADVICE.signature));
 };
 
 export const patchCrypto = (patches: Patches): void => {
   for (const name of ["pbkdf2", "scrypt", "hkdf", "checkPrime", "argon2"])
     if (name in crypto) patches.method(crypto, name, callingBack(name, outside(`${name}Sync`)));
   for (const [name, advice] of Object.entries(UNSEEDED))
-    if (name in crypto)
-      patches.method(crypto, name, (incarnation) =>
-        refuseUnseeded(incarnation, `crypto.${name}`, advice),
-      );
+    patches.refuseCalls(crypto, [name], unseeded(`crypto.${name}`, advice));
   patchSignatures(patches);
   patchKeys(patches);
 };
@@ -104,8 +99,8 @@ const patchKeys = (patches: Patches): void => {
     );
   patches.method(crypto, "generateKeySync", secretKey);
   patches.method(crypto, "generateKey", callingBack("generateKey", secretKey));
-  for (const name of ["DiffieHellman", "DiffieHellmanGroup", "ECDH"] as const)
-    patches.method((crypto[name] as Function).prototype, "generateKeys", (incarnation) =>
-      refuseUnseeded(incarnation, `generateKeys of ${name}`, ADVICE.key),
-    );
+  for (const name of ["DiffieHellman", "DiffieHellmanGroup", "ECDH"] as const) {
+    const message = unseeded(`generateKeys of ${name}`, ADVICE.key);
+    patches.refuseCalls((crypto[name] as Function).prototype, ["generateKeys"], message);
+  }
 };

@@ -30,9 +30,7 @@ const patchWebAssembly = (patches: Patches): void => {
     return { module, instance: new Instance(module, imports) };
   });
   for (const name of ["compileStreaming", "instantiateStreaming"])
-    patches.method(wasm, name, (incarnation) =>
-      incarnation.refuse(`WebAssembly.${name} is not simulated`),
-    );
+    patches.refuseCalls(wasm, [name], `WebAssembly.${name} is not simulated`);
 };
 
 /** Blocking would stop all hosts, since they share one thread. */

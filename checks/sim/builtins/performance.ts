@@ -117,9 +117,7 @@ export const patchPerformance = (patches: Patches): void => {
   );
   patches.method(performance, "markResourceTiming", () => {});
   patches.method(performance, "eventLoopUtilization", utilization);
-  patches.method(performance, "timerify", (incarnation) =>
-    incarnation.refuse("performance.timerify is not simulated"),
-  );
+  patches.refuseCalls(performance, ["timerify"], "performance.timerify is not simulated");
   patches.method(hooks, "monitorEventLoopDelay", loopDelay);
   patches.method(PerformanceObserver.prototype, "observe", observe);
 };

@@ -4,7 +4,7 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:wor
 import { startThread } from "../../base/host/helper-thread.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
-import { ADVICE, refuseUnseeded } from "./crypto.ts";
+import { ADVICE, unseeded } from "./crypto.ts";
 import { promised } from "./deliver.ts";
 import { seededBytes } from "./random.ts";
 
@@ -27,26 +27,16 @@ const assertRepeatable = (incarnation: Incarnation, method: string, args: unknow
   const algorithm = args[rule.at];
   const name: unknown = Reflect.get(Object(algorithm), "name") ?? algorithm;
   if (typeof name === "string" && !rule.allowed.test(name))
-    refuseUnseeded(incarnation, `crypto.subtle.${method} with ${name}`, rule.advice);
-};
-
-/** Replaces a generated key by a seeded one with the same properties. */
-const seeded = (
-  incarnation: Incarnation,
-  { algorithm, extractable, usages }: webcrypto.CryptoKey,
-): unknown => {
-  const bytes = seededBytes(incarnation, Math.ceil(Reflect.get(algorithm, "length") / 8));
-  return callSubtle("importKey", ["raw", bytes, algorithm, extractable, usages]);
+    incarnation.refuse(unseeded(`crypto.subtle.${method} with ${name}`, rule.advice));
 };
 
 const compute = (incarnation: Incarnation, method: string, args: readonly unknown[]): unknown => {
-  try {
-    const result = callSubtle(method, args);
-    return method === "generateKey" ? seeded(incarnation, result as webcrypto.CryptoKey) : result;
-  } catch (error) {
-    if (error instanceof SubtleUnavailable) incarnation.report(error.message);
-    throw error;
-  }
+  const result = callSubtle(incarnation, method, args);
+  if (method !== "generateKey") return result;
+  // A generated key is replaced by a seeded one with the same properties.
+  const { algorithm, extractable, usages } = result as webcrypto.CryptoKey;
+  const bytes = seededBytes(incarnation, Math.ceil(Reflect.get(algorithm, "length") / 8));
+  return callSubtle(incarnation, "importKey", ["raw", bytes, algorithm, extractable, usages]);
 };
 
 export const patchSubtle = (patches: Patches): void => {
@@ -107,20 +97,17 @@ const open = (): Channel => {
 };
 
 /** Must be called outside of hosts. */
-const callSubtle = (method: string, args: readonly unknown[]): unknown => {
+const callSubtle = (caller: Incarnation, method: string, args: readonly unknown[]): unknown => {
   const { port, isDone } = (channel ??= open());
   Atomics.store(isDone, 0, 0);
   port.postMessage([method, args]);
   // The notification of the previous call may come late, so the flag decides.
   while (Atomics.load(isDone, 0) === 0)
-    if (Atomics.wait(isDone, 0, 0, PATIENCE_MS) === "timed-out") throw new SubtleUnavailable();
+    if (Atomics.wait(isDone, 0, 0, PATIENCE_MS) === "timed-out")
+      caller.refuse("the thread that computes crypto.subtle does not respond");
   const response: Response = receiveMessageOnPort(port)!.message;
   if ("result" in response) return response.result;
   const { name, message, code } = response.failure;
   if (name !== "TypeError") throw new DOMException(message, name);
   throw Object.assign(new TypeError(message), { code });
 };
-
-class SubtleUnavailable extends Error {
-  override readonly message = "the thread that computes crypto.subtle does not respond";
-}

@@ -13,15 +13,7 @@ import { binding } from "../builtins/binding.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { fakedGlobal, fakeTimers } from "./fake-timers.ts";
-import {
-  purposeOfAccess,
-  REAL_IMPORT,
-  realRequire,
-  realUse,
-  refuseCalls,
-  refuseInstances,
-  takenEarly,
-} from "./refusals.ts";
+import { purposeOfAccess, REAL_IMPORT, realRequire, realUse, takenEarly } from "./refusals.ts";
 
 /** @throws UsageError if the simulator cannot work with the globals as they are. */
 export const assertRealGlobals = (realm: typeof globalThis): void => {
@@ -42,7 +34,7 @@ export const installGuards = (patches: Patches): void => {
   guardSockets(patches);
   guardProcesses(patches);
   const timeout: object = Object.getPrototypeOf(timers.setTimeout(() => {}).close());
-  refuseInstances(patches, timeout, "_idleTimeout", takenEarly("a real timer"));
+  patches.refuseInstances(timeout, "_idleTimeout", takenEarly("a real timer"));
 };
 
 const REAL_FILE = realUse("a real file", "fs");
@@ -65,13 +57,13 @@ const guardFiles = (patches: Patches): void => {
   // Streams open their files in a later tick, when the stack no longer shows the user's code.
   // Those of a simulated disk are subclasses.
   for (const { prototype } of [fs.ReadStream, fs.WriteStream])
-    refuseInstances(patches, prototype, "fd", REAL_FILE, { sparesSubclasses: true });
+    patches.refuseInstances(prototype, "fd", REAL_FILE, { exact: true });
   // Blobs, directories and watchers have bindings of their own.
   const openers = ["openAsBlob", "opendir", "opendirSync", "watch", "watchFile"];
-  refuseCalls(patches, fs, openers, REAL_FILE);
-  refuseCalls(patches, fs.promises, ["opendir", "watch"], REAL_FILE);
-  refuseCalls(patches, binding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
-  refuseCalls(patches, native["StatWatcher"]!.prototype, ["start"], REAL_FILE);
+  patches.refuseCalls(fs, openers, REAL_FILE);
+  patches.refuseCalls(fs.promises, ["opendir", "watch"], REAL_FILE);
+  patches.refuseCalls(binding("fs_event_wrap")["FSEvent"]!.prototype, ["start"], REAL_FILE);
+  patches.refuseCalls(native["StatWatcher"]!.prototype, ["start"], REAL_FILE);
   patches.wrap(Module.prototype, "require", (incarnation, real, id: string) =>
     isBuiltin(id) ? real(id) : incarnation.refuse(realRequire(id)),
   );
@@ -93,12 +85,12 @@ interface Handle {
 /** Keeps hosts from real sockets and from the real resolver. */
 const guardSockets = (patches: Patches): void => {
   // TLS, HTTP and Unix sockets all pass through these two; simulated sockets override them.
-  refuseCalls(patches, net.Socket.prototype, ["connect"], REAL_SOCKET);
-  refuseCalls(patches, net.Server.prototype, ["listen"], REAL_SERVER);
-  refuseInstances(patches, dgram.Socket.prototype, "type", UDP);
-  refuseCalls(patches, dgram.Socket.prototype, ["bind", "connect", "send", "close"], UDP);
+  patches.refuseCalls(net.Socket.prototype, ["connect"], REAL_SOCKET);
+  patches.refuseCalls(net.Server.prototype, ["listen"], REAL_SERVER);
+  patches.refuseInstances(dgram.Socket.prototype, "type", UDP);
+  patches.refuseCalls(dgram.Socket.prototype, ["bind", "connect", "send", "close"], UDP);
   for (const request of ["GetAddrInfoReqWrap", "GetNameInfoReqWrap", "QueryReqWrap"])
-    refuseInstances(patches, binding("cares_wrap")[request]!.prototype, "oncomplete", REAL_LOOKUP);
+    patches.refuseInstances(binding("cares_wrap")[request]!.prototype, "oncomplete", REAL_LOOKUP);
   guardOpenSockets(patches);
 };
 
@@ -123,9 +115,9 @@ const notSimulated = (what: string): string =>
 /** Keeps hosts from starting processes and threads, and from changing the real process. */
 const guardProcesses = (patches: Patches): void => {
   const child = notSimulated("a child process");
-  refuseCalls(patches, ChildProcess.prototype, ["spawn", "kill"], child);
-  refuseCalls(patches, binding("spawn_sync"), ["spawn"], child);
-  refuseInstances(patches, Worker.prototype, "_eventsCount", notSimulated("a worker thread"));
+  patches.refuseCalls(ChildProcess.prototype, ["spawn", "kill"], child);
+  patches.refuseCalls(binding("spawn_sync"), ["spawn"], child);
+  patches.refuseInstances(Worker.prototype, "_eventsCount", notSimulated("a worker thread"));
   for (const name of ["abort", "chdir", "dlopen", "exit", "kill"])
-    refuseCalls(patches, process, [name], realUse(`the real process.${name}`, "process"));
+    patches.refuseCalls(process, [name], realUse(`the real process.${name}`, "process"));
 };

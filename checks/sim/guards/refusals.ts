@@ -1,7 +1,5 @@
-/** The ways in which guards stop a host, and their messages. */
+/** The messages with which guards stop a host, and how they tell what it was doing. */
 import { callersOf } from "../../base/host/stack.ts";
-import { currentIncarnation } from "../kernel/context.ts";
-import type { Patches } from "../kernel/patch.ts";
 
 const SHARED = "the real module is shared by all hosts and runs; load it with host.import";
 export const REAL_IMPORT = `import() in the code of a world is not simulated: ${SHARED}`;
@@ -16,41 +14,6 @@ export const takenEarly = (what: string): string =>
   `${what} would escape from the simulation: its function was taken before the search, as by a ` +
   "promisify at the top of a file, or a named import in a vm context; take it inside the host, or load " +
   "that file with host.import";
-
-/** Refuses, in hosts, those of the named methods that this version of Node has. */
-export const refuseCalls = (
-  patches: Patches,
-  target: object,
-  names: readonly string[],
-  message: string,
-): void => {
-  for (const name of names)
-    if (name in target) patches.method(target, name, (incarnation) => incarnation.refuse(message));
-};
-
-/**
- * Refuses, in hosts, the creation of an instance, even through a reference that was taken before
- * the search: the first assignment to one of its fields reaches a setter on the prototype.
- */
-export const refuseInstances = (
-  patches: Patches,
-  prototype: object,
-  field: string,
-  message: string,
-  { sparesSubclasses = false } = {},
-): void => {
-  const inherited: unknown = Reflect.get(prototype, field);
-  patches.accessor(prototype, field, {
-    get: () => inherited,
-    set(this: object, value: unknown) {
-      const isSpared = sparesSubclasses && Object.getPrototypeOf(this) !== prototype;
-      if (!isSpared) currentIncarnation()?.refuse(message);
-      Object.defineProperty(this, field, { value, ...ORDINARY });
-    },
-  });
-};
-
-const ORDINARY = { writable: true, enumerable: true, configurable: true };
 
 // Tells on whose behalf Node is about to use a real resource, from the raw frames of the stack.
 

@@ -5,6 +5,8 @@ import type { Incarnation } from "./run.ts";
 /** The original of a patched function. */
 export type Real = (...args: unknown[]) => unknown;
 
+const ORDINARY = { writable: true, enumerable: true, configurable: true };
+
 /** Collects the changes to globals and built-ins, so that the end of a search can undo them. */
 export class Patches {
   readonly #undo: (() => void)[] = [];
@@ -68,6 +70,29 @@ export class Patches {
       Object.defineProperty(patched, own, { ...descriptor, configurable: true });
     }
     this.set(target, key, patched);
+  }
+
+  /** Refuses, in hosts, those of the named methods that this version of Node has. */
+  refuseCalls(target: object, names: readonly string[], message: string): void {
+    for (const name of names)
+      if (name in target) this.method(target, name, (incarnation) => incarnation.refuse(message));
+  }
+
+  /**
+   * Refuses, in hosts, the creation of an instance, even through a reference that was taken before
+   * the search: the first assignment to one of its fields reaches a setter on the prototype.
+   * With `exact`, instances of subclasses are spared.
+   */
+  refuseInstances(prototype: object, field: string, message: string, { exact = false } = {}): void {
+    const inherited: unknown = Reflect.get(prototype, field);
+    this.accessor(prototype, field, {
+      get: () => inherited,
+      set(this: object, value: unknown) {
+        const isSpared = exact && Object.getPrototypeOf(this) !== prototype;
+        if (!isSpared) currentIncarnation()?.refuse(message);
+        Object.defineProperty(this, field, { value, ...ORDINARY });
+      },
+    });
   }
 
   restore(): void {
