@@ -1,20 +1,7 @@
 /** The failure of a system call, before the caller's names and paths make it an error of Node's. */
+import type { constants } from "node:os";
 
-export type DiskErrorCode =
-  | "EACCES"
-  | "EBADF"
-  | "EBUSY"
-  | "EEXIST"
-  | "EINVAL"
-  | "EIO"
-  | "EISDIR"
-  | "ELOOP"
-  | "ENAMETOOLONG"
-  | "ENOENT"
-  | "ENOSPC"
-  | "ENOTDIR"
-  | "ENOTEMPTY"
-  | "EPERM";
+export type DiskErrorCode = keyof typeof constants.errno;
 
 /** Not an `Error`: failing calls are routine, and a stack trace costs more than the call. */
 export class Errno {

@@ -114,7 +114,8 @@ class HostProcess extends EventEmitter {
 
   readonly #incarnation: Incarnation;
   #isExiting = false;
-  #streams: Partial<Record<"stdin" | "stdout" | "stderr", object>> = {};
+  /** By descriptor. */
+  readonly #streams: object[] = [];
 
   constructor(incarnation: Incarnation) {
     super();
@@ -122,6 +123,7 @@ class HostProcess extends EventEmitter {
     this.env = { ...incarnation.machine.env };
     this.pid = pidOf(incarnation);
     Object.assign(this, REFUSED);
+    Object.defineProperties(this, HostProcess.#STREAMS);
     incarnation.catches = (error, isRejection) => this.#catches(error, isRejection);
   }
 
@@ -129,18 +131,15 @@ class HostProcess extends EventEmitter {
     return "process";
   }
 
-  /** It never ends and never has data, like the terminal of a server. */
-  get stdin(): object {
-    return (this.#streams.stdin ??= Object.assign(new Readable({ read: () => {} }), { fd: 0 }));
-  }
-
-  get stdout(): object {
-    return (this.#streams.stdout ??= Object.assign(outputOf(this.#incarnation), { fd: 1 }));
-  }
-
-  get stderr(): object {
-    return (this.#streams.stderr ??= Object.assign(outputOf(this.#incarnation), { fd: 2 }));
-  }
+  /** Own properties, since they are named exports too. Each is created on first use. */
+  static readonly #STREAMS = Object.fromEntries(
+    ["stdin", "stdout", "stderr"].map((name, fd) => {
+      function get(this: HostProcess): object {
+        return (this.#streams[fd] ??= Object.assign(streamOf(this.#incarnation, fd), { fd }));
+      }
+      return [name, { get, enumerable: true, configurable: true }];
+    }),
+  );
 
   #catches(error: unknown, isRejection: boolean): boolean {
     if (reportsLoadError(this.#incarnation, error)) return true;
@@ -155,16 +154,11 @@ class HostProcess extends EventEmitter {
   }
 }
 
-/** The streams are getters of the class, but also named exports. */
-const STREAMS = Object.fromEntries(
-  ["stdin", "stdout", "stderr"].map((name) => [
-    name,
-    { ...Object.getOwnPropertyDescriptor(HostProcess.prototype, name), enumerable: true },
-  ]),
-);
+/** The input never ends and never has data, like the terminal of a server. */
+const streamOf = (incarnation: Incarnation, fd: number): object =>
+  fd === 0 ? new Readable({ read: () => {} }) : outputOf(incarnation);
 
-const create = (incarnation: Incarnation): object =>
-  Object.defineProperties(new HostProcess(incarnation), STREAMS);
+const create = (incarnation: Incarnation): object => new HostProcess(incarnation);
 
 export const processOf = (incarnation: Incarnation): object => incarnation.extension(create);
 

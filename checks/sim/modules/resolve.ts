@@ -2,13 +2,13 @@
  * Resolves specifiers to real files as Node does, and as TypeScript does where Node finds none.
  * Also finds the package that a real file belongs to.
  */
-import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createJiti, type Jiti } from "jiti";
-import { getOrCreate } from "../../base/collections.ts";
-import { shownPath } from "../../base/host/paths.ts";
+import { cached, getOrCreate } from "../../base/collections.ts";
+import { folderWith, shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { Unloadable } from "./load-error.ts";
 
@@ -73,21 +73,15 @@ export interface Package {
 /** An installed package may hold more `package.json` files, which only set a `type`. */
 const INSTALLED = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/;
 
-const manifests = new Map<string, Package | null>();
-
 const isInstalled = (file: string): boolean => INSTALLED.test(file);
 
 export const packageOf = (file: string): Package => {
-  const nearest = manifestAbove(dirname(file));
-  return { root: INSTALLED.exec(file)?.[0] ?? nearest?.root ?? dirname(file), type: nearest?.type };
+  const nearest = folderWith("package.json", dirname(file));
+  const root = INSTALLED.exec(file)?.[0] ?? nearest ?? dirname(file);
+  return { root, type: nearest && manifestIn(nearest).type };
 };
 
-const manifestAbove = (folder: string): Package | null =>
-  getOrCreate(manifests, folder, () => {
-    const [file, parent] = [join(folder, "package.json"), dirname(folder)];
-    if (existsSync(file)) return { root: folder, type: JSON.parse(readRealText(file)).type };
-    return parent === folder ? null : manifestAbove(parent);
-  });
+const manifestIn = cached((root: string) => JSON.parse(readRealText(join(root, "package.json"))));
 
 /** Reads a text file without its byte order mark. */
 export const readRealText = (file: string): string =>

@@ -7,6 +7,7 @@ import { threadId } from "node:worker_threads";
 import { getTsconfig } from "get-tsconfig";
 import { createJiti, type Jiti } from "jiti";
 import { cacheFolder, shownPath } from "../../base/host/paths.ts";
+import { orNull } from "../../base/values.ts";
 import { CLASS_PLUGIN_URL, type ClassOptions, classPlugin } from "./class-plugin.ts";
 import { ESM_PLUGIN_URL, esmPlugin, type ModuleSummary } from "./esm-plugin.ts";
 import { Unloadable } from "./load-error.ts";
@@ -29,10 +30,8 @@ export const transform = (file: string, text: string): Transformed | Unloadable 
   const options = TYPESCRIPT.test(file) ? classOptionsOf(file) : null;
   const entry = join(FOLDER, `${hash(file)}.json`);
   const key = hash(`${(version ??= versionOfTransform())} ${JSON.stringify(options)} ${text}`);
-  try {
-    const cached = JSON.parse(readFileSync(entry, "utf8"));
-    if (cached.key === key) return cached;
-  } catch {}
+  const cached = orNull(() => JSON.parse(readFileSync(entry, "utf8")));
+  if (cached?.key === key) return cached;
   const result = runBabel(file, text, options);
   if (!(result instanceof Unloadable)) store(entry, JSON.stringify({ key, ...result }));
   return result;
@@ -60,15 +59,12 @@ const tsconfigs = new Map<string, unknown>();
 
 /** Without a readable `tsconfig.json`, classes follow the language standard. */
 const classOptionsOf = (file: string): ClassOptions => {
-  let options: Partial<ClassOptions> = { useDefineForClassFields: true };
-  try {
-    const found = getTsconfig(dirname(file), "tsconfig.json", tsconfigs);
-    if (found !== null) options = found.config.compilerOptions ?? {};
-  } catch {}
+  const found = orNull(() => getTsconfig(dirname(file), "tsconfig.json", tsconfigs));
+  const options: Partial<ClassOptions> = found?.config.compilerOptions ?? {};
   return {
     emitDecoratorMetadata: options.emitDecoratorMetadata ?? false,
     experimentalDecorators: options.experimentalDecorators ?? false,
-    useDefineForClassFields: options.useDefineForClassFields ?? false,
+    useDefineForClassFields: options.useDefineForClassFields ?? found === null,
   };
 };
 
