@@ -5,7 +5,7 @@ import { stampSources } from "../../io/modules/module-imports.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { emptyCounts, type RunCounts } from "../../sim/search/counts.ts";
 import { type AfterRun, WorldSearcher } from "../../sim/search/searcher.ts";
-import { type JobRunner, simulateWorldWith } from "../../sim/search/simulate.ts";
+import { type JobRunner, simulate } from "../../sim/search/simulate.ts";
 import { inSession } from "../../sim/session.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import { type JobKind, type JobOf, nameOfModule } from "../job.ts";
@@ -95,5 +95,5 @@ export const simulateWorldOn = (
     });
     for await (const counts of groups) yield* counts;
   };
-  return simulateWorldWith(runner, world, options);
+  return simulate(world, options, runner);
 };

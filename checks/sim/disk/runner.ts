@@ -217,8 +217,7 @@ class Request extends AsyncResource implements Task {
 
   #schedule(delay: number, task: Task): SimEvent {
     const event = this.#runner.system.incarnation.schedule(delay, task);
-    if (event.origin !== null)
-      event.origin = { ...event.origin, stack: (this.#stack ??= event.origin.stack) };
+    if (event.origin !== null) event.origin.stack = this.#stack ??= event.origin.stack;
     return event;
   }
 }

@@ -10,9 +10,7 @@ export interface Origin {
   /** The index of the entry that scheduled it; -1 for the world's setup. */
   readonly cause: number;
   /** Holds the stack trace. Read it only after the run: that may load source maps. */
-  readonly stack: Error;
-  /** The deviation that was chosen last before the event was scheduled, such as its delay. */
-  readonly deviation: Deviation | null;
+  stack: Error;
 }
 
 /** A message, whether or not it has arrived. */
@@ -62,19 +60,19 @@ export class RunLog {
   onState: () => void = () => {};
 
   readonly sendings: Sending[] = [];
-  /** The event that each deviation has delayed when it was due. */
-  readonly postponed = new Map<Deviation, Origin>();
+  /** For a deviation, the event that it has postponed, or else the one that was scheduled next. */
+  readonly affected = new Map<Deviation, Origin>();
   #latest: Deviation | null = null;
 
   origin(): Origin {
-    const deviation = this.#latest;
-    this.#latest = null;
-    return { cause: this.entries.length - 1, stack: deepStack(), deviation };
+    const origin = { cause: this.entries.length - 1, stack: deepStack() };
+    this.affect(origin);
+    return origin;
   }
 
-  /** Attributes the latest deviation to an event that is already scheduled. */
-  postpone(origin: Origin | null): void {
-    if (origin !== null) this.postponed.set(this.#latest!, origin);
+  /** Attributes the latest deviation to an event, unless it has one already. */
+  affect(origin: Origin | null): void {
+    if (origin !== null && this.#latest !== null) this.affected.set(this.#latest, origin);
     this.#latest = null;
   }
 

@@ -71,7 +71,7 @@ export class Orders {
     if (value === null) return false;
     event.due = roundedUp(run.now + Number(value), RESOLUTION);
     event.isPostponed = true;
-    run.log?.postpone(event.origin);
+    run.log?.affect(event.origin);
     run.disturb(Number(value));
     event.machine!.enqueue(event);
     return true;

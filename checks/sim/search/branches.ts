@@ -5,6 +5,7 @@ import { isLive } from "../kernel/event-loop.ts";
 import { messageDelay } from "../kernel/link.ts";
 import { LATENCY, MAX_PENDING, type Run, type SimEvent } from "../kernel/run.ts";
 import { play, type Subject } from "./play.ts";
+import { NO_CHOICES } from "./random.ts";
 
 /** A deviation that a run could have taken, and the digest of that run up to there. */
 export interface Branch extends Deviation {
@@ -22,16 +23,6 @@ const GROUPS: Readonly<Record<ChoiceKind, ChoiceGroup>> = {
   io: "faults",
 };
 
-export const noChoices = (): Record<ChoiceKind, number> => ({
-  timing: 0,
-  order: 0,
-  cut: 0,
-  outcome: 0,
-  before: 0,
-  after: 0,
-  io: 0,
-});
-
 /**
  * Runs a path of deviations. `isReached` says whether the run was the same as its parent up to the
  * last of them.
@@ -39,7 +30,7 @@ export const noChoices = (): Record<ChoiceKind, number> => ({
  * another one, so only the last leaves out such `branches`, and counts them as `skipped`.
  */
 export const explore = async (subject: Subject, path: readonly Branch[], more: number) => {
-  const [all, counts, follow] = [[] as Branch[], noChoices(), following(path)];
+  const [all, counts, follow] = [[] as Branch[], { ...NO_CHOICES }, following(path)];
   const slacks = new Map<string, Slack>();
   let taken = 0;
   let isOnPath = true;

@@ -91,18 +91,11 @@ export const addRunCounts = (totals: RunCounts, more: RunCounts): void => {
   totals.found ??= more.found;
 };
 
-export const scheduleIn = ({ run }: RunResult): RunSchedule => ({
-  seed: run.seed,
-  deviations: run.choices.taken,
-  version: run.hasPhases ? 2 : 1,
-});
-
-export const findingOf = (result: RunResult): Finding | null => {
-  const { run, stage, property, history } = result;
-  if (run.problem !== null) return problemIn(scheduleIn(result), run.problem);
-  if (property !== null) return { kind: "violation", schedule: scheduleIn(result), property };
+export const findingOf = ({ run, stage, schedule, property }: RunResult): Finding | null => {
+  if (run.problem !== null) return problemIn(schedule, run.problem);
+  if (property !== null) return { kind: "violation", schedule, property };
   if (stage.logs.result?.verdict === "unknown") return { kind: "stop", stopped: "logs" };
-  return history?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
+  return stage.history.result?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };
 
 export const problemIn = (schedule: RunSchedule, { message, host, stack }: RunProblem): Finding => {

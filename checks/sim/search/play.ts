@@ -1,7 +1,4 @@
 /** Runs a world once. */
-import { UsageError } from "../../base/errors.ts";
-import { checkHistory } from "../../histories/linearizability/check-history.ts";
-import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { audit } from "../guards/audit.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
 import type { ChoiceStrategy, RunSchedule } from "../kernel/choices.ts";
@@ -32,7 +29,8 @@ export interface RunResult {
   readonly stage: Stage;
   /** The violated property; null if there is none, or if the run has a problem. */
   readonly property: string | null;
-  readonly history: CheckHistoryResult | null;
+  /** The deviations that the run has taken. */
+  readonly schedule: RunSchedule;
   readonly recording: Recording | null;
 }
 
@@ -68,24 +66,9 @@ export const play = async (
       if (incarnation !== null) incarnation.isAlive = false;
     endAudit();
   }
-  const isSound = run.problem === null && stage.properties.violated === null;
-  const history = isSound ? await checked(stage, run) : null;
-  let violated = history?.verdict === "no" ? stage.history.property!.name : null;
-  if (isSound) violated ??= await stage.logs.check();
-  const property = run.problem === null ? (stage.properties.violated ?? violated) : null;
-  return { run, stage, property, history, recording };
-};
-
-const checked = async ({ history }: Stage, run: Run): Promise<CheckHistoryResult | null> => {
-  if (history.property === null) return null;
-  const { name, options } = history.property;
-  try {
-    const result = await checkHistory(history.operations, { ...options });
-    for (const text of result.assumptions ?? []) run.assumptions.add(text);
-    return result;
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    run.report(`the history of "${name}": ${error.message.replace(/^line/, "call")}`, null, null);
-    return null;
-  }
+  let { violated } = stage.properties;
+  if (run.problem === null)
+    violated ??= (await stage.history.check(run)) ?? (await stage.logs.check());
+  const schedule = { seed, deviations: run.choices.taken, version };
+  return { run, stage, schedule, property: run.problem === null ? violated : null, recording };
 };

@@ -16,6 +16,8 @@ import {
 /** The number of choices of each kind in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
 
+export const NO_CHOICES = { timing: 0, order: 0, cut: 0, outcome: 0, before: 0, after: 0, io: 0 };
+
 const RATES = [0.01, 0.05, 0.2, 0.5];
 const MAX_FEW = 4;
 /** The most faults of one kind of choice point in a run; budgets may allow fewer. */
@@ -50,7 +52,7 @@ export const randomStrategy = (
     after: faultsAt("after"),
     io: faultsAt("io"),
   };
-  const seen = { timing: 0, cut: 0, before: 0, after: 0, io: 0 };
+  const seen = { ...NO_CHOICES };
   // Frequent long delays would only stall the world, so most runs with a rate use few kinds of them.
   const palette = rate > 0 && random.next() < 0.75 ? [random.next(), random.next()] : null;
   const keepsOrders = style === "rate" || style === "few";

@@ -1,7 +1,8 @@
 /** Runs a known schedule again: to check determinism, and to trace it. */
-import { deviationToken, following, type RunSchedule } from "../kernel/choices.ts";
+import { following, type RunSchedule } from "../kernel/choices.ts";
 import type { Entry } from "../kernel/log.ts";
-import { type Finding, findingOf, problemIn, scheduleIn } from "./counts.ts";
+import { traitsOf } from "../trace/deviation-text.ts";
+import { type Finding, findingOf, problemIn } from "./counts.ts";
 import { play, type RunResult, type RunMode, type Subject } from "./play.ts";
 
 export const rerun = (
@@ -43,7 +44,7 @@ export const nondeterminismIn = async (
  * as an invoice that is then paid, so that all later runs agree with each other.
  */
 export const leakAfter = async (subject: Subject, first: RunResult): Promise<Finding | null> => {
-  const schedule = scheduleIn(first);
+  const { schedule } = first;
   return (await recurs(subject, schedule, first))
     ? null
     : nondeterminismIn(subject, schedule, first);
@@ -56,19 +57,11 @@ const entryText = (entry: Entry | undefined): string => {
   return JSON.stringify(text.slice(0, 200));
 };
 
-const IN_VERSION_1 =
-  /^(?:start|timer|net|ipc|disk|before|after|io|close|unsynced|write|fsync) |=[a-z]+$/;
-
-/** Whether tokens without a version have had all these kinds of deviation. */
-export const fitsVersion1 = ({ deviations }: RunSchedule): boolean =>
-  deviations.every((deviation) => IN_VERSION_1.test(deviationToken(deviation)));
-
-/** Whether a run is the same in version 1: no phase has changed its order. */
-export const isSameWithoutPhases = async (
-  subject: Subject,
-  schedule: RunSchedule,
-  result: RunResult,
-): Promise<boolean> => {
-  const other = await rerun(subject, { ...schedule, version: 1 });
-  return isSameRun(result, other) && result.run.sequence === other.run.sequence;
+/** The schedule of a run; in version 1 if that has its deviations, and the phases change no order. */
+export const inLowestVersion = async (subject: Subject, result: RunResult) => {
+  const { run, schedule } = result;
+  if (schedule.deviations.some((deviation) => traitsOf(deviation).version > 1)) return schedule;
+  const plain = { ...schedule, version: 1 as const };
+  const other = await rerun(subject, plain);
+  return isSameRun(result, other) && run.sequence === other.run.sequence ? plain : schedule;
 };

@@ -78,11 +78,11 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
     assumptions: [...totals.assumptions],
     schedule: violation && {
       token: tokenOf(violation.schedule),
-      deviations: violation.traced.run.choices.taken.map(deviationText),
+      deviations: violation.schedule.deviations.map(deviationText),
       before: violation.found.deviations.length,
     },
-    reason: traced && reasonOf(traced.recording!, traced.history),
-    counterexample: traced && worldTraceOf(traced.recording!, traced.history),
+    reason: traced && reasonOf(traced.recording!),
+    counterexample: traced && worldTraceOf(traced.recording!),
     problem: found?.kind === "problem" ? found.problem : null,
   };
 };

@@ -6,11 +6,10 @@ import { isSides } from "../kernel/budgets.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
 import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
-import { type Branch, explore, noChoices } from "./branches.ts";
-import { addRun, emptyCounts, findingOf, scheduleIn } from "./counts.ts";
-import type { Finding, RunCounts } from "./counts.ts";
+import { type Branch, explore } from "./branches.ts";
+import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
-import { type ChoiceCounts, randomStrategy, seedOfRun } from "./random.ts";
+import { type ChoiceCounts, NO_CHOICES, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, leakAfter, nondeterminismIn, rerun } from "./replay.ts";
 import { menusOf, type Settings, validateNames } from "./settings.ts";
 import { sharedModulesIn } from "./vacuity.ts";
@@ -80,7 +79,7 @@ export class WorldSearcher {
     return searcher;
   }
 
-  constructor(subject: Subject, result: RunResult, { branches, skipped, counts } = unexplored()) {
+  constructor(subject: Subject, result: RunResult, { branches, skipped, counts } = UNEXPLORED) {
     this.subject = subject;
     this.baseline = result;
     this.singles = branches.map(({ group }) => group);
@@ -107,9 +106,9 @@ export class WorldSearcher {
   }
 
   async #audit(result: RunResult): Promise<Finding | null> {
-    const again = await rerun(this.subject, scheduleIn(result), "audited");
+    const again = await rerun(this.subject, result.schedule, "audited");
     if (again.run.problem !== null) return findingOf(again);
-    return isSameRun(result, again) ? null : nondeterminismIn(this.subject, scheduleIn(result));
+    return isSameRun(result, again) ? null : nondeterminismIn(this.subject, result.schedule);
   }
 
   async *#runsOf(job: Job, totals: RunCounts): AsyncGenerator<RunResult> {
@@ -133,7 +132,7 @@ export class WorldSearcher {
   ): AsyncGenerator<RunResult> {
     const { result, branches, isReached } = await explore(this.subject, path, more);
     if (!isReached && result.run.problem === null) {
-      const schedule = { ...scheduleIn(result), deviations: path.slice(0, -1) };
+      const schedule = { ...result.schedule, deviations: path.slice(0, -1) };
       totals.found ??= await nondeterminismIn(this.subject, schedule);
     }
     if (more === 0 || totals.found !== null) return yield result;
@@ -141,11 +140,11 @@ export class WorldSearcher {
   }
 }
 
-const unexplored = () => ({ branches: [] as Branch[], skipped: 0, counts: noChoices() });
+const UNEXPLORED = { branches: [] as Branch[], skipped: 0, counts: NO_CHOICES };
 
 /** The sum of the budgets of the faults at each kind of choice point. */
 const budgetsOf = ({ faults }: Settings): ChoiceCounts => {
-  const totals = noChoices();
+  const totals = { ...NO_CHOICES };
   for (const kind of ["before", "after", "io"] as const)
     for (const fault of FAULTS_AT[kind]) {
       const budget = faults[fault] ?? 0;

@@ -22,7 +22,7 @@ export const shrink = async (
   const failing = async (deviations: Deviations): Promise<Deviations | null> => {
     if (isStopped()) return null;
     const result = await rerun(subject, { ...schedule, deviations });
-    return result.property === property ? result.run.choices.taken : null;
+    return result.property === property ? result.schedule.deviations : null;
   };
   const simplified = async (all: Deviations, at: number): Promise<Deviations | null> => {
     for (const variant of simplerAt(all, at)) {

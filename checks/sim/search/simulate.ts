@@ -7,23 +7,9 @@ import { isLoop } from "../guards/watchdog.ts";
 import { deviationToken, scheduleOf } from "../kernel/choices.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
-import {
-  addRun,
-  addRunCounts,
-  emptyCounts,
-  findingOf,
-  type RunCounts,
-  scheduleIn,
-} from "./counts.ts";
+import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
 import { choicesCovered, planOf } from "./plan.ts";
-import {
-  fitsVersion1,
-  isSameWithoutPhases,
-  leakAfter,
-  nondeterminismIn,
-  recurs,
-  rerun,
-} from "./replay.ts";
+import { inLowestVersion, leakAfter, nondeterminismIn, recurs, rerun } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
@@ -41,17 +27,11 @@ const inThisProcess: JobRunner = async function* (jobs, searcher, afterRun) {
   for (const job of jobs) yield searcher.run(job, afterRun);
 };
 
-/**
- * Searches a world in this process.
- * @throws UsageError for an invalid option.
- */
-export const simulate = (world: World, options: WorldOptions = {}): Promise<WorldReport> =>
-  simulateWorldWith(inThisProcess, world, options);
-
-export const simulateWorldWith = async (
-  runner: JobRunner,
+/** @throws UsageError for an invalid option. */
+export const simulate = async (
   world: World,
-  options: WorldOptions,
+  options: WorldOptions = {},
+  runner = inThisProcess,
 ): Promise<WorldReport> => {
   if (!isWorld(world)) throw new UsageError("expected a world, as returned by world((w) => ...)");
   const settings = settingsOf(world, options);
@@ -122,7 +102,7 @@ const replayed = async (world: World, settings: Settings, token: string): Promis
     const phased = await rerun(subject, { ...schedule, version: 2 });
     if (phased.property !== baseline.property) totals.warnings.set(WITHOUT_PHASES, null);
   }
-  const taken = new Set(baseline.run.choices.taken.map(deviationToken));
+  const taken = new Set(baseline.schedule.deviations.map(deviationToken));
   const vacuity = schedule.deviations
     .map(deviationToken)
     .filter((deviation) => !taken.has(deviation))
@@ -150,9 +130,8 @@ const explain = async (result: SearchResult, isStopped: () => boolean): Promise<
     totals.found = await nondeterminismIn(subject, least, traced);
   else {
     // A token has the lowest version that replays its run, unless it was given with another.
-    const mayBePlain = result.search.replayed === null && fitsVersion1(least);
-    const isPlain = mayBePlain && (await isSameWithoutPhases(subject, least, traced));
-    const schedule = { ...scheduleIn(traced), ...(isPlain && { version: 1 as const }) };
+    const isGiven = result.search.replayed !== null;
+    const schedule = isGiven ? traced.schedule : await inLowestVersion(subject, traced);
     return { ...result, violation: { traced, schedule, found: found.schedule } };
   }
   return result;

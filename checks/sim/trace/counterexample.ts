@@ -1,6 +1,5 @@
 /** Converts the recording of a run to the trace format of models. */
 import { groupedBy } from "../../base/collections.ts";
-import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
@@ -9,13 +8,10 @@ import type { Recording } from "./recording.ts";
 import { sentMessageOf, stepOf } from "./steps.ts";
 import { explainRun } from "./why.ts";
 
-export const worldTraceOf = (
-  recording: Recording,
-  history: CheckHistoryResult | null,
-): WorldTrace => {
+export const worldTraceOf = (recording: Recording): WorldTrace => {
   if (!recording.isObservedThroughout) recording.observe();
   const { log, stage, observed, arrays } = recording;
-  const outline = outlineOf(recording, history);
+  const outline = outlineOf(recording);
   const { entries, numbers } = outline;
   const steps = stepsOf(recording, outline);
   const arrived = new Set(entries.map(({ origin }) => origin));
@@ -43,7 +39,7 @@ export const worldTraceOf = (
     path: null,
     why: explainRun(recording, outline),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
-    conflict: history && conflictOf(recording, history),
+    conflict: conflictOf(recording),
   };
 };
 
@@ -70,12 +66,12 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
   });
 };
 
-const conflictOf = ({ stage }: Recording, history: CheckHistoryResult): WorldConflict | null => {
-  if (!history.conflict) return null;
-  const guarantee = stage.history.property?.options.guarantee ?? "linearizable";
-  const calls = history.conflict.map((operation) => {
+const conflictOf = ({ stage: { history } }: Recording): WorldConflict | null => {
+  if (!history.result?.conflict) return null;
+  const guarantee = history.property?.options.guarantee ?? "linearizable";
+  const calls = history.result.conflict.map((operation) => {
     const { client, key, call, answer = null, start, end } = operation;
     return { client, key, call, answer, start, end };
   });
-  return { guarantee, isFewest: history.isFewest !== false, calls };
+  return { guarantee, isFewest: history.result.isFewest !== false, calls };
 };

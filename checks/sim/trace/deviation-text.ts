@@ -1,11 +1,21 @@
-/** Describes a deviation in words. */
+/** Describes a deviation: in words, by its place in a trace, and by the tokens that can hold it. */
 import { grouped } from "../../base/text.ts";
 import type { WorldFault } from "../../results/constants.ts";
-import type { Deviation } from "../kernel/choices.ts";
-import { FAULTS_AT } from "../kernel/faults.ts";
+import type { Deviation, RunSchedule } from "../kernel/choices.ts";
 import { RACE } from "../kernel/link.ts";
 
-export const deviationText = (deviation: Deviation): string => {
+type Traits = readonly [
+  /** The lowest version of the tokens that have had such a deviation. */
+  version: RunSchedule["version"],
+  /** Where a trace shows it: `next step` is that of its host; a fault has its `own entry`. */
+  shownAt: "choice" | "moved event" | "next step" | "own entry",
+  text: string | undefined,
+];
+
+export const deviationText = (deviation: Deviation): string => traitsOf(deviation).text;
+
+/** Holds the table of all choice points, by their first word. */
+export const traitsOf = (deviation: Deviation) => {
   const { site, index, value } = deviation;
   const [word, rest] = siteWords(deviation);
   const [host = "", peer] = rest.split(">");
@@ -13,30 +23,37 @@ export const deviationText = (deviation: Deviation): string => {
   const delay =
     value === RACE ? `is delayed until another one for ${peer} arrives` : `takes ${ms(value)}`;
   const fate = FATES[value] ?? `keeps its ${value} unsynced changes`;
-  const texts: Readonly<Record<string, string>> = {
-    start: `${host} starts ${ms(Number(value) - 1)} late`,
-    timer: `${nth("timer")} fires ${ms(value)} late`,
-    net: `${nth(`message to ${peer}`)} ${delay}`,
-    ipc: `${nth(`message to ${peer}`)} ${delay}`,
-    disk: `${nth("disk call")} takes ${ms(value)}`,
-    arrive: `${nth(`message to ${peer}`)} arrives ${lateness(value)}`,
-    work: `${nth("job on the thread pool")} takes ${ms(value)}`,
-    pool: `work on ${host}'s thread pool completes ${lateness(value)}`,
-    again: `delayed I/O of ${host} completes ${lateness(value)} once more`,
-    loop: stallText(host, value),
-    tick: `${host} is busy for ${ms(parseInt(value))} before it sets its ${ordinal(index)} timer`,
-    split: `a write of ${host} to ${peer} ${cutText(value)}`,
-    merge:
-      value === "previous"
-        ? `two writes of ${host} to ${peer} arrive as one`
-        : `a write of ${host} to ${peer} joins the one before it, and ${cutText(value)}`,
-    close: `a connection of ${host} ends with ${value}`,
-    unsynced: `after the power loss, ${fileText(rest)} ${fate}`,
-    write: `a write of ${host} to its full disk succeeds in part`,
-    fsync: `after a failed fsync of ${host}, the data can still be saved`,
+  const cutVersion = /^\d/.test(value) ? 2 : 1;
+  const write = `a write of ${host} to ${peer}`;
+  const merge =
+    value === "previous"
+      ? `two writes of ${host} to ${peer} arrive as one`
+      : `${write} joins the one before it, and ${cutText(value)}`;
+  const busy = `${host} is busy for ${ms(parseInt(value))}`;
+  const table: Readonly<Record<string, Traits>> = {
+    start: [1, "moved event", `${host} starts ${ms(Number(value) - 1)} late`],
+    timer: [1, "next step", `${nth("timer")} fires ${ms(value)} late`],
+    net: [1, "moved event", `${nth(`message to ${peer}`)} ${delay}`],
+    ipc: [1, "moved event", `${nth(`message to ${peer}`)} ${delay}`],
+    disk: [1, "moved event", `${nth("disk call")} takes ${ms(value)}`],
+    arrive: [2, "moved event", `${nth(`message to ${peer}`)} arrives ${lateness(value)}`],
+    work: [2, "moved event", `${nth("job on the thread pool")} takes ${ms(value)}`],
+    pool: [2, "moved event", `work on ${host}'s thread pool completes ${lateness(value)}`],
+    again: [2, "moved event", `delayed I/O of ${host} completes ${lateness(value)} once more`],
+    loop: [2, "next step", stallText(host, value)],
+    tick: [2, "choice", `${busy} before it sets its ${ordinal(index)} timer`],
+    split: [cutVersion, "moved event", `${write} ${cutText(value)}`],
+    merge: [cutVersion, "choice", merge],
+    close: [1, "choice", `a connection of ${host} ends with ${value}`],
+    unsynced: [1, "choice", `after the power loss, ${fileText(rest)} ${fate}`],
+    write: [1, "choice", `a write of ${host} to its full disk succeeds in part`],
+    fsync: [1, "choice", `after a failed fsync of ${host}, the data can still be saved`],
+    before: [1, "own entry", faultText(host, value)],
+    after: [1, "own entry", faultText(host, value)],
+    io: [1, "choice", faultText(host, value)],
   };
-  const text = word in FAULTS_AT ? faultText(host, value) : texts[word];
-  return text ?? `${site} #${index}: ${value}`;
+  const [version, shownAt, text] = table[word] ?? [2, "choice", undefined];
+  return { version, shownAt, text: text ?? `${site} #${index}: ${value}` };
 };
 
 const lateness = (value: string): string =>

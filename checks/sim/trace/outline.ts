@@ -1,9 +1,8 @@
 /** Decides which entries of a log become which steps of the trace. */
-import type { CheckHistoryResult } from "../../histories/linearizability/history.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { Deviation } from "../kernel/choices.ts";
-import type { Entry, Origin, RunLog } from "../kernel/log.ts";
-import { deviationText, siteWords } from "./deviation-text.ts";
+import type { Entry, RunLog } from "../kernel/log.ts";
+import { siteWords, traitsOf } from "./deviation-text.ts";
 import type { Recording } from "./recording.ts";
 
 /** A longer trace keeps its first and its last steps, and the latest notable ones in between. */
@@ -22,8 +21,8 @@ export interface Outline {
   readonly conflicting: readonly number[];
 }
 
-export const outlineOf = (recording: Recording, history: CheckHistoryResult | null): Outline => {
-  const { log, observed, met, positions } = recording;
+export const outlineOf = (recording: Recording): Outline => {
+  const { stage, log, observed, met, positions } = recording;
   const [{ marks, delayed }, witnessing] = [marksOf(log), new Set(met.values())];
   const isDeviating = (at: number): boolean => marks.has(at) || isFaultOrRecovery(log.entries[at]!);
   const isNotable = (at: number): boolean =>
@@ -31,10 +30,10 @@ export const outlineOf = (recording: Recording, history: CheckHistoryResult | nu
     observed.has(at) ||
     witnessing.has(at) ||
     notesOf(log.entries[at]!).length > 0;
-  const conflicting = (history?.conflict ?? []).flatMap(({ start, end }) =>
+  const conflicting = (stage.history.result?.conflict ?? []).flatMap(({ start, end }) =>
     [start, end ?? start].map((position) => positions[position] ?? log.entries.length - 1),
   );
-  const { failingEntry } = recording.stage.logs;
+  const { failingEntry } = stage.logs;
   if (failingEntry !== undefined) conflicting.push(failingEntry);
   // Histories and logs are checked after the run, whose rest has nothing to do with the conflict.
   const deviating = log.entries.findLastIndex(
@@ -70,31 +69,23 @@ const keptOf = (
 
 // Finds the entry of the log in which each deviation takes effect.
 
-/** The choice points whose choice is about the event that is scheduled next. */
-const OF_NEXT = new Set(["start", "net", "ipc", "split", "disk", "work"]);
-/** The choice points that delay the next step of their host. */
-const STALLS = new Set(["timer", "loop"]);
-/** The choice points of faults that have entries of their own. */
-const FAULTS = new Set(["before", "after"]);
-
 /** The deviations in words, by the index of their entry, and the entries that they have delayed. */
 const marksOf = (log: RunLog) => {
-  const { entries, sendings, postponed } = log;
+  const { entries, sendings, affected } = log;
   const marks = new Map<number, readonly string[]>();
   const delayed = new Set<number>();
   const mark = (deviation: Deviation, chosen: number): void => {
-    const [word, host] = siteWords(deviation);
-    if (FAULTS.has(word)) return;
-    const isItsEvent = (origin: Origin | null): boolean =>
-      origin === postponed.get(deviation) || (OF_NEXT.has(word) && origin?.deviation === deviation);
+    const [, host] = siteWords(deviation);
+    const { shownAt, text } = traitsOf(deviation);
+    if (shownAt === "own entry") return;
+    const moved = shownAt === "moved event" ? affected.get(deviation) : undefined;
     const later = entries.findIndex((entry, at) =>
-      STALLS.has(word) ? at > chosen && entry.host === host : isItsEvent(entry.origin),
+      shownAt === "next step" ? at > chosen && entry.host === host : entry.origin === moved,
     );
-    const sending = sendings.find(({ origin }) => later < 0 && isItsEvent(origin));
-    const text = deviationText(deviation) + (sending ? `: ${sending.label()}` : "");
+    const sending = sendings.find(({ origin }) => later < 0 && origin === moved);
     const at = later < 0 ? chosen : later;
     delayed.add(later);
-    marks.set(at, [...(marks.get(at) ?? []), text]);
+    marks.set(at, [...(marks.get(at) ?? []), sending ? `${text}: ${sending.label()}` : text]);
   };
   for (const [at, { deviations }] of [log, ...entries].entries())
     for (const deviation of deviations) mark(deviation, at - 1);

@@ -1,7 +1,7 @@
 /** Says what violates a property, where its name alone does not. */
 import { inspect, types } from "node:util";
 import { counted, grouped, truncated } from "../../base/text.ts";
-import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
+import type { Operation } from "../../histories/linearizability/history.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { Machine, Run } from "../kernel/run.ts";
 import { placeOf } from "./places.ts";
@@ -10,18 +10,14 @@ import type { Recording } from "./recording.ts";
 const MAX_TEXT = 500;
 const MAX_CALLS = 8;
 
-export const reasonOf = (
-  recording: Recording,
-  history: CheckHistoryResult | null,
-): string | null => {
-  const { stage, property, declared } = recording;
+export const reasonOf = ({ stage, property, declared }: Recording): string | null => {
   const { run } = stage.observer;
   if (property === NO_UNCAUGHT_ERROR && run.uncaught !== null) {
     const place = placeOfUncaught(run);
     const where = place === null ? "" : ` (${place})`;
     return `${run.uncaught.host} throws ${errorText(run.uncaught.error)}${where}`;
   }
-  if (history?.conflict) return conflictText(history.conflict);
+  if (stage.history.result?.conflict) return conflictText(stage.history.result.conflict);
   if (property === stage.logs.property?.name) return stage.logs.result?.reason ?? null;
   if (declared?.kind !== "eventually") return null;
   const listOf = (label: string, isListed: (host: Machine) => boolean): string[] => {

@@ -1,7 +1,9 @@
-/** Records the calls of clients in a run, for the checker of histories. */
-import type { Operation } from "../../histories/linearizability/history.ts";
+/** Records the calls of clients in a run, and checks their history. */
+import { UsageError } from "../../base/errors.ts";
+import { checkHistory } from "../../histories/linearizability/check-history.ts";
+import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
-import type { Incarnation } from "../kernel/run.ts";
+import type { Incarnation, Run } from "../kernel/run.ts";
 import type { HistoryOptions, KeyedCall } from "./world.ts";
 
 /** The calls whose response has a value. That of any other call is ignored. */
@@ -11,6 +13,8 @@ export class RunHistory {
   /** The property that checks this history; null if it is not declared, or not selected. */
   property: { readonly name: string; readonly options: HistoryOptions } | null = null;
   isDeclared = false;
+  /** Null until the history is checked, which a run with another finding skips. */
+  result: CheckHistoryResult | null = null;
   readonly operations: Operation[] = [];
   /** The number of responses that could have been wrong. Writes alone always have a valid order. */
   telling = 0;
@@ -57,6 +61,21 @@ export class RunHistory {
       `${client}'s ${call.do} returns${answer === null ? "" : ` ${JSON.stringify(answer)}`}`,
     );
     return result;
+  }
+
+  /** Checks the history of the finished run. Returns the property if it violates it. */
+  async check(run: Run): Promise<string | null> {
+    if (this.property === null) return null;
+    const { name, options } = this.property;
+    try {
+      this.result = await checkHistory(this.operations, { ...options });
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      const message = error.message.replace(/^line/, "call");
+      run.report(`the history of "${name}": ${message}`, null, null);
+    }
+    for (const text of this.result?.assumptions ?? []) run.assumptions.add(text);
+    return this.result?.verdict === "no" ? name : null;
   }
 }
 
