@@ -44,6 +44,7 @@ export class Timer extends AsyncResource implements Task {
     repeats = false,
   ) {
     super("SimTimer", { requireManualDestroy: true });
+    validateCallback(callback);
     this.kind = duration === null ? "immediate" : "timer";
     this.phase = duration === null ? "check" : "timers";
     this.duration = duration ?? undefined;
@@ -210,19 +211,11 @@ async function* interval(
 
 const start =
   (repeats: boolean) =>
-  (incarnation: Incarnation, callback: Callback, delay: unknown, ...args: unknown[]): Timer => {
-    validateCallback(callback);
-    return new Timer(incarnation, callback, args, durationOf(delay), repeats);
-  };
+  (incarnation: Incarnation, callback: Callback, delay: unknown, ...args: unknown[]): Timer =>
+    new Timer(incarnation, callback, args, durationOf(delay), repeats);
 
-const startImmediate = (
-  incarnation: Incarnation,
-  callback: Callback,
-  ...args: unknown[]
-): Timer => {
-  validateCallback(callback);
-  return new Timer(incarnation, callback, args, null);
-};
+const startImmediate = (incarnation: Incarnation, callback: Callback, ...args: unknown[]): Timer =>
+  new Timer(incarnation, callback, args, null);
 
 /** Clears both simulated and real timers, in and outside of hosts. */
 const clearing =

@@ -2,13 +2,8 @@
  * Modules that cannot be loaded. A host may catch the error, as packages do when they probe for an
  * optional dependency. If it does not, the run has a problem: its code has violated nothing.
  */
+import type { Frame } from "../../base/host/stack.ts";
 import type { Incarnation } from "../kernel/run.ts";
-
-/** A line of a file, counted from 1. */
-export interface Place {
-  readonly file: string;
-  readonly line: number;
-}
 
 /** Why a module cannot be loaded. It holds for all incarnations, so each gets an error of its own. */
 export class Unloadable {
@@ -16,9 +11,9 @@ export class Unloadable {
   readonly problem: string;
   /** Node's code for the error; null for a syntax error. */
   readonly code: string | null;
-  readonly place: Place | null;
+  readonly place: Frame | null;
 
-  constructor(problem: string, code: string | null, place: Place | null = null) {
+  constructor(problem: string, code: string | null, place: Frame | null = null) {
     this.problem = problem;
     this.code = code;
     this.place = place;

@@ -4,10 +4,11 @@ import { pathToFileURL } from "node:url";
 import { compileFunction } from "node:vm";
 import { cached, getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
+import type { Frame } from "../../base/host/stack.ts";
 import { orNull } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { stepBeat } from "../kernel/driver.ts";
-import { ADDON, type Place, Unloadable } from "./load-error.ts";
+import { ADDON, Unloadable } from "./load-error.ts";
 import { hintPrototypes } from "./prototypes.ts";
 import { type Condition, packageOf, readRealText, resolveFile } from "./resolve.ts";
 import { moduleSyntaxError, transform, TYPESCRIPT } from "./transform.ts";
@@ -95,7 +96,7 @@ export class Source {
   }
 
   /** Where the file imports a module. Static imports run no code, so no stack trace shows it. */
-  placeOf(specifier: string): Place {
+  placeOf(specifier: string): Frame {
     const lines = outside(() => readRealText(this.file)).split("\n");
     const index = lines.findIndex((line) => line.split(/["']/).includes(specifier));
     return { file: this.file, line: Math.max(index, 0) + 1 };
