@@ -172,21 +172,16 @@ const isSend = ([name]: readonly Json[]): boolean => name === "send" || name ===
  * has received, and where that is unknown, the call names no offset.
  */
 export class KafkaClient {
-  readonly #keyOf: (value: Json) => string;
   #offsets = new Map<string, number>();
   /** Whether the server may move its keys and offsets at any time. */
   #isSubscribed = false;
 
-  constructor(keyOf: (value: Json) => string) {
-    this.#keyOf = keyOf;
-  }
-
   /** Takes note of the completion of an operation of `KAFKA_SETUP`, or of a poll that failed. */
-  restart(f: string, { fields }: HistoryEntry, isOk: boolean): void {
+  restart(f: string, { fields }: HistoryEntry, isOk: boolean, keyOf: (key: Json) => string): void {
     if (f === "assign" || f === "subscribe") this.#isSubscribed = f === "subscribe";
     const { value, "seek-to-beginning?": rewinds } = fields;
     const keys = isOk && rewinds === true && isJsonList(value) ? value : [];
-    this.#offsets = new Map(keys.map((key) => [this.#keyOf(key), 0]));
+    this.#offsets = new Map(keys.map((key) => [keyOf(key), 0]));
   }
 
   invocationOf(entry: HistoryEntry): { readonly key: Json; readonly call: Call } {

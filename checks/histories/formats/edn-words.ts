@@ -60,24 +60,13 @@ const NAMED = new Map([
 ]);
 
 const byNumber = (name: string): string | undefined =>
-  /^u[\da-fA-F]{4}$/.test(name)
-    ? String.fromCharCode(Number.parseInt(name.slice(1), 16))
-    : undefined;
+  /^u[\da-fA-F]{4}$/.test(name) ? JSON.parse(`"\\${name}"`) : undefined;
 
 /** Decodes string escapes. Calls `onInvalid` with an unknown escape and its offset. */
 export const unescaped = (text: string, onInvalid: (escape: string, at: number) => never): string =>
-  text.replaceAll(
-    /\\(u[\da-fA-F]{4}|[^])/g,
-    (escape, name: string, at: number) =>
-      ESCAPED.get(name) ?? byNumber(name) ?? onInvalid(escape, at),
+  text.replaceAll(ESCAPE, (escape, known: string | undefined, at: number) =>
+    known === undefined ? onInvalid(escape, at) : JSON.parse(`"${escape}"`),
   );
 
-const ESCAPED = new Map([
-  ["n", "\n"],
-  ["r", "\r"],
-  ["t", "\t"],
-  ["b", "\b"],
-  ["f", "\f"],
-  ['"', '"'],
-  ["\\", "\\"],
-]);
+/** Any escape. Captures those of EDN, which JSON has too. */
+const ESCAPE = /\\(?:(u[\da-fA-F]{4}|[nrtbf"\\])|[^])/g;

@@ -134,7 +134,7 @@ export class JepsenReader {
 
   #kafkaInvocationOf(entry: HistoryEntry, client: Client, f: string): InvocationEvent | null {
     const { keyOf, ignore } = this.#pass;
-    client.kafka ??= new KafkaClient(keyOf);
+    client.kafka ??= new KafkaClient();
     if (KAFKA_SETUP.has(f)) {
       ignore(`${f} call`);
       return null;
@@ -159,7 +159,7 @@ export class JepsenReader {
     if (notation === null) {
       const isSetup = KAFKA_SETUP.has(client.f);
       if (isSetup || (kind !== "answered" && f !== "send"))
-        kafka!.restart(f, entry, kind === "answered");
+        kafka!.restart(f, entry, kind === "answered", this.#pass.keyOf);
       const response =
         kind === "answered" && !isSetup ? kafka!.responseOf(entry) : { answer: null };
       return isSetup ? null : { kind, client: name, line, index, ...response };

@@ -12,9 +12,9 @@ import {
 } from "../linearizability/history.ts";
 import { callsOf } from "../linearizability/validate.ts";
 import { isRead } from "../linearizability/values.ts";
-import { forEachPair, type Indexed, type EventPair } from "../pairing.ts";
 import { briefly, computable, isJsonList } from "./entry.ts";
 import type { Event, Ignored, Interpretation, InvocationEvent } from "./event.ts";
+import { forEachPair, type Indexed, type EventPair } from "./pairing.ts";
 import { readEvents } from "./read-events.ts";
 
 export interface ReadHistoryOptions {
@@ -96,7 +96,7 @@ interface Operations extends Pick<History, "operations" | "failed" | "skipped"> 
 const operationsOf = (events: Iterable<Event>, policy: ReadHistoryOptions): Operations => {
   const [operations, failed, absences]: [Operation[], Operation[], Operation[]] = [[], [], []];
   let [skipped, strays] = [0, 0];
-  const add = ({ invoked, completed }: EventPair<Event>): void => {
+  const add = ({ invoked, completed }: EventPair): void => {
     if (completed === null || completed.event.kind === "unknown") {
       if (invoked === null) strays++;
       else operations.push(operation(invoked, undefined, null));

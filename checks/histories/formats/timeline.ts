@@ -42,21 +42,15 @@ const placedIn = (box: string, line: number, parser: EdnParser) => {
   if (top === undefined || height === undefined || end === -1)
     throw formatError(line, "the box of an operation", BOX_START + box);
   const [called = "", returned = called] = box.slice(start.length, end).split(/<br ?\/?>/);
-  const { key = null, error = null, ...others } = detailsIn(unescaped(attributes), line, parser);
+  const details = detailsIn(unescaped(attributes), line, parser);
+  const { key = null, error = null, "final?": isFinal = null } = details;
   const at = (place: number, kind: string, label: string) => {
     const text = unescaped(label);
     // A string is printed without quotes.
     const isWords = /^[a-z;,]/i.test(text) && !/^(?:nil|true|false)\s*$/.test(text);
-    const value = isWords ? undefined : wholeValue(text, line, parser, true);
-    const fields = {
-      process,
-      type: kind,
-      f,
-      key,
-      error,
-      value: value === undefined ? text : value,
-    };
-    return { place, entry: createEntry({ ...fields, "final?": others["final?"] ?? null }, line) };
+    const value = isWords ? text : valueOrText(text, line, parser, true);
+    const fields = { process, type: kind, f, key, error, value, "final?": isFinal };
+    return { place, entry: createEntry(fields, line) };
   };
   const invoked = at(Number(top), "invoke", called);
   if (type === "invoke") return [invoked];
@@ -71,20 +65,15 @@ const detailsIn = (attributes: string, line: number, parser: EdnParser): EntryFi
   const [, map = ""] = /^Op:\n([^]*)/m.exec(tooltip) ?? [];
   // Where the value comes last, it is printed as in the label.
   const operation = [map, map.replace(/\n :value [^]*/, "}")]
-    .map((text) => wholeValue(text, line, parser, false))
+    .map((text) => valueOrText(text, line, parser, false))
     .find((value) => isRecord(value));
   return { ...operation, error: error === "nil" ? null : error };
 };
 
-/** The value that a text consists of; undefined if it is not exactly one value of EDN. */
-const wholeValue = (
-  text: string,
-  line: number,
-  parser: EdnParser,
-  isExact: boolean,
-): Json | undefined => {
+/** The value that a text consists of; the text itself if it is not exactly one value of EDN. */
+const valueOrText = (text: string, line: number, parser: EdnParser, isExact: boolean): Json => {
   const value = caught(UsageError, () => parser.first(text, line, isExact));
-  return value instanceof UsageError || text.slice(parser.at).trim() !== "" ? undefined : value;
+  return value instanceof UsageError || text.slice(parser.at).trim() !== "" ? text : value;
 };
 
 const CHARACTERS: Readonly<Record<string, string>> = {

@@ -30,18 +30,20 @@ export const bankChecker: Checker<Name> = {
   anomalies: ANOMALIES,
   vacuity: "no read returned a balance, or none showed a transfer",
   check(operations, findings, { initial, negativeBalances = false }) {
-    const given = givenBy(initial);
-    const balances = isRecord(initial) ? (initial as Record<string, number>) : null;
+    const balances = initialBalances(initial);
+    const givenTotal = typeof initial === "number" ? initial : balances && totalOf(balances);
     const isInitial = ({ answer }: Operation) => sortedJson(answer!) === sortedJson(balances);
     for (const part of byKey(operations)) {
       const reads = successfulReads(part);
       if (reads.length === 0) continue;
-      const accounts = given.accounts ?? commonest(reads, (one) => Object.keys(one).toSorted());
+      const accounts = balances
+        ? given(Object.keys(balances))
+        : commonest(reads, (one) => Object.keys(one).toSorted());
       const whole = reads.filter((read) => checkAccounts(read, accounts, findings));
       if (whole.length === 0) continue;
-      const total = given.total ?? commonest(whole, totalOf);
+      const total = givenTotal === null ? commonest(whole, totalOf) : given(givenTotal);
       findings.hasChecked ||= accounts.value.length > 0;
-      if (given.total === undefined) {
+      if (givenTotal === null) {
         findings.note(
           whole.length === 1
             ? `no initial total is given, so the total of the only read, ${total.value}, was compared with nothing`
@@ -60,19 +62,16 @@ export const bankChecker: Checker<Name> = {
   },
 };
 
-const givenBy = (
-  initial: Json | undefined,
-): { readonly total?: Expected<number>; readonly accounts?: Expected<readonly string[]> } => {
-  if (initial === undefined) return {};
-  if (typeof initial === "number") return { total: { value: initial, reads: [] } };
+const given = <T>(value: T): Expected<T> => ({ value, reads: [] });
+
+/** Null unless the user has stated each balance. */
+const initialBalances = (initial: Json | undefined): Readonly<Record<string, number>> | null => {
+  if (initial === undefined || typeof initial === "number") return null;
   if (!isRecord(initial) || !Object.values(initial).every((one) => typeof one === "number"))
     throw new UsageError(
       `the initial value of a bank is a total or a map of balances, actual ${valueExcerpt(initial)}`,
     );
-  return {
-    total: { value: totalOf(initial as Balances), reads: [] },
-    accounts: { value: Object.keys(initial), reads: [] },
-  };
+  return initial as Record<string, number>;
 };
 
 const balancesOf = ({ answer }: Operation): Balances => answer as Balances;

@@ -70,13 +70,17 @@ export const checkValidHistory = async (
 const hasSucceeded = ({ call, answer }: Operation): boolean =>
   call.do === "compare-and-set" ? answer === true : answer !== undefined;
 
+/** The options of a search for an order, with their defaults. */
+type OrderOptions = CheckHistoryOptions & HistorySpec & { seconds: number; memory: number };
+
 const checkOrder = async (
   operations: readonly Operation[],
   options: CheckHistoryOptions & Pick<HistorySpec, "guarantee">,
 ): Promise<CheckHistoryResult> => {
   const hasInitial = takesInitial(options.object);
   const { initial = hasInitial ? defaultInitial(operations) : null } = options;
-  const spec = { ...options, initial };
+  const { seconds = SECONDS, memory = MEMORY } = options;
+  const spec = { ...options, initial, seconds, memory };
   const normal = normalFormOf(operations, spec);
   const result = await checkNormal(normal, spec, (one) => operations[normal.indexOf(one)]!.key);
   const originals = result.conflict && new Map(normal.map((one, at) => [one, operations[at]!]));
@@ -94,7 +98,7 @@ const checkOrder = async (
 /** Whether a pass may rest on the initial value: a write of the same value can make it needless. */
 const needsInitial = async (
   operations: readonly Operation[],
-  options: CheckHistoryOptions & HistorySpec,
+  options: OrderOptions,
 ): Promise<boolean> => {
   if (!operations.some((operation) => observes(operation, options.initial))) return false;
   const spec = { ...options, initial: null };
@@ -103,11 +107,7 @@ const needsInitial = async (
   return !(await findsLinearizationQuickly(keys, spec, limitsOf(options)));
 };
 
-const limitsOf = ({
-  signal,
-  seconds = SECONDS,
-  memory = MEMORY,
-}: CheckHistoryOptions): OrderLimits => ({
+const limitsOf = ({ signal, seconds, memory }: OrderOptions): OrderLimits => ({
   pacer: new Pacer(host, { timeout: seconds, signal }),
   bytes: memory * 2 ** 20,
 });
@@ -115,10 +115,10 @@ const limitsOf = ({
 /** @param keyOf the key that an operation had before it was put in normal form. */
 const checkNormal = async (
   operations: readonly Operation[],
-  options: CheckHistoryOptions & HistorySpec,
+  options: OrderOptions,
   keyOf: (operation: Operation) => string | null,
 ): Promise<CheckHistoryResult> => {
-  const { object, guarantee, initial, seconds = SECONDS, memory = MEMORY } = options;
+  const { object, guarantee, initial, seconds, memory } = options;
   const unsupported = isSessionGuarantee(guarantee) ? unsupportedReason(operations, initial) : null;
   if (unsupported !== null) return { verdict: "unknown", conflict: null, reason: unsupported };
   const keys = byKey(operations);
@@ -160,12 +160,12 @@ const checkNormal = async (
 const findsLinearizationQuickly = async (
   keys: readonly (readonly Operation[])[],
   { object, initial }: HistorySpec,
-  { pacer, bytes }: OrderLimits,
+  limits: OrderLimits,
 ): Promise<boolean> => {
   for (const part of keys) {
     const search = searchFor(part, { object, guarantee: "linearizable", initial });
     const steps = STEPS + STEPS_PER_OPERATION * part.length;
-    if ((await takeTurn(search, steps, pacer, bytes)) !== true) return false;
+    if ((await takeTurn(search, steps, limits)) !== true) return false;
   }
   return true;
 };

@@ -55,7 +55,7 @@ export const searchParts = async (
     for (const [part, begun] of left) {
       const search = begun ?? starts[part]!();
       taken -= begun?.bytes ?? 0;
-      const found = await takeTurn(search, turn, pacer, bytes - taken);
+      const found = await takeTurn(search, turn, { pacer, bytes: bytes - taken });
       if (found === false) return { verdict: "no", part, reached: search.reached };
       if (found === "time" || found === "interrupt")
         return { verdict: "unknown", part, stopped: found };
@@ -73,8 +73,7 @@ export const searchParts = async (
 export const takeTurn = async (
   search: ResumableSearch,
   steps: number,
-  pacer: Pacer,
-  bytes: number,
+  { pacer, bytes }: OrderLimits,
 ): Promise<boolean | Limit | null> => {
   try {
     for (let step = 0; step < steps; step += POLL_INTERVAL) {

@@ -17,7 +17,8 @@ export const searchFor = (part: readonly Operation[], spec: HistorySpec): Resuma
   const { guarantee, initial } = spec;
   if (isSessionGuarantee(guarantee)) return sessionSearch(part, initial, guarantee);
   const isOrdered = fastPathVerdict(part, spec);
-  return isOrdered === null ? orderSearch(part, spec) : finishedSearch(isOrdered);
+  if (isOrdered === null) return orderSearch(part, spec);
+  return { advance: () => isOrdered, bytes: 0, steps: 0, reached: Infinity };
 };
 
 /** The general search, for linearizability and sequential consistency. */
@@ -68,11 +69,3 @@ const lostDataIn = (
   }
   return null;
 };
-
-/** Wraps a known verdict as an already finished search. */
-const finishedSearch = (isOrdered: boolean): ResumableSearch => ({
-  advance: () => isOrdered,
-  bytes: 0,
-  steps: 0,
-  reached: Infinity,
-});

@@ -8,7 +8,6 @@ import {
   type Pattern,
   shortestCycle,
   type Subgraph,
-  wholeOf,
 } from "./cycles.ts";
 import type { Dependencies, TxnEdge, EdgeKind, Work, KeyAnalysis } from "./dependencies.ts";
 import type { TxnFinding, TxnFindings } from "./finding.ts";
@@ -55,12 +54,12 @@ interface Context extends Pick<KeyAnalysis, "explain"> {
 
 /** Finds a shortest dependency cycle of each kind. */
 export function* findCycles(graph: Dependencies, context: Context): Work {
-  const inRealTime = cyclicPart(wholeOf(graph), "real-time");
+  const inRealTime = cyclicPart(graph, "real-time");
   if (inRealTime.edges.length === 0) return;
   yield;
-  const inProcesses = cyclicPart(inRealTime, "process");
+  const inProcesses = cyclicPart(graph, "process", inRealTime.edges);
   yield;
-  yield* findWithoutOrder(cyclicPart(inProcesses, "none"), context);
+  yield* findWithoutOrder(cyclicPart(graph, "none", inProcesses.edges), context);
   const open = FORBIDDEN.filter(([isolation]) => !isExcluded(isolation, context));
   yield* findWithOrder(inProcesses, "process", open, context);
   if (context.history.hasInvocations) yield* findWithOrder(inRealTime, "real-time", open, context);

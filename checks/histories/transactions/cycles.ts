@@ -201,13 +201,9 @@ const layersOf = ({ graph, edges }: Subgraph, moves: readonly PatternMove[]): Pa
   return { width, size, begins, to: targets, origins };
 };
 
-export const wholeOf = (graph: Dependencies): Subgraph => ({
-  graph,
-  edges: new Int32Array(graph.froms.length).map((_, edge) => edge),
-});
-
 /** Keeps the edges that hold under an order, and lie on a cycle of such edges. */
-export const cyclicPart = ({ graph, edges: all }: Subgraph, order: Order): Subgraph => {
+export const cyclicPart = (graph: Dependencies, order: Order, among?: Int32Array): Subgraph => {
+  const all = among ?? new Int32Array(graph.froms.length).map((_, edge) => edge);
   const most = ORDERS.indexOf(order);
   const edges = filtered(all, (edge) => graph.orderAt(edge) <= most);
   const moves = EDGE_KINDS.map((kind) => ({ from: 0, kind, to: 0 }));

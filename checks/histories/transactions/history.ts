@@ -6,7 +6,7 @@ import { truncated } from "../../base/text.ts";
 import type { Json } from "../../results/trace.ts";
 import { hasSteps } from "../formats/calls.ts";
 import type { Event } from "../formats/event.ts";
-import { forEachPair, type EventPair } from "../pairing.ts";
+import { forEachPair, type EventPair } from "../formats/pairing.ts";
 import { stepJson, listText, type Name, toName, nameText, type TxnStep } from "./steps.ts";
 
 /** A growing list of 32-bit integers, outside the JavaScript heap. */
@@ -167,7 +167,7 @@ export class TxnHistory {
     return { at, by, key, isWrite: length === WRITE, value, source, length: Math.max(0, length) };
   }
 
-  #add({ invoked, completed }: EventPair<Event>): void {
+  #add({ invoked, completed }: EventPair): void {
     const { index, client } = (completed ?? invoked).event;
     const outcome = OUTCOMES[completed?.event.kind ?? "unknown"];
     const answer = completed?.event.answer ?? null;

@@ -7,7 +7,7 @@ import { type TxnHistory, MISSING } from "./history.ts";
 import { searchOrders } from "./order-search.ts";
 import { findingsInRegister, type Register, tracesReads } from "./registers.ts";
 import { type Name, nameText, type TxnNames } from "./steps.ts";
-import { INITIAL, type Succession, type VersionOrder, versionOrderOf } from "./version-order.ts";
+import { INITIAL, type VersionOrder, versionOrderOf } from "./version-order.ts";
 import { indexWrites } from "./writes.ts";
 
 /** Holds the index of only one register at a time. */
@@ -139,22 +139,14 @@ const reasonOf = (
   const fact = `${before} ${seen}${also}, and ${after} wrote the newer ${newer}`;
   const succession = successors.get(version)?.get(to);
   if (succession === undefined) return fact;
-  const earlier = `${succession.earlier === version ? "wrote" : "read"} ${older}`;
-  const later = `${succession.later === to ? "wrote" : "read"} ${newer}`;
-  return `${fact}: ${evidenceText(succession, earlier, later, call)}`;
-};
-
-const evidenceText = (
-  { order, earlier, later }: Succession,
-  didEarlier: string,
-  didLater: string,
-  call: TxnNames,
-): string => {
+  const { order, earlier, later } = succession;
+  const didEarlier = `${earlier === version ? "wrote" : "read"} ${older}`;
+  const didLater = `${later === to ? "wrote" : "read"} ${newer}`;
   const [first, second] = [call(earlier), call(later)];
-  if (earlier === later) return `${first} ${didEarlier} first`;
-  if (order === "none") return `${second} ${didLater}, and saw another write of ${first}`;
+  if (earlier === later) return `${fact}: ${first} ${didEarlier} first`;
+  if (order === "none") return `${fact}: ${second} ${didLater}, and saw another write of ${first}`;
   const where = order === "process" ? " in the same process" : "";
-  return `${first} ${didEarlier} and had ended when ${second}, which ${didLater}, began${where}`;
+  return `${fact}: ${first} ${didEarlier} and had ended when ${second}, which ${didLater}, began${where}`;
 };
 
 /**

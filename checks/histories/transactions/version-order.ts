@@ -14,7 +14,7 @@ import type { Register } from "./registers.ts";
 export const INITIAL = MISSING;
 
 /** The evidence that one version follows another. */
-export interface Succession {
+interface Succession {
   /** The order of transactions that the evidence relies on. */
   readonly order: Order;
   /**

@@ -4,15 +4,9 @@
  */
 import { groupedBy, runningBest } from "../../../base/collections.ts";
 import type { Operation } from "../../linearizability/history.ts";
-import {
-  isCommit,
-  type OffsetCall,
-  type LogPartition,
-  offsetText,
-  type KnownLog,
-} from "./partitions.ts";
+import { isCommit, type KnownLog, type OffsetCall, offsetText } from "./partitions.ts";
 
-export const committedOffsets = ({ offsets }: LogPartition): KnownLog["committedBy"] => {
+export const committedOffsets = (offsets: readonly OffsetCall[]): KnownLog["committedBy"] => {
   const highest = runningBest(
     offsets.filter(isCommit),
     ({ operation }) => operation.start,
@@ -22,8 +16,8 @@ export const committedOffsets = ({ offsets }: LogPartition): KnownLog["committed
 };
 
 export const checkCommits = ({ partition, committedBy, findings }: KnownLog): void => {
-  const mayOverwrite = overwritesIn(partition);
   const commits = partition.offsets.filter(isCommit);
+  const mayOverwrite = overwritesIn(commits);
   const missedBy = missedCommits(commits);
   const latest = new Map<string, OffsetCall>();
   for (const call of partition.offsets) {
@@ -33,7 +27,7 @@ export const checkCommits = ({ partition, committedBy, findings }: KnownLog): vo
     latest.set(sessionOf(call), call);
     if (isCommit(call)) continue;
     const listed = `${offsetText(partition, offset)} is listed as committed`;
-    const isListed = isIn(call, partition);
+    const isListed = isIn(call, partition.key);
     const went = isListed ? `went back to ${offset}` : "was later missing from the list";
     const { lost, isStale } = missedBy(call, isListed);
     if (offset > Math.max(0, committedBy(operation.end) + 1))
@@ -60,7 +54,7 @@ export const checkCommits = ({ partition, committedBy, findings }: KnownLog): vo
 };
 
 /** Kafka lists -1 for a key without a commit. */
-const isIn = ({ operation: { answer } }: OffsetCall, { key }: LogPartition): boolean =>
+const isIn = ({ operation: { answer } }: OffsetCall, key: string): boolean =>
   Object.hasOwn(answer as object, key) && (answer as Record<string, number>)[key]! >= 0;
 
 /**
@@ -105,12 +99,12 @@ const sessionOf = ({ operation: { client, node } }: OffsetCall): string =>
   JSON.stringify([client, node]);
 
 /** Returns a test for whether a listed offset may stem from a commit that took effect late. */
-const overwritesIn = ({ offsets }: LogPartition): ((listing: OffsetCall) => boolean) => {
+const overwritesIn = (all: readonly OffsetCall[]): ((listing: OffsetCall) => boolean) => {
   /** A pending commit can overwrite later calls even of its own session. */
   const sourceOf = (commit: OffsetCall): string =>
     commit.operation.end === null ? "" : sessionOf(commit);
   const earliest = new Map<number, readonly OffsetCall[]>();
-  for (const [offset, commits] of groupedBy(offsets.filter(isCommit), (one) => one.offset)) {
+  for (const [offset, commits] of groupedBy(all, (one) => one.offset)) {
     // Whichever session asks, the first commit of another one is among these two.
     const other = commits.find((commit) => sourceOf(commit) !== sourceOf(commits[0]!));
     earliest.set(offset, [commits[0]!, other ?? commits[0]!]);

@@ -4,19 +4,10 @@ import type { Json } from "../../../results/trace.ts";
 import type { Operation } from "../../linearizability/history.ts";
 import { mapKey, sortedJson } from "../../linearizability/values.ts";
 import { type FailedWriteOf, valueExcerpt } from "../findings.ts";
-import {
-  type LogFindings,
-  type LogPartition,
-  offsetText,
-  type KnownLog,
-  type LogMessage,
-} from "./partitions.ts";
+import { type KnownLog, type LogMessage, offsetText } from "./partitions.ts";
 
 /** The entries in the order of their offsets, which may be sparse. */
-export const contentsOf = (
-  partition: LogPartition,
-  findings: LogFindings,
-): readonly LogMessage[] => {
+export const contentsOf = ({ partition, findings }: Pick<KnownLog, "partition" | "findings">) => {
   const entries = new Map<number, LogMessage>();
   const disputed = new Set<number>();
   const place = (offset: number, value: Json, witness: Operation): LogMessage | null => {

@@ -21,8 +21,9 @@ export const logChecker: Checker<LogAnomaly> = {
     const finalStart = isMarked ? lastFinalStart([...operations, ...(options.failed ?? [])]) : null;
     const failedSend = failedWriteOf(options);
     for (const partition of logPartitions(operations)) {
-      const entries = contentsOf(partition, findings);
-      const log = { partition, entries, committedBy: committedOffsets(partition), findings };
+      const entries = contentsOf({ partition, findings });
+      const committedBy = committedOffsets(partition.offsets);
+      const log = { partition, entries, committedBy, findings };
       checkOrigins(log, failedSend);
       checkSendOrder(log);
       checkPolls(log);

@@ -46,7 +46,7 @@ export interface KnownLog {
   readonly entries: readonly LogMessage[];
   /** The highest offset whose commit had begun at a position of the history, or `-Infinity`. */
   readonly committedBy: (position: number) => number;
-  readonly findings: LogFindings;
+  readonly findings: CheckerFindings<LogAnomaly>;
 }
 
 export const isCommit = ({ operation }: OffsetCall): boolean =>
@@ -105,4 +105,3 @@ export const LOG_ANOMALIES = [
 ] as const;
 
 export type LogAnomaly = (typeof LOG_ANOMALIES)[number];
-export type LogFindings = CheckerFindings<LogAnomaly>;

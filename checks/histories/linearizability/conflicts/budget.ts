@@ -37,9 +37,8 @@ export class StepBudget {
     size: number,
     maxSteps = this.#left / 8,
   ): Promise<boolean | null> {
-    const { pacer, bytes } = this.#limits;
-    if (await pacer.isOver()) return null;
-    const found = await takeTurn(search, maxSteps, pacer, bytes);
+    if (await this.#limits.pacer.isOver()) return null;
+    const found = await takeTurn(search, maxSteps, this.#limits);
     this.spend(SETUP_STEPS + size + search.steps + search.bytes / BYTES_PER_STEP);
     return typeof found === "boolean" ? found : null;
   }

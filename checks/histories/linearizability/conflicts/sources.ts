@@ -11,13 +11,23 @@ import { isPendingDequeue, isReadOnly } from "../validate.ts";
 import { byKey, valueSeenBy, sortedJson, writtenBy } from "../values.ts";
 
 export type Alternatives = readonly (readonly Operation[])[];
-export type GroupsOf = (operation: Operation) => Alternatives;
+type GroupsOf = (operation: Operation) => Alternatives;
+
+/** Indexes what each operation may depend on. */
+export const causesIn = (all: readonly Operation[], spec: HistorySpec) => {
+  // The writes of the value that an operation observed. It must have observed a value.
+  const writersOf = forEachKey(all, (part) => {
+    const writesOf = writesIn(part);
+    return (operation) => writesOf(valueSeenBy(operation)!);
+  });
+  return { sourcesOf: sourcesIn(all, spec, writersOf), supportOf: supportIn(all, spec, writersOf) };
+};
 
 /**
  * Indexes the writes that an operation may have read from: one list of alternatives for the value
  * it observed or, with appends, for each appended substring.
  */
-export const sourcesIn = (
+const sourcesIn = (
   all: readonly Operation[],
   { object, initial }: HistorySpec,
   writersOf: GroupsOf,
@@ -79,13 +89,6 @@ const transactionsReadBy = (all: readonly Operation[], exempt?: string): GroupsO
       .map((read) => writers.get(accessKey(read)) ?? []);
 };
 
-/** Indexes the writes of the value that an operation observed. It must have observed a value. */
-export const writersIn = (all: readonly Operation[]): GroupsOf =>
-  forEachKey(all, (part) => {
-    const writesOf = writesIn(part);
-    return (operation) => writesOf(valueSeenBy(operation)!);
-  });
-
 /** Indexes writes by value. With appends, a string maps to the writes of each of its substrings. */
 export const writesIn = (part: readonly Operation[]): ((value: Json) => Alternatives) => {
   const writes = part.filter((one) => writtenBy(one) !== undefined && !isReadOnly(one));
@@ -125,7 +128,7 @@ const substringWrites = (writes: readonly Operation[]): ((text: string) => Alter
  * for a read of its value. If a set of operations has a linearizable superset, it has one within
  * the transitive closure of its support.
  */
-export const supportIn = (
+const supportIn = (
   all: readonly Operation[],
   { object, initial }: HistorySpec,
   writersOf: GroupsOf,

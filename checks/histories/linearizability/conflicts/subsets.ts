@@ -6,14 +6,7 @@ import { fastPathVerdict, orderSearch, searchFor } from "../dispatch.ts";
 import { HAVOC } from "../havoc.ts";
 import { byInvocation, type HistorySpec, type Operation } from "../history.ts";
 import type { StepBudget } from "./budget.ts";
-import {
-  closureOf,
-  type Alternatives,
-  type GroupsOf,
-  sourcesIn,
-  supportIn,
-  writersIn,
-} from "./sources.ts";
+import { type Alternatives, causesIn, closureOf } from "./sources.ts";
 
 /**
  * In an approximate linearizability check of a subset of the history, a sequence of more than this
@@ -43,16 +36,13 @@ interface Effort {
 export class Subsets {
   readonly all: readonly Operation[];
   readonly #spec: HistorySpec;
-  readonly #sourcesOf: GroupsOf;
-  readonly #supportOf: GroupsOf;
+  readonly #causes: ReturnType<typeof causesIn>;
 
   /** @param all the operations to draw subsets from; for linearizability, those of one key. */
   constructor(all: readonly Operation[], spec: HistorySpec) {
     this.all = byInvocation(all);
     this.#spec = spec;
-    const writersOf = writersIn(this.all);
-    this.#sourcesOf = sourcesIn(this.all, spec, writersOf);
-    this.#supportOf = supportIn(this.all, spec, writersOf);
+    this.#causes = causesIn(this.all, spec);
   }
 
   /**
@@ -61,7 +51,7 @@ export class Subsets {
    * others. A counterexample includes one write per value.
    */
   sourcesOf(operation: Operation): Alternatives {
-    return this.#sourcesOf(operation).flatMap((group) => {
+    return this.#causes.sourcesOf(operation).flatMap((group) => {
       const others = group.filter((other) => other !== operation);
       const early = others.filter(({ start }) => start < (operation.end ?? Infinity));
       return others.length === 0 ? [] : [(early.length > 0 ? early : others).toReversed()];
@@ -73,7 +63,7 @@ export class Subsets {
    * of candidate writes.
    */
   countSources(operation: Operation): number {
-    return this.#sourcesOf(operation).length;
+    return this.#causes.sourcesOf(operation).length;
   }
 
   /**
@@ -90,7 +80,7 @@ export class Subsets {
   }
 
   withSupport(some: Iterable<Operation>): readonly Operation[] {
-    return byInvocation(closureOf(some, this.#supportOf));
+    return byInvocation(closureOf(some, this.#causes.supportOf));
   }
 
   /**
@@ -121,7 +111,7 @@ export class Subsets {
    * may consist of thousands of appends.
    */
   #onlySourcesOf(operation: Operation, budget: StepBudget): Alternatives {
-    const groups = budget.isSpent ? [] : this.#sourcesOf(operation);
+    const groups = budget.isSpent ? [] : this.#causes.sourcesOf(operation);
     budget.spend(groups.length / OPERATIONS_PER_STEP);
     return groups.filter(({ length }) => length === 1);
   }

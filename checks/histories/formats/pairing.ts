@@ -1,15 +1,5 @@
 /** Pairs the invocations of a history with their completions, as Jepsen does: by client. */
-
-interface Event {
-  readonly client: unknown;
-  /** If given, events are paired by it instead. */
-  readonly id?: number;
-  /** `call` for an invocation; any other kind is a completion. */
-  readonly kind: string;
-}
-
-type Invocation<E> = Extract<E, { readonly kind: "call" }>;
-type Completion<E> = Exclude<E, { readonly kind: "call" }>;
+import type { CompletionEvent, Event, InvocationEvent } from "./event.ts";
 
 /** An event and its zero-based position among the events. */
 export interface Indexed<E> {
@@ -18,27 +8,30 @@ export interface Indexed<E> {
 }
 
 /** The two events of one operation. A history may lack either. */
-export type EventPair<E> =
-  | { readonly invoked: Indexed<Invocation<E>>; readonly completed: null }
-  | { readonly invoked: Indexed<Invocation<E>> | null; readonly completed: Indexed<Completion<E>> };
+export type EventPair =
+  | { readonly invoked: Indexed<InvocationEvent>; readonly completed: null }
+  | {
+      readonly invoked: Indexed<InvocationEvent> | null;
+      readonly completed: Indexed<CompletionEvent>;
+    };
 
 /**
  * Visits each operation when it ends: at its completion, at its client's next invocation, or at the
  * end of the history.
  * @param onOverlap called if a client invokes an operation while another is pending; may throw.
  */
-export const forEachPair = <E extends Event>(
-  events: Iterable<E>,
-  visit: (pair: EventPair<E>) => void,
-  onOverlap?: (pending: Invocation<E>, next: Invocation<E>) => void,
+export const forEachPair = (
+  events: Iterable<Event>,
+  visit: (pair: EventPair) => void,
+  onOverlap?: (pending: InvocationEvent, next: InvocationEvent) => void,
 ): void => {
   // A client keeps its entry between calls, since deleting it would make the map rehash often.
-  const pending = new Map<unknown, Indexed<Invocation<E>> | null>();
+  const pending = new Map<unknown, Indexed<InvocationEvent> | null>();
   let at = 0;
   for (const event of events) {
     const slot = event.id ?? event.client;
     const invoked = pending.get(slot) ?? null;
-    if (isInvocation(event)) {
+    if (event.kind === "call") {
       pending.set(slot, { event, at: at++ });
       if (invoked === null) continue;
       onOverlap?.(invoked.event, event);
@@ -46,12 +39,10 @@ export const forEachPair = <E extends Event>(
     } else {
       if (event.id === undefined) pending.set(slot, null);
       else pending.delete(slot);
-      visit({ invoked, completed: { event: event as Completion<E>, at: at++ } });
+      visit({ invoked, completed: { event, at: at++ } });
     }
   }
   const unfinished = [...pending.values()].filter((invoked) => invoked !== null);
   for (const invoked of unfinished.toSorted((one, other) => one.at - other.at))
     visit({ invoked, completed: null });
 };
-
-const isInvocation = <E extends Event>(event: E): event is Invocation<E> => event.kind === "call";
