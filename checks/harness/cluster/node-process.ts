@@ -1,5 +1,5 @@
 /** Starts a node of the runtime in a supervised process, and learns why it ended. */
-import type { SupervisedProcess, Supervisor } from "../processes/supervisor.ts";
+import type { Supervisor } from "../processes/supervisor.ts";
 import { once } from "node:events";
 import { UsageError } from "../../base/errors.ts";
 import { moduleFile } from "../../base/host/paths.ts";
@@ -12,15 +12,9 @@ export interface NodeOrder extends Pick<ServeOptions, "folder" | "module" | "tra
   readonly proxyPorts?: readonly number[];
 }
 
-export interface NodeProcess {
-  readonly process: SupervisedProcess;
-  /** Resolves once it takes requests, or has ended. */
-  readonly serving: Promise<unknown>;
-  /** Says how it ended, with its own message if it gave one. */
-  readonly ended: Promise<NodeExit>;
-}
+export type NodeProcess = Awaited<ReturnType<typeof startNodeProcess>>;
 
-export interface NodeExit {
+interface NodeExit {
   /** Such as `was killed by SIGKILL`. */
   readonly how: string;
   readonly error: string | null;
@@ -33,11 +27,7 @@ export const exitText = ({ how, error }: NodeExit): string =>
 const errorIn = (line: string): string | undefined =>
   (/^strategos: (.*)/.exec(line) ?? /"event":"failure".*"message":"(.*)"\}$/.exec(line))?.[1];
 
-export const startNodeProcess = async (
-  supervisor: Supervisor,
-  node: string,
-  order: NodeOrder,
-): Promise<NodeProcess> => {
+export const startNodeProcess = async (supervisor: Supervisor, node: string, order: NodeOrder) => {
   if (process.platform === "win32")
     throw new UsageError("a local cluster needs process groups, which Windows lacks: use WSL");
   const options = process.execArgv.filter((word) => !word.startsWith("--inspect"));
@@ -46,7 +36,9 @@ export const startNodeProcess = async (
   let error: string | null = null;
   const lines = new Lines(2 ** 16, (line) => (error = errorIn(line) ?? error));
   child.stderr.on("data", (chunk: Buffer) => lines.push(chunk));
-  const ended = child.ended.then((how) => ({ how, error }));
+  /** Says how it ended, with its own message if it gave one. */
+  const ended = child.ended.then((how): NodeExit => ({ how, error }));
+  /** Resolves once it takes requests, or has ended. */
   const serving = Promise.race([once(child.stdout, "data"), ended]);
   return { process: child, serving, ended };
 };

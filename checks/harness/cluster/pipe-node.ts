@@ -20,12 +20,7 @@ import { UsageError } from "../../base/errors.ts";
 import { errorBody, type MessageBody } from "../maelstrom/message.ts";
 import { nodeName } from "../maelstrom/names.ts";
 
-export interface PipeNode {
-  /** @throws Error if the body is no message of the protocol */
-  readonly receive: (from: number, body: MessageBody) => void;
-  readonly ask: (request: ServiceRequest) => Promise<Answer<string>>;
-  readonly stop: () => Promise<void>;
-}
+export type PipeNode = Awaited<ReturnType<typeof startPipeNode>>;
 
 interface PipeNodeOptions {
   readonly protocol: Protocol<ServiceTypes>;
@@ -37,7 +32,7 @@ interface PipeNodeOptions {
   readonly fail: (error: unknown) => never;
 }
 
-export const startPipeNode = async (options: PipeNodeOptions): Promise<PipeNode> => {
+export const startPipeNode = async (options: PipeNodeOptions) => {
   const { protocol, names, self, send, fail } = options;
   const { log, records, incarnation, unlock } = await openFolder(options);
   const guarded = (work: () => void) => (): void => {
@@ -81,10 +76,11 @@ export const startPipeNode = async (options: PipeNodeOptions): Promise<PipeNode>
   // Maelstrom's network has no connections: it only loses, repeats and reorders messages.
   for (const peer of peers) if (peer !== self) take({ kind: "link", peer, up: true });
   return {
-    receive: (from, body) =>
+    /** @throws Error if the body is no message of the protocol */
+    receive: (from: number, body: MessageBody) =>
       take({ kind: "message", from, message: protocol.codecs.message.decode(body["message"]) }),
-    ask: (request) =>
-      new Promise((resolve) => {
+    ask: (request: ServiceRequest) =>
+      new Promise<Answer<string>>((resolve) => {
         waiting.set(++requests, resolve);
         take({ kind: "request", id: requests, request });
       }),

@@ -26,6 +26,7 @@ interface ClientOptions<R extends Request> {
   /** Seconds after which the outcome of a call is unknown. */
   readonly timeout: number;
   readonly workload: Workload<R>;
+  readonly generator: CallGenerator<R>;
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
 }
@@ -38,17 +39,15 @@ const SPARE_READS = 1000;
 
 export class Clients<R extends Request> {
   readonly #options: ClientOptions<R>;
-  readonly #generator: CallGenerator<R>;
   #named = 0;
 
-  constructor(options: ClientOptions<R>, generator: CallGenerator<R>) {
+  constructor(options: ClientOptions<R>) {
     this.#options = options;
-    this.#generator = generator;
   }
 
   /** Makes calls for some seconds, `rate` a second in all, with uniformly random gaps. */
   async run(seconds: number, rate: number, random: Random): Promise<void> {
-    const { concurrency, recorder, signal } = this.#options;
+    const { concurrency, generator, recorder, signal } = this.#options;
     const end = recorder.now() + seconds * 1000;
     let nextAt = rate === 0 ? end : 0;
     await this.#each(concurrency, async (worker) => {
@@ -58,7 +57,7 @@ export class Clients<R extends Request> {
         nextAt = at + (2000 * random.next()) / rate;
         await abortableSleep(Math.min(at, end) - recorder.now(), signal);
         if (signal.aborted || !(at < end)) return;
-        await call(worker, (client) => this.#generator.next(client));
+        await call(worker, (client) => generator.next(client));
       }
     });
   }
@@ -69,8 +68,8 @@ export class Clients<R extends Request> {
    * @returns why they are incomplete; empty if they are not.
    */
   async readFinally(isOnEveryNode: boolean, patience: number): Promise<readonly string[]> {
-    const { nodes, concurrency, recorder, signal } = this.#options;
-    const sequences = () => [...(this.#generator.finalReads?.() ?? [])].values();
+    const { nodes, concurrency, generator, recorder, signal } = this.#options;
+    const sequences = () => [...(generator.finalReads?.() ?? [])].values();
     const isPinned = isOnEveryNode && nodes.length > 0;
     const shared = isPinned ? null : sequences();
     // A sequence may depend on the responses, and a faulty server must not prolong it forever.
@@ -109,7 +108,7 @@ export class Clients<R extends Request> {
 
   /** A client, as the function that makes its next call to the node of a given number. */
   #client(worker: number, isFinal: boolean) {
-    const { invoke, nodes, timeout, workload, recorder } = this.#options;
+    const { invoke, nodes, timeout, workload, generator, recorder } = this.#options;
     const object = "object" in workload.check ? workload.check.object : null;
     // The responses of a user's own object may be anything.
     const isOwnObject = object !== null && typeof object !== "string";
@@ -141,7 +140,7 @@ export class Clients<R extends Request> {
         expectSameSteps(request, completion.answer);
         if (object !== null) expectValid(request, completion.answer, object);
       }
-      this.#generator.observe?.(client, request, completion);
+      generator.observe?.(client, request, completion);
       return completion;
     };
   }

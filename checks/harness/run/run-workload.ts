@@ -92,7 +92,7 @@ export const driveWorkload = async <R extends Request>(
   const ticking = setInterval(() => void showProgress().catch(fail), PROGRESS_MS);
   try {
     const clientOptions = { invoke, nodes, concurrency, timeout, workload, recorder, signal };
-    const clients = new Clients(clientOptions, workload.start(new Random(seed)));
+    const clients = new Clients({ ...clientOptions, generator: workload.start(new Random(seed)) });
     const nemesis = { faults, seed, seconds, interval, faultTimeout };
     const [periods] = await Promise.all([
       runNemesis(nemesis, recorder, signal, (active) => (fault = active)).catch(fail),

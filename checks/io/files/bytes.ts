@@ -6,7 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { UsageError } from "../../base/errors.ts";
 import { MAX_BYTES, MAX_EXPANSION, MAX_RECORD } from "../../histories/formats/limits.ts";
-import { whyUnreadable } from "./errors.ts";
+import { inFile, whyUnreadable } from "./errors.ts";
 
 export type Bytes = Iterable<Buffer> | AsyncIterable<Buffer>;
 
@@ -71,7 +71,7 @@ export async function* uncompressed(bytes: Bytes, maxExpansion = Infinity): Asyn
 /**
  * Opens a file, or standard input for `-`, so that it can be read several times without being held.
  * What comes from a pipe or is compressed is copied to a temporary file. The caller closes it.
- * @throws UsageError
+ * @throws UsageError that names the file
  */
 export const openRereadable = async (file: string): Promise<number> => {
   let descriptor: number | undefined;
@@ -88,7 +88,8 @@ export const openRereadable = async (file: string): Promise<number> => {
     return descriptor;
   } catch (error) {
     if (descriptor !== undefined) closeSync(descriptor);
-    throw new UsageError((isDamagedGzip(error) ? "damaged gzip: " : "") + whyUnreadable(error));
+    const what = isDamagedGzip(error) ? "damaged gzip: " : "";
+    throw inFile(file, new UsageError(what + whyUnreadable(error)));
   }
 };
 

@@ -31,3 +31,12 @@ export const inFile = (file: string, error: unknown): unknown => {
   const message = error.message.replace(/^line /, "");
   return new UsageError(`${file}:${/^\d/.test(message) ? "" : " "}${message}`);
 };
+
+/** Runs a check of a file's content. @throws UsageError with the prefix of `inFile` */
+export const withinFile = <T>(file: string, act: () => T): T => {
+  try {
+    return act();
+  } catch (error) {
+    throw inFile(file, error);
+  }
+};

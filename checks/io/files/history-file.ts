@@ -25,9 +25,7 @@ export const readHistoryFile = async <T extends Pick<Consumed<unknown>, "warning
   TooLarge: ErrorClass = UsageError,
 ): Promise<T & { readonly file: string }> => {
   const file = historyFileOf(argument);
-  const descriptor = await openRereadable(file).catch((error: unknown) => {
-    throw inFile(file, error);
-  });
+  const descriptor = await openRereadable(file);
   const readAs = (name: string | undefined): T => {
     try {
       return read(() => whileMemoryLasts(decodeChunks(chunksOf(descriptor), name), TooLarge));

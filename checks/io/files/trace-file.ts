@@ -14,7 +14,7 @@ export interface TraceFile extends ReportedViolation {
   readonly digest: string;
   readonly counterexample: Counterexample;
   readonly property: string;
-  readonly module?: string;
+  readonly module?: string | undefined;
   /** The trace file's original JSON document, and the name of its schema. */
   readonly published: { readonly document: object; readonly schema: string };
 }
@@ -30,9 +30,7 @@ export const traceIn = (read: JsonFile): TraceFile => {
   const { counterexample, property } = found;
   if (counterexample === null || property === null)
     throw new UsageError(`${file}: contains no counterexample (${end})`);
-  const { module, ...rest } = found;
-  const isFile = module !== undefined && { module };
-  return { ...rest, ...isFile, counterexample, property, published };
+  return { ...found, counterexample, property, published };
 };
 
 /**

@@ -25,18 +25,16 @@ export interface Loaded {
 export const loadModel = async (name: string): Promise<Loaded> => {
   if (isPath(name)) return modelAt(name);
   const model = await modelNamed(name);
-  if (model === null) {
-    const famous = (await import("./famous-bugs.ts")).famousBugAsModelText(name);
-    if (famous !== null && withModuleExtension(name) === null) throw new UsageError(famous);
-    const list = (): string => commandLine("list");
-    const names = await catalogueNames();
-    const meant = (await import("./topics.ts")).modelsMeant(name, names);
-    const unknown = unknownName("model", name, names, { list, meant });
-    const file = withModuleExtension(name);
-    const hint = file === null ? "" : `: did you mean ${file}?`;
-    throw new UsageError(`${unknown}; a path must contain "/" or end in .ts or .js${hint}`);
-  }
-  return { model, module: null };
+  if (model !== null) return { model, module: null };
+  const file = withModuleExtension(name);
+  const famous = (await import("./famous-bugs.ts")).famousBugAsModelText(name);
+  if (famous !== null && file === null) throw new UsageError(famous);
+  const list = (): string => commandLine("list");
+  const names = await catalogueNames();
+  const meant = (await import("./topics.ts")).modelsMeant(name, names);
+  const unknown = unknownName("model", name, names, { list, meant });
+  const hint = file === null ? "" : `: did you mean ${file}?`;
+  throw new UsageError(`${unknown}; a path must contain "/" or end in .ts or .js${hint}`);
 };
 
 /** Adds `.ts` or `.js` to a path if such a file exists; otherwise returns null. */

@@ -3,17 +3,13 @@ import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { OwnObject } from "../../histories/linearizability/history.ts";
 import { validateOwnObject } from "../../histories/linearizability/own-object.ts";
-import { inFile } from "../files/errors.ts";
+import { withinFile } from "../files/errors.ts";
 import { exportsAt } from "./load-model.ts";
 
 export const loadObject = async (path: string): Promise<OwnObject> => {
   const { default: object } = (await exportsAt(path)) as { readonly default?: unknown };
   if (!isRecord(object))
     throw new UsageError(`${path} exports no object: export { initial, apply } by default`);
-  try {
-    validateOwnObject(object);
-  } catch (error) {
-    throw inFile(path, error);
-  }
+  withinFile(path, () => validateOwnObject(object));
   return object as unknown as OwnObject;
 };

@@ -1,5 +1,5 @@
 /** Finds the files that the LOG arguments of `validate` stand for. */
-import { type Dirent, existsSync, readdirSync, type Stats, statSync } from "node:fs";
+import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { inPath } from "../files/errors.ts";
@@ -63,7 +63,7 @@ export const logsIn = (folder: string, warn?: Warn): readonly string[] => {
   }
   // A node's write-ahead log is in files named *.log.
   const left = isNodeFolder(folder) ? ["data", "cluster.json"] : ["node_modules"];
-  return entriesOf(folder)
+  return inPath(folder, () => readdirSync(folder, { withFileTypes: true }))
     .filter(({ name }) => !name.startsWith(".") && !left.includes(name))
     .toSorted((a, b) => byAge(a.name, b.name))
     .flatMap((entry) => {
@@ -75,9 +75,6 @@ export const logsIn = (folder: string, warn?: Warn): readonly string[] => {
       return [];
     });
 };
-
-const entriesOf = (folder: string): readonly Dirent[] =>
-  inPath(folder, () => readdirSync(folder, { withFileTypes: true }));
 
 const byName = (a: string, b: string): number => a.localeCompare(b, "en", { numeric: true });
 

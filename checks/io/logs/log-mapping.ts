@@ -17,7 +17,7 @@ import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
 import { isModel } from "../../model/validation/validate.ts";
 import type { LogMapping, LogSource, ParsedLine } from "../../results/log.ts";
-import { inFile } from "../files/errors.ts";
+import { withinFile } from "../files/errors.ts";
 import { decodedAs, readJson } from "../files/json-file.ts";
 import { exportsAt, withModuleExtension, isPath } from "../loaders/load-model.ts";
 
@@ -50,11 +50,7 @@ const mappingAt = async (path: string): Promise<LogMapping> => {
     throw new UsageError(
       `${path} exports no mapping: its default export must be logMapping(model, { ... })`,
     );
-  try {
-    validateMapping(mapping);
-  } catch (error) {
-    throw inFile(path, error);
-  }
+  withinFile(path, () => validateMapping(mapping));
   return mapping;
 };
 

@@ -6,7 +6,7 @@ import { LogParser } from "../../analyses/validate/input/log-parser.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import { assertText, type Bytes, chunksOf, isDamagedGzip, uncompressed } from "../files/bytes.ts";
-import { inFile, inPath, whyUnreadable } from "../files/errors.ts";
+import { inPath, whyUnreadable, withinFile } from "../files/errors.ts";
 import { type Decode, lenientDecoderFor } from "../files/text.ts";
 import { statOf, type Warn } from "./log-files.ts";
 
@@ -101,20 +101,16 @@ export class LogDecoder {
 
   /** The lines that these bytes complete. The first bytes decide the encoding. @throws UsageError */
   push(bytes: Buffer): ParsedLine[] {
-    return this.parser.push(this.#textOf(bytes));
-  }
-
-  #textOf(bytes: Buffer): string {
-    try {
+    const { lines } = this.parser;
+    const place = lines === 0 ? this.#name : `${this.#name}, after line ${lines}`;
+    const text = withinFile(place, () => {
       if (this.#decode === undefined) {
         assertText(bytes);
         this.#decode = lenientDecoderFor(bytes, this.#encoding);
       }
       // Never flushed: a character that is cut off belongs to a line that is.
       return this.#decode(bytes, false);
-    } catch (error) {
-      const { lines } = this.parser;
-      throw inFile(lines === 0 ? this.#name : `${this.#name}, after line ${lines}`, error);
-    }
+    });
+    return this.parser.push(text);
   }
 }

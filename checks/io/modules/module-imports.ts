@@ -135,6 +135,12 @@ export const stampOf = (file: string): string => {
   return found?.isFile() ? `${found.mtimeMs} ${found.size} ${found.ino}` : NO_STAMP;
 };
 
+/** Returns a test of whether all these files still have the stamps that they have now. */
+export const watching = (files: readonly string[], stamp: (file: string) => unknown = stampOf) => {
+  const stamps = files.map(stamp);
+  return (): boolean => files.every((file, at) => stamp(file) === stamps[at]);
+};
+
 /**
  * The interval for polling files. Polling is used because editors replace files on save, and not
  * all file systems emit change events.

@@ -61,10 +61,7 @@ const updateText = ({ file, line, of, name, figure, from, to }: Update): string 
 };
 
 /** A model's source file, with its text at the time of loading. */
-export interface ModelSource {
-  readonly file: string;
-  readonly text: string;
-}
+type ModelSource = ReturnType<typeof readModelSource>;
 
 interface Update extends ChangedCount {
   readonly file: string;
@@ -83,7 +80,7 @@ export const readModelSource = (
   { model, module }: Loaded,
   /** Root of the package that holds the catalogue. */
   installation: string = packageRoot,
-): ModelSource => {
+) => {
   if (module === null && installation.split(sep).includes("node_modules"))
     throw new UsageError("--update: cannot change the catalogue of an installed package");
   const file =
@@ -97,17 +94,17 @@ export const readModelSource = (
  * be located are returned with `line: null`.
  */
 const update = ({ file, text }: ModelSource, pins: readonly ChangedCount[]): readonly Update[] => {
-  const found = pins.map((pin) => ({ pin, place: locatePin(text, pin) }));
   let next = text;
-  const located = found.flatMap(({ pin, place }) => (place === null ? [] : { pin, ...place }));
-  for (const { pin, start, end } of located.toSorted((a, b) => b.start - a.start))
-    next = next.slice(0, start) + writtenAs(text.slice(start, end), pin.to) + next.slice(end);
+  const updates = pins.map((pin): Update => {
+    const place = locatePin(next, pin);
+    if (place !== null) {
+      const literal = writtenAs(next.slice(place.start, place.end), pin.to);
+      next = next.slice(0, place.start) + literal + next.slice(place.end);
+    }
+    return { ...pin, file: shownPath(file), line: place?.line ?? null };
+  });
   if (next !== text) forOption("--update", () => replaceUnchanged(file, text, next));
-  return found.map(({ pin, place }) => ({
-    ...pin,
-    file: shownPath(file),
-    line: place?.line ?? null,
-  }));
+  return updates;
 };
 
 /** Replaces the file, unless it was edited while the checks ran. @throws Error if it was */

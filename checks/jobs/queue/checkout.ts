@@ -6,7 +6,7 @@ import { UsageError } from "../../base/errors.ts";
 import { moduleFile } from "../../base/host/paths.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
-import { NO_STAMP, stampOf } from "../../io/modules/module-imports.ts";
+import { NO_STAMP, stampOf, watching } from "../../io/modules/module-imports.ts";
 import {
   firstDifferentKey,
   readEngine,
@@ -34,12 +34,6 @@ export const manifestOf = async (subject: string | null): Promise<Manifest> => {
   return { format: QUEUE_FORMAT, subject, engine: readEngine().digest, sources: digest, variables };
 };
 
-/** Returns a test of whether none of these files has been saved since. */
-const watching = (files: readonly string[]): (() => boolean) => {
-  const stamps = files.map(stampOf);
-  return () => files.every((file, at) => stampOf(file) === stamps[at]);
-};
-
 /** The part of a checkout that equals the sources of a run. */
 export interface Verified {
   /** The models or modules that the run's jobs may name. */
@@ -47,14 +41,10 @@ export interface Verified {
   readonly isUnchanged: () => boolean;
 }
 
-export interface Checkout {
-  readonly modules: readonly string[];
-  /** Reads the sources of a run, without importing them. Returns why if it must be refused. */
-  readonly verify: (manifest: Partial<Manifest>) => Verified | string;
-}
+export type Checkout = Awaited<ReturnType<typeof checkoutOf>>;
 
 /** @throws UsageError if a path is not that of a module. */
-export const checkoutOf = async (paths: readonly string[]): Promise<Checkout> => {
+export const checkoutOf = async (paths: readonly string[]) => {
   const catalogue = await catalogueNames();
   const given = paths.filter((path) => !catalogue.includes(path));
   for (const path of given) {
@@ -64,7 +54,9 @@ export const checkoutOf = async (paths: readonly string[]): Promise<Checkout> =>
   }
   const modules = [...new Set(given.map(nameOfModule))];
   const isSameEngine = watching([...readEngine().files]);
-  const verify: Checkout["verify"] = ({ format, subject, engine, sources, variables }) => {
+  /** Reads the sources of a run, without importing them. Returns why if it must be refused. */
+  const verify = (manifest: Partial<Manifest>): Verified | string => {
+    const { format, subject, engine, sources, variables } = manifest;
     if (format !== QUEUE_FORMAT)
       return `it reads messages of format ${QUEUE_FORMAT}, not ${format}`;
     if (!isSameEngine()) return "its strategos has changed since it started; restart it";

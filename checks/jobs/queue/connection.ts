@@ -1,7 +1,6 @@
 /** Connects to a NATS server, with the credentials of the environment. */
 import { isIP } from "node:net";
-import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
-import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
+import type { ConnectionOptions } from "@nats-io/transport-node";
 import { UsageError } from "../../base/errors.ts";
 import { readText } from "../../io/files/text.ts";
 import { printWarning } from "../../io/process/print-error.ts";
@@ -19,24 +18,13 @@ export interface QueueAddress {
   readonly hasSettings: boolean;
 }
 
-export interface QueueConnection {
-  readonly nats: NatsConnection;
-  readonly client: JetStreamClient;
-  readonly manager: JetStreamManager;
-  /**
-   * Resolves to undefined if the operation may succeed later: the server is away, or another
-   * process has removed the run.
-   * @throws UsageError if the server refuses it.
-   */
-  readonly attempt: <T>(operation: () => Promise<T>) => Promise<T | undefined>;
-  readonly close: () => Promise<void>;
-}
+export type QueueConnection = Awaited<ReturnType<typeof connectToQueue>>;
 
 /**
  * Once it is established, the connection is restored whenever it breaks.
  * @throws UsageError
  */
-export const connectToQueue = async ({ url }: QueueAddress): Promise<QueueConnection> => {
+export const connectToQueue = async ({ url }: QueueAddress) => {
   const [transport, { jetstreamManager }] = await loadClient();
   const options = {
     servers: new URL(url).host,
@@ -70,7 +58,12 @@ export const connectToQueue = async ({ url }: QueueAddress): Promise<QueueConnec
     nats,
     manager,
     client: manager.jetstream(),
-    attempt: async (operation) => {
+    /**
+     * Resolves to undefined if the operation may succeed later: the server is away, or another
+     * process has removed the run.
+     * @throws UsageError if the server refuses it.
+     */
+    attempt: async <T>(operation: () => Promise<T>): Promise<T | undefined> => {
       if (nats.isClosed()) throw refused((await nats.closed()) ?? "the connection was closed");
       try {
         return isUp ? await operation() : undefined;

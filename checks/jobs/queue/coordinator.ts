@@ -8,6 +8,7 @@ import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { packageRoot, shownFiles } from "../../base/host/paths.ts";
 import { commandLine, counted, grouped } from "../../base/text.ts";
+import { abortableSleep } from "../../harness/processes/sleep.ts";
 import { isPath } from "../../io/loaders/load-model.ts";
 import {
   adoptReads,
@@ -109,17 +110,17 @@ export async function* resultsOf(
   const manifest = await manifestOf(batch.subject);
   const connection = await connectToQueue(address);
   try {
-    yield* new Coordinator(connection, address, manifest, batch).results();
+    yield* new Coordinator(connection, { ...batch, address, manifest }).results();
   } finally {
     await connection.close();
   }
 }
 
+type AddressedBatch = QueuedBatch & { readonly address: QueueAddress; readonly manifest: Manifest };
+
 class Coordinator {
   readonly #connection: QueueConnection;
-  readonly #address: QueueAddress;
-  readonly #manifest: Manifest;
-  readonly #batch: QueuedBatch;
+  readonly #batch: AddressedBatch;
   readonly #run: RunStream;
   readonly #line = progressLine("queue");
   readonly #since = host.now();
@@ -137,20 +138,14 @@ class Coordinator {
   /** When each running job was last heard of. */
   readonly #running = new Map<number, number>();
   readonly #refusals = new Set<string>();
-  #wake = (): void => {};
+  /** Aborted when the awaited result is announced. */
+  #waiting = new AbortController();
 
-  constructor(
-    connection: QueueConnection,
-    address: QueueAddress,
-    manifest: Manifest,
-    batch: QueuedBatch,
-  ) {
+  constructor(connection: QueueConnection, batch: AddressedBatch) {
     this.#connection = connection;
-    this.#address = address;
-    this.#manifest = manifest;
     this.#batch = batch;
     const reads = Object.entries(this.#reads).map(String).toSorted();
-    const id = shortHash(encodeMessage([manifest, reads, batch.count, batch.key]));
+    const id = shortHash(encodeMessage([batch.manifest, reads, batch.count, batch.key]));
     this.#run = new RunStream(connection, id);
   }
 
@@ -181,23 +176,15 @@ class Coordinator {
   async #next(): Promise<StoredResult | null> {
     const { attempt } = this.#connection;
     while (this.#batch.stopped() === null) {
-      if (this.#isFull) throw new UsageError(`${this.#address.url}: ${TOO_SMALL}`);
-      let timer: NodeJS.Timeout | undefined;
-      const woken = new Promise<void>((resolve) => {
-        this.#wake = resolve;
-        timer = setTimeout(resolve, TICK * 1_000);
-      });
-      try {
-        await attempt(() => this.#supply());
-        const result = this.#isAttached && (await attempt(() => this.#run.result(this.#awaited)));
-        if (result) return result;
-        if (result === null) this.#show();
-        // Workers cannot be heard while the server is away.
-        else this.#heardAt &&= host.now();
-        await woken;
-      } finally {
-        clearTimeout(timer);
-      }
+      if (this.#isFull) throw new UsageError(`${this.#batch.address.url}: ${TOO_SMALL}`);
+      const { signal } = (this.#waiting = new AbortController());
+      await attempt(() => this.#supply());
+      const result = this.#isAttached && (await attempt(() => this.#run.result(this.#awaited)));
+      if (result) return result;
+      if (result === null) this.#show();
+      // Workers cannot be heard while the server is away.
+      else this.#heardAt &&= host.now();
+      await abortableSleep(TICK * 1_000, signal);
     }
     return null;
   }
@@ -237,7 +224,7 @@ class Coordinator {
   }
 
   async #attach(): Promise<void> {
-    const isContinued = await this.#run.open(this.#manifest, this.#address);
+    const isContinued = await this.#run.open(this.#batch.manifest, this.#batch.address);
     if (!this.#isAttached) {
       if (isContinued) this.#nameUnrecorded();
       await listRuns(this.#connection);
@@ -251,11 +238,11 @@ class Coordinator {
   }
 
   #nameUnrecorded(): void {
-    const { subject } = this.#manifest;
-    if (subject === null || !isPath(subject) || this.#batch.onAssumption === undefined) return;
+    const { subject, onAssumption } = this.#batch;
+    if (subject === null || !isPath(subject) || onAssumption === undefined) return;
     const found = findUnrecordedInput(readSources(subject));
     if (found === null) return;
-    this.#batch.onAssumption(
+    onAssumption(
       `the inputs that are not recorded (${found}) have not changed since the run began in the queue`,
     );
   }
@@ -282,7 +269,7 @@ class Coordinator {
     if (news.kind === "refusal") {
       if (!this.#refusals.has(news.why))
         printWarning(
-          `the worker on ${news.worker} refuses ${titleOfRun(this.#manifest)}: ${news.why}`,
+          `the worker on ${news.worker} refuses ${titleOfRun(this.#batch)}: ${news.why}`,
         );
       return void this.#refusals.add(news.why);
     }
@@ -291,7 +278,7 @@ class Coordinator {
     if (news.kind === "working") return void this.#running.set(news.index, host.now());
     this.#running.delete(news.index);
     this.#finished.add(news.index);
-    if (news.index === this.#awaited) this.#wake();
+    if (news.index === this.#awaited) this.#waiting.abort();
   }
 
   #show(): void {
@@ -301,9 +288,9 @@ class Coordinator {
     this.#line.showText?.(`${this.#progress()}, ${running}`, now - this.#since);
     if (now - (this.#heardAt ?? now) <= SILENCE) return;
     this.#heardAt = null;
-    const { subject } = this.#manifest;
+    const { subject, address } = this.#batch;
     const modules = subject !== null && isPath(subject) ? [subject] : [];
-    const command = commandLine("worker", "--queue", this.#address.url, ...modules);
+    const command = commandLine("worker", "--queue", address.url, ...modules);
     printWarning(
       `no worker is taking the jobs; still waiting. Start one in this checkout: ${command}`,
     );
