@@ -13,14 +13,7 @@ import type {
 } from "../../results/compare-report.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText } from "../check/caveats.ts";
-import {
-  aligned,
-  paint,
-  paragraphs,
-  sanitize,
-  sanitizeReport,
-  wrapped,
-} from "../render/terminal.ts";
+import { aligned, paint, paragraphs, sanitize, wrapped } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 /** Header and legend entry of each column of the comparison table, after the protocol name. */
@@ -155,11 +148,9 @@ export const evidenceOf = (protocol: ComparedProtocol): readonly (readonly strin
   const { run, remaining } = protocol;
   if (run === null) return [[UNFINISHED]];
   return [
-    briefText(sanitizeReport(run), { title: FAULTLESS, end: paint("good", "decides") }, false),
+    briefText(run, { title: FAULTLESS, end: paint("good", "decides") }),
     remainingText(remaining),
-    ...disagreementsOf(protocol).map(({ run, title }) =>
-      briefText(sanitizeReport(run), { title, end: DISAGREES }, false),
-    ),
+    ...disagreementsOf(protocol).map(({ run, title }) => briefText(run, { title, end: DISAGREES })),
   ];
 };
 
@@ -210,9 +201,7 @@ export const sideBySideText = ({ model, about, properties, sides }: SideBySide):
     ...sides.map(({ statuses }) => statuses[at]!),
   ]);
   const runs = sides.flatMap(({ title, violated, run }) =>
-    run === null
-      ? []
-      : [briefText(sanitizeReport(run), { title, end: `violates ${violated}` }, false)],
+    run === null ? [] : [briefText(run, { title, end: `violates ${violated}` })],
   );
   const parts = [
     [paint("strong", model), wrapped("", about)],

@@ -2,14 +2,7 @@
 import { commandLine, counted } from "../../base/text.ts";
 import type { PartitionedElection, PartitionResult } from "../../results/compare-report.ts";
 import { limitsText, parametersText } from "../check/bounds-text.ts";
-import {
-  aligned,
-  paint,
-  paragraphs,
-  sanitize,
-  sanitizeReport,
-  wrapped,
-} from "../render/terminal.ts";
+import { aligned, paint, paragraphs, sanitize, wrapped } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
 
 export const leadersText = ({ leaders }: PartitionResult): string =>
@@ -70,7 +63,7 @@ export const partitionRunText = (
   const title = `${sidesText(division)}, simultaneous leaders: ${leadersText(division)}`;
   if (run === null) return [paint("strong", title), leadersOutcome(division), bounds];
   const end = paint(toneOf(division), leadersOutcome(division));
-  return [...briefText(sanitizeReport(run), { title, end }, false), bounds];
+  return [...briefText(run, { title, end }), bounds];
 };
 
 export const leadersOutcome = ({ leaders, states }: PartitionResult): string => {

@@ -19,14 +19,7 @@ import { stopText } from "../check/stop-text.ts";
 import { secondsText } from "../render/numbers.ts";
 import { againLines, rowLines } from "../render/summary-text.ts";
 import { filledRows, TONES } from "../render/summary.ts";
-import {
-  nonBreaking,
-  paint,
-  sanitize,
-  sanitizeDeep,
-  sanitizeReport,
-  wrapped,
-} from "../render/terminal.ts";
+import { nonBreaking, paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { messageText } from "../trace/message-text.ts";
 import { placesOf, sendTexts } from "../trace/phrases.ts";
 import { describeAction, openingText } from "../trace/steps-text.ts";
@@ -55,9 +48,8 @@ export const conformHead = (
   return `${name}${parameters}, compared with ${sanitize(impl ?? "its implementation")}\n`;
 };
 
-export const conformText = (result: ConformResult, surroundings: ConformTextOptions): string => {
-  const options = sanitizeDeep(surroundings);
-  const name = sanitizeDeep(result.scenario);
+export const conformText = (result: ConformResult, options: ConformTextOptions): string => {
+  const name = sanitize(result.scenario);
   const row = wrapped(`  ${name.padEnd(options.width)}  `, rowOf(result, options));
   if (result.difference === null) return `${row}\n`;
 
@@ -150,17 +142,7 @@ export const conformEnd = (results: readonly ConformResult[]): string => {
 const MAX_STATE = 400;
 
 export const differenceText = (difference: Difference, inRounds: boolean): readonly string[] => {
-  const trace = sanitizeReport({
-    ...difference,
-    steps: difference.path,
-    length: 0,
-    lies: 0,
-    faults: 0,
-    pending: [],
-    path: null,
-    why: null,
-    minimal: false,
-  });
+  const trace = sanitizeReport({ ...difference, steps: difference.path, why: null });
   const before = swimlane(trace, inRounds ? turnDescriber() : describeAction);
   return [
     paint("strong", headlineOf(difference, inRounds)),

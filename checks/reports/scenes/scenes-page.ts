@@ -17,29 +17,33 @@ import type {
   ScenesPage,
   SceneView,
 } from "../render/page-document.ts";
-import { type VerdictSummary, verdictSummary, type Wording } from "../render/summary.ts";
-import { sanitize, sanitizeReport } from "../render/terminal.ts";
+import { verdictSummary, type Wording } from "../render/summary.ts";
+import { sanitizeDeep } from "../render/terminal.ts";
 import { messageText, truthText } from "../trace/message-text.ts";
 import { bareValueText, casesViews, sceneTitles } from "./cases-sentences.ts";
 
-/** @param command the command line that reproduces the report. */
+/**
+ * All its texts are escaped.
+ * @param command the command line that reproduces the report.
+ */
 export const pageOfScenes = (
-  reported: ScenesReport,
+  report: ScenesReport,
   limits: LimitOptions,
   command: string,
 ): ScenesPage => {
-  const report = sanitizeScenes(reported);
   const { model, chain, cases } = report;
-  return {
+  // The command succeeds with either answer, but a chain refutes every decision rule.
+  const verdict = report.outcome === "chain" ? "violated" : report.outcome;
+  return sanitizeDeep({
     kind: "scenes",
     title: `${model}: ${scenesSubject(report)}`,
     bounds: scenesBounds(report),
-    ...resultOf(report, limits),
+    ...verdictSummary(verdict, wordingOf(report, limits)),
     looked: searchStatistics(report),
     ...(chain === null ? NO_CHAIN : chainOf(report, chain)),
     cases: cases === null ? [] : casesViews(report, cases),
-    command: sanitize(command),
-  };
+    command,
+  });
 };
 
 type Chain = Pick<ScenesPage, "chain" | "doubt" | "duties" | "argument" | "impossibility">;
@@ -100,27 +104,19 @@ const searchStatistics = (report: ScenesReport): readonly string[] => {
   ];
 };
 
-const resultOf = (report: ScenesReport, limits: LimitOptions): VerdictSummary => {
-  const { outcome, chain } = report;
-  switch (outcome) {
+const wordingOf = (report: ScenesReport, limits: LimitOptions): Wording => {
+  switch (report.outcome) {
     case "chain":
-      // The command succeeds with either answer, but a chain refutes every decision rule.
-      return verdictSummary("violated", [
-        `no decision rule works: a chain of ${chain?.length ?? 0} scenes`,
+      return [
+        `no decision rule works: a chain of ${report.chain?.length ?? 0} scenes`,
         "Adjacent scenes are indistinguishable to one loyal node.",
-      ]);
+      ];
     case "no-chain":
-      return verdictSummary(outcome, noChain(report));
+      return noChain(report);
     case "vacuous":
-      return verdictSummary(outcome, [
-        "vacuous",
-        "Fewer than two loyal nodes remain, so agreement is trivial.",
-      ]);
+      return ["vacuous", "Fewer than two loyal nodes remain, so agreement is trivial."];
     case "budget-exceeded":
-      return verdictSummary(outcome, [
-        "budget exceeded",
-        `${stopOf(report, limits)} Whether there is a chain is unknown.`,
-      ]);
+      return ["budget exceeded", `${stopOf(report, limits)} Whether there is a chain is unknown.`];
   }
 };
 
@@ -241,39 +237,3 @@ const proofSteps = ({ givers }: ScenesReport, chain: readonly Scene[]): readonly
     obeys(chain.length, nodes.at(-1) ?? "", chain.at(-1)?.order ?? "", " That is a contradiction."),
   ];
 };
-
-// Escapes control characters in the names of an indistinguishability report. Model values are left
-// to the pretty-printer, except for strings that are displayed without it.
-
-const sanitizeScenes = (report: ScenesReport): ScenesReport => ({
-  ...sanitizeReport({ ...report, chain: null, cases: null }),
-  chain: report.chain?.map(sanitizeScene) ?? null,
-  cases: report.cases?.map(sanitizeCase) ?? null,
-});
-
-const sanitizeCase = (one: Case): Case => ({
-  ...sanitizeReport({ ...one, votes: {} }),
-  votes: sanitizeEntries(one.votes, ({ counts, decides }) => ({
-    counts: sanitizeEntries(counts, shallow),
-    decides: shallow(decides),
-  })),
-});
-
-const sanitizeScene = (scene: Scene): Scene => ({
-  ...sanitizeReport({ ...scene, views: {} }),
-  views: sanitizeEntries(scene.views, sanitizeView),
-});
-
-/**
- * Escapes control characters in what a node has received, where strings bypass the pretty-printer:
- * the value itself, its items and its field names.
- */
-const sanitizeView = (view: Json): Json => {
-  if (Array.isArray(view)) return view.map(shallow);
-  return isRecord(view) ? sanitizeEntries(view, shallow) : shallow(view);
-};
-
-const sanitizeEntries = <T>(record: Readonly<Record<string, T>>, escape: (value: T) => T) =>
-  Object.fromEntries(Object.entries(record).map(([name, one]) => [sanitize(name), escape(one)]));
-
-const shallow = (value: Json): Json => (typeof value === "string" ? sanitize(value) : value);

@@ -47,19 +47,22 @@ export const traceText = (
   ...endText(trace, end, inRounds, width),
 ];
 
-/** Renders a trace without the final states and the list of faults. */
+/** Escapes a trace, and renders it without the final states and the list of faults. */
 export const briefText = (
-  trace: Counterexample,
+  found: Counterexample,
   { title, end }: TraceCaptions,
-  inRounds: boolean,
-): readonly string[] => [
-  ...stepLines(trace, title, inRounds, widthMax),
-  "",
-  ...(trace.why === null ? [end] : outcomeText(trace.why, end, widthMax)),
-  ...clientConflictText(trace, widthMax),
-  ...refinementText(trace, widthMax),
-  ...livenessTexts(trace).map((text) => wrapped("  ", text)),
-];
+  inRounds = false,
+): readonly string[] => {
+  const trace = sanitizeReport(found);
+  return [
+    ...stepLines(trace, title, inRounds, widthMax),
+    "",
+    ...(trace.why === null ? [end] : outcomeText(trace.why, end, widthMax)),
+    ...clientConflictText(trace, widthMax),
+    ...refinementText(trace, widthMax),
+    ...livenessTexts(trace).map((text) => wrapped("  ", text)),
+  ];
+};
 
 const stepLines = (
   trace: Counterexample,

@@ -116,12 +116,7 @@ export const traceView = (
     end: sanitize(end),
     isBad,
     trace,
-    flights: flightsOf(found, circumstances).map((flight) => ({
-      ...flight,
-      from: sanitize(flight.from),
-      to: sanitize(flight.to),
-      tag: sanitize(flight.tag),
-    })),
+    flights: sanitizeReport(flightsOf(found, circumstances)),
     steps: stepsOf(trace, inRounds),
     why: why && bare([whyText(why, trace), ...liveness].join(" ")),
     propertyDoc: found.why && propertyComment(found.why.source ?? "", found.why.property),
