@@ -13,7 +13,7 @@ export type FamousBug = typeof Schema.Type;
 
 /** One part of a model, with the bug and without it. */
 export type ModelChange = NonNullable<FamousBug["told"]>["changes"][number];
-type CodePassage = ModelChange["faulty"];
+export type CodePassage = ModelChange["faulty"];
 
 /**
  * Returns the parts of the model that a bug replaces or, for a flaw of the protocol itself, the

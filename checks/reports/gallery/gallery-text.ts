@@ -9,7 +9,7 @@ import {
   wrapped,
 } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
-import { changeTitles, type FamousBug, type ModelChange } from "./changes.ts";
+import { changeTitles, type CodePassage, type FamousBug, type ModelChange } from "./changes.ts";
 import type { FoundBug } from "./found-bug.ts";
 
 export const galleryText = (bugs: readonly FamousBug[]): string => {
@@ -46,7 +46,7 @@ const changeText = (
   return aligned(transpose([left, right]), " │ ");
 };
 
-const passageText = ({ source, text }: ModelChange["faulty"]): readonly string[] => [
+const passageText = ({ source, text }: CodePassage): readonly string[] => [
   ...(source === null ? [] : [paint("faint", source)]),
   ...text.split("\n").flatMap(columnOf),
 ];

@@ -3,14 +3,13 @@ import { grouped, listed } from "../../base/text.ts";
 import { explainedCalls } from "../../harness/maelstrom/report.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { FaultPeriod } from "../../results/test-report.ts";
-import type { Anomaly } from "../../results/transactions-report.ts";
 import { drawingText } from "../histories/history-report.ts";
 import { type ConflictView, timeAxisOf } from "../histories/time-axis.ts";
-import { anomalyViewOf } from "../transactions/anomaly-view.ts";
+import { type AnomalyView, anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { type AnyRun, excerpt, historyOf } from "./run-summary.ts";
 
 export interface RunConflict {
-  readonly reason: ConflictView | Anomaly;
+  readonly reason: ConflictView | AnomalyView;
   readonly calls: readonly NamedCall[];
   /** The calls as a table, with its heading in the first row. */
   readonly table: readonly (readonly string[])[];
@@ -47,13 +46,13 @@ const inHistory = ({ report, calls }: AnyRun): Found => {
 const inTransactions = ({ report, calls }: AnyRun): Found => {
   const [anomaly] = report.transactions.find(({ isExcluded }) => isExcluded)?.anomalies ?? [];
   if (anomaly === undefined) return null;
-  const { cycle, others } = anomalyViewOf(anomaly);
-  const named = [...cycle, ...others].flatMap(({ name, operation }) => {
+  const reason = anomalyViewOf(anomaly);
+  const named = [...reason.cycle, ...reason.others].flatMap(({ name, operation }) => {
     const call = calls.find(({ start, end }) => (end ?? start) === operation);
     const text = call?.completion?.outcome === "ok" ? "committed" : "transaction";
     return call === undefined ? [] : [{ ...call, name, text }];
   });
-  return { reason: anomaly, calls: named };
+  return { reason, calls: named };
 };
 
 /** Formats a time of the recorder in seconds, to the millisecond. */

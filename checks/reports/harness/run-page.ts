@@ -1,10 +1,9 @@
 /** Builds the page of a run against a real system, with its plot of latency over time. */
-import { counted, grouped } from "../../base/text.ts";
+import { counted, filled, grouped } from "../../base/text.ts";
 import type { Completion, RecordedCall } from "../../harness/run/recorder.ts";
 import type { StderrTail } from "../../results/test-report.ts";
 import type { LatencyPlot, LogView, PlotPoint, RunPage } from "../render/page-document.ts";
 import { plain, sanitize } from "../render/terminal.ts";
-import { anomalyViewOf } from "../transactions/anomaly-view.ts";
 import { validateText } from "../validate/validate-text.ts";
 import { type DiagramLimits, diagramOf } from "./message-diagram.ts";
 import { conflictOf, faultText, type NamedCall, periodText } from "./run-conflict.ts";
@@ -24,7 +23,7 @@ export const pageOfRun = (run: AnyRun, command: string): RunPage => {
     ...runSummary(report),
     stderr: stderrLines(report),
     conflict: conflict && {
-      reason: "axis" in conflict.reason ? conflict.reason : anomalyViewOf(conflict.reason),
+      reason: conflict.reason,
       table: conflict.table,
       faults: conflict.faults,
     },
@@ -74,13 +73,13 @@ const plotOf = (run: AnyRun, conflict: readonly NamedCall[]): LatencyPlot | null
     thinOut(calls.filter(({ completion }) => completion!.outcome === outcome).map(pointOf), cellOf);
   const points = { ok: pointsOf("ok"), failed: pointsOf("failed"), unknown: pointsOf("unknown") };
   const drawn = Object.values(points).flat().length;
-  const caption = [
+  const caption = filled([
     `The latency of ${counted(calls.length, "call")}, by the time of invocation.`,
     drawn < calls.length && `Of marks that would overlap, one is drawn: ${grouped(drawn)} in all.`,
     faults.length > MAX_FAULTS && `Only the first ${grouped(MAX_FAULTS)} faults are shown.`,
-  ];
+  ]).join(" ");
   return {
-    caption: caption.filter((sentence) => sentence !== false).join(" "),
+    caption,
     end,
     powers: [low, high],
     points,

@@ -4,10 +4,12 @@
  */
 import type { Completion } from "../../harness/run/recorder.ts";
 import type { Scene } from "../../results/scenes-report.ts";
+import type { FaultPeriod } from "../../results/test-report.ts";
 import type { Counterexample } from "../../results/trace.ts";
 import type { Flight } from "../../semantics/explanation/in-flight.ts";
 import type { CellTexts, GridTexts } from "../bounds/grid.ts";
 import type { GridLayout } from "../bounds/layout.ts";
+import type { CodePassage, FamousBug } from "../gallery/changes.ts";
 import type { Leader } from "../harness/cluster-text.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
@@ -176,12 +178,7 @@ export interface GalleryPage extends Page {
   readonly excerpts: Excerpts;
 }
 
-export interface FamousBugView {
-  readonly name: string;
-  readonly year: number;
-  readonly where: string;
-  readonly sentence: string;
-  readonly report: { readonly title: string; readonly url: string };
+export interface FamousBugView extends Omit<FamousBug, "origin" | "model" | "shown" | "told"> {
   readonly kinds: BugKinds;
   /**
    * For a flaw of the protocol itself, why a variant of the protocol or scenario avoids it; null if
@@ -269,11 +266,7 @@ export interface RunPage extends Summary {
   readonly kind: "test";
   /** The last lines that a node with a problem wrote to standard error. */
   readonly stderr: readonly string[];
-  readonly conflict:
-    | (Omit<RunConflict, "calls" | "reason"> & {
-        readonly reason: ConflictView | AnomalyView;
-      })
-    | null;
+  readonly conflict: Omit<RunConflict, "calls"> | null;
   readonly diagram: MessageDiagram | null;
   readonly plot: LatencyPlot | null;
   readonly logs: readonly LogView[];
@@ -293,12 +286,7 @@ export interface LatencyPlot {
   readonly powers: readonly [low: number, high: number];
   readonly points: Readonly<Record<Completion["outcome"], readonly PlotPoint[]>>;
   readonly conflict: readonly { readonly name: string; readonly point: PlotPoint }[];
-  readonly faults: readonly {
-    readonly name: string;
-    readonly text: string;
-    readonly from: number;
-    readonly to: number;
-  }[];
+  readonly faults: readonly (Omit<FaultPeriod, "description"> & { readonly text: string })[];
 }
 
 /** Data of the HTML report of `validate`: the verdict on logs. */
@@ -342,11 +330,8 @@ export interface LogView {
   readonly text: string;
 }
 
-export interface PassageView {
+export interface PassageView extends CodePassage {
   readonly title: string;
-  /** Source location such as `models/consensus/paxos.ts:88`; null if the text is generated. */
-  readonly source: string | null;
-  readonly text: string;
   /** The indexes of the lines that differ from the other version. */
   readonly changed: readonly number[];
 }

@@ -5,13 +5,10 @@
 import type { SceneView } from "../render/page-document.ts";
 import { paint, transpose, widthMax, wrapped } from "../render/terminal.ts";
 
-/** A text, and the indentation of its continuation lines once it is wrapped. */
-interface Line {
-  readonly text: string;
-  readonly hang: number;
-}
-/** The lines that show what one node has received, in each run of an indistinguishability proof. */
-type Block = readonly (readonly Line[])[];
+/** What one node has received in one run: a heading, then indented lines. */
+type Reading = readonly string[];
+/** One node's reading in each run of an indistinguishability proof. */
+type Block = readonly Reading[];
 
 /** Maximum height of a table in lines, so that its header stays on screen. */
 const MAX_HEIGHT = 40;
@@ -25,16 +22,11 @@ export const scenesShown = (chain: readonly SceneView[]): readonly string[] => {
   return sideBySide(titles, readings) ?? stacked(titles, readings);
 };
 
-const readingOf = ({ traitors, readings }: SceneView, at: number): readonly Line[] => {
+const readingOf = ({ traitors, readings }: SceneView, at: number): Reading => {
   const { node, lines, twin } = readings[at]!;
-  if (lines === null)
-    return [{ text: `${node}${traitors.includes(node) ? " is a traitor" : ""}`, hang: 2 }];
-
-  const marks = twin === null ? [] : [`  = same as in scene ${twin}`];
-  return [
-    { text: `${node} reads`, hang: 2 },
-    ...[...marks, ...lines.map((line) => `  ${line}`)].map((text) => ({ text, hang: 4 })),
-  ];
+  if (lines === null) return [`${node}${traitors.includes(node) ? " is a traitor" : ""}`];
+  const marks = twin === null ? [] : [`= same as in scene ${twin}`];
+  return [`${node} reads`, ...[...marks, ...lines].map((line) => `  ${line}`)];
 };
 
 /**
@@ -47,16 +39,14 @@ const sideBySide = (
 ): readonly string[] | null => {
   const columns = titles.length;
   const width = Math.floor((widthMax - BETWEEN.length * (columns - 1)) / columns);
-  const fitting = readings.map((block) =>
-    block.map((lines) => lines.map((line) => fit(line, width))),
-  );
+  const fitting = readings.map((block) => block.map((reading) => fitEach(reading, width)));
   const lengths = fitting.flat(3).map(({ length }) => length);
   const heights = fitting.flat(2).map(({ length }) => length);
   if (lengths.some((length) => length > width)) return null;
   if (heights.some((height) => height > MAX_LINES)) return null;
   const heads = titles.map((title, at) => [
     `scene ${at + 1}`,
-    ...title.flatMap((text) => fit({ text, hang: 2 }, width)),
+    ...title.flatMap((text) => fit(text, 2, width)),
   ]);
   const rowsOf = (lists: readonly (readonly string[])[]) =>
     transpose(lists).map((row) => row.map((text) => text.padEnd(width)));
@@ -72,16 +62,18 @@ const stacked = (
   readings: readonly Block[],
 ): readonly string[] =>
   titles.flatMap((title, scene) => {
-    const head = fit({ text: `scene ${scene + 1}: ${title.join("; ")}`, hang: 2 }, widthMax);
-    const lines = readings.flatMap((block) => block[scene]!);
+    const head = fit(`scene ${scene + 1}: ${title.join("; ")}`, 2, widthMax);
     return [
       ...(scene === 0 ? [] : [""]),
       ...head.map((line) => paint("strong", line)),
-      ...lines.flatMap(({ text, hang }) => fit({ text: `  ${text}`, hang: hang + 2 }, widthMax)),
+      ...readings.flatMap((block) => fitEach(block[scene]!, widthMax, "  ").flat()),
     ];
   });
 
-const fit = ({ text, hang }: Line, width: number): readonly string[] => {
+const fitEach = (reading: Reading, width: number, margin = "") =>
+  reading.map((line, at) => fit(margin + line, margin.length + (at === 0 ? 2 : 4), width));
+
+const fit = (text: string, hang: number, width: number): readonly string[] => {
   const indent = /^ */.exec(text)![0];
   return wrapped(indent, text.slice(indent.length), hang, width).split("\n");
 };

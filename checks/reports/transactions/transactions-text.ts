@@ -1,11 +1,11 @@
 /** Renders which isolation levels a history excludes, and the anomalies that exclude them. */
 import { counted, grouped } from "../../base/text.ts";
-import type { Anomaly, TransactionsReport } from "../../results/transactions-report.ts";
+import type { TransactionsReport } from "../../results/transactions-report.ts";
 import { assumingText } from "../check/caveats.ts";
 import { rowLines, verdictLines } from "../render/summary-text.ts";
 import { filledRows, type VerdictSummary, verdictSummary } from "../render/summary.ts";
 import { paint, sanitize, unbrokenIfShort, wrapped } from "../render/terminal.ts";
-import { anomalyViewOf, type TransactionView } from "./anomaly-view.ts";
+import { type AnomalyView, anomalyViewOf, type TransactionView } from "./anomaly-view.ts";
 
 export const transactionsText = (report: FileReport): string => {
   const { file, possible, excluded, anomalies, reason, notes = [] } = report;
@@ -18,15 +18,20 @@ export const transactionsText = (report: FileReport): string => {
   const counts = transactionCounts(report).map((count) => unbrokenIfShort(sanitize(count)));
   return `${[
     wrapped(`${paint("strong", sanitize(file))}: `, counts.join(", "), 2),
-    ...anomalies.flatMap((anomaly) => ["", ...anomalyText(anomaly)]),
+    ...anomalies.flatMap((anomaly) => ["", ...anomalyText(anomalyViewOf(anomaly))]),
     "",
     ...rowLines(rows, { labelWidth: 10 }),
     ...verdictLines(transactionsVerdict(report)),
   ].join("\n")}\n`;
 };
 
-export const anomalyText = (anomaly: Anomaly): readonly string[] => {
-  const { name, title, cycle, others, why } = anomalyViewOf(anomaly);
+export const anomalyText = ({
+  name,
+  title,
+  cycle,
+  others,
+  why,
+}: AnomalyView): readonly string[] => {
   const reasons = cycle.flatMap(({ edge, gap }) => (gap === null ? edge.why : [edge.why, "…"]));
   return [
     `${paint("bad", name)}: ${title}`,

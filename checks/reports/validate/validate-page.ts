@@ -1,20 +1,14 @@
 /** Builds the page of `validate`: the verdict, its reasons, and the excerpt as a trace. */
 import type { LimitOptions } from "../../results/report.ts";
 import type { ExcerptStep, LogExcerpt, ValidateReport } from "../../results/validate-report.ts";
-import type { TraceStepView, TraceView, ValidatePage } from "../render/page-document.ts";
+import type { TraceView, ValidatePage } from "../render/page-document.ts";
 import { breakable, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { placesOfRules } from "../trace/phrases.ts";
 import { refinementView } from "../trace/refinement-view.ts";
 import { excerptsIn, flightsTo } from "../trace/trace-page.ts";
 import { timelinesOf } from "../trace/why-sentences.ts";
-import {
-  excerptHeading,
-  excerptSentence,
-  logPlaceText,
-  statusText,
-  validateSummary,
-} from "./validate-summary.ts";
+import { excerptWords, validateSummary } from "./validate-summary.ts";
 
 export const pageOfValidation = (
   report: ValidateReport,
@@ -33,37 +27,37 @@ export const pageOfValidation = (
   };
 };
 
-const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceView => ({
-  heading: excerptHeading(trace),
-  end: trace.why === null ? "" : `violates ${trace.why.property}`,
-  isBad: verdict !== "budget-exceeded",
-  trace,
-  flights: trace.steps.flatMap(flightsTo),
-  steps: trace.steps.map((step): TraceStepView => {
-    const status = statusText(step, verdict);
-    return {
-      sentence: breakable(excerptSentence(step)),
-      details: status === null ? [] : [status],
-      places: placesOfRules([step]),
-      time: shortPlace(step, trace),
-    };
-  }),
-  timelines: timelinesOf(trace),
-  why: null,
-  propertyDoc: null,
-  faults: [],
-  lies: [],
-  heard: [],
-  commands: [],
-  ...(trace.why?.refinement && { refinement: refinementView(trace.why.refinement, trace.steps) }),
-});
+const viewOf = (trace: LogExcerpt, verdict: ValidateReport["verdict"]): TraceView => {
+  const { heading, steps } = excerptWords(trace, verdict);
+  return {
+    heading,
+    end: trace.why === null ? "" : `violates ${trace.why.property}`,
+    isBad: verdict !== "budget-exceeded",
+    trace,
+    flights: trace.steps.flatMap(flightsTo),
+    steps: steps.map(({ sentence, status, place }, at) => ({
+      sentence: breakable(sentence),
+      details: status,
+      places: placesOfRules([trace.steps[at]!]),
+      time: place.slice(sharedFolder(trace.steps[at]!, trace).length),
+    })),
+    timelines: timelinesOf(trace),
+    why: null,
+    propertyDoc: null,
+    faults: [],
+    lies: [],
+    heard: [],
+    commands: [],
+    ...(trace.why?.refinement && { refinement: refinementView(trace.why.refinement, trace.steps) }),
+  };
+};
 
-/** Omits the folders that all files of the excerpt share. */
-const shortPlace = (step: ExcerptStep, { steps }: LogExcerpt): string => {
+/** The folders of a step's file that all files of the excerpt share. */
+const sharedFolder = (step: ExcerptStep, { steps }: LogExcerpt): string => {
   const files = steps.flatMap(({ at }) => at?.file ?? []);
   const folders = (step.at?.file ?? "").split(/(?<=[/\\])/).slice(0, -1);
   const shared = folders
     .map((_, at) => folders.slice(0, at + 1).join(""))
     .findLast((folder) => files.every((file) => file.startsWith(folder)));
-  return logPlaceText(step).slice(shared?.length ?? 0);
+  return shared ?? "";
 };

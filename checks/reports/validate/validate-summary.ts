@@ -219,11 +219,25 @@ const propertyRows = ({ properties }: ValidateReport): readonly Row[] => {
 
 const [MAX_TEXT, MAX_VALUE] = [200, 60];
 
-export const excerptHeading = ({ steps }: LogExcerpt): string =>
-  `excerpt: the ${counted(steps.length, "step")} that ${steps.length === 1 ? "matters" : "matter"}`;
+export const excerptWords = (
+  { steps, arrays }: LogExcerpt,
+  verdict: ValidateReport["verdict"],
+) => ({
+  heading: `excerpt: the ${counted(steps.length, "step")} that ${steps.length === 1 ? "matters" : "matter"}`,
+  steps: steps.map((step) => {
+    const { node, before, state, at } = step;
+    const changes = changesText(before, state, arrays?.[node!], MAX_VALUE);
+    return {
+      sentence: excerptSentence(step),
+      changes: changes === null ? [] : [truncated(changes, MAX_TEXT)],
+      place: at === null ? "not logged" : `${at.file}:${at.line}`,
+      status: statusOf(step, verdict),
+    };
+  }),
+});
 
 /** What the node does, and the messages that the model sends. */
-export const excerptSentence = (step: ExcerptStep): string => {
+const excerptSentence = (step: ExcerptStep): string => {
   const { action, node, message, at, sends, from } = step;
   const doing =
     action !== "turn"
@@ -235,22 +249,8 @@ export const excerptSentence = (step: ExcerptStep): string => {
   return truncated(doing, MAX_TEXT) + (sent === "" ? "" : `, ${truncated(sent, MAX_TEXT)}`);
 };
 
-export const excerptChanges = (
-  { node, before, state }: ExcerptStep,
-  { arrays }: LogExcerpt,
-): readonly string[] => {
-  const text = changesText(before, state, arrays?.[node!], MAX_VALUE);
-  return text === null ? [] : [truncated(text, MAX_TEXT)];
+/** Empty for a step that the run takes. */
+const statusOf = ({ status }: ExcerptStep, verdict: ValidateReport["verdict"]): string[] => {
+  if (status !== "rejected") return status === "undone" ? ["undone by the restart"] : [];
+  return [verdict === "not-explained" ? "not explained" : "the best run ends here"];
 };
-
-/** Null for a step that the run takes. */
-export const statusText = (
-  { status }: ExcerptStep,
-  verdict: ValidateReport["verdict"],
-): string | null => {
-  if (status !== "rejected") return status === "undone" ? "undone by the restart" : null;
-  return verdict === "not-explained" ? "not explained" : "the best run ends here";
-};
-
-export const logPlaceText = ({ at }: ExcerptStep): string =>
-  at === null ? "not logged" : `${at.file}:${at.line}`;

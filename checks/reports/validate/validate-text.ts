@@ -1,6 +1,6 @@
 /** Renders the report of `validate` for a terminal. */
 import type { LimitOptions } from "../../results/report.ts";
-import type { ExcerptStep, ValidateReport } from "../../results/validate-report.ts";
+import type { ValidateReport } from "../../results/validate-report.ts";
 import { rowLines, summaryText } from "../render/summary-text.ts";
 import {
   folded,
@@ -12,17 +12,9 @@ import {
 } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
 import { refinementText } from "../trace/refinement-view.ts";
-import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
+import { type StepDescriber, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
-import {
-  excerptChanges,
-  excerptHeading,
-  excerptSentence,
-  logPlaceText,
-  type ReasonView,
-  statusText,
-  validateSummary,
-} from "./validate-summary.ts";
+import { excerptWords, type ReasonView, validateSummary } from "./validate-summary.ts";
 
 const COLUMN = { labelWidth: 11 };
 
@@ -63,22 +55,17 @@ const lineAt = (place: string): string => {
 const excerptParts = ({ excerpt, verdict }: ValidateReport): readonly (readonly string[])[] => {
   if (excerpt === null) return [];
   const trace = sanitizeReport(excerpt);
-  const describe = (step: ExcerptStep): StepDescription => {
-    const status = statusText(step, verdict);
-    const tone = step.status === "rejected" && verdict === "not-explained" ? "bad" : "doubtful";
-    return {
-      sentence: excerptSentence(step),
-      details: excerptChanges(step, trace),
-      places: [logPlaceText(step)],
-      remarks: status === null ? [] : [paint(tone, `^ ${status}`)],
-    };
+  const { heading, steps } = excerptWords(trace, verdict);
+  const describe: StepDescriber = (step) => {
+    const at = trace.steps.findIndex((one) => one === step);
+    const { sentence, changes, place, status } = steps[at]!;
+    const isBad = trace.steps[at]!.status === "rejected" && verdict === "not-explained";
+    const remarks = status.map((text) => paint(isBad ? "bad" : "doubtful", `^ ${text}`));
+    return { sentence, details: changes, places: [place], remarks };
   };
   const { why } = trace;
   return [
-    [
-      paint("strong", excerptHeading(trace)),
-      ...swimlane(trace, (step) => describe(step as ExcerptStep)),
-    ],
+    [paint("strong", heading), ...swimlane(trace, describe)],
     why === null
       ? []
       : [
