@@ -41,8 +41,6 @@ export interface CommandSession {
   readonly progress: (what: string) => ProgressLine;
   /** Clears the progress line, and writes to standard output. */
   readonly print: (text: string) => void;
-  /** Clears the progress line, and writes one message to standard error. */
-  readonly warn: (message: string) => void;
 }
 
 /** A command's result in each of its forms. Only those that the flags ask for are built. */
@@ -130,10 +128,6 @@ const inSession = async (flags: OutputFlags, work: Work): Promise<CommandOutcome
       print: (text) => {
         line?.clear();
         process.stdout.write(text);
-      },
-      warn: (message) => {
-        line?.clear();
-        printError(message);
       },
     });
   } finally {

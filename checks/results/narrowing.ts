@@ -1,4 +1,5 @@
 /** Narrows a general trace or report to that of a world, a log or a witness. */
+import { picked } from "../base/values.ts";
 import type { CheckReport, WitnessReport } from "./report.ts";
 import type { Counterexample, Step } from "./trace.ts";
 import type { ExcerptStep } from "./validate-report.ts";
@@ -7,26 +8,15 @@ import type { WorldStep, WorldTrace } from "./world-report.ts";
 /** Converts the report of a check run with `seek` to a `WitnessReport`. */
 export const witnessOf = (report: CheckReport, property: string): WitnessReport => {
   const { version, model, digest, scenario, bug, parameters, counterexample } = report;
-  const { states, generated, depth, seconds, stopped, memoryLimit, assumptions, fallbacks } =
-    report;
+  const { states, generated, depth, seconds, stopped, memoryLimit } = report;
+  const subject = { version, model, digest, scenario, bug, parameters, property };
+  const search = { states, generated, depth, seconds, stopped, memoryLimit };
   const missed = report.verdict === "budget-exceeded" ? "unknown" : "not-met";
   return {
-    version,
-    model,
-    digest,
-    scenario,
-    bug,
-    parameters,
-    property,
+    ...subject,
     status: counterexample === null ? missed : "met",
-    states,
-    generated,
-    depth,
-    seconds,
-    stopped,
-    memoryLimit,
-    ...(assumptions && { assumptions }),
-    ...(fallbacks && { fallbacks }),
+    ...search,
+    ...picked(report, "assumptions", "fallbacks"),
     witness: counterexample,
   };
 };

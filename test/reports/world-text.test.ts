@@ -83,16 +83,14 @@ describe("the text of a world's report", () => {
 
   it("names the bounds of a pass, and how much of them was searched", async () => {
     const faults = { pause: { ann: 1 }, restart: 0 };
-    const sampled = worldText(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }), {
-      again: [],
-    });
+    const sampled = worldText(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }));
     expect(sampled).toMatch(
       /^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 steps;/m,
     );
     expect(sampled).toMatch(
       /^search +seed 7; the fault-free run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,
     );
-    const complete = worldText(await simulate(shop("atomic"), { deviations: 1 }), { again: [] });
+    const complete = worldText(await simulate(shop("atomic"), { deviations: 1 }));
     expect(complete).toContain(
       "seed 1; all schedules with up to 1 deviation\nchoices   exhausted up to 1 deviation: delays, event orders",
     );
@@ -202,7 +200,7 @@ describe("the user's text", () => {
     const report = await simulate(echoing(text), { replay: "1" });
     const files = worldFiles(report, { module: text, commands: [text], options: {} });
     const { mmd: diagram, "test.ts": test, html: page } = files!;
-    const terminal = worldText(report, { again: [text] });
+    const terminal = worldText(report, [text]);
     for (const output of [terminal, diagram, test]) {
       expect(output).toContain("2J");
       expect(output).not.toMatch(/[^\P{C}\n]|\u2028|^%%/mu);

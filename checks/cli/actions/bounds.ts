@@ -11,6 +11,7 @@ import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import { checkRunnerFor } from "../../jobs/kinds/checks.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
@@ -116,10 +117,10 @@ const checkGrid = async (
     const place = placeOf(found.parameters);
     reports.set(place, found);
     if (found.problem !== null && found.verdict === "budget-exceeded")
-      session.warn(`${place}: ${problemLine(found.problem)}`);
+      printWarning(`${place}: ${problemLine(found.problem)}`);
     for (const text of found.warnings.filter((one) => !warned.has(one))) {
       warned.add(text);
-      session.warn(`${place}: warning: ${text}`);
+      printWarning(`${place}: warning: ${text}`);
     }
   };
   const bug = withoutUndefined({ bug: options.bug });
@@ -136,7 +137,7 @@ const checkGrid = async (
   } catch (error) {
     const [place, last] = [...reports].at(-1) ?? [];
     if (!(error instanceof InvalidModel) || !last?.problem) throw error;
-    session.warn(`${place}: ${problemLine(last.problem)}`);
+    printWarning(`${place}: ${problemLine(last.problem)}`);
     return null;
   }
 };

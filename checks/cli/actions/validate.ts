@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { validateSources } from "../../analyses/validate/validate.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted, grouped, optionWords } from "../../base/text.ts";
+import { commandLine, counted, grouped } from "../../base/text.ts";
 import { picked } from "../../base/values.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
 import { FollowedLogs } from "../../io/logs/followed-logs.ts";
@@ -29,6 +29,7 @@ import type { ValidateOptions, ValidateReport } from "../../results/validate-rep
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus } from "../execute.ts";
 import { chosenParameters } from "../options/assignments.ts";
+import { wordsOfFlags } from "../options/declaration.ts";
 
 export const runValidate = async (
   name: string,
@@ -51,17 +52,12 @@ export const runValidate = async (
 
 /** The command that checks the same logs again, once they have ended. */
 const commandOf = (name: string, paths: readonly string[], flags: Flags<"validate">): string => {
-  const { nodes, ...choices } = flags;
-  const { mapping, unlogged, maxUnlogged, window, encoding } = flags;
-  const lists = { nodes: nodes?.toString(), unlogged: unlogged?.join() };
-  const given = { mapping, ...lists, "max-unlogged": maxUnlogged, window, encoding };
-  const { maxStates, maxMemory, timeout } = flags;
-  const limits = { "max-rule-calls": maxStates, "max-memory": maxMemory, timeout };
-  const words = [
-    ...choiceWords(choices, optionWords(given)),
-    ...optionWords(flags.follow ? {} : limits),
-  ];
-  return commandLine("validate", name, ...paths, ...words);
+  const { nodes, unlogged, maxStates: maxRuleCalls, ...choices } = flags;
+  const typed = { ...choices, nodes: nodes?.toString(), unlogged: unlogged?.join(), maxRuleCalls };
+  const names = ["mapping", "nodes", "unlogged", "maxUnlogged", "window", "encoding"] as const;
+  const given = wordsOfFlags(typed, names);
+  const limits = flags.follow ? [] : wordsOfFlags(typed, ["maxRuleCalls", "maxMemory", "timeout"]);
+  return commandLine("validate", name, ...paths, ...choiceWords(choices, given), ...limits);
 };
 
 /** @param nodes those of the run of `test` whose logs these are, before its report is saved. */

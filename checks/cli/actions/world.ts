@@ -41,9 +41,7 @@ export const runSimulateWorld = (
     const again = token === null ? [] : [command("--replay", token)];
     const found = flags.replay === undefined ? [command(...wordsOfFlags(flags, OF_A_SEARCH))] : [];
     const text = (saved: string | null): string =>
-      worldText(report, {
-        again: saved === null ? again : [commandLine("replay", saved), ...again],
-      });
+      worldText(report, saved === null ? again : [commandLine("replay", saved), ...again]);
     const finish = (): void => {
       for (const one of again) process.stderr.write(`to see it again: ${sanitize(one)}\n`);
     };
@@ -78,7 +76,7 @@ export const runReplayWorld = async (
     });
     const outcome = outcomeOf(loaded, options, report, [commandLine("replay", file)]);
     if (report.problem !== null) return { ...outcome, conclusion: "invalid" };
-    const text = (): string => worldText(report, { again: [] });
+    const text = (): string => worldText(report);
     if (report.stopped !== null) return { ...outcome, conclusion: "incomplete", text };
     const isStill = report.property === property;
     const summary = isStill

@@ -12,11 +12,12 @@ import { shivizText } from "../../reports/trace/shiviz.ts";
 import { testFileText } from "../../reports/trace/test-file.ts";
 import {
   pageOfCheck,
-  pageOfTrace,
+  pageOfTraces,
   type TraceSubject,
+  traceView,
   type TraceViewOptions,
 } from "../../reports/trace/trace-page.ts";
-import type { CheckReport, Counterexample } from "../../results/report.ts";
+import type { Counterexample } from "../../results/report.ts";
 import { recordedOf, type ReportedViolation } from "../../semantics/traces/recorded.ts";
 import { type OutFiles, specifierOf } from "./out-folder.ts";
 
@@ -71,7 +72,8 @@ export const witnessFiles = (
   end: string,
 ): OutFiles["texts"] => {
   const instance = instanceIn(model, subject, trace);
-  const html = htmlOf(pageOfTrace(subject, trace, instance, words));
+  const view = traceView(trace, instance, { ...words, isBad: false });
+  const html = htmlOf(pageOfTraces(subject, instance, [view]));
   return { ...exportsOf(instance, trace, end), html };
 };
 
@@ -86,8 +88,8 @@ const exportsOf = (instance: Instance, trace: Counterexample, end: string): OutF
  */
 const instanceIn = (
   model: Model,
-  { scenario, bug, parameters }: Pick<CheckReport, "scenario" | "bug" | "parameters">,
-  trace: Pick<Counterexample, "without" | "timing">,
+  { scenario, bug, parameters }: TraceSubject,
+  trace: Counterexample,
 ): Instance => {
   const choice = { scenario, ...(bug !== null && { bug }) };
   return instanceOf(model, { ...choice, parameters: parametersFromJson(model, parameters) }, trace);

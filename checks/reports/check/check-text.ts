@@ -20,13 +20,7 @@ import {
   statesText,
 } from "../render/numbers.ts";
 import { againLines, rowLines, summaryText } from "../render/summary-text.ts";
-import {
-  filledRows,
-  type Row,
-  type Summary,
-  verdictSummary,
-  type Wording,
-} from "../render/summary.ts";
+import { filledRows, type Row, verdictSummary, type Wording } from "../render/summary.ts";
 import {
   headedTable,
   paint,
@@ -72,10 +66,19 @@ export interface CheckTextOptions extends ReportContext {
 export const checkText = (reported: CheckReport, surroundings: CheckTextOptions): string => {
   const report = sanitizeReport(reported);
   const options = sanitizeDeep(surroundings);
-  const summary = checkSummary(report, options);
+  const summary = {
+    ...scenarioHead(report, options),
+    setting: adversaryRows(report),
+    ...verdictSummary(report.verdict, wordingOf(report, options), qualifiersOf(report)),
+    notes: [
+      ...caveatNotes(report).map((text): Row => ["note", text]),
+      ...report.properties.flatMap(refinementNote),
+      ...report.warnings.map((text): Row => ["warning", text]),
+    ],
+  };
   const hasReasons = report.verdict === "vacuous" && !isVacuousForLoyalty(report);
   return summaryText(summary, {
-    labelWidth: summary.setting?.length ? 11 : undefined,
+    labelWidth: summary.setting.length > 0 ? 11 : undefined,
     details: hasReasons ? report.vacuity.map((reason) => wrapped("    ", reason)) : [],
     sections: [
       ...(report.problem === null
@@ -88,17 +91,6 @@ export const checkText = (reported: CheckReport, surroundings: CheckTextOptions)
     ],
   });
 };
-
-const checkSummary = (report: CheckReport, options: CheckTextOptions): Summary => ({
-  ...scenarioHead(report, options),
-  setting: adversaryRows(report),
-  ...verdictSummary(report.verdict, wordingOf(report, options), qualifiersOf(report)),
-  notes: [
-    ...caveatNotes(report).map((text): Row => ["note", text]),
-    ...report.properties.flatMap(refinementNote),
-    ...report.warnings.map((text): Row => ["warning", text]),
-  ],
-});
 
 const wordingOf = (report: CheckReport, options: CheckTextOptions): Wording => {
   switch (report.verdict) {

@@ -1,6 +1,7 @@
 /** Renders the report of `simulate` for a terminal. */
 import { counted, filled, grouped } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import { MAX_STATES, NOT_CHECKED_REASONS } from "../../results/constants.ts";
 import type { NotChecked, SimulateReport } from "../../results/simulate-report.ts";
 import { type ReportContext, scenarioHead } from "../check/bounds-text.ts";
@@ -8,13 +9,7 @@ import { assumingText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { firedText, secondsText } from "../render/numbers.ts";
 import { againLines, summaryText } from "../render/summary-text.ts";
-import {
-  filledRows,
-  type Row,
-  type Summary,
-  verdictSummary,
-  type Wording,
-} from "../render/summary.ts";
+import { filledRows, type Row, type Summary, type Wording } from "../render/summary.ts";
 import { paint, sanitize, sanitizeReport, wrapped } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 
@@ -53,10 +48,8 @@ const expectationOf = (
 const simulateSummary = (report: SimulateReport, options: SimulateTextOptions): Summary => {
   const { seed, runs, steps, guided } = report.random;
   const schedules = counted(runs, guided ? "guided schedule" : "schedule");
-  const { conclusion, headline, sentences } = verdictSummary(
-    report.verdict,
-    wordingOf(report, options),
-  );
+  const [headline, ...sentences] = wordingOf(report, options);
+  const conclusion = conclusionOf(report.verdict);
   const gaps = gapsOf(report);
   const isPass = conclusion === "passed";
   return {

@@ -3,6 +3,7 @@
  * property.
  */
 import { counted } from "../../base/text.ts";
+import { picked } from "../../base/values.ts";
 import type { WorldOptions } from "../../results/world-report.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { lengthUnit } from "../render/numbers.ts";
@@ -96,22 +97,18 @@ const foundBy = (command: string): string =>
  * diff.
  */
 const traceText = ({ counterexample, ...choice }: Trace): string => {
-  const { traitors, timing, initial, steps, loop } = counterexample;
-  const field = (indent: number, name: string, value: unknown): string => {
-    const start = `${" ".repeat(indent)}${name}: `;
-    return `${start}${literal(value, indent, start.length)},`;
-  };
+  const recorded = picked(counterexample, "traitors", "timing", "initial", "steps", "loop");
+  const fields = (indent: number, values: object): readonly string[] =>
+    Object.entries(values).map(([name, value]) => {
+      const start = `${" ".repeat(indent)}${name}: `;
+      const isBroken = name === "steps" && value.length > 0;
+      return `${start}${literal(value, indent, isBroken ? Infinity : start.length)},`;
+    });
   return [
     "{",
-    ...Object.entries(choice).map(([name, value]) => field(2, name, value)),
+    ...fields(2, choice),
     "  counterexample: {",
-    ...(traitors === undefined ? [] : [field(4, "traitors", traitors)]),
-    ...(timing === undefined ? [] : [field(4, "timing", timing)]),
-    field(4, "initial", initial),
-    ...(steps.length === 0
-      ? ["    steps: [],"]
-      : ["    steps: [", ...steps.map((step) => `      ${literal(step, 6)},`), "    ],"]),
-    ...(loop === undefined ? [] : [field(4, "loop", loop)]),
+    ...fields(4, recorded),
     "  },",
     "}",
   ].join("\n");

@@ -51,21 +51,13 @@ export const pageOfCheck = (
   const end = `violates ${property ?? "nothing"}${assumingText(report)}`;
   const view = (trace: Counterexample, title: string): TraceView =>
     traceView(trace, instance, { title, end, isBad: true, commands: again(trace) });
-  return pageOf(report, instance, [
+  return pageOfTraces(report, instance, [
     view(counterexample, "counterexample"),
     ...others.map((trace) => view(trace, "another counterexample")),
   ]);
 };
 
-/** Builds the page of a trace that violates nothing, such as a witness. */
-export const pageOfTrace = (
-  subject: TraceSubject,
-  trace: Counterexample,
-  instance: Instance,
-  words: Omit<TraceViewOptions, "isBad">,
-): TracePage => pageOf(subject, instance, [traceView(trace, instance, { ...words, isBad: false })]);
-
-const pageOf = (
+export const pageOfTraces = (
   subject: TraceSubject,
   instance: Instance,
   traces: readonly [TraceView, ...TraceView[]],

@@ -20,12 +20,8 @@ import {
 } from "../render/summary.ts";
 import { worldTraceText } from "./world-trace-text.ts";
 
-interface WorldTextOptions {
-  /** Command lines that reproduce the result. */
-  readonly again: readonly string[];
-}
-
-export const worldText = (report: WorldReport, { again }: WorldTextOptions): string =>
+/** @param again the command lines that reproduce the result. */
+export const worldText = (report: WorldReport, again: readonly string[] = []): string =>
   summaryText(worldSummary(report), {
     labelWidth: 10,
     sections: [worldTraceText(report), againLines(again)],

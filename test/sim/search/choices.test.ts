@@ -68,7 +68,7 @@ it("exhausts the small kinds of choice, and says that it has sampled a large one
   const depths = report.search.choices!.map(({ kind, depth }) => [kind, depth]);
   expect(Object.fromEntries(depths)).toMatchObject({ delays: 1, cuts: 0 });
   expect(report.verdict).toBe("nothing-found");
-  expect(worldText(report, { again: [] }).replaceAll(/\s+/g, " ")).toMatch(
+  expect(worldText(report).replaceAll(/\s+/g, " ")).toMatch(
     /exhausted up to 1 deviation: delays.*; sampled: \d+ of 60 TCP cuts/,
   );
 });
