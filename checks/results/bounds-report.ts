@@ -74,7 +74,6 @@ const cellFields = {
 };
 /** One cell of the `bounds` table: the result for a number of nodes and of Byzantine traitors. */
 export interface Cell extends Decoded<typeof cellFields> {}
-const CellSchema = struct<Cell>(cellFields, "Cell");
 
 export const boundsReportFields = {
   /** The version of the JSON format. */
@@ -89,7 +88,7 @@ export const boundsReportFields = {
   axes: optional(Texts, "Parameters that vary across the grid. Default: nodes and traitors."),
   /** One result per combination of parameter values, sorted by those values. */
   cells: described(
-    S.Array(CellSchema),
+    S.Array(struct<Cell>(cellFields, "Cell")),
     "One result for each combination of axis values, sorted by these values.",
   ),
 };

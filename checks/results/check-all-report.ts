@@ -38,7 +38,6 @@ const shardFields = {
 };
 /** One part of a test run that is split across machines. */
 export interface Shard extends Decoded<typeof shardFields> {}
-const ShardSchema = struct<Shard>(shardFields);
 
 const nightlyCheckFields = {
   model: S.String,
@@ -53,7 +52,6 @@ export interface NightlyCheck
   extends
     Pick<CheckReport, "model" | "module" | "scenario" | "bug">,
     Decoded<typeof nightlyCheckFields> {}
-const NightlyCheckSchema = struct<NightlyCheck>(nightlyCheckFields);
 
 const cacheFields = {
   /** Set if the result is from the cache. Its time and memory are those of the original check. */
@@ -104,7 +102,6 @@ const checkResultFields = {
 /** The report for one scenario or bug, compared with the result that the model expects. */
 export interface CheckResult
   extends Omit<CheckReport, "rules">, Decoded<typeof checkResultFields> {}
-const CheckResultSchema = struct<CheckResult>(checkResultFields);
 
 const changedCountFields = {
   of: S.Literal("scenarios", "bugs"),
@@ -134,18 +131,18 @@ export const checkAllReportFields = {
   version: S.Literal(1),
   /** The shard that this report covers; absent if the run was not sharded. */
   shard: optional(
-    ShardSchema,
+    struct<Shard>(shardFields),
     "Set with --shard. Rules that never fire are reported by merge, not by a shard.",
   ),
   /** Whether a signal interrupted the run, in which case results may be missing. */
   interrupted: optional(S.Boolean, "Whether the run was interrupted; checks may then be missing."),
   /** The nightly-only checks that were skipped, across all shards; absent if there are none. */
   nightly: optional(
-    S.Array(NightlyCheckSchema),
+    S.Array(struct<NightlyCheck>(nightlyCheckFields)),
     "Scenarios and bugs of all shards that were skipped because --nightly was not given.",
   ),
   /** One result per check, sorted by model, with each model's scenarios before its bugs. */
-  results: S.Array(CheckResultSchema),
+  results: S.Array(struct<CheckResult>(checkResultFields)),
   /**
    * The expected counts that `--update` rewrote; `line` is null if one was not found in the file.
    */

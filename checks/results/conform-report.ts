@@ -33,9 +33,7 @@ const deliveredEventFields = {
 };
 /** An event delivered to the implementation. For `restart`, the node is restarted with no input. */
 export interface DeliveredEvent extends Decoded<typeof deliveredEventFields> {}
-const DeliveredEventSchema = struct<DeliveredEvent>(deliveredEventFields).annotations({
-  identifier: "Event",
-});
+const DeliveredEventSchema = struct<DeliveredEvent>(deliveredEventFields, "Event");
 
 const suspensionFields = {
   /** The callbacks of the event loop that had run to their end; 0 within the first one. */
@@ -132,9 +130,6 @@ const differenceFields = {
 };
 /** The first event on which the implementation diverges from the model. */
 export interface Difference extends Decoded<typeof differenceFields> {}
-const DifferenceSchema = struct<Difference>(differenceFields).annotations({
-  identifier: "Difference",
-});
 
 const randomFields = {
   seed: count,
@@ -193,7 +188,7 @@ const conformResultFields = {
   /** The settings of the random runs; null for an exhaustive comparison. */
   random: S.NullOr(struct<RandomRuns>(randomFields)),
   /** The divergence between implementation and model; null if none was found. */
-  difference: S.NullOr(DifferenceSchema),
+  difference: S.NullOr(struct<Difference>(differenceFields, "Difference")),
   problem: S.NullOr(ProblemSchema),
   /** What a pass leaves out; absent for other verdicts. */
   unchecked: Unchecked,
@@ -205,6 +200,4 @@ const conformResultFields = {
 };
 /** The result of comparing an implementation with its model in one scenario. */
 export interface ConformResult extends Stop, Decoded<typeof conformResultFields> {}
-export const ConformResultSchema = struct<ConformResult>(conformResultFields).annotations({
-  identifier: "Result",
-});
+export const ConformResultSchema = struct<ConformResult>(conformResultFields, "Result");

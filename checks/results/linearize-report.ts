@@ -64,7 +64,7 @@ export interface Operation extends Omit<Decoded<typeof operationFields>, "answer
    */
   readonly answer: Json | undefined;
 }
-const OperationSchema = struct<Operation>(operationFields).annotations({ identifier: "Operation" });
+const OperationSchema = struct<Operation>(operationFields, "Operation");
 
 const anomalyFields = {
   name: S.String,

@@ -147,7 +147,6 @@ const fallbackFields = {
 };
 /** A state-space reduction that was disabled because it could have changed the verdict. */
 export interface Fallback extends Decoded<typeof fallbackFields> {}
-const FallbackSchema = struct<Fallback>(fallbackFields);
 
 /** What a pass leaves out, although it could hide a violation. */
 export const Unchecked = optional(Texts, "What was not checked, and could hide a violation.");
@@ -166,7 +165,7 @@ export const caveatFields = {
   ),
   /** State-space reductions that the scenario requests but that were disabled. Absent if none. */
   fallbacks: optional(
-    S.Array(FallbackSchema),
+    S.Array(struct<Fallback>(fallbackFields)),
     "State-space reductions that the scenario enables, but that were not used.",
   ),
   /** Sanity checks of the model that were sampled rather than exhaustive. Absent if none. */
@@ -232,7 +231,6 @@ const refinementReportFields = {
 };
 /** The specification that a model refines. */
 export interface RefinementReport extends Decoded<typeof refinementReportFields> {}
-const RefinementReportSchema = struct<RefinementReport>(refinementReportFields);
 
 const propertyReportFields = {
   name: S.String,
@@ -253,13 +251,12 @@ const propertyReportFields = {
   ),
   /** Set for a refinement that holds. */
   refinement: optional(
-    RefinementReportSchema,
+    struct<RefinementReport>(refinementReportFields),
     "For a refinement that holds: the specification, and its rules that never fire.",
   ),
 };
 /** The result for one property. */
 export interface PropertyReport extends Decoded<typeof propertyReportFields> {}
-const PropertyReportSchema = struct<PropertyReport>(propertyReportFields, "Property");
 
 const problemFields = {
   message: S.String,
@@ -293,7 +290,6 @@ const unboundedChannelFields = {
 };
 /** An unbounded channel: a message type whose number in flight grows with the search depth. */
 export interface UnboundedChannel extends Decoded<typeof unboundedChannelFields> {}
-const UnboundedChannelSchema = struct<UnboundedChannel>(unboundedChannelFields);
 
 const coverageFields = {
   /**
@@ -310,7 +306,7 @@ const coverageFields = {
   fields: S.Array(S.Struct({ role: S.String, field: S.String, values: count })),
   /** The message type that accumulates without bound, if one was detected. */
   pile: defaulted(
-    S.NullOr(UnboundedChannelSchema),
+    S.NullOr(struct<UnboundedChannel>(unboundedChannelFields)),
     null,
     "An unbounded channel: messages whose number grows with the depth, and their sender.",
   ),
@@ -330,7 +326,6 @@ const coverageFields = {
 };
 /** Coverage statistics of a search. Only fully expanded states are counted. */
 export interface Coverage extends Decoded<typeof coverageFields> {}
-const CoverageSchema = struct<Coverage>(coverageFields, "Coverage");
 
 /** Fields that identify what was checked; part of every document about one scenario. */
 export const subjectFields = {
@@ -385,7 +380,7 @@ export const reportFields = {
   /** The violated property, if any. With several: the shallowest, then the first declared. */
   property: Text,
   /** The status of each property that was selected for checking. */
-  properties: S.Array(PropertyReportSchema),
+  properties: S.Array(struct<PropertyReport>(propertyReportFields, "Property")),
   /**
    * The number of distinct states explored. In compositional checking, the number of combinations
    * of sub-protocol results.
@@ -420,7 +415,7 @@ export const reportFields = {
   vacuity: defaulted(Texts, []),
   ...caveatFields,
   /** Coverage statistics of the search; null if no search was run. */
-  coverage: defaulted(S.NullOr(CoverageSchema), null),
+  coverage: defaulted(S.NullOr(struct<Coverage>(coverageFields, "Coverage")), null),
   /**
    * The trace that violates the property, or reaches the goal that was searched for; null if there
    * is none.

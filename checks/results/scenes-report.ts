@@ -38,7 +38,6 @@ const reportedLieFields = {
  */
 export interface ReportedLie
   extends Pick<Read, "from" | "message" | "truth">, Decoded<typeof reportedLieFields> {}
-const ReportedLieSchema = struct<ReportedLie>(reportedLieFields);
 
 const sceneFields = {
   traitors: Texts,
@@ -48,7 +47,7 @@ const sceneFields = {
   lies: count,
   /** The lies that the Byzantine nodes send in this run. */
   told: described(
-    S.Array(ReportedLieSchema),
+    S.Array(struct<ReportedLie>(reportedLieFields)),
     "The lies; `truth` is the message that a loyal node would have sent.",
   ),
   /** Each loyal (non-Byzantine) node's view: all messages that it received. */
@@ -68,7 +67,6 @@ const sceneFields = {
  * One run in a chain of indistinguishable runs, summarized by the messages that each node received.
  */
 export interface Scene extends Decoded<typeof sceneFields> {}
-const SceneSchema = struct<Scene>(sceneFields, "Scene");
 
 const voteTallyFields = {
   /** The votes that the node counted, by sender. */
@@ -77,7 +75,6 @@ const voteTallyFields = {
 };
 /** One node's vote tally and resulting decision. */
 export interface VoteTally extends Decoded<typeof voteTallyFields> {}
-const VoteTallySchema = struct<VoteTally>(voteTallyFields);
 
 const caseFields = {
   runs: described(count, "Number of runs that are symmetric to this one, itself included."),
@@ -85,7 +82,7 @@ const caseFields = {
   order: described(Text, "The commander's order; null if a commander is a traitor."),
   /** Each loyal (non-Byzantine) node's vote tally and decision. */
   votes: described(
-    recordOf(VoteTallySchema),
+    recordOf(struct<VoteTally>(voteTallyFields)),
     "For each loyal node, the votes that it counted, by sender, and its decision.",
   ),
 };
@@ -94,7 +91,6 @@ const caseFields = {
  * the values that the commander can order.
  */
 export interface Case extends Pick<Scene, "traitors" | "order">, Decoded<typeof caseFields> {}
-const CaseSchema = struct<Case>(caseFields, "Case");
 
 export const scenesReportFields = {
   version: S.Literal(1),
@@ -125,7 +121,7 @@ export const scenesReportFields = {
   views: count,
   /** The indistinguishability chain that proves impossibility; null if none was found. */
   chain: described(
-    S.NullOr(S.Array(SceneSchema)),
+    S.NullOr(S.Array(struct<Scene>(sceneFields, "Scene"))),
     "The indistinguishability chain; null if none was found or searched for.",
   ),
   /**
@@ -138,7 +134,7 @@ export const scenesReportFields = {
    * rule is correct and the model declares how its nodes vote.
    */
   cases: described(
-    S.NullOr(S.Array(CaseSchema)),
+    S.NullOr(S.Array(struct<Case>(caseFields, "Case"))),
     "All traitor behaviours up to symmetry, if the model's rule holds and it declares votes.",
   ),
   /** Whether the list of Byzantine behaviours (`cases`) is null because there are too many. */

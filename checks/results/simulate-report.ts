@@ -49,7 +49,6 @@ const notCheckedFields = {
   reason: S.Literal(...NOT_CHECKED_REASONS),
 };
 export interface NotChecked extends Decoded<typeof notCheckedFields> {}
-const NotCheckedSchema = struct<NotChecked>(notCheckedFields);
 
 const runCoverageFields = {
   /** The total number of steps in all schedules. A prefix that guided ones share counts once. */
@@ -83,7 +82,6 @@ const runCoverageFields = {
 };
 /** Coverage of all random schedules as generated, before any shrinking. */
 export interface RunCoverage extends Decoded<typeof runCoverageFields> {}
-const RunCoverageSchema = struct<RunCoverage>(runCoverageFields);
 
 export const simulateReportFields = {
   ...subjectFields,
@@ -101,7 +99,7 @@ export const simulateReportFields = {
   ),
   /** Properties that were requested but not checked at all. */
   notChecked: defaulted(
-    S.Array(NotCheckedSchema),
+    S.Array(struct<NotChecked>(notCheckedFields)),
     [],
     "Properties that the verdict does not cover.",
   ),
@@ -121,7 +119,7 @@ export const simulateReportFields = {
     /** Absent if the schedules were not guided. */
     guided: optional(S.Literal(true)),
   }),
-  coverage: RunCoverageSchema,
+  coverage: struct<RunCoverage>(runCoverageFields),
   stopped: S.NullOr(S.Literal("time", "interrupt", "memory", "heap")),
   /** The shrunk counterexample. It is only locally minimal: a shorter one may exist. */
   counterexample: S.NullOr(CounterexampleSchema),

@@ -49,7 +49,6 @@ const readFields = {
 };
 /** A message that a node receives in a synchronous round, or the omission of an expected one. */
 export interface Read extends Decoded<typeof readFields> {}
-const ReadSchema = struct<Read>(readFields, "Read");
 
 const sentFields = { to: S.String, tag: S.String, payload: JsonValue };
 /** A message sent in a step; the sender is the step's node. */
@@ -68,7 +67,6 @@ const vanishedFields = {
 };
 /** A message that leaves the network as a side effect of a step. */
 export interface Vanished extends Decoded<typeof vanishedFields> {}
-const VanishedSchema = struct<Vanished>(vanishedFields);
 
 const clientEventFields = {
   client: S.String,
@@ -87,7 +85,6 @@ const clientEventFields = {
   }),
 };
 export interface ClientEvent extends Decoded<typeof clientEventFields> {}
-const ClientEventSchema = struct<ClientEvent>(clientEventFields, "ClientEvent");
 
 const interruptedFields = {
   /** The fault whose budget the crash spends. */
@@ -99,7 +96,6 @@ const interruptedFields = {
 };
 /** A crash between the file calls of one rule. A call is told as `rename temp config`. */
 export interface InterruptedRule extends Decoded<typeof interruptedFields> {}
-const InterruptedSchema = struct<InterruptedRule>(interruptedFields);
 
 export const stepFields = {
   action: S.Literal(...ACTION_KINDS),
@@ -123,7 +119,7 @@ export const stepFields = {
   /** The zero-based round number in a synchronous model; otherwise null. */
   round: S.NullOr(count),
   /** In a synchronous round, the messages that the node receives before its `Round` rule runs. */
-  reads: S.Array(ReadSchema),
+  reads: S.Array(struct<Read>(readFields, "Read")),
   /** The state of the node after the step. */
   state: JsonValue,
   /** The messages that the node sends in this step. */
@@ -143,12 +139,12 @@ export const stepFields = {
   ),
   /** Messages that the step removes from the network without delivering them; absent if none. */
   vanished: optional(
-    S.Array(VanishedSchema),
+    S.Array(struct<Vanished>(vanishedFields)),
     "Messages that leave the network as a side effect; absent if none.",
   ),
   /** What the step records for `linearizable` or `session`, in order; absent if nothing. */
   clients: optional(
-    S.Array(ClientEventSchema),
+    S.Array(struct<ClientEvent>(clientEventFields, "ClientEvent")),
     "What the step records of clients; absent if nothing.",
   ),
   /** The sends that were lost because the node crashed during the step; null if it did not. */
@@ -159,7 +155,7 @@ export const stepFields = {
   ),
   /** Where among the file calls of its rule the node crashed; absent if it did not. */
   interrupted: optional(
-    InterruptedSchema,
+    struct<InterruptedRule>(interruptedFields),
     "A crash within the rule: the file calls that have returned, and the next; absent if none.",
   ),
   /** For a network partition, the nodes on the side that is cut off. */
@@ -213,7 +209,6 @@ const abstractStepFields = {
   ),
 };
 export interface AbstractStep extends Decoded<typeof abstractStepFields> {}
-const AbstractStepSchema = struct<AbstractStep>(abstractStepFields);
 
 const abstractRunFields = {
   /** The name of the specification, and its parameters. */
@@ -229,7 +224,7 @@ const abstractRunFields = {
    * What the specification allows in place of the last step, nearest first: steps, or initial states.
    */
   instead: described(
-    S.Array(AbstractStepSchema),
+    S.Array(struct<AbstractStep>(abstractStepFields)),
     "What the specification allows in place of the last step, nearest first.",
   ),
   /** The number of further alternatives. */
@@ -278,7 +273,6 @@ const whyFields = {
 };
 /** Explains why a trace violates a property, or meets a witness (reachability goal). */
 export interface Why extends Decoded<typeof whyFields> {}
-const WhySchema = struct<Why>(whyFields, "Why");
 
 const messageFields = { from: S.String, to: S.String, tag: S.String, payload: JsonValue };
 /** A message in flight, with its sender and receiver. */
@@ -401,7 +395,7 @@ export const counterexampleFields = {
     "Dot-separated indices for `replay --path`: the initial state, then each action.",
   ),
   /** Explains why the trace violates or meets its property; null in older traces. */
-  why: defaulted(S.NullOr(WhySchema), null),
+  why: defaulted(S.NullOr(struct<Why>(whyFields, "Why")), null),
   /**
    * For a lasso, the length of the prefix: the remaining steps repeat forever. Equals the total
    * number of steps if the run ends by stuttering. Absent for other traces.

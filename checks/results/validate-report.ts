@@ -75,7 +75,6 @@ const reasonFields = {
   text: S.String,
 };
 export interface Reason extends Decoded<typeof reasonFields> {}
-const ReasonSchema = struct<Reason>(reasonFields).annotations({ identifier: "Reason" });
 
 const rejectionFields = {
   node: S.String,
@@ -83,12 +82,11 @@ const rejectionFields = {
   /** The line's value as JSON; a long one is cut. */
   logged: described(S.String, "The line's value as JSON; a long one is cut."),
   /** Why the line fails, for the possible state that explains most of it. */
-  reasons: S.Array(ReasonSchema),
+  reasons: S.Array(struct<Reason>(reasonFields, "Reason")),
   /** The rules of which one unlogged step would explain the line, such as `server.Tick`. */
   unlogged: described(Texts, "The rules of which one unlogged step would explain the line."),
 };
 export interface Rejection extends Decoded<typeof rejectionFields> {}
-const RejectionSchema = struct<Rejection>(rejectionFields).annotations({ identifier: "Rejection" });
 
 const excerptStepFields = {
   ...stepFields,
@@ -106,9 +104,7 @@ const excerptStepFields = {
 };
 /** The action `turn` stands for a start of the node, or for a step that only compares its state. */
 export interface ExcerptStep extends Step, Decoded<typeof excerptStepFields> {}
-const ExcerptStepSchema = struct<ExcerptStep>(excerptStepFields).annotations({
-  identifier: "ExcerptStep",
-});
+const ExcerptStepSchema = struct<ExcerptStep>(excerptStepFields, "ExcerptStep");
 
 const lineCountsFields = {
   /** The lines of nodes that were read. */
@@ -187,7 +183,7 @@ export const validateReportFields = {
   ),
   /** The first line that no state survives. Over budget, the line at which the best run ended. */
   rejection: described(
-    S.NullOr(RejectionSchema),
+    S.NullOr(struct<Rejection>(rejectionFields, "Rejection")),
     "The first line that no state survives; over budget, where the best run ended.",
   ),
   /** The steps that matter to the violation or the rejection, which is at the last of them. */

@@ -129,7 +129,6 @@ const worldStepFields = {
  * that models have, and its `state` is null: the memory of hosts is not recorded.
  */
 export interface WorldStep extends Step, Decoded<typeof worldStepFields> {}
-const WorldStepSchema = struct<WorldStep>(worldStepFields).annotations({ identifier: "WorldStep" });
 
 const Call = S.Struct({
   client: S.String,
@@ -146,10 +145,9 @@ const Call = S.Struct({
 
 const worldConflictFields = { guarantee: S.String, isFewest: S.Boolean, calls: S.Array(Call) };
 export interface WorldConflict extends Decoded<typeof worldConflictFields> {}
-const WorldConflictSchema = struct<WorldConflict>(worldConflictFields);
 
 const worldTraceFields = {
-  steps: S.Array(WorldStepSchema),
+  steps: S.Array(struct<WorldStep>(worldStepFields, "WorldStep")),
   /** For each message of `pending`, the number of the step that has sent it. */
   pendingSince: described(S.Array(count), "For each pending message, the step that has sent it."),
   /** The variables that the violated property reads, by name; null if none could be read. */
@@ -159,7 +157,7 @@ const worldTraceFields = {
   ),
   /** For a history that violates its guarantee, the calls that cannot be ordered. */
   conflict: described(
-    S.NullOr(WorldConflictSchema),
+    S.NullOr(struct<WorldConflict>(worldConflictFields)),
     "The calls of a history that cannot be ordered.",
   ),
 };
@@ -187,7 +185,6 @@ const logCoverageFields = {
   rules: S.Array(S.Struct({ rule: S.String, times: count })),
 };
 export interface LogCoverage extends Decoded<typeof logCoverageFields> {}
-const LogCoverageSchema = struct<LogCoverage>(logCoverageFields);
 
 const worldProblemFields = {
   message: S.String,
@@ -200,7 +197,6 @@ const worldProblemFields = {
 };
 /** Something that the simulator cannot control, or a mistake in the world's definition. */
 export interface WorldProblem extends Decoded<typeof worldProblemFields> {}
-const WorldProblemSchema = struct<WorldProblem>(worldProblemFields);
 
 export const worldReportFields = {
   /** The version of the JSON format. */
@@ -273,7 +269,7 @@ export const worldReportFields = {
     witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
     /** Present if the logs of hosts are checked. */
     logs: optional(
-      LogCoverageSchema,
+      struct<LogCoverage>(logCoverageFields),
       "With `w.logs`: the lines that the model explains, and how often each rule fired.",
     ),
   }),
@@ -308,7 +304,7 @@ export const worldReportFields = {
   ),
   counterexample: S.NullOr(WorldTraceSchema),
   /** Why the world cannot be simulated, if the verdict is `invalid-model`. */
-  problem: S.NullOr(WorldProblemSchema),
+  problem: S.NullOr(struct<WorldProblem>(worldProblemFields)),
 };
 /** The result of searching a world. */
 export interface WorldReport extends Decoded<typeof worldReportFields> {}

@@ -21,9 +21,7 @@ const Parameter = described(S.String, "The parameter that bounds the drift.");
 
 const Limits = recordOf(Amount);
 
-const nightly = S.optional(
-  described(S.Literal(true), "Skipped by check --all unless --nightly is given."),
-);
+const nightly = optional(S.Literal(true), "Skipped by check --all unless --nightly is given.");
 
 /** JSON output of `list`, for one model, for those that match a word, or for all. */
 export const ListDocument = S.Struct({

@@ -24,18 +24,14 @@ import { validateReportFields } from "../../results/validate-report.ts";
 import { worldReportFields } from "../../results/world-report.ts";
 
 const schemaField = {
-  $schema: S.optional(
-    described(S.String, "This JSON Schema, as the package exports it; set in files only."),
-  ),
+  $schema: optional(S.String, "This JSON Schema, as the package exports it; set in files only."),
 };
 
 /** Optional, since the documents of earlier versions lack it. */
 const conclusionField = {
-  conclusion: S.optional(
-    described(
-      S.Literal(...CONCLUSIONS),
-      "Decides the exit status: passed (0), failed or vacuous (1), invalid (2), incomplete (3). An expected violation passes.",
-    ),
+  conclusion: optional(
+    S.Literal(...CONCLUSIONS),
+    "Decides the exit status: passed (0), failed or vacuous (1), invalid (2), incomplete (3). An expected violation passes.",
   ),
 };
 
@@ -48,6 +44,10 @@ const fileFields = {
 /** A report as its command prints it, and as `--out` writes it. */
 export const documentOf = <Fields extends S.Struct.Fields>(fields: Fields) =>
   S.Struct({ ...schemaField, ...fields, ...conclusionField });
+
+/** A document that has no report in `checks/results`. */
+const versioned = <Fields extends S.Struct.Fields>(fields: Fields) =>
+  S.Struct({ version: S.Literal(1), ...fields, ...conclusionField });
 
 /** JSON output of `check`, and the file that its `--out` writes. */
 export const CheckDocument = documentOf({ ...fileFields, ...reportFields });
@@ -71,8 +71,7 @@ export const WorldDocument = documentOf({
 });
 
 /** JSON output of `replay` for a trace file. */
-export const ReplayDocument = S.Struct({
-  version: S.Literal(1),
+export const ReplayDocument = versioned({
   model: S.String,
   scenario: S.String,
   bug: Text,
@@ -81,7 +80,6 @@ export const ReplayDocument = S.Struct({
   reason: Text,
   length: count,
   sameModel: described(S.Boolean, "Whether the model is unchanged since the trace was recorded."),
-  ...conclusionField,
 });
 
 /** JSON output of `replay --path`, and the file that its `--out` writes. */
@@ -99,13 +97,11 @@ export const PathDocument = S.Struct({
   ...conclusionField,
 });
 
-export const ConformDocument = S.Struct({
-  version: S.Literal(1),
+export const ConformDocument = versioned({
   model: S.String,
   impl: described(Text, "Path of the adapter file; null for a built-in adapter."),
   nightly: S.optional(described(Texts, "Nightly scenarios that were skipped.")),
   results: S.Array(ConformResultSchema),
-  ...conclusionField,
 });
 
 export const InitDocument = S.Struct({
@@ -121,20 +117,16 @@ export const InitDocument = S.Struct({
 });
 
 /** JSON output of `compare`. */
-export const CompareDocument = S.Struct({
-  version: S.Literal(1),
+export const CompareDocument = versioned({
   protocols: S.Array(ComparedSchema),
   assumptions: caveatFields.assumptions,
   unchecked: Unchecked,
   sideBySide: optional(SideBySideSchema),
-  ...conclusionField,
 });
 
 /** JSON output of `split-brain`. */
-export const SplitBrainDocument = S.Struct({
-  version: S.Literal(1),
+export const SplitBrainDocument = versioned({
   assumptions: caveatFields.assumptions,
   unchecked: Unchecked,
   elections: S.Array(ElectionSchema),
-  ...conclusionField,
 });
