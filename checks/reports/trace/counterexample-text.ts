@@ -3,9 +3,7 @@ import { counted, filled } from "../../base/text.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { liesText } from "../render/numbers.ts";
 import { plain, paint, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
-import { clientConflictText } from "./client-conflict.ts";
 import { livenessTexts } from "./liveness-text.ts";
-import { refinementText } from "./refinement-view.ts";
 import { openingText, foldingDescriber } from "./steps-text.ts";
 import { swimlane } from "./swimlane/swimlane.ts";
 import { durationText, timeIn } from "./time-text.ts";
@@ -57,9 +55,7 @@ export const briefText = (
   return [
     ...stepLines(trace, title, inRounds, widthMax),
     "",
-    ...(trace.why === null ? [end] : outcomeText(trace.why, end, widthMax)),
-    ...clientConflictText(trace, widthMax),
-    ...refinementText(trace, widthMax),
+    ...outcomeText(trace, end, widthMax),
     ...livenessTexts(trace).map((text) => wrapped("  ", text)),
   ];
 };

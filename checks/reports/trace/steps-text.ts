@@ -70,10 +70,10 @@ export const describeAction = (
   before: Counterexample["initial"],
   arrays: Counterexample["arrays"],
 ): StepDescription => {
-  const details = changedBy(step).flatMap(({ node, state }) => {
-    const changes = changesText(before[node] ?? null, state, arrays?.[node]);
-    if (changes === null) return [];
-    return [step.partners.length === 0 ? changes : `${node} ${changes}`];
+  const changes = changedBy(step).flatMap(({ node, state }) => {
+    const text = changesText(before[node] ?? null, state, arrays?.[node]);
+    if (text === null) return [];
+    return [step.partners.length === 0 ? text : `${node} ${text}`];
   });
   const clauses = [
     `${sentenceOf(step)}${step.lie ? ` (a${NO_BREAK_SPACE}lie)` : ""}`,
@@ -82,14 +82,12 @@ export const describeAction = (
     ...sendTexts(step.sends),
     ...(step.unsent === null ? [] : [`and ${crashText(step)}`]),
   ];
-  const isIdle = RULES_FIRE.has(step.action) && clauses.length + details.length === 1;
+  const isIdle = RULES_FIRE.has(step.action) && clauses.length + changes.length === 1;
+  const vanished = vanishedTexts(step.vanished ?? [], Object.keys(before).length);
   return {
     sentence: clauses.join(", ") + (isIdle ? ", changes nothing" : ""),
-    details: [
-      ...details,
-      ...clientTexts(step),
-      ...vanishedTexts(step.vanished ?? [], Object.keys(before).length),
-    ],
+    details: [...changes, ...clientTexts(step), ...vanished],
+    changes,
     places: placesOf([step]),
   };
 };

@@ -22,7 +22,7 @@ import { clientConflictOf } from "./client-conflict.ts";
 import { headlineOf, type TraceCaptions } from "./counterexample-text.ts";
 import { excerptsOf, propertyComment } from "./excerpts.ts";
 import { livenessTexts } from "./liveness-text.ts";
-import { changesText, placesOfRules } from "./phrases.ts";
+import { placesOfRules } from "./phrases.ts";
 import { refinementView } from "./refinement-view.ts";
 import { descriptionOf } from "./stage/description.ts";
 import { ownViewOf } from "./stage/own-view.ts";
@@ -149,19 +149,12 @@ const stepsOf = (trace: Counterexample, inRounds: boolean): readonly TraceStepVi
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
   const times = timeTexts(steps);
   return steps.map((step, at) => {
-    const description = describe(step, states, arrays);
-    // Collect state changes to filter them from the step's details: the HTML page renders them
-    // itself. In an atomic step of several nodes they are prefixed with the node name.
-    const changes = new Set(
-      changedBy(step).flatMap(({ node, state }) => {
-        const text = changesText(states[node] ?? null, state, arrays?.[node]);
-        return [text, `${node} ${text}`];
-      }),
-    );
-    for (const changed of changedBy(step)) states[changed.node] = changed.state;
+    const { sentence = null, details = [], changes = [] } = describe(step, states, arrays) ?? {};
+    for (const { node, state } of changedBy(step)) states[node] = state;
     return {
-      sentence: description === null ? null : bare(description.sentence),
-      details: (description?.details ?? []).filter((detail) => !changes.has(detail)).map(bare),
+      sentence: sentence && bare(sentence),
+      // The page renders state changes itself.
+      details: details.filter((detail) => !changes.includes(detail)).map(bare),
       places: placesOfRules([...step.reads, step]),
       ...(times !== null && { time: times[at]! }),
     };

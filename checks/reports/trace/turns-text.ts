@@ -2,7 +2,7 @@
  * Describes one node's step of a synchronous round: the messages read, state changes and sends.
  * Source locations are printed only once, since the same few rules fire repeatedly.
  */
-import { grouped } from "../../base/text.ts";
+import { filled, grouped } from "../../base/text.ts";
 import type { Read, Step } from "../../results/report.ts";
 import { paint, NO_BREAK_SPACE, nonBreaking, unbrokenIfShort } from "../render/terminal.ts";
 import { messageText, truthText } from "./message-text.ts";
@@ -26,20 +26,21 @@ export const turnDescriber = (
   const shown = new Set<string>();
   return (step, before, arrays) => {
     const node = step.node ?? "";
-    const changes = changesText(before[node] ?? null, step.state, arrays?.[node]);
+    const changes = filled([changesText(before[node] ?? null, step.state, arrays?.[node])]);
     const [first, ...details] = clausesOf(step, changes, marks === "with-lies");
     if (first === undefined) return null;
     const places = placesOf([...step.reads, step]);
     const isNew = !shown.has(places.join());
     shown.add(places.join());
-    return { sentence: `${step.node ?? "nobody"} ${first}`, details, places: isNew ? places : [] };
+    const sentence = `${step.node ?? "nobody"} ${first}`;
+    return { sentence, details, changes, places: isNew ? places : [] };
   };
 };
 
-const clausesOf = (step: Step, changes: string | null, marksLies: boolean): readonly string[] => {
-  const [changed, sent] = [changes === null ? [] : [changes], sentOf(step.sends)];
-  if (step.reads.length === 0) return [...sent, ...changed];
-  const done = [...changed, ...sent];
+const clausesOf = (step: Step, changes: readonly string[], marksLies: boolean) => {
+  const sent = sentOf(step.sends);
+  if (step.reads.length === 0) return [...sent, ...changes];
+  const done = [...changes, ...sent];
   return [...readsOf(step.reads, marksLies), ...(done.length === 0 ? ["changes nothing"] : done)];
 };
 

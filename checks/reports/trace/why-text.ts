@@ -51,9 +51,7 @@ export const endText = (
   ];
   if (why === null) return [`${end}, with ${loyal} in these states:`, ...states, ...faultsAndLies];
   return [
-    ...outcomeText(why, end, width),
-    ...clientConflictText(trace, width),
-    ...refinementText(trace, width),
+    ...outcomeText(trace, end, width),
     ...below(livenessTexts(trace), width),
     ...truthsText(why, width),
     ...faultsAndLies,
@@ -64,10 +62,16 @@ export const endText = (
 };
 
 /**
- * Renders the property that a trace violates or satisfies, and the final values that it observes.
+ * Renders the property that a trace violates or satisfies, the final values that it observes, and
+ * any conflict of calls or refinement.
  */
-export const outcomeText = (why: Why, end: string, width: number): readonly string[] => {
-  const { source, nodes, kind, seen } = why;
+export const outcomeText = (
+  trace: Counterexample,
+  end: string,
+  width: number,
+): readonly string[] => {
+  if (trace.why === null) return [end];
+  const { source, nodes, kind, seen } = trace.why;
   const verb = isWitnessKind(kind) ? "met by" : "involving";
   const where = source === null ? "" : ` (${source})`;
   const who = nodes.length === 0 ? "" : `, ${verb} ${listed(nodes)}`;
@@ -76,7 +80,8 @@ export const outcomeText = (why: Why, end: string, width: number): readonly stri
     printShort(value, MAX_STATE),
   ]);
   const headline = `${end}${where}${who}${seen.length === 0 ? "" : ":"}`;
-  return [...folded(headline, 2, width), ...table(values, width)];
+  const details = [...clientConflictText(trace, width), ...refinementText(trace, width)];
+  return [...folded(headline, 2, width), ...table(values, width), ...details];
 };
 
 const truthsText = ({ truths, property }: Why, width: number): readonly string[] => {

@@ -11,7 +11,6 @@ import {
   wrapped,
 } from "../render/terminal.ts";
 import { surroundingsOf } from "../trace/excerpts.ts";
-import { refinementText } from "../trace/refinement-view.ts";
 import { type StepDescriber, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { excerptWords, type ReasonView, validateSummary } from "./validate-summary.ts";
@@ -66,11 +65,6 @@ const excerptParts = ({ excerpt, verdict }: ValidateReport): readonly (readonly 
   const { why } = trace;
   return [
     [paint("strong", heading), ...swimlane(trace, describe)],
-    why === null
-      ? []
-      : [
-          ...outcomeText(why, paint("bad", `violates ${why.property}`), widthMax),
-          ...refinementText(trace, widthMax),
-        ],
+    why === null ? [] : outcomeText(trace, paint("bad", `violates ${why.property}`), widthMax),
   ];
 };

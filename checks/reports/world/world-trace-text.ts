@@ -41,7 +41,7 @@ export const worldTraceText = (
   const below = (text: string): string => wrapped("  ", sanitize(text), 4, width);
   const end = paint("bad", `violates "${sanitize(property ?? "")}"`);
   // The reason of an uncaught error has its place already.
-  const why = property === NO_UNCAUGHT_ERROR ? null : trace.why;
+  const outcome = property === NO_UNCAUGHT_ERROR ? [end] : outcomeText(trace, end, width);
   const conflict = counterexample.conflict && conflictView(counterexample.conflict);
   return [
     paint("strong", `counterexample: ${sizeText(trace, schedule.deviations.length)}`),
@@ -49,7 +49,7 @@ export const worldTraceText = (
     "",
     ...lanesOf(trace, width),
     "",
-    ...(why === null ? [end] : outcomeText(why, end, width)),
+    ...outcome,
     ...(conflict === null
       ? [reason].filter((text) => text !== null).map(below)
       : [

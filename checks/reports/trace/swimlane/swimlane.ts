@@ -27,6 +27,8 @@ import { drawInitialPartition, drawLanes, drawStep, type Standing } from "./mark
 export interface StepDescription {
   readonly sentence: string;
   readonly details: readonly string[];
+  /** The clauses that say how states change. */
+  readonly changes?: readonly string[];
   readonly places: readonly string[];
   /** Lines below the source locations. */
   readonly remarks?: readonly string[];
