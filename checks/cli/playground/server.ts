@@ -7,13 +7,7 @@ import { UsageError } from "../../base/errors.ts";
 import { type Build, BUILD_META, CHANGES } from "../../reports/explore/document.ts";
 import { mayFetch } from "../../reports/render/html.ts";
 
-export interface PageServer {
-  readonly url: string;
-  readonly replace: (html: string) => void;
-  /** Keeps the page, and shows why it is out of date. */
-  readonly fail: (failure: string) => void;
-  readonly close: () => Promise<void>;
-}
+export type PageServer = Awaited<ReturnType<typeof servePage>>;
 
 const LOOPBACK = "127.0.0.1";
 
@@ -27,7 +21,7 @@ const HEADERS = {
 export const servePage = async (
   first: string,
   { port, mayChange }: { readonly port: number; readonly mayChange: boolean },
-): Promise<PageServer> => {
+) => {
   const listeners = new Set<ServerResponse>();
   let html = first;
   let build: Build = { id: hash("sha256", first), failure: null };
@@ -60,8 +54,9 @@ export const servePage = async (
   }
   return {
     url: `http://${LOOPBACK}:${(server.address() as AddressInfo).port}/`,
-    replace: (next) => announce({ id: hash("sha256", (html = next)), failure: null }),
-    fail: (failure) => announce({ ...build, failure }),
+    replace: (next: string) => announce({ id: hash("sha256", (html = next)), failure: null }),
+    /** Keeps the page, and shows why it is out of date. */
+    fail: (failure: string) => announce({ ...build, failure }),
     close: async () => {
       server.close().closeAllConnections();
       await once(server, "close");

@@ -12,7 +12,7 @@ import { boundsOf } from "../check/bounds-text.ts";
 import { type Assignment, assignmentWords } from "../render/command-lines.ts";
 import { lengthUnit, liesText, secondsText } from "../render/numbers.ts";
 import { sanitize, sanitizeReport } from "../render/terminal.ts";
-import { type GridLayout, layoutOf, type MetricTable, metricTables, valueOn } from "./layout.ts";
+import { layoutOf, metricTables, valueOn } from "./layout.ts";
 
 export interface Grid extends Pick<BoundsReport, "model" | "bug" | "cells"> {
   /** The model parameters that are swept; the last one varies across the table's columns. */
@@ -70,64 +70,25 @@ const constantIn = (cells: readonly Cell[]): object =>
  * Layout and legend of a table of verdicts by parameter values, and its comparison with the
  * predicted verdicts. The verdicts come from `bounds`, or from the scenarios of `check --all`.
  */
-interface TableTexts<C extends Cell> extends GridLayout<C> {
-  /** Legend of the words and marks in the table of verdicts. */
-  readonly legend: readonly string[];
-  /** One sentence on whether the verdicts match those that theory predicts. */
-  readonly agreement: string;
-  /** Parameter combinations whose verdict contradicts the one that the model predicts. */
-  readonly differing: readonly C[];
-}
-
 export const tableTexts = <C extends Cell>(
   cells: readonly C[],
   axes: readonly string[],
   bug: string | null,
-): TableTexts<C> => ({
+) => ({
   ...layoutOf(cells, axes),
+  /** Legend of the words and marks in the table of verdicts. */
   legend: legendOf(cells, axes),
+  /** One sentence on whether the verdicts match those that theory predicts. */
   agreement: agreementOf(cells, bug),
+  /** Parameter combinations whose verdict contradicts the one that the model predicts. */
   differing: cells.filter(differs),
 });
 
-export interface CellTexts extends Cell {
-  /** The parameter values of this check, such as `nodes 3, traitors 1`. */
-  readonly place: string;
-  /** The verdict in a word: `holds`, `violated: 1 lie`. */
-  readonly word: string;
-  /** Summary of the counterexample, such as `ic2, 1 lie, 2 messages`; null if there is none. */
-  readonly failure: string | null;
-  /** Mismatch with the predicted verdict: `expected violated, actual vacuous`; null if none. */
-  readonly difference: string | null;
-  readonly command: string;
-}
+export type GridTexts = ReturnType<typeof gridTexts>;
+export type CellTexts = ReturnType<typeof cellTexts>;
 
-/**
- * Checks in one row of the verdict table that have the same counterexample summary, and the command
- * that repeats the first of them.
- */
-type FailureTexts = Pick<CellTexts, "place" | "failure" | "command">;
-
-/**
- * All texts of a table of verdicts by parameter values. Control characters in names are escaped.
- */
-export interface GridTexts extends TableTexts<CellTexts> {
-  readonly model: string;
-  /** The part of the title after the model name, such as `verdicts by nodes and traitors`. */
-  readonly subject: string;
-  /** The parameters that are not swept, and the bounds that all checks of the sweep share. */
-  readonly bounds: readonly string[];
-  readonly time: string;
-  /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
-  readonly resilience: string | null;
-  /** All cells of the table of verdicts, row by row. */
-  readonly cells: readonly CellTexts[];
-  readonly failures: readonly FailureTexts[];
-  /** Tables of the metrics that the model computes from its parameters. */
-  readonly metrics: readonly MetricTable[];
-}
-
-export const gridTexts = (drawn: Grid): GridTexts => {
+/** All texts of a table of verdicts by parameter values. Control characters in names are escaped. */
+export const gridTexts = (drawn: Grid) => {
   const grid = sanitizeReport(drawn);
   const { model, bug } = grid;
   const cells = grid.cells.map((cell) => cellTexts(grid, cell));
@@ -138,27 +99,34 @@ export const gridTexts = (drawn: Grid): GridTexts => {
   return {
     ...table,
     model: `${model}${bug === null ? "" : ` with the bug ${bug}`}`,
+    /** The part of the title after the model name. */
     subject: `verdicts by ${listed(grid.axes)}`,
+    /** The parameters that are not swept, and the bounds that all checks of the sweep share. */
     bounds: [...others.map((name) => parameterText(grid, name)), ...grid.bounds],
     // Sum of the times of all checks, not wall-clock time: they may have run in parallel.
     time: `${counted(cells.length, "cell")}, ${secondsText(seconds)} of work`,
+    /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
     resilience: resilienceText(cells, grid.axes),
     cells,
     failures: table.rows.flatMap((row) => failuresIn(row.cells, table.columnAxis)),
+    /** Tables of the metrics that the model computes from its parameters. */
     metrics: metricTables(grid.cells, grid.axes),
   };
 };
 
-const cellTexts = (grid: Grid, cell: Cell): CellTexts => ({
+const cellTexts = (grid: Grid, cell: Cell) => ({
   ...cell,
+  /** The parameter values of this check, such as `nodes 3, traitors 1`. */
   place: grid.axes.map((name) => `${name} ${valueOn(name, cell)}`).join(", "),
   word: verdictWord(cell),
+  /** Summary of the counterexample, such as `ic2, 1 lie, 2 messages`; null if there is none. */
   failure: cell.verdict === "violated" ? failureText(grid, cell) : null,
   difference: differs(cell) ? `expected ${cell.expected}, actual ${cell.verdict}` : null,
   command: sanitize(grid.commandOf(cell)),
 });
 
-const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly FailureTexts[] => {
+/** Merges the checks of a row that have the same counterexample summary into the first of them. */
+const failuresIn = (row: readonly CellTexts[], columnAxis: string): readonly CellTexts[] => {
   const failing = row.filter(({ verdict }) => verdict === "violated");
   return [...groupedBy(failing, ({ failure }) => String(failure)).values()].map((group) => {
     const [first, ...others] = group;

@@ -1,5 +1,6 @@
 /** What `strategos cluster` reports: events while it runs, and the folders that `--init` wrote. */
 import { counted, listed } from "../../base/text.ts";
+import type { Address } from "../../harness/cluster/addresses.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { aligned, paint, sanitize } from "../render/terminal.ts";
 
@@ -101,14 +102,9 @@ const readyLines = (ready: Ready, kind: ServiceKind): readonly string[] => {
   ];
 };
 
-interface WrittenNode {
+interface WrittenNode extends Address {
   readonly node: number;
   readonly spare: boolean;
-  readonly host: string;
-  readonly httpPort: number;
-  readonly peerPort: number;
-  readonly url: string;
-  readonly folder: string;
   /** The command line that runs it. */
   readonly command: string;
 }

@@ -168,20 +168,8 @@ const requestsOf = (steps: readonly WorldStep[]): readonly (number | null)[] => 
   return requests;
 };
 
-interface Relevance {
-  /**
-   * For each step: 0 if it changes what the outcome accesses, 1 if it reads that, 2 if it changes
-   * something else, 3 if it reads that. A step that accesses nothing, like a timer, has 0.
-   */
-  readonly ranks: readonly number[];
-  /** For each host and each path that the outcome accesses, the latest step that changes it. */
-  readonly latestChanges: readonly number[];
-  /** Whether a note is a synchronous disk call that changes what the outcome accesses. */
-  readonly isRelatedChange: (note: string) => boolean;
-}
-
 /** @param outcome the indices of the steps in which the violation shows. */
-const relevanceOf = (steps: readonly WorldStep[], outcome: readonly number[]): Relevance => {
+const relevanceOf = (steps: readonly WorldStep[], outcome: readonly number[]) => {
   const requests = requestsOf(steps);
   const onDisk = steps.map(({ event, node, text, notes }) =>
     [...(event === "disk" ? [text.slice(`${node}: `.length)] : []), ...notes].flatMap(diskAccess),
@@ -202,8 +190,14 @@ const relevanceOf = (steps: readonly WorldStep[], outcome: readonly number[]): R
     for (const name of calls.flatMap(({ names, isChange }) => (isChange ? names : [])))
       if (focus.includes(name)) latest.set(`${steps[at]!.node} ${name}`, at);
   return {
+    /**
+     * For each step: 0 if it changes what the outcome accesses, 1 if it reads that, 2 if it changes
+     * something else, 3 if it reads that. A step that accesses nothing, like a timer, has 0.
+     */
     ranks: accesses.map((some) => (some.length === 0 ? 0 : Math.min(...some.map(rankOf)))),
+    /** For each host and each path that the outcome accesses, the latest step that changes it. */
     latestChanges: [...new Set(latest.values())].toSorted((a, b) => a - b),
-    isRelatedChange: (note) => diskAccess(note).some((access) => rankOf(access) === 0),
+    /** Whether a note is a synchronous disk call that changes what the outcome accesses. */
+    isRelatedChange: (note: string) => diskAccess(note).some((access) => rankOf(access) === 0),
   };
 };
