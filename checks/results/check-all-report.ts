@@ -53,18 +53,6 @@ export interface NightlyCheck
     Pick<CheckReport, "model" | "module" | "scenario" | "bug">,
     Decoded<typeof nightlyCheckFields> {}
 
-const cacheFields = {
-  /** Set if the result is from the cache. Its time and memory are those of the original check. */
-  cached: optional(
-    S.Literal(true),
-    "Set if the result is from --cache; time and memory are the original ones.",
-  ),
-  /** Why the result was not stored in the cache. */
-  notCached: optional(S.String, "With --cache: why the result was not stored."),
-};
-/** What `check --all --cache` adds to a result. */
-export interface CacheMarks extends Decoded<typeof cacheFields> {}
-
 const checkResultFields = {
   ...reportFields,
   /**
@@ -97,11 +85,20 @@ const checkResultFields = {
     S.NullOr(PredictionSchema),
     "Verdict that theory predicts for the scenario's nodes and traitors; null if none.",
   ),
-  ...cacheFields,
+  /** Set if the result is from the cache. Its time and memory are those of the original check. */
+  cached: optional(
+    S.Literal(true),
+    "Set if the result is from --cache; time and memory are the original ones.",
+  ),
+  /** Why the result was not stored in the cache. */
+  notCached: optional(S.String, "With --cache: why the result was not stored."),
 };
 /** The report for one scenario or bug, compared with the result that the model expects. */
 export interface CheckResult
   extends Omit<CheckReport, "rules">, Decoded<typeof checkResultFields> {}
+
+/** What `check --all --cache` adds to a result. */
+export type CacheMarks = Pick<CheckResult, "cached" | "notCached">;
 
 const changedCountFields = {
   of: S.Literal("scenarios", "bugs"),

@@ -41,16 +41,13 @@ export const catalogueText = (entries: readonly ModelEntry[]): string => {
   );
   // In a pipe, a row stays on one line for scripts that read it.
   const width = process.stdout.isTTY ? widthMax : Infinity;
-  const rows = listed.map((entry, at) => {
-    const start = starts[at]!;
-    const row = wrapped(start, paint("faint", entry.source), lengthOf(start), width);
-    return [row, ...summaryLines(entry)].join("\n");
-  });
-  const groups = groupedBy([...rows.keys()], (at) => listed[at]!.group ?? "");
-  const blocks = [...groups].map(([title, places]) =>
-    [paint("faint", `${title}:`), ...places.map((at) => rows[at])].join("\n"),
-  );
-  return `${blocks.join("\n\n")}\n`;
+  const linesOf = ([at, entry]: [number, ModelEntry]): readonly string[] => [
+    wrapped(starts[at]!, paint("faint", entry.source), lengthOf(starts[at]!), width),
+    ...summaryLines(entry),
+  ];
+  const groups = [...groupedBy(listed.entries(), ([, { group = "" }]) => `${group}:`)];
+  const blocks = groups.map(([title, rows]) => [paint("faint", title), ...rows.flatMap(linesOf)]);
+  return `${paragraphs(blocks)}\n`;
 };
 
 export const modelText = (listed: ModelEntry): string => {

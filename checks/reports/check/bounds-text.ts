@@ -6,6 +6,7 @@ import {
   type Scenario,
 } from "../../../models/language/protocol.ts";
 import { counted, filled, grouped, listed } from "../../base/text.ts";
+import { orNull } from "../../base/values.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { parametersOf } from "../../model/instance/parameters.ts";
@@ -91,17 +92,11 @@ type Bounds = Omit<Scenario, "network"> & {
   readonly isRefined?: boolean;
 };
 
-export const boundsText = (bounds: Bounds): readonly string[] => clausesOf(withValues(bounds));
-
 /** A duration keeps its parameter's name if that has no single value, as in a sweep over it. */
-const withValues = (bounds: Bounds): Bounds =>
-  withDurations(bounds, (name) => {
-    try {
-      return namedDuration(name, bounds.parameters ?? {});
-    } catch {
-      return `the value of ${name}`;
-    }
-  });
+export const boundsText = (bounds: Bounds): readonly string[] => {
+  const valueOf = (name: string) => orNull(() => namedDuration(name, bounds.parameters ?? {}));
+  return clausesOf(withDurations(bounds, (name) => valueOf(name) ?? `the value of ${name}`));
+};
 
 const CONNECTIONS = [
   ["of", "a crash breaks the connections of"],
@@ -112,14 +107,7 @@ const CONNECTIONS = [
 
 const clausesOf = (bounds: Bounds): readonly string[] => {
   const { network, faults = {}, connections = {}, limits = {}, caps = {} } = bounds;
-  const {
-    down = [],
-    apart = [],
-    perfect = [],
-    silence = [],
-    unfair = [],
-    stronglyFair = [],
-  } = bounds;
+
   const { reroutesReplies, ...roles } = connections;
   const { inFlight = Infinity, copies } = caps;
   return filled([
@@ -133,12 +121,12 @@ const clausesOf = (bounds: Bounds): readonly string[] => {
     ),
     reroutesReplies !== undefined &&
       `replies to late messages are ${reroutesReplies ? "rerouted" : "lost"}`,
-    down.length > 0 && `${down.join(", ")} initially down`,
-    apart.length > 0 && `${apart.join(", ")} initially partitioned from all others`,
-    perfect.length > 0 && `perfect failure detectors: ${perfect.join(", ")}`,
-    unfair.length > 0 && `no fairness for: ${unfair.join(", ")}`,
-    stronglyFair.length > 0 && `strong fairness for: ${stronglyFair.join(", ")}`,
-    silence.length > 0 && `timeouts on crash or partition: ${silence.join(", ")}`,
+    ifAny(bounds.down, (nodes) => `${nodes} initially down`),
+    ifAny(bounds.apart, (nodes) => `${nodes} initially partitioned from all others`),
+    ifAny(bounds.perfect, (timers) => `perfect failure detectors: ${timers}`),
+    ifAny(bounds.unfair, (actions) => `no fairness for: ${actions}`),
+    ifAny(bounds.stronglyFair, (actions) => `strong fairness for: ${actions}`),
+    ifAny(bounds.silence, (timers) => `timeouts on crash or partition: ${timers}`),
     ...limitsText(limits),
     inFlight !== Infinity && `at most ${counted(inFlight, "message")} in flight`,
     copies !== undefined && `at most ${copies} of each message`,
@@ -147,6 +135,9 @@ const clausesOf = (bounds: Bounds): readonly string[] => {
     bounds.symmetric === true && "symmetry reduction over nodes",
   ]);
 };
+
+const ifAny = (names: readonly string[] | undefined, clause: (list: string) => string) =>
+  names?.length ? clause(names.join(", ")) : null;
 
 const timeText = (bounds: Bounds): readonly string[] => {
   const { network, delay, timely, resolution, discrete, isRefined } = bounds;

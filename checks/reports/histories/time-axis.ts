@@ -1,4 +1,5 @@
 /** Places calls on a time axis, for the terminal and for pages. */
+import { withoutUndefined } from "../../base/values.ts";
 import type { Call, Operation } from "../../histories/linearizability/history.ts";
 import { shortName, valueText } from "./shortened.ts";
 
@@ -50,16 +51,14 @@ export const timeAxisOf = (conflict: readonly Operation[], most = MAX_DRAWN_CALL
   const moments = positions.toSorted((a, b) => a - b);
   const calls = operations.map((operation, at): PlacedCall => {
     const { client, key, start, end, line, index, node } = operation;
-    const remark = remarkOn(operation);
+
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
     return {
       client: shortName(client),
       text: (hasKeys && key !== null ? `[${valueText(key)}] ` : "") + callText(operation),
       line,
-      ...(index !== undefined && { index }),
-      ...(node !== undefined && { node: shortName(node) }),
-      ...(remark !== null && { remark }),
+      ...withoutUndefined({ index, node: node && shortName(node), remark: remarkOn(operation) }),
       from: moments.indexOf(start),
       to: until === undefined ? moments.length : moments.indexOf(until),
       hasResponse: end !== null,
@@ -80,10 +79,10 @@ const drawnOf = (conflict: readonly Operation[], most: number): readonly Operati
   return conflict.filter((operation) => drawn.has(operation));
 };
 
-const remarkOn = ({ end, isFailed, isFinal }: Operation): string | null => {
+const remarkOn = ({ end, isFailed, isFinal }: Operation): string | undefined => {
   if (isFailed) return "failed";
   if (end === null) return "no response";
-  return isFinal ? "final read" : null;
+  return isFinal ? "final read" : undefined;
 };
 
 /** Formats a call with its response. A bare acknowledgement, as for a write, is omitted. */

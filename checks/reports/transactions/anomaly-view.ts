@@ -1,7 +1,7 @@
 /** An anomaly as the terminal and the page show it: long cycles and transactions are shortened. */
 import { counted } from "../../base/text.ts";
 import type { Dependency, Anomaly } from "../../results/transactions-report.ts";
-import { sanitizeDeep } from "../render/terminal.ts";
+import { firstFew, sanitizeDeep } from "../render/terminal.ts";
 
 export interface TransactionView {
   /** `T1`, `T2` and so on. */
@@ -56,7 +56,4 @@ export const anomalyViewOf = (anomaly: Anomaly): AnomalyView => {
 const fewOf = (steps: readonly string[]): readonly string[] =>
   steps.length <= MAX_STEPS
     ? steps
-    : [
-        ...steps.slice(0, MAX_STEPS - 2),
-        `and ${counted(steps.length - MAX_STEPS + 2, "more step")}`,
-      ];
+    : firstFew(steps, MAX_STEPS - 2, (more) => `and ${counted(more, "more step")}`);
