@@ -180,6 +180,9 @@ const reportEach = <Result>(
     const { isComplete, document, text, page, unchecked = [] } = formsOf(all);
     const assumptions = assumedBy(all.flatMap(({ checks }) => checks));
     const gaps = uncheckedText(unchecked);
+    const own = analyses.map(({ name }, at) =>
+      analyses.length > 1 && isPath(name) ? ownBoundsText(name, all[at]!) : "",
+    );
     return {
       conclusion: isComplete ? "passed" : "incomplete",
       document: {
@@ -187,7 +190,7 @@ const reportEach = <Result>(
         ...(assumptions.length > 0 && { assumptions }),
         ...(unchecked.length > 0 && { unchecked }),
       },
-      text: () => text() + ownBoundsText(analyses, all) + (gaps && `\n${gaps}`),
+      text: () => text() + own.join("") + (gaps && `\n${gaps}`),
       page: () => withGaps(page(), gaps),
     };
   });
@@ -198,17 +201,10 @@ const withGaps = (page: ComparisonPage, gaps: string): ComparisonPage => ({
 });
 
 /** A table has no room for bounds, and a limit in a user's scenario may explain a good result. */
-const ownBoundsText = (
-  analyses: readonly Analysis<unknown>[],
-  all: readonly Analysed<unknown>[],
-): string =>
-  analyses
-    .flatMap(({ name }, at) => {
-      if (analyses.length === 1 || !isPath(name)) return [];
-      const bounds = checkedBounds(all[at]!.checks[0]!).join("; ");
-      return [`\n${wrapped("", `${sanitize(name)} starts from these bounds: ${bounds}`, 2)}\n`];
-    })
-    .join("");
+const ownBoundsText = (name: string, { checks }: Analysed<unknown>): string => {
+  const bounds = checkedBounds(checks[0]!).join("; ");
+  return `\n${wrapped("", `${sanitize(name)} starts from these bounds: ${bounds}`, 2)}\n`;
+};
 
 /** After Ctrl-C, each of its searches stops at once. */
 const analyse = async <Result>(session: CommandSession, { name, run }: Analysis<Result>) => {

@@ -46,13 +46,6 @@ export const pageFiles = (page: ReportPage, more: OutFiles["texts"] = {}): OutFi
   texts: { html: htmlOf(page), ...more },
 });
 
-interface Saved {
-  /** The JSON file, new or existing; null if there was nothing to save. */
-  readonly file: string | null;
-  /** The message for the user, with one path per line for easy copying. */
-  readonly text: string;
-}
-
 /** Checks that `--out` can be written, before a search; null without it. @throws UsageError */
 export const prepareFolder = (usual: string, flags: OutFlags) => {
   const { out: path, force = false } = flags;
@@ -61,8 +54,11 @@ export const prepareFolder = (usual: string, flags: OutFlags) => {
   const isNumbered = usual === "trace" && !force;
   const names = isNumbered ? [] : namesOf(usual, EXTENSIONS[usual] ?? ["json", "html"]);
   const { discard } = destinationIn(path, names, force);
-  /** @param files a string says why there is nothing to write. */
-  const save = (files: Required<OutFiles> | string): Saved => {
+  /**
+   * @param files a string says why there is nothing to write.
+   * @returns the JSON file, new or existing, and a message with one path per line for easy copying.
+   */
+  const save = (files: Required<OutFiles> | string) => {
     if (typeof files === "string") {
       discard();
       return { file: null, text: `\n${files}, so --out had nothing to write\n` };

@@ -1,6 +1,5 @@
 /** What `strategos cluster` reports: events while it runs, and the folders that `--init` wrote. */
 import { counted, listed } from "../../base/text.ts";
-import type { Address } from "../../harness/cluster/addresses.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { aligned, paint, sanitize } from "../render/terminal.ts";
 
@@ -102,9 +101,12 @@ const readyLines = (ready: Ready, kind: ServiceKind): readonly string[] => {
   ];
 };
 
-interface WrittenNode extends Address {
+interface WrittenNode {
   readonly node: number;
   readonly spare: boolean;
+  readonly host: string;
+  readonly httpPort: number;
+  readonly peerPort: number;
   /** The command line that runs it. */
   readonly command: string;
 }
