@@ -4,7 +4,7 @@ import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { commandLine } from "../../base/text.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
-import type { FamousBug } from "../../reports/gallery/changes.ts";
+import type { FamousBug } from "../../reports/documents/catalogue-documents.ts";
 import {
   choiceOf,
   fixedModelOf,

@@ -101,6 +101,7 @@ export const ListDocument = S.Struct({
 
 /** Its `source` is a location such as `models/consensus/paxos.ts:88`; null for a generated text. */
 const Passage = S.Struct({ source: Text, text: S.String }).annotations({ identifier: "Passage" });
+export type CodePassage = typeof Passage.Type;
 
 /** A bug's counterexample and the model parts that it changes; set only if one bug is selected. */
 const BugDetails = S.Struct({
@@ -111,8 +112,10 @@ const BugDetails = S.Struct({
   ),
   counterexample: CounterexampleSchema,
 });
+/** One part of a model, with the bug and without it. */
+export type ModelChange = (typeof BugDetails.Type)["changes"][number];
 
-export const FamousBugSchema = S.Struct({
+const FamousBugSchema = S.Struct({
   name: S.String,
   year: count,
   where: described(S.String, "The paper or product in which the bug was found."),
@@ -137,6 +140,7 @@ export const FamousBugSchema = S.Struct({
   ),
   told: optional(BugDetails),
 });
+export type FamousBug = typeof FamousBugSchema.Type;
 
 /** JSON output of `gallery`. */
 export const GalleryDocument = S.Struct({ version: S.Literal(1), bugs: S.Array(FamousBugSchema) });

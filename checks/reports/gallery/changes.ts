@@ -6,14 +6,8 @@ import type { Bug, Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/locate.ts";
 import { print } from "../../model/schema/print.ts";
 import { boundsOf, parametersText } from "../check/bounds-text.ts";
-import type { FamousBugSchema as Schema } from "../documents/catalogue-documents.ts";
+import type { CodePassage, FamousBug, ModelChange } from "../documents/catalogue-documents.ts";
 import { excerptsOf } from "../trace/excerpts.ts";
-
-export type FamousBug = typeof Schema.Type;
-
-/** One part of a model, with the bug and without it. */
-export type ModelChange = NonNullable<FamousBug["told"]>["changes"][number];
-export type CodePassage = ModelChange["faulty"];
 
 /**
  * Returns the parts of the model that a bug replaces or, for a flaw of the protocol itself, the

@@ -3,9 +3,10 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { commandLine } from "../../base/text.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
+import type { FamousBug, ModelChange } from "../documents/catalogue-documents.ts";
 import { choiceWords } from "../render/command-lines.ts";
 import { propertyComment } from "../trace/excerpts.ts";
-import { type ModelChange, changesOf, type FamousBug } from "./changes.ts";
+import { changesOf } from "./changes.ts";
 
 export interface FoundBug {
   readonly famous: FamousBug;

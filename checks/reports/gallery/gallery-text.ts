@@ -1,4 +1,5 @@
 /** Renders the gallery of published bugs as a table, or one bug with its counterexample. */
+import type { CodePassage, FamousBug, ModelChange } from "../documents/catalogue-documents.ts";
 import {
   aligned,
   folded,
@@ -9,7 +10,7 @@ import {
   wrapped,
 } from "../render/terminal.ts";
 import { briefText } from "../trace/counterexample-text.ts";
-import { changeTitles, type CodePassage, type FamousBug, type ModelChange } from "./changes.ts";
+import { changeTitles } from "./changes.ts";
 import type { FoundBug } from "./found-bug.ts";
 
 export const galleryText = (bugs: readonly FamousBug[]): string => {

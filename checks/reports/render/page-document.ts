@@ -9,7 +9,7 @@ import type { Counterexample } from "../../results/trace.ts";
 import type { Flight } from "../../semantics/explanation/in-flight.ts";
 import type { CellTexts, GridTexts } from "../bounds/grid.ts";
 import type { GridLayout } from "../bounds/layout.ts";
-import type { CodePassage, FamousBug } from "../gallery/changes.ts";
+import type { CodePassage, FamousBug } from "../documents/catalogue-documents.ts";
 import type { Leader } from "../harness/cluster-text.ts";
 import type { MessageDiagram } from "../harness/message-diagram.ts";
 import type { RunConflict } from "../harness/run-conflict.ts";
