@@ -107,7 +107,6 @@ const CONNECTIONS = [
 
 const clausesOf = (bounds: Bounds): readonly string[] => {
   const { network, faults = {}, connections = {}, limits = {}, caps = {} } = bounds;
-
   const { reroutesReplies, ...roles } = connections;
   const { inFlight = Infinity, copies } = caps;
   return filled([

@@ -51,7 +51,6 @@ export const timeAxisOf = (conflict: readonly Operation[], most = MAX_DRAWN_CALL
   const moments = positions.toSorted((a, b) => a - b);
   const calls = operations.map((operation, at): PlacedCall => {
     const { client, key, start, end, line, index, node } = operation;
-
     const next = operations.slice(at + 1).find((later) => later.client === client);
     const until = end ?? next?.start;
     return {
