@@ -1,19 +1,15 @@
 /** The commands on hashes and sets. */
-import { type Command, type Commands, countOf, int64, pairsOf, sum } from "./command.ts";
-import { syntaxError, wrongArity } from "./command.ts";
+import { type Commands, countOf, int64, pairsOf, sum, syntaxError, wrongArity } from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { OK, type Reply } from "./resp.ts";
 
-/** The command that removes members from a hash, a set or a sorted set. */
-export const remove = (type: "hash" | "set" | "zset"): Command => [
-  -3,
-  (db, key, ...members) => {
-    const collection = db.read(key, type);
-    const { length } = members.filter((member) => collection.delete(member));
-    if (length > 0) db.write(key, type, collection);
-    return length;
-  },
-];
+/** Removes members from a hash, a set or a sorted set, and returns how many it had. */
+export const remove = (db: Keyspace, key: string, type: "hash" | "set" | "zset", all: string[]) => {
+  const collection = db.read(key, type);
+  const { length } = all.filter((member) => collection.delete(member));
+  if (length > 0) db.write(key, type, collection);
+  return length;
+};
 
 /** Returns the number of new fields. */
 const setFields = (db: Keyspace, key: string, fields: readonly [string, string][]): number => {
@@ -72,7 +68,7 @@ export const COLLECTION_COMMANDS: Commands = {
   hmset: [-4, hmset],
   hsetnx: [4, hsetnx],
   hincrby: [4, hincrby],
-  hdel: remove("hash"),
+  hdel: [-3, (db, key, ...fields) => remove(db, key, "hash", fields)],
   hget: [3, (db, key, field) => db.read(key, "hash").get(field) ?? null],
   hmget: [-3, (db, key, ...fields) => fields.map((one) => db.read(key, "hash").get(one) ?? null)],
   hgetall: [2, (db, key) => ({ type: "map", value: [...db.read(key, "hash")] })],
@@ -82,7 +78,7 @@ export const COLLECTION_COMMANDS: Commands = {
   hlen: [2, (db, key) => db.read(key, "hash").size],
 
   sadd: [-3, sadd],
-  srem: remove("set"),
+  srem: [-3, (db, key, ...members) => remove(db, key, "set", members)],
   spop: [-2, spop],
   smove: [4, smove],
   smembers: [2, (db, key) => ({ type: "set", value: [...db.read(key, "set")] })],

@@ -58,6 +58,8 @@ const byScore = (db: Keyspace, key: string, range: string[], isReversed = false)
   );
 };
 
+const namesOf = (members: readonly Scored[]): string[] => members.map(([member]) => member);
+
 const withScores = (members: readonly Scored[]): Reply => ({
   type: "pairs",
   value: members.map(([member, score]) => [member, double(score)]),
@@ -73,16 +75,12 @@ const zrange = (...implied: string[]): Command => [
     const select = options.has("byscore") ? byScore : byRank;
     const all = select(db, key, [from, to], options.has("rev"));
     const members = offset < 0 ? [] : all.slice(offset, count < 0 ? undefined : offset + count);
-    return options.has("withscores") ? withScores(members) : members.map(([member]) => member);
+    return options.has("withscores") ? withScores(members) : namesOf(members);
   },
 ];
 
-const removeAll = (db: Keyspace, key: string, members: readonly Scored[]): number => {
-  const zset = db.read(key, "zset");
-  for (const [member] of members) zset.delete(member);
-  if (members.length > 0) db.write(key, "zset", zset);
-  return members.length;
-};
+const removeAll = (db: Keyspace, key: string, members: readonly Scored[]): number =>
+  remove(db, key, "zset", namesOf(members));
 
 const zpop = (isReversed: boolean): Command => [
   -2,
@@ -112,7 +110,7 @@ const zscore = (db: Keyspace, key: string, member: string): Reply => {
 export const SORTED_SET_COMMANDS: Commands = {
   zadd: [-4, zadd],
   zincrby: [4, (db, key, step, member) => zadd(db, key, "incr", step, member)],
-  zrem: remove("zset"),
+  zrem: [-3, (db, key, ...members) => remove(db, key, "zset", members)],
   zremrangebyrank: [4, (db, key, ...range) => removeAll(db, key, byRank(db, key, range))],
   zremrangebyscore: [4, (db, key, ...range) => removeAll(db, key, byScore(db, key, range))],
   zpopmin: zpop(false),
