@@ -1,6 +1,7 @@
 /** Tunes V8 for a small memory footprint, for commands whose live data is small. */
 import { statSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
+import { orNull } from "../base/values.ts";
 
 /** Above this many bytes of input, a small heap saves little of the total, and costs much time. */
 const SMALL_INPUT = 2 ** 21;
@@ -28,11 +29,8 @@ export const limitHeapGrowth = (): void => setFlagsFromString("--heap-growing-pe
 /** The size of the input that an argument names; infinite if only reading it would tell. */
 const bytesOf = (word: string): number => {
   if (word === "-" || word.endsWith(".gz")) return Infinity;
-  try {
-    const stats = statSync(word);
-    return stats.isFile() ? stats.size : Infinity;
-  } catch {
-    // An option, its value, or a mistake that the command will report.
-    return 0;
-  }
+  const stats = orNull(() => statSync(word));
+  // An option, its value, or a mistake that the command will report.
+  if (stats === null) return 0;
+  return stats.isFile() ? stats.size : Infinity;
 };

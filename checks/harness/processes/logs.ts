@@ -23,7 +23,7 @@ export interface StderrLogOptions {
 export class StderrLog {
   /** The bytes that the node has printed. */
   size = 0;
-  readonly #node: string;
+  readonly node: string;
   readonly #name: string;
   readonly #file: CappedFile;
   readonly #lines: Lines | undefined;
@@ -31,7 +31,7 @@ export class StderrLog {
   #tail: Buffer = Buffer.alloc(0);
 
   constructor(node: string, { folder, onLog, maxLog = MAX_LOG }: StderrLogOptions) {
-    this.#node = node;
+    this.node = node;
     this.#name = `node-logs/${node}.log`;
     this.#file = new CappedFile(join(folder, this.#name), maxLog);
     this.#lines = onLog && new Lines(TAIL, (line) => onLog(node, line.trimEnd()));
@@ -55,7 +55,7 @@ export class StderrLog {
   get excerpt(): StderrTail {
     const [text, isCut] = [this.#tail.toString(), this.size > TAIL];
     const start = isCut ? text.trimEnd().indexOf("\n") + 1 : 0;
-    return { node: this.#node, file: this.#name, text: text.slice(start), isCut };
+    return { node: this.node, file: this.#name, text: text.slice(start), isCut };
   }
 
   get lastLines(): readonly string[] {

@@ -91,7 +91,6 @@ export class TestSupervisor extends Supervisor {
   readonly signal: AbortSignal;
   /** In the order of the names. */
   readonly logs: readonly StderrLog[];
-  readonly #names: readonly string[];
   readonly #failed = new AbortController();
   #problem: Omit<ProgramProblem, "stderr"> | null = null;
 
@@ -99,7 +98,6 @@ export class TestSupervisor extends Supervisor {
     super();
     const { folder, names, signal } = options;
     this.signal = AbortSignal.any([this.#failed.signal, ...(signal ? [signal] : [])]);
-    this.#names = names;
     mkdirSync(join(folder, "node-logs"), { recursive: true });
     this.logs = names.map((name) => new StderrLog(name, options));
   }
@@ -127,11 +125,11 @@ export class TestSupervisor extends Supervisor {
 
   /** Kills all nodes, and completes their logs. Call it once. */
   async close(): Promise<void> {
-    await Promise.all(this.#names.map((node) => this.kill(node)));
+    await Promise.all(this.logs.map(({ node }) => this.kill(node)));
     for (const log of this.logs) log.close();
   }
 
   #logOf(node: string): StderrLog {
-    return this.logs[this.#names.indexOf(node)]!;
+    return this.logs.find((log) => log.node === node)!;
   }
 }

@@ -60,11 +60,7 @@ interface Channel {
   readonly isDone: Int32Array;
 }
 
-interface Failure {
-  readonly name: string;
-  readonly message: string;
-  readonly code: unknown;
-}
+type Failure = Pick<NodeJS.ErrnoException, "name" | "message" | "code">;
 
 type Response = { readonly result: unknown } | { readonly failure: Failure };
 

@@ -96,14 +96,9 @@ const FACADES: Readonly<Record<string, Create>> = {
 const MAIN_THREAD = { isMainThread: true, parentPort: null, threadId: 0, workerData: null };
 const CLUSTER = { isMaster: true, isPrimary: true, isWorker: false, worker: undefined };
 
-const NAMES = new Map<string, string>(
-  ["process", ...PURE, ...REFUSED, ...Object.keys(UNLOADED), ...Object.keys(FACADES)].flatMap(
-    (name) => [
-      [name, name],
-      [`node:${name}`, name],
-    ],
-  ),
-);
+const NAMES = new Map<string, string>();
+for (const name of ["process", ...PURE, ...REFUSED, ...Object.keys({ ...UNLOADED, ...FACADES })])
+  NAMES.set(name, name).set(`node:${name}`, name);
 
 /** The key of a built-in in the table; null for any other specifier. */
 export const builtinName = (specifier: string): string | null => NAMES.get(specifier) ?? null;
