@@ -3,6 +3,7 @@
  * message, timer or other object that it acts on.
  */
 import { PairMap } from "../base/memory/pair-map.ts";
+import type { Instance } from "../model/instance.ts";
 import { FAULT_ACTIONS, faultRow } from "../results/faults.ts";
 import { ACTION_KINDS, type ActionKind } from "../results/constants.ts";
 
@@ -87,6 +88,17 @@ export const isSameAction = (one: Action, other: Action | undefined): boolean =>
   one.subject === other.subject &&
   one.leaving === other.leaving &&
   one.fileCrash === other.fileCrash;
+
+/**
+ * The class by which random runs weigh an action or switch it off: the rule's name for timers,
+ * requests and joint steps, otherwise the kind of action.
+ */
+export const actionClassOf = ({ nodes, joint }: Instance, action: Action): string => {
+  const { kind, node, subject, leaving } = action;
+  if (leaving !== undefined) return "mid-step";
+  if (kind === "joint") return joint[subject]!.name;
+  return kind === "timer" || kind === "request" ? nodes[node]!.inputs[subject]!.name : kind;
+};
 
 /** Returns the index of an action's kind in `ALL_KINDS`. */
 export const kindIndexOf = (action: number): number => action & ((1 << BITS) - 1);

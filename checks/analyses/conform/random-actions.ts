@@ -5,8 +5,8 @@
  * all events that are disabled in the model.
  */
 import * as fc from "fast-check";
-import type { Instance, Node } from "../../model/instance.ts";
-import type { Action } from "../../semantics/actions.ts";
+import type { Instance } from "../../model/instance.ts";
+import { actionClassOf } from "../../semantics/actions.ts";
 import { type Checkpoint, LockstepActions } from "./actions-run.ts";
 import { eventOfAction } from "./actions-walk.ts";
 import { Comparer } from "./comparer.ts";
@@ -86,11 +86,9 @@ const slotsOf = ({ nodes, setting, partitions }: Instance): readonly number[] =>
   return partitions.length === 0 ? slots : [...slots, nodes.length];
 };
 
-const MID_STEP = "crash in mid-step";
-
 /**
  * Lists the actions that a random run can switch off: timers and requests by rule name, faults by
- * kind.
+ * kind. Deliveries, restarts and heals are never switched off.
  */
 const mutableNames = ({ nodes, partitions }: Instance): string[] => {
   const inputs = nodes.flatMap((node) => node.inputs.filter(({ kind }) => kind !== "restart"));
@@ -98,7 +96,7 @@ const mutableNames = ({ nodes, partitions }: Instance): string[] => {
   const faults: Readonly<Record<string, boolean>> = {
     crash: nodes.some((node) => node.faults.crash >= 0),
     "power-loss": nodes.some((node) => node.faults.powerLoss >= 0),
-    [MID_STEP]: nodes.some((node) => node.faults.crashMidStep >= 0),
+    "mid-step": nodes.some((node) => node.faults.crashMidStep >= 0),
     drop: receives.some(({ drop }) => drop >= 0),
     duplicate: receives.some(({ duplicate }) => duplicate >= 0),
     suspect: inputs.some(({ detects }) => detects !== null && detects.suspect >= 0),
@@ -112,16 +110,17 @@ const mutableNames = ({ nodes, partitions }: Instance): string[] => {
 /** Returns the choices that had an effect, as indices into all enabled actions. */
 const playSchedule = (
   run: LockstepActions,
-  { nodes }: Instance,
+  instance: Instance,
   { muted, choices, interruption }: Schedule,
   overlaps: boolean,
 ): readonly Choice[] => {
+  const { nodes } = instance;
   const taken: Choice[] = [];
   const checkpoints: Checkpoint[] = [];
   for (const [slot, pick, leaving] of choices) {
     const node = nodes[slot] ?? null;
     const all = run.enabledAt(node);
-    const actions = all.filter((action) => !muted.includes(nameOf(node, action)));
+    const actions = all.filter((action) => !muted.includes(actionClassOf(instance, action)));
     const action = actions[pick % actions.length];
     if (action === undefined) continue;
     if (node !== null) run.deliverDeclined(node);
@@ -149,13 +148,4 @@ const interrupt = (
   const count = Math.min(interruptions.length, MAX_INTERRUPTIONS);
   for (let at = by; at < by + count && run.found === null; at++)
     run.interrupt(checkpoint, interruptions[at % interruptions.length]!);
-};
-
-/**
- * Returns the name by which a run can switch an action off. Deliveries, restarts and heals are
- * never switched off.
- */
-const nameOf = (node: Node | null, { kind, subject, leaving }: Action): string => {
-  if (leaving !== undefined) return MID_STEP;
-  return kind === "timer" || kind === "request" ? node!.inputs[subject]!.name : kind;
 };

@@ -2,7 +2,7 @@
 import { areEqual, getOrCreate, increase } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import type { Instance } from "../../model/instance.ts";
-import { isFault, type Action } from "../../semantics/actions.ts";
+import { actionClassOf, isFault } from "../../semantics/actions.ts";
 import { shareOfElapse } from "./timing.ts";
 import type { WalkedMove, PathWalker, PickMove, StopWhen, WalkedPath } from "./walker.ts";
 
@@ -94,7 +94,7 @@ class BiasedPicker {
    * from a state are steps of one node, and are classed by their number of lies.
    */
   #kindOf({ action, faultsAndLies }: WalkedMove): string {
-    return this.#instance.inRounds ? String(faultsAndLies) : nameOf(this.#instance, action);
+    return this.#instance.inRounds ? String(faultsAndLies) : actionClassOf(this.#instance, action);
   }
 
   /**
@@ -119,13 +119,3 @@ class BiasedPicker {
     return getOrCreate(this.#weights, what, () => 2 ** (-penaltyBits * this.#random.next()));
   }
 }
-
-/**
- * The key for an action's random weight: the rule name for timers, requests and atomic multi-node
- * steps, otherwise the kind of action.
- */
-const nameOf = ({ nodes, joint }: Instance, { kind, node, subject, leaving }: Action): string => {
-  if (leaving !== undefined) return "mid-step";
-  if (kind === "joint") return joint[subject]!.name;
-  return kind === "timer" || kind === "request" ? nodes[node]!.inputs[subject]!.name : kind;
-};
