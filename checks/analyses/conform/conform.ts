@@ -28,7 +28,7 @@ import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { Comparer } from "./comparer.ts";
 import { reportDifference } from "./difference.ts";
 import { exhaustive } from "./exhaustive.ts";
-import { type Implementation, isFound, resolveComparison } from "./implementation.ts";
+import { type Implementation, isFound, synchronousImplementation } from "./implementation.ts";
 import { emptyMemos } from "./sources.ts";
 import { noEvents } from "./test-cases.ts";
 
@@ -112,7 +112,7 @@ const compared = async (
   assertNoJointSteps(instance);
   validateAdapter(adapter, "the implementation");
   if (!isAsync(adapter)) {
-    const result = await comparedWith(instance, { adapter, simulation: null }, options);
+    const result = await comparedWith(instance, synchronousImplementation(adapter), options);
     if (result.difference) assertNeedsNoHost(instance, adapter, result.difference);
     return result;
   }
@@ -135,8 +135,7 @@ const comparedWith = async (
     throw new UsageError(
       `scenario ${instance.scenarioName}: fewer than two nodes are loyal, so nothing is compared`,
     );
-  const difference = await resolveComparison(
-    implementation,
+  const difference = await implementation.resolve(
     () => startDifference(instance, adapter),
     isFound,
   );

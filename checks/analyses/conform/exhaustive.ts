@@ -25,9 +25,10 @@ import { TurnsWalk } from "./turns-walk.ts";
  */
 export const exhaustive = async (
   instance: Instance,
-  { adapter, simulation }: Implementation,
+  implementation: Implementation,
   options: CheckOptions,
 ): Promise<Partial<ConformResult>> => {
+  const { adapter, isSimulated, overlaps, counts } = implementation;
   const { maxStates, maxMemory, timeout = Infinity, signal, onProgress } = options;
   /** The number of states still to compare. */
   let frontier = 0;
@@ -66,7 +67,7 @@ export const exhaustive = async (
         pairs += testCase.expectations.length;
         compared.add(testCase.node.id);
         const run = (): Divergence | null => runTestCase(comparer, testCase);
-        const found = simulation === null ? run() : await simulation.resolve(run, isFound);
+        const found = isSimulated ? await implementation.resolve(run, isFound) : run();
         if (found !== null) return differenceAt(row, found);
         if (pacer.shouldYield && (await pacer.isOver())) return null;
       }
@@ -77,16 +78,16 @@ export const exhaustive = async (
 
   /** Visits the states again, to interrupt the events that agree with the model on their own. */
   const compareInterruptions = async (): Promise<Difference | null> => {
-    if (simulation === null || instance.inRounds || pacer.stopped !== null) return null;
+    if (!isSimulated || instance.inRounds || pacer.stopped !== null) return null;
     const walk = new ActionsWalk(search);
     for (let row = 0; row < rows; row++) {
       frontier = rows - row;
-      for (const situation of walk.interruptions(row, simulation.overlaps)) {
+      for (const situation of walk.interruptions(row, overlaps)) {
         if (!comparer.isCompared(situation.node)) continue;
         for (const interruption of situation.interruptions) {
           const run = () => compareInterruption(comparer, situation, interruption);
-          const result = await simulation.resolve(run, hasDiverged);
-          simulation.counts.add(result);
+          const result = await implementation.resolve(run, hasDiverged);
+          counts.add(result);
           if (result.found !== null) return differenceAt(row, result.found);
           if (await pacer.isOver()) return null;
         }

@@ -1,15 +1,12 @@
 /** The implementation under test, as the exhaustive and the random method see it. */
 import type { Adapter } from "../../../impl/adapter.ts";
-import type { InterruptionCounts } from "./interruptions.ts";
+import { InterruptionCounts } from "./interruptions.ts";
 
 export interface Implementation {
   /** For an asynchronous implementation, its playback: use it only within `resolve`. */
   readonly adapter: Adapter;
-  /** Null for a synchronous implementation. */
-  readonly simulation: Simulated | null;
-}
-
-export interface Simulated {
+  /** Whether it is asynchronous, and so runs in the simulator. */
+  readonly isSimulated: boolean;
   /** Whether a node is given a second event while it handles one. */
   readonly overlaps: boolean;
   readonly counts: InterruptionCounts;
@@ -22,12 +19,13 @@ export interface Simulated {
   readonly resolve: <T>(compare: () => T, differs?: (result: T) => boolean) => Promise<T>;
 }
 
-/** Runs a comparison with an implementation of either kind. */
-export const resolveComparison = async <T>(
-  { simulation }: Implementation,
-  compare: () => T,
-  differs?: (result: T) => boolean,
-): Promise<T> => (simulation === null ? compare() : simulation.resolve(compare, differs));
+export const synchronousImplementation = (adapter: Adapter): Implementation => ({
+  adapter,
+  isSimulated: false,
+  overlaps: false,
+  counts: new InterruptionCounts(),
+  resolve: async (compare) => compare(),
+});
 
 export const isFound = (result: unknown): boolean => result !== null;
 

@@ -44,7 +44,7 @@ const MAX_INTERRUPTIONS = 4;
 
 export const randomActions = (
   instance: Instance,
-  { adapter, simulation }: Implementation,
+  { adapter, isSimulated, overlaps }: Implementation,
 ): RandomRun<Schedule> => {
   const { coalitions, starts, chosen } = randomStartsOf(instance);
   return {
@@ -55,12 +55,12 @@ export const randomActions = (
         starts,
         muted: fc.subarray(mutableNames(instance)),
         choices: fc.array(choiceOf(instance), { maxLength: steps, size: "max" }),
-        ...(simulation !== null && { interruption: fc.tuple(fc.nat(), fc.nat()) }),
+        ...(isSimulated && { interruption: fc.tuple(fc.nat(), fc.nat()) }),
       }),
     play: (schedule) => {
       const comparer = new Comparer(emptyMemos(instance), adapter);
       const run = new LockstepActions(comparer, chosen(schedule));
-      const choices = playSchedule(run, instance, schedule, simulation?.overlaps === true);
+      const choices = playSchedule(run, instance, schedule, overlaps);
       return { run, effective: { ...schedule, muted: [], choices } };
     },
   };

@@ -9,7 +9,7 @@ import { Pacer, type PacerOptions } from "../../base/pacer.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { ConformResult, Difference, RandomRuns } from "../../results/conform-report.ts";
 import { differenceKindOf, reportDifference } from "./difference.ts";
-import { hasDiverged, type Implementation, isFound, resolveComparison } from "./implementation.ts";
+import { hasDiverged, type Implementation, isFound } from "./implementation.ts";
 import type { Lockstep } from "./lockstep.ts";
 import { randomActions } from "./random-actions.ts";
 import { randomRounds } from "./random-rounds.ts";
@@ -40,7 +40,7 @@ const runAll = async <T>(
   /** The smallest failing run so far. */
   let best: RandomRunResult<T> | undefined;
   const differs = ({ run }: RandomRunResult<T>): boolean => hasDiverged(run);
-  const resolved = (value: T) => resolveComparison(implementation, () => play(value), differs);
+  const resolved = (value: T) => implementation.resolve(() => play(value), differs);
 
   /** Runs fast-check on generated values or, given `examples`, shrinks those examples. */
   const check = async (parameters: fc.Parameters<[T]>, onPlayed?: (run: Lockstep) => void) => {
@@ -66,11 +66,11 @@ const runAll = async <T>(
   await check({ numRuns: runs, endOnFailure: true }, (run) => {
     done++;
     pairs += run.pairs;
-    for (const one of run.interrupted) implementation.simulation?.counts.add(one);
+    for (const one of run.interrupted) implementation.counts.add(one);
     for (const node of run.nodes) nodes.add(node);
   });
   // Shrinking by fast-check takes thousands of runs, too many to simulate; ddmin follows anyway.
-  if (best !== undefined && implementation.simulation === null)
+  if (best !== undefined && !implementation.isSimulated)
     await check({ numRuns: 1, examples: [[best.effective]] });
   const { stopped } = pacer;
   const counts = { states: null, pairs, nodes: [...nodes], random: { seed, runs, done, steps } };
@@ -90,12 +90,12 @@ const shrunk = async (implementation: Implementation, run: Lockstep): Promise<Lo
     return other.found && differenceKindOf(run.comparer, other.found) === kind ? other : null;
   };
   const confirm = (steps: readonly unknown[]) =>
-    resolveComparison(implementation, () => again(steps), isFound);
+    implementation.resolve(() => again(steps), isFound);
   for (const attempt of run.attempts()) {
     const first = await confirm(attempt);
     if (first === null) continue;
     const minimal = await ddminAsync(first.taken, (steps) =>
-      resolveComparison(implementation, () => again(steps)?.taken ?? null),
+      implementation.resolve(() => again(steps)?.taken ?? null),
     );
     return (await confirm(minimal)) ?? first;
   }

@@ -1,6 +1,7 @@
 /** Compares the enabled actions of random runs with an enumeration that tries every action. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { synchronousImplementation } from "../../../checks/analyses/conform/implementation.ts";
 import { randomActions } from "../../../checks/analyses/conform/random-actions.ts";
 import { emptyMemos } from "../../../checks/analyses/conform/sources.ts";
 import { EnabledActions } from "../../../checks/semantics/interpreter/enabled.ts";
@@ -52,10 +53,10 @@ describe("random runs choose from exactly the enabled actions", () => {
 describe("a random run", () => {
   it("picks partitions and heals about as often as the actions of a node", () => {
     const model = keepers({ faults: { partition: 50 } });
-    const { valueOf, play } = randomActions(instanceOf(model, {}), {
-      adapter: keepersAdapter(),
-      simulation: null,
-    });
+    const { valueOf, play } = randomActions(
+      instanceOf(model, {}),
+      synchronousImplementation(keepersAdapter()),
+    );
     const values = fc.sample(valueOf(60), { numRuns: 100, seed: 1 });
     const slots = values.flatMap((value) => play(value).effective.choices.map(([slot]) => slot));
     const times = [0, 1, 2].map((slot) => slots.filter((one) => one === slot).length);

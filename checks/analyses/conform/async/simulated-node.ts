@@ -5,7 +5,6 @@
 import type { Loss, NodeEvent } from "../../../../impl/adapter.ts";
 import type { Send } from "../../../../models/language/protocol.ts";
 import { grouped } from "../../../base/text.ts";
-import { isRecord } from "../../../base/values.ts";
 import { describeValue } from "../../../model/schema/print.ts";
 import { isPlainObject } from "../../../model/schema/shape.ts";
 import type { ChoicePoint } from "../../../sim/kernel/choices.ts";
@@ -117,7 +116,7 @@ export class SimulatedNode {
   #begin(name = "starting", start = (): unknown => this.#setup.start(this.#host)): void {
     this.#step(() =>
       this.#call(name, start, (node) => {
-        if (!isNode(node)) {
+        if (!hasMethods<AsyncNode>(node, "take", "state")) {
           const message = `${name} must give a node with take() and state()`;
           return this.#report(`${message}, but gives ${describeValue(node)}`, null);
         }
@@ -312,9 +311,6 @@ export class SimulatedNode {
     };
   }
 }
-
-const isNode = (value: unknown): value is AsyncNode =>
-  isRecord(value) && typeof value["take"] === "function" && typeof value["state"] === "function";
 
 interface HeldTimer {
   readonly event: SimEvent;

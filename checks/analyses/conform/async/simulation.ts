@@ -13,7 +13,7 @@ import { drive } from "../../../sim/kernel/driver.ts";
 import { RunLog } from "../../../sim/kernel/log.ts";
 import { inSession } from "../../../sim/session.ts";
 import { placeOf } from "../../../sim/trace/places.ts";
-import type { Implementation, Simulated } from "../implementation.ts";
+import type { Implementation } from "../implementation.ts";
 import { InterruptionCounts } from "../interruptions.ts";
 import { type NodeMove, type Observation, PlaybackNode, MoveHistory } from "../playback.ts";
 import type { AsyncAdapter, StartAsyncNode } from "./async-adapter.ts";
@@ -37,8 +37,7 @@ export const withSimulator = async <T>(
 ): Promise<T & { readonly async: AsyncCoverage }> => {
   const { shortSleep = SHORT_SLEEP, overlap = true, stepTimeout } = adapter;
   const simulation = new Simulation(adapter, shortSleep, overlap && !inRounds);
-  const implementation = { adapter: simulation.playback, simulation };
-  const result = await inSession(() => compare(implementation), stepTimeout);
+  const result = await inSession(() => compare(simulation), stepTimeout);
   const { interleavings, crashes } = simulation.counts;
   const overlaps = simulation.overlaps ? simulation.counts.overlaps : null;
   return { ...result, async: { shortSleep, overlaps, interleavings, crashes } };
@@ -50,8 +49,9 @@ interface Trie {
   readonly root: MoveHistory;
 }
 
-class Simulation implements Simulated {
-  readonly playback: Adapter;
+class Simulation implements Implementation {
+  readonly adapter: Adapter;
+  readonly isSimulated = true;
   readonly overlaps: boolean;
   readonly counts = new InterruptionCounts();
   /** What the current comparison has asked for. */
@@ -67,7 +67,7 @@ class Simulation implements Simulated {
       ([role, start]) =>
         [role, start === "model" ? start : this.#playbackOf(start, common)] as const,
     );
-    this.playback = { roles: Object.fromEntries(entries) };
+    this.adapter = { roles: Object.fromEntries(entries) };
   }
 
   async resolve<T>(compare: () => T, differs?: (result: T) => boolean): Promise<T> {
