@@ -16,7 +16,7 @@ const MIN_SHARE = 2 ** 29;
 export const executorFor = ({ jobs, queue }: ExecutorOptions): Executor =>
   async function* (batch) {
     if (queue !== undefined)
-      return yield* (await import("./queue/coordinator.ts")).onQueue(queue)(batch);
+      return yield* (await import("./queue/coordinator.ts")).onQueue(queue, batch);
     const { count, maxMemory = Infinity } = batch;
     const processes = Math.min(processesFor(jobs), count, Math.floor(maxMemory / MIN_SHARE));
     yield* processes < 2 ? inThisProcess(batch) : new Pool(batch, processes).values();

@@ -2,7 +2,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { combinations } from "../../base/combinatorics.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { type Fields, withoutUndefined } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
 import {
   surplusOf,
@@ -24,12 +24,11 @@ import { validParametersOf, populationOf } from "../suite/node-count.ts";
 import { axesOf, typedAxes, type GridOptions } from "./ranges.ts";
 import { suggestionText } from "./suggested-axes.ts";
 
-type Values = Readonly<Record<string, unknown>>;
 type NodeCounts = Pick<Cell, "nodes" | "traitors">;
 
 export interface CellPlan {
   /** Parameters that override those of the scenario. */
-  readonly replaced: Values;
+  readonly replaced: Fields;
   /** The result fields for this parameter combination that are known before the search. */
   readonly blank: Cell;
   /**
@@ -101,7 +100,7 @@ const withSingleAxis = (model: Model, options: GridOptions): GridOptions => {
  */
 const planCell = (
   model: Model,
-  sources: { given: object; withBug: object; replaced: Values },
+  sources: { given: object; withBug: object; replaced: Fields },
   isNodesByTraitors: boolean,
 ): CellPlan => {
   const { given, withBug, replaced } = sources;
@@ -133,13 +132,13 @@ const planCell = (
 };
 
 /** Whether traitors are confined to a role that has too few nodes for them. */
-const hasSurplus = (model: Model, parameters: Values): boolean =>
+const hasSurplus = (model: Model, parameters: Fields): boolean =>
   traitorRolesOf(model) !== null &&
   surplusOf(traitorsOf(model, parameters), (role) => populationOf(model, parameters, [role])) !==
     null;
 
 /** @param countNodes supplies the node count if the model has no parameter `nodes`. */
-const sizeOf = (parameters: Values, countNodes: () => number): NodeCounts => ({
+const sizeOf = (parameters: Fields, countNodes: () => number): NodeCounts => ({
   nodes: Number(parameters["nodes"] ?? countNodes()),
   traitors: Number(parameters["traitors"] ?? 0),
 });

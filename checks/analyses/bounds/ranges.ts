@@ -1,7 +1,7 @@
 /** Builds the axes of a parameter sweep from integer ranges: `3..7`, `4`, or lists of these. */
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidParameter } from "../../base/errors.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { type Fields, withoutUndefined } from "../../base/values.ts";
 import { choicesOf, rangesOf } from "../../model/instance/parameters.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
@@ -12,8 +12,6 @@ export interface CountRange {
   readonly min: number;
   readonly max: number;
 }
-
-type Values = Readonly<Record<string, unknown>>;
 
 /** The parameters that a sweep varies, with their values. The last forms the table's columns. */
 type Axes = ReadonlyMap<string, readonly Literal[]>;
@@ -93,7 +91,7 @@ const nodeTraitorAxes = (model: Model, typed: GridOptions): Axes => {
 /**
  * The total node count over all roles for a value of `nodes`; 0 if the model rejects that value.
  */
-const totalNodesAt = (model: Model, nodes: number, others: Values): number => {
+const totalNodesAt = (model: Model, nodes: number, others: Fields): number => {
   const [scenario] = Object.values(model.scenarios);
   const parameters = validParametersOf(model, scenario?.parameters ?? {}, { ...others, nodes });
   return parameters === null ? 0 : populationOf(model, parameters);
@@ -143,7 +141,7 @@ const rangeOf = (
  * Returns the range that the model allows for a parameter. A bound that names another parameter is
  * looked up in `known`, and ignored if missing there.
  */
-export const allowedRange = (model: Model, name: string, known: Values): CountRange => {
+export const allowedRange = (model: Model, name: string, known: Fields): CountRange => {
   const text = rangesOf(model).find((parameter) => parameter.name === name)?.range ?? "..";
   const [first = "", last = ""] = text.split("..");
   const bound = (end: string, otherwise: number): number => {

@@ -3,7 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { fileOf } from "../../base/host/host.ts";
 import { commandLine, optionWords } from "../../base/text.ts";
-import { withoutUndefined } from "../../base/values.ts";
+import { type Fields, withoutUndefined } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
 import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
@@ -14,8 +14,6 @@ import {
   rangesOfList,
   type GridOptions,
 } from "./ranges.ts";
-
-type Values = Readonly<Record<string, unknown>>;
 
 /** The maximum number of parameters to suggest sweeping: each multiplies the number of checks. */
 const MAX_AXES = 3;
@@ -32,7 +30,7 @@ export const suggestedAxes = (
   const { bug, axes = {}, parameters = {}, traitors } = requested;
   // A parameter sweep always includes the node count, even if it has a single value.
   const { nodes = requested.nodes, ...others } = parameters;
-  const typed: Values = { ...withoutUndefined({ nodes, traitors }), ...axes };
+  const typed: Fields = { ...withoutUndefined({ nodes, traitors }), ...axes };
   const names = namesToVary(model, typed, others);
   if (names.length === 0) return null;
   const known: Record<string, unknown> = { ...defaultParameters(model), ...others };
@@ -58,7 +56,7 @@ export const suggestionText = (model: Model, requested: GridOptions): string => 
   return `try ${commandLine("bounds", file, ...words)}`;
 };
 
-const namesToVary = (model: Model, typed: Values, others: Values): readonly string[] => {
+const namesToVary = (model: Model, typed: Fields, others: Fields): readonly string[] => {
   const numbers = rangesOf(model).flatMap(({ name, range }) =>
     range.includes("..") && !(name in others) ? [name] : [],
   );
@@ -85,7 +83,7 @@ const isRelated = (model: Model, name: string): boolean =>
  * predicts verdicts, to show the trend; otherwise downwards, so that no check of the sweep takes
  * longer than the scenario, unless the scenario names a node that would be missing.
  */
-const rangeNear = (model: Model, name: string, known: Values): CountRange => {
+const rangeNear = (model: Model, name: string, known: Fields): CountRange => {
   const { min, max } = allowedRange(model, name, known);
   const declared = rangesOf(model).find((one) => one.name === name)?.range ?? "";
   // A parameter bounded by another, such as a quorum size, is varied from its minimum.
@@ -97,7 +95,7 @@ const rangeNear = (model: Model, name: string, known: Values): CountRange => {
   return { min: start, max: Math.min(max, start + 1) };
 };
 
-const fitsScenario = (model: Model, parameters: Values): boolean => {
+const fitsScenario = (model: Model, parameters: Fields): boolean => {
   // The sweep itself skips combinations that the parameters reject.
   if (validParametersOf(model, Object.values(model.scenarios)[0]!.parameters, parameters) === null)
     return true;

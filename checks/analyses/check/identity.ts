@@ -5,7 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { digestOf, locateRules } from "../../base/host/host.ts";
-import { isRecord, withoutUndefined } from "../../base/values.ts";
+import { isRecord, orNull, withoutUndefined } from "../../base/values.ts";
 import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { chosenScenario } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
@@ -38,19 +38,15 @@ export const reportIdentityOf = (model: Model, { scenario, bug }: Selection) => 
  */
 export const modelDigest = (model: Model): string => digestOf(textOf(model));
 
-const textOf = (model: Model): string => {
-  try {
-    return JSON.stringify(model, (_, value: unknown) => {
-      if (value instanceof Set || value instanceof Map) return [...value];
-      // A refinement holds a second model, so look for models at any depth.
-      if (isRecord(value) && "vocabulary" in value) return { ...value, view: undefined };
-      if (typeof value !== "function") return value;
-      return "ast" in value ? value.ast : String(value);
-    });
-  } catch {
-    // Schemas from some other libraries cannot be serialised; validation rejects such models later.
-    return "";
-  }
+/** Empty for a schema of another library that cannot be serialised, which validation rejects later. */
+const textOf = (model: Model): string => orNull(() => JSON.stringify(model, serialised)) ?? "";
+
+const serialised = (_: string, value: unknown): unknown => {
+  if (value instanceof Set || value instanceof Map) return [...value];
+  // A refinement holds a second model, so look for models at any depth.
+  if (isRecord(value) && "vocabulary" in value) return { ...value, view: undefined };
+  if (typeof value !== "function") return value;
+  return "ast" in value ? value.ast : String(value);
 };
 
 /**

@@ -134,7 +134,6 @@ export const composedReportOf = (instance: Instance, composition: Composition) =
     states,
     initial,
     generated: states,
-    cut: 0,
     depth,
     seconds,
     stopped,

@@ -2,19 +2,18 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
+import type { Fields } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
 import { parametersOf, rangesOf } from "../../model/instance/parameters.ts";
 
-type Values = Readonly<Record<string, unknown>>;
-
 /** The parameters of the model's first scenario, with defaults filled in. */
-export const defaultParameters = (model: Model): Values => {
+export const defaultParameters = (model: Model): Fields => {
   const [scenario] = Object.values(model.scenarios);
   return parametersOf(model, scenario?.parameters ?? {}, {});
 };
 
 /** Resolves parameters and fills in defaults; null if the model rejects the combination. */
-export const validParametersOf = (model: Model, given: object, replaced: Values): Values | null =>
+export const validParametersOf = (model: Model, given: object, replaced: Fields): Fields | null =>
   unlessThrows(UsageError, () => parametersOf(model, given, replaced));
 
 /**
@@ -36,7 +35,7 @@ export const namesReadBy = (model: Model, rule: "predicts" | "population"): read
 /** The total number of nodes of some roles; by default, of all. */
 export const populationOf = (
   model: Model,
-  parameters: Values,
+  parameters: Fields,
   roles: readonly string[] = Object.keys(model.vocabulary.roles),
 ): number => {
   const counts = callModel(() => model.population(parameters), { rule: "population" });

@@ -21,7 +21,7 @@ import { readSources } from "../../io/modules/source-digest.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 import { progressLine } from "../../reports/render/progress.ts";
 import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
-import { type JobBatch, type Executor, runAlone } from "../job.ts";
+import { type JobBatch, runAlone } from "../job.ts";
 import { manifestOf, titleOfRun } from "./checkout.ts";
 import {
   connectToQueue,
@@ -38,41 +38,40 @@ import {
 } from "./format.ts";
 import { hasJobs, listRuns, RunStream, shortHash } from "./run-stream.ts";
 
-export const onQueue = (address: QueueAddress): Executor =>
-  async function* <Value>(batch: JobBatch<Value>) {
-    const { kind, count, jobAt, stopped } = batch;
-    if (count === 0) return;
-    // The first part of a search determines all others.
-    const key = Array.from({ length: kind.isRepeatable ? 1 : count }, (_, index) => jobAt(index));
-    const warned = new Set<string>();
-    const valueOf = async (index: number, result: StoredResult | null): Promise<Value> => {
-      if (result === null || result.kind === "lost") {
-        const value = await batch.unfinished(index, stopped() ?? "interrupt");
-        if (result) printWarning(`${batch.nameOf(index, value)}: no result: ${result.why}`);
-        return value;
-      }
-      if (result.kind === "failed") return runAlone(batch, index);
-      // A rule may have read something that loading the module does not.
-      const changed = firstChanged(result.reads);
-      if (changed !== undefined) {
-        if (!warned.has(changed))
-          printWarning(
-            `${describeRead(changed)} differs here from what a job has read; repeating such jobs here`,
-          );
-        warned.add(changed);
-        return runAlone(batch, index);
-      }
-      adoptReads(result.reads);
-      for (const path of result.paths) locate(path);
-      return result.value as Value;
-    };
-    let index = 0;
-    for await (const result of resultsOf(address, { ...batch, key })) {
-      const value = await valueOf(index++, result);
-      yield value;
-      if (kind.statusOf(value) === "partial" && stopped() === null) return;
+export async function* onQueue<Value>(address: QueueAddress, batch: JobBatch<Value>) {
+  const { kind, count, jobAt, stopped } = batch;
+  if (count === 0) return;
+  // The first part of a search determines all others.
+  const key = Array.from({ length: kind.isRepeatable ? 1 : count }, (_, index) => jobAt(index));
+  const warned = new Set<string>();
+  const valueOf = async (index: number, result: StoredResult | null): Promise<Value> => {
+    if (result === null || result.kind === "lost") {
+      const value = await batch.unfinished(index, stopped() ?? "interrupt");
+      if (result) printWarning(`${batch.nameOf(index, value)}: no result: ${result.why}`);
+      return value;
     }
+    if (result.kind === "failed") return runAlone(batch, index);
+    // A rule may have read something that loading the module does not.
+    const changed = firstChanged(result.reads);
+    if (changed !== undefined) {
+      if (!warned.has(changed))
+        printWarning(
+          `${describeRead(changed)} differs here from what a job has read; repeating such jobs here`,
+        );
+      warned.add(changed);
+      return runAlone(batch, index);
+    }
+    adoptReads(result.reads);
+    for (const path of result.paths) locate(path);
+    return result.value as Value;
   };
+  let index = 0;
+  for await (const result of resultsOf(address, { ...batch, key })) {
+    const value = await valueOf(index++, result);
+    yield value;
+    if (kind.statusOf(value) === "partial" && stopped() === null) return;
+  }
+}
 
 /** Finds this machine's copy of a source file that a worker has named, for excerpts in reports. */
 const locate = (path: string): void => {

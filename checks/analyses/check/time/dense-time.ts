@@ -196,10 +196,8 @@ class DenseTime {
   /** Searches again in a finer unit. */
   #searchIn(timing: TimeOverrides & { resolution: number }, reader: string, task: CheckTask) {
     const instance = retimed(task.instance, timing);
-    const [fallback, assumption] = [
-      fallbackOf(timing.resolution, reader),
-      this.#assumption(reader),
-    ];
+    const fallback = fallbackOf(timing.resolution, reader);
+    const assumption = this.#assumption(reader);
     return searchAgain(this.#timed(), { instance, fallback, assumption }, task);
   }
 

@@ -91,11 +91,7 @@ export const differencesText = (differences: readonly FieldDifference[], where: 
 };
 
 /** The first item with the lowest cost; undefined if there is none. */
-export const minimumBy = <T>(items: Iterable<T>, costOf: (item: T) => number): T | undefined => {
-  let best: { item: T; cost: number } | undefined;
-  for (const item of items) {
-    const cost = costOf(item);
-    if (best === undefined || cost < best.cost) best = { item, cost };
-  }
-  return best?.item;
+export const minimumBy = <T>(items: readonly T[], costOf: (item: T) => number): T | undefined => {
+  const costs = items.map(costOf);
+  return items[costs.indexOf(costs.reduce((a, b) => Math.min(a, b), Infinity))];
 };

@@ -1,11 +1,9 @@
 /** Finds JSON objects among other text, and inside the objects of logging libraries. */
 import { unlessThrows, UsageError } from "../../../base/errors.ts";
-import { isRecord } from "../../../base/values.ts";
+import { type Fields, isRecord } from "../../../base/values.ts";
 import { endOfObject, parseJson } from "../../../histories/formats/json.ts";
 import { MAX_DEPTH } from "../../../histories/formats/limits.ts";
 import type { ParsedLine } from "../../../results/log.ts";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 export const OBJECT = /\{\s*"/;
 

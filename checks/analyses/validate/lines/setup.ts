@@ -26,9 +26,6 @@ export interface LogSetup {
 export const logBoundsOf = (options: ValidateOptions): LogSetup["bounds"] => {
   const { mapping, window = 10_000 } = options;
   const { unlogged = mapping?.unlogged ?? [], maxUnlogged = mapping?.maxUnlogged ?? 3 } = options;
-  for (const [name, value] of Object.entries({ window, maxUnlogged }))
-    if (!Number.isSafeInteger(value) || value < 1)
-      throw new UsageError(`${name}: expected a whole number from 1, actual ${String(value)}`);
   return { window, unlogged, maxUnlogged };
 };
 
