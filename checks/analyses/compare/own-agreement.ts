@@ -1,6 +1,7 @@
 /** Completes the export `agreement` of a user's module, and refuses what `compare` cannot measure. */
 import type { Agreement, Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { isListOf } from "../../base/options.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import {
@@ -48,9 +49,8 @@ export const compareOwn = (
   const obstacle = obstacleIn(model, scenario);
   if (obstacle !== null) throw new UsageError(`${path} cannot be compared: ${obstacle}`);
   const decided = strictly(model, given.decided, `${path}: agreement: decided`, [
-    (value) =>
-      Array.isArray(value) && value.every((one) => ["string", "number"].includes(typeof one)),
     "a list of texts or numbers",
+    (value) => isListOf(value, (one) => ["string", "number"].includes(typeof one)),
   ]);
   const { nodes } = instanceOf({ ...model, scenarios: { given: scenario }, bugs: {} }, {});
   if (nodes.filter(({ role }) => role in decided).length < 2)

@@ -1,6 +1,7 @@
 /** Completes the export `election` of a user's module, and refuses what cannot be partitioned. */
 import { type Election, type Model, sometimes } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { BOOLEAN } from "../../base/options.ts";
 import { callModel } from "../../model/apply.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
@@ -78,10 +79,7 @@ const electionOf = ({ path, model, exports }: OwnModule): Election => {
   return {
     model: path,
     because,
-    leads: strictly(model, leads, `${place}: leads`, [
-      (value) => typeof value === "boolean",
-      "true or false",
-    ]),
+    leads: strictly(model, leads, `${place}: leads`, BOOLEAN),
     among:
       among === undefined
         ? defaultAmong(path, model, role)

@@ -1,6 +1,7 @@
 /** What `compare` and `split-brain` both need of a user's model. */
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import type { Rule } from "../../base/options.ts";
 import { describeValue } from "../../model/schema/print.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import { nameCheckerIn } from "../../model/validation/validators.ts";
@@ -61,7 +62,7 @@ export const strictly = <Readers extends Readonly<Record<string, Reader | undefi
   { vocabulary }: Model,
   readers: Readers,
   place: string,
-  [isValid, expected]: readonly [(value: unknown) => boolean, string],
+  [expected, isValid]: Rule,
 ): Readers =>
   Object.fromEntries(
     Object.entries(readers).map(([role, read]) => {

@@ -13,27 +13,19 @@ import {
   natural,
   each,
   exactly,
+  form,
   maybe,
   record,
   text,
-  type Validator,
 } from "../../model/validation/validators.ts";
 import type { Difference } from "../../results/conform-report.ts";
 import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { IMPLEMENTATION, implementationOf, startNode, undeclaredAsync } from "./call-results.ts";
 import { durableOf, restartsIn } from "./sources.ts";
 
-const player: Validator = (value, of, part) => {
-  if (typeof value === "function" || value === "model") return;
-  const expected = 'expected a function or "model"';
-  throw new UsageError(`${of}: ${part}: ${expected}, actual ${describeValue(value)}`);
-};
-const seconds: Validator = (value, of, part) => {
-  if (typeof value === "number" && value > 0) return;
-  throw new UsageError(
-    `${of}: ${part}: expected a time in seconds, actual ${describeValue(value)}`,
-  );
-};
+const player = form((one) => typeof one === "function" || one === "model", 'a function or "model"');
+const seconds = form((one) => typeof one === "number" && one > 0, "a time in seconds");
+
 const adapterForm = record<Adapter>({ roles: each(player, "role") });
 const asyncAdapterForm = record<AsyncAdapter>({
   roles: each(player, "role"),

@@ -54,7 +54,7 @@ export const nameCheckerIn =
     if (!known.includes(part)) refuserIn(where)(unknownName(what, part, known) + hint);
   };
 
-const form =
+export const form =
   (isValid: (value: unknown) => boolean, expected: string): Validator =>
   (value, of, part) => {
     if (!isValid(value)) refuse(value, placeOf(of, part), expected);
