@@ -16,12 +16,8 @@ export type ChainLayers = readonly (readonly number[])[];
  */
 export const shortestLayers = (table: SceneTable): ChainLayers | null => {
   const links = linksOf(table);
-  let shortest: ChainLayers | null = null;
-  for (const order of table.orders.keys()) {
-    const found = layersFrom(table, links, order);
-    if (found !== null && found.length < (shortest?.length ?? Infinity)) shortest = found;
-  }
-  return shortest;
+  const all = table.orders.map((_, order) => layersFrom(table, links, order));
+  return all.filter((one) => one !== null).toSorted((a, b) => a.length - b.length)[0] ?? null;
 };
 
 const layersFrom = (table: SceneTable, links: Links, order: number): ChainLayers | null => {

@@ -4,12 +4,16 @@ import { UsageError } from "../../base/errors.ts";
 const messageIn = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
 
-/** Runs a file operation. @throws UsageError prefixed with `option` if it fails */
-export const forOption = <T>(option: string, act: () => T, why = messageIn): T => {
+/** Runs a file operation. @throws UsageError that says `why`, after `option`, if it fails */
+export const forOption = <T>(
+  option: string,
+  act: () => T,
+  why: string | typeof messageIn = messageIn,
+): T => {
   try {
     return act();
   } catch (error) {
-    throw new UsageError(`${option}: ${why(error)}`);
+    throw new UsageError(`${option}: ${typeof why === "string" ? why : why(error)}`);
   }
 };
 

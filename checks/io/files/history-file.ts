@@ -8,7 +8,7 @@ import { isRecord } from "../../base/values.ts";
 import type { Consumed } from "../../histories/formats/event.ts";
 import { printError } from "../process/print-error.ts";
 import { chunksOf, openRereadable } from "./bytes.ts";
-import { inFile } from "./errors.ts";
+import { forOption, inFile } from "./errors.ts";
 import { decodeChunks, NotUtf8, readText } from "./text.ts";
 
 /**
@@ -110,15 +110,11 @@ export const runReportOf = (argument: string): Readonly<Record<string, unknown>>
   const file = join(argument, "test.json");
   if (!isRunFolder(argument) || !existsSync(file)) return {};
   const text = readText(file);
-  try {
-    const report: unknown = JSON.parse(text);
-    if (!isRecord(report)) return {};
-    const { reasons, problem } = report;
-    const why = isRecord(problem) ? ["a node broke the protocol"] : reasons;
-    if (Array.isArray(why) && why.length > 0)
-      printError(`${argument}: whatever its history shows, this run did not pass: ${why[0]}`);
-    return report;
-  } catch {
-    throw new UsageError(`${file}: not JSON`);
-  }
+  const report = forOption(file, (): unknown => JSON.parse(text), "not JSON");
+  if (!isRecord(report)) return {};
+  const { reasons, problem } = report;
+  const why = isRecord(problem) ? ["a node broke the protocol"] : reasons;
+  if (Array.isArray(why) && why.length > 0)
+    printError(`${argument}: whatever its history shows, this run did not pass: ${why[0]}`);
+  return report;
 };

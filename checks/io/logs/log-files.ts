@@ -1,10 +1,9 @@
 /** Finds the files that the LOG arguments of `validate` stand for. */
 import { existsSync, readdirSync, type Stats, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import type { Warn } from "../../analyses/validate/input/log-parser.ts";
 import { UsageError } from "../../base/errors.ts";
 import { inPath } from "../files/errors.ts";
-
-export type Warn = (warning: string) => void;
 
 /** Such as `n0.log`, `n0.jsonl.2.gz` or `n0.log-20250131`. */
 const LOG = /^(.*\.(?:jsonl|ndjson|log))(?:[.-](\d[\d_T-]*))?(\.gz)?$/i;

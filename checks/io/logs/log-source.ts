@@ -2,13 +2,13 @@
 import { closeSync, constants, createReadStream, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { setTimeout } from "node:timers/promises";
-import { LogParser } from "../../analyses/validate/input/log-parser.ts";
+import { LogParser, type Warn } from "../../analyses/validate/input/log-parser.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
 import { assertText, type Bytes, chunksOf, isDamagedGzip, uncompressed } from "../files/bytes.ts";
 import { inPath, whyUnreadable, withinFile } from "../files/errors.ts";
 import { type Decode, lenientDecoderFor } from "../files/text.ts";
-import { statOf, type Warn } from "./log-files.ts";
+import { statOf } from "./log-files.ts";
 
 type Batches = AsyncGenerator<readonly ParsedLine[], void>;
 

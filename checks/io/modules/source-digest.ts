@@ -13,6 +13,7 @@ import {
   readManifest,
   withSlashes,
 } from "../../base/host/paths.ts";
+import { orNull } from "../../base/values.ts";
 import { textAt } from "../files/text.ts";
 import { isModule, isPath } from "../loaders/load-model.ts";
 import { loadedAs, packageJsonOf, resolverOf, specifiersIn } from "./module-imports.ts";
@@ -157,13 +158,9 @@ const linkedMapOf = (file: string): string => {
 
 /** A file's text, with the line endings of Unix; empty if it cannot be read. */
 const contentOf = (file: string): string => {
-  try {
-    const bytes = readFileSync(file);
-    if (!isModule(file) && !/^(?:\.json|\.map|)$/.test(extname(file))) return bytes.toString("hex");
-    return bytes.toString().replaceAll("\r\n", "\n");
-  } catch {
-    return "";
-  }
+  const isText = isModule(file) || /^(?:\.json|\.map|)$/.test(extname(file));
+  const content = orNull(() => readFileSync(file).toString(isText ? "utf8" : "hex")) ?? "";
+  return content.replaceAll("\r\n", "\n");
 };
 
 const digestOfAll = (parts: readonly string[]): string => {

@@ -2,6 +2,7 @@
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "@nats-io/transport-node";
 import { UsageError } from "../../base/errors.ts";
+import { forOption } from "../../io/files/errors.ts";
 import { readText } from "../../io/files/text.ts";
 import { printWarning } from "../../io/process/print-error.ts";
 
@@ -95,11 +96,8 @@ const variable = (name: string): string | undefined => process.env[name] || unde
 /** Errors name the variable and not its value, in case that is the secret itself. */
 const fileIn = (name: string): string | undefined => {
   const file = variable(name);
-  try {
-    return file && readText(file);
-  } catch {
-    throw new UsageError(`${name}: expected the path of a file that can be read`);
-  }
+  const why = "expected the path of a file that can be read";
+  return file && forOption(name, () => readText(file), why);
 };
 
 const assertBoth = (one: string, other: string): void => {
@@ -122,11 +120,7 @@ const credentials = (transport: Transport): ConnectionOptions => {
           transport.nkeyAuthenticator(Buffer.from(/\bSU\w+/.exec(text)?.[0] ?? "")),
           "a user's seed",
         ];
-  try {
-    authenticator("a nonce");
-  } catch {
-    throw new UsageError(`${name}: expected a file with ${expected}`);
-  }
+  forOption(name, () => authenticator("a nonce"), `expected a file with ${expected}`);
   return { authenticator };
 };
 

@@ -21,11 +21,13 @@ interface Parts {
   readonly isOneLine: boolean;
 }
 
+export type Warn = (warning: string) => void;
+
 export class LogParser {
   /** The number of complete lines so far. */
   lines = 0;
   readonly #name: string;
-  readonly #warn: (warning: string) => void;
+  readonly #warn: Warn;
   /** The start of a line whose end has not arrived. */
   #partial = "";
   #lastObject: object | null = null;
@@ -35,7 +37,7 @@ export class LogParser {
   /** Parses what the records of a container hold. */
   #inner: LogParser | undefined;
 
-  constructor(name: string, warn: (warning: string) => void) {
+  constructor(name: string, warn: Warn) {
     this.#name = name;
     this.#warn = warn;
   }

@@ -4,9 +4,7 @@ import { shown } from "../../../base/options.ts";
 import { truncated } from "../../../base/text.ts";
 import { isRecord } from "../../../base/values.ts";
 import type { Log, Logs, LogSource, ParsedLine } from "../../../results/log.ts";
-import { LogParser } from "./log-parser.ts";
-
-type Warn = (warning: string) => void;
+import { LogParser, type Warn } from "./log-parser.ts";
 
 /** The characters of a text, and the lines of a list, that make one batch. */
 const [CHARACTERS, LINES] = [2 ** 16, 500];
