@@ -144,3 +144,10 @@ export const unlessThrows = <T>(kind: ErrorClass<Error>, run: () => T): T | null
   const result = caught(kind, run);
   return result instanceof kind ? null : result;
 };
+
+/** Returns the result of `run`. A `UsageError` is thrown again with another message. */
+export const reworded = <T>(run: () => T, reword: (message: string) => string): T => {
+  const result = caught(UsageError, run);
+  if (result instanceof UsageError) throw new UsageError(reword(result.message));
+  return result;
+};

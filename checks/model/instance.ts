@@ -4,7 +4,7 @@
  * definition.
  */
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
-import { type DefectLocation, UsageError } from "../base/errors.ts";
+import { type DefectLocation, reworded, UsageError } from "../base/errors.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
@@ -211,14 +211,8 @@ const withParametersOf = (bug: Bug | null, scenario: Scenario): Scenario =>
     : { ...scenario, parameters: { ...scenario.parameters, ...bug.parameters } };
 
 /** Prefixes a `UsageError` with the name of the scenario. */
-export const inScenario = <T>(name: string, read: () => T): T => {
-  try {
-    return read();
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(`scenario ${name}: ${error.message}`);
-  }
-};
+export const inScenario = <T>(name: string, read: () => T): T =>
+  reworded(read, (message) => `scenario ${name}: ${message}`);
 
 type Parts = Pick<Instance, "model" | "bug" | "parameters" | "setting" | "budgets" | "scenario"> &
   Pick<Time, "scale">;

@@ -37,14 +37,13 @@ const requireAwait = async (
   result: Promise<MatcherResult>,
 ): Promise<MatcherResult> => {
   let isRunning = true;
-  try {
+  // Outside of a test, as in `beforeAll`, Vitest has no such hook.
+  orNull(() =>
     (task?.context.onTestFinished ?? onTestFinished)((context) => {
       if (isRunning && context.task.result?.state === "pass")
         throw new UsageError(`the test ended before ${what}: put \`await\` before \`expect\``);
-    });
-  } catch {
-    // Outside of a test, as in `beforeAll`, Vitest has no such hook.
-  }
+    }),
+  );
   return result.finally(() => (isRunning = false));
 };
 

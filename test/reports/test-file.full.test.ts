@@ -3,7 +3,7 @@ import { runInThisContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { replay, type CheckOptions, type Trace } from "../../checks/index.ts";
 import { recordedOf } from "../../checks/semantics/traces/recorded.ts";
-import { literal, stringLiteral } from "../../checks/reports/trace/literal.ts";
+import { literal, inline } from "../../checks/reports/trace/literal.ts";
 import { testFileText, type Pinned } from "../../checks/reports/trace/test-file.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
@@ -57,8 +57,8 @@ describe("a TypeScript literal", () => {
   it.each(["\u2028", "\u202e\u0007", '"\\', "${x}`", "\ud800", "*/", "\u{e0001}"])(
     "evaluates to the original string: %j",
     (text) => {
-      expect(evaluated(stringLiteral(text))).toBe(text);
-      expect(stringLiteral(text)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u);
+      expect(evaluated(inline(text))).toBe(text);
+      expect(inline(text)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u);
     },
   );
 
@@ -141,7 +141,7 @@ describe("a generated test", () => {
     const lines = hostile.split(/[\n\r\u2028\u2029]/);
     expect(lines.filter((line) => line.startsWith("export"))).toEqual([]);
     expect(lines.find((line) => line.startsWith("  scenario: "))).toBe(
-      `  scenario: ${stringLiteral(name)},`,
+      `  scenario: ${inline(name)},`,
     );
   });
 });

@@ -39,7 +39,7 @@ const DOCUMENTS = /^checks\/reports\/documents\//;
 /** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
   effect.ts
-  base/host base base/memory
+  base/values.ts base/host base base/memory
   results
   histories histories/formats histories/transactions
   model/schema model model/properties

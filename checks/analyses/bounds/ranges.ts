@@ -3,15 +3,11 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidParameter } from "../../base/errors.ts";
 import { type Fields, withoutUndefined } from "../../base/values.ts";
 import { choicesOf, rangesOf } from "../../model/instance/parameters.ts";
+import type { ResolvedBounds } from "../../model/schema/bounds.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Literal } from "../../model/schema/shape.ts";
 import type { CheckOptions } from "../../results/report.ts";
 import { validParametersOf, populationOf } from "../suite/node-count.ts";
-
-export interface CountRange {
-  readonly min: number;
-  readonly max: number;
-}
 
 /** The parameters that a sweep varies, with their values. The last forms the table's columns. */
 type Axes = ReadonlyMap<string, readonly Literal[]>;
@@ -109,11 +105,11 @@ const chosenAxes = (model: Model, options: GridOptions): Axes => {
   return axes;
 };
 
-const valuesIn = ({ min, max }: CountRange): readonly number[] =>
+const valuesIn = ({ min, max }: ResolvedBounds): readonly number[] =>
   Array.from({ length: max - min + 1 }, (_, index) => min + index);
 
 /** Parses a comma-separated list of ranges and numbers, such as `10,25,40`. @throws UsageError */
-export const rangesOfList = (name: string, typed: string | number, allowed: CountRange) =>
+export const rangesOfList = (name: string, typed: string | number, allowed: ResolvedBounds) =>
   String(typed)
     .split(",")
     .map((part) => rangeOf(name, part, allowed, DEFAULT_SPAN));
@@ -121,9 +117,9 @@ export const rangesOfList = (name: string, typed: string | number, allowed: Coun
 const rangeOf = (
   name: string,
   typed: string | number | undefined,
-  { min, max }: CountRange,
+  { min, max }: ResolvedBounds,
   span: number,
-): CountRange => {
+): ResolvedBounds => {
   const usual = { min, max: Math.min(max, min + span) };
   if (typed === undefined) return usual;
   const text = String(typed);
@@ -141,7 +137,7 @@ const rangeOf = (
  * Returns the range that the model allows for a parameter. A bound that names another parameter is
  * looked up in `known`, and ignored if missing there.
  */
-export const allowedRange = (model: Model, name: string, known: Fields): CountRange => {
+export const allowedRange = (model: Model, name: string, known: Fields): ResolvedBounds => {
   const text = rangesOf(model).find((parameter) => parameter.name === name)?.range ?? "..";
   const [first = "", last = ""] = text.split("..");
   const bound = (end: string, otherwise: number): number => {

@@ -6,14 +6,9 @@ import { commandLine, optionWords } from "../../base/text.ts";
 import { type Fields, withoutUndefined } from "../../base/values.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
+import type { ResolvedBounds } from "../../model/schema/bounds.ts";
 import { namesReadBy, defaultParameters, validParametersOf } from "../suite/node-count.ts";
-import {
-  allowedRange,
-  DEFAULT_SPAN,
-  type CountRange,
-  rangesOfList,
-  type GridOptions,
-} from "./ranges.ts";
+import { allowedRange, DEFAULT_SPAN, rangesOfList, type GridOptions } from "./ranges.ts";
 
 /** The maximum number of parameters to suggest sweeping: each multiplies the number of checks. */
 const MAX_AXES = 3;
@@ -83,7 +78,7 @@ const isRelated = (model: Model, name: string): boolean =>
  * predicts verdicts, to show the trend; otherwise downwards, so that no check of the sweep takes
  * longer than the scenario, unless the scenario names a node that would be missing.
  */
-const rangeNear = (model: Model, name: string, known: Fields): CountRange => {
+const rangeNear = (model: Model, name: string, known: Fields): ResolvedBounds => {
   const { min, max } = allowedRange(model, name, known);
   const declared = rangesOf(model).find((one) => one.name === name)?.range ?? "";
   // A parameter bounded by another, such as a quorum size, is varied from its minimum.

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import type { Debugger, Session } from "node:inspector";
 import { SourceMap, type SourceMapping } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { orNull } from "../values.ts";
 import { internalProperty, withInspector } from "./inspector.ts";
 import { shownPath } from "./paths.ts";
 import { type CallSite, scriptPath, sitesBelow } from "./stack.ts";
@@ -99,7 +100,7 @@ const formatLocation = (
 /** Loads a script's source map, inline or from a file; null if there is none. */
 const originalOf = ({ url, sourceMap }: Script): Original | null => {
   if (sourceMap === undefined || sourceMap === "") return null;
-  try {
+  return orNull((): Original => {
     const address = new URL(sourceMap, url);
     const map = new SourceMap(JSON.parse(textAt(address)));
     const base = address.protocol === "file:" ? address.href : url;
@@ -108,9 +109,7 @@ const originalOf = ({ url, sourceMap }: Script): Original | null => {
       if (entry === null) return null;
       return { url: new URL(entry.originalSource, base).href, line: entry.originalLine };
     };
-  } catch {
-    return null;
-  }
+  });
 };
 
 /**

@@ -4,6 +4,7 @@ import { availableParallelism, totalmem } from "node:os";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { orNull } from "../values.ts";
 
 export interface Platform {
   /** Monotonic time in seconds. */
@@ -32,13 +33,7 @@ const freeMemory = (): number => {
 };
 
 /** The text of a file of the system; empty if this system has none. */
-const textIn = (file: string): string => {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
-};
+const textIn = (file: string): string => orNull(() => readFileSync(file, "utf8")) ?? "";
 
 /** Extracts a number from a file with a regular expression; NaN if that fails. */
 const numberIn = (file: string, pattern: RegExp): number => Number(pattern.exec(textIn(file))?.[1]);

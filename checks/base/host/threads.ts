@@ -1,6 +1,7 @@
 /** The worker threads of searches. */
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
+import { orNull } from "../values.ts";
 import { builtFile, moduleFile } from "./paths.ts";
 
 export interface Thread {
@@ -16,11 +17,7 @@ const idle: Thread[] = [];
 /** Returns a thread that runs `checks/jobs/search-thread.ts`; null if none can be started. */
 export const borrowThread = (): Thread | null => {
   for (let thread; (thread = idle.pop()) !== undefined;) if (thread.failure === null) return thread;
-  try {
-    return threadOf(start());
-  } catch {
-    return null;
-  }
+  return orNull(() => threadOf(start()));
 };
 
 const start = (): Worker => {

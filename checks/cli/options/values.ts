@@ -1,6 +1,7 @@
 /** Parsers for the values of options. They throw `UsageError`. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import { orNull } from "../../base/values.ts";
 import type { QueueAddress } from "../../jobs/queue/connection.ts";
 import { quote } from "../../model/schema/print.ts";
 import type { Assignment } from "../../reports/render/command-lines.ts";
@@ -101,11 +102,9 @@ export const assignment: Parser<readonly Assignment[]> = (text, option) => {
 };
 
 export const encodingName: Parser<string> = (text, option) => {
-  try {
-    return new TextDecoder(text).encoding;
-  } catch {
-    throw new UsageError(`${option}: expected a name such as gbk or shift_jis, actual ${text}`);
-  }
+  const decoder = orNull(() => new TextDecoder(text));
+  if (decoder !== null) return decoder.encoding;
+  throw new UsageError(`${option}: expected a name such as gbk or shift_jis, actual ${text}`);
 };
 
 /** Splits each `NAME[.HOST][=N]` of a list into the fault's name in the table, and the rest. */

@@ -2,8 +2,8 @@
  * The reader of histories in all formats. It streams: one pass is enough unless the history breaks
  * an assumption, such as that it is sorted, and is then read again.
  */
-import { cached } from "../../base/collections.ts";
-import { UsageError } from "../../base/errors.ts";
+import { cached, increase } from "../../base/collections.ts";
+import { reworded, UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import { keyText } from "../linearizability/values.ts";
@@ -52,14 +52,10 @@ export const readTransactionRecords = <T>(
       yield createEntry(record as EntryFields, at + 1);
     }
   }
-  try {
-    return readPasses("transactions", consume, () => ({ format: "json", entries: entries() }));
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(
-      error.message.replace(/^\d+(?=:)/, (line) => `operation ${Number(line) - 1}`),
-    );
-  }
+  return reworded(
+    () => readPasses("transactions", consume, () => ({ format: "json", entries: entries() })),
+    (message) => message.replace(/^\d+(?=:)/, (line) => `operation ${Number(line) - 1}`),
+  );
 };
 
 const readPasses = <T>(
@@ -71,7 +67,7 @@ const readPasses = <T>(
   const layout: HistoryLayout = { order: "unknown", hasKeys: null, spellings };
   for (;;) {
     const [ignored, warnings] = [new Map<string, number>(), new Map<string, string>()];
-    const ignore = (noun: string): void => void ignored.set(noun, (ignored.get(noun) ?? 0) + 1);
+    const ignore = (noun: string): void => increase(ignored, noun);
     const warn = (line: number, warning: string): void => {
       if (!warnings.has(warning)) warnings.set(warning, `${line}: ${warning}`);
     };

@@ -1,4 +1,5 @@
 /** Traces each element of a set through the adds and reads of a history. */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "../linearizability/history.ts";
 import { byKey, mapKey } from "../linearizability/values.ts";
@@ -29,12 +30,8 @@ export const successfulReads = (operations: readonly Operation[]): readonly Oper
 /** Takes time linear in the size of the history, however many elements a read lacks. */
 export const elementsOf = (part: readonly Operation[], reads: readonly Operation[]): Elements => {
   const elements = new Map<unknown, Element>();
-  const elementOf = (value: Json): Element => {
-    const identity = mapKey(value);
-    let element = elements.get(identity);
-    if (element === undefined) elements.set(identity, (element = untraced(value)));
-    return element;
-  };
+  const elementOf = (value: Json): Element =>
+    getOrCreate(elements, mapKey(value), () => untraced(value));
   for (const add of part) {
     if (add.call.do !== "add") continue;
     const element = elementOf(add.call["value"]!);

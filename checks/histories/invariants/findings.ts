@@ -1,4 +1,5 @@
 /** What the checks without search share: their findings and verdict, failed writes, final reads. */
+import { getOrCreate } from "../../base/collections.ts";
 import { counted, truncated } from "../../base/text.ts";
 import type { HistoryAnomaly } from "../../results/linearize-report.ts";
 import type { Json } from "../../results/trace.ts";
@@ -36,9 +37,7 @@ export class CheckerFindings<Name extends string> {
 
   /** Counts a violation. Only the first of its kind is described. */
   report(name: Name, describe: () => Example): void {
-    const found = this.#anomalies.get(name);
-    if (found === undefined) this.#anomalies.set(name, { count: 1, example: describe() });
-    else found.count++;
+    getOrCreate(this.#anomalies, name, () => ({ count: 0, example: describe() })).count++;
   }
 
   note(text: string): void {
@@ -52,9 +51,7 @@ export class CheckerFindings<Name extends string> {
 
   /** Counts something that is no violation, for a note such as `3 elements that ...`. */
   count(noun: string, rest: string): void {
-    const known = this.#counts.get(rest);
-    if (known === undefined) this.#counts.set(rest, { count: 1, noun });
-    else known.count++;
+    getOrCreate(this.#counts, rest, () => ({ count: 0, noun })).count++;
   }
 
   result(checker: Checker<Name>): CheckHistoryResult {

@@ -3,6 +3,7 @@
  * overwritten, and that no write can have restored. A search would first try every subset of the
  * pending writes.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import { byInvocation, type Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
@@ -114,10 +115,7 @@ class Sweep {
   }
 
   #valueOf(json: Json): Value {
-    const identity = mapKey(json);
-    let value = this.#values.get(identity);
-    if (value === undefined) this.#values.set(identity, (value = unwritten(typeof json)));
-    return value;
+    return getOrCreate(this.#values, mapKey(json), () => unwritten(typeof json));
   }
 }
 

@@ -1,5 +1,5 @@
 /** Turns errors of file operations into usage errors that name the file or the option. */
-import { UsageError } from "../../base/errors.ts";
+import { reworded, UsageError } from "../../base/errors.ts";
 
 const messageIn = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
@@ -29,18 +29,16 @@ export const whyUnreadable = (error: unknown): string => {
   return messageIn(error);
 };
 
-/** Prefixes a `UsageError` with the file name, or `FILE:LINE` if it has a line. */
-export const inFile = (file: string, error: unknown): unknown => {
-  if (!(error instanceof UsageError)) return error;
-  const message = error.message.replace(/^line /, "");
-  return new UsageError(`${file}:${/^\d/.test(message) ? "" : " "}${message}`);
+/** Prefixes a message with the file name, or `FILE:LINE` if it has a line. */
+const placed = (file: string, message: string): string => {
+  const rest = message.replace(/^line /, "");
+  return `${file}:${/^\d/.test(rest) ? "" : " "}${rest}`;
 };
 
-/** Runs a check of a file's content. @throws UsageError with the prefix of `inFile` */
-export const withinFile = <T>(file: string, act: () => T): T => {
-  try {
-    return act();
-  } catch (error) {
-    throw inFile(file, error);
-  }
-};
+/** Gives a `UsageError` its place in a file. */
+export const inFile = (file: string, error: unknown): unknown =>
+  error instanceof UsageError ? new UsageError(placed(file, error.message)) : error;
+
+/** Runs a check of a file's content. @throws UsageError with its place in the file */
+export const withinFile = <T>(file: string, act: () => T): T =>
+  reworded(act, (message) => placed(file, message));

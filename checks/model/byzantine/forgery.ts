@@ -1,6 +1,11 @@
 /** Enforces unforgeable signatures: no rule of a model may sign on behalf of another node. */
 import type { NodeId, Outcome } from "../../../models/language/protocol.ts";
-import { InvalidModel, OutsideSchema, type DefectLocation } from "../../base/errors.ts";
+import {
+  InvalidModel,
+  OutsideSchema,
+  type DefectLocation,
+  unlessThrows,
+} from "../../base/errors.ts";
 import type { Fields } from "../../base/values.ts";
 import { type AnyRule, checkedOutcome, type NamedRule } from "../apply.ts";
 import type { Node } from "../instance/node.ts";
@@ -54,12 +59,8 @@ export const uncheckedOf = (rule: AnyRule): AnyRule =>
 const keysOf = (signatures: Signatures, given: readonly SignedValue[]): ReadonlySet<string> => {
   const keys = (values: readonly SignedValue[]) =>
     new Set(signatures.withLookalikes(values).map(signatures.keyOf));
-  try {
-    return keys(given);
-  } catch (error) {
-    if (!(error instanceof OutsideSchema)) throw error;
-    return keys(given.filter(({ schema, value }) => accepts(signatures.shape(schema), value)));
-  }
+  const fits = ({ schema, value }: SignedValue) => accepts(signatures.shape(schema), value);
+  return unlessThrows(OutsideSchema, () => keys(given)) ?? keys(given.filter(fits));
 };
 
 /**

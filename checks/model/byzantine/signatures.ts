@@ -248,11 +248,10 @@ export class Signatures {
   }
 
   #add(name: symbol | string, shape: Shape, proves: Schema["proves"]): number {
-    const known = this.#numbers.get(name);
-    if (known !== undefined) return known;
-    const schema = { shape, codec: codecOf(shape, this.#ids), keys: new WeakMap(), proves };
-    this.#numbers.set(name, this.#schemas.length);
-    return this.#schemas.push(schema) - 1;
+    return getOrCreate(this.#numbers, name, () => {
+      const schema = { shape, codec: codecOf(shape, this.#ids), keys: new WeakMap(), proves };
+      return this.#schemas.push(schema) - 1;
+    });
   }
 
   #finderOf(shape: Shape): Finder | null {

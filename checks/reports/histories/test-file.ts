@@ -3,7 +3,7 @@
  * those calls changes.
  */
 import type { HistoryReport } from "../../results/linearize-report.ts";
-import { comment, literal, stringLiteral } from "../trace/literal.ts";
+import { comment, inline, literal } from "../trace/literal.ts";
 import { conflictText, verdictText } from "./history-report.ts";
 
 /**
@@ -20,7 +20,7 @@ export const historiesTestText = (
     ...comment("Each test fails if the verdict on its calls changes."),
     'import { judge, type Operation } from "strategos";',
     'import { expect, it } from "vitest";',
-    ...(objectPath === undefined ? [] : [`import object from ${stringLiteral(objectPath)};`]),
+    ...(objectPath === undefined ? [] : [`import object from ${inline(objectPath)};`]),
     "",
     ...reports.map(testText),
   ].join("\n");
@@ -38,7 +38,7 @@ const testText = (report: HistoryReport): string => {
   const optionsText = literal(options, 2, 44).replace("{", object === "own" ? "{ object," : "{");
   return [
     ...comment(`In ${file}, ${conflictText(report)}.`),
-    `it(${stringLiteral(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
+    `it(${inline(`${file} has the same verdict as before: ${verdictText(report)}`)}, async () => {`,
     "  const operations: readonly Operation[] = [",
     ...operations.map((operation) => `    ${literal(operation, 4)},`),
     "  ];",

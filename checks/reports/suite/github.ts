@@ -4,6 +4,7 @@
  */
 import { deadRulesText } from "../../analyses/suite/dead-rules.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
+import type { Frame } from "../../base/host/stack.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
 import { plain, sanitize, sanitizeReport } from "../render/terminal.ts";
 import type { RerunCommand, Reporter } from "./reporter.ts";
@@ -14,7 +15,6 @@ import {
   placeFrom,
   failureSource,
   RUN_NAME,
-  type SourceLine,
 } from "./wording.ts";
 
 /** @param folder the working directory relative to the repository root; empty for the root. */
@@ -41,7 +41,7 @@ const failureCommand = (result: CheckResult, again: string, folder: string): str
   return errorCommand(checkNameOf(result), message, placeFrom(failureSource(result), folder));
 };
 
-const errorCommand = (title: string, message: string, place: SourceLine | null): string => {
+const errorCommand = (title: string, message: string, place: Frame | null): string => {
   const properties = Object.entries({ ...place, title });
   const pairs = properties.map(([name, value]) => `${name}=${propertyOf(String(value))}`);
   return `::error ${pairs.join(",")}::${dataOf(message)}\n`;

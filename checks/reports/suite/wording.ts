@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
 import { groupedBy } from "../../base/collections.ts";
+import type { Frame } from "../../base/host/stack.ts";
 import { counted, filled, grouped } from "../../base/text.ts";
 import type { CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { type Conclusion, conclusionOf } from "../../results/conclusion.ts";
@@ -96,17 +97,11 @@ const violationOf = ({ property, counterexample }: CheckResult): string | null =
   return `violates ${property}${source === null ? "" : ` (${source})`}`;
 };
 
-/** A parsed source location such as `models/lock.ts:38`. */
-export interface SourceLine {
-  readonly file: string;
-  readonly line: number;
-}
-
 /**
- * Parses a source location, and makes its path relative to the repository root.
+ * Parses a location such as `models/lock.ts:38`, with its path relative to the repository root.
  * @param folder the working directory relative to that root.
  */
-export const placeFrom = (source: string | null, folder: string): SourceLine | null => {
+export const placeFrom = (source: string | null, folder: string): Frame | null => {
   const [, file, line] = /^(.+?):(\d+)(?::\d+)?$/.exec(source ?? "") ?? [];
   if (file === undefined) return null;
   return { file: posix.isAbsolute(file) ? file : posix.join(folder, file), line: Number(line) };

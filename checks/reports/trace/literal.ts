@@ -1,4 +1,5 @@
 /** Generates TypeScript source for test files: literals and comments. */
+import { quote } from "../../model/schema/print.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";
 
 /** Maximum width of a line. A value that does not fit gets a line for each item. */
@@ -26,9 +27,6 @@ export const literal = (value: unknown, indent = 0, taken: number = indent): str
   return `${open}\n${body}${" ".repeat(indent)}${close}`;
 };
 
-/** Renders a string literal. Line breaks, quotes and invisible characters are escaped. */
-export const stringLiteral = (text: string): string => sanitize(JSON.stringify(text));
-
 /** Renders a sentence as lines of a comment. */
 export const comment = (sentence: string): readonly string[] =>
   wrapped("// ", sanitize(sentence), 0, 96)
@@ -37,7 +35,7 @@ export const comment = (sentence: string): readonly string[] =>
 
 /** Renders a value as a TypeScript expression on one line. */
 export const inline = (value: unknown): string => {
-  if (typeof value === "string") return stringLiteral(value);
+  if (typeof value === "string") return quote(value);
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
   const fields = Object.entries(value).map(([name, item]) => `${keyText(name)}: ${inline(item)}`);
@@ -47,5 +45,5 @@ export const inline = (value: unknown): string => {
 /** Renders a property name. `__proto__` needs brackets, or it would set the prototype. */
 const keyText = (name: string): string => {
   if (name === "__proto__") return `["${name}"]`;
-  return /^[A-Za-z_]\w*$/.test(name) ? name : stringLiteral(name);
+  return /^[A-Za-z_]\w*$/.test(name) ? name : quote(name);
 };

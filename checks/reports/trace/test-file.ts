@@ -8,7 +8,7 @@ import type { WorldOptions } from "../../results/world-report.ts";
 import type { Trace } from "../../semantics/traces/recorded.ts";
 import { lengthUnit } from "../render/numbers.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";
-import { comment, literal, stringLiteral } from "./literal.ts";
+import { comment, inline, literal } from "./literal.ts";
 
 /** Input for a generated regression test: the counterexample to replay, and its origin. */
 export interface Pinned {
@@ -39,11 +39,11 @@ export const testFileText = (pinned: Pinned): string => {
     ...(bug === null ? [] : comment("Without the line `bug`, it tests the unmodified model.")),
     'import { replay, type Trace } from "strategos";',
     'import { expect, it } from "vitest";',
-    `import model from ${stringLiteral(module)};`,
+    `import model from ${inline(module)};`,
     "",
     `const trace: Trace = ${traceText(trace)};`,
     "",
-    `it(${stringLiteral(`${property} is not violated by ${these}`)}, () => {`,
+    `it(${inline(`${property} is not violated by ${these}`)}, () => {`,
     "  const { outcome, property, story } = replay(model, trace);",
     '  expect(outcome, `${property} is violated\\n${story}\\n`).not.toBe("violates");',
     "});",
@@ -63,7 +63,7 @@ export interface PinnedSchedule extends Pick<Pinned, "module" | "command"> {
 
 export const worldTestFileText = (pinned: PinnedSchedule): string => {
   const { world, module, exported, property, options, command } = pinned;
-  const name = /^[A-Za-z_$][\w$]*$/.test(exported) ? exported : stringLiteral(exported);
+  const name = /^[A-Za-z_$][\w$]*$/.test(exported) ? exported : inline(exported);
   const binding = exported === "default" ? "world" : `{ ${name} as world }`;
   const start = "const options: WorldOptions = ";
   return [
@@ -76,11 +76,11 @@ export const worldTestFileText = (pinned: PinnedSchedule): string => {
     'import { simulate, type WorldOptions } from "strategos/sim";',
     'import "strategos/vitest";',
     'import { expect, it } from "vitest";',
-    `import ${binding} from ${stringLiteral(module)};`,
+    `import ${binding} from ${inline(module)};`,
     "",
     `${start}${literal({ ...options, properties: [property] }, 0, start.length)};`,
     "",
-    `it(${stringLiteral(`${property} is not violated by this schedule`)}, { timeout: 60_000 }, async () => {`,
+    `it(${inline(`${property} is not violated by this schedule`)}, { timeout: 60_000 }, async () => {`,
     "  const { verdict } = await simulate(world, options);",
     '  if (verdict !== "vacuous") await expect(world).toHold(options);',
     "});",

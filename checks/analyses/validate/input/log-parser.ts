@@ -1,5 +1,5 @@
 /** Parses the text of a log, chunk by chunk: JSON objects among other output. */
-import { UsageError } from "../../../base/errors.ts";
+import { reworded, UsageError } from "../../../base/errors.ts";
 import { isRecord } from "../../../base/values.ts";
 import { briefly } from "../../../histories/formats/entry.ts";
 import { endOfObject } from "../../../histories/formats/json.ts";
@@ -163,11 +163,7 @@ export class LogParser {
   }
 
   #inFile<T>(read: () => T): T {
-    try {
-      return read();
-    } catch (error) {
-      throw error instanceof UsageError ? new UsageError(`${this.#name}:${error.message}`) : error;
-    }
+    return reworded(read, (message) => `${this.#name}:${message}`);
   }
 
   #errorAt(number: number, message: string): UsageError {

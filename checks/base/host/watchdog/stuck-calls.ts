@@ -6,6 +6,7 @@
 import { url as debuggerUrl } from "node:inspector";
 import { setTimeout } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
+import { orNull } from "../../values.ts";
 import { locateSite } from "../locate.ts";
 import { collectGarbage, heapLimit, host } from "../machine.ts";
 import { type CallSite, isOurs, isUserCode, scriptPath, sitesBelow } from "../stack.ts";
@@ -79,11 +80,8 @@ export const watchCalls = (watcher: Watcher): (() => void) => {
 
 export const startWatchdog = (): void => {
   if (Atomics.exchange(watchdogMemory.started, 0, 1) !== 0) return;
-  try {
-    startThread(watch, watchdogMemory.watched);
-  } catch {
-    // Node's permission model may forbid threads. Calls are then not watched.
-  }
+  // Node's permission model may forbid threads. Calls are then not watched.
+  orNull(() => startThread(watch, watchdogMemory.watched));
 };
 
 /** The thread takes 10 MiB, so without a timeout it starts only at Ctrl-C. */
