@@ -77,18 +77,14 @@ export class Orders {
     return true;
   }
 
-  /**
-   * May keep a host busy, so that it runs a timer late, or finds more of its events due before a
-   * phase of timers or ready events.
-   * @param isFirst false if other steps have overtaken the event: they may take time as well.
-   */
-  stall(event: SimEvent, machine: Machine, isFirst: boolean): void {
+  /** May keep a host busy, so that a timer runs late, or more is due before the next phase. */
+  stall(event: SimEvent, machine: Machine): void {
     const { choices } = this.#run;
     const { loop } = machine;
     const isTimer = event.task.kind === "timer";
     if (!isTimer && !isReady(event)) return;
     const points = (this.#points[machine.id] ??= this.#pointsOf(machine));
-    const lateness = isTimer && isFirst ? choices.choose(points.timer) : null;
+    const lateness = isTimer ? choices.choose(points.timer) : null;
     if (lateness !== null) return hold(machine, Number(lateness), "timers");
     if (!choices.variesOrders || loop.positionOf(event) === loop.position) return;
     this.#event = event;

@@ -2,7 +2,7 @@
 import { grouped } from "../../base/text.ts";
 import { DURATION, EXTRA_STEPS } from "../../results/constants.ts";
 import { enter } from "./context.ts";
-import { isLive } from "./event-loop.ts";
+import { isLive, isReady } from "./event-loop.ts";
 import { type Faults, faultsOf } from "./faults.ts";
 import { hold, raise } from "./lifecycle.ts";
 import { type Orders, ordersOf } from "./orders.ts";
@@ -131,13 +131,16 @@ export class Scheduler {
     if (machine.backlog === null && !this.#isAdmitted(event, machine)) return false;
     const { choices, steps, hasPhases } = this.#run;
     const { chosenAt } = event;
-    if (machine.backlog === null && chosenAt !== steps && machine.incarnation !== null) {
+    // Steps that have overtaken an event may take time as well. A due timer lets no second poll pass.
+    const isOpen =
+      chosenAt === null || (chosenAt < steps && this.#last?.machine === machine && isReady(event));
+    if (machine.backlog === null && isOpen && machine.incarnation !== null) {
       const { length } = choices.taken;
       event.chosenAt = steps;
       if (chosenAt === null) this.#faults.before(machine);
       const isStruck = choices.taken.length > length;
       if (isStruck && machine.backlog === null) return this.#isReady(event, machine);
-      if (!isStruck && machine.main !== null) this.#orders.stall(event, machine, chosenAt === null);
+      if (!isStruck && machine.main !== null) this.#orders.stall(event, machine);
       if (machine.backlog !== null && hasPhases) {
         machine.defer(event, true);
         return false;

@@ -38,6 +38,24 @@ const busy = (ms: number): void => {
 };
 
 describe("in every run", () => {
+  it("an overdue timer misses at most one poll", async () => {
+    const orders = await ordersOf(
+      async (note, host) => {
+        const { randomBytes } = await host.import("node:crypto");
+        const since = performance.now();
+        const work = (left: number): void =>
+          randomBytes(8, () => {
+            if (performance.now() - since >= 3) note("p")();
+            if (left > 0) setImmediate(() => work(left - 1));
+          });
+        setTimeout(note("t"), 1);
+        work(1);
+      },
+      { deviations: 3 },
+    );
+    expect(orders.filter((order) => order.startsWith("p"))).toEqual(["pt", "ptp"]);
+  });
+
   it.each<[string, string[], Script]>([
     [
       "no timer runs between an I/O callback and its immediate",
