@@ -10,6 +10,8 @@ const rankOf = ({ moduleId }: TestSpecification): number => (SMALL_BUT_SLOW.test
 
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
+    // oxlint-disable-next-line no-array-sort
+    const bySize = await super.sort(files);
+    return bySize.toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
