@@ -5,6 +5,7 @@ import { compare, type InjectedBug } from "./compare.ts";
 import { runAll } from "./runs.ts";
 import { FEATURES } from "./features.ts";
 import { randomByzantineRecipe } from "./models.ts";
+import { prngOf } from "./prng.ts";
 import { cellOf } from "./semantics/arena.ts";
 import type { Action, World } from "./semantics.ts";
 import { sampled, sized } from "../support/tiers.ts";
@@ -100,6 +101,14 @@ describe("random models", () => {
     });
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
     expect(features.get("one traitor")).toBeLessThan(compared);
+  });
+
+  it("send a traitor no reply of a type that no role receives", async () => {
+    const { result, differences } = await compare(
+      randomByzantineRecipe(prngOf(20_816_002, 695)),
+      check,
+    );
+    expect([result?.verdict, differences]).toEqual(["violated", []]);
   });
 
   it.each(

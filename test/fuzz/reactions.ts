@@ -107,7 +107,8 @@ const shrunk = ({ count = 0, saved = 0, seen = new Set(), log = [], leases }: Lo
 
 /**
  * Builds the messages that a step sends, only to receivers whose role accepts their type.
- * Exception: a sender whose role never sends must be Byzantine, and gets the reply regardless.
+ * Exception: a sender whose role never sends must be Byzantine, and gets the reply regardless,
+ * unless no role receives its type: that makes a model invalid.
  */
 export const sendsOf = (
   recipe: Recipe,
@@ -120,7 +121,7 @@ export const sendsOf = (
       const [role] = Object.entries(context.nodes).find(([, ids]) => ids.includes(node))!;
       const known = recipe.roles.find(({ name }) => name === role);
       const isToLiar = node === event.from && known !== undefined && !speaks(recipe, known);
-      return isToLiar || known?.receives.includes(tag);
+      return (isToLiar ? recipe.roles : [known]).some((one) => one?.receives.includes(tag));
     }),
     tag,
     payload:
