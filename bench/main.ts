@@ -2,7 +2,7 @@
  * Benchmarks the engine's speed and memory against other explorers on the same models: a naive BFS,
  * a BFS hand-written for a single model, SPIN, and an earlier revision of the engine.
  *
- *     npm run bench                  everything except `simulate` and `sizes`; takes minutes
+ *     npm run bench                  everything except `simulate` and `sizes`; up to an hour
  *     npm run bench -- --aims        only the cases that the targets need, measured once
  *     npm run bench -- --baseline REV  compares with this git revision; default: 8442776
  *     npm run bench -- --quick       only the fast cases, measured once
