@@ -103,11 +103,12 @@ describe("random models", () => {
     expect(features.get("one traitor")).toBeLessThan(compared);
   });
 
-  it("send a traitor no reply of a type that no role receives", async () => {
-    const { result, differences } = await compare(
-      randomByzantineRecipe(prngOf(20_816_002, 695)),
-      check,
-    );
+  it.each([
+    ["a reply to a traitor, of a type that no role receives", 695],
+    ["a traitor's truthful message that changes nothing, but precedes another", 6_121],
+  ])("get the same results from both with %s", async (_, run) => {
+    const recipe = randomByzantineRecipe(prngOf(20_816_002, run));
+    const { result, differences } = await compare(recipe, check);
     expect([result?.verdict, differences]).toEqual(["violated", []]);
   });
 

@@ -36,13 +36,25 @@ export const traceError = (
         .filter((action) => isStep(system, action, step))
         .map(({ next }) => ({ before: world, world: next })),
     );
-    if (taken.length === 0) return `trace: step ${at + 1} cannot be taken: ${JSON.stringify(step)}`;
-    worlds = taken;
+    worlds = taken.length > 0 ? taken : worlds.filter(({ world }) => isIdle(system, world, step));
+    if (worlds.length === 0)
+      return `trace: step ${at + 1} cannot be taken: ${JSON.stringify(step)}`;
   }
   return worlds.some((walked) => isViolated(system, property, walked))
     ? null
     : "trace: its last state does not violate the property";
 };
+
+/**
+ * Whether a step delivers a traitor's truthful message, and changes nothing. The reference lists no
+ * such action, but on an ordered link a later message is truthful only after this one.
+ */
+const isIdle = ({ nodes }: System, { cells, traitors }: World, step: Step): boolean =>
+  step.action === "deliver" &&
+  !step.lie &&
+  step.sends.length === 0 &&
+  traitors.some((traitor) => traitor === step.from) &&
+  jsonKey(cells[nodes.findIndex((node) => node === step.node)]!.state) === jsonKey(step.state);
 
 interface Walked {
   readonly before: World | null;
