@@ -60,14 +60,14 @@ const MAX_LOOKAHEAD = 64;
 
 export class EventLoop<T extends LoopEvent> {
   position = 0;
+  /** The time at which the latest event began. */
+  lastAt = 0;
   /** The events that are due, and wait for their phase or for the end of a stall. */
   readonly waiting: T[] = [];
   /** The events for which `isReady` holds, in the order in which they must run. */
   readonly #ready: T[] = [];
   /** The time at which the current phase began. */
   #since = 0;
-  /** The time at which the latest event ran. */
-  #lastAt = 0;
   /** The latest timers phase that has read the clock again. */
   #rereadAt = -1;
   /** The latest poll that has collected the thread pool's results, and the next event's id then. */
@@ -124,7 +124,7 @@ export class EventLoop<T extends LoopEvent> {
   enter(event: T, now: number, nextId: number): void {
     const { task } = event;
     const position = this.#positionAt(event, now);
-    this.#lastAt = now;
+    this.lastAt = now;
     if (position > this.position || this.#since === Infinity) this.#since = now;
     this.position = position;
     if (this.#collected.position < position && isOfPool(event))
@@ -139,7 +139,7 @@ export class EventLoop<T extends LoopEvent> {
     if (kind === "start") return nextPosition(this.position, "close");
     // A loop that had nothing to do has finished its turn, and waits for I/O in the next poll.
     const wasIdle =
-      now > this.#lastAt && this.waiting.length === 0 && this.#firstReady() === undefined;
+      now > this.lastAt && this.waiting.length === 0 && this.#firstReady() === undefined;
     const isWoken = wasIdle && source !== undefined && continues !== true;
     return isWoken ? nextPosition(this.position + 1, "poll") : this.positionOf(event);
   }

@@ -35,7 +35,6 @@ export class Scheduler {
   readonly #duration: number;
   /** The incarnation that took the latest step. */
   #last: Incarnation | null = null;
-  #lastBeganAt = 0;
   #extraSteps = 0;
   /** When faults stopped. */
   #closedAt = 0;
@@ -88,7 +87,7 @@ export class Scheduler {
   /** After a step that took time, the phases order all events that have become due meanwhile. */
   #catchUp(machine: Machine): void {
     const { hasPhases, now } = this.#run;
-    if (hasPhases && now > this.#lastBeganAt && machine.backlog === null) hold(machine, 0, null);
+    if (hasPhases && now > machine.loop.lastAt && machine.backlog === null) hold(machine, 0, null);
   }
 
   /** Removes and returns a waiting event whose phase has come. */
@@ -180,7 +179,6 @@ export class Scheduler {
     const from = gate?.from.name ?? null;
     run.log?.add({ time: run.now, kind, host: name, from, label: task.label(), origin });
     this.#last = incarnation;
-    this.#lastBeganAt = run.now;
     enter(incarnation);
     try {
       task.run();
