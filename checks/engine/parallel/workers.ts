@@ -64,18 +64,21 @@ export class Workers {
       if (Atomics.wait(words, at, now, NAP_MS) !== "timed-out") continue;
       this.assertAlive();
       if (++naps * NAP_MS <= 1000 * patience) continue;
-      Atomics.store(this.#board.control, Word.hasFailed, 1);
-      throw new WorkerFailure("it does not answer");
+      this.#fail("it does not answer");
     }
     this.waited += host.now() - since;
   }
 
   /** @throws WorkerFailure */
   assertAlive(): void {
-    for (const { thread } of this.#threads)
-      if (thread.failure !== null) throw new WorkerFailure(thread.failure);
-    if (Atomics.load(this.#board.control, Word.hasFailed) === 1)
-      throw new WorkerFailure("it threw an error");
+    for (const { thread } of this.#threads) if (thread.failure !== null) this.#fail(thread.failure);
+    if (Atomics.load(this.#board.control, Word.hasFailed) === 1) this.#fail("it threw an error");
+  }
+
+  /** No worker is reused after a failure: its cause may have ended others, unnoticed so far. */
+  #fail(why: string): never {
+    Atomics.store(this.#board.control, Word.hasFailed, 1);
+    throw new WorkerFailure(why);
   }
 
   /** Moves the workers' first `count` coverage counts to another array. They must be idle. */

@@ -1,6 +1,6 @@
 /** Searches on threads at the sizes where tables grow, states are repacked, and workers fail. */
 import type { Worker } from "node:worker_threads";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { threadTuning } from "../../../checks/engine/parallel/coordinator.ts";
 import type { Progress } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
@@ -66,18 +66,19 @@ it("an interrupted search has expanded exactly the states that it counts", async
   );
 });
 
-it("a worker that dies ends the check, and the next one gets a new worker", async () => {
+it("a worker that dies ends the check, and the next one gets new workers", async () => {
   const started: Worker[] = [];
   const note = (worker: Worker): void => void started.push(worker);
   const onProgress = ({ workers }: Progress): void => {
     if ((workers?.expanded ?? 0) > 0) for (const worker of started) void worker.terminate();
   };
   process.on("worker", note);
+  onTestFinished(() => void process.off("worker", note));
   // More threads than any other test leaves idle, so that one is new.
   const options = { scenario: "rms-8", workers: 6, onProgress };
   const checked = checkOnThreads(twoPhase, options, { chunkBits: 8, lead: 1, patience: 3 });
-  await expect(checked.finally(() => process.off("worker", note))).rejects.toThrow(
-    /^a worker thread of the search failed: /,
-  );
-  await expectSameOnThreads(twoPhase, { scenario: "rms-5" });
+  await expect(checked).rejects.toThrow(/^a worker thread of the search failed: /);
+  started.length = 0;
+  await expectSameOnThreads(twoPhase, { scenario: "rms-5", workers: 3 });
+  expect(started).toHaveLength(2);
 });
