@@ -27,7 +27,7 @@ const GROUPS: Readonly<Record<ChoiceKind, ChoiceGroup>> = {
  * Runs a path of deviations. `isReached` says whether the run was the same as its parent up to the
  * last of them.
  * @param more how many deviations will follow. A delay that cannot matter alone may matter with
- * another one, so only the last leaves out such `branches`, and counts them as `skipped`.
+ * another one, so only the last leaves out such `branches`, and lists them as `skipped`.
  */
 export const explore = async (subject: Subject, path: readonly Branch[], more: number) => {
   const [all, counts, follow] = [[] as Branch[], { ...NO_CHOICES }, following(path)];
@@ -49,9 +49,10 @@ export const explore = async (subject: Subject, path: readonly Branch[], more: n
     return null;
   });
   const end = subject.settings.duration ?? DURATION;
-  const branches = all.filter((one) => !onlyShifts(one, slacks.get(keyOf(one)), result.run, end));
-  const isReached = isOnPath && taken === path.length;
-  return { result, branches, skipped: all.length - branches.length, counts, isReached };
+  const [branches, skipped]: [Branch[], Branch[]] = [[], []];
+  for (const one of all)
+    (onlyShifts(one, slacks.get(keyOf(one)), result.run, end) ? skipped : branches).push(one);
+  return { result, branches, skipped, counts, isReached: isOnPath && taken === path.length };
 };
 
 // A delay is independent of all other events if everything that follows is caused by the delayed

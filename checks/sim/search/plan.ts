@@ -2,8 +2,7 @@
 import { chunks, range } from "../../base/collections.ts";
 import { CHOICE_GROUPS, type ChoiceGroup } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import type { Job } from "./searcher.ts";
-import type { Settings } from "./settings.ts";
+import type { AfterRun, Job, WorldSearcher } from "./searcher.ts";
 
 /** Runs per job: enough to hide a worker's latency, and few enough to waste little after a find. */
 const JOB_SIZE = 25;
@@ -11,8 +10,8 @@ const JOB_SIZE = 25;
 /** Systematic and random jobs take turns, this many at a time. */
 const TURN = 4;
 
-/** The part of the runs for single deviations: if that is enough for all of them, and if not. */
-const SHARE = { all: 0.8, sample: 0.5 };
+/** The part of the runs that may be systematic: if that is enough for all singles, and otherwise. */
+const SHARE = { all: 0.8, other: 0.5 };
 
 export interface Plan {
   readonly jobs: readonly Job[];
@@ -20,24 +19,34 @@ export interface Plan {
   readonly ends: readonly number[];
 }
 
-/** @param singles the group of each schedule with one deviation. The fault-free run is done. */
-export const planOf = ({ runs, deviations }: Settings, singles: readonly ChoiceGroup[]): Plan => {
+/** Plans all runs but the fault-free one. A small world gets more than one deviation by default. */
+export const planOf = async (searcher: WorldSearcher, stopped: AfterRun): Promise<Plan> => {
+  const { singles, skipped, subject } = searcher;
+  const { runs, deviations } = subject.settings;
   const groups = CHOICE_GROUPS.map((group) =>
     range(singles.length).filter((index) => singles[index] === group),
   );
   if (deviations !== null) {
-    const levels = range(deviations).map((level) => systematic(level + 1, groups));
-    const ends = levels.map((_, level) => levels.slice(0, level + 1).flat().length);
-    return { jobs: [...levels.flat(), ...random(runs)], ends };
+    const jobs = range(deviations).flatMap((level) => systematic(level + 1, groups));
+    return planUpTo(deviations, [...jobs, ...random(runs)]);
   }
-  const share = singles.length <= (runs - 1) * SHARE.all ? SHARE.all : SHARE.sample;
+  const share = singles.length <= (runs - 1) * SHARE.all ? SHARE.all : SHARE.other;
   const samples = samplesOf(groups, Math.floor((runs - 1) * share));
   const count = samples.flat().length;
-  // Single deviations go first, since their counterexamples are the simplest.
-  const turns = [systematic(1, samples), random(runs - 1 - count)].map((all) => chunks(all, TURN));
-  const jobs = interleaved(turns).flat();
-  const end = jobs.findLastIndex(({ kind }) => kind === "systematic") + 1;
-  return { jobs, ends: count === singles.length ? [end] : [] };
+  const sizes = await searcher.countDeeper((runs - 1) * SHARE.other - singles.length, stopped);
+  const firsts = [...groups, range(skipped).map((index) => singles.length + index)];
+  // Fewer deviations go first, since their counterexamples are simpler.
+  const levels = [systematic(1, samples), ...sizes.map((_, at) => systematic(at + 2, firsts))];
+  const others = random(sizes.reduce((left, size) => left - size, runs - 1 - count));
+  const jobs = interleaved([chunks(levels.flat(), TURN), chunks(others, TURN)]).flat();
+  return planUpTo(count === singles.length ? levels.length : 0, jobs);
+};
+
+/** @param depth the number of deviations up to which the jobs have all schedules. */
+const planUpTo = (depth: number, jobs: readonly Job[]): Plan => {
+  const endOf = (bound: number): number =>
+    jobs.findLastIndex((job) => job.kind === "systematic" && job.deviations <= bound) + 1;
+  return { jobs, ends: range(depth).map((level) => endOf(level + 1)) };
 };
 
 /** Gives each group an equal share of the runs, so that a large one cannot crowd out the others. */

@@ -17,7 +17,7 @@ import { sharedModulesIn } from "./vacuity.ts";
 export type Job =
   /** The random runs with the indices from `from` up to, but without, `to`. */
   | { readonly kind: "random"; readonly from: number; readonly to: number }
-  /** All schedules of `deviations` deviations whose first is one of these `singles`. */
+  /** All schedules of `deviations` deviations with these firsts: `singles`, then skipped ones. */
   | {
       readonly kind: "systematic";
       readonly deviations: number;
@@ -83,11 +83,34 @@ export class WorldSearcher {
     this.subject = subject;
     this.baseline = result;
     this.singles = branches.map(({ group }) => group);
-    this.skipped = skipped;
-    this.#branches = branches;
+    this.skipped = skipped.length;
+    this.#branches = [...branches, ...skipped];
     this.#counts = counts;
     this.#budgets = budgetsOf(subject.settings);
     if (result.run.problem !== null) this.totals.found = findingOf(result);
+  }
+
+  /**
+   * Counts the schedules with two deviations, with three, and so on, as long as they are at most
+   * `runs` in all. That takes a run for each of their prefixes, so a large world is given up early.
+   */
+  async countDeeper(runs: number, stopped: AfterRun): Promise<readonly number[]> {
+    const sizes: number[] = [];
+    let prefixes = this.#branches.map((branch) => [branch]);
+    for (let left = runs; prefixes.length <= left && this.totals.found === null;) {
+      const longer: Branch[][] = [];
+      let size = 0;
+      for (const prefix of prefixes) {
+        const { result, branches, skipped } = await explore(this.subject, prefix, 1);
+        size += branches.length;
+        if (size > left || findingOf(result) !== null || stopped() !== null) return sizes;
+        for (const branch of [...branches, ...skipped]) longer.push([...prefix, branch]);
+      }
+      if (size === 0) break;
+      sizes.push(size);
+      [prefixes, left] = [longer, left - size];
+    }
+    return sizes;
   }
 
   /** Runs a job up to its first finding. */
@@ -140,7 +163,7 @@ export class WorldSearcher {
   }
 }
 
-const UNEXPLORED = { branches: [] as Branch[], skipped: 0, counts: NO_CHOICES };
+const UNEXPLORED = { branches: [] as Branch[], skipped: [] as Branch[], counts: NO_CHOICES };
 
 /** The sum of the budgets of the faults at each kind of choice point. */
 const budgetsOf = ({ faults }: Settings): ChoiceCounts => {

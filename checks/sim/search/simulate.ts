@@ -63,7 +63,7 @@ const search = async (
 ): Promise<SearchResult> => {
   const searcher = await WorldSearcher.start(world, settings);
   const { subject, baseline, totals, singles, skipped } = searcher;
-  const { jobs, ends } = planOf(settings, singles);
+  const { jobs, ends } = await planOf(searcher, stopped);
   let [done, pending] = [0, 0];
   const afterRun: AfterRun = () => {
     onProgress(totals.runs + ++pending);

@@ -53,6 +53,30 @@ describe("a delay that only shifts the rest of the run", () => {
     const search = async (deviations: number) => simulate(subject, { deviations, delays: [40] });
     expect((await search(1)).search.skipped).toBeGreaterThan(0);
     expect((await search(2)).property).toBe("in time");
+    expect(await simulate(subject, { delays: [40] })).toMatchObject({
+      property: "in time",
+      schedule: { before: 2 },
+    });
+  });
+});
+
+describe("the default search", () => {
+  const pair = world((w) => {
+    for (const name of ["a", "b"]) w.host(name, call);
+  });
+  const runsUpTo = async (deviations: number) =>
+    (await simulate(pair, { deviations, delays: [40] })).search.runs;
+
+  it("exhausts as many deviations as fit into half of its runs", async () => {
+    const [two, three] = [await runsUpTo(2), await runsUpTo(3)];
+    for (const [runs, complete] of [
+      [two, 1],
+      [2 * two, 2],
+      [2 * three, 3],
+    ] as const) {
+      const { search } = await simulate(pair, { runs, delays: [40] });
+      expect(search).toMatchObject({ runs, complete });
+    }
   });
 });
 
