@@ -30,13 +30,12 @@ export const traceError = (
     })
     .map((world) => ({ before: null, world }));
   for (const [at, step] of trace.steps.entries()) {
-    const taken = worlds.flatMap(({ world }) =>
-      system
-        .actions(world)
+    // On an ordered link, a traitor's message is truthful only after those before it, idle or not.
+    worlds = worlds.flatMap(({ world }) =>
+      [...system.actions(world), ...(step.lie ? [] : (system.idleLies?.(world) ?? []))]
         .filter((action) => isStep(system, action, step))
         .map(({ next }) => ({ before: world, world: next })),
     );
-    worlds = taken.length > 0 ? taken : worlds.filter(({ world }) => isIdle(system, world, step));
     if (worlds.length === 0)
       return `trace: step ${at + 1} cannot be taken: ${JSON.stringify(step)}`;
   }
@@ -44,17 +43,6 @@ export const traceError = (
     ? null
     : "trace: its last state does not violate the property";
 };
-
-/**
- * Whether a step delivers a traitor's truthful message, and changes nothing. The reference lists no
- * such action, but on an ordered link a later message is truthful only after this one.
- */
-const isIdle = ({ nodes }: System, { cells, traitors }: World, step: Step): boolean =>
-  step.action === "deliver" &&
-  !step.lie &&
-  step.sends.length === 0 &&
-  traitors.some((traitor) => traitor === step.from) &&
-  jsonKey(cells[nodes.findIndex((node) => node === step.node)]!.state) === jsonKey(step.state);
 
 interface Walked {
   readonly before: World | null;

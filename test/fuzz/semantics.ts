@@ -12,7 +12,7 @@ import { jointSteps } from "./semantics/joint.ts";
 import { withJumps } from "./semantics/jumps.ts";
 import { initialPartition, links } from "./semantics/links.ts";
 import { post } from "./semantics/network.ts";
-import { copiesOf, steps } from "./semantics/steps.ts";
+import { copiesOf, idleLies, steps } from "./semantics/steps.ts";
 import { time } from "./semantics/time.ts";
 import { isCoalition, traitorsIn } from "./confinement.ts";
 import { ABSENT, isTraitor, setsOf } from "./semantics/traitors.ts";
@@ -43,6 +43,7 @@ export const systemOf = (
       ...breaks(arena, world),
       ...time(arena, world),
     ],
+    idleLies: (world) => arena.nodes.flatMap((_, at) => idleLies(arena, world, at)),
     see: (observation, world) => see(arena, observation, world),
   };
 };

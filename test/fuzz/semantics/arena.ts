@@ -109,6 +109,8 @@ export interface System {
   readonly isLossy: boolean;
   readonly initial: readonly World[];
   readonly actions: (world: World) => readonly Action[];
+  /** Deliveries from traitors that are enabled, but are not among `actions`: they change nothing. */
+  readonly idleLies?: (world: World) => readonly Action[];
   readonly see: (observation: Observation, world: World) => object;
 }
 

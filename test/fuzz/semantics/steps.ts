@@ -142,9 +142,9 @@ const notices = (arena: Arena, world: World, at: number): readonly Event[] => {
 
 /**
  * Lists the Byzantine messages that have an effect: a state change, a send, a history update, or a
- * step in which the receiver can crash.
+ * step in which the receiver can crash. With `isIdle`, lists the other enabled ones.
  */
-const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
+const lies = (arena: Arena, world: World, at: number, isIdle = false): readonly Event[] => {
   const { self, role, forgeable } = arena.nodes[at]!;
   const budget = arena.scenario.faults?.crashMidStep;
   const mayCrash = ((typeof budget === "object" ? budget[role] : budget) ?? 0) > 0;
@@ -156,7 +156,7 @@ const lies = (arena: Arena, world: World, at: number): readonly Event[] => {
       if (fired === null) return [];
       const isChanged = fired.world.cells[at]!.key !== cell.key || fired.sends.length > 0;
       const matters = isChanged || recorderOf(arena, at, tag) !== undefined || mayCrash;
-      return matters ? [{ kind: "deliver", from, tag, payload, fired }] : [];
+      return matters === isIdle ? [] : [{ kind: "deliver", from, tag, payload, fired }];
     }),
   );
 };
@@ -192,16 +192,20 @@ export const isDetectorDisabled = (
   return isUp || cells[at]!.inbox.some(({ from, late }) => from === peer && late === 0);
 };
 
-export const steps = (arena: Arena, world: World, at: number): readonly Action[] => {
+export const steps = (arena: Arena, world: World, at: number): readonly Action[] =>
+  isRunning(arena, world, at)
+    ? [...actionsOf(arena, at, eventsOf(arena, world, at)), ...discards(arena, world, at)]
+    : [];
+
+export const idleLies = (arena: Arena, world: World, at: number): readonly Action[] =>
+  isRunning(arena, world, at) ? actionsOf(arena, at, lies(arena, world, at, true)) : [];
+
+const actionsOf = (arena: Arena, at: number, events: readonly Event[]): readonly Action[] => {
   const node = arena.nodes[at]!.self;
-  if (!isRunning(arena, world, at)) return [];
-  return [
-    ...eventsOf(arena, world, at).map(({ fired, ...event }) => {
-      const next = post(arena, fired.world, node, fired.sends, event);
-      return { ...NOTHING, ...event, node, rule: fired.rule, sends: fired.sends, next };
-    }),
-    ...discards(arena, world, at),
-  ];
+  return events.map(({ fired, ...event }) => {
+    const next = post(arena, fired.world, node, fired.sends, event);
+    return { ...NOTHING, ...event, node, rule: fired.rule, sends: fired.sends, next };
+  });
 };
 
 /**
