@@ -21,7 +21,9 @@ export const traitsOf = (deviation: Deviation) => {
   const [host = "", peer] = rest.split(">");
   const nth = (noun: string): string => `${host}'s ${ordinal(index)} ${noun}`;
   const delay =
-    value === RACE ? `is delayed until another one for ${peer} arrives` : `takes ${ms(value)}`;
+    value === RACE
+      ? `is delayed, at most until another one for ${peer} arrives`
+      : `takes ${ms(value)}`;
   const fate = FATES[value] ?? `keeps its ${value} unsynced changes`;
   const cutVersion = /^\d/.test(value) ? 2 : 1;
   const write = `a write of ${host} to ${peer}`;

@@ -6,7 +6,10 @@ describe("a deviation in words", () => {
   it.each([
     ["start a #1=5", "a starts 4 ms late"],
     ["ipc a>b #13=40", "a's 13th message to b takes 40 ms"],
-    ["net a>b #23=race", "a's 23rd message to b is delayed until another one for b arrives"],
+    [
+      "net a>b #23=race",
+      "a's 23rd message to b is delayed, at most until another one for b arrives",
+    ],
     ["before a #2=oneWay 5500 to a+b", "messages to a, b are blocked for 5,500 ms"],
     ["before a #2=clockJump -110", "a's clock jumps back by 110 ms"],
     ["io a #1=diskError ENOSPC", "a disk call of a fails with ENOSPC"],
