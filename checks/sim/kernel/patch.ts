@@ -7,6 +7,11 @@ export type Real = (...args: unknown[]) => unknown;
 
 const ORDINARY = { writable: true, enumerable: true, configurable: true };
 
+const replaced = new WeakSet<object>();
+
+/** Whether a function is an original, which hosts bypass the simulator by calling. */
+export const wasPatched = (real: Function): boolean => replaced.has(real);
+
 /** Collects the changes to globals and built-ins, so that the end of a search can undo them. */
 export class Patches {
   readonly #undo: (() => void)[] = [];
@@ -19,6 +24,7 @@ export class Patches {
   /** Sets a property, whether it was a value, an accessor, inherited or missing. */
   set(target: object, key: PropertyKey, value: unknown): void {
     const own = Object.getOwnPropertyDescriptor(target, key);
+    if (typeof own?.value === "function") replaced.add(own.value);
     const enumerable = own?.enumerable ?? false;
     const configurable = own?.configurable ?? true;
     Object.defineProperty(target, key, { value, writable: true, enumerable, configurable });

@@ -8,11 +8,11 @@ import { FAULTS_AT } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
 import { type Branch, explore } from "./branches.ts";
 import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
+import { assumptionsAbout } from "./outside-code.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
 import { type ChoiceCounts, NO_CHOICES, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, leakAfter, nondeterminismIn, rerun } from "./replay.ts";
 import { menusOf, type Settings, validateNames } from "./settings.ts";
-import { sharedModulesIn } from "./vacuity.ts";
 
 export type Job =
   /** The random runs with the indices from `from` up to, but without, `to`. */
@@ -29,6 +29,8 @@ export type AfterRun = () => Cancellation | null;
 
 /** One run in this many is repeated under an audit, which finds nondeterminism in faulty runs. */
 const AUDIT_INTERVAL = 25;
+/** The most deviations that a default search exhausts. */
+const MAX_DEPTH = 4;
 
 /**
  * Runs a world without deviations, and derives the menus from its timers. The seed is fixed, so
@@ -70,7 +72,7 @@ export class WorldSearcher {
     const searcher = new WorldSearcher(subject, baseline, explored);
     const { totals } = searcher;
     for (const [text, stack] of before.run.warnings) baseline.run.warnings.set(text, stack);
-    for (const text of sharedModulesIn(before.run, world.file)) baseline.run.assumptions.add(text);
+    for (const text of assumptionsAbout(world, before)) baseline.run.assumptions.add(text);
     if (before.run.problem !== null) totals.found = findingOf(before);
     else if (!isSameRun(before, baseline))
       totals.found = await nondeterminismIn(subject, schedule, before);
@@ -96,8 +98,10 @@ export class WorldSearcher {
    */
   async countDeeper(runs: number, stopped: AfterRun): Promise<readonly number[]> {
     const sizes: number[] = [];
+    if (this.totals.found !== null) return sizes;
     let prefixes = this.#branches.map((branch) => [branch]);
-    for (let left = runs; prefixes.length <= left && this.totals.found === null;) {
+    // The runs of prefixes are overhead, so they must be few.
+    for (let left = runs; sizes.length + 1 < MAX_DEPTH && 2 * prefixes.length <= left;) {
       const longer: Branch[][] = [];
       let size = 0;
       for (const prefix of prefixes) {

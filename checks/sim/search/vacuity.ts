@@ -1,13 +1,8 @@
-/** What qualifies a search without a violation: its vacuity, warnings and assumptions. */
-import { shownPath } from "../../base/host/paths.ts";
-import { isOurs } from "../../base/host/stack.ts";
+/** What qualifies a search without a violation: its vacuity and warnings. */
 import { grouped } from "../../base/text.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import { Timer } from "../builtins/timers.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
-import type { Run } from "../kernel/run.ts";
-import { hasLoaded } from "../modules/registry.ts";
-import { filesIn } from "../trace/places.ts";
 import type { RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
 import type { Settings } from "./settings.ts";
@@ -72,32 +67,4 @@ export const warningsOf = (
     ...(isComplete ? unfinished.map((name) => `the function of ${name} ${why} in every run`) : []),
     ...(isComplete && settings.duration === null ? unreachedTimers(baseline) : []),
   ];
-};
-
-// Finds modules that hosts run although they did not load them with `host.import`. All hosts and all
-// their incarnations share such a module, so a lock or a cache in it would hide a race, or survive
-// a crash.
-
-/** Formatting a stack trace takes about as long as a step, and the first steps show most modules. */
-const MAX_ENTRIES = 300;
-
-/**
- * The assumptions about the modules in the stack traces of a traced run.
- * @param worldFile its own state is the world's, which hosts are meant to share.
- */
-export const sharedModulesIn = ({ log, machines }: Run, worldFile: string): readonly string[] => {
-  const entries = log?.entries.slice(0, MAX_ENTRIES) ?? [];
-  const isModule = (file: string) => file.startsWith("/") && file !== worldFile && !isOurs(file);
-  const files = new Set<string>();
-  for (const { origin } of entries) {
-    const host = entries[origin?.cause ?? -1]?.host;
-    const machine = machines.get(host?.toLowerCase() ?? "");
-    if (origin === null || !machine?.main || machine.incarnation === null) continue;
-    for (const file of filesIn(origin.stack).filter(isModule))
-      if (!hasLoaded(machine.incarnation, file))
-        files.add(/^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? shownPath(file));
-  }
-  return [...files].map(
-    (file) => `${file} keeps no state: hosts share it, since it was not loaded with host.import`,
-  );
 };

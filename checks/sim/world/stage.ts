@@ -23,6 +23,8 @@ export class Stage {
   readonly logs: HostLogs;
   /** The hosts, without remote objects. */
   readonly hosts: Machine[] = [];
+  /** Their functions, as the world has given them. */
+  readonly mains = new Set<HostMain>();
   readonly #world: World;
   readonly #run: Run;
   #isSetUp = false;
@@ -116,6 +118,7 @@ export class Stage {
     };
     const machine = new Machine(this.#run, { name, disk, env, main: run });
     this.hosts.push(machine);
+    this.mains.add(main);
     const jitter = this.#run.latency(this.#run.jitterPoint(`start ${name}`)) - LATENCY;
     boot(machine, start + jitter);
   }

@@ -261,6 +261,17 @@ it("names a module that hosts share, and none that each has loaded", async () =>
   expect(await assumptionsWith((host) => host.import("./nap.ts"))).toEqual([]);
 });
 
+it("names a shared module that hosts only call synchronously, and a clock that they took early", async () => {
+  const subject = world((w) => w.host("a", (host) => host.sleep(5).then(() => [claim(), now()])));
+  expect((await simulate(subject, { runs: 5 })).assumptions).toEqual([
+    expect.stringMatching(/^test.sim.search.nap\.ts keeps no state/),
+    expect.stringMatching(/^now needs no simulation/),
+  ]);
+});
+
+const { now } = Date;
+const claim = () => shared.tryLock();
+
 it("warns of a host that exits with an error code", async () => {
   const failing = world((w) => w.host("a", (host) => host.sleep(5).then(() => process.exit(3))));
   expect((await simulate(failing, { runs: 5 })).warnings[0]).toMatch(
