@@ -40,6 +40,12 @@ const writtenBy = (): Globals => ({});
 /** Makes a bare identifier answer for the incarnation that runs; null outside of a search. */
 let publish: ((name: string) => void) | null = null;
 
+let known = new Set<string>();
+
+/** The variables that were added to the real global object during the search. */
+export const newGlobals = (): readonly string[] =>
+  Object.keys(globalThis).filter((name) => !known.has(name));
+
 const hostIncarnation = (): Incarnation | null => {
   const incarnation = currentIncarnation();
   return incarnation?.machine.main === null ? null : incarnation;
@@ -58,6 +64,8 @@ export const patchGlobalScope = (patches: Patches): void => {
     });
   };
   patches.add(() => void (publish = null));
+  // Babel's runtime assigns its stateless helpers to this name.
+  known = new Set([...Object.keys(globalThis), "regeneratorRuntime"]);
   for (const name of Object.getOwnPropertyNames(globalThis)) if (isOfLaterNode(name)) publish(name);
   // `path.resolve` asks the real `process`.
   const cwd = process.cwd.bind(process);

@@ -8,7 +8,7 @@ import type { Incarnation } from "../kernel/run.ts";
 import { builtinName, createBuiltin, type Loader, namespaceOf } from "./builtins.ts";
 import { decorate } from "./class-plugin.ts";
 import { EsModule, type Importable, type Namespace, syntheticModule } from "./es-module.ts";
-import { createGlobal } from "./globals.ts";
+import { createGlobal, newGlobals } from "./globals.ts";
 import { loadError, loadErrorCount, reportsLoadError, Unloadable } from "./load-error.ts";
 import { processOf } from "./process.ts";
 import type { Condition } from "./resolve.ts";
@@ -38,6 +38,17 @@ class Registry implements Loader {
   constructor(incarnation: Incarnation) {
     this.#incarnation = incarnation;
     incarnation.catches ??= (error) => reportsLoadError(incarnation, error);
+    incarnation.run.onEnd.push(() => this.#dropUndeclared());
+  }
+
+  /** Sloppy code makes a real global by assigning to an undeclared name. No proxy can see that. */
+  #dropUndeclared(): void {
+    for (const name of newGlobals()) {
+      const file = Object.keys(this.cache).find((one) => Source.of(one).assigns(name));
+      if (file === undefined || !Reflect.deleteProperty(globalThis, name)) continue;
+      const why = `hosts share it, since ${shownPath(file)} does not declare it`;
+      this.#incarnation.run.assumptions.add(`the variable ${name} keeps no state: ${why}`);
+    }
   }
 
   has(file: string): boolean {

@@ -88,6 +88,12 @@ export class Source {
     return (this.#namesGlobals ??= outside(() => NAMES_GLOBALS.test(readRealText(this.file))));
   }
 
+  /** Whether the text looks like an assignment to a bare name. */
+  readonly assigns = cached((name: string): boolean => {
+    const text = outside(() => orNull(() => readRealText(this.file))) ?? "";
+    return text.match(/(?<![\w$.])[\w$]+(?=\s*=[^=>]|\s+(?:in|of)\b)/g)?.includes(name) === true;
+  });
+
   resolve(specifier: string, condition: Condition): Source | Unloadable {
     return getOrCreate(this.#resolved[condition], specifier, () => {
       const found = outside(() => resolveFile(specifier, this.file, condition));

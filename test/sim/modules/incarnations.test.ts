@@ -24,6 +24,21 @@ test("each life evaluates a module once, and has a pid of its own", async () => 
   expect([pids.size, new Set(pids.values()).size]).toEqual([4, 4]);
 });
 
+test("an undeclared variable of sloppy code is named, and does not outlive a run", async () => {
+  const entry = entryOf({
+    "lock.cjs": `if (typeof isLocked !== "undefined") throw 1; isLocked = true;`,
+  });
+  const report = await simulate(
+    world((w) => w.host("a", (host) => host.import(entry))),
+    { runs: 3 },
+  );
+  expect(report).toMatchObject({
+    property: null,
+    problem: null,
+    assumptions: [expect.stringMatching(/^the variable isLocked keeps no state: .*lock.cjs/)],
+  });
+});
+
 test("a global that a module writes is a bare identifier in its life only", async () => {
   const folder = project({
     "write.cjs": `global.answer = 42; globalThis.atob = () => "own";
