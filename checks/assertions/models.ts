@@ -4,12 +4,13 @@ import type { Model } from "../../models/language/protocol.ts";
 import { check } from "../analyses/check/check.ts";
 import { UsageError } from "../base/errors.ts";
 import { fileOf } from "../base/host/locate-model.ts";
+import { unknownName } from "../base/names.ts";
 import { commandLine, counted, grouped } from "../base/text.ts";
-import { isCompound, withoutUndefined } from "../base/values.ts";
+import { isCompound, isRecord, withoutUndefined } from "../base/values.ts";
 import { assertNotWitness, assertWitness } from "../model/properties/witnesses.ts";
 import { warnOfUnboundedChannel } from "../reports/check/advice-text.ts";
 import { boundsOf, bugText, parametersText } from "../reports/check/bounds-text.ts";
-import { assumingText, caveatNotes, warnOfAssumptions } from "../reports/check/caveats.ts";
+import { assumingText, caveatNotes, warnOf, warnOfAssumptions } from "../reports/check/caveats.ts";
 import { HEAP, limitWords, problemLine } from "../reports/check/stop-text.ts";
 import { choiceWords } from "../reports/render/command-lines.ts";
 import { lengthUnit, statesText } from "../reports/render/numbers.ts";
@@ -42,7 +43,7 @@ export const checkHolds = async (
   model: Model,
   options: CheckOptions,
 ): Promise<MatcherResult> => {
-  const checked = await runCheck(model, options);
+  const checked = await runCheck(matching, model, options);
   return resultOf(matching, checked, "hold", isHolding(checked.report));
 };
 
@@ -56,7 +57,7 @@ export const checkViolates = async (
   const within = maxLengthOf(given);
   if (property !== undefined) assertNotWitness(model, property, more);
   const options = property === undefined ? more : { ...more, properties: [property] };
-  const checked = await runCheck(model, options);
+  const checked = await runCheck(matching, model, options);
   const expectation = `violate ${property ?? "a property"}${withinText(model, within)}`;
   return resultOf(matching, checked, expectation, isEndingWithin(checked.report, within));
 };
@@ -69,7 +70,7 @@ export const checkReaches = async (
 ): Promise<MatcherResult> => {
   const within = maxLengthOf(given);
   assertWitness(model, witness);
-  const checked = await runCheck(model, { ...more, seek: witness });
+  const checked = await runCheck(matching, model, { ...more, seek: witness });
   const expectation = `reach ${witness}${withinText(model, within)}`;
   return resultOf(matching, checked, expectation, isEndingWithin(checked.report, within));
 };
@@ -80,11 +81,23 @@ const maxLengthOf = (within: number | undefined): number => {
   throw new UsageError(`within: expected a whole number of at least 0, actual ${String(within)}`);
 };
 
+/** A misspelt one would check something else. The matchers only warn, as they have ignored it. */
+const OPTIONS =
+  `scenario bug properties parameters maxStates maxDepth maxMemory timeout maxStrategies
+  method workers workersAfter signal goOn verifyReductions reduce counterexamples samples seek from
+  checkpoints onGraph onProgress onPile`.split(/\s+/);
+
 /**
  * Runs `check` and prints warnings: about unbounded channels, since the test could otherwise time
  * out unexplained, and about unverified assumptions, since a passing assertion prints nothing.
  */
-const runCheck = async (model: Model, options: CheckOptions): Promise<Checked> => {
+const runCheck = async (matching: Matching, model: Model, options: CheckOptions) => {
+  if (!isRecord(options)) throw new UsageError(`the options of ${matching.name} must be an object`);
+  for (const name of Object.keys(options).filter((one) => !OPTIONS.includes(one))) {
+    const problem = unknownName("option", name, OPTIONS);
+    if (!matching.isMatcher) throw new UsageError(problem);
+    warnOf(model.name, `warning: ${problem}`);
+  }
   const report = await check(model, {
     onPile: (channel) => warnOfUnboundedChannel(model.name, channel),
     ...options,

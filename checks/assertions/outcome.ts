@@ -23,7 +23,10 @@ export const propertyAndOptions = <Options extends object>([
   first,
   second,
 ]: PropertyWords<Options>): [string | undefined, Options | undefined] =>
-  typeof first === "object" ? [undefined, first] : [first, second];
+  // Anything else, such as a regular expression, is refused as the name of a property.
+  Object.prototype.toString.call(first) === "[object Object]"
+    ? [undefined, first as Options]
+    : [first as string | undefined, second];
 
 export interface MatcherResult {
   readonly pass: boolean;

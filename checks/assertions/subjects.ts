@@ -65,5 +65,6 @@ export const subjectViolates = async (
 
 export const modelFor = ({ name }: Matching, subject: unknown): Model => {
   if (isModel(subject)) return subject;
-  throw new UsageError(`${name} expects a model, as returned by model({ ... })`);
+  const orWorld = /Hold|Violate/.test(name) ? ", or a world" : "";
+  throw new UsageError(`${name} expects a model, as returned by model({ ... })${orWorld}`);
 };

@@ -70,3 +70,19 @@ it("no inconclusive result passes", async () => {
   // @ts-expect-error a number is neither a model nor a world
   await expect(assertHolds(3)).rejects.toThrow("assertHolds expects a model");
 });
+
+it.each<[string, () => Promise<void>]>([
+  ['unknown option "bugs"', () => assertHolds(model, { bugs: "x" } as never)],
+  ["must be an object", () => assertHolds(model, "x" as never)],
+  ["unknown property", () => assertViolates(model, /x/ as never)],
+  [
+    "expected a list of names",
+    () =>
+      assertViolates(
+        sim.world(() => {}),
+        /x/ as never,
+      ),
+  ],
+])("refuses an argument that it would otherwise ignore: %s", (message, assert) =>
+  expect(assert()).rejects.toThrow(message),
+);

@@ -39,18 +39,18 @@ export const qualifiersOf = (
 export const warnOfAssumptions = (report: CheckReport): void => {
   const { model, scenario, verdict, assumptions } = report;
   if (assumptions === undefined) return;
-  process.stderr.write(`${sanitize(`${model}, ${scenario}: ${verdict}${assumingText(report)}`)}\n`);
+  warnOf(`${model}, ${scenario}`, verdict + assumingText(report));
 };
 
 /** Prints the assumptions and warnings of a world, if any, to standard error. */
 export const warnOfWorld = (report: WorldReport): void => {
   const { world, verdict, assumptions, warnings } = report;
-  const lines = [
-    ...(assumptions.length === 0 ? [] : [verdict + assumingText(report)]),
-    ...warnings.map((warning) => `warning: ${warning}`),
-  ];
-  for (const line of lines) process.stderr.write(`${sanitize(`${world}: ${line}`)}\n`);
+  if (assumptions.length > 0) warnOf(world, verdict + assumingText(report));
+  for (const warning of warnings) warnOf(world, `warning: ${warning}`);
 };
+
+export const warnOf = (subject: string, text: string): void =>
+  void process.stderr.write(`${sanitize(`${subject}: ${text}`)}\n`);
 
 const REDUCED = {
   deadMessages: "dead messages",

@@ -42,7 +42,7 @@ const thrownText = (thrown: unknown): string => {
   const text = types.isNativeError(thrown)
     ? Error.prototype.toString.call(thrown)
     : inspect(thrown, { breakLength: Infinity, customInspect: false });
-  return truncated(text, MAX_TEXT);
+  return truncated(text.replaceAll(/\s*\n\s*/g, " "), MAX_TEXT);
 };
 
 const conflictText = (conflict: readonly Operation[]): string => {
