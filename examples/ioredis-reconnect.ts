@@ -8,18 +8,18 @@ import { redis, world } from "strategos/sim";
 const reconnecting = (version: string) =>
   world(
     (w) => {
-      let isSettled = false;
       let connections = 0;
+      let settledAfter: number | null = null;
       w.host("redis", redis);
       w.host("app", { start: 100 }, async (host) => {
         const { default: Redis } = await host.import(version);
         const client = new Redis(6379, "redis").on("error", () => {});
         client.on("connect", () => host.note(`has connection ${++connections}`));
         await client.set("k", "v").catch(() => {});
-        isSettled = true;
+        settledAfter = connections;
       });
-      w.eventually("the command settles", () => isSettled);
-      w.sometimes("it settles after two reconnects", () => isSettled && connections === 3);
+      w.eventually("the command settles", () => settledAfter !== null);
+      w.sometimes("it settles after two reconnects", () => settledAfter === 3);
     },
     { faults: { crash: { redis: 2 } }, outages: [100] },
   );
