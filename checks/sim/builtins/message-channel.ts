@@ -11,6 +11,8 @@ type Transfer = readonly unknown[] | { readonly transfer?: readonly unknown[] };
 /** Node reads this many messages of one port before it turns to other events. */
 const MAX_BATCH = 1_000;
 
+const portsOf = (): Port[] => [];
+
 /** Like Node's port, it has the methods of both an `EventTarget` and an `EventEmitter`. */
 class Port extends EventTarget {
   readonly #incarnation: Incarnation;
@@ -26,6 +28,7 @@ class Port extends EventTarget {
   constructor(incarnation: Incarnation, peer?: Port) {
     super();
     this.#incarnation = incarnation;
+    incarnation.extension(portsOf).push(this);
     if (peer !== undefined) [this.#peer, peer.#peer] = [peer, this];
   }
 
@@ -114,6 +117,14 @@ class Port extends EventTarget {
     return this.#hasRef;
   }
 
+  /** In one poll, Node reads the results of the thread pool, and then the ports as they were created. */
+  #overtakes(): boolean {
+    const { run, machine } = this.#incarnation;
+    const ports = this.#incarnation.extension(portsOf);
+    const isOlder = ports.slice(ports.lastIndexOf(this) + 1).some((port) => port.#inbox.length > 0);
+    return (isOlder || machine.loop.phase === "poll") && run.deviates(`port ${machine.name}`);
+  }
+
   /** @param read the messages that this port has read in the current poll. */
   #wake(read = 0): void {
     const next = (): void => {
@@ -124,7 +135,8 @@ class Port extends EventTarget {
       if (goesOn && this.#incarnation.run.hasPhases) this.#wake(read + 1);
     };
     const task = taskOf("poll", "message on a port", next);
-    this.#incarnation.schedule(TICK, { ...task, continues: read > 0 });
+    const isFirst = read === 0 && this.#inbox.length === 1 && this.#overtakes();
+    this.#incarnation.schedule(TICK, { ...task, continues: read > 0 || isFirst });
   }
 }
 

@@ -49,9 +49,11 @@ const answer = (
 ): unknown => {
   if (done === undefined) return result;
   validateCallback(done);
-  const noError = name === "randomInt" ? undefined : null;
-  return deliver(incarnation, `crypto.${name}`, () => done(noError, result));
+  return deliver(incarnation, `crypto.${name}`, () => done(null, result));
 };
+
+/** `randomInt` needs the thread pool only to fill its cache. */
+const intCache = () => ({ isFilled: false });
 
 /** Takes the callback off a list of arguments whose middle is optional. */
 const split = (args: readonly unknown[]): [numbers: number[], done: Done | undefined] => {
@@ -82,7 +84,14 @@ export const patchRandomness = (patches: Patches): void => {
     const [min, max] = second === undefined ? [0, first!] : [first!, second];
     within(null, () => randomInt(min, max));
     const fraction = incarnation.random.next() + incarnation.random.below(2 ** 16) / 2 ** 48;
-    return answer(incarnation, "randomInt", min + Math.floor(fraction * (max - min)), done);
+    const [result, cache] = [
+      min + Math.floor(fraction * (max - min)),
+      incarnation.extension(intCache),
+    ];
+    const filling = (): number => ((cache.isFilled = incarnation.run.hasPhases), result);
+    if (done === undefined) return filling();
+    if (cache.isFilled) return process.nextTick(done, undefined, result);
+    return deliver(incarnation, "crypto.randomInt", () => done(undefined, filling()));
   });
   patches.method(crypto, "randomUUID", uuidOf);
   patches.method(crypto.webcrypto, "randomUUID", uuidOf);

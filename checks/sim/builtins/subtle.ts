@@ -2,6 +2,7 @@
 import { webcrypto } from "node:crypto";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import { startThread } from "../../base/host/helper-thread.ts";
+import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { ADVICE, unseeded } from "./crypto.ts";
@@ -45,9 +46,11 @@ export const patchSubtle = (patches: Patches): void => {
     if (method !== "constructor")
       patches.method(prototype, method, (incarnation, ...args: unknown[]) => {
         assertRepeatable(incarnation, method, args);
-        return promised(incarnation, `crypto.subtle.${method}`, () =>
-          compute(incarnation, method, args),
-        );
+        const result = (): unknown => compute(incarnation, method, args);
+        // Node imports a key without the thread pool.
+        return method === "importKey" && incarnation.run.hasPhases
+          ? new Promise((resolve) => resolve(within(null, result)))
+          : promised(incarnation, `crypto.subtle.${method}`, result);
       });
 };
 

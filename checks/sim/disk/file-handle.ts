@@ -4,6 +4,7 @@ import fs from "node:fs";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { getHandleReadArgs, getHandleWriteArgs } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
+import { currentIncarnation } from "../kernel/context.ts";
 import { optionsOf } from "./arguments.ts";
 import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
 import type { FsOperation, Steps } from "./call.ts";
@@ -15,8 +16,9 @@ import type { Done, Runner } from "./runner.ts";
 /** Taken before any guard replaces them. */
 const REAL = { ReadStream: fs.ReadStream, WriteStream: fs.WriteStream };
 
-/** The default of a write stream depends on the version of Node, and would change schedules. */
-const HIGH_WATER_MARK = 64 * 1024;
+/** As in Node 20, since a default that depends on the version would change schedules. */
+const highWaterMarkOf = (real: Function): number =>
+  (real === REAL.WriteStream && currentIncarnation()?.run.hasPhases ? 16 : 64) * 1024;
 
 /** The method by which a `FileHandle` lets a stream use it in place of a descriptor. */
 const STREAM_OPTIONS = Symbol("the options of a stream on this file");
@@ -45,7 +47,7 @@ const subclassOf = <T>(real: Function, calls: object): Constructor<T> => {
     const all = optionsOf(given);
     // Node also reads inherited options.
     for (const key in all) options[key] = all[key];
-    options["highWaterMark"] ??= HIGH_WATER_MARK;
+    options["highWaterMark"] ??= highWaterMarkOf(real);
     options["fs"] ??= calls;
     const file = options["fd"] as { [STREAM_OPTIONS]?: (stream: unknown) => object } | null;
     Reflect.apply(real, stream, [path, Object.assign(options, file?.[STREAM_OPTIONS]?.(stream))]);

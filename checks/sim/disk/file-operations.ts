@@ -5,7 +5,7 @@ import {
   type ReadArgs,
   type WriteArgs,
 } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
-import { isCompound } from "../../base/values.ts";
+import { isCompound, orNull } from "../../base/values.ts";
 import {
   bytesOf,
   checkAborted,
@@ -114,12 +114,22 @@ export function* readFile(system: System, file: unknown, given?: unknown): Steps
   checkAborted(signal);
   const readAll = (fd: number): Steps<Buffer> => {
     checkAborted(signal);
-    const perform = (): Buffer => Buffer.from(system.read(fd, Infinity, null));
+    // Node asks for the size in a call of its own, after which the file may grow.
+    const { run, machine } = system.incarnation;
+    const sizeNow = (): number => orNull(() => system.inodeOf(fd).size) ?? 0;
+    const size = sizeNow();
+    const perform = (): Buffer => {
+      const isStale = size > 0 && sizeNow() > size && run.deviates(`size ${machine.name}`);
+      return Buffer.from(system.read(fd, isStale ? size : Infinity, null));
+    };
     return call("read", fd, "reads", perform, { shows: shownData });
   };
   const bytes = yield* withFile(system, file, flag ?? "r", undefined, readAll);
   return encoding ? bytes.toString(encoding as BufferEncoding) : bytes;
 }
+
+/** The promise forms write this many bytes in one call. */
+const MAX_WRITE = 512 * 1024;
 
 /** @param takesIterables only the promise forms accept streams and other iterables as data. */
 const writing = (defaultFlag: string, takesIterables: boolean) =>
@@ -129,7 +139,8 @@ const writing = (defaultFlag: string, takesIterables: boolean) =>
     const contents = takesIterables && isIterable(data) ? data : bytesOf(data, options.encoding);
     checkAborted(options.signal);
     yield* withFile(system, file, options["flag"] || defaultFlag, options["mode"], function* (fd) {
-      if (Buffer.isBuffer(contents)) yield* writeAll(system, fd, contents, options.signal);
+      const most = takesIterables && system.incarnation.run.hasPhases ? MAX_WRITE : Infinity;
+      if (Buffer.isBuffer(contents)) yield* writeAll(system, fd, contents, options, most);
       else yield* writeChunks(system, fd, contents, options);
       if (options["flush"] === true) yield* fsync(system, fd);
     });
@@ -158,17 +169,23 @@ function* writeChunks(system: System, fd: number, data: Chunks, options: Options
     for (;;) {
       const { done, value } = yield* awaited(chunks.next());
       if (done === true) return;
-      yield* writeAll(system, fd, bytesOf(value, options.encoding), options.signal);
+      yield* writeAll(system, fd, bytesOf(value, options.encoding), options);
     }
   } finally {
     yield* awaited(chunks.return());
   }
 }
 
-function* writeAll(system: System, fd: number, bytes: Buffer, signal?: AbortSignal): Steps {
+function* writeAll(
+  system: System,
+  fd: number,
+  bytes: Buffer,
+  { signal }: Options,
+  most = Infinity,
+): Steps {
   for (let written = 0; written < bytes.length;) {
     checkAborted(signal);
-    written += yield* writeBytes(system, fd, bytes.subarray(written), null);
+    written += yield* writeBytes(system, fd, bytes.subarray(written, written + most), null);
   }
 }
 

@@ -19,12 +19,15 @@ type Result = { readonly error: unknown } | { readonly value: unknown };
 export type Done = (error: unknown, value?: unknown) => void;
 
 const NO_INTERLEAVING = "no other host uses the disk between the synchronous calls of one step";
+const NO_OVERLAP = "no asynchronous disk call takes effect during a step that uses the same file";
 const SLOW_AFTER_STEP = "a slow synchronous disk call delays only the later steps of its host";
 
 export class Runner {
   readonly system: System;
   /** The choice point of the latency of asynchronous calls. */
   readonly point: ChoicePoint;
+  /** The asynchronous calls that are yet to take effect. */
+  readonly inFlight = new Set<SystemCall>();
   /** The latest step with a synchronous call. */
   #syncStep = -1;
 
@@ -96,7 +99,7 @@ export class Runner {
       throw new Killed(`${machine.name} has crashed`);
     if (!isOwn || (isReadOnly && this.system.isReal(call.target))) return this.perform(call, null);
     if (!isReadOnly) faultsOf(run).midStep(incarnation);
-    if (call.effect !== "closes") this.#noteAtomicity();
+    if (call.effect !== "closes") this.#noteAtomicity(call);
     const fault = this.faultIn(call);
     if (fault !== null && "delay" in fault) {
       run.assumptions.add(SLOW_AFTER_STEP);
@@ -110,8 +113,14 @@ export class Runner {
     return result;
   }
 
-  #noteAtomicity(): void {
-    const { run, machine } = this.system.incarnation;
+  #noteAtomicity(call: SystemCall): void {
+    const { system } = this;
+    const { run, machine } = system.incarnation;
+    for (const { effect, target } of this.inFlight) {
+      const isHarmless = effect === "closes" || (effect === "reads" && call.effect === "reads");
+      if (!isHarmless && system.pathOf(target) === system.pathOf(call.target))
+        run.assumptions.add(NO_OVERLAP);
+    }
     const isRepeated = this.#syncStep === run.steps;
     this.#syncStep = run.steps;
     if (!isRepeated || run.assumptions.has(NO_INTERLEAVING)) return;
@@ -164,6 +173,7 @@ class Request extends AsyncResource implements Task {
   run(): void {
     const { run } = this.#runner.system.incarnation;
     const call = this.#call!;
+    this.#runner.inFlight.delete(call);
     try {
       const result = this.#runner.perform(call, this.#fault, errorWithoutStack);
       const text = run.log === null ? "" : resultText(call, result);
@@ -199,6 +209,7 @@ class Request extends AsyncResource implements Task {
     const { point, system } = runner;
     const latency = system.incarnation.run.latency(point);
     const fault = (this.#fault = runner.faultIn((this.#call = value)));
+    runner.inFlight.add(value);
     system.incarnation.run.mixData(value.name);
     const event = this.#schedule(fault !== null && "delay" in fault ? fault.delay : latency, this);
     event.latency = { site: point.name, index: point.count };

@@ -18,6 +18,8 @@ export interface Packet {
    * reads a socket once in each turn.
    */
   readonly sharesPoll?: () => boolean;
+  /** Whether the operating system has sent it: within a machine, the current poll may read it. */
+  readonly isPrompt?: boolean;
 }
 
 /**
@@ -203,7 +205,8 @@ export class Link implements DeliveryGate {
     event.gate = this;
     event.since = since;
     event.id = id;
-    event.earliest = (packet.sharesPoll?.() === true ? position : loop.position) + 1;
+    event.earliest = packet.sharesPoll?.() === true ? position : loop.position;
+    if (!(packet.isPrompt === true && this.from === this.to)) event.earliest++;
     if (this.#queue.length === 1 && due > run.now)
       event.latency = { site: this.#point.name, index };
     event.origin = origin;

@@ -208,6 +208,12 @@ export class Run {
     return (this.choices.choose(point) as T | null) ?? outcomes[0];
   }
 
+  /** Whether to take the other of two orders, at a choice point such as `accept a>b`. */
+  deviates(name: string): boolean {
+    const { choices } = this;
+    return choices.variesOrders && choices.choose(choices.point(name, OTHER_ORDER)) !== null;
+  }
+
   /** The choice point of a latency within one machine, such as `disk a`, with `more` to try. */
   jitterPoint(name: string, more: readonly number[] = []): ChoicePoint {
     const menu = (): ChoiceMenu => [...new Set([...JITTER, ...more])].map((delay) => [`${delay}`]);
@@ -248,6 +254,12 @@ export class Run {
     this.problem ??= { message, host, stack };
   }
 }
+
+const OTHER_ORDER = {
+  kind: "order",
+  menu: () => [["yes"]],
+  allows: (value: string) => value === "yes",
+} as const;
 
 const MAX_HASHED = 512;
 

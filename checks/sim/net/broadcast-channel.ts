@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { getOrCreate } from "../../base/collections.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
-import type { Incarnation, Machine } from "../kernel/run.ts";
+import { type Incarnation, type Machine, TICK } from "../kernel/run.ts";
 import { nodeError } from "./errors.ts";
 import { shortened } from "./labels.ts";
 
@@ -62,11 +62,11 @@ export class BroadcastChannel extends EventTarget {
       if (other === this || other.#name !== this.#name || !other.#incarnation.isAlive) continue;
       const data = isTaken ? structuredClone(sent) : sent;
       isTaken = true;
-      this.#linkTo(other.#incarnation).send({
-        label: () => shortened(`${this.#name}: ${describe(sent)}`),
-        deliver: () => other.#receive(data),
-        sharesPoll: () => true,
-      });
+      const label = (): string => shortened(`${this.#name}: ${describe(sent)}`);
+      const deliver = (): void => other.#receive(data);
+      if (other.#incarnation === this.#incarnation && this.#incarnation.run.hasPhases)
+        this.#incarnation.schedule(TICK, { kind: "immediate", phase: "poll", label, run: deliver });
+      else this.#linkTo(other.#incarnation).send({ label, deliver, sharesPoll: () => true });
     }
   }
 

@@ -49,10 +49,14 @@ const randomCuts = ({ length }: Buffer, random: Random): string => {
 /** With `merge`, the first part of a write joins the segment before it. */
 type CutWord = "merge" | "split";
 
+/** No cut, and the writes that follow are merged too, as those of one tick usually are. */
+export const ALL: readonly number[] = [];
+
 /** The offsets of a value; null unless they ascend within the write. */
 const offsetsOf = (word: CutWord, value: string, { length }: Buffer): readonly number[] | null => {
   // The write is merged whole.
   if (word === "merge" && value === "previous") return [];
+  if (word === "merge" && value === "all") return ALL;
   if (word === "split" && value === "first") return [1];
   if (word === "split" && value === "last") return [length - 1];
   const offsets = /^\d+(?:,\d+)*$/.test(value) ? value.split(",").map(Number) : [0];
@@ -70,7 +74,7 @@ const cutterOf = () => {
     allows: (value) => offsetsOf(word, value, write.bytes) !== null,
     draw: (random) => (write.bytes.length > 1 ? randomCuts(write.bytes, random) : null),
   });
-  return { write, merge: optionsOf("merge", [["previous"]]), split: optionsOf("split", []) };
+  return { write, merge: optionsOf("merge", [["previous", "all"]]), split: optionsOf("split", []) };
 };
 
 /** Chooses where a write is cut; null to send it as it is. */

@@ -70,7 +70,8 @@ const ask = (
   }
   const answer = query(incarnation, name, options);
   const respond = (): void => (answer instanceof Error ? done(answer) : done(null, answer));
-  deliver(incarnation, `DNS answers for ${name}`, respond);
+  if (query === lookup && isIP(name) !== 0 && incarnation.run.hasPhases) process.nextTick(respond);
+  else deliver(incarnation, `DNS answers for ${name}`, respond);
 };
 
 const withPromise = (incarnation: Incarnation, query: Query) => (name: string, options?: unknown) =>

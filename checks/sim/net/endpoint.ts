@@ -6,12 +6,12 @@ import { AsyncResource } from "node:async_hooks";
 import type { LoopPhase } from "../kernel/event-loop.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
 import { type Death, type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
-import { cutOf } from "./cuts.ts";
+import { ALL, cutOf } from "./cuts.ts";
 import { type Address, type NetErrorCode, NO_PORT, streamError } from "./errors.ts";
 import { describeBytes } from "./labels.ts";
 
-/** The bytes that the buffers of both ends hold together. A write beyond them stalls. */
-const WINDOW = 1 << 20;
+/** The bytes that the buffers of both ends may hold together. A write beyond them stalls. */
+const WINDOW = { usual: 1 << 20, small: 1 << 16 };
 
 /** Linux retransmits unacknowledged data for this many ms. */
 const RETRANSMISSION_TIMEOUT = 924_600;
@@ -35,6 +35,8 @@ type Done = (error?: Error) => void;
 
 interface Segment {
   bytes: Buffer;
+  /** Whether all later writes join it while it is in flight. */
+  takesAll?: boolean;
 }
 
 /** The open endpoints of an incarnation. The operating system closes them when it ends. */
@@ -79,6 +81,7 @@ export class Endpoint extends AsyncResource {
   #latest: Segment | null = null;
   /** Bytes that were sent, and that the peer has not read. */
   #outstanding = 0;
+  #window = WINDOW.usual;
   /** The part of a write that does not fit into the window. */
   #stalled: { readonly rest: Buffer; readonly done: Done } | null = null;
   /** The position of the event loop at the latest read. */
@@ -125,7 +128,7 @@ export class Endpoint extends AsyncResource {
     return 0;
   }
 
-  /** Takes ownership of the bytes. */
+  /** Copies the bytes that fit into the window, and reads the others later, as libuv does. */
   write(bytes: Buffer, done: Done): void {
     this.bytesWritten += bytes.length;
     this.#write(bytes, done);
@@ -148,7 +151,9 @@ export class Endpoint extends AsyncResource {
 
   close(onClosed: () => void): void {
     const stalled = this.#stalled;
-    this.#close(this.resetsOnClose);
+    const { run, machine } = this.incarnation;
+    const mayReset = this.isOpen && this.#mayHaveUnread() && !this.peer!.link!.isCut;
+    this.#close(this.resetsOnClose || (mayReset && run.deviates(`reset ${machine.name}`)));
     this.soon("close", "socket closes", () => {
       stalled?.done();
       onClosed();
@@ -157,15 +162,18 @@ export class Endpoint extends AsyncResource {
 
   /** Closes the endpoint of a process that has died. */
   abandon(death: Death): void {
-    const { incarnation, peer } = this;
+    const { run, machine } = this.incarnation;
     if (death === "power-loss") {
       this.#error = "ECONNRESET";
       this.#forget();
     }
-    // Data in flight may have arrived just before the end, and unread data turns FIN into RST.
-    const mayReset = this.#error === null && peer !== null && peer.#latest !== null;
-    const point = `close ${incarnation.machine.name}`;
-    this.#close(mayReset && incarnation.run.outcome(point, ["FIN", "RST"]) === "RST");
+    const point = `close ${machine.name}`;
+    this.#close(this.#mayHaveUnread() && run.outcome(point, ["FIN", "RST"]) === "RST");
+  }
+
+  /** Data in flight may have arrived just before a close, and unread data turns FIN into RST. */
+  #mayHaveUnread(): boolean {
+    return this.#error === null && this.peer !== null && this.peer.#latest !== null;
   }
 
   /** Calls back in the next such phase of the event loop. */
@@ -197,14 +205,14 @@ export class Endpoint extends AsyncResource {
    */
   watch(hasSent = false): void {
     const { peer, link } = this;
-    if (peer === null || !this.isOpen || this.#error !== null) return;
+    if (peer === null || this.reader === null || !this.isOpen || this.#error !== null) return;
     if (this.retransmit !== null) return peer.#isLost ? this.retransmit() : undefined;
     const isCut = link!.isCut || peer.link!.isCut;
     const before = this.#detection;
     if (!isCut && !peer.#isLost) this.#detection = null;
     else if (hasSent || this.#latest !== null || this.#stalled !== null)
       this.#detection = "retransmission";
-    else if (before !== "retransmission" && this.reader!.keepAlive > 0)
+    else if (before !== "retransmission" && this.reader.keepAlive > 0)
       this.#detection = isCut ? "lost probes" : "probe";
     if (this.#detection !== before) this.#detect();
     if (peer.#isLost && this.#stalled !== null) this.#signal("window probe", () => {});
@@ -263,9 +271,12 @@ export class Endpoint extends AsyncResource {
   #write(bytes: Buffer, done: Done): void {
     if (!this.isOpen) return;
     if (this.#error !== null) return done(streamError("write", this.#error));
-    const room = WINDOW - this.#outstanding;
-    if (room > 0 && bytes.length > 0)
-      this.#transmit(bytes.length > room ? bytes.subarray(0, room) : bytes);
+    const { run, machine } = this.incarnation;
+    const [before, after] = [this.#outstanding, this.#outstanding + bytes.length];
+    const mayStall = this.#window > WINDOW.small && before <= WINDOW.small && after > WINDOW.small;
+    if (mayStall && run.deviates(`window ${machine.name}`)) this.#window = WINDOW.small;
+    const room = this.#window - before;
+    if (room > 0 && bytes.length > 0) this.#transmit(Buffer.from(bytes.subarray(0, room)));
     if (bytes.length > room) this.#stalled = { rest: bytes.subarray(room), done };
     this.watch(bytes.length > 0);
     if (this.#stalled === null) done();
@@ -279,7 +290,11 @@ export class Endpoint extends AsyncResource {
     const latest = this.#latest;
     // What is written behind a segment that is held back is read together with it.
     const merged =
-      latest && (cutOf(this.link!, "merge", bytes) ?? (this.link!.isHeldBack ? [] : null));
+      latest &&
+      (latest.takesAll
+        ? ALL
+        : (cutOf(this.link!, "merge", bytes) ?? (this.link!.isHeldBack ? [] : null)));
+    if (merged === ALL) latest!.takesAll = true;
     const offsets = merged ?? cutOf(this.link!, "split", bytes);
     if (offsets === null) return this.#send(bytes, describeBytes);
     const whole = run.log === null ? "" : describeBytes(bytes);
@@ -345,7 +360,8 @@ export class Endpoint extends AsyncResource {
   #acknowledge(length: number): void {
     const peer = this.peer!;
     peer.#outstanding -= length;
-    if (peer.#stalled === null || peer.#isUpdatingWindow || peer.#outstanding > WINDOW / 2) return;
+    if (peer.#stalled === null || peer.#isUpdatingWindow || peer.#outstanding > peer.#window / 2)
+      return;
     peer.#isUpdatingWindow = true;
     this.#signal("window update", () => peer.#resume());
   }

@@ -1,4 +1,5 @@
 /** The `Response` that `fetch` returns. It reads text and JSON without a web stream. */
+import { currentIncarnation } from "../kernel/context.ts";
 
 export interface Head {
   readonly url: string;
@@ -150,21 +151,32 @@ export class Body {
   }
 
   stream(): ReadableStream<Uint8Array> {
+    // Node's `fetch` hands over the HTTP chunks of one read as one.
+    const merges = currentIncarnation()?.run.hasPhases === true;
+    let isOver = false;
     const start = (controller: ReadableByteStreamController): void => {
-      this.#notify = () => {
+      const flush = (): void => {
+        if (isOver) return;
+        isOver = this.#end !== null;
+        const chunks = this.#chunks.splice(0);
         // A byte stream takes over the memory of a chunk, which may be shared.
-        for (const chunk of this.#chunks.splice(0)) controller.enqueue(new Uint8Array(chunk));
+        for (const chunk of merges && chunks.length > 1 ? [Buffer.concat(chunks)] : chunks)
+          controller.enqueue(new Uint8Array(chunk));
         if (this.#end === "complete") {
           controller.close();
           controller.byobRequest?.respond(0);
         } else if (this.#end !== null) controller.error(this.#end.error);
+      };
+      this.#notify = () => {
+        if (merges) queueMicrotask(flush);
+        else flush();
         return controller.desiredSize! > 0;
       };
       this.#notify();
     };
-    const { resume: pull, cancel } = this.#source;
+    const cancel = (): void => ((isOver = true), this.#source.cancel());
     return new ReadableStream(
-      { type: "bytes", start, pull, cancel },
+      { type: "bytes", start, pull: this.#source.resume, cancel },
       { highWaterMark: READ_AHEAD },
     );
   }

@@ -1,4 +1,4 @@
-/** Ports, listeners, and the opening of connections: one message in each direction. */
+/** Ports, listeners, and the opening of connections: by default, one message in each direction. */
 import { AsyncResource } from "node:async_hooks";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation, Machine } from "../kernel/run.ts";
@@ -116,8 +116,9 @@ export const connect = (
     if (!client.isOpen) return;
     const listener = listenerAt(receiver, client.remote!);
     const back = new Link(target, machine, medium);
-    const refusal = { label: () => "connection refused", deliver: () => answer("ECONNREFUSED") };
-    if (listener === undefined) back.send(refusal);
+    const refuse = (): void => answer("ECONNREFUSED");
+    if (listener === undefined)
+      back.send({ label: () => "connection refused", deliver: refuse, isPrompt: true });
     else listener.runInAsyncScope(accept, null, listener, new Endpoint(receiver!), back);
   };
   const accept = (listener: Listener, server: Endpoint, back: Link): void => {
@@ -130,15 +131,25 @@ export const connect = (
     server.link = back;
     server.peer = client;
     client.peer = server;
+    // A listener that closes resets the connections that it has not accepted.
+    const hasClosed = (): boolean => listenerAt(server.incarnation, client.remote!) !== listener;
+    const complete = (): void => {
+      server.resetsOnClose = hasClosed();
+      if (server.resetsOnClose) server.close(() => {});
+      else if (server.isOpen) listener.runInAsyncScope(listener.accept, null, server);
+      server.watch();
+    };
+    const isLate = incarnation.run.deviates(`accept ${machine.name}>${target.name}`);
     const establish = (): void => {
       client.clearTimer();
       client.retransmit = null;
+      if (isLate && hasClosed()) return answer("ECONNRESET");
+      if (isLate && client.isOpen) link.send({ label: () => "accept", deliver: complete });
       answer(null);
       client.watch();
     };
-    back.send({ label: () => "connected", deliver: establish });
-    listener.accept(server);
-    server.watch();
+    back.send({ label: () => "connected", deliver: establish, isPrompt: true });
+    if (!isLate) complete();
   };
   client.retransmit = () => {
     client.peer = null;

@@ -1,6 +1,7 @@
 /** Node's own `Server` on a simulated listener. Only `listen` is replaced. */
 import { addAbortListener } from "node:events";
-import type net from "node:net";
+import { type AddressInfo, isIP, type Server as NetServer } from "node:net";
+import { deliver } from "../builtins/deliver.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { normalize, type SocketPlace, portOf, resolve } from "./addresses.ts";
 import { describeAddress, type Endpoint } from "./endpoint.ts";
@@ -10,7 +11,7 @@ import { socketClassOf } from "./socket.ts";
 import { INCARNATION } from "./subclass.ts";
 
 /** The fields that Node's own methods use. */
-interface Server extends net.Server {
+interface Server extends NetServer {
   [INCARNATION]: Incarnation;
   _handle: Listener | null;
   _connections: number;
@@ -28,7 +29,7 @@ interface Server extends net.Server {
 type ListenOptions = SocketPlace & { readonly signal?: AbortSignal; readonly fd?: number };
 
 /** Implements `listen` for the servers of `node:net` and `node:http`. */
-export const startListening = (target: net.Server, args: readonly unknown[]): void => {
+export const startListening = (target: NetServer, args: readonly unknown[]): void => {
   const server = target as Server;
   const incarnation = server[INCARNATION];
   const [options, callback] = normalize<ListenOptions>(args);
@@ -49,12 +50,15 @@ export const startListening = (target: net.Server, args: readonly unknown[]): vo
   }
   const number = portOf(port ?? 0);
   if (!host) return bind(server, { address: "::", port: number });
-  process.nextTick(() => {
+  const proceed = (): void => {
     if (server._listeningId !== id) return;
     const address = resolve(incarnation.run, host);
     if (address === null) server.emit("error", notFound(host));
     else bind(server, { address, port: number });
-  });
+  };
+  if (isIP(host) === 0 && incarnation.run.hasPhases)
+    deliver(incarnation, `DNS answers for ${host}`, proceed);
+  else process.nextTick(proceed);
 };
 
 const bind = (server: Server, at: Address): void => {
@@ -83,7 +87,7 @@ const accept = (server: Server, handle: Endpoint): void => {
 
 const drop = (server: Server, handle: Endpoint): void => {
   const fieldsOf = (end: "local" | "remote"): object => {
-    const info: Partial<net.AddressInfo> = {};
+    const info: Partial<AddressInfo> = {};
     describeAddress(handle[end], info);
     const { address, port, family } = info;
     return { [`${end}Address`]: address, [`${end}Port`]: port, [`${end}Family`]: family };

@@ -27,7 +27,7 @@ type ConnectOptions = SocketPlace & Pick<net.TcpSocketConnectOpts, "lookup" | "f
 type Done = (error?: Error | null) => void;
 
 interface Chunk {
-  readonly chunk: string | Uint8Array;
+  readonly chunk: string | Buffer;
   readonly encoding: BufferEncoding;
 }
 
@@ -99,9 +99,8 @@ class State implements Reader {
   }
 }
 
-/** The sender may reuse its buffer, and the receiver may change what it reads. */
-const copyOf = ({ chunk, encoding }: Chunk): Buffer =>
-  typeof chunk === "string" ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
+const bufferOf = ({ chunk, encoding }: Chunk): Buffer =>
+  typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk;
 
 export class Socket extends net.Socket {
   declare [STATE]: State;
@@ -163,8 +162,8 @@ export class Socket extends net.Socket {
     if (this._handle === null) return done(nodeError("ERR_SOCKET_CLOSED", "Socket is closed"));
     this[STATE].touch();
     const bytes = isList
-      ? Buffer.concat((data as Chunk[]).map(copyOf))
-      : copyOf({ chunk: data as Chunk["chunk"], encoding });
+      ? Buffer.concat((data as Chunk[]).map(bufferOf))
+      : bufferOf({ chunk: data as Chunk["chunk"], encoding });
     this._handle.write(bytes, done);
   }
 

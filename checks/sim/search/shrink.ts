@@ -49,9 +49,11 @@ function* simplerAt(all: Deviations, at: number): Generator<Deviations> {
   const deviation = all[at]!;
   const [word] = siteWords(deviation);
   if (word === "arrive") yield* renumbered(all, at, [], 1);
+  if (word === "accept") yield* renumbered(all, at, [], -1);
+  if (deviation.value === "all") yield all.with(at, { ...deviation, value: "previous" });
   if (word === "again") yield* addedUp(all, at);
   if (word === "merge" || word === "split") {
-    const cuts = deviation.value === "previous" ? [] : deviation.value.split(",");
+    const cuts = ["previous", "all"].includes(deviation.value) ? [] : deviation.value.split(",");
     // A merged write has one part fewer of its own.
     const parts = word === "merge" ? cuts.length : cuts.length + 1;
     const halves = [cuts.slice(0, cuts.length >> 1), cuts.slice(cuts.length >> 1)];
@@ -88,7 +90,7 @@ const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
 const MAX_OWN = 2;
 
 /**
- * Replaces a cut, a merge, or a delay that has merged two writes. That changes the number of
+ * Replaces a cut, a merge, a late accept, or a delay that has merged two writes. That changes the number of
  * messages by `shift`, so the later choices that count these messages, or the steps of their
  * receiver, get other numbers.
  */

@@ -25,12 +25,11 @@ export const traitsOf = (deviation: Deviation) => {
       ? `is delayed, at most until another one for ${peer} arrives`
       : `takes ${ms(value)}`;
   const fate = FATES[value] ?? `keeps its ${value} unsynced changes`;
-  const cutVersion = /^\d/.test(value) ? 2 : 1;
+  const cutVersion = /^(?:\d|all)/.test(value) ? 2 : 1;
   const write = `a write of ${host} to ${peer}`;
-  const merge =
-    value === "previous"
-      ? `two writes of ${host} to ${peer} arrive as one`
-      : `${write} joins the one before it, and ${cutText(value)}`;
+  const merge = /^\d/.test(value)
+    ? `${write} joins the one before it, and ${cutText(value)}`
+    : `${value === "all" ? "several" : "two"} writes of ${host} to ${peer} arrive as one`;
   const busy = `${host} is busy for ${ms(parseInt(value))}`;
   const table: Readonly<Record<string, Traits>> = {
     start: [1, "moved event", `${host} starts ${ms(Number(value) - 1)} late`],
@@ -47,6 +46,11 @@ export const traitsOf = (deviation: Deviation) => {
     split: [cutVersion, "moved event", `${write} ${cutText(value)}`],
     merge: [cutVersion, "choice", merge],
     close: [1, "choice", `a connection of ${host} ends with ${value}`],
+    accept: [2, "choice", `${peer} accepts a connection only after ${host} has seen it connect`],
+    reset: [2, "choice", `${host} closes a connection with unread data, which resets it`],
+    window: [2, "choice", `a connection of ${host} has small buffers, so its writes stall`],
+    port: [2, "choice", `${host} reads a message port before its other I/O`],
+    size: [2, "choice", `${host} reads a file only up to the size that it had before`],
     unsynced: [1, "choice", `after the power loss, ${fileText(rest)} ${fate}`],
     write: [1, "choice", `a write of ${host} to its full disk succeeds in part`],
     fsync: [1, "choice", `after a failed fsync of ${host}, the data can still be saved`],
