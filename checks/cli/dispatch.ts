@@ -6,10 +6,10 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { isLink } from "../analyses/play/link.ts";
 import { UsageError } from "../base/errors.ts";
-import { type CommandName, DECLARED, type Flags } from "./commands/all.ts";
+import type { CommandName, Flags } from "./commands/all.ts";
 import { OF_ALL_CHECKS, OF_MODELS, OF_ONE_CHECK, OF_WORLDS } from "./commands/checking.ts";
 import { OF_PATHS } from "./commands/understanding.ts";
-import { type DeclaredCommand, flagOf } from "./options/declaration.ts";
+import { flagOf } from "./options/declaration.ts";
 
 /** The exit status; nothing for a command that has succeeded by ending. */
 type Ending = Promise<number | void>;
@@ -18,16 +18,6 @@ type Ending = Promise<number | void>;
 type Action<F> =
   | ((operand: never, flags: F, command: Command) => Ending)
   | ((first: never, second: never, flags: F) => Ending);
-
-interface Runnable {
-  readonly declared: DeclaredCommand & { readonly name: string };
-  readonly load: () => Promise<(...parsed: never[]) => Ending>;
-}
-
-const runs = <Name extends CommandName>(
-  name: Name,
-  load: () => Promise<Action<Flags<Name>>>,
-): Runnable => ({ declared: { name, ...DECLARED[name] }, load });
 
 /** @throws UsageError if one of the options was given. */
 const refuse = (flags: object, options: object, why: (option: string) => string): void => {
@@ -105,40 +95,27 @@ const dispatchReplay = async (file: string, flags: Flags<"replay">): Promise<num
   return (await import("./actions/replay.ts")).runReplay(file, flags);
 };
 
-/** The commands by purpose, under their headings and in the order of `strategos help`. */
-export const COMMANDS: Readonly<Record<string, readonly Runnable[]>> = {
-  "Checking a model:": [
-    runs("check", async () => dispatchCheck),
-    runs("simulate", async () => dispatchSimulate),
-    runs("bounds", async () => (await import("./actions/bounds.ts")).runBounds),
-  ],
-  "Understanding a result:": [
-    runs("explore", async () => (await import("./actions/explore.ts")).runExplore),
-    runs("replay", async () => dispatchReplay),
-    runs("witness", async () => (await import("./actions/witness.ts")).runWitness),
-    runs("scenes", async () => (await import("./actions/scenes.ts")).runScenes),
-  ],
-  "Real code and recorded histories:": [
-    runs("conform", async () => (await import("./actions/conform.ts")).runConform),
-    runs("validate", async () => (await import("./actions/validate.ts")).runValidate),
-    runs("test", async () => (await import("./actions/test.ts")).runTest),
-    runs("linearize", async () => (await import("./actions/linearize.ts")).runLinearize),
-    runs("transactions", async () => (await import("./actions/transactions.ts")).runTransactions),
-  ],
-  "Running a protocol:": [
-    runs("cluster", async () => (await import("./actions/cluster.ts")).runCluster),
-    runs("serve", async () => (await import("./actions/serve.ts")).runServe),
-    runs("node", async () => (await import("./actions/node.ts")).runNode),
-  ],
-  "The catalogue:": [
-    runs("list", async () => (await import("./actions/list.ts")).runList),
-    runs("gallery", async () => (await import("./actions/gallery.ts")).runGallery),
-    runs("compare", async () => (await import("./actions/compare.ts")).runCompare),
-    runs("split-brain", async () => (await import("./actions/compare.ts")).runSplitBrain),
-  ],
-  "Projects and CI:": [
-    runs("init", async () => (await import("./actions/init.ts")).runInit),
-    runs("merge", async () => (await import("./actions/merge.ts")).runMerge),
-    runs("worker", async () => (await import("./actions/worker.ts")).runWorker),
-  ],
-};
+export const ACTIONS: Readonly<Record<string, () => Promise<(...parsed: never[]) => Ending>>> = {
+  check: async () => dispatchCheck,
+  simulate: async () => dispatchSimulate,
+  bounds: async () => (await import("./actions/bounds.ts")).runBounds,
+  explore: async () => (await import("./actions/explore.ts")).runExplore,
+  replay: async () => dispatchReplay,
+  witness: async () => (await import("./actions/witness.ts")).runWitness,
+  scenes: async () => (await import("./actions/scenes.ts")).runScenes,
+  conform: async () => (await import("./actions/conform.ts")).runConform,
+  validate: async () => (await import("./actions/validate.ts")).runValidate,
+  test: async () => (await import("./actions/test.ts")).runTest,
+  linearize: async () => (await import("./actions/linearize.ts")).runLinearize,
+  transactions: async () => (await import("./actions/transactions.ts")).runTransactions,
+  cluster: async () => (await import("./actions/cluster.ts")).runCluster,
+  serve: async () => (await import("./actions/serve.ts")).runServe,
+  node: async () => (await import("./actions/node.ts")).runNode,
+  list: async () => (await import("./actions/list.ts")).runList,
+  gallery: async () => (await import("./actions/gallery.ts")).runGallery,
+  compare: async () => (await import("./actions/compare.ts")).runCompare,
+  "split-brain": async () => (await import("./actions/compare.ts")).runSplitBrain,
+  init: async () => (await import("./actions/init.ts")).runInit,
+  merge: async () => (await import("./actions/merge.ts")).runMerge,
+  worker: async () => (await import("./actions/worker.ts")).runWorker,
+} satisfies { readonly [Name in CommandName]: () => Promise<Action<Flags<Name>>> };

@@ -1,7 +1,8 @@
 /** Builds the program from its commands, and has its help. */
 import { Command } from "commander";
 import { UsageError } from "../base/errors.ts";
-import { COMMANDS } from "./dispatch.ts";
+import { DECLARED } from "./commands/all.ts";
+import { ACTIONS } from "./dispatch.ts";
 import { describeCommand } from "./options/declaration.ts";
 
 const DESCRIPTION = "A model checker, simulator and test harness for distributed protocols.";
@@ -48,16 +49,13 @@ export const programOf = (version: string, done: (status: number) => void): Comm
     .showSuggestionAfterError(false)
     .configureOutput({ outputError: () => {} })
     .exitOverride();
-  for (const [heading, commands] of Object.entries(COMMANDS)) {
-    program.commandsGroup(heading);
-    for (const { declared, load } of commands) {
-      const command = describeCommand(program.command(declared.name), declared);
-      command.action(async () => {
-        const parsed = [...command.processedArgs, withFormat(command.opts()), command];
-        const action = await load();
-        done((await action(...(parsed as never[]))) ?? 0);
-      });
-    }
+  for (const [name, declared] of Object.entries(DECLARED)) {
+    const command = describeCommand(program.command(name), declared);
+    command.action(async () => {
+      const parsed = [...command.processedArgs, withFormat(command.opts()), command];
+      const action = await ACTIONS[name]!();
+      done((await action(...(parsed as never[]))) ?? 0);
+    });
   }
   // The implicit `help` command joins a group only if it is enabled explicitly.
   program.commandsGroup("Help:").helpCommand("help [COMMAND]", "show the options of a command");

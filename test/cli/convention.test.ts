@@ -2,12 +2,17 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { COMMANDS } from "../../checks/cli/dispatch.ts";
-import { flagOf, longName, OLDER_SPELLINGS } from "../../checks/cli/options/declaration.ts";
+import { DECLARED } from "../../checks/cli/commands/all.ts";
+import {
+  type DeclaredCommand,
+  flagOf,
+  longName,
+  OLDER_SPELLINGS,
+} from "../../checks/cli/options/declaration.ts";
 import { programOf } from "../../checks/cli/program.ts";
 import { root, strategosHere, temporaryFolder } from "./strategos.ts";
 
-const commands = Object.values(COMMANDS).flatMap((group) => group.map(({ declared }) => declared));
+const commands = Object.entries<DeclaredCommand>(DECLARED).map(([name, one]) => ({ name, ...one }));
 
 const shown = commands.flatMap(({ name: command, options }) =>
   Object.entries(options)

@@ -1,5 +1,5 @@
 /** The declarations of all commands, by name. */
-import type { ValuesOf } from "../options/declaration.ts";
+import { underHeading, type ValuesOf } from "../options/declaration.ts";
 import { catalogueCommands } from "./catalogue.ts";
 import { checkingCommands } from "./checking.ts";
 import { historiesCommands } from "./histories.ts";
@@ -8,14 +8,15 @@ import { realCodeCommands } from "./real-code.ts";
 import { runningCommands } from "./running.ts";
 import { understandingCommands } from "./understanding.ts";
 
+/** By purpose, in the order of `strategos help`. */
 export const DECLARED = {
-  ...catalogueCommands,
-  ...checkingCommands,
-  ...historiesCommands,
-  ...projectsCommands,
-  ...realCodeCommands,
-  ...runningCommands,
-  ...understandingCommands,
+  ...underHeading("Checking a model:", checkingCommands),
+  ...underHeading("Understanding a result:", understandingCommands),
+  ...underHeading("Real code and recorded histories:", realCodeCommands),
+  ...underHeading("Real code and recorded histories:", historiesCommands),
+  ...underHeading("Running a protocol:", runningCommands),
+  ...underHeading("The catalogue:", catalogueCommands),
+  ...underHeading("Projects and CI:", projectsCommands),
 };
 
 export type CommandName = keyof typeof DECLARED;

@@ -29,7 +29,7 @@ export interface DeclaredOption<Value = unknown> {
 /** Each option under the name by which code reads its value. */
 type Options = Readonly<Record<string, DeclaredOption>>;
 
-export interface DeclaredCommand {
+export interface DeclaredCommand extends Pick<DeclaredOption, "group"> {
   readonly description: string;
   /** The help of each argument, by its usage, such as `<MODEL>`. */
   readonly operands: Readonly<Record<string, string>>;
@@ -80,8 +80,9 @@ export const noted = <Value>(
   older?: OlderSpelling,
 ): DeclaredOption<Value> => ({ ...shared, note, ...(older && { older }) });
 
-export const underHeading = <O extends Options>(group: string, options: O): O =>
-  Object.fromEntries(Object.entries(options).map(([name, one]) => [name, { ...one, group }])) as O;
+/** Puts options, or commands, under one heading of the help. */
+export const underHeading = <T extends Record<string, object>>(group: string, all: T): T =>
+  Object.fromEntries(Object.entries(all).map(([name, one]) => [name, { ...one, group }])) as T;
 
 /** Spellings of earlier releases and of Maelstrom, with the option that each now stands for. */
 export const OLDER_SPELLINGS = {
@@ -119,8 +120,8 @@ export const wordsOfFlags = <Name extends string>(
 export const longName = ({ usage }: DeclaredOption): string => /--[\w-]+/.exec(usage)![0];
 
 export const describeCommand = (command: Command, declared: DeclaredCommand): Command => {
-  const { description, operands, options, note = "", examples } = declared;
-  command.description(description);
+  const { description, operands, options, note = "", examples, group = "" } = declared;
+  command.description(description).helpGroup(group);
   for (const [usage, help] of Object.entries(operands)) command.argument(usage, help);
   for (const [key, one] of Object.entries(options))
     for (const spelling of spellings(key, one)) command.addOption(spelling);
