@@ -9,7 +9,7 @@ import type { Leader } from "../../reports/harness/cluster-text.ts";
 import { urlOf } from "./addresses.ts";
 import type { Service } from "./service.ts";
 
-export interface JsonResponse {
+interface JsonResponse {
   readonly status: number;
   readonly body: Readonly<Record<string, unknown>>;
 }

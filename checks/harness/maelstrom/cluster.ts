@@ -180,12 +180,8 @@ export class PipeCluster implements NemesisTarget {
     await Promise.all(killed);
   }
 
-  pause(names: readonly string[]): void {
-    for (const node of this.#named(names)) node.pause();
-  }
-
-  resume(names: readonly string[]): void {
-    for (const node of this.#named(names)) node.resume();
+  setPaused(names: readonly string[], isPaused: boolean): void {
+    for (const node of this.#named(names)) node.setPaused(isPaused);
   }
 
   disturb(fault: Disturbance): Injected {

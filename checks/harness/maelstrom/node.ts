@@ -82,16 +82,11 @@ export class ProgramNode {
     this.#options.onDrain();
   }
 
-  pause(): void {
-    if (this.state !== "up") return;
-    this.#options.supervisor.pause(this.name);
-    this.state = "paused";
-  }
-
-  resume(): void {
-    if (this.state !== "paused") return;
-    this.#options.supervisor.resume(this.name);
-    this.serve();
+  setPaused(isPaused: boolean): void {
+    if (this.state !== (isPaused ? "up" : "paused")) return;
+    this.#options.supervisor.setPaused(this.name, isPaused);
+    if (isPaused) this.state = "paused";
+    else this.serve();
   }
 
   write(text: string): void {

@@ -24,8 +24,7 @@ export interface NemesisTarget {
   /** Resolves once the nodes take requests, or the run has ended. */
   start(nodes: readonly string[]): Promise<void>;
   crash(nodes: readonly string[]): Promise<void>;
-  pause(nodes: readonly string[]): void;
-  resume(nodes: readonly string[]): void;
+  setPaused(nodes: readonly string[], isPaused: boolean): void;
   /** Applies a fault to the network. */
   disturb(fault: Disturbance, name: LinkFaultName, random: Random): Injected;
 }
@@ -129,8 +128,8 @@ export const injectFault = async (
   if (isLinkFault(name)) return target.disturb(linkFault(target, name, random), name, random);
   if (name === "pause") {
     const victims = chooseVictims(target, random, ["one", "minority"]);
-    target.pause(victims);
-    return { description: nodeListText(victims), heal: () => target.resume(victims) };
+    target.setPaused(victims, true);
+    return { description: nodeListText(victims), heal: () => target.setPaused(victims, false) };
   }
   const victims = chooseVictims(target, random, ["one", "minority", "all"]);
   await target.crash(victims);

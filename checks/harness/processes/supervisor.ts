@@ -43,12 +43,8 @@ export class Supervisor {
     };
   }
 
-  pause(node: string): void {
-    this.#slots.get(node)?.group?.signal("SIGSTOP");
-  }
-
-  resume(node: string): void {
-    this.#slots.get(node)?.group?.signal("SIGCONT");
+  setPaused(node: string, isPaused: boolean): void {
+    this.#slots.get(node)?.group?.signal(isPaused ? "SIGSTOP" : "SIGCONT");
   }
 
   /** Kills the node's whole process group, and resolves once its output is read. */

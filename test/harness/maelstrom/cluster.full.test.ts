@@ -135,12 +135,12 @@ it("lets a node use a service before it answers init", async () => {
 
 it("keeps the messages of a paused node until it resumes", async () => {
   const { cluster, on, journal, typesAt } = await started();
-  cluster.pause(["n1"]);
+  cluster.setPaused(["n1"], true);
   await on("n0", 'send("n1", {type: "waits"})');
   const types = typesAt("n1");
   await on("n0", "0");
   expect(journal.map(({ body }) => body.type)).not.toContain("waits");
-  cluster.resume(["n1"]);
+  cluster.setPaused(["n1"], false);
   expect(await types).toEqual(["init", "topology", "waits"]);
 });
 

@@ -55,12 +55,8 @@ export class ChaosCluster implements NemesisTarget {
     await Promise.all(nodes.map((node) => this.supervisor.kill(node)));
   }
 
-  pause(nodes: readonly string[]): void {
-    for (const node of nodes) this.supervisor.pause(node);
-  }
-
-  resume(nodes: readonly string[]): void {
-    for (const node of nodes) this.supervisor.resume(node);
+  setPaused(nodes: readonly string[], isPaused: boolean): void {
+    for (const node of nodes) this.supervisor.setPaused(node, isPaused);
   }
 
   disturb({ description, drops }: Disturbance, name: string, random: FaultRandom): Injected {

@@ -4,15 +4,9 @@ import type { Workload } from "../../run/workload.ts";
 import { bank, type BankCall } from "../../workloads/bank.ts";
 import { keyValue, type KeyValueCall } from "../../workloads/key-value.ts";
 import type { KeyOptions } from "../../workloads/keys.ts";
-import { type JsonResponse, requestJson } from "../http-client.ts";
+import { requestJson } from "../http-client.ts";
 
-/** Returns the body of a success, or of one of the `expected` errors. Throws for others. */
-type Send = (
-  method: string,
-  path: string,
-  body?: string,
-  expected?: readonly string[],
-) => Promise<JsonResponse["body"]>;
+type Send = ReturnType<typeof sendTo>;
 
 export interface HttpWorkload<R extends Request = Request> {
   readonly workload: Workload<R>;
@@ -43,10 +37,13 @@ export const bankClient = (): HttpWorkload<BankCall> => ({
   },
 });
 
-/** Takes an error's `outcome` at its word, so that a wrong one shows in the history. */
+/**
+ * A request returns the body of a success, or of one of the `expected` errors, and throws for others.
+ * It takes an error's `outcome` at its word, so that a wrong one shows in the history.
+ */
 export const sendTo =
-  (url: string, signal: AbortSignal): Send =>
-  async (method, path, text, expected = []) => {
+  (url: string, signal: AbortSignal) =>
+  async (method: string, path: string, text?: string, expected: readonly string[] = []) => {
     const { status, body } = await requestJson(method, url + path, signal, text).catch(
       (error: NodeJS.ErrnoException) => {
         throw error.code === "ECONNREFUSED" ? new Failed("connection refused") : error;
