@@ -24,6 +24,16 @@ export function* chunksOf(descriptor: number, start: number | null = 0): Generat
   }
 }
 
+/** Closes the file also if only its first chunks are taken. */
+export function* fileBytes(file: string): Generator<Buffer> {
+  const descriptor = openSync(file, "r");
+  try {
+    yield* chunksOf(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
 const isGzip = (head: Buffer): boolean => head[0] === 0x1f && head[1] === 0x8b;
 
 export const isDamagedGzip = (error: unknown): boolean =>

@@ -1,11 +1,11 @@
 /** Streams a log from a file, a pipe or standard input, compressed or not. */
-import { closeSync, constants, createReadStream, openSync } from "node:fs";
+import { constants, createReadStream, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { LogParser, type Warn } from "../../analyses/validate/input/log-parser.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { LogSource, ParsedLine } from "../../results/log.ts";
-import { assertText, type Bytes, chunksOf, isDamagedGzip, uncompressed } from "../files/bytes.ts";
+import { assertText, type Bytes, fileBytes, isDamagedGzip, uncompressed } from "../files/bytes.ts";
 import { inPath, whyUnreadable, withinFile } from "../files/errors.ts";
 import { type Decode, lenientDecoderFor } from "../files/text.ts";
 import { statOf } from "./log-files.ts";
@@ -22,15 +22,6 @@ export const logSourceOf = (file: string, reading: Reading, ending?: AbortSignal
   const name = file === "-" ? "stdin" : file;
   return { name, batches: neverBlocking(batchesOf(name, pipeBytes(file), reading), ending) };
 };
-
-function* fileBytes(file: string): Generator<Buffer> {
-  const descriptor = openSync(file, "r");
-  try {
-    yield* chunksOf(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
 
 const pipeBytes = (file: string): Bytes => {
   if (file === "-") return process.stdin;

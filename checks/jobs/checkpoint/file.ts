@@ -5,6 +5,7 @@
  */
 import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { fileBytes } from "../../io/files/bytes.ts";
 import type { Block } from "../../results/checkpoints.ts";
 
 /**
@@ -50,39 +51,30 @@ const word = (number: number): Buffer => {
   return bytes;
 };
 
-export type Inspection =
-  | {
-      readonly kind: "intact";
-      readonly format: number;
-      readonly checksum: number;
-      readonly header: unknown;
-    }
-  | { readonly kind: "other-format"; readonly format: string }
-  | { readonly kind: "damaged" };
+/** The format that a file's first line states. @throws Error if it cannot be read. */
+export const formatOf = (file: string): string | undefined => {
+  const [head] = fileBytes(file);
+  return ANY_FIRST_LINE.exec(head?.toString("utf8", 0, 2 * FIRST_LINE.length) ?? "")?.[1];
+};
 
-/** Reads a whole file, to verify its checksum. @throws Error if it cannot be read. */
-export const inspectCheckpoint = (file: string): Inspection =>
-  reading(file, (reader) => {
-    const format = reader.format();
-    if (format === undefined) return { kind: "damaged" };
-    if (!READABLE.test(format)) return { kind: "other-format", format };
+/**
+ * Reads a whole file, to verify its checksum. Returns null if it is damaged, and the reason if its
+ * format is not supported. @throws Error if it cannot be read.
+ */
+export const inspectCheckpoint = (file: string) => {
+  const format = formatOf(file);
+  if (format === undefined) return null;
+  if (!READABLE.test(format))
+    return `it has format ${format}, and this strategos reads 1 to ${CHECKPOINT_FORMAT}`;
+  const reader = new Reader(file);
+  try {
     let checksum = 0;
     for (let at = 0; at < reader.end; at += PIECE)
       checksum = crc32(reader.read(at, Math.min(PIECE, reader.end - at)), checksum);
-    if (!reader.read(reader.end, WORD).equals(word(checksum))) return { kind: "damaged" };
+    if (!reader.read(reader.end, WORD).equals(word(checksum))) return null;
     const [header] = reader.blocks();
     const json: unknown = JSON.parse(String(header!.bytes()));
-    return { kind: "intact", format: Number(format), checksum, header: json };
-  });
-
-/** The format that a file's first line states. @throws Error if it cannot be read. */
-export const formatOf = (file: string): string | undefined =>
-  reading(file, (reader) => reader.format());
-
-const reading = <T>(file: string, read: (reader: Reader) => T): T => {
-  const reader = new Reader(file);
-  try {
-    return read(reader);
+    return { format: Number(format), checksum, header: json };
   } finally {
     reader.close();
   }
@@ -116,10 +108,6 @@ class Reader {
     for (let more = 1; more > 0 && done < length; done += more)
       more = readSync(this.#opened, this.#buffer, done, length - done, at + done);
     return this.#buffer.subarray(0, done);
-  }
-
-  format(): string | undefined {
-    return ANY_FIRST_LINE.exec(this.read(0, 2 * FIRST_LINE.length).toString())?.[1];
   }
 
   *blocks(): Generator<Block> {

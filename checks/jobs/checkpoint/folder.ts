@@ -51,13 +51,11 @@ interface Header extends SavedCheck {
 
 export class CheckpointFolder implements Checkpoints {
   readonly settings: FolderSettings;
+  readonly assumptions: readonly string[];
 
   constructor(settings: FolderSettings) {
     this.settings = settings;
-  }
-
-  get assumptions(): readonly string[] {
-    return this.settings.assumptions ?? [];
+    this.assumptions = settings.assumptions ?? [];
   }
 
   open(search: string): CheckpointLog {
@@ -146,13 +144,11 @@ class FileLog implements CheckpointLog {
     const files = this.#files(EXTENSION);
     while (this.#count < files.length) {
       const file = this.#fileOf(this.#count + 1);
-      const found = files.includes(file) ? inspectCheckpoint(file) : null;
-      if (found?.kind === "other-format")
-        throw this.refusal(
-          `it has format ${found.format}, and this strategos reads 1 to ${CHECKPOINT_FORMAT}`,
-        );
-      if (found?.kind !== "intact" || (found.header as Header).previous !== this.#checksum) {
-        const what = `${this.#nameOf(this.#count + 1)} is ${found === null ? "missing" : "damaged"}`;
+      const isThere = files.includes(file);
+      const found = isThere ? inspectCheckpoint(file) : null;
+      if (typeof found === "string") throw this.refusal(found);
+      if (found === null || (found.header as Header).previous !== this.#checksum) {
+        const what = `${this.#nameOf(this.#count + 1)} is ${isThere ? "damaged" : "missing"}`;
         if (this.#count === 0) throw this.refusal(what);
         this.#useless = files.slice(this.#count).toReversed();
         return this.#owner.note(`${what}; ${this.#survivor}`);
