@@ -1,4 +1,5 @@
 /** The executor on forked processes. The main process works too, and forks if the batch lasts. */
+import { EventEmitter, once } from "node:events";
 import { host } from "../base/host/host.ts";
 import { shownFiles } from "../base/host/paths.ts";
 import { adoptReads } from "../io/modules/reads.ts";
@@ -44,7 +45,8 @@ export class Pool<Value> {
   /** Jobs from this index on are not needed. */
   #end: number;
   #isClosed = false;
-  readonly #waiting: (() => void)[] = [];
+  /** Wakes the loops that wait for an outcome, or for a job to become free. */
+  readonly #events = new EventEmitter();
 
   constructor(batch: JobBatch<Value>, size: number) {
     this.#batch = batch;
@@ -70,8 +72,8 @@ export class Pool<Value> {
           if ("error" in outcome) throw outcome.error;
           yield outcome.value;
           this.#outcomes.delete(this.#awaited++);
-          this.#notify();
-        } else if (this.#partial === null) await this.#change();
+          this.#events.emit("change");
+        } else if (this.#partial === null) await once(this.#events, "change");
         else return yield* [this.#partial, ...this.#complete()];
       }
     } finally {
@@ -88,21 +90,13 @@ export class Pool<Value> {
     return inOrder.flatMap(([, outcome]) => ("error" in outcome ? [] : [outcome.value]));
   }
 
-  #change(): Promise<void> {
-    return new Promise((resolve) => this.#waiting.push(resolve));
-  }
-
-  #notify(): void {
-    for (const wake of this.#waiting.splice(0)) wake();
-  }
-
   /** A repeatable batch ends with the partial value of the main process; others with all begun. */
   #interrupt(): void {
     this.#own.controller.abort();
     if (this.#isRepeatable) return;
     this.#end = Math.min(this.#end, this.#unbegun);
     for (const worker of this.#workers.keys()) worker.interrupt();
-    this.#notify();
+    this.#events.emit("change");
   }
 
   /** The first job before `end` without an outcome that passes a test; `IDLE` if there is none. */
@@ -132,7 +126,7 @@ export class Pool<Value> {
   async #work(): Promise<void> {
     while (!this.#isClosed && this.#partial === null) {
       const index = this.#nextHere();
-      await (index === IDLE ? this.#change() : this.#runHere(index));
+      await (index === IDLE ? once(this.#events, "change") : this.#runHere(index));
       // Small jobs never yield to the event loop, where workers get their next ones.
       await host.pause();
     }
@@ -166,7 +160,7 @@ export class Pool<Value> {
       this.#receive(index, { error });
     }
     this.#own = { index: IDLE, controller };
-    this.#notify();
+    this.#events.emit("change");
   }
 
   #isNeeded(index: number): boolean {
@@ -205,11 +199,11 @@ export class Pool<Value> {
       this.#workers.set(worker, index);
       const reply = await worker.run(this.#batch.jobAt(index), this.#begin(index));
       isUsable = this.#workers.has(worker) && (await this.#accept(index, reply));
-      this.#notify();
+      this.#events.emit("change");
     }
     this.#workers.delete(worker);
     worker.end();
-    this.#notify();
+    this.#events.emit("change");
   }
 
   /** Returns whether the worker may go on. */
@@ -237,6 +231,6 @@ export class Pool<Value> {
     for (const worker of this.#workers.keys()) worker.end();
     this.#workers.clear();
     this.#processes = 1;
-    this.#notify();
+    this.#events.emit("change");
   }
 }

@@ -213,9 +213,6 @@ export const digestVariables = (names: readonly string[]): Variables =>
     }),
   );
 
-export const variablesIn = (sources: ModuleSources): Variables =>
-  digestVariables(namedVariables(sources));
-
 /** The first name under which two records differ. */
 export const firstDifferentKey = (one: Variables = {}, other: Variables = {}): string | undefined =>
   Object.keys({ ...one, ...other }).find((name) => one[name] !== other[name]);

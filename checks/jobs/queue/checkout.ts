@@ -8,10 +8,11 @@ import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { isModule } from "../../io/loaders/load-model.ts";
 import { NO_STAMP, stampOf, watching } from "../../io/modules/module-imports.ts";
 import {
+  digestVariables,
   firstDifferentKey,
+  namedVariables,
   readEngine,
   readSources,
-  variablesIn,
 } from "../../io/modules/source-digest.ts";
 import { nameOfModule } from "../job.ts";
 import { QUEUE_FORMAT, type Manifest } from "./format.ts";
@@ -24,7 +25,7 @@ const sourcesOfAll = (names: readonly string[]) => {
   const files = new Set(all.flatMap((sources) => [...sources.files.keys()]));
   return {
     digest: shortHash(all.map(({ digest }) => digest).join()),
-    variables: Object.fromEntries(all.flatMap((sources) => Object.entries(variablesIn(sources)))),
+    variables: digestVariables(all.flatMap(namedVariables)),
     files: [...files],
   };
 };

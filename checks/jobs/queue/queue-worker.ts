@@ -167,11 +167,7 @@ export class QueueWorker {
     };
     const renewing = setInterval(renew, Math.min(1_000, run.consumer.config.ack_wait! / 4e6));
     announce();
-    try {
-      await this.#handle(run, message, index, child);
-    } finally {
-      clearInterval(renewing);
-    }
+    await this.#handle(run, message, index, child).finally(() => clearInterval(renewing));
   }
 
   async #handle(run: Run, message: JsMsg, index: number, child: JobProcess): Promise<void> {
