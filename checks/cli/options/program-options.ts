@@ -16,13 +16,7 @@ export type RunFlags = Flags<"test"> | Flags<"cluster">;
 const MAX = { nodes: 200, clients: 10_000, keys: 10_000, steps: 1000, seconds: 86_400 };
 
 /** @throws UsageError */
-export const programOptions = (
-  args: readonly string[],
-  flags: Flags<"test">,
-): Omit<ProgramOptions, "folder"> & {
-  readonly seed: number;
-  readonly names: readonly string[];
-} => {
+export const programOptions = (args: readonly string[], flags: Flags<"test">) => {
   const { bin, workload = "lin-kv", seed = randomSeed() } = flags;
   if (bin === undefined || bin === "")
     throw new UsageError("name the program to test, as in --bin ./my-node");
@@ -43,7 +37,7 @@ export const programOptions = (
     faults: flags.fault,
     seed,
     levels: flags.consistency?.map(levelNamed),
-  };
+  } satisfies Omit<ProgramOptions, "folder">;
 };
 
 /** @throws UsageError */

@@ -9,20 +9,15 @@ import { defaultExportOf, exportsAt } from "./load-model.ts";
 
 const ADAPTER = /^strategos\/impl\/adapters\/[^/]+\/([^/]+)$/;
 
-interface LoadedAdapter {
-  readonly adapter: Adapter | AsyncAdapter;
-  /** The adapter's path relative to the current folder; null for a bundled adapter. */
-  readonly impl: string | null;
-}
-
 /**
  * Loads the adapter at `path`, or else the bundled adapter for the model.
+ * @returns also its path from the current folder; null for a bundled adapter.
  * @throws UsageError if there is none, or the module does not export an adapter.
  */
 export const loadAdapter = async (
   model: string,
   path: string | undefined,
-): Promise<LoadedAdapter> => {
+): Promise<{ adapter: Adapter | AsyncAdapter; impl: string | null }> => {
   if (path !== undefined)
     return { adapter: await adapterAt(path), impl: relative("", resolve(path)) };
   // Loading every bundled implementation would take longer than a small comparison.

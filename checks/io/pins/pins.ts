@@ -4,18 +4,11 @@
 import { grouped } from "../../base/text.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 
-export interface TextRange {
-  readonly start: number;
-  readonly end: number;
-  /** The 1-based line number. */
-  readonly line: number;
-}
-
 /**
- * The source range of the number literal of an expected count in a model; null if it is missing or
- * ambiguous.
+ * The source range and 1-based line of the number literal of an expected count in a model; null if it
+ * is missing or ambiguous.
  */
-export const locatePin = (source: string, pin: ChangedCount): TextRange | null => {
+export const locatePin = (source: string, pin: ChangedCount) => {
   const tokens = tokensOf(source);
   const roots = tokens.flatMap((_, at) => rootAt(tokens, at, pin));
   if (roots.length !== 1) return null;

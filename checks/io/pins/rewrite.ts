@@ -8,7 +8,7 @@ import { fileNamed, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { grouped } from "../../base/text.ts";
 import { sanitize, wrapped } from "../../reports/render/terminal.ts";
 import type { UpdateStatus } from "../../reports/suite/reporter.ts";
-import type { ChangedCount, CheckResult } from "../../results/check-all-report.ts";
+import type { ChangedCount, CheckAllReport, CheckResult } from "../../results/check-all-report.ts";
 import { replaceFile } from "../files/atomic-files.ts";
 import { forOption } from "../files/errors.ts";
 import type { Loaded } from "../loaders/load-model.ts";
@@ -63,14 +63,8 @@ const updateText = ({ file, line, of, name, figure, from, to }: Update): string 
 /** A model's source file, with its text at the time of loading. */
 type ModelSource = ReturnType<typeof readModelSource>;
 
-interface Update extends ChangedCount {
-  readonly file: string;
-  /**
-   * Source line of the expected count; null if no unambiguous number literal was found, so that it
-   * must be edited by hand.
-   */
-  readonly line: number | null;
-}
+/** Its `line` is null if no unambiguous number literal was found, so that it must be edited by hand. */
+type Update = NonNullable<CheckAllReport["updated"]>[number];
 
 /**
  * Reads the source file of a model.
