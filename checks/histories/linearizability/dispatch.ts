@@ -1,4 +1,5 @@
 /** Selects the checking algorithm for a history: a fast path, or the general search. */
+import { firstFound } from "../../base/collections.ts";
 import type { Refuted, ResumableSearch } from "./decide.ts";
 import { isQueueLinearizable, isRegisterLinearizable } from "./fast-paths.ts";
 import { type Guarantee, type HistorySpec, type Operation, takesInitial } from "./history.ts";
@@ -49,13 +50,11 @@ export const fastPathVerdict = (
 export const refuteWithoutSearch = (
   parts: readonly (readonly Operation[])[],
   spec: HistorySpec,
-): Refuted | null => {
-  for (const [part, operations] of parts.entries()) {
+): Refuted | null =>
+  firstFound(parts, (operations, part) => {
     const conflict = lostDataIn(operations, spec);
-    if (conflict !== null) return { verdict: "no", part, reached: Infinity, conflict };
-  }
-  return null;
-};
+    return conflict && { verdict: "no", part, reached: Infinity, conflict };
+  });
 
 const lostDataIn = (
   part: readonly Operation[],
@@ -63,9 +62,8 @@ const lostDataIn = (
 ): readonly Operation[] | null => {
   if (guarantee !== "linearizable" || !takesInitial(object)) return null;
   if (object !== "multi-register") return findLostData(part, initial);
-  for (const origins of projectionsOf(part)) {
+  return firstFound(projectionsOf(part), (origins) => {
     const conflict = findLostData([...origins.keys()], sortedJson(initial));
-    if (conflict !== null) return conflict.map((projected) => origins.get(projected)!);
-  }
-  return null;
+    return conflict && conflict.map((projected) => origins.get(projected)!);
+  });
 };

@@ -1,4 +1,5 @@
 /** Adapts a sequential specification written by the user, of which nothing can be assumed. */
+import { firstFound } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
@@ -82,11 +83,8 @@ const defectOf = (value: unknown, depth = 0): string | null => {
   const prototype = Object.getPrototypeOf(value);
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   if (!isPlain && !Array.isArray(value)) return notJson(`a ${value.constructor.name}`);
-  for (const part of Array.isArray(value) ? value : Object.values(value)) {
-    const defect = defectOf(part, depth + 1);
-    if (defect !== null) return defect;
-  }
-  return null;
+  const parts = Array.isArray(value) ? value : Object.values(value);
+  return firstFound(parts, (part) => defectOf(part, depth + 1));
 };
 
 const notJson = (what: string): string => `is not JSON: it contains ${what}`;

@@ -1,5 +1,5 @@
 /** The precedence order of a history, which determines the operations that may linearize next. */
-import { chunks, groupedBy } from "../../base/collections.ts";
+import { chunks, firstIndex, groupedBy } from "../../base/collections.ts";
 import type { Operation } from "./history.ts";
 import { isReadOnly } from "./validate.ts";
 import { sortedJson } from "./values.ts";
@@ -80,8 +80,7 @@ export const programOrder = (
   const pendingOf = (operation: number): PendingOperation => {
     const { client, start } = operations[operation]!;
     const chain = clients.indexOf(client);
-    const later = chains[chain]!.findIndex((index) => operations[index]!.start > start);
-    const position = later === -1 ? chains[chain]!.length : later;
+    const position = firstIndex(chains[chain]!, (index) => operations[index]!.start > start);
     return { operation, chain, position };
   };
   return {

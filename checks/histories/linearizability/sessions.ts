@@ -7,7 +7,7 @@
  * Without monotonic reads, a client cannot observe the order of other clients' writes. Monotonic
  * writes and writes-follow-reads are therefore checked together with monotonic reads.
  */
-import { groupedBy, cached } from "../../base/collections.ts";
+import { groupedBy, cached, increase } from "../../base/collections.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ResumableSearch } from "./decide.ts";
 import type { Guarantee, Operation } from "./history.ts";
@@ -144,14 +144,13 @@ const merge = (seen: Writes, past: Writes): number => {
 
 /** Detects a cycle in the ordering constraints on writes, by Kahn's topological sort. */
 const hasCycle = (later: ReadonlyMap<Operation, readonly Operation[]>): boolean => {
-  const before = new Map([...later.keys()].map((write) => [write, 0]));
-  for (const writes of later.values())
-    for (const write of writes) before.set(write, before.get(write)! + 1);
-  const free = [...before].flatMap(([write, count]) => (count === 0 ? [write] : []));
+  const before = new Map<Operation, number>();
+  for (const writes of later.values()) for (const write of writes) increase(before, write);
+  const free = [...later.keys()].filter((write) => !before.has(write));
   // Worklist: iterating over an array also visits the items pushed during the loop.
   for (const write of free)
     for (const next of later.get(write)!) {
-      before.set(next, before.get(next)! - 1);
+      increase(before, next, -1);
       if (before.get(next) === 0) free.push(next);
     }
   return free.length < later.size;
