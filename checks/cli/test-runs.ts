@@ -89,7 +89,7 @@ export const runTests = (flags: RunFlags, test: Test): Promise<ExitStatus> => {
 };
 
 /** Shows progress on standard error, and the logs if the flags ask for them. */
-const runWithProgress = async (
+const runWithProgress = (
   what: string,
   { logStderr }: RunFlags,
   test: Test,
@@ -108,11 +108,7 @@ const runWithProgress = async (
     log(`${what}: ${runProgressText(progress)}`);
   };
   const onLog = logStderr && ((node: string, text: string) => log(`${node}: ${text}`));
-  try {
-    return await test.run({ ...setting, onLog, onProgress }, log);
-  } finally {
-    line.clear();
-  }
+  return test.run({ ...setting, onLog, onProgress }, log).finally(line.clear);
 };
 
 const footerText = ({ report }: ProgramRun, folder: string, command: string, test: Test) => {

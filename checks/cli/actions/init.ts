@@ -8,10 +8,10 @@ import { isRecord } from "../../base/values.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { readText } from "../../io/files/text.ts";
-import { quote } from "../../model/schema/print.ts";
 import { initText } from "../../reports/catalogue/init-text.ts";
 import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
+import { badValue } from "../options/values.ts";
 
 export const runInit = (given: string | undefined, flags: Flags<"init">): Promise<ExitStatus> =>
   execute(flags, null, () => createStarter(given, flags));
@@ -20,7 +20,7 @@ const createStarter = (given: string | undefined, flags: Flags<"init">): Command
   const starter = flags.sim ? WORLD_STARTER : MODEL_STARTER;
   const name = given ?? starter.name;
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
-    throw new UsageError(`NAME: expected a word in kebab-case, actual ${quote(name)}`);
+    throw badValue("NAME", "a word in kebab-case", name);
   if (flags.ts && flags.js) throw new UsageError("--ts and --js are mutually exclusive");
   const project = projectHere();
   const language = flags.ts || (!flags.js && isHereOrAbove("tsconfig.json")) ? "ts" : "js";

@@ -64,12 +64,7 @@ export const runLinearize = async (
 };
 
 /** The options that a flag sets, or else the report of a run. */
-type Choices = Partial<
-  Pick<
-    CheckHistoryOptions,
-    "object" | "guarantee" | "initial" | "negativeBalances" | "marksFinalReads"
-  >
->;
+type Choices = Partial<CheckHistoryOptions>;
 
 const choicesOf = async (flags: Flags<"linearize">): Promise<Choices> => {
   const { object, initial } = flags;

@@ -6,7 +6,7 @@ import { fragmentOf, linkIn } from "../../analyses/play/link.ts";
 import { follow, type Followed } from "../../analyses/simulate/follow.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
-import { withDeadline } from "../../base/pacer.ts";
+import { cancellationBy, withDeadline } from "../../base/pacer.ts";
 import { commandLine, counted, optionWords } from "../../base/text.ts";
 import { decodedAs, readJson } from "../../io/files/json-file.ts";
 import { isOfWorld, type TraceFile, traceIn } from "../../io/files/trace-file.ts";
@@ -233,14 +233,13 @@ type Stop = NonNullable<Followed["stopped"]>;
  */
 const withinLimits = async <T>(
   signal: AbortSignal,
-  { timeout = Infinity }: Flags<"replay">,
+  { timeout }: Flags<"replay">,
   work: (whyStopped: () => Stop) => T,
 ): Promise<T> => {
-  const since = host.now();
+  const cancelled = cancellationBy({ timeout, signal });
   let stopped: Stop = "states";
   const isLate = (): boolean => {
-    if (signal.aborted || isInterruptPending()) stopped = "interrupt";
-    else if (host.now() - since >= timeout) stopped = "time";
+    stopped = isInterruptPending() ? "interrupt" : (cancelled() ?? "states");
     return stopped !== "states";
   };
   await host.pause();

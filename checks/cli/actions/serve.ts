@@ -5,15 +5,13 @@ import { isLoss, NEVER_RESTORE } from "../../harness/cluster/replacements.ts";
 import { serveNode } from "../../harness/cluster/serve-node.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
-import { quote } from "../../model/schema/print.ts";
 import type { Flags } from "../commands/all.ts";
+import { badValue } from "../options/values.ts";
 
 export const runServe = async (folder: string, flags: Flags<"serve">): Promise<void> => {
   const { listen } = flags;
   if (listen !== undefined && isIP(listen) === 0)
-    throw new UsageError(
-      `--listen: expected an IP address without a port, such as 0.0.0.0, actual ${quote(listen)}`,
-    );
+    throw badValue("--listen", "an IP address without a port, such as 0.0.0.0", listen);
   if (listen !== undefined && !/^(?:127\.|::1$)/.test(listen))
     printError(
       `HTTP has no authentication: whoever can reach this node on ${listen} can read and change everything`,

@@ -22,9 +22,5 @@ export const runWorker = async (
   const [processes, { signal }] = [processesFor(flags.jobs), stopSignal()];
   const served = ["the catalogue", ...checkout.modules].join(", ");
   say(`serves ${served} for ${queue.url}, ${counted(processes, "job")} at a time`);
-  try {
-    await new QueueWorker(connection, checkout, processes).work(signal);
-  } finally {
-    await connection.close();
-  }
+  await new QueueWorker(connection, checkout, processes).work(signal).finally(connection.close);
 };

@@ -1,11 +1,11 @@
 /** Parses `--fault NAME=N` and `--fault NAME.HOST=N`, and applies them to a world's budgets. */
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { quote } from "../../model/schema/print.ts";
 import { UNLIMITED } from "../../reports/render/terminal.ts";
 import { FAULTS, findFault } from "../../results/faults.ts";
 import type { WorldFaults } from "../../results/world-report.ts";
 import { isSides } from "../../sim/kernel/budgets.ts";
+import { badValue } from "./values.ts";
 
 /**
  * Overrides budgets. The world's other faults remain, as do its sides of a partition and its budgets
@@ -35,7 +35,6 @@ const FLAG = new RegExp(`^([^.=]+)(?:\\.([^=]+))?(?:=(\\d{1,9}|${UNLIMITED}))?$`
 const faultFlag = (text: string) => {
   const [, name = "", host = null, times = "1"] = FLAG.exec(text) ?? [];
   const fault = findFault(name, "simulator");
-  if (fault === undefined)
-    throw new UsageError(`--fault: expected NAME[=N] or NAME.HOST[=N], actual ${quote(text)}`);
+  if (fault === undefined) throw badValue("--fault", "NAME[=N] or NAME.HOST[=N]", text);
   return { fault, host, times: times === UNLIMITED ? Infinity : Number(times) };
 };

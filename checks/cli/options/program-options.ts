@@ -8,6 +8,7 @@ import { findFault } from "../../results/faults.ts";
 import { levelNamed, LEVELS } from "../../results/levels.ts";
 import type { Flags } from "../commands/all.ts";
 import { randomGiven } from "./given.ts";
+import { badValue } from "./values.ts";
 
 /** The flags that define any run under faults. */
 export type RunFlags = Flags<"test"> | Flags<"cluster">;
@@ -112,8 +113,6 @@ const namesOf = ({ nodeCount, nodes = "5" }: Flags<"test">): readonly string[] =
 const concurrencyOf = (typed: string, nodes: number): number => {
   const [, count, perNode] = /^([1-9]\d{0,8})(n?)$/i.exec(typed) ?? [];
   if (count === undefined)
-    throw new UsageError(
-      `--concurrency: expected a number of clients, such as 10 or 2n, actual ${quote(typed)}`,
-    );
+    throw badValue("--concurrency", "a number of clients, such as 10 or 2n", typed);
   return atMost("--concurrency", Number(count) * (perNode === "" ? 1 : nodes), MAX.clients);
 };

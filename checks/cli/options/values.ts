@@ -11,7 +11,8 @@ import type { Json } from "../../results/trace.ts";
 /** @param option the name to use in errors. @throws UsageError */
 export type Parser<Value> = (text: string, option: string) => Value;
 
-const wrong = (option: string, expected: string, actual: string): UsageError =>
+/** The error for an option's value, as it was typed. */
+export const badValue = (option: string, expected: string, actual: string): UsageError =>
   new UsageError(`${option}: expected ${expected}, actual ${quote(actual)}`);
 
 export const asTyped: Parser<string> = (text) => text;
@@ -21,7 +22,7 @@ export const asItem: Parser<readonly string[]> = (text) => [text];
 
 export const commaList: Parser<readonly string[]> = (text, option) => {
   const names = text.split(",").map((name) => name.trim());
-  if (names.includes("")) throw wrong(option, "names separated by commas", text);
+  if (names.includes("")) throw badValue(option, "names separated by commas", text);
   return names;
 };
 
@@ -29,7 +30,7 @@ export const choice =
   <T extends string>(choices: readonly T[]): Parser<T> =>
   (text, option) => {
     const chosen = choices.find((one) => one === text.toLowerCase());
-    if (chosen === undefined) throw wrong(option, `one of ${choices.join(", ")}`, text);
+    if (chosen === undefined) throw badValue(option, `one of ${choices.join(", ")}`, text);
     return chosen;
   };
 
@@ -38,19 +39,19 @@ export const wholeNumber =
   (min: number, max = Infinity): Parser<number> =>
   (text, option) => {
     const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
-    if (value < min) throw wrong(option, `a whole number of at least ${min}`, text);
-    if (value > max) throw wrong(option, `at most ${max}`, text);
+    if (value < min) throw badValue(option, `a whole number of at least ${min}`, text);
+    if (value > max) throw badValue(option, `at most ${max}`, text);
     return value;
   };
 
 export const atLeastZero: Parser<number> = (text, option) => {
-  if (!/^\d{1,9}(?:\.\d+)?$/.test(text)) throw wrong(option, "a number of at least 0", text);
+  if (!/^\d{1,9}(?:\.\d+)?$/.test(text)) throw badValue(option, "a number of at least 0", text);
   return Number(text);
 };
 
 export const fraction: Parser<number> = (text, option) => {
   const value = text === "total" ? 1 : /^\d*\.?\d+$/.test(text) ? Number(text) : Infinity;
-  if (value > 1) throw wrong(option, "total or a number from 0 to 1", text);
+  if (value > 1) throw badValue(option, "total or a number from 0 to 1", text);
   return value;
 };
 
@@ -67,7 +68,7 @@ export const rangeHint = (text: string): string => {
 /** Parses a single node or traitor count, with a hint if it looks like a range for `bounds`. */
 export const size: Parser<number> = (text, option) => {
   const hint = rangeHint(text);
-  if (hint !== "") throw new UsageError(wrong(option, "one number", text).message + hint);
+  if (hint !== "") throw new UsageError(badValue(option, "one number", text).message + hint);
   return wholeNumber(0)(text, option);
 };
 
@@ -89,7 +90,7 @@ export const time =
     const value = factor === 1 ? Number(number) : Number((Number(number) * factor).toFixed(6));
     if (RANGES[range](value)) return value;
     const bare = `a number of ${unit === "s" ? "seconds" : "milliseconds"} ${range}`;
-    throw wrong(option, `${bare}, or a time such as 500ms, 20s or 5m`, text);
+    throw badValue(option, `${bare}, or a time such as 500ms, 20s or 5m`, text);
   };
 
 export const seconds = time("s");
@@ -97,7 +98,7 @@ export const seconds = time("s");
 /** Splits `NAME=VALUE`. The value stays text, since only the model knows its type. */
 export const assignment: Parser<readonly Assignment[]> = (text, option) => {
   const at = text.indexOf("=");
-  if (at < 1) throw wrong(option, "NAME=VALUE", text);
+  if (at < 1) throw badValue(option, "NAME=VALUE", text);
   return [[text.slice(0, at), text.slice(at + 1)]];
 };
 
