@@ -1,7 +1,12 @@
 import { rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { readEngine, readSources, variablesIn } from "../../checks/io/modules/source-digest.ts";
+import {
+  digestVariables,
+  namedVariables,
+  readEngine,
+  readSources,
+} from "../../checks/io/modules/source-digest.ts";
 import { project } from "../jobs/cache/project.ts";
 
 const FILES = {
@@ -35,7 +40,7 @@ it("finds the environment variables that a project reads by name, and hides thei
     "a.ts": "const { C, D = 1 } = process.env, E = 1;",
     "node_modules/b/index.js": "process.env.F;",
   });
-  const variables = variablesIn(readSources(join(folder, "model.ts")));
+  const variables = digestVariables(namedVariables(readSources(join(folder, "model.ts"))));
   expect(Object.keys(variables)).toEqual(["A", "B", "C", "D"]);
   expect(Object.values(variables)).not.toContain("secret");
 });

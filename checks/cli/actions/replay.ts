@@ -239,7 +239,7 @@ const withinLimits = async <T>(
   const cancelled = cancellationBy({ timeout, signal });
   let stopped: Stop = "states";
   const isLate = (): boolean => {
-    stopped = isInterruptPending() ? "interrupt" : (cancelled() ?? "states");
+    stopped = isInterruptPending() ? "interrupt" : (cancelled() ?? stopped);
     return stopped !== "states";
   };
   await host.pause();

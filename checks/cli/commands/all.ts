@@ -12,8 +12,10 @@ import { understandingCommands } from "./understanding.ts";
 export const DECLARED = {
   ...underHeading("Checking a model:", checkingCommands),
   ...underHeading("Understanding a result:", understandingCommands),
-  ...underHeading("Real code and recorded histories:", realCodeCommands),
-  ...underHeading("Real code and recorded histories:", historiesCommands),
+  ...underHeading("Real code and recorded histories:", {
+    ...realCodeCommands,
+    ...historiesCommands,
+  }),
   ...underHeading("Running a protocol:", runningCommands),
   ...underHeading("The catalogue:", catalogueCommands),
   ...underHeading("Projects and CI:", projectsCommands),
