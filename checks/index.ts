@@ -50,8 +50,8 @@ export {
   type Schedule,
   type ScheduleChoice,
 } from "./analyses/simulate/arbitrary.ts";
-export { follow, type Followed, type FollowOptions } from "./analyses/simulate/follow.ts";
-export type { SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
+export { follow, type FollowOptions } from "./analyses/simulate/follow.ts";
+export type { Followed, SimulateOptions, SimulateReport } from "./results/simulate-report.ts";
 export { simulateSubject as simulate } from "./simulate.ts";
 export type { WorldOptions, WorldReport } from "./results/world-report.ts";
 export { scenes } from "./analyses/scenes/scenes.ts";

@@ -129,3 +129,28 @@ export const simulateReportFields = {
 };
 /** The result of `simulate`. */
 export interface SimulateReport extends ReportSubject, Decoded<typeof simulateReportFields> {}
+
+export const followedFields = {
+  ...subjectFields,
+  /** Whether the path ends with a violation, with a witness, or with neither. */
+  outcome: S.Literal("violates", "meets", "holds"),
+  /**
+   * The first declared property violated at the end of the path; otherwise the first witness
+   * (reachability property) satisfied there.
+   */
+  property: Text,
+  trace: CounterexampleSchema,
+  /**
+   * Properties that could not be checked on a path without violations: kinds that synchronous
+   * models do not support, `alwaysPossible` if too many states are reachable, and liveness that
+   * depends on which messages a `lossy` network loses. Absent if empty.
+   */
+  notChecked: optional(S.Array(S.String), "Properties that could not be checked."),
+  /** Why the search for the goal of an `alwaysPossible` in `notChecked` gave up; else absent. */
+  stopped: optional(
+    S.Literal("states", "time", "interrupt"),
+    "Why the search for the goal of an alwaysPossible gave up.",
+  ),
+};
+
+export interface Followed extends ReportSubject, Decoded<typeof followedFields> {}

@@ -4,9 +4,10 @@ import { CannotHappen } from "../../base/errors.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { isSupported } from "../../model/validation/checkable.ts";
+import type { Followed } from "../../results/simulate-report.ts";
 import { MAX_FOLLOWING } from "../../semantics/traces/lasso-check.ts";
 import { reportIdentityOf } from "../check/identity.ts";
-import { gapsOf, type Followed } from "../simulate/follow.ts";
+import { gapsOf } from "../simulate/follow.ts";
 import { Game } from "./game.ts";
 import type { PlayLink } from "./link.ts";
 

@@ -14,35 +14,11 @@ import {
 } from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { uncheckableNames } from "../../model/validation/checkable.ts";
-import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
+import type { CheckOptions } from "../../results/report.ts";
+import type { Followed } from "../../results/simulate-report.ts";
 import { reportIdentityOf } from "../check/identity.ts";
 import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { endsRun, PathWalker, type PickMove, type WalkedPath } from "./walker.ts";
-
-export interface Followed {
-  readonly version: 1;
-  readonly model: string;
-  readonly digest: string;
-  readonly scenario: string;
-  readonly bug: string | null;
-  readonly parameters: Readonly<Record<string, Json>>;
-  /** Whether the path ends with a violation, with a witness, or with neither. */
-  readonly outcome: "violates" | "meets" | "holds";
-  /**
-   * The first declared property violated at the end of the path; otherwise the first witness
-   * (reachability property) satisfied there.
-   */
-  readonly property: string | null;
-  readonly trace: Counterexample;
-  /**
-   * Properties that could not be checked on a path without violations: kinds that synchronous
-   * models do not support, `alwaysPossible` if too many states are reachable, and liveness that
-   * depends on which messages a `lossy` network loses. Absent if empty.
-   */
-  readonly notChecked?: readonly string[];
-  /** Why the search for the goal of an `alwaysPossible` in `notChecked` gave up; else absent. */
-  readonly stopped?: "states" | "time" | "interrupt";
-}
 
 /** The fields that name what was not checked. @param undecided those of them that were tried. */
 export const gapsOf = (

@@ -1,10 +1,10 @@
 /** Renders the reports that consist of one trace: of `witness`, and of `replay --path`. */
-import type { Followed } from "../../analyses/simulate/follow.ts";
 import { counted, grouped } from "../../base/text.ts";
 import type { WitnessReport } from "../../results/report.ts";
+import type { Followed } from "../../results/simulate-report.ts";
 import { lengthUnit, secondsText } from "../render/numbers.ts";
 import { againLines, headLines, rowLines, summaryText } from "../render/summary-text.ts";
-import { type Summary, verdictSummary, type Wording } from "../render/summary.ts";
+import { type Summary, verdictSummary } from "../render/summary.ts";
 import { paint, paragraphs, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 import { type ReportContext, scenarioHead } from "./bounds-text.ts";
@@ -14,10 +14,11 @@ import { stopText } from "./stop-text.ts";
 export const witnessText = (found: WitnessReport, options: ReportContext): string => {
   const { property, status, states, depth, seconds, witness } = found;
   const words = { title: "witness", end: paint("good", `meets ${sanitize(property)}`) };
+  const headline = `${status.replace("-", " ")}: ${property}`;
   const caveat = status === "unknown" ? "" : assumingText(found);
   const summary: Summary = {
     ...scenarioHead(found, options),
-    ...verdictSummary(status, wordingOf(found, options), caveat),
+    ...verdictSummary(status, [headline, sentenceOf(found, options)], caveat),
     notes: caveatNotes(found).map((text) => ["note", text]),
     rows: [["explored", `${grouped(states)} states, depth ${depth}, ${secondsText(seconds)}`]],
   };
@@ -26,24 +27,14 @@ export const witnessText = (found: WitnessReport, options: ReportContext): strin
   return summaryText(summary, { sections: [trace, againLines(options.again)] });
 };
 
-const wordingOf = (found: WitnessReport, { inRounds, limits }: ReportContext): Wording => {
-  const { property, witness } = found;
+const sentenceOf = (found: WitnessReport, { inRounds, limits }: ReportContext): string => {
   switch (found.status) {
     case "met":
-      return [
-        `met: ${property}`,
-        `After ${counted(witness?.length ?? 0, lengthUnit(inRounds))}; no shorter trace exists.`,
-      ];
+      return `After ${counted(found.witness?.length ?? 0, lengthUnit(inRounds))}; no shorter trace exists.`;
     case "not-met":
-      return [
-        `not met: ${property}`,
-        "Every reachable state within these bounds was visited, and none is a witness.",
-      ];
+      return "Every reachable state within these bounds was visited, and none is a witness.";
     case "unknown":
-      return [
-        `unknown: ${property}`,
-        `Stopped by ${stopText(found, limits)} before a witness was found.`,
-      ];
+      return `Stopped by ${stopText(found, limits)} before a witness was found.`;
   }
 };
 

@@ -13,13 +13,11 @@ import { count, described, optional, recordOf, Text, Texts } from "../../results
 import {
   caveatFields,
   reportFields,
-  subjectFields,
   Unchecked,
   witnessReportFields,
 } from "../../results/report.ts";
 import { scenesReportFields } from "../../results/scenes-report.ts";
-import { simulateReportFields } from "../../results/simulate-report.ts";
-import { CounterexampleSchema } from "../../results/trace.ts";
+import { followedFields, simulateReportFields } from "../../results/simulate-report.ts";
 import { validateReportFields } from "../../results/validate-report.ts";
 import { worldReportFields } from "../../results/world-report.ts";
 
@@ -83,19 +81,7 @@ export const ReplayDocument = versioned({
 });
 
 /** JSON output of `replay --path`, and the file that its `--out` writes. */
-export const PathDocument = S.Struct({
-  ...fileFields,
-  ...subjectFields,
-  outcome: S.Literal("violates", "meets", "holds"),
-  property: Text,
-  trace: CounterexampleSchema,
-  notChecked: optional(Texts, "Properties that could not be checked."),
-  stopped: optional(
-    S.Literal("states", "time", "interrupt"),
-    "Why the search for the goal of an alwaysPossible gave up.",
-  ),
-  ...conclusionField,
-});
+export const PathDocument = documentOf({ ...fileFields, ...followedFields });
 
 export const ConformDocument = versioned({
   model: S.String,
