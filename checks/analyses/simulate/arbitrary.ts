@@ -12,7 +12,7 @@ import {
   isViolation,
 } from "../../model/properties/checked-property.ts";
 import type { CheckOptions, Counterexample, Json } from "../../results/report.ts";
-import { changedBy } from "../../semantics/explanation/step-effects.ts";
+import { statesAlong } from "../../semantics/explanation/step-effects.ts";
 import { drawSchedule } from "./draw.ts";
 import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { shrinkCandidates, countFaultsAndLies } from "./shrink.ts";
@@ -155,15 +155,7 @@ class LazySchedule implements Schedule {
   }
 
   get states(): Schedule["states"] {
-    const { initial, steps } = this.trace;
-    let states = initial;
-    return [
-      states,
-      ...steps.map((step) => {
-        const after = changedBy(step).map(({ node, state }) => [node, state] as const);
-        return (states = { ...states, ...Object.fromEntries(after) });
-      }),
-    ];
+    return statesAlong(this.trace);
   }
 
   /** The text that fast-check prints when a property fails. */

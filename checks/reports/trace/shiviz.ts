@@ -5,11 +5,11 @@
 import { counted } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import { printShort } from "../../model/schema/truncate.ts";
-import type { Counterexample, Json, Read, Step } from "../../results/trace.ts";
+import type { Counterexample, Read, Step } from "../../results/trace.ts";
 import { clocksOf } from "../../semantics/explanation/causal-past.ts";
 import { actorsOf, predecessorsOf, carriesNothing } from "../../semantics/explanation/causality.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
-import { changedBy } from "../../semantics/explanation/step-effects.ts";
+import { statesAlong } from "../../semantics/explanation/step-effects.ts";
 import { liesText } from "../render/numbers.ts";
 import { breakable, plain, sanitize, sanitizeReport } from "../render/terminal.ts";
 import { messageText } from "./message-text.ts";
@@ -193,11 +193,11 @@ const startText = (trace: Counterexample, node: string): string => {
 /** Describes each step; null if its node does nothing in a synchronous round. */
 const stepTexts = (trace: Counterexample): readonly (string | null)[] => {
   const { initial, steps, arrays } = sanitizeReport(trace);
-  const before: Record<string, Json> = { ...initial };
+  const states = statesAlong({ initial, steps });
   const describeTurn = turnDescriber();
-  return steps.map((step) => {
-    const told = (step.action === "turn" ? describeTurn : describeAction)(step, before, arrays);
-    for (const { node, state } of changedBy(step)) before[node] = state;
+  return steps.map((step, at) => {
+    const describe = step.action === "turn" ? describeTurn : describeAction;
+    const told = describe(step, states[at]!, arrays);
     return told && [told.sentence, ...told.details].map(unformatted).join("; ");
   });
 };

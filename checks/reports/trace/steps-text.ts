@@ -6,8 +6,8 @@ import { faultStep, isFaultAction, type StepWords } from "../../results/faults.t
 import type { Counterexample, Step } from "../../results/report.ts";
 import {
   changedBy,
-  finalStates,
   interruptedText,
+  statesAlong,
   stretchesOfTime,
 } from "../../semantics/explanation/step-effects.ts";
 import { NO_BREAK_SPACE, widthMax, wrapped } from "../render/terminal.ts";
@@ -98,6 +98,7 @@ const MIN_FOLDED = 4;
 /** Like `describeAction`, but tells a long stretch of elapses as one, in its last step. */
 export const foldingDescriber = (trace: Counterexample): StepDescriber => {
   const { steps, loop = 0 } = trace;
+  const states = statesAlong(trace);
   const folded = new Map<Step, StepDescription | null>();
   const stretches = stretchesOfTime(steps.map(({ action }) => action))
     .flatMap(([from, to]) =>
@@ -108,12 +109,9 @@ export const foldingDescriber = (trace: Counterexample): StepDescriber => {
     .filter(([from, to]) => to - from >= MIN_FOLDED);
   for (const [from, to] of stretches) {
     const some = steps.slice(from, to);
-    const before = finalStates({ ...trace, steps: steps.slice(0, from) });
-    const partners = Object.entries(finalStates({ initial: before, steps: some })).map(
-      ([node, state]) => ({ node, state }),
-    );
+    const partners = Object.entries(states[to]!).map(([node, state]) => ({ node, state }));
     const merged = { ...some[0]!, duration: timeIn(some), partners };
-    const whole = describeAction(merged, before, trace.arrays);
+    const whole = describeAction(merged, states[from]!, trace.arrays);
     const sentence = `${whole.sentence} (steps ${from + 1} to ${to})`;
     for (const step of some) folded.set(step, step === some.at(-1) ? { ...whole, sentence } : null);
   }

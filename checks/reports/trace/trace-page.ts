@@ -2,12 +2,12 @@
 import { capitalised, listed } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
-import type { Counterexample, Json, Why } from "../../results/report.ts";
+import type { Counterexample, Why } from "../../results/report.ts";
 import type { Step } from "../../results/trace.ts";
 import { circumstancesOf } from "../../semantics/explanation/circumstances.ts";
 import { flightsOf } from "../../semantics/explanation/flights.ts";
 import { type Flight, PLAIN } from "../../semantics/explanation/in-flight.ts";
-import { changedBy } from "../../semantics/explanation/step-effects.ts";
+import { statesAlong } from "../../semantics/explanation/step-effects.ts";
 import type { ReportedViolation } from "../../semantics/traces/recorded.ts";
 import {
   boundsOf,
@@ -143,14 +143,13 @@ export const flightsTo = (
 };
 
 const stepsOf = (trace: Counterexample, inRounds: boolean): readonly TraceStepView[] => {
-  const { initial, arrays, steps } = trace;
-  const states: Record<string, Json> = { ...initial };
+  const states = statesAlong(trace);
   // The HTML report lists traitors' lies separately, so the step text does not mark them.
   const describe = inRounds ? turnDescriber("lies-elsewhere") : describeAction;
-  const times = timeTexts(steps);
-  return steps.map((step, at) => {
-    const { sentence = null, details = [], changes = [] } = describe(step, states, arrays) ?? {};
-    for (const { node, state } of changedBy(step)) states[node] = state;
+  const times = timeTexts(trace.steps);
+  return trace.steps.map((step, at) => {
+    const description = describe(step, states[at]!, trace.arrays);
+    const { sentence = null, details = [], changes = [] } = description ?? {};
     return {
       sentence: sentence && bare(sentence),
       // The page renders state changes itself.

@@ -27,6 +27,13 @@ export const finalStates = ({
     ...steps.flatMap((step) => changedBy(step).map(({ node, state }) => [node, state] as const)),
   ]);
 
+/** The state of every node after 0, 1, 2, ... steps. */
+export const statesAlong = ({ initial, steps }: Pick<Counterexample, "initial" | "steps">) => {
+  const states = [initial];
+  for (const step of steps) states.push(finalStates({ initial: states.at(-1)!, steps: [step] }));
+  return states;
+};
+
 /** Returns the nodes that are down after a step, given those that were down `before` it. */
 export const downBy = (
   { action, node, unsent }: Step,

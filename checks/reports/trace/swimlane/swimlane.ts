@@ -4,7 +4,7 @@
  */
 import { filled } from "../../../base/text.ts";
 import type { Counterexample, Json, Step } from "../../../results/report.ts";
-import { changedBy, downBy, pausedBy } from "../../../semantics/explanation/step-effects.ts";
+import { downBy, pausedBy, statesAlong } from "../../../semantics/explanation/step-effects.ts";
 import {
   breakable,
   folded,
@@ -129,16 +129,15 @@ const idleText = (idle: readonly string[], down: readonly string[] = []): string
 
 /** Describes each step together with the standing of the nodes before and after it. */
 const rowsOf = (trace: Drawn, describe: StepDescriber): readonly Row[] => {
-  const { initial, arrays, steps } = trace;
-  const states: Record<string, Json> = { ...initial };
+  const { arrays, steps } = trace;
+  const states = statesAlong(trace);
   let after: Standing = { down: new Set(trace.down), paused: new Set(), calling: new Set() };
   const calls = tracedCalls(steps);
   return steps.flatMap((step, index) => {
     const number = index + 1;
     const pending = calls.filter(({ from, to }) => from <= number && number < (to ?? Infinity));
     const calling = new Set(pending.map(({ client }) => client));
-    const [description, before] = [describe(step, states, arrays), after];
-    for (const { node, state } of changedBy(step)) states[node] = state;
+    const [description, before] = [describe(step, states[index]!, arrays), after];
     after = { down: downBy(step, before.down), paused: pausedBy(step, before.paused), calling };
     return description === null ? [] : [{ number, step, description, before, after }];
   });
