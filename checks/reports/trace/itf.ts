@@ -161,8 +161,9 @@ const isLikeVariant = (names: readonly string[]): boolean =>
   names.length === 2 && names.includes("tag") && names.includes("value");
 
 /** Encodes a JSON value in ITF, using its schema to distinguish sets, maps, tuples and lists. */
-export const itfOf = (shape: Shape, json: Json): Itf => {
-  switch (shape.kind) {
+export const itfOf = (shape: Shape | undefined, json: Json): Itf => {
+  switch (shape?.kind) {
+    case undefined:
     case "literal":
     case "node":
     case "int":
@@ -171,22 +172,17 @@ export const itfOf = (shape: Shape, json: Json): Itf => {
     case "struct":
       return structOf(shape.fields, json);
     case "tuple":
-      return tupleOf(listOf(json).map((item, at) => itfOf(shape.items[at]!, item)));
+      return tupleOf(listOf(json).map((item, at) => itfOf(shape.items[at], item)));
     case "list":
       return listOf(json).map((item) => itfOf(shape.item, item));
     case "set":
       return setOf(listOf(json).map((item) => itfOf(shape.item, item)));
-    case "map":
-      return mapOf(
-        pairsOf(shape.record, json).map(([key, item]) => [
-          itfOf(shape.key, key),
-          itfOf(shape.value, item),
-        ]),
-      );
-    case "union": {
-      const member = memberOf(shape, json);
-      return member === undefined ? plainOf(json) : itfOf(member, json);
+    case "map": {
+      const pairs = isRecord(json) ? Object.entries(json) : listOf(json).map(listOf);
+      return mapOf(pairs.map(([key, item]) => [itfOf(shape.key, key!), itfOf(shape.value, item!)]));
     }
+    case "union":
+      return itfOf(memberOf(shape, json), json);
     case "refined":
       return itfOf(shape.of, json);
   }
@@ -201,23 +197,13 @@ const plainOf = (json: Json): Itf => {
   return structOf([], json);
 };
 
-const structOf = (fields: readonly Field[], json: Json): Itf =>
-  recordOf(
-    Object.entries(isRecord(json) ? json : {}).map(([name, item]) => {
-      const shape = fields.find((field) => field.name === name)?.shape;
-      return [name, shape === undefined ? plainOf(item) : itfOf(shape, item)];
-    }),
-  );
+const structOf = (fields: readonly Field[], json: Json): Itf => {
+  const shapeIn = (name: string) => fields.find((field) => field.name === name)?.shape;
+  const entries = Object.entries(isRecord(json) ? json : {});
+  return recordOf(entries.map(([name, item]) => [name, itfOf(shapeIn(name), item)]));
+};
 
 const listOf = (json: Json): readonly Json[] => (isList(json) ? json : []);
-
-const pairsOf = (isARecord: boolean, json: Json): readonly (readonly [Json, Json])[] => {
-  if (isARecord) return Object.entries(isRecord(json) ? json : {});
-  return listOf(json).map((pair) => {
-    const [key = null, item = null] = listOf(pair);
-    return [key, item];
-  });
-};
 
 // Encodes a trace step as the variable `action` of a state in ITF (Apalache's trace format).
 
