@@ -9,13 +9,13 @@ import {
   count,
   type Decoded,
   described,
-  type Json,
   JsonValue,
   optional,
   struct,
   Text,
   Texts,
 } from "./fields.ts";
+import type { Operation } from "./linearize-report.ts";
 import { type PropertyReport, VerdictSchema } from "./report.ts";
 import { type Counterexample, counterexampleFields, type Step, stepFields } from "./trace.ts";
 
@@ -133,10 +133,7 @@ export interface WorldStep extends Step, Decoded<typeof worldStepFields> {}
 const Call = S.Struct({
   client: S.String,
   key: Text,
-  call: JsonValue as S.Schema.Any as S.Schema<{
-    readonly do: string;
-    readonly [field: string]: Json;
-  }>,
+  call: JsonValue as S.Schema.Any as S.Schema<Operation["call"]>,
   answer: JsonValue,
   /** The positions of invocation and response in the history; `end` is null without a response. */
   start: count,

@@ -54,11 +54,10 @@ const stateOf = (search: CheckingSearch, row: number): GraphState => {
       };
     }),
     ...(!isTimely(instance, left) && { isUnstable: true }),
-    cut: ids.flatMap((from, at) =>
-      ids.flatMap((to, other) =>
-        ((cut >> BigInt(at * ids.length + other)) & 1n) === 1n ? [[from, to] as const] : [],
-      ),
-    ),
+    cut: membersOf(cut).map((link) => [
+      ids[Math.floor(link / ids.length)]!,
+      ids[link % ids.length]!,
+    ]),
   };
 };
 

@@ -6,7 +6,7 @@ import {
   strategiesOf as strategiesOfRecursion,
 } from "../../engine/composition/strategies.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Adversary, Method } from "../../results/report.ts";
+import type { CheckReport, Method } from "../../results/report.ts";
 import { coalitionsOf } from "../../semantics/adversary/coalitions.ts";
 import { largestMenu } from "../../semantics/adversary/forgeries.ts";
 import { countStrategies as strategiesOfRun } from "../../semantics/rounds/strategy-count.ts";
@@ -23,10 +23,7 @@ const MAX_MESSAGES = 2_000;
  */
 const MAX_MENU_SIZE = 200;
 
-export interface CheckPlan {
-  readonly method: Method;
-  readonly adversary: Adversary | null;
-}
+export type CheckPlan = Pick<CheckReport, "method" | "adversary">;
 
 /** @throws UsageError if compositional checking is requested and the model does not support it. */
 export const planCheck = (instance: Instance, chosen: Method | undefined): CheckPlan => {
@@ -34,7 +31,6 @@ export const planCheck = (instance: Instance, chosen: Method | undefined): Check
   const refusal = refusalOf(instance);
   if (chosen === "composition" && refusal !== null)
     throw new UsageError(`method composition: ${refusal}`);
-  if (traitors === 0 && chosen !== undefined) return { method: chosen, adversary: null };
   const strategies = traitors === 0 ? 1 : strategiesOf(instance);
   const method =
     chosen ?? (refusal === null && isTooLarge(instance, strategies) ? "composition" : "search");

@@ -1,10 +1,10 @@
 /** Runs all nodes of the implementation in lockstep with one random run of the model. */
 import type { Loss } from "../../../impl/adapter.ts";
-import type { Outcome } from "../../../models/language/protocol.ts";
 import { caught } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { NONE } from "../../semantics/network/events.ts";
+import type { PlainPath } from "../../semantics/traces/counterexample.ts";
 import { InvalidResult } from "./call-results.ts";
 import type { Comparer, Core } from "./comparer.ts";
 import type { ComparedInterruption } from "./interruptions.ts";
@@ -12,10 +12,7 @@ import type { ModelMemos } from "./sources.ts";
 import { type Divergence, type EventHistory, noEvents, type Situation } from "./test-cases.ts";
 
 /** The initial configuration of a run: each node's initial state, and the set of traitors. */
-export interface RunStart {
-  readonly outcomes: readonly Outcome<object>[];
-  readonly traitors: readonly number[];
-}
+export type RunStart = Pick<PlainPath, "outcomes" | "traitors">;
 
 /** A node in the model and in the implementation. */
 interface NodePair {

@@ -21,10 +21,7 @@ export interface LinkLie {
 }
 
 /** The messages from one traitor to one loyal node in one round. */
-export interface RoundLink {
-  readonly round: number;
-  readonly from: number;
-  readonly to: number;
+export interface RoundLink extends Pick<Said, "round" | "from" | "to"> {
   /** The signatures of loyal nodes that traitors have collected by this round. */
   readonly signatures: readonly SignedValue[];
 }

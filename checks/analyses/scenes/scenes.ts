@@ -150,12 +150,10 @@ const ownRule = (
   properties: readonly CheckedProperty[],
   { monitor }: CheckingSearch,
 ): Pick<ScenesReport, "verdict" | "failing"> => {
-  const { settled } = monitor;
-  const violated = properties.filter((one) => isViolation(one) && settled.has(one));
-  if (violated.length > 0)
-    return { verdict: "violated", failing: violated.map(({ name }) => name) };
-  const failing = properties.flatMap((one) =>
-    isWitness(one) && !settled.has(one) ? [one.name] : [],
-  );
+  const namesOf = (passes: (one: CheckedProperty) => boolean) =>
+    properties.filter(passes).map(({ name }) => name);
+  const violated = namesOf((one) => isViolation(one) && monitor.settled.has(one));
+  if (violated.length > 0) return { verdict: "violated", failing: violated };
+  const failing = namesOf((one) => isWitness(one) && !monitor.settled.has(one));
   return { verdict: failing.length > 0 ? "vacuous" : "holds-within-bounds", failing };
 };

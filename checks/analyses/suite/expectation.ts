@@ -3,6 +3,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
+import { picked } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { isWitnessIn } from "../../model/properties/witnesses.ts";
@@ -54,8 +55,7 @@ export const expectationOf = (
   if (overridden || (selected ?? []).length > 0) return { ...expected, counts: {} };
   const isReduced = model.scenarios[scenarioName]?.reduce === true;
   if ((options.reduce ?? isReduced) === isReduced) return expected;
-  const { length } = expected.counts;
-  return { ...expected, counts: length === undefined ? {} : { length } };
+  return { ...expected, counts: picked(expected.counts, "length") };
 };
 
 /** Replaces the estimated size of a running search by the pinned one, until that is exceeded. */
@@ -75,10 +75,8 @@ const ofScenario = (model: Model, name: string, overridden: boolean): Expectatio
   if (overridden) return HOLDS;
   const of = ` of scenario ${name}`;
   const expect = model.scenarios[name]?.expect ?? { verdict: "holds-within-bounds" };
-  if (expect.verdict === "violated") {
-    const { verdict, property, length } = expect;
-    return { verdict, property, counts: length === undefined ? {} : { length }, of };
-  }
+  if (expect.verdict === "violated")
+    return { verdict: "violated", property: expect.property, counts: picked(expect, "length"), of };
   const { verdict, ...counts } = expect;
   return { verdict, counts, of };
 };

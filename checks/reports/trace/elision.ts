@@ -1,4 +1,5 @@
 /** Selects the steps of a world's trace that are relevant enough for a terminal. */
+import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
 
@@ -45,8 +46,7 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, read
   const shown = new Set([...pivots, ...noted, ...signal.slice(-LAST_STEPS), ...timers]);
 
   const past = new Set(why?.past);
-  const repeats = new Map<string, number>();
-  for (const step of steps) repeats.set(shapeOf(step), (repeats.get(shapeOf(step)) ?? 0) + 1);
+  const alike = groupedBy(steps, shapeOf);
   const causes = new Set([...shown].map((at) => (steps[at]!.cause ?? 0) - 1));
   const linesOf = (some: Iterable<number>): number =>
     [...some].reduce((sum, at) => sum + Math.ceil(steps[at]!.text.length / LINE), 0);
@@ -54,7 +54,7 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, read
   const isRelevant = (at: number): boolean =>
     isShort ||
     deviating.some((one) => Math.abs(one - at) <= CONTEXT) ||
-    (past.has(at + 1) && (causes.has(at) || repeats.get(shapeOf(steps[at]!))! <= MAX_REPEATS));
+    (past.has(at + 1) && (causes.has(at) || alike.get(shapeOf(steps[at]!))!.length <= MAX_REPEATS));
   const distanceOf = (at: number): number =>
     causes.has(at) ? 0 : Math.min(...pivots.map((pivot) => Math.abs(pivot - at)));
   const others = signal

@@ -76,9 +76,8 @@ const changeText = (change: ValueDifference, most: number): string => {
 };
 
 /** Returns the distinct source locations of rules. */
-export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly string[] => [
-  ...new Set(rules.flatMap(({ source }) => (source === null ? [] : [source]))),
-];
+export const placesOfRules = (rules: readonly Pick<Step, "source">[]): readonly string[] =>
+  filled([...new Set(rules.map(({ source }) => source))]);
 
 /** Returns the distinct source locations of rules, each with the paper section that it cites. */
 export const placesOf = (rules: readonly Pick<Step, "source" | "section">[]): readonly string[] => {
