@@ -103,6 +103,11 @@ export class RunChoices {
     return getOrCreate(this.#points, name, create);
   }
 
+  /** The number of choices that were made at a choice point. */
+  countAt(name: string): number {
+    return this.#points.get(name)?.count ?? 0;
+  }
+
   /** Makes the next choice at a choice point. Returns null for the default. */
   choose(point: ChoicePoint): string | null {
     if (!this.isOpen) return null;

@@ -1,7 +1,7 @@
 /** Shrinks a failing schedule until no deviation can be removed. */
 import { range } from "../../base/collections.ts";
 import { ddminAsync } from "../../base/ddmin.ts";
-import type { Deviation, RunSchedule } from "../kernel/choices.ts";
+import type { Deviation, RunChoices, RunSchedule } from "../kernel/choices.ts";
 import { JITTER } from "../kernel/run.ts";
 import { siteWords } from "../trace/deviation-text.ts";
 import type { Subject } from "./play.ts";
@@ -24,10 +24,13 @@ export const shrink = async (
     const result = await rerun(subject, { ...schedule, deviations });
     return result.property === property ? result.schedule.deviations : null;
   };
+  const choicesOf = async (deviations: Deviations) =>
+    (await rerun(subject, { ...schedule, deviations })).run.choices;
   const simplified = async (all: Deviations, at: number): Promise<Deviations | null> => {
-    for (const variant of simplerAt(all, at)) {
+    if (isStopped()) return null;
+    for await (const variant of simplerAt(all, at, choicesOf)) {
       const taken = await failing(variant);
-      if (taken !== null) return taken;
+      if (taken !== null || isStopped()) return taken;
     }
     return null;
   };
@@ -44,30 +47,48 @@ export const shrink = async (
   return { ...schedule, deviations: least };
 };
 
-/** The schedules in which one deviation is simpler, or in which it is gone with its numbers. */
-function* simplerAt(all: Deviations, at: number): Generator<Deviations> {
-  const deviation = all[at]!;
-  const [word] = siteWords(deviation);
-  if (word === "arrive") yield* renumbered(all, at, [], 1);
-  if (word === "accept") yield* renumbered(all, at, [], -1);
-  if (deviation.value === "all") yield all.with(at, { ...deviation, value: "previous" });
-  if (word === "again") yield* addedUp(all, at);
-  if (word === "merge" || word === "split") {
-    const cuts = ["previous", "all"].includes(deviation.value) ? [] : deviation.value.split(",");
-    // A merged write has one part fewer of its own.
-    const parts = word === "merge" ? cuts.length : cuts.length + 1;
-    const halves = [cuts.slice(0, cuts.length >> 1), cuts.slice(cuts.length >> 1)];
-    const fewer = cuts.length > 1 ? [...halves, ...cuts.map((_, i) => cuts.toSpliced(i, 1))] : [];
-    for (const kept of [[], ...fewer]) {
-      const rest = kept.length === 0 ? [] : [{ ...deviation, value: kept.join() }];
-      yield all.toSpliced(at, 1, ...rest);
-      yield* renumbered(all, at, rest, kept.length === 0 ? 1 - parts : kept.length - cuts.length);
+/** A write's own parts are not renumbered, and this many deviations may be about them. */
+const MAX_OWN = 2;
+
+/**
+ * The schedules in which one deviation is gone or simpler. That can change the numbers of later
+ * choices, as a cut does those of messages: runs without the later deviations tell by how much.
+ */
+async function* simplerAt(
+  all: Deviations,
+  at: number,
+  choicesOf: (deviations: Deviations) => Promise<RunChoices>,
+): AsyncGenerator<Deviations> {
+  const [earlier, deviation, later] = [all.slice(0, at), all[at]!, all.slice(at + 1)];
+  if (siteWords(deviation)[0] === "again") yield* addedUp(all, at);
+  const before = later.length === 0 ? null : await choicesOf([...earlier, deviation]);
+  for (const value of [null, ...simplerValues(deviation)]) {
+    const start = value === null ? earlier : [...earlier, { ...deviation, value }];
+    if (value !== null) yield [...start, ...later];
+    if (before === null) continue;
+    const after = await choicesOf(start);
+    const shiftOf = ({ site }: Deviation): number => after.countAt(site) - before.countAt(site);
+    const affected = later.filter((one) => shiftOf(one) !== 0);
+    for (const own of range(Math.min(affected.length, MAX_OWN + 1))) {
+      const moved = new Set(affected.slice(own));
+      const renumbered = (one: Deviation): Deviation =>
+        moved.has(one) ? { ...one, index: one.index + shiftOf(one) } : one;
+      yield [...start, ...later.map(renumbered)];
     }
-  } else
-    for (const delay of JITTER)
-      if (Number(deviation.value) > delay)
-        yield all.with(at, { ...deviation, value: String(delay) });
+  }
 }
+
+/** Shorter delays, fewer merged writes, or fewer cuts: without each half, each quarter and so on. */
+const simplerValues = (deviation: Deviation): readonly string[] => {
+  const { value } = deviation;
+  if (value === "all") return ["previous"];
+  if (!["merge", "split"].includes(siteWords(deviation)[0]))
+    return JITTER.filter((delay) => Number(value) > delay).map(String);
+  const [cuts, values] = [value.split(","), [] as string[]];
+  for (let size = cuts.length >> 1; size > 0; size >>= 1)
+    for (let at = 0; at < cuts.length; at += size) values.push(cuts.toSpliced(at, size).join());
+  return values;
+};
 
 /** Replaces a second delay of an event by a longer first one. */
 const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
@@ -83,34 +104,5 @@ const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
     if (!["arrive", "pool"].includes(word) || hosts.split(">").at(-1) !== host) return [];
     const sum = Number((Number(first.value) + Number(value)).toFixed(3));
     return [rest.with(position, { ...first, value: String(sum) })];
-  });
-};
-
-/** A write's own parts are not renumbered, and this many deviations may be about them. */
-const MAX_OWN = 2;
-
-/**
- * Replaces a cut, a merge, a late accept, or a delay that has merged two writes. That changes the number of
- * messages by `shift`, so the later choices that count these messages, or the steps of their
- * receiver, get other numbers.
- */
-const renumbered = (
-  all: Deviations,
-  at: number,
-  replacement: Deviations,
-  shift: number,
-): readonly Deviations[] => {
-  const [, link] = siteWords(all[at]!);
-  const [, receiver] = link.split(">");
-  const sites = new Set([
-    ...["net", "ipc", "arrive"].map((word) => `${word} ${link}`),
-    ...["before", "after"].map((word) => `${word} ${receiver}`),
-  ]);
-  const later = all.slice(at + 1).filter(({ site }) => sites.has(site));
-  return range(Math.min(later.length, MAX_OWN + 1)).map((own) => {
-    const moved = new Set(later.slice(own));
-    return all
-      .toSpliced(at, 1, ...replacement)
-      .map((one) => (moved.has(one) ? { ...one, index: one.index + shift } : one));
   });
 };
