@@ -26,10 +26,10 @@ export class Timer extends AsyncResource implements Task {
   readonly phase: "timers" | "check";
   /** In ms on the host's clock; undefined for an immediate. */
   readonly duration: number | undefined;
+  readonly repeats: boolean;
   readonly #incarnation: Incarnation;
   readonly #callback: Callback;
   readonly #args: readonly unknown[];
-  readonly #repeats: boolean;
   /** Null once the timer has fired or was cleared. */
   #event: SimEvent | null = null;
   #isCleared = false;
@@ -51,7 +51,7 @@ export class Timer extends AsyncResource implements Task {
     this.#incarnation = incarnation;
     this.#callback = callback;
     this.#args = args;
-    this.#repeats = repeats;
+    this.repeats = repeats;
     if (duration !== null) incarnation.run.timers.add(duration);
     this.refresh();
   }
@@ -76,15 +76,15 @@ export class Timer extends AsyncResource implements Task {
 
   label(): string {
     if (this.duration === undefined) return "immediate";
-    return `${this.#repeats ? "interval" : "timer"} of ${this.duration} ms`;
+    return `${this.repeats ? "interval" : "timer"} of ${this.duration} ms`;
   }
 
   run(): void {
-    if (!this.#repeats) this.#event = null;
+    if (!this.repeats) this.#event = null;
     try {
       this.runInAsyncScope(this.#callback, this, ...this.#args);
     } finally {
-      if (this.#repeats) this.#arm();
+      if (this.repeats) this.#arm();
     }
   }
 

@@ -19,6 +19,8 @@ export interface LoopTask {
   readonly source?: string | undefined;
   /** For a timer that the host's code has set, its length in ms. */
   readonly duration?: number | undefined;
+  /** Whether that timer is an interval. */
+  readonly repeats?: boolean;
 }
 
 interface LoopEvent {

@@ -2,6 +2,7 @@
  * The orders that Node leaves open, as choices. Their menus come from the run: an event is moved
  * only relative to the events that it may depend on, which are mostly those of its own host.
  */
+import { range } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import { DURATION, MAX_STALL } from "../../results/constants.ts";
 import type { ChoiceMenu, ChoiceOptions, ChoicePoint, Rivals } from "./choices.ts";
@@ -29,6 +30,14 @@ const roundedUp = (value: number, steps: number): number => Math.ceil(value * st
 /** Whether a delay may meet an event. It does not seek the timeouts of TCP and HTTP themselves. */
 const isMet = ({ task }: SimEvent): boolean =>
   task.duration !== undefined || task.source !== undefined;
+
+/** An interval of at least `period` ms may sweep for deadlines, so a delay meets its later ticks. */
+const SWEEPS = { period: 500, ticks: 9 };
+
+const laterTicks = ({ due, task: { repeats, duration = 0 } }: SimEvent): readonly number[] =>
+  repeats === true && duration >= SWEEPS.period
+    ? range(SWEEPS.ticks).map((tick) => due + (tick + 1) * duration + OFFSETS.behind)
+    : [];
 
 const isTick = (value: string): boolean => /^[1-9]\d*(?: timers)?$/.test(value);
 const isStall = (value: string): boolean => /^\d+(?:\.\d+)?(?: io)?$/.test(value);
@@ -159,6 +168,7 @@ export class Orders {
     const groups = [
       ...thinned(ascending, NEAREST.pending),
       ...arrivals.map((time) => around(time, OFFSETS.behind)),
+      ...pending.filter((other) => other.machine === machine).map(laterTicks),
     ];
     const seen = new Set<string>();
     const isNew = (value: string): boolean => seen.size < seen.add(value).size;

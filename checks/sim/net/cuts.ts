@@ -10,6 +10,7 @@ const EDGES = { head: 9, tail: 4 };
 /** In a long write: how many delimiters, and how many multi-byte characters, at each end. */
 const EACH_END = 4;
 const MAX_DRAWN = 3;
+const MAX_CUTS = 1_024;
 
 /** NUL, LF and CR. */
 const DELIMITERS = new Set([0, 10, 13]);
@@ -37,7 +38,24 @@ const likelyCuts = (bytes: Buffer): ChoiceMenu => {
     ...outermost((offset) => DELIMITERS.has(bytes[offset - 1]!)),
     ...outermost((offset) => isContinuation(bytes[offset]!)),
   ];
-  return [[...new Set(offsets.toSorted((a, b) => a - b).map(String))]];
+  // A cut in a header matters most without one just before it, so neighbours are tried apart.
+  const many = manyCuts(bytes);
+  const alternate = [0, 1].map((parity) => many.filter((at) => at % 2 === parity).join());
+  const values = [...offsets.toSorted((a, b) => a - b).map(String), ...alternate];
+  return [[...new Set(values)].filter((value) => value !== "")];
+};
+
+const isPlain = (byte: number): boolean => byte === 32 || ((byte | 32) >= 97 && (byte | 32) <= 122);
+
+/** Cuts wherever a frame may begin or end: not within words, nor within a run of one byte. */
+const manyCuts = (bytes: Buffer): readonly number[] => {
+  const offsets: number[] = [];
+  for (let at = 1; at < bytes.length && offsets.length < MAX_CUTS; at++) {
+    const [before, after] = [bytes[at - 1]!, bytes[at]!];
+    const isInRun = before === after && after === bytes[at + 1];
+    if (!isInRun && !(isPlain(before) && isPlain(after))) offsets.push(at);
+  }
+  return offsets;
 };
 
 /** A few cuts anywhere. */

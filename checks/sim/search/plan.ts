@@ -21,11 +21,16 @@ export interface Plan {
 
 /** Plans all runs but the fault-free one. A small world gets more than one deviation by default. */
 export const planOf = async (searcher: WorldSearcher, stopped: AfterRun): Promise<Plan> => {
-  const { singles, skipped, subject } = searcher;
+  const { singles, skipped, branches, subject } = searcher;
   const { runs, deviations } = subject.settings;
-  const groups = CHOICE_GROUPS.map((group) =>
-    range(singles.length).filter((index) => singles[index] === group),
-  );
+  // One run with many cuts in a write finds most of what its single cuts do, so these have a share.
+  const hasMany = (index: number) =>
+    singles[index] === "cuts" && branches[index]!.value.includes(",");
+  const all = range(singles.length);
+  const groups = [
+    ...CHOICE_GROUPS.map((group) => all.filter((at) => singles[at] === group && !hasMany(at))),
+    all.filter(hasMany),
+  ];
   if (deviations !== null) {
     const jobs = range(deviations).flatMap((level) => systematic(level + 1, groups));
     return planUpTo(deviations, [...jobs, ...random(runs)]);

@@ -17,7 +17,7 @@ import { menusOf, type Settings, validateNames } from "./settings.ts";
 export type Job =
   /** The random runs with the indices from `from` up to, but without, `to`. */
   | { readonly kind: "random"; readonly from: number; readonly to: number }
-  /** All schedules of `deviations` deviations with these firsts: `singles`, then skipped ones. */
+  /** All schedules of `deviations` deviations whose first is one of these `branches`. */
   | {
       readonly kind: "systematic";
       readonly deviations: number;
@@ -57,7 +57,8 @@ export class WorldSearcher {
   /** The group of each schedule with one deviation, and how many more cannot matter. */
   readonly singles: readonly ChoiceGroup[];
   readonly skipped: number;
-  readonly #branches: readonly Branch[];
+  /** The singles, and then the skipped ones. */
+  readonly branches: readonly Branch[];
   readonly #counts: ChoiceCounts;
   readonly #budgets: ChoiceCounts;
 
@@ -86,7 +87,7 @@ export class WorldSearcher {
     this.baseline = result;
     this.singles = branches.map(({ group }) => group);
     this.skipped = skipped.length;
-    this.#branches = [...branches, ...skipped];
+    this.branches = [...branches, ...skipped];
     this.#counts = counts;
     this.#budgets = budgetsOf(subject.settings);
     if (result.run.problem !== null) this.totals.found = findingOf(result);
@@ -99,7 +100,7 @@ export class WorldSearcher {
   async countDeeper(runs: number, stopped: AfterRun): Promise<readonly number[]> {
     const sizes: number[] = [];
     if (this.totals.found !== null) return sizes;
-    let prefixes = this.#branches.map((branch) => [branch]);
+    let prefixes = this.branches.map((branch) => [branch]);
     // The runs of prefixes are overhead, so they must be few.
     for (let left = runs; sizes.length + 1 < MAX_DEPTH && 2 * prefixes.length <= left;) {
       const longer: Branch[][] = [];
@@ -141,7 +142,7 @@ export class WorldSearcher {
   async *#runsOf(job: Job, totals: RunCounts): AsyncGenerator<RunResult> {
     if (job.kind === "systematic") {
       for (const first of job.firsts)
-        yield* this.#extensions([this.#branches[first]!], job.deviations - 1, totals);
+        yield* this.#extensions([this.branches[first]!], job.deviations - 1, totals);
       return;
     }
     const { seed } = this.subject.settings;

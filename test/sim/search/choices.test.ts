@@ -97,6 +97,57 @@ it("exhausts the small kinds of choice, and says that it has sampled a large one
   );
 });
 
+/** A client makes some writes, and a server collects the chunks that it reads. */
+const reading = (writes: readonly string[], isWrong: (chunks: readonly string[]) => boolean) =>
+  world((w) => {
+    const chunks: string[] = [];
+    w.host("server", async (host) => {
+      const read = (socket: Socket) => socket.on("data", (data) => chunks.push(String(data)));
+      (await host.import("node:net")).createServer(read).listen(80);
+    });
+    w.host("client", { start: 50 }, async (host) => {
+      const socket = (await host.import("node:net")).connect(80, "server", () => {
+        for (const text of writes) socket.write(text);
+      });
+      socket.on("error", () => {});
+    });
+    w.always("parsed", () => !isWrong(chunks));
+  });
+
+it("cuts a header in the middle of a long write, even in a sample of few cuts", async () => {
+  const text = "lorem ipsum ".repeat(30);
+  const writes = [...Array.from({ length: 10 }, () => "health check\n"), `${text}0360${text}`];
+  const subject = reading(writes, (chunks) => chunks.some((chunk) => / 0\d{0,2}$/.test(chunk)));
+  const { schedule } = await simulate(subject, { runs: 200 });
+  expect(schedule?.token).toMatch(/^v2; \d+; (?:split|merge) client>server #\d+=36[123]$/);
+});
+
+it.each([1, 2, 3])("keeps no deviation that only renumbers others, with seed %i", async (seed) => {
+  const writes = [..."abcdefghijkl"].map((letter) => letter.repeat(5));
+  const isWrong = (chunks: readonly string[]) =>
+    ["i", "k"].every((letter) => chunks.filter((chunk) => chunk.includes(letter)).length > 1);
+  const { schedule } = await simulate(reading(writes, isWrong), { seed, deviations: 0, runs: 500 });
+  expect(schedule?.deviations).toHaveLength(2);
+  expect(schedule?.before).toBeGreaterThan(2);
+});
+
+it("lets a reply meet a later tick of an interval", async () => {
+  const subject = world((w) => {
+    let [ticks, isSameTurn, hasMet] = [0, false, false];
+    w.host("a", async (host) => {
+      const timer = setInterval(() => {
+        isSameTurn = ++ticks === 4;
+        setImmediate(() => (isSameTurn = false));
+      }, 1_000);
+      await call(host);
+      clearInterval(timer);
+      hasMet = isSameTurn;
+    });
+    w.always("apart", () => !hasMet);
+  });
+  expect((await simulate(subject, { deviations: 1 })).property).toBe("apart");
+});
+
 it("reaches an order that is far from the fault-free one, in random runs", async () => {
   const names = ["a", "b", "c"];
   const subject = world((w) => {
