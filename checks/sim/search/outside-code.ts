@@ -2,11 +2,10 @@
  * Finds code that hosts run although the simulator has not loaded it. All hosts and incarnations
  * share such a module, so a lock or a cache in it would hide a race, or survive a crash.
  */
-import { resolve } from "node:path";
 import { closedOver } from "../../base/host/closures.ts";
 import { locateRules } from "../../base/host/host.ts";
-import { shownPath } from "../../base/host/paths.ts";
-import { isOurs, isUserCode } from "../../base/host/stack.ts";
+import { fileShownAs, shownPath } from "../../base/host/paths.ts";
+import { isOurs } from "../../base/host/stack.ts";
 import { wasPatched } from "../kernel/patch.ts";
 import type { Run } from "../kernel/run.ts";
 import { hasLoaded } from "../modules/registry.ts";
@@ -21,11 +20,12 @@ export const assumptionsAbout = (world: World, { run, stage }: RunResult): reado
   const callees = calleesIn([...stage.mains].join(), world.setup);
   // The loop also visits the entries that it adds.
   for (const [callee, name] of callees) {
-    const file = resolve(locateRules([callee])[0]?.replace(/:\d+$/, "") ?? "/node_modules/native");
+    const shown = locateRules([callee])[0]?.replace(/:\d+$/, "");
+    const file = shown === undefined ? null : fileShownAs(shown);
     if (wasPatched(callee)) early.push(name);
     else if (file === world.file)
       for (const entry of calleesIn(String(callee), callee)) callees.set(...entry);
-    else if (isUserCode(file)) files.add(file);
+    else if (file !== null && !isOurs(file) && !ASSERTS.test(file)) files.add(file);
   }
   files.delete(world.file);
   const modules = new Set([...files].map((file) => PACKAGE.exec(file)?.[1] ?? shownPath(file)));
@@ -37,6 +37,7 @@ export const assumptionsAbout = (world: World, { run, stage }: RunResult): reado
   ];
 };
 
+const ASSERTS = /\/node_modules\/(?:@?vitest|@?jest|chai|expect)\b/;
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 
 /** Formatting a stack trace takes about as long as a step, and the first steps show most modules. */
