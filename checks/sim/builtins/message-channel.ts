@@ -11,11 +11,13 @@ type Transfer = readonly unknown[] | { readonly transfer?: readonly unknown[] };
 /** Node reads this many messages of one port before it turns to other events. */
 const MAX_BATCH = 1_000;
 
-const portsOf = (): Port[] => [];
+/** The number of an incarnation's ports, the youngest with a message, and the one read last. */
+const portsOf = () => ({ count: 0, youngest: null as Port | null, read: { id: 0, position: -1 } });
 
 /** Like Node's port, it has the methods of both an `EventTarget` and an `EventEmitter`. */
 class Port extends EventTarget {
   readonly #incarnation: Incarnation;
+  readonly #id: number;
   readonly #inbox: unknown[] = [];
   /** The wrappers of the listeners that take a value and not an event, by type. */
   readonly #wrappers = new Map<string, Map<Listener, (event: Event) => void>>();
@@ -28,7 +30,7 @@ class Port extends EventTarget {
   constructor(incarnation: Incarnation, peer?: Port) {
     super();
     this.#incarnation = incarnation;
-    incarnation.extension(portsOf).push(this);
+    this.#id = incarnation.extension(portsOf).count++;
     if (peer !== undefined) [this.#peer, peer.#peer] = [peer, this];
   }
 
@@ -121,14 +123,20 @@ class Port extends EventTarget {
   #overtakes(): boolean {
     const { run, machine } = this.#incarnation;
     const ports = this.#incarnation.extension(portsOf);
-    const isOlder = ports.slice(ports.lastIndexOf(this) + 1).some((port) => port.#inbox.length > 0);
-    return (isOlder || machine.loop.phase === "poll") && run.deviates(`port ${machine.name}`);
+    const { phase, position } = machine.loop;
+    const { youngest, read } = ports;
+    const isOlder = youngest !== null && youngest.#id > this.#id && youngest.#inbox.length > 0;
+    if (!isOlder) ports.youngest = this;
+    const mayOvertake = phase === "poll" ? read.position < position || read.id < this.#id : isOlder;
+    return mayOvertake && run.deviates(`port ${machine.name}`);
   }
 
   /** @param read the messages that this port has read in the current poll. */
   #wake(read = 0): void {
     const next = (): void => {
       if (this.#inbox.length === 0) return;
+      const { position } = this.#incarnation.machine.loop;
+      this.#incarnation.extension(portsOf).read = { id: this.#id, position };
       const fields = { data: this.#inbox.shift(), ports: [] };
       this.dispatchEvent(Object.assign(new Event("message"), fields));
       const goesOn = this.#inbox.length > 0 && read + 1 < MAX_BATCH;

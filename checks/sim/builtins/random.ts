@@ -88,10 +88,14 @@ export const patchRandomness = (patches: Patches): void => {
       min + Math.floor(fraction * (max - min)),
       incarnation.extension(intCache),
     ];
-    const filling = (): number => ((cache.isFilled = incarnation.run.hasPhases), result);
-    if (done === undefined) return filling();
-    if (cache.isFilled) return process.nextTick(done, undefined, result);
-    return deliver(incarnation, "crypto.randomInt", () => done(undefined, filling()));
+    const respond = (): unknown => {
+      cache.isFilled = incarnation.run.hasPhases;
+      return done === undefined ? result : done(undefined, result);
+    };
+    if (done === undefined) return respond();
+    return cache.isFilled
+      ? process.nextTick(respond)
+      : deliver(incarnation, "crypto.randomInt", respond);
   });
   patches.method(crypto, "randomUUID", uuidOf);
   patches.method(crypto.webcrypto, "randomUUID", uuidOf);

@@ -11,7 +11,7 @@ import { type Address, type NetErrorCode, NO_PORT, streamError } from "./errors.
 import { describeBytes } from "./labels.ts";
 
 /** The bytes that the buffers of both ends may hold together. A write beyond them stalls. */
-const WINDOW = { usual: 1 << 20, small: 1 << 16 };
+const WINDOW = { usual: 1 << 20, network: 1 << 16, local: 3 << 16 };
 
 /** Linux retransmits unacknowledged data for this many ms. */
 const RETRANSMISSION_TIMEOUT = 924_600;
@@ -273,8 +273,9 @@ export class Endpoint extends AsyncResource {
     if (this.#error !== null) return done(streamError("write", this.#error));
     const { run, machine } = this.incarnation;
     const [before, after] = [this.#outstanding, this.#outstanding + bytes.length];
-    const mayStall = this.#window > WINDOW.small && before <= WINDOW.small && after > WINDOW.small;
-    if (mayStall && run.deviates(`window ${machine.name}`)) this.#window = WINDOW.small;
+    const small = this.link!.isLocal ? WINDOW.local : WINDOW.network;
+    const mayStall = this.#window > small && before <= small && after > small;
+    if (mayStall && run.deviates(`window ${machine.name}`)) this.#window = small;
     const room = this.#window - before;
     if (room > 0 && bytes.length > 0) this.#transmit(Buffer.from(bytes.subarray(0, room)));
     if (bytes.length > room) this.#stalled = { rest: bytes.subarray(room), done };

@@ -144,7 +144,9 @@ export const connect = (
       client.clearTimer();
       client.retransmit = null;
       if (isLate && hasClosed()) return answer("ECONNRESET");
-      if (isLate && client.isOpen) link.send({ label: () => "accept", deliver: complete });
+      // Within a machine, the connection is in the listener's queue by now.
+      if (isLate && link.isLocal) server.soon("poll", "accept", complete, true);
+      else if (isLate && client.isOpen) link.send({ label: () => "accept", deliver: complete });
       answer(null);
       client.watch();
     };

@@ -198,6 +198,30 @@ export const PROBES: Readonly<Record<string, Probe>> = {
       }).finally(() => channels.forEach(({ port1 }) => port1.close()));
     },
   ],
+  "a reply to an older port waits for the next poll": [
+    "immediate reply",
+    "always",
+    () => {
+      const { port1, port2 } = new MessageChannel();
+      return order(2, (note) => {
+        port1.on("message", note("reply")).postMessage(0);
+        port2.on("message", () => (setImmediate(note("immediate")), port2.postMessage(0)));
+      }).finally(() => port1.close());
+    },
+  ],
+  "a connection within a machine is accepted in the next turn at the latest": [
+    "true",
+    "always",
+    (machine) => {
+      let isAccepted = false;
+      const use = async (dial: () => Socket) => {
+        await once(dial(), "connect");
+        for (let turns = 0; turns < 2; turns++) await new Promise(setImmediate);
+        return String(isAccepted);
+      };
+      return connected(machine, () => (isAccepted = true), use, `${machine.folder}/socket`);
+    },
+  ],
   "a broadcast within a host takes one turn": [
     "message immediate",
     "always",
