@@ -4,6 +4,7 @@
  */
 import { OutOfMemory } from "../../base/errors.ts";
 import type { Platform } from "../../base/host/host.ts";
+import type { Journalled } from "../../base/journal.ts";
 import { counted } from "../../base/text.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Block, CheckpointLog, Checkpoints } from "../../results/checkpoints.ts";
@@ -13,7 +14,7 @@ import type { SearchPosition, Saver } from "../search/search.ts";
 import { changedSince, checkpointDisagreement } from "./agreement.ts";
 import { findingsOf, restoreFindings, type Findings } from "./findings.ts";
 import { internTablesOf, type InternTable } from "./intern-tables.ts";
-import { Journal } from "./journal.ts";
+import { journalledIn } from "./journal.ts";
 import { readRecords, RecordWriter } from "./records.ts";
 import { layoutFrom, listsOf, rowBlocks, rowRestorer } from "./rows.ts";
 
@@ -78,7 +79,9 @@ class Checkpointer implements Saver {
   readonly #setting: Setting;
   readonly #log: CheckpointLog;
   readonly #tables: ReadonlyMap<string, InternTable>;
-  readonly #journal: Journal;
+  readonly #memos: readonly Journalled[];
+  /** The memos' entries since the last checkpoint, each after the index of its memo. */
+  readonly #journal = new RecordWriter();
   /** By table, the number of entries that are saved. */
   readonly #sizes = new Map<string, number>();
   /** The numbers of stored and of expanded states at the last checkpoint. */
@@ -92,17 +95,18 @@ class Checkpointer implements Saver {
     this.#setting = setting;
     this.#log = log;
     this.#tables = internTablesOf(search);
-    this.#journal = new Journal(search.tables);
+    this.#memos = journalledIn(search.tables);
   }
 
   async start(): Promise<void> {
     if (this.isResumed) await this.#restoreTables();
-    this.#journal.start();
+    for (const [at, memo] of this.#memos.entries())
+      memo.onEntry = (entry) => this.#journal.add([at, ...entry]);
     this.#markSaved();
   }
 
   stop(): void {
-    this.#journal.stop();
+    for (const memo of this.#memos) memo.onEntry = null;
     this.#log.close();
   }
 
@@ -162,7 +166,8 @@ class Checkpointer implements Saver {
     let text = "";
     await this.#eachBlock((block) => {
       if (block.part === "head") text = new TextDecoder().decode(block.bytes());
-      else if (block.part === "journal") this.#journal.restore(block.bytes());
+      else if (block.part === "journal")
+        readRecords(block.bytes(), (record) => this.#memos[record[0]!]!.restore(record.slice(1)));
       else if (block.part !== "rows") this.#restoreEntries(block);
     });
     const head = JSON.parse(text) as Head;

@@ -1,42 +1,18 @@
 /**
- * Logs the new entries of the memos whose contents outlast a state's expansion: the verification of
+ * A checkpoint logs the memos whose contents outlast a state's expansion: the verification of
  * reductions reads them after the search, and the report counts their calls. All other memos, such
  * as the transition lists, are derived again after a resume, and run no rule for that.
  */
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import type { Tables } from "../states/tables.ts";
-import { readRecords, RecordWriter } from "./records.ts";
 
-export class Journal {
-  /** A record has the index of a memo, then its entry. The indices are part of the format. */
-  readonly #memos: readonly Journalled[];
-  readonly #records = new RecordWriter();
-
-  constructor(tables: Tables) {
-    const { steps, joint, history, obsolete, adversary, effects, symmetry } = tables;
-    const rest =
-      symmetry === null ? [clocksOf(tables)] : [symmetry.verification, ...verifiedOf(tables)];
-    this.#memos = [steps, joint, history, obsolete, adversary, effects, ...rest];
-  }
-
-  start(): void {
-    for (const [at, memo] of this.#memos.entries())
-      memo.onEntry = (entry) => this.#records.add([at, ...entry]);
-  }
-
-  stop(): void {
-    for (const memo of this.#memos) memo.onEntry = null;
-  }
-
-  /** Returns the entries since the last call, as blocks. */
-  take(): readonly Uint8Array[] {
-    return this.#records.take();
-  }
-
-  restore(block: Uint8Array): void {
-    readRecords(block, (record) => this.#memos[record[0]!]!.restore(record.slice(1)));
-  }
-}
+/** Hooks those memos, and returns them. Their order is part of the checkpoint format. */
+export const journalledIn = (tables: Tables): readonly Journalled[] => {
+  const { steps, joint, history, obsolete, adversary, effects, symmetry } = tables;
+  const rest =
+    symmetry === null ? [clocksOf(tables)] : [symmetry.verification, ...verifiedOf(tables)];
+  return [steps, joint, history, obsolete, adversary, effects, ...rest];
+};
 
 /** The clocks tell which timers have been due, and so whether a limit may have stopped time. */
 const clocksOf = ({ time }: Tables): Journalled =>
@@ -72,16 +48,16 @@ const byInputs = <Input extends readonly unknown[]>(
   call: (entry: MemoEntry) => unknown,
 ): Journalled => {
   const verify = memo.onInput;
-  const journalled: Journalled = { onEntry: null, restore: (entry) => unverified(entry) };
   const logged = (...input: Input): void => {
     journalled.onEntry?.(entryOf(...input));
     verify?.(...input);
   };
-  const unverified = (entry: MemoEntry): void => {
+  const restore = (entry: MemoEntry): void => {
     memo.onInput = () => {};
     call(entry);
     memo.onInput = logged;
   };
+  const journalled: Journalled = { onEntry: null, restore };
   memo.onInput = logged;
   return journalled;
 };

@@ -41,10 +41,11 @@ export async function* settlingPaths(
   levels: ShortestGraph,
   isOver: IsOver,
 ): AsyncGenerator<readonly PartialPath[]> {
-  const multisets = new ActionMultisets(tables);
+  const insert = multisetInserter(tables);
+  const empty = measured(0, []);
   let here: readonly PartialPath[] = [...(levels[0]?.keys() ?? [])].map((row) => ({
     row,
-    actions: multisets.empty,
+    actions: empty,
     node: -1,
     switches: 0,
     rank: row,
@@ -53,7 +54,7 @@ export async function* settlingPaths(
   }));
   for (const rows of levels) {
     yield here.filter(({ row }) => rows.get(row)?.length === 0).toSorted(compareCosts);
-    const next = await extended(multisets, here, rows, isOver);
+    const next = await extended(insert, here, rows, isOver);
     yield next.filter(({ row }) => row === SETTLED_BY_STEP).toSorted(compareCosts);
     here = next.filter(({ row }) => row !== SETTLED_BY_STEP);
   }
@@ -68,7 +69,7 @@ const compareMultisets = (a: ActionMultiset, b: ActionMultiset): number =>
 
 /** Extends the paths of one BFS level by one action, and keeps the cheapest. */
 const extended = async (
-  multisets: ActionMultisets,
+  insert: Insert,
   here: readonly PartialPath[],
   rows: ShortestGraph[number],
   isOver: IsOver,
@@ -79,7 +80,7 @@ const extended = async (
     if (at % PATHS_BETWEEN_PAUSES === 0 && (await isOver()))
       throw new Interrupted("minimising a counterexample");
     for (const edge of rows.get(from.row) ?? []) {
-      const partial = afterEdge(multisets, from, edge);
+      const partial = afterEdge(insert, from, edge);
       const { row, actions, node } = partial;
       // A violating transition's target has no index, so key it by its source state and action.
       const place = row === SETTLED_BY_STEP ? `${from.row}/${edge.number}` : row;
@@ -93,12 +94,12 @@ const extended = async (
   return ranked(pruned(arrived.flatMap((some) => [...some.values()])));
 };
 
-const afterEdge = (multisets: ActionMultisets, from: PartialPath, edge: Edge): PartialPath => {
+const afterEdge = (insert: Insert, from: PartialPath, edge: Edge): PartialPath => {
   const { node } = edge.action;
   const isSwitch = from.edge !== null && node !== from.node;
   return {
     row: edge.to,
-    actions: multisets.with(from.actions, edge.action),
+    actions: insert(from.actions, edge.action),
     node,
     switches: from.switches + (isSwitch ? 1 : 0),
     rank: -1,
@@ -155,45 +156,37 @@ interface Member {
   readonly values: readonly string[];
 }
 
+/** Returns the multiset with one action added. */
+type Insert = (some: ActionMultiset, action: Action) => ActionMultiset;
+
 /**
- * Interned multisets of actions. The numbers of faults, nodes and values in a path do not depend on
+ * Interns multisets of actions. The numbers of faults, nodes and values in a path do not depend on
  * the order of its actions, so they are computed once for each multiset.
  */
-class ActionMultisets {
-  readonly empty = measured(0, []);
-  readonly #tables: Tables;
-  readonly #members = new Map<string, Member>();
+const multisetInserter = (tables: Tables): Insert => {
+  const ids = new Set(tables.instance.nodes.map(({ id }) => JSON.stringify(id)));
+  const members = new Map<string, Member>();
+  const multisets = new Map<string, ActionMultiset>();
   /** A cache keyed by object identity: all paths through a transition share its `Action` object. */
-  readonly #memberOf = cached((action: Action) => this.#intern(action));
-  readonly #known = new Map<string, ActionMultiset>();
-
-  constructor(tables: Tables) {
-    this.#tables = tables;
-  }
-
-  /** Returns the interned multiset with one action added. */
-  with(some: ActionMultiset, action: Action): ActionMultiset {
-    const member = this.#memberOf(action);
+  const memberOf = cached((action: Action): Member => {
+    const { kind, node, subject, leaving, fileCrash } = action;
+    return getOrCreate(members, [kind, node, subject, leaving, fileCrash].join(), () => {
+      const scalars = valuesIn(toJson(eventOf(tables, action)?.payload ?? null));
+      const values = scalars.filter((value) => !ids.has(value));
+      const partners = kind === "joint" ? tables.instance.joint[subject]!.partners : [];
+      const nodes = node < 0 ? [] : [node, ...partners];
+      return { number: members.size, action, nodes, values };
+    });
+  });
+  return (some, action) => {
+    const member = memberOf(action);
     return getOrCreate((some.grown ??= new Map<Member, ActionMultiset>()), member, () => {
       const all = [...some.members, member].toSorted((a, b) => a.number - b.number);
       const key = all.map(({ number }) => number).join();
-      return getOrCreate(this.#known, key, () => measured(this.#known.size + 1, all));
+      return getOrCreate(multisets, key, () => measured(multisets.size + 1, all));
     });
-  }
-
-  #intern(action: Action): Member {
-    const { kind, node, subject, leaving, fileCrash } = action;
-    const key = [kind, node, subject, leaving, fileCrash].join();
-    return getOrCreate(this.#members, key, () => {
-      const ids = new Set(this.#tables.instance.nodes.map(({ id }) => JSON.stringify(id)));
-      const scalars = valuesIn(toJson(eventOf(this.#tables, action)?.payload ?? null));
-      const values = scalars.filter((value) => !ids.has(value));
-      const partners = kind === "joint" ? this.#tables.instance.joint[subject]!.partners : [];
-      const nodes = node < 0 ? [] : [node, ...partners];
-      return { number: this.#members.size, action, nodes, values };
-    });
-  }
-}
+  };
+};
 
 const measured = (number: number, members: readonly Member[]): ActionMultiset => ({
   number,

@@ -103,7 +103,7 @@ const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, S
     drift: takeNoTime,
     pause: takeNoTime,
   },
-  // `DeadMessages` follows a node's steps and power losses, and no other change of its state.
+  // `deadMessagesIn` follows a node's steps and power losses, and no other change of its state.
   deadMessages: {
     drop: "sound",
     duplicate: "sound",

@@ -15,7 +15,7 @@ import type { Tables } from "../../states/tables.ts";
 import { applicabilityOf, type Applicability } from "./applicability.ts";
 import { Claims } from "./claims.ts";
 import { CommutingDeliveries } from "./commuting-deliveries.ts";
-import { DeadMessages } from "./dead-messages.ts";
+import { deadMessagesIn } from "./dead-messages.ts";
 import { playActions } from "./plain-path.ts";
 import { Probe } from "./probe.ts";
 import { Divergent, UrgentSteps, type UrgentSources } from "./urgent-steps.ts";
@@ -83,7 +83,7 @@ const inferredFor = (
     ...(within ? [within] : []),
   ];
   const probe = new Probe(tables, observers);
-  const dead = new Claims(tables, new DeadMessages(tables, probe), deadMessages);
+  const dead = new Claims(tables, deadMessagesIn(tables, probe), deadMessages);
   const confluent = new Claims(tables, new CommutingDeliveries(tables, probe), commutingDeliveries);
   return { tables, applicability, probe, dead, confluent, eager };
 };
