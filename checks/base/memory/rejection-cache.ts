@@ -56,9 +56,7 @@ export class RejectionCache {
     let node = (this.#first ??= subtreeAt(0));
     for (const [at, value] of ends.entries()) {
       if (node === "declines") return;
-      const next: Next = node.next.get(value) ?? subtreeAt(at + 1);
-      node.next.set(value, next);
-      node = next;
+      node = getOrCreate<string, Next>(node.next, value, () => subtreeAt(at + 1));
     }
   }
 

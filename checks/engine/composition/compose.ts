@@ -7,7 +7,7 @@ import { UsageError } from "../../base/errors.ts";
 import type { Platform } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { Instance } from "../../model/instance.ts";
-import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import { KINDS } from "../../model/kinds.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -185,19 +185,10 @@ const rejectUnsupported = (properties: readonly CheckedProperty[]): void => {
     if (definition.forEach !== undefined)
       throw new UsageError(`property "${name}" cannot be checked by composition: it names a node`);
     else if (
-      !IS_SUPPORTED[KINDS[definition.kind].scope] ||
+      !["state", "final"].includes(KINDS[definition.kind].scope) ||
       definition.observation["history"] !== undefined
     )
       throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
-};
-
-/** The kinds of property that compositional checking supports: it computes only final states. */
-const IS_SUPPORTED: Readonly<Record<PropertyScope, boolean>> = {
-  state: true,
-  final: true,
-  deadlock: false,
-  step: false,
-  run: false,
 };
 
 /**

@@ -173,11 +173,11 @@ export class PropertyMonitor implements Observer {
 
   /**
    * Discards the property results found by expanding states from index `row` on, when a limit cuts
-   * the search there.
+   * the search there. Only properties of single states are evaluated on discovery instead.
    */
   retracted(row: number): void {
     for (const [property, settled] of this.settled)
-      if (BY_EXPANSION[propertyScope(property)] && settled.row >= row)
+      if (propertyScope(property) !== "state" && settled.row >= row)
         if (!isAtStart(property, settled)) this.settled.delete(property);
   }
 
@@ -200,15 +200,6 @@ export class PropertyMonitor implements Observer {
     group.deadlock &= ~bits;
   }
 }
-
-/** Whether each kind of property is evaluated when a state is expanded, not when discovered. */
-const BY_EXPANSION: Readonly<Record<PropertyScope, boolean>> = {
-  state: false,
-  final: true,
-  deadlock: true,
-  step: true,
-  run: true,
-};
 
 const groupsOf = <V>(
   tables: Tables,

@@ -34,10 +34,7 @@ export const explainUnreachableGoal = (
   const after = path.actions.length - 1;
   const before = states?.at(-2);
   const goal = new StatePredicate(tables, `property ${property.name}`, property.definition);
-  const route =
-    before === undefined
-      ? null
-      : pathToGoal(explored, before, goal, (columns) => stepsWithoutFaults(tables, columns));
+  const route = before && pathToGoal(explored, before, goal, stepsWithoutFaults);
   const detour = route && { ...path, actions: [...path.actions.slice(0, -1), ...route] };
   return {
     goesOn: states === null ? [] : rulesOfLoops(tables, states.at(-1)!),
@@ -52,7 +49,7 @@ const escapeFrom = (
   from: readonly number[],
   goal: StatePredicate,
 ): Pick<UnreachableGoalReport, "escape"> => {
-  const route = pathToGoal(explored, from, goal, (columns) => successors(explored.tables, columns));
+  const route = pathToGoal(explored, from, goal, successors);
   if (route === null) return { escape: "none" };
   if (route === undefined) return {};
   if (route.some(isFault)) return { escape: "fault" };
@@ -70,10 +67,10 @@ const statesOn = (tables: Tables, path: Path): readonly (readonly number[])[] | 
 
 /** BFS for a shortest path to the goal; null if there is none, undefined if inconclusive. */
 const pathToGoal = (
-  { has, mayExpand }: SearchedPart,
+  { tables, has, mayExpand }: SearchedPart,
   from: readonly number[],
   goal: StatePredicate,
-  stepsFrom: (columns: readonly number[]) => Iterable<Successor>,
+  stepsFrom: (tables: Tables, columns: readonly number[]) => Iterable<Successor>,
 ): readonly Action[] | null | undefined => {
   const routes = new Map([[from.join(), { columns: from, route: [] as readonly Action[] }]]);
   let isExhaustive = true;
@@ -84,7 +81,7 @@ const pathToGoal = (
       isExhaustive = false;
       continue;
     }
-    for (const { action, columns: next } of stepsFrom(columns)) {
+    for (const { action, columns: next } of stepsFrom(tables, columns)) {
       const key = next.join();
       if (!routes.has(key)) routes.set(key, { columns: next, route: [...route, action] });
     }

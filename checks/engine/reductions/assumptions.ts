@@ -232,8 +232,7 @@ const stoppableSteps = (instance: Instance): readonly string[] => {
 
   const cuts = new Set([apart, ...partitions].flatMap(({ links }) => links));
   const mayStop = (step: JointStep): boolean =>
-    step.nodes.some((at) => mayBetray(instance, nodes[at]!.role)) ||
-    step.nodes.some((at) => mayBeDown(nodes[at]!)) ||
+    step.nodes.some((at) => mayBetray(instance, nodes[at]!.role) || mayBeDown(nodes[at]!)) ||
     step.links.some((link) => cuts.has(link));
   const isOfAll = ({ tag }: JointStep): boolean =>
     (instance.bug?.joint?.[tag]?.partners ?? instance.model.joint![tag]!.partners) === "all";
