@@ -22,5 +22,9 @@ export const runWorker = async (
   const [processes, { signal }] = [processesFor(flags.jobs), stopSignal()];
   const served = ["the catalogue", ...checkout.modules].join(", ");
   say(`serves ${served} for ${queue.url}, ${counted(processes, "job")} at a time`);
-  await new QueueWorker(connection, checkout, processes).work(signal).finally(connection.close);
+  try {
+    await new QueueWorker(connection, checkout, processes).work(signal);
+  } finally {
+    await connection.close();
+  }
 };

@@ -1,9 +1,11 @@
 /** Small programs that run unchanged on Node and in a host, and return what they have seen. */
 import { once } from "node:events";
-import type { Socket } from "node:net";
+import type { ServerResponse } from "node:http";
+import type { Server, Socket } from "node:net";
+import type { Host } from "../../../checks/sim.ts";
 
-export interface Machine {
-  readonly load: (name: string) => Promise<any>;
+interface Machine {
+  readonly load: Host["import"];
   /** An empty folder. */
   readonly folder: string;
 }
@@ -21,7 +23,7 @@ const order = (count: number, start: (note: (name: string) => () => void) => voi
 const connected = async <T>(
   { load }: Machine,
   onConnection: (socket: Socket) => unknown,
-  use: (dial: () => Socket, server: any) => Promise<T>,
+  use: (dial: () => Socket, server: Server) => Promise<T>,
   path?: string,
 ): Promise<T> => {
   const net = await load("node:net");
@@ -131,10 +133,12 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     "abc",
     "sometimes",
     async ({ load }) => {
-      const server = (await load("node:http")).createServer((_: unknown, response: any) => {
-        for (const letter of "abc") response.write(letter);
-        response.end();
-      });
+      const server = (await load("node:http")).createServer(
+        (_: unknown, response: ServerResponse) => {
+          for (const letter of "abc") response.write(letter);
+          response.end();
+        },
+      );
       await once(server.listen(0, "127.0.0.1"), "listening");
       const { body } = await fetch(`http://127.0.0.1:${server.address().port}/`);
       const { value } = await body!.getReader().read();
@@ -204,7 +208,8 @@ export const PROBES: Readonly<Record<string, Probe>> = {
     () => {
       const { port1, port2 } = new MessageChannel();
       return order(2, (note) => {
-        port1.on("message", note("reply")).postMessage(0);
+        port1.on("message", note("reply"));
+        port1.postMessage(0);
         port2.on("message", () => (setImmediate(note("immediate")), port2.postMessage(0)));
       }).finally(() => port1.close());
     },
@@ -229,6 +234,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
       const [from, to] = [new BroadcastChannel("probe"), new BroadcastChannel("probe")];
       return order(2, (note) => {
         to.addEventListener("message", note("message"));
+        // oxlint-disable-next-line require-post-message-target-origin
         from.postMessage(0);
         setImmediate(() => setImmediate(note("immediate")));
       }).finally(() => (from.close(), to.close()));

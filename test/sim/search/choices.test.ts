@@ -123,7 +123,7 @@ it("cuts a header in the middle of a long write, even in a sample of few cuts", 
 });
 
 it.each([1, 2, 3])("keeps no deviation that only renumbers others, with seed %i", async (seed) => {
-  const writes = [..."abcdefghijkl"].map((letter) => letter.repeat(5));
+  const writes = Array.from("abcdefghijkl", (letter) => letter.repeat(5));
   const isWrong = (chunks: readonly string[]) =>
     ["i", "k"].every((letter) => chunks.filter((chunk) => chunk.includes(letter)).length > 1);
   const { schedule } = await simulate(reading(writes, isWrong), { seed, deviations: 0, runs: 500 });

@@ -3,6 +3,7 @@ import { simulate, world } from "../../../checks/sim.ts";
 import type { Host, WorldBuilder, WorldOptions } from "../../../checks/sim.ts";
 import { UsageError } from "../../../checks/base/errors.ts";
 import * as shared from "./nap.ts";
+import { tryLock } from "./lock.ts";
 
 /** Three clients, 10 ms apart, each of which reads the free seats and then writes them. */
 const seats = (free: number) =>
@@ -264,13 +265,13 @@ it("names a module that hosts share, and none that each has loaded", async () =>
 it("names a shared module that hosts only call synchronously, and a clock that they took early", async () => {
   const subject = world((w) => w.host("a", (host) => host.sleep(5).then(() => [claim(), now()])));
   expect((await simulate(subject, { runs: 5 })).assumptions).toEqual([
-    expect.stringMatching(/^test.sim.search.nap\.ts keeps no state/),
+    expect.stringMatching(/^test.sim.search.lock\.ts keeps no state/),
     expect.stringMatching(/^now needs no simulation/),
   ]);
 });
 
 const { now } = Date;
-const claim = () => shared.tryLock();
+const claim = () => tryLock();
 
 it("warns of a host that exits with an error code", async () => {
   const failing = world((w) => w.host("a", (host) => host.sleep(5).then(() => process.exit(3))));
