@@ -24,36 +24,23 @@ interface KindRules {
    * is violated when its predicate is false.
    */
   readonly isWitness: boolean;
-  /**
-   * Which models this kind of property can be checked in; `without rounds` excludes synchronous
-   * models.
-   */
-  readonly supportedIn: "all" | "without rounds";
 }
 
-/**
- * The kinds of property that the checker supports: reachability goals only over all states, and
- * properties of whole runs only in asynchronous models.
- */
-type Supported = KindRules &
-  (
-    | { readonly scope: "state" }
-    | { readonly scope: "final" | "deadlock" | "step"; readonly isWitness: false }
-    | { readonly scope: "run"; readonly isWitness: false; readonly supportedIn: "without rounds" }
-  );
+/** The checker supports reachability goals only over all states. */
+type Supported = KindRules & ({ readonly scope: "state" } | { readonly isWitness: false });
 
 export const KINDS = {
-  always: { scope: "state", isWitness: false, supportedIn: "all" },
-  alwaysStep: { scope: "step", isWitness: false, supportedIn: "without rounds" },
-  refines: { scope: "step", isWitness: false, supportedIn: "without rounds" },
-  sometimes: { scope: "state", isWitness: true, supportedIn: "all" },
-  atQuiescence: { scope: "final", isWitness: false, supportedIn: "all" },
-  noDeadlock: { scope: "deadlock", isWitness: false, supportedIn: "without rounds" },
-  alwaysPossible: { scope: "run", isWitness: false, supportedIn: "without rounds" },
-  eventually: { scope: "run", isWitness: false, supportedIn: "without rounds" },
-  infinitelyOften: { scope: "run", isWitness: false, supportedIn: "without rounds" },
-  eventuallyAlways: { scope: "run", isWitness: false, supportedIn: "without rounds" },
-  leadsTo: { scope: "run", isWitness: false, supportedIn: "without rounds" },
+  always: { scope: "state", isWitness: false },
+  alwaysStep: { scope: "step", isWitness: false },
+  refines: { scope: "step", isWitness: false },
+  sometimes: { scope: "state", isWitness: true },
+  atQuiescence: { scope: "final", isWitness: false },
+  noDeadlock: { scope: "deadlock", isWitness: false },
+  alwaysPossible: { scope: "run", isWitness: false },
+  eventually: { scope: "run", isWitness: false },
+  infinitelyOften: { scope: "run", isWitness: false },
+  eventuallyAlways: { scope: "run", isWitness: false },
+  leadsTo: { scope: "run", isWitness: false },
 } as const satisfies Readonly<Record<PropertyKind, Supported>>;
 
 /** Whether a property kind is liveness: it has a goal that every fair run must reach. */

@@ -2,7 +2,7 @@
 import type { Observation, Observed } from "../../../models/language/protocol.ts";
 import { firstDifference } from "../determinism.ts";
 import type { Instance, Node } from "../instance.ts";
-import { KINDS, type PropertyScope } from "../kinds.ts";
+import { KINDS } from "../kinds.ts";
 import { evaluatePredicate, observedBy, type ObserveFunction } from "../observed.ts";
 import { guardedContext } from "../warnings.ts";
 import type { CheckedProperty } from "./checked-property.ts";
@@ -44,7 +44,9 @@ export const settles = (
       !evaluatePredicate((...both) => definition.holds(...both), [earlier, seen], of)
     );
   }
-  if (!IS_IN_SCOPE[scope](snapshot)) return false;
+  // A predicate meant for the states where a run ends may throw in others.
+  if (scope === "deadlock" && !snapshot.isDeadlocked()) return false;
+  if (scope === "final" && !snapshot.isQuiescent()) return false;
   const holds = evaluatePredicate((...it) => definition.holds(...it), [seen], of);
   return holds === isWitness;
 };
@@ -59,18 +61,6 @@ export const isTriggered = (
   if (!("due" in definition)) return definition.kind !== "eventually" || isFirst;
   const seen = observe(snapshot, checked);
   return evaluatePredicate((...it) => definition.due(...it), [seen], `property ${name}`);
-};
-
-/**
- * Whether a property should be evaluated in this state. A predicate meant for quiescent states may
- * throw in other states.
- */
-const IS_IN_SCOPE: Readonly<Record<PropertyScope, (snapshot: Snapshot) => boolean>> = {
-  state: () => true,
-  step: () => true,
-  run: () => true,
-  deadlock: (snapshot) => snapshot.isDeadlocked(),
-  final: (snapshot) => snapshot.isQuiescent(),
 };
 
 /** Returns the argument of a property's predicate in a state. */

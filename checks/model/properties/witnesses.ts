@@ -23,9 +23,8 @@ export const assertWitness = (model: Model, property: string): void => {
         [property, ...forEach.map((role) => `${role}1`)].join("@"),
     );
   if (isWitnessKind(kind)) return;
-  const witnesses = Object.entries(model.properties).flatMap(([name, other]) =>
-    isWitnessKind(other.kind) ? [name] : [],
-  );
+  const { properties } = model;
+  const witnesses = Object.keys(properties).filter((name) => isWitnessKind(properties[name]!.kind));
   const known = witnesses.length === 0 ? "it has none" : `known: ${witnesses.join(", ")}`;
   throw new UsageError(`${property} of ${model.name} is ${kind}, not a witness (${known})`);
 };

@@ -5,9 +5,9 @@ import type { PropertyReport } from "../../results/report.ts";
 import { declaredName, type NamedProperty } from "../instance/for-each.ts";
 import { KINDS } from "../kinds.ts";
 
-/** Whether a property can be checked: some kinds are unsupported in synchronous rounds. */
+/** Whether a property can be checked: in synchronous rounds, only in all or in final states. */
 export const isSupported = ({ vocabulary }: Model, { kind }: Property): boolean =>
-  KINDS[kind].supportedIn === "all" || !vocabulary.synchronous;
+  !vocabulary.synchronous || ["state", "final"].includes(KINDS[kind].scope);
 
 /**
  * The selected properties that can be checked.

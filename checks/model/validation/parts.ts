@@ -98,6 +98,7 @@ const notASchema: Validator = (value, of, part) => {
   );
 };
 
+type Condition = StateProperty | StepProperty;
 type History = NonNullable<Model["history"]>;
 type Expected = NonNullable<Scenario["expect"]>;
 type Named<Verdict> = Extract<Expected, { readonly verdict: Verdict }>;
@@ -127,16 +128,15 @@ const within: Validator = record<Within>(
   "within(observation, predicate)",
 );
 const predicate = { observation, holds: callable, forEach: maybe(names) };
-const condition = record<StateProperty | StepProperty>(
+const condition = record<Condition>(
   { kind: exactly(...Object.keys(KINDS)), ...predicate },
   "always(observation, predicate) or another kind",
 );
 const notForEach: Validator = (_, of) => {
   throw new UsageError(`${of}: a refinement maps all nodes at once, so it takes no forEach`);
 };
-const PROPERTIES: Readonly<Record<PropertyKind, Validator>> = {
-  always: condition,
-  alwaysStep: condition,
+/** The kinds of property that have other fields than a condition. */
+const PROPERTIES: Partial<Record<PropertyKind, Validator>> = {
   refines: record<Refinement>(
     {
       kind: exactly("refines"),
@@ -149,24 +149,18 @@ const PROPERTIES: Readonly<Record<PropertyKind, Validator>> = {
     },
     "refines(specification, observation, mapping)",
   ),
-  sometimes: condition,
-  atQuiescence: condition,
-  noDeadlock: condition,
   alwaysPossible: record<Response>(
     { kind: exactly("alwaysPossible"), due: maybe(callable), ...predicate },
     "alwaysPossible(observation, predicate)",
   ),
-  eventually: condition,
-  infinitelyOften: condition,
-  eventuallyAlways: condition,
   leadsTo: record<Response>(
     { kind: exactly("leadsTo"), due: callable, ...predicate },
     "leadsTo(observation, due, predicate)",
   ),
-};
+} satisfies Record<Exclude<PropertyKind, Condition["kind"]> | "alwaysPossible", Validator>;
 /** Validates a property, whose fields depend on its kind. */
 const property: Validator = (value, of, part) =>
-  (isProperty(value) ? PROPERTIES[value.kind] : condition)(value, of, part);
+  (isProperty(value) ? (PROPERTIES[value.kind] ?? condition) : condition)(value, of, part);
 
 const JOINT: FieldValidators<Joint> = {
   role: text,

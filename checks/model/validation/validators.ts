@@ -68,7 +68,6 @@ export const natural: Validator = form(
   "a whole number",
 );
 export const callable: Validator = form(isFunction, "a function");
-export const schema: Validator = (value, of, part) => assertSchema(placeOf(of, part), value);
 export const table: Validator = form(isRecord, "a record such as { name: ... }");
 const areNames = (value: unknown): boolean => isListOf(value, isText);
 export const names: Validator = form(areNames, "a list of names");
@@ -142,15 +141,13 @@ export const typeOr =
   };
 
 /** @throws UsageError if the value is not a schema, or is from another library or version. */
-const assertSchema = (where: string, schema: unknown): void => {
-  if (S.isSchema(schema) && isReadable(schema.ast)) return;
+export const schema: Validator = (value, of, part) => {
+  if (S.isSchema(value) && isReadable(value.ast)) return;
+  const place = placeOf(of, part);
   // Detect a schema from a related library, which also keeps its syntax tree under `ast`.
-  const isForeign = (typeof schema === "function" || isCompound(schema)) && "ast" in schema;
-  throw new UsageError(
-    isForeign
-      ? `${where}: a schema of another library, or of another version; ${SCHEMA_IMPORT}`
-      : `${where}: expected a schema, actual ${describeValue(schema)}`,
-  );
+  const isForeign = (typeof value === "function" || isCompound(value)) && "ast" in value;
+  if (!isForeign) refuse(value, place, "a schema");
+  refuserIn(place)(`a schema of another library, or of another version; ${SCHEMA_IMPORT}`);
 };
 
 /** Whether a schema's whole AST is from this library version; others' nodes lack `toJSON`. */

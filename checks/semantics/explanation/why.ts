@@ -4,7 +4,7 @@
  */
 import { locateProperty } from "../../base/host/host.ts";
 import { declaredName, unmarked } from "../../model/instance/for-each.ts";
-import { KINDS, type PropertyScope } from "../../model/kinds.ts";
+import { KINDS } from "../../model/kinds.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
 import {
   isTriggered,
@@ -54,18 +54,6 @@ export const whyOf = (ending: Ending): Why => {
   };
 };
 
-/**
- * For each kind of property, whether every step of a counterexample counts as a cause. It does for
- * quiescence, deadlock and liveness, where all steps contribute to the lack of progress.
- */
-const DEPENDS_ON_ALL_STEPS: Readonly<Record<PropertyScope, boolean>> = {
-  state: false,
-  final: true,
-  deadlock: true,
-  step: false,
-  run: true,
-};
-
 /** Returns the steps that directly cause the violation: the roots of its causal past. */
 const targetsOf = (
   { property, trace, snapshots }: Ending,
@@ -73,7 +61,9 @@ const targetsOf = (
   { waitingFor }: Causes,
 ): readonly number[] => {
   const { steps } = trace;
-  if (DEPENDS_ON_ALL_STEPS[propertyScope(property)]) return [...steps.keys()].map((at) => at + 1);
+  const scope = propertyScope(property);
+  // For quiescence, deadlock and liveness, all steps contribute to the lack of progress.
+  if (scope !== "state" && scope !== "step") return [...steps.keys()].map((at) => at + 1);
   const last = lastStepsOf(steps);
   const ofNeeded = needed.flatMap(({ node, looksAtInbox }) => {
     if (node === null) return changesOfHistory(snapshots);
