@@ -8,7 +8,7 @@ import { type DefectLocation, reworded, UsageError } from "../base/errors.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
-import type { TraceTiming } from "../results/trace.ts";
+import type { ArrayKinds, Json, TraceTiming } from "../results/trace.ts";
 import { type AnyRule, insideSchema } from "./apply.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";
@@ -56,9 +56,11 @@ import {
 } from "./instance/time.ts";
 import { votesOf } from "./instance/votes.ts";
 import { unreduced } from "./reductions.ts";
+import { arrayKindsOf } from "./schema/arrays.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
 import { withFractions } from "./schema/countdowns.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
+import { toJson } from "./schema/to-json.ts";
 import { named, chosenScenario } from "./validation/named.ts";
 import { validateModel, validateBug, validateScenario } from "./validation/validate.ts";
 import { refuserIn } from "./validation/validators.ts";
@@ -190,12 +192,7 @@ export const instanceWithout = (
     history: history === undefined ? null : codecOf(shapeOf(history, parameters), ids),
     signatures,
   };
-  const has = {
-    connections: connections.length > 0,
-    traitors: instance.traitors > 0,
-    jointSteps: instance.joint.length > 0,
-  };
-  prefixed(() => validateConnections(roles, scenario, has));
+  prefixed(() => validateConnections(roles, scenario, instance));
   const declared = { ...scenario, obsolete: model.obsolete ?? bug?.obsolete };
   refuseUnsound(declared, enabledFaults(budgets), refuse);
   return instance;
@@ -297,9 +294,17 @@ const kindOf = (parts: Parts, role: string) => {
     afterPowerLoss: powerLossOf(role, declared.unsynced),
     durable,
     rule: rules["Restart"],
-    ids,
   };
 };
+
+export const arraysOf = ({ nodes }: Instance): Readonly<Record<string, ArrayKinds>> =>
+  Object.fromEntries(nodes.map(({ id, shape }) => [id, arrayKindsOf(shape)]));
+
+export const statesByNode = (
+  { nodes }: Instance,
+  states: readonly object[],
+): Record<string, Json> =>
+  Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(states[index])]));
 
 /** Returns a state as rules receive it: a frozen copy, with sets and maps in canonical order. */
 export const canonicalNodeState = (node: Node, state: object): object =>

@@ -34,8 +34,7 @@ export const restartsIn = (instance: Instance, { role, state, context, faults }:
   const rule = ruleOf(instance, role);
   if (rule === undefined && faults.restart < 0) return [];
   const durable = durableOf(instance, role);
-  const ids = instance.setting.everyone;
-  return restartsOf(instance.model, context, { role, state, durable, rule, ids });
+  return restartsOf(instance.model, context, { role, state, durable, rule });
 };
 
 /**

@@ -124,18 +124,19 @@ export const endsOf = (
 export const validateConnections = (
   roles: Readonly<Record<string, Role>>,
   scenario: Scenario,
-  has: Readonly<Record<"connections" | "traitors" | "jointSteps", boolean>>,
+  instance: { connections: readonly Connection[]; traitors: number; joint: readonly object[] },
 ): void => {
   const { faults, connections = {} } = scenario;
   for (const field of ["of", "closesFirst", "halfOpen", "readsAfterClose"] as const)
     refuseUnknown(`connections.${field}`, connections[field] ?? [], Object.keys(roles));
-  if (!has.connections) return;
+  if (instance.connections.length === 0) return;
   const place = faults?.disconnect === undefined ? "connections.of" : "faults.disconnect";
   const refuse = refuserIn(place);
   for (const [name, role] of Object.entries(roles))
     if (noticeTags(role).length < NOTICES.length)
       refuse(`it needs the names ${NOTICES.join(" and ")}, so role ${name} must not declare them`);
   refuseUnsound(scenario, ["disconnect"], refuse);
-  if (has.traitors) refuse("it is not supported with traitors");
-  if (has.jointSteps) refuse("it is not supported with joint steps, which use no connection");
+  if (instance.traitors > 0) refuse("it is not supported with traitors");
+  if (instance.joint.length > 0)
+    refuse("it is not supported with joint steps, which use no connection");
 };

@@ -3,7 +3,7 @@ import type { Sides, Scenario, Setting } from "../../../models/language/protocol
 import { range } from "../../base/collections.ts";
 import { subsetsByMask } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
-import type { FaultAction } from "../../results/faults.ts";
+import { type FaultAction, FAULTS } from "../../results/faults.ts";
 import { expectNames, nameCheckerIn } from "../validation/validators.ts";
 import type { Budgets } from "./budgets.ts";
 
@@ -28,26 +28,21 @@ const MAX_NODES = 12;
  * @throws UsageError for an unknown node, or if there are too many nodes to enumerate partitions.
  */
 export const partitionsOf = (
-  { faults: { partition, oneWay } = {} }: Scenario,
+  { faults = {} }: Scenario,
   { nodes, everyone: ids }: Setting,
   budgets: Budgets,
 ): readonly Partition[] => {
   const [role = ""] = Object.keys(nodes);
-  const both = budgets.ofFault("partition", role);
-  const one = budgets.ofFault("oneWay", role);
-  return [
-    ...(both < 0 ? [] : sidesOf("partition", partition, ids, false)).map((side) => ({
-      kind: "partition" as const,
-      ...twoWayCut(side, ids.length),
-      budget: both,
-    })),
-    ...(one < 0 ? [] : sidesOf("oneWay", oneWay, ids, true)).map((side) => ({
-      kind: "one-way" as const,
-      side,
-      links: linksFrom(side, ids.length),
-      budget: one,
-    })),
-  ];
+  return (["partition", "one-way"] as const).flatMap((kind) => {
+    const { key } = FAULTS[kind];
+    const budget = budgets.ofFault(key, role);
+    if (budget < 0) return [];
+    const isOneWay = kind === "one-way";
+    return sidesOf(key, faults[key], ids, isOneWay).map((side) => {
+      const links = isOneWay ? linksFrom(side, ids.length) : twoWayCut(side, ids.length).links;
+      return { kind, side, links, budget };
+    });
+  });
 };
 
 /**

@@ -18,7 +18,6 @@ interface Role {
   readonly state: Codec;
   readonly durable: readonly string[];
   readonly rule: AnyRule | undefined;
-  readonly ids: readonly string[];
 }
 
 /** One restart event for each distinct state in which the node may restart. */
@@ -39,7 +38,7 @@ export const restartsOf = (model: Model, context: Context, role: Role): readonly
     rule: restartRule(start, role),
     written: role.rule ?? null,
     payload: deepFreeze({}),
-    fields: codecOf(shape, role.ids),
+    fields: codecOf(shape, []),
     shape,
     budget: -1,
     detects: null,

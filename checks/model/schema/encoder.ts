@@ -1,4 +1,5 @@
 /** Compiles a schema to a function that validates and encodes a value in a single pass. */
+import { range } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { Output, widthOf } from "./bytes.ts";
 import { accepts } from "./explain.ts";
@@ -269,6 +270,4 @@ const inserted = (bytes: Uint8Array, starts: readonly number[], count: number): 
 };
 
 const sorted = (bytes: Uint8Array, starts: readonly number[], count: number): number[] =>
-  Array.from({ length: count }, (_, index) => index).toSorted((i, j) =>
-    compareItems(bytes, starts, i, j),
-  );
+  range(count).toSorted((i, j) => compareItems(bytes, starts, i, j));

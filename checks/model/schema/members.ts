@@ -87,15 +87,12 @@ const chooserWithinType = (
   const tag = tagOf(sameType);
   if (tag !== null) return byTag(tag, sameType, candidates);
   const structs = sameType.map(structOf);
-  if (structs.every((fields) => fields !== null) && differInNames(structs))
-    return firstOf(candidates, (index, value) => namesFit(structs[index]!, value));
-  return firstOf(candidates, (index, value) => fits(sameType[index]!, value));
+  const isMember =
+    structs.every((fields) => fields !== null) && differInNames(structs)
+      ? (index: number, value: unknown) => namesFit(structs[index]!, value)
+      : (index: number, value: unknown) => fits(sameType[index]!, value);
+  return (value) => candidates.find((_, index) => isMember(index, value)) ?? -1;
 };
-
-const firstOf =
-  (candidates: readonly number[], fits: (index: number, value: unknown) => boolean): Choose =>
-  (value) =>
-    candidates.find((_, index) => fits(index, value)) ?? -1;
 
 const byTag = (tag: string, sameType: readonly Shape[], candidates: readonly number[]): Choose => {
   const indices = new Map<unknown, number>();

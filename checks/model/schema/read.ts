@@ -257,8 +257,7 @@ const union = (ast: AST.Union, place: ReadContext): Shape => {
   const literals: readonly Shape[] =
     values.length === 0 ? [] : [{ kind: "literal", values: [...new Set(values)] }];
   const all = [...literals, ...others];
-  const [only] = all;
-  if (all.length === 1 && only !== undefined) return only;
+  if (all.length === 1) return all[0]!;
   refuseAmbiguity(all, place);
   return { kind: "union", members: all };
 };

@@ -96,7 +96,7 @@ export class Menus implements Journalled {
    */
   menuOf(reader: Node, tag: number, speaker: Speaker): Menu {
     const schemas = this.#schemasIn(reader.receives[tag]!);
-    const matters = (one: number): boolean => schemas.has(this.#envelopes.knownSchema(one));
+    const matters = (one: number): boolean => schemas.has(this.#envelopes.known(one).schema);
     const { sender, round, traitors, known } = speaker;
     return this.#known(reader, { sender, round, traitors, known: known.filter(matters) }, tag);
   }

@@ -1,6 +1,7 @@
 /** Explains a violated refinement: the run of the specification that a trace maps to. */
 import { distinctBy } from "../../base/collections.ts";
 import { OutsideSchema } from "../../base/errors.ts";
+import { arraysOf, statesByNode } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { observe, type Snapshot } from "../../model/properties/evaluate.ts";
 import {
@@ -9,7 +10,6 @@ import {
   type AbstractState,
   type Specification,
 } from "../../model/properties/specification.ts";
-import { arrayKindsOf } from "../../model/schema/arrays.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { AbstractRun, AbstractStep, Why } from "../../results/trace.ts";
 
@@ -51,9 +51,7 @@ export const abstractRunOf = (
   const refinement: AbstractRun = {
     model: report.model,
     parameters: report.parameters,
-    arrays: Object.fromEntries(
-      specification.instance.nodes.map(({ id, shape }) => [id, arrayKindsOf(shape)]),
-    ),
+    arrays: arraysOf(specification.instance),
     steps,
     outside: outside instanceof OutsideSchema ? outside.message : null,
     instead: others
@@ -80,7 +78,7 @@ const alternativesAfter = (
 };
 
 const stepOf = (
-  { instance: { nodes } }: Specification,
+  { instance }: Specification,
   state: AbstractState | null,
   move: AbstractMove | undefined,
 ): AbstractStep => ({
@@ -89,10 +87,9 @@ const stepOf = (
       ? null
       : {
           rule: move.rule,
-          nodes: move.nodes.map((node) => nodes[node]!.id),
+          nodes: move.nodes.map((node) => instance.nodes[node]!.id),
           tag: move.tag,
           payload: toJson(move.payload),
         },
-  state:
-    state && Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(state.states[index])])),
+  state: state && statesByNode(instance, state.states),
 });

@@ -4,10 +4,10 @@
  */
 import { groupedBy } from "../../base/collections.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { Counterexample, Json, Step } from "../../results/trace.ts";
+import type { Counterexample, Step } from "../../results/trace.ts";
 import { predecessorsOf } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
-import { changedBy } from "./step-effects.ts";
+import { statesAlong } from "./step-effects.ts";
 
 /**
  * Returns a canonical form of a trace's causal graph. Stuttering steps are removed, and their
@@ -31,12 +31,10 @@ export const traceShape = (instance: Instance, trace: Counterexample): string =>
 
 const MAY_BE_IDLE: ReadonlySet<Step["action"]> = new Set(["deliver", "timer", "request", "turn"]);
 
-const idleIn = ({ initial, steps }: Counterexample): readonly boolean[] => {
-  const states: Record<string, Json> = { ...initial };
-  return steps.map((step) => {
-    const { action, node, state, sends, unsent, lie } = step;
-    const before = node === null ? null : (states[node] ?? null);
-    for (const changed of changedBy(step)) states[changed.node] = changed.state;
+const idleIn = (trace: Counterexample): readonly boolean[] => {
+  const states = statesAlong(trace);
+  return trace.steps.map(({ action, node, state, sends, unsent, lie }, at) => {
+    const before = node === null ? null : (states[at]![node] ?? null);
     const isSame = JSON.stringify(before) === JSON.stringify(state);
     const isQuiet = sends.length === 0 && unsent === null && !lie;
     return MAY_BE_IDLE.has(action) && isSame && isQuiet;

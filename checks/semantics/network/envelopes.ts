@@ -50,13 +50,11 @@ export class EnvelopeTable {
   readonly #lateTypes = new Map<MessageType, MessageType>();
   readonly #events: object[] = [];
   readonly #signed = new Map<number, SignedValue>();
-  readonly #inRounds: boolean;
   readonly #scale: number;
   #scratch = new Uint8Array(64);
 
   constructor(instance: Instance) {
     this.#instance = instance;
-    this.#inRounds = instance.inRounds;
     this.#scale = instance.time?.scale ?? 1;
     this.isLossy = instance.scenario.lossy === true;
     this.hasNotices = instance.connections.length > 0;
@@ -152,7 +150,7 @@ export class EnvelopeTable {
     const known = this.#events[envelope];
     if (known !== undefined) return known;
     const from = this.#instance.nodes[this.sender(envelope)]!.id;
-    const round = this.#inRounds ? { round: this.round(envelope) } : {};
+    const round = this.#instance.inRounds ? { round: this.round(envelope) } : {};
     const event = deepFreeze({ ...(this.payload(envelope) as object), from, ...round });
     if (envelope < MAX_CACHED_EVENTS) this.#events[envelope] = event;
     return event;
@@ -220,9 +218,6 @@ export class EnvelopeTable {
     return this.internKnown(this.receiver(known), this.known(known), 0);
   }
 
-  /** Returns the schema of a signed value interned by `internKnown`. */
-  knownSchema = (envelope: number): number => this.known(envelope).schema;
-
   /** Decodes a signed value interned by `internKnown`. */
   known(envelope: number): SignedValue {
     const known = this.#signed.get(envelope);
@@ -250,7 +245,8 @@ export class EnvelopeTable {
       this.#receivers.push(receiver);
       this.#tags.push(tag);
       this.#rounds.push(round);
-      const message = this.#inRounds ? undefined : this.#instance.nodes[receiver]!.receives[tag];
+      const { inRounds, nodes } = this.#instance;
+      const message = inRounds ? undefined : nodes[receiver]!.receives[tag];
       this.#kinds.push(message?.network ?? "bag");
     }
     return id;

@@ -208,9 +208,8 @@ export class RoundRun {
         lying.set(slot, members.find((one) => truths.includes(one)) ?? null);
     this.lies += lying.size;
     const delivered = said.map((envelope) => {
-      const slot = this.#slotOf(node, envelope);
-      const lie = lying.has(slot) && !truths.includes(envelope);
-      return { envelope, lie, truth: lie ? lying.get(slot)! : null };
+      const lie = !truths.includes(envelope);
+      return { envelope, lie, truth: lie ? lying.get(this.#slotOf(node, envelope))! : null };
     });
     const heardSlots = new Set(said.map((one) => this.#slotOf(node, one)));
     const omitted = [...lying].filter(([slot]) => !heardSlots.has(slot));

@@ -9,8 +9,7 @@ import { InvalidModel } from "../../base/errors.ts";
 import { locateRules } from "../../base/host/host.ts";
 import { isRecord } from "../../base/values.ts";
 import { initialOutcomes } from "../../model/initial.ts";
-import type { Instance } from "../../model/instance.ts";
-import { arrayKindsOf } from "../../model/schema/arrays.ts";
+import { arraysOf, type Instance, statesByNode } from "../../model/instance.ts";
 import { sameJson, toJson } from "../../model/schema/to-json.ts";
 import { strikes } from "../../results/faults.ts";
 import { actsOnMessage } from "../../results/constants.ts";
@@ -74,19 +73,21 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
   const taken = followPath(interpreter, path);
   const fired = path.actions.map((action) => firedBy(interpreter, action));
   const places = locateRules(fired.map((event) => event?.written ?? {}));
-  const clientEvents = clientEventsIn(interpreter, path.actions, taken);
+  const pendingCalls = new Map<string, Json>();
   const steps = path.actions.map((action, at) => {
     const [before, result, event] = [taken[at]!.world, taken[at + 1]!, fired[at]];
     const delivered = deliveredBy(path.actions.slice(0, at));
     const vanished = vanishedIn(interpreter, action, before, delivered, result).map(
       ({ envelope, reason }) => ({ ...messageOf(interpreter, envelope), reason }),
     );
+    const recorded = recordedBy(interpreter, before, action);
+    const clients = recorded.flatMap((one) => withCall(toJson(one) as never, pendingCalls));
     return {
       ...stepOf(interpreter, action, result),
       ...timeIn(interpreter, action, before, result.world),
       ...(action.kind === "deliver" && passedBy(interpreter, action, before)),
       ...(vanished.length > 0 && { vanished }),
-      ...clientEvents[at],
+      ...(clients.length > 0 && { clients }),
       rule: event?.written ? event.name : null,
       section: event?.written?.section ?? null,
       source: event?.written ? (places[at] ?? null) : null,
@@ -118,15 +119,6 @@ export const traceOf = (interpreter: Interpreter, path: PlainPath): Counterexamp
     why: null,
   };
 };
-
-export const arraysOf = ({ nodes }: Instance): NonNullable<Counterexample["arrays"]> =>
-  Object.fromEntries(nodes.map(({ id, shape }) => [id, arrayKindsOf(shape)]));
-
-export const statesByNode = (
-  { nodes }: Instance,
-  states: readonly object[],
-): Counterexample["initial"] =>
-  Object.fromEntries(nodes.map(({ id, index }) => [id, toJson(states[index])]));
 
 /** Returns what a replay must know of how time passes, beyond the scenario. */
 export const timingIn = (instance: Instance): Pick<Counterexample, "timing"> => {
@@ -292,20 +284,6 @@ export const sentContents = (
 };
 
 // Finds the calls and answers of clients that each step of a trace records.
-
-/** @param taken the initial state, followed by the result of each action. */
-const clientEventsIn = (
-  interpreter: Interpreter,
-  actions: readonly Action[],
-  taken: readonly ActionResult[],
-): readonly Pick<Step, "clients">[] => {
-  const pending = new Map<string, Json>();
-  return actions.map((action, at) => {
-    const recorded = recordedBy(interpreter, taken[at]!.world, action);
-    const clients = recorded.flatMap((one) => withCall(toJson(one) as never, pending));
-    return clients.length === 0 ? {} : { clients };
-  });
-};
 
 /** Repeats an action on a history variable that collects the events. */
 const recordedBy = (

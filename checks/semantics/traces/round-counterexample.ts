@@ -1,20 +1,13 @@
 /** Builds the reported trace of a synchronous run by replaying the adversary's strategy. */
 import { locateRules } from "../../base/host/host.ts";
-import type { Instance } from "../../model/instance.ts";
+import { arraysOf, type Instance, statesByNode } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { settles } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Read, Step } from "../../results/report.ts";
 import type { Strategy, StrategyPrefix } from "../adversary/strategy.ts";
 import { readsIn, type Received, RoundRun } from "../rounds/run.ts";
-import {
-  arraysOf,
-  chosenIn,
-  messageOf,
-  sentAs,
-  sentContents,
-  statesByNode,
-} from "./counterexample.ts";
+import { chosenIn, messageOf, sentAs, sentContents } from "./counterexample.ts";
 import type { Replayer } from "./replayer.ts";
 
 /**
@@ -24,14 +17,12 @@ import type { Replayer } from "./replayer.ts";
 export const strategyReplayer = (instance: Instance): Replayer<StrategyPrefix> => ({
   traceOf: ({ strategy, turns }) => roundTraceOf(new RoundRun(instance, strategy), turns),
   snapshots: ({ strategy, turns }) => {
-    const { length } = new RoundRun(instance, strategy).run(turns).turns;
-    const run = new RoundRun(instance, strategy);
-    // The final snapshot must include the end of the run, which is no node's step but is visible to
-    // properties.
-    return Array.from(
-      { length: length + 1 },
-      (_, at) => run.run(at === length ? turns : at).snapshot,
-    );
+    // `run` also takes the traitors' next steps, so the last snapshot shows the end of the run.
+    const run = new RoundRun(instance, strategy).run(0);
+    const snapshots = [run.snapshot];
+    while (!run.hasEnded && run.turns.length < turns)
+      snapshots.push(run.run(run.turns.length + 1).snapshot);
+    return snapshots;
   },
 });
 

@@ -28,7 +28,8 @@ export const actionOfStep = (
   const { instance } = interpreter;
   const kind = step.action;
   if (kind === "restart") return restartOf(interpreter, world, step);
-  if (actsOnMessage(kind) || strikes(kind, "timer")) return eventOf(interpreter, world, step);
+  if (kind === "timer" || kind === "request" || actsOnMessage(kind) || strikes(kind, "timer"))
+    return eventOf(interpreter, world, step);
   if (strikes(kind, "sides")) return { kind, node: -1, subject: partitionOf(instance, step) };
   if (strikes(kind, "node") || kind === "resume")
     return { kind, node: nodeNamed(instance, step.node).index, subject: 0 };
@@ -47,9 +48,6 @@ export const actionOfStep = (
       return breakOf(instance, step);
     case "joint":
       return jointOf(instance, step);
-    case "timer":
-    case "request":
-      return eventOf(interpreter, world, step);
   }
 };
 

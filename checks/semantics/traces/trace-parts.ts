@@ -6,6 +6,7 @@ import {
   InvalidModel,
   MalformedStep,
   OutsideSchema,
+  reworded,
   UsageError,
 } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
@@ -90,37 +91,24 @@ export const followFromAny = <Start, End>(
   throw refusal ?? new UsageError("initial: this combination of initial states is not allowed");
 };
 
-/** Prefixes errors with the part of the trace that they come from. */
-const inPart = <T>(where: string, read: () => T): T => {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof Impossible)
-      throw new CannotHappen(`${where} cannot happen: ${error.message}`);
-    if (error instanceof CannotHappen) throw new CannotHappen(`${where}: ${error.message}`);
-    if (error instanceof OutsideSchema || error instanceof UsageError)
-      throw new UsageError(`${where}: ${error.message}`);
-    if (error instanceof InvalidModel)
-      throw new UsageError(`${where}: rule ${error.rule}: ${error.message}`);
-    throw error;
-  }
-};
-
 /**
  * Prefixes errors with the step number. A step with a name unknown to the model is reported as not
  * enabled, since the model may have changed; a trace of a different model fails elsewhere.
  */
-export const atStep = <T>(number: number, read: () => T): T =>
-  inPart(`step ${number}`, () => {
-    try {
-      return read();
-    } catch (error) {
-      const isForeign = error instanceof UsageError || error instanceof OutsideSchema;
-      const isKnown = error instanceof CannotHappen || error instanceof MalformedStep;
-      if (!isForeign || isKnown) throw error;
-      throw new Impossible(error.message);
-    }
-  });
+export const atStep = <T>(number: number, read: () => T): T => {
+  const step = `step ${number}`;
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof CannotHappen) throw new CannotHappen(`${step}: ${error.message}`);
+    if (error instanceof MalformedStep) throw new UsageError(`${step}: ${error.message}`);
+    if (error instanceof InvalidModel)
+      throw new UsageError(`${step}: rule ${error.rule}: ${error.message}`);
+    const isForeign = error instanceof UsageError || error instanceof OutsideSchema;
+    if (!isForeign && !(error instanceof Impossible)) throw error;
+    throw new CannotHappen(`${step} cannot happen: ${error.message}`);
+  }
+};
 
 export const nodeNamed = ({ nodes, indexOf }: Instance, name: string | null | undefined): Node => {
   const index = indexOf.get(name ?? "");
@@ -145,18 +133,18 @@ export const readMessage = (
  * Returns the node indices of the traitors named in a trace.
  * @throws CannotHappen if traitors are confined to roles, and a role has more of them than allowed.
  */
-export const traitorsIn = (instance: Instance, named: readonly string[]): readonly number[] =>
-  inPart("traitors", () => {
-    const { confinement } = instance;
-    const nodes = named.map((id) => nodeNamed(instance, id));
-    for (const { id, role } of confinement === null ? [] : nodes) {
-      const most = confinement!.get(role) ?? 0;
-      if (nodes.filter((node) => node.role === role).length > most)
-        throw new CannotHappen(
-          most === 0
-            ? `${id} cannot be a traitor: all nodes of the role ${role} are loyal`
-            : `the role ${role} has only ${counted(most, "traitor")}`,
-        );
-    }
-    return nodes.map(({ index }) => index);
-  });
+export const traitorsIn = (instance: Instance, named: readonly string[]): readonly number[] => {
+  const { confinement } = instance;
+  const inTraitors = (message: string): string => `traitors: ${message}`;
+  const nodes = reworded(() => named.map((id) => nodeNamed(instance, id)), inTraitors);
+  for (const { id, role } of confinement === null ? [] : nodes) {
+    const most = confinement!.get(role) ?? 0;
+    if (nodes.filter((node) => node.role === role).length > most)
+      throw new CannotHappen(
+        most === 0
+          ? `traitors: ${id} cannot be a traitor: all nodes of the role ${role} are loyal`
+          : `traitors: the role ${role} has only ${counted(most, "traitor")}`,
+      );
+  }
+  return nodes.map(({ index }) => index);
+};

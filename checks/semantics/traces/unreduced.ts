@@ -52,6 +52,7 @@ export class UnreducedRun {
   advance(to: number = this.#path.actions.length): void {
     const { instance, envelopes } = this.#reduced;
     const voteGroups = new VoteGroups(instance, envelopes);
+    const take = (action: Action): void => this.#take(this.#translated(action));
     for (; this.#taken < to; this.#taken++) {
       const action = this.#path.actions[this.#taken]!;
       const { inboxes, traitors } = this.#before[this.#taken]!;
@@ -62,15 +63,15 @@ export class UnreducedRun {
         // Votes that were already delivered are disabled now, so skip them.
         for (const vote of votes.slice(0, votes.indexOf(subject))) {
           const said = traitors.includes(envelopes.sender(vote)) && { said: "lie" as const };
-          this.#try(this.#translated({ kind, node, subject: vote, ...said }));
+          caught(Impossible, () => take({ kind, node, subject: vote, ...said }));
         }
-        this.#try(this.#translated(action));
+        caught(Impossible, () => take(action));
         continue;
       }
       if (isReceived && this.#drops("lossy"))
         for (const lost of overtakenBy(inboxes[node]!, subject, envelopes))
-          this.#take(this.#translated({ kind: "drop", node, subject: lost }));
-      this.#take(this.#translated(action));
+          take({ kind: "drop", node, subject: lost });
+      take(action);
     }
   }
 
@@ -110,9 +111,5 @@ export class UnreducedRun {
   #take(action: Action): void {
     this.worlds.push(this.#plain.take(this.world, action).world);
     this.actions.push(action);
-  }
-
-  #try(action: Action): void {
-    caught(Impossible, () => this.#take(action));
   }
 }

@@ -1,6 +1,5 @@
 /** Makes a trace of the few steps that matter to a rejection or a violation. */
-import { arraysOf } from "../../../semantics/traces/counterexample.ts";
-import type { Instance } from "../../../model/instance.ts";
+import { arraysOf, type Instance } from "../../../model/instance.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { ActionKind } from "../../../results/constants.ts";
 import type { ExcerptStep, LogExcerpt, Reason } from "../../../results/validate-report.ts";
