@@ -98,7 +98,8 @@ const writeBacksOf = (
     const change = state.dirty[(payload as { readonly change: number }).change];
     if (tag !== "WriteBack" || change === undefined || skipped.has(change)) return [];
     const outcome = applyRule(rule, state, payload, context, { rule: name });
-    return outcome?.state === undefined ? [] : [outcome.state as State];
+    const next = outcome?.state as State | undefined;
+    return next === undefined ? [] : [next];
   });
 
 type Point = Omit<FileCrash, "fault"> & { readonly state: State };
