@@ -115,7 +115,7 @@ export class Orders {
     const value = run.choices.choose(points.tick);
     if (value === null) return;
     run.now += Number.parseInt(value);
-    if (value.endsWith("timers")) machine.loop.rereadClock();
+    if (value.endsWith("timers")) machine.loop.rereadClock(run.now);
   }
 
   /** The new timer fires in the turn of a pending one or in the next, or that one fires at once. */

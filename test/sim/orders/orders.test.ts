@@ -56,6 +56,14 @@ describe("in every run", () => {
     expect(orders.filter((order) => order.startsWith("p"))).toEqual(["pt", "ptp"]);
   });
 
+  it("a stall after the timers phase has read the clock lets no new timer join it", async () => {
+    const script: Script = (note) => {
+      setTimeout(() => (setTimeout(note("t"), 2), setImmediate(note("i"))), 1);
+      setTimeout(() => {}, 2);
+    };
+    expect(await ordersOf(script, { deviations: 2 })).toEqual(["it"]);
+  });
+
   it.each<[string, string[], Script]>([
     [
       "no timer runs between an I/O callback and its immediate",
