@@ -84,10 +84,8 @@ export const patchRandomness = (patches: Patches): void => {
     const [min, max] = second === undefined ? [0, first!] : [first!, second];
     within(null, () => randomInt(min, max));
     const fraction = incarnation.random.next() + incarnation.random.below(2 ** 16) / 2 ** 48;
-    const [result, cache] = [
-      min + Math.floor(fraction * (max - min)),
-      incarnation.extension(intCache),
-    ];
+    const result = min + Math.floor(fraction * (max - min));
+    const cache = incarnation.extension(intCache);
     const respond = (): unknown => {
       cache.isFilled = incarnation.run.hasPhases;
       return done === undefined ? result : done(undefined, result);

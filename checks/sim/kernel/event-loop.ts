@@ -108,10 +108,10 @@ export class EventLoop<T extends LoopEvent> {
 
   /**
    * Lets the current timers phase run another batch of timers, new ones included. In Node 20,
-   * setting a timer updates the clock that libuv compares them with.
+   * a tick or microtask that sets a timer updates libuv's clock after the next batch was scheduled.
    */
-  rereadClock(now: number): void {
-    [this.#since, this.#rereadAt] = [now, this.position];
+  rereadClock(): void {
+    [this.#since, this.#rereadAt] = [Infinity, this.position];
   }
 
   /** Whether no other event must run before this one. */
@@ -127,7 +127,7 @@ export class EventLoop<T extends LoopEvent> {
     const { task } = event;
     const position = this.#positionAt(event, now);
     this.lastAt = now;
-    if (position > this.position) this.#since = now;
+    if (position > this.position || this.#since === Infinity) this.#since = now;
     this.position = position;
     if (this.#collected.position < position && isOfPool(event))
       this.#collected = { position, id: nextId };

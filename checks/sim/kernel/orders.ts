@@ -115,20 +115,20 @@ export class Orders {
     const value = run.choices.choose(points.tick);
     if (value === null) return;
     run.now += Number.parseInt(value);
-    if (value.endsWith("timers")) machine.loop.rereadClock(run.now);
+    if (value.endsWith("timers")) machine.loop.rereadClock();
   }
 
   /** The new timer fires in the turn of a pending one or in the next, or that one fires at once. */
   #tickMenu(machine: Machine): ChoiceMenu {
     const isShort = (ms: number): boolean => ms > 0 && ms < MAX_STALL;
-    const isInTimers = machine.loop.phase === "timers";
+    const isAfterTimer = machine.loop.phase === "timers" && !this.#run.isInCallback;
     const values: string[] = [];
     for (const other of this.#run.pending()) {
       if (other.machine !== machine || other.task.duration === undefined) continue;
       const [gap, rest] = [Math.ceil(other.due - this.#due), Math.ceil(other.due - this.#run.now)];
       if (isShort(gap)) values.push(`${gap}`);
       if (isShort(gap + 1)) values.push(`${gap + 1}`);
-      if (isInTimers && isShort(rest)) values.push(`${rest} timers`);
+      if (isAfterTimer && isShort(rest)) values.push(`${rest} timers`);
     }
     return groupOf(values);
   }

@@ -124,6 +124,8 @@ export class Run {
   problem: RunProblem | null = null;
   /** The first exception or rejection that no host handled. */
   uncaught: { readonly host: string; readonly error: unknown } | null = null;
+  /** Whether a step's callback is running, rather than its ticks and microtasks. */
+  isInCallback = false;
   /** Clock reads in the current step. */
   clockReads = 0;
   /** The latest step in which, or after which, some code has read a clock. */

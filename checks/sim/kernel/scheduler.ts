@@ -180,12 +180,14 @@ export class Scheduler {
     run.log?.add({ time: run.now, kind, host: name, from, label: task.label(), origin });
     this.#last = incarnation;
     enter(incarnation);
+    run.isInCallback = true;
     try {
       task.run();
     } catch (error) {
       if (incarnation === null) throw error;
       raise(incarnation, error, false);
     }
+    run.isInCallback = false;
     return true;
   }
 }

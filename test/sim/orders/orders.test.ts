@@ -56,7 +56,7 @@ describe("in every run", () => {
     expect(orders.filter((order) => order.startsWith("p"))).toEqual(["pt", "ptp"]);
   });
 
-  it("a stall after the timers phase has read the clock lets no new timer join it", async () => {
+  it("a timer that a timer's callback sets waits for the next timers phase", async () => {
     const script: Script = (note) => {
       setTimeout(() => (setTimeout(note("t"), 2), setImmediate(note("i"))), 1);
       setTimeout(() => {}, 2);
