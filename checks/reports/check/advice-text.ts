@@ -3,7 +3,8 @@ import type { Advice } from "../../analyses/check/advice.ts";
 import { grouped } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
-import { sanitize, wrapped } from "../render/terminal.ts";
+import { wrapped } from "../render/terminal.ts";
+import { warnOf } from "./caveats.ts";
 
 /** The reductions that apply, and the command lines that run the same check in other ways. */
 export interface Remedies extends Advice {
@@ -80,9 +81,8 @@ const symmetryText = (roles: Advice["interchangeable"]): string =>
 // Describes an unbounded channel (messages accumulate in flight), and how to bound it.
 
 /** Warns of an unbounded channel during the search, since the search may never finish. */
-export const warnOfUnboundedChannel = (model: string, pile: UnboundedChannel): void => {
-  process.stderr.write(`${sanitize(`${model}: ${unboundedChannelText(pile)}`)}\n`);
-};
+export const warnOfUnboundedChannel = (model: string, pile: UnboundedChannel): void =>
+  warnOf(model, unboundedChannelText(pile));
 
 export const unboundedChannelText = (channel: UnboundedChannel): string => {
   const { tag, most, rule, limits, needsDelay } = channel;
