@@ -134,7 +134,17 @@ const idling = law({
   quickModels: 12,
 });
 
-/** Asserts that every violation and every witness is still found, and returns their kinds. */
+/** Whether a property's counterexample is a cycle in which no time passes. */
+const isZeno = async (spec: TimedSpec, property: string): Promise<boolean> => {
+  const { counterexample } = await checked(timedModelOf(spec), { properties: [property] });
+  const cycle = counterexample?.steps.slice(counterexample.loop ?? Infinity) ?? [];
+  return cycle.length > 0 && cycle.every(({ action }) => action !== "elapse");
+};
+
+/**
+ * Asserts that every violation and every witness is still found, and returns their kinds. A Zeno
+ * run is exempt: it is fair only while something due stops time, which a looser model may not do.
+ */
 const expectIncluded = async (fewer: TimedSpec, more: TimedSpec) => {
   const before = await reference(timedModelOf(fewer));
   if (!before?.properties.some(({ status }) => ["violated", "met"].includes(status))) return null;
@@ -142,7 +152,12 @@ const expectIncluded = async (fewer: TimedSpec, more: TimedSpec) => {
   assert.equal(after.problem, null);
   for (const [at, { name, status }] of before.properties.entries())
     if (status === "met") assert.notEqual(after.properties[at]!.status, "not-met", name);
-  return expectStillViolated(before, after);
+  const compared = [];
+  for (const [at, one] of before.properties.entries()) {
+    const isLost = one.status === "violated" && after.properties[at]!.status === "holds";
+    compared.push(isLost && (await isZeno(fewer, one.name)) ? after.properties[at]! : one);
+  }
+  return expectStillViolated({ ...before, properties: compared }, after);
 };
 
 const hasDelay = ({ time }: Recipe): boolean => Boolean(time?.delay);
