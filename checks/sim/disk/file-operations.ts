@@ -138,13 +138,17 @@ const writing = (defaultFlag: string, takesIterables: boolean) =>
     validateBoolean(options["flush"] ?? false, "options.flush");
     const contents = takesIterables && isIterable(data) ? data : bytesOf(data, options.encoding);
     checkAborted(options.signal);
-    yield* withFile(system, file, options["flag"] || defaultFlag, options["mode"], function* (fd) {
-      const most = takesIterables && system.incarnation.run.hasPhases ? MAX_WRITE : Infinity;
-      if (Buffer.isBuffer(contents)) yield* writeAll(system, fd, contents, options, most);
-      else yield* writeChunks(system, fd, contents, options);
-      if (options["flush"] === true) yield* fsync(system, fd);
-    });
+    const most = takesIterables && system.incarnation.run.hasPhases ? MAX_WRITE : Infinity;
+    // A generator function for each call would need a prototype and a hidden class of its own.
+    const use = (fd: number): Steps => fill(system, fd, contents, options, most);
+    yield* withFile(system, file, options["flag"] || defaultFlag, options["mode"], use);
   };
+
+function* fill(system: System, fd: number, data: Chunks, options: Options, most: number): Steps {
+  if (Buffer.isBuffer(data)) yield* writeAll(system, fd, data, options, most);
+  else yield* writeChunks(system, fd, data, options);
+  if (options["flush"] === true) yield* fsync(system, fd);
+}
 
 const writeFile = writing("w", false);
 const appendFile = writing("a", false);

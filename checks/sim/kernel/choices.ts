@@ -4,7 +4,6 @@
  * schedule lists the exceptions, so replay, shrinking and all searches share one format.
  */
 
-import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Random } from "../../base/random.ts";
 
@@ -36,10 +35,10 @@ export type ChoiceKind = "timing" | "order" | "cut" | "outcome" | "before" | "af
 /** The alternatives to the default, in groups: a random search first draws a group. */
 export type ChoiceMenu = readonly (readonly string[])[];
 
-/** The sources of the I/O that is about to complete, and the values that let each go first. */
+/** The sources of the I/O that is about to complete, and the delays that let each go first. */
 export interface Rivals {
   readonly own: string;
-  readonly others: readonly { readonly source: string; readonly value: string }[];
+  readonly others: readonly { readonly source: string; readonly delay: number }[];
 }
 
 /** What can be chosen at a choice point. */
@@ -99,8 +98,10 @@ export class RunChoices {
 
   /** The choice point of a name. It keeps the options of its first use. */
   point(name: string, { kind, menu, allows, draw, rivals }: ChoiceOptions): ChoicePoint {
-    const create = (): ChoicePoint => ({ name, kind, menu, allows, draw, rivals, count: 0 });
-    return getOrCreate(this.#points, name, create);
+    let point = this.#points.get(name);
+    if (point === undefined)
+      this.#points.set(name, (point = { name, kind, menu, allows, draw, rivals, count: 0 }));
+    return point;
   }
 
   /** The number of choices that were made at a choice point. */

@@ -55,7 +55,7 @@ export class Orders {
     kind: "order",
     menu: () => this.#delayMenu(),
     allows: isDelay,
-    draw: (random) => this.#anyDelay(random),
+    draw: (random) => this.#anyDelay(random)?.toString() ?? null,
     rivals: () => this.#rivals(),
   };
   /** By machine id. */
@@ -170,22 +170,25 @@ export class Orders {
       ...arrivals.map((time) => around(time, OFFSETS.behind)),
       ...pending.filter((other) => other.machine === machine).map(laterTicks),
     ];
-    const seen = new Set<string>();
-    const isNew = (value: string): boolean => seen.size < seen.add(value).size;
+    const seen = new Set<number | null>().add(null);
+    const isNew = (delay: number | null): boolean => seen.size < seen.add(delay).size;
+    const delaysTo = (times: readonly number[]) => times.map((time) => this.#delayTo(time));
     return groups
-      .map((times) => times.flatMap((time) => this.#delayTo(time) ?? []).filter(isNew))
+      .map((times) => delaysTo(times).filter(isNew).map(String))
       .filter((group) => group.length > 0);
   }
 
   /** Meets any later event, or outlasts a deadline that no pending timer shows. */
-  #anyDelay(random: Random): string | null {
-    const pending = this.#run.pending();
-    const own = pending.filter((other) => other.machine === this.#event.machine && isMet(other));
-    const times = [...this.#arrivals(pending), ...own.map(({ due }) => due)];
+  #anyDelay(random: Random): number | null {
     const { kind, continues } = this.#event.task;
     const choice = random.below(4);
-    if (choice === 0 && times.length > 0)
+    if (choice === 0) {
+      const pending = this.#run.pending();
+      const own = pending.filter((other) => other.machine === this.#event.machine && isMet(other));
+      const times = [...this.#arrivals(pending), ...own.map(({ due }) => due)];
+      if (times.length === 0) return null;
       return this.#delayTo(times[random.below(times.length)]! + OFFSETS.behind);
+    }
     // A disk that is slow for no reason is the fault `slowDisk`.
     if (choice !== 1 || kind === "disk" || continues === true) return null;
     return this.#delayTo(this.#run.now + Math.round(DURATION ** random.next()));
@@ -200,20 +203,21 @@ export class Orders {
     return all.filter((time) => time > Math.max(now, first));
   }
 
-  /** The value that moves the event to a time; null if that is past, or beyond the longest delay. */
-  #delayTo(time: number): string | null {
+  /** The delay that moves the event to a time; null if that is past, or beyond the longest delay. */
+  #delayTo(time: number): number | null {
     const { now, reach } = this.#run;
     const { since, gate } = this.#event;
     const longest = gate?.longest ?? Math.max(reach.longest, JITTER[1]);
-    return time < now || time > since + longest ? null : String(roundedUp(time - now, 1000));
+    return time < now || time > since + longest ? null : roundedUp(time - now, 1000);
   }
 
   #rivals(): Rivals {
     const { now } = this.#run;
-    const others = this.#run.pending().flatMap(({ task: { source }, due }) => {
-      const value = due > now + JITTER[1] ? null : this.#delayTo(Math.max(now, due));
-      return source === undefined || value === null ? [] : [{ source, value }];
-    });
+    const others = [];
+    for (const { task, due } of this.#run.pending()) {
+      const delay = due > now + JITTER[1] ? null : this.#delayTo(Math.max(now, due));
+      if (task.source !== undefined && delay !== null) others.push({ source: task.source, delay });
+    }
     return { own: this.#event.task.source!, others };
   }
 

@@ -105,11 +105,11 @@ export const builtinName = (specifier: string): string | null => NAMES.get(speci
 
 const completers = new Map<string, (facade: object) => object>();
 
-const exposers = new Map<string, (exports: unknown) => Namespace>();
+const exposers = new Map<string, ReturnType<typeof exposerOf>>();
 
 /** What `import * as` gives for the result of `createBuiltin`. */
-export const namespaceOf = (name: string, exports: unknown): Namespace =>
-  exposers.get(name)!(exports);
+export const namespaceOf = (name: string, exports: unknown, { run }: Incarnation): Namespace =>
+  exposers.get(name)!(exports, run);
 
 export const createBuiltin = (name: string, incarnation: Incarnation, loader: Loader): unknown => {
   const exports = exportsOf(name, incarnation, loader);

@@ -1,5 +1,6 @@
 /** Links and evaluates ES modules in the order of the language specification. */
 import { compileFunction } from "node:vm";
+import type { Run } from "../kernel/run.ts";
 
 // The objects that `import * as` gives.
 
@@ -44,9 +45,10 @@ const expose = (namespace: Namespace, exports: unknown, isHybrid: boolean): void
 
 /**
  * Compiles `expose` for all objects with the properties of a sample, such as the facades of one
- * built-in. V8 fills a literal ten times as fast as it adds the properties one by one.
+ * built-in. V8 fills a literal ten times as fast as it adds the properties one by one. It
+ * pretenures the getters, so they let go of the exports at the end of the run.
  */
-export const exposerOf = (sample: object): ((exports: unknown) => Namespace) => {
+export const exposerOf = (sample: object): ((exports: unknown, run: Run) => Namespace) => {
   const names = (typeof sample === "function" ? Object.keys : Object.getOwnPropertyNames)(sample);
   const fields = names
     .filter((name) => name !== "default")
@@ -56,7 +58,8 @@ export const exposerOf = (sample: object): ((exports: unknown) => Namespace) => 
       return isGetter ? `get ${key}() { return from[${key}] }` : `${key}: from[${key}]`;
     });
   const literal = `{ __proto__: prototype, default: from, ${fields.join(", ")} }`;
-  return compileFunction(`return (from) => (${literal})`, ["prototype"])(PROTOTYPE);
+  const body = `run.onEnd.push(() => (from = prototype)), ${literal}`;
+  return compileFunction(`return (from, run) => (${body})`, ["prototype"])(PROTOTYPE);
 };
 
 /** What an `import` refers to. */

@@ -124,7 +124,7 @@ class HostProcess extends EventEmitter {
     this.pid = pidOf(incarnation);
     Object.assign(this, REFUSED);
     Object.defineProperties(this, HostProcess.#STREAMS);
-    incarnation.catches = (error, isRejection) => this.#catches(error, isRejection);
+    incarnation.catches = this.#catches.bind(this);
   }
 
   get [Symbol.toStringTag](): string {

@@ -5,6 +5,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { readableFolders } from "../disk/real-files.ts";
 import type { Incarnation } from "../kernel/run.ts";
+import { young } from "../kernel/young.ts";
 import { builtinName, createBuiltin, type Loader, namespaceOf } from "./builtins.ts";
 import { decorate } from "./class-plugin.ts";
 import { EsModule, type Importable, type Namespace, syntheticModule } from "./es-module.ts";
@@ -37,14 +38,15 @@ class Registry implements Loader {
 
   constructor(incarnation: Incarnation) {
     this.#incarnation = incarnation;
-    incarnation.catches ??= (error) => reportsLoadError(incarnation, error);
+    incarnation.catches ??= young((error: unknown) => reportsLoadError(incarnation, error));
     incarnation.run.onEnd.push(() => this.#dropUndeclared());
   }
 
   /** Sloppy code makes a real global by assigning to an undeclared name. No proxy can see that. */
   #dropUndeclared(): void {
-    for (const name of newGlobals()) {
-      const file = Object.keys(this.cache).find((one) => Source.of(one).assigns(name));
+    const files = Object.keys(this.cache);
+    for (const name of files.length > 0 ? newGlobals() : []) {
+      const file = files.find((one) => Source.of(one).assigns(name));
       if (file === undefined || !Reflect.deleteProperty(globalThis, name)) continue;
       const why = `hosts share it, since ${shownPath(file)} does not declare it`;
       this.#incarnation.run.assumptions.add(`the variable ${name} keeps no state: ${why}`);
@@ -172,7 +174,7 @@ class Registry implements Loader {
 
   #linkBuiltin(name: string): Importable {
     return getOrCreate(this.#imported, name, () => ({
-      namespace: namespaceOf(name, this.builtin(name)),
+      namespace: namespaceOf(name, this.builtin(name), this.#incarnation),
       evaluate: () => null,
     }));
   }

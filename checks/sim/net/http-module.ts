@@ -46,10 +46,21 @@ const requestClassOf = subclass(
 
 const outgoingClassOf = plainSubclass(http.OutgoingMessage, http.OutgoingMessage);
 
+/** V8 pretenures accessors, so these let go of the run when it ends. */
+const withGlobalAgent = (owner: Incarnation | null, facade: object): object => {
+  owner!.run.onEnd.push(() => (owner = null));
+  return Object.defineProperty(facade, "globalAgent", {
+    get: () => owner && defaultAgentOf(owner),
+    set: (agent: http.Agent) => owner && (owner.extension(defaults).agent = agent),
+    enumerable: true,
+    configurable: true,
+  });
+};
+
 export const httpModule = (incarnation: Incarnation): object => {
   const ClientRequest = requestClassOf(incarnation);
   const Server = serverClassOf(incarnation);
-  return {
+  return withGlobalAgent(incarnation, {
     Agent: agentClassOf(incarnation),
     ClientRequest,
     IncomingMessage: incomingClassOf(incarnation),
@@ -59,17 +70,11 @@ export const httpModule = (incarnation: Incarnation): object => {
     createServer: (options?: object, listener?: unknown) => new Server(options, listener),
     request: (...args: unknown[]) => new ClientRequest(...args),
     get: (...args: unknown[]) => new ClientRequest(...args).end(),
-    get globalAgent() {
-      return defaultAgentOf(incarnation);
-    },
-    set globalAgent(agent) {
-      incarnation.extension(defaults).agent = agent;
-    },
     METHODS: [...http.METHODS],
     STATUS_CODES: { ...http.STATUS_CODES },
     maxHeaderSize: http.maxHeaderSize,
     validateHeaderName: http.validateHeaderName,
     validateHeaderValue: http.validateHeaderValue,
     setMaxIdleHTTPParsers: () => {},
-  };
+  });
 };

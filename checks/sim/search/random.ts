@@ -4,7 +4,7 @@
  * (swarm testing); a few changes of order, or many; and I/O by random priorities, as in probabilistic
  * concurrency testing (PCT; Burckhardt et al., 2010).
  */
-import { getOrCreate } from "../../base/collections.ts";
+import { cached, getOrCreate } from "../../base/collections.ts";
 import { fmix32, type Random } from "../../base/random.ts";
 import {
   type ChoiceKind,
@@ -75,7 +75,7 @@ const MAX_CHANGES = 48;
 const MAX_PRIORITY_CHANGES = 2;
 
 /** A request and its response are one chain of events: `arrive a>b` is that of `arrive b>a`. */
-const chainOf = (source: string): string => source.split(/[ >]/).toSorted().join();
+const chainOf = cached((source: string): string => source.split(/[ >]/).toSorted().join());
 
 const ORDERS = {
   orders: (random: Random, count: number): ChoiceStrategy => {
@@ -103,19 +103,17 @@ const ORDERS = {
     const start = random.next() < 0.5 ? 0 : random.below(count);
     const changes = placesOf(random, random.below(MAX_PRIORITY_CHANGES + 1), count);
     const priorities = new Map<string, number>();
-    const chains = new Map<string, string>();
-    const keyOf = (source: string): string => getOrCreate(chains, source, () => chainOf(source));
     const priorityOf = (source: string): number =>
-      getOrCreate(priorities, keyOf(source), () => random.next());
+      getOrCreate(priorities, chainOf(source), () => random.next());
     let [seen, left] = [0, MAX_CHANGES];
     return ({ rivals }) => {
       if (seen++ < start || left === 0 || rivals === undefined) return null;
       const { own, others } = rivals();
-      if (changes.has(seen - 1)) priorities.set(keyOf(own), -seen);
+      if (changes.has(seen - 1)) priorities.set(chainOf(own), -seen);
       const ahead = others.filter(({ source }) => priorityOf(source) > priorityOf(own));
       if (ahead.length === 0) return null;
       left--;
-      return String(Math.max(...ahead.map(({ value }) => Number(value))));
+      return String(Math.max(...ahead.map(({ delay }) => delay)));
     };
   },
 };

@@ -1,12 +1,15 @@
 /** Implements the `host` that the code of an incarnation receives. */
 import { sleep } from "../builtins/timers.ts";
 import { Incarnation, Machine } from "../kernel/run.ts";
+import { sharedGetter } from "../kernel/young.ts";
 import { importInto } from "../modules/registry.ts";
 import { remoteView } from "./remote.ts";
 import type { Host, Remote } from "./world.ts";
 
 /** Host names are also DNS names, and parts of replay tokens. */
 const NAME = /^[a-z\d][\w.-]*$/i;
+
+const withIsAlive = sharedGetter<"isAlive", boolean>("isAlive");
 
 /**
  * @param file the file against which imports are resolved.
@@ -16,24 +19,22 @@ export const hostOf = (
   incarnation: Incarnation,
   file: string,
   notify: (listener: () => void) => void,
-): Host => ({
-  name: incarnation.machine.name,
-  life: incarnation.number,
-  get isAlive() {
-    return incarnation.isAlive;
-  },
-  import: <T>(specifier: string) => importInto(incarnation, specifier, file) as Promise<T>,
-  sleep: (ms) => sleep(incarnation, ms),
-  remote: <T extends object>(name: string, target: T) => {
-    const owner = remoteIncarnation(incarnation, name, target);
-    return remoteView(incarnation, { owner, target }, name) as Remote<T>;
-  },
-  note: (text: unknown) => {
-    incarnation.run.mixData(String(text));
-    incarnation.note(String(text));
-  },
-  onCrash: (listener) => void incarnation.onDeath.add(() => notify(listener)),
-});
+): Host =>
+  withIsAlive<Host>(() => incarnation.isAlive, {
+    name: incarnation.machine.name,
+    life: incarnation.number,
+    import: <T>(specifier: string) => importInto(incarnation, specifier, file) as Promise<T>,
+    sleep: (ms) => sleep(incarnation, ms),
+    remote: <T extends object>(name: string, target: T) => {
+      const owner = remoteIncarnation(incarnation, name, target);
+      return remoteView(incarnation, { owner, target }, name) as Remote<T>;
+    },
+    note: (text: unknown) => {
+      incarnation.run.mixData(String(text));
+      incarnation.note(String(text));
+    },
+    onCrash: (listener) => void incarnation.onDeath.add(() => notify(listener)),
+  });
 
 export const assertHostName = (caller: Incarnation, name: string): void => {
   if (typeof name === "string" && NAME.test(name) && name.toLowerCase() !== "localhost") return;

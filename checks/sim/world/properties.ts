@@ -4,6 +4,7 @@ import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import type { Monitor } from "../kernel/scheduler.ts";
+import { young } from "../kernel/young.ts";
 
 export interface Property {
   readonly name: string;
@@ -36,10 +37,10 @@ export class Properties implements Monitor {
   constructor(observer: Incarnation, only: readonly string[] | null) {
     this.#observer = observer;
     this.#only = only;
-    observer.run.onMidStepCrash = (host) => {
+    observer.run.onMidStepCrash = young((host: string) => {
       const isSound = this.selected.every((one) => one.kind !== "always" || this.evaluate(one));
       this.#crashed = isSound ? host : null;
-    };
+    });
   }
 
   /** The names of the `sometimes` properties. */

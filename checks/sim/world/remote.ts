@@ -21,8 +21,8 @@ interface Handle {
   fields?: ReadonlyMap<string, unknown>;
 }
 
-/** By view or stub. */
-const handles = new WeakMap<object, Handle>();
+/** By view or stub. A weak map that outlived the run would keep it until a major collection. */
+const handlesOf = (): Map<object, Handle> => new Map();
 
 const fieldsOf = (target: object): ReadonlyMap<string, unknown> =>
   new Map(Object.entries(target).filter(([, value]) => isPrimitive(value)));
@@ -47,7 +47,7 @@ export const remoteView = (caller: Incarnation, handle: Handle, path: string): o
       return isCompound(member) ? remoteView(caller, { owner, target: member }, name) : member;
     },
   });
-  handles.set(view, handle);
+  caller.run.extension(handlesOf).set(view, handle);
   return view;
 };
 
@@ -149,7 +149,8 @@ class Transfer {
 
   copy(value: unknown, self?: object, name = this.#name): unknown {
     if (isPrimitive(value)) return value;
-    const [handle, owner] = [handles.get(value), this.#from];
+    const owner = this.#from;
+    const handle = owner.run.extension(handlesOf).get(value);
     if (handle?.owner === this.#to) {
       this.#returned?.push(handle);
       return handle.target;
@@ -169,7 +170,7 @@ class Transfer {
   #lend(target: object, create: () => object): object {
     const known = getOrCreate(this.#from.extension(lent), this.#to, () => new WeakMap());
     const standIn = getOrCreate(known, target, create);
-    handles.set(standIn, { owner: this.#from, target });
+    this.#from.run.extension(handlesOf).set(standIn, { owner: this.#from, target });
     return standIn;
   }
 

@@ -5,6 +5,7 @@ import { Volume } from "../disk/volume.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Incarnation, Machine, type Run } from "../kernel/run.ts";
+import { sharedGetter } from "../kernel/young.ts";
 import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
@@ -14,6 +15,7 @@ import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 /** The machine on which the setup and the properties run. No host can have this name. */
 const OBSERVER = "the world";
 const HOST_OPTIONS = ["disk", "start", "env"];
+const withNow = sharedGetter<"now", number>("now");
 
 /** One instance of a world, for one run. */
 export class Stage {
@@ -56,11 +58,11 @@ export class Stage {
     const run = this.#run;
     const declare = (kind: Property["kind"]) => (name: string, holds: () => boolean) =>
       void this.#declare({ name, kind, holds });
-    return {
-      get now() {
-        run.clockReadAt = run.steps;
-        return run.now;
-      },
+    const now = (): number => {
+      run.clockReadAt = run.steps;
+      return run.now;
+    };
+    return withNow<WorldBuilder>(now, {
       host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
         typeof first === "function" ? this.#host(name, {}, first) : this.#host(name, first, second),
       disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
@@ -82,7 +84,7 @@ export class Stage {
       },
       record: (client, call, perform) =>
         this.history.record(currentIncarnation() ?? this.observer, client, call, perform),
-    };
+    });
   }
 
   #declare(property: Property): boolean {
