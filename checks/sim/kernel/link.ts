@@ -48,6 +48,8 @@ interface InFlight {
 /** Whether a partition blocks messages from one machine to another. */
 export type LinkCut = (from: Machine, to: Machine) => boolean;
 
+type Route = { readonly point: ChoicePoint; readonly source: string };
+
 class Network {
   readonly cuts = new Set<LinkCut>();
   /** Links whose first message is due, but blocked by a partition. */
@@ -58,7 +60,7 @@ class Network {
   readonly watchers: (() => void)[] = [];
   readonly menu: ChoiceMenu;
   /** By machines and medium, the choices of their links. A remote call has links of its own. */
-  readonly routes = new Map<number, { readonly point: ChoicePoint; readonly source: string }>();
+  readonly routes = new Map<number, Route>();
 
   constructor({ delays }: Run) {
     const short = delays.filter((delay) => delay <= JITTER[1]).map((delay) => [String(delay)]);
@@ -93,8 +95,7 @@ export class Link implements DeliveryGate {
   readonly isLocal: boolean;
   readonly longest: number;
   readonly #network: Network;
-  readonly #point: ChoicePoint;
-  readonly #source: string;
+  readonly #route: Route;
   readonly #queue: InFlight[] = [];
   /** The event of the first message. Later ones get theirs when it is delivered. */
   #event: SimEvent | null = null;
@@ -110,7 +111,7 @@ export class Link implements DeliveryGate {
     // Unlike TCP, threads and processes of one machine hand over a message at once.
     this.longest = Math.max(this.isLocal ? JITTER[1] : 0, medium === "ipc" ? 0 : run.reach.longest);
     const key = 2 * (from.id * 2 ** 20 + to.id) + (medium === "ipc" ? 1 : 0);
-    const { point, source } = getOrCreate(network.routes, key, () => {
+    this.#route = getOrCreate(network.routes, key, () => {
       const name = `${medium} ${from.name}>${to.name}`;
       const allows = (value: string): boolean => value === RACE || isDelay(value);
       return {
@@ -120,13 +121,11 @@ export class Link implements DeliveryGate {
         source: `arrive ${from.name}>${to.name}`,
       };
     });
-    this.#point = point;
-    this.#source = source;
   }
 
   send(packet: Packet): void {
     const { run } = this.from;
-    const value = run.choices.choose(this.#point);
+    const value = run.choices.choose(this.#route.point);
     const isRacing = value === RACE;
     const delay = messageDelay(run, value);
     if (value !== null) run.disturb(delay);
@@ -139,7 +138,7 @@ export class Link implements DeliveryGate {
       since: run.now,
       position: this.to.loop.position,
       id: run.events++,
-      index: this.#point.count,
+      index: this.#route.point.count,
       isRacing,
       origin,
     });
@@ -199,7 +198,7 @@ export class Link implements DeliveryGate {
       this.#next();
       packet.deliver(this.to.incarnation);
     };
-    const [source, label] = [this.#source, packet.label];
+    const [source, label] = [this.#route.source, packet.label];
     const task = { kind: "message", phase: "poll", source, label, run: deliver } as const;
     const event = new SimEvent(Math.max(due, run.now), this.to, null, task);
     event.gate = this;
@@ -208,7 +207,7 @@ export class Link implements DeliveryGate {
     event.earliest = packet.sharesPoll?.() === true ? position : loop.position;
     if (!(packet.isPrompt === true && this.from === this.to)) event.earliest++;
     if (this.#queue.length === 1 && due > run.now)
-      event.latency = { site: this.#point.name, index };
+      event.latency = { site: this.#route.point.name, index };
     event.origin = origin;
     run.queue.push((this.#event = event));
   }

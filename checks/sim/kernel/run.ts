@@ -110,7 +110,17 @@ export interface RunSetup {
   readonly search: object;
 }
 
-export class Run {
+class Extensible {
+  readonly #extensions = new Map<object, unknown>();
+
+  /** The state that a simulated module keeps here. `create` is its key, so keep it fixed. */
+  extension<T>(create: (owner: this) => T): T {
+    if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
+    return this.#extensions.get(create) as T;
+  }
+}
+
+export class Run extends Extensible {
   /** Virtual time since the start, in milliseconds. */
   now = 0;
   /** The time by which all faults and delays so far are over. */
@@ -156,11 +166,11 @@ export class Run {
   readonly choices: RunChoices;
   readonly log: RunLog | null;
   readonly search: object;
-  readonly #extensions = new Map<object, unknown>();
   /** The immediates that were set while a fault or a delay lasted. */
   #spins = 0;
 
   constructor({ seed, strategy, delays, reach, hasPhases, log, search }: RunSetup) {
+    super();
     this.search = search;
     this.seed = seed;
     this.delays = delays;
@@ -168,12 +178,6 @@ export class Run {
     this.hasPhases = hasPhases;
     this.log = log;
     this.choices = new RunChoices(strategy, (deviation) => log?.deviate(deviation));
-  }
-
-  /** The state that a simulated module keeps for this run. `create` is its key, so keep it fixed. */
-  extension<T>(create: (run: Run) => T): T {
-    if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
-    return this.#extensions.get(create) as T;
   }
 
   /**
@@ -202,18 +206,17 @@ export class Run {
     this.quietAt = Math.max(this.quietAt, this.now + duration);
   }
 
-  /** Chooses among a few outcomes of a fault. The first is the default. */
-  outcome<T extends string>(name: string, outcomes: readonly [T, ...T[]]): T {
+  /** Chooses among a few outcomes of a fault, or orders. The first is the default. */
+  outcome<T extends string>(name: string, outcomes: readonly [T, ...T[]], isOrder = false): T {
     const menu = (): ChoiceMenu => outcomes.slice(1).map((one) => [one]);
     const allows = (value: string): boolean => menu().flat().includes(value);
-    const point = this.choices.point(name, { kind: "outcome", menu, allows });
+    const point = this.choices.point(name, { kind: isOrder ? "order" : "outcome", menu, allows });
     return (this.choices.choose(point) as T | null) ?? outcomes[0];
   }
 
   /** Whether to take the other of two orders, at a choice point such as `accept a>b`. */
   deviates(name: string): boolean {
-    const { choices } = this;
-    return choices.variesOrders && choices.choose(choices.point(name, OTHER_ORDER)) !== null;
+    return this.choices.variesOrders && this.outcome(name, ["no", "yes"], true) === "yes";
   }
 
   /** The choice point of a latency within one machine, such as `disk a`, with `more` to try. */
@@ -256,12 +259,6 @@ export class Run {
     this.problem ??= { message, host, stack };
   }
 }
-
-const OTHER_ORDER = {
-  kind: "order",
-  menu: () => [["yes"]],
-  allows: (value: string) => value === "yes",
-} as const;
 
 const MAX_HASHED = 512;
 
@@ -369,7 +366,7 @@ export class Machine {
 export type Death = "exit" | "crash" | "power-loss";
 
 /** One process of a host, from a start to a crash. It has its own modules and randomness. */
-export class Incarnation {
+export class Incarnation extends Extensible {
   isAlive = true;
   /** What the machine's clocks showed when this process started, in ms. */
   started = { monotonic: 0, wall: EPOCH };
@@ -382,20 +379,14 @@ export class Incarnation {
   /** The number of earlier incarnations of the host. */
   readonly number: number;
   readonly random: Random;
-  readonly #extensions = new Map<object, unknown>();
 
   constructor(machine: Machine) {
+    super();
     this.run = machine.run;
     this.machine = machine;
     this.number = machine.incarnations++;
     this.random = new Random(this.run.seed ^ hashOf(machine.name), this.number);
     machine.incarnation = this;
-  }
-
-  /** A simulated module's state for this incarnation. `create` is its key, so keep it fixed. */
-  extension<T>(create: (incarnation: Incarnation) => T): T {
-    if (!this.#extensions.has(create)) this.#extensions.set(create, create(this));
-    return this.#extensions.get(create) as T;
   }
 
   /** Runs a task as a step of this incarnation after `delay` virtual ms, unless it ends first. */

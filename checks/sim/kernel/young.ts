@@ -6,15 +6,14 @@
 /** Wraps a function literal on the right of an assignment. */
 export const young = <T extends Function>(literal: T): T => literal;
 
-/** Returns a function that gives objects an own getter, whose accessor they all share. */
-export const sharedGetter = <Name extends string, Value>(name: Name) => {
-  const READ = Symbol(name);
-  function get(this: { [READ]: () => Value }): Value {
-    return this[READ]();
-  }
-  const accessor = { get, enumerable: true, configurable: true };
-  return <T extends Readonly<Record<Name, Value>>>(read: () => Value, rest: Omit<T, Name>): T => {
-    (rest as { [READ]?: unknown })[READ] = read;
-    return Object.defineProperty(rest, name, accessor) as T;
-  };
+const READ = Symbol("read");
+
+function get(this: { [READ]: () => unknown }): unknown {
+  return this[READ]();
+}
+
+/** Gives an object its only getter, with an accessor that all runs share. */
+export const withGetter = <T, K extends keyof T>(key: K, read: () => T[K], rest: Omit<T, K>): T => {
+  (rest as { [READ]?: unknown })[READ] = read;
+  return Object.defineProperty(rest, key, { get, enumerable: true, configurable: true }) as T;
 };

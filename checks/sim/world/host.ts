@@ -1,15 +1,13 @@
 /** Implements the `host` that the code of an incarnation receives. */
 import { sleep } from "../builtins/timers.ts";
 import { Incarnation, Machine } from "../kernel/run.ts";
-import { sharedGetter } from "../kernel/young.ts";
+import { withGetter } from "../kernel/young.ts";
 import { importInto } from "../modules/registry.ts";
 import { remoteView } from "./remote.ts";
 import type { Host, Remote } from "./world.ts";
 
 /** Host names are also DNS names, and parts of replay tokens. */
 const NAME = /^[a-z\d][\w.-]*$/i;
-
-const withIsAlive = sharedGetter<"isAlive", boolean>("isAlive");
 
 /**
  * @param file the file against which imports are resolved.
@@ -20,7 +18,7 @@ export const hostOf = (
   file: string,
   notify: (listener: () => void) => void,
 ): Host =>
-  withIsAlive<Host>(() => incarnation.isAlive, {
+  withGetter<Host, "isAlive">("isAlive", () => incarnation.isAlive, {
     name: incarnation.machine.name,
     life: incarnation.number,
     import: <T>(specifier: string) => importInto(incarnation, specifier, file) as Promise<T>,

@@ -9,6 +9,7 @@ import { isCompound } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { Link } from "../kernel/link.ts";
 import type { Incarnation } from "../kernel/run.ts";
+import { nodeError } from "../net/errors.ts";
 import { isObjectPrototype } from "../realms.ts";
 
 type Method = (...args: unknown[]) => unknown;
@@ -94,7 +95,7 @@ const stub =
       // uncaught error of a caller that does not await it, such as an emitter.
       const reset = (): void => {
         within(caller, () => void call.catch(() => {}));
-        respond(connectionReset(), true);
+        respond(nodeError("ECONNRESET", "read ECONNRESET"), true);
       };
       const invoke = async (): Promise<void> => {
         owner.onDeath.add(reset);
@@ -113,9 +114,6 @@ const stub =
     });
     return call;
   };
-
-const connectionReset = (): Error =>
-  Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" });
 
 const isPrimitive = (value: unknown): value is string | number | boolean | null | undefined =>
   value === null || (typeof value !== "object" && typeof value !== "function");

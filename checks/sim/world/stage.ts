@@ -5,7 +5,7 @@ import { Volume } from "../disk/volume.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Incarnation, Machine, type Run } from "../kernel/run.ts";
-import { sharedGetter } from "../kernel/young.ts";
+import { withGetter } from "../kernel/young.ts";
 import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
@@ -15,7 +15,6 @@ import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 /** The machine on which the setup and the properties run. No host can have this name. */
 const OBSERVER = "the world";
 const HOST_OPTIONS = ["disk", "start", "env"];
-const withNow = sharedGetter<"now", number>("now");
 
 /** One instance of a world, for one run. */
 export class Stage {
@@ -62,7 +61,7 @@ export class Stage {
       run.clockReadAt = run.steps;
       return run.now;
     };
-    return withNow<WorldBuilder>(now, {
+    return withGetter<WorldBuilder, "now">("now", now, {
       host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
         typeof first === "function" ? this.#host(name, {}, first) : this.#host(name, first, second),
       disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
