@@ -265,24 +265,27 @@ describe("bounds of a user's model", () => {
     );
   });
 
-  it("exits with 3 after Ctrl-C, with the results so far and the rest unknown", async () => {
-    // The model sends SIGINT to its own process when instantiated with five nodes. A worker process
-    // would ignore that signal, hence `--jobs 1`.
-    const lines = voters('traitors: "traitors",', vote, 10).map((line) =>
-      line.replace("({ nodes }) => (", "({ nodes }) => nodes === 5 && interrupted() || ("),
-    );
-    const once = "let sent = false; const interrupted = () => {";
-    const send = "  if (!sent) process.kill(process.pid, 'SIGINT'); sent = true; return null; };";
-    write(folder, "stopping.ts", ...lines.toSpliced(2, 0, once, send));
-    const range = ["--nodes", "2..9", "--traitors", "0"];
-    const args = ["bounds", "./stopping.ts", ...range, "--jobs", "1", "--json"];
-    const { status, out } = await strategos(args, { cwd: folder });
-    const { cells } = JSON.parse(out) as { cells: readonly Cell[] };
-    expect(status).toBe(3);
-    expect([cells[0]!.verdict, cells.at(-1)!.verdict, cells.length]).toEqual([
-      "holds-within-bounds",
-      "budget-exceeded",
-      8,
-    ]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "exits with 3 after Ctrl-C, with the results so far and the rest unknown",
+    async () => {
+      // The model sends SIGINT to its own process when instantiated with five nodes. A worker process
+      // would ignore that signal, hence `--jobs 1`.
+      const lines = voters('traitors: "traitors",', vote, 10).map((line) =>
+        line.replace("({ nodes }) => (", "({ nodes }) => nodes === 5 && interrupted() || ("),
+      );
+      const once = "let sent = false; const interrupted = () => {";
+      const send = "  if (!sent) process.kill(process.pid, 'SIGINT'); sent = true; return null; };";
+      write(folder, "stopping.ts", ...lines.toSpliced(2, 0, once, send));
+      const range = ["--nodes", "2..9", "--traitors", "0"];
+      const args = ["bounds", "./stopping.ts", ...range, "--jobs", "1", "--json"];
+      const { status, out } = await strategos(args, { cwd: folder });
+      const { cells } = JSON.parse(out) as { cells: readonly Cell[] };
+      expect(status).toBe(3);
+      expect([cells[0]!.verdict, cells.at(-1)!.verdict, cells.length]).toEqual([
+        "holds-within-bounds",
+        "budget-exceeded",
+        8,
+      ]);
+    },
+  );
 });

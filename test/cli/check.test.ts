@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Step } from "../../checks/index.ts";
+import { IS_QUICK } from "../support/tiers.ts";
 import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 const twoPhase = "test/reference/two-phase.ts";
@@ -37,20 +38,23 @@ describe("the report of a check", () => {
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
   });
 
-  it("names the source line of each rule, for bundled and user models", async () => {
-    const named = ["check", "two-phase-commit", "--bug", "decides-on-first-vote", "--json"];
-    const built = await strategos(named);
-    const loaded = await strategos(["check", twoPhase, ...bug, "--json"]);
-    const here = await strategosHere(named);
-    for (const { out } of [built, loaded, here]) {
-      const { steps } = JSON.parse(out).counterexample as { steps: readonly Step[] };
-      for (const { source, rule } of steps) {
-        const [file = "", line = ""] = source!.split(":");
-        const lines = readFileSync(join(root, file), "utf8").split("\n");
-        expect(lines[Number(line) - 1]).toContain(`${rule!.split(".")[1]}: `);
+  it.skipIf(IS_QUICK)(
+    "names the source line of each rule, for bundled and user models",
+    async () => {
+      const named = ["check", "two-phase-commit", "--bug", "decides-on-first-vote", "--json"];
+      const built = await strategos(named);
+      const loaded = await strategos(["check", twoPhase, ...bug, "--json"]);
+      const here = await strategosHere(named);
+      for (const { out } of [built, loaded, here]) {
+        const { steps } = JSON.parse(out).counterexample as { steps: readonly Step[] };
+        for (const { source, rule } of steps) {
+          const [file = "", line = ""] = source!.split(":");
+          const lines = readFileSync(join(root, file), "utf8").split("\n");
+          expect(lines[Number(line) - 1]).toContain(`${rule!.split(".")[1]}: `);
+        }
       }
-    }
-  });
+    },
+  );
 });
 
 describe("the report of a check with traitors", () => {

@@ -58,12 +58,15 @@ describe("compare", () => {
     },
   );
 
-  it("reports Byzantine faults as not modelled for a model without traitors", async () => {
-    expect(await compared("quorum-register")).toMatchObject({
-      mayLie: "not-modelled",
-      betrayal: null,
-    });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "reports Byzantine faults as not modelled for a model without traitors",
+    async () => {
+      expect(await compared("quorum-register")).toMatchObject({
+        mayLie: "not-modelled",
+        betrayal: null,
+      });
+    },
+  );
 
   it.skipIf(IS_SHORT_RUN)(
     "counts inter-server messages, with leader election only in the first decision",

@@ -201,7 +201,7 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("transactions", await document(["transactions", file]))).toBeNull();
   });
 
-  it.each(["three-phase-commit", "cap-register"])("compare %s", async (name) => {
+  it.each(sampled(["three-phase-commit", "cap-register"], 2))("compare %s", async (name) => {
     expect(faultsOf("compare", await document(["compare", name]))).toBeNull();
   });
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { sampled } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 import { exploring, LOCK } from "./exploring.ts";
 import { strategos, temporaryFolder, write } from "./strategos.ts";
 
@@ -85,14 +85,17 @@ describe("the server of explore", () => {
 describe("replay of a link", () => {
   const link = "http://127.0.0.1:8000/#v=1&model=lock&do=request+Lock+at+client1";
 
-  it("needs --model for a model of one's own, and exits with 1 if nothing is violated", async () => {
-    expect((await strategos(["replay", link], { cwd })).err).toContain(
-      "name its file with --model",
-    );
-    const { status, out } = await strategos(["replay", link, "--model", "lock.ts"], { cwd });
-    expect(status).toBe(1);
-    expect(out).toMatch(/client1 on request Lock[^]*violates nothing/);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "needs --model for a model of one's own, and exits with 1 if nothing is violated",
+    async () => {
+      expect((await strategos(["replay", link], { cwd })).err).toContain(
+        "name its file with --model",
+      );
+      const { status, out } = await strategos(["replay", link, "--model", "lock.ts"], { cwd });
+      expect(status).toBe(1);
+      expect(out).toMatch(/client1 on request Lock[^]*violates nothing/);
+    },
+  );
 
   it("names the move that is impossible", async () => {
     const words = ["replay", `${link}&do=crash+server`, "--model", "lock.ts"];

@@ -102,7 +102,7 @@ describe("strategos gallery", () => {
 });
 
 describe("check points to the gallery", () => {
-  it("if a model holds because its famous bug is not enabled", async () => {
+  it.skipIf(IS_SHORT_RUN)("if a model holds because its famous bug is not enabled", async () => {
     const hint = "is not enabled; try: npx strategos check figure-8 --bug commits-old-entries\n";
     expect((await strategos(["check", "figure-8"])).out).toContain(hint);
     const found = await strategos(["check", "figure-8", "--bug", "commits-old-entries"]);

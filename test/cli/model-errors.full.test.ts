@@ -95,7 +95,7 @@ describe("a model error that prevents checking is reported", () => {
         [SCENARIO, `${SCENARIO}, lossless: true`, '"lossless"; "lossy" means the opposite'],
         [SCENARIO, `${SCENARIO}, asymmetric: true`, '"asymmetric"; "symmetric" means the opposite'],
       ],
-      4,
+      6,
     ),
   )("if %s is replaced by %s", async (right, wrong, message) => {
     const { status, err } = await checked(right, wrong);

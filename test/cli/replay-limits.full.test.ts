@@ -72,7 +72,7 @@ describe("replay exits with 3, and says why its search gave up", () => {
     });
   });
 
-  it("after Ctrl-C", async () => {
+  it.skipIf(IS_SHORT_RUN)("after Ctrl-C", async () => {
     const code = 'if (++calls === 5) process.kill(process.pid, "SIGINT");';
     const pressing = backlog("pressing.ts", 1_000, { code });
     const { status, out } = await strategos(["replay", LINK, "--model", pressing], { cwd });

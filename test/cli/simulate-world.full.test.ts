@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Ajv } from "ajv";
 import { describe, expect, it, vi } from "vitest";
 import { ended, start, TEST_TIMEOUT_MS } from "../support/processes.ts";
-import { sampled } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 import { main, root, strategos } from "./strategos.ts";
 import { counterFolder, lastCommandIn } from "./worlds.ts";
 
@@ -100,7 +100,7 @@ describe.concurrent("simulate --jobs with a world", () => {
     expect(has("worker")).toBe(true);
   });
 
-  it.for(
+  it.skipIf(IS_SHORT_RUN).for(
     sampled(
       [
         ["whose fault-free run differs", "calm = 2;"],

@@ -78,14 +78,17 @@ describe.concurrent("--timeout", () => {
     });
   });
 
-  it("stops a loop that allocates before it fills the heap", async ({ expect }) => {
-    const code = "for (const all = []; ; ) all.push([all.length]);";
-    const { status, err } = await run("rule", code, "check m.ts --timeout 500");
-    expect(status).toBe(3);
-    expect(err).toContain("m.ts:4: one.Add: it keeps allocating memory, and has not returned");
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "stops a loop that allocates before it fills the heap",
+    async ({ expect }) => {
+      const code = "for (const all = []; ; ) all.push([all.length]);";
+      const { status, err } = await run("rule", code, "check m.ts --timeout 500");
+      expect(status).toBe(3);
+      expect(err).toContain("m.ts:4: one.Add: it keeps allocating memory, and has not returned");
+    },
+  );
 
-  it.for(
+  it.skipIf(IS_SHORT_RUN).for(
     sampled(
       [
         ["property", "property low"],
@@ -109,7 +112,7 @@ describe.concurrent("--timeout", () => {
     "impl.ts": `export default { roles: { one: () => { ${BLOCK} } } };`,
   };
 
-  it.for(
+  it.skipIf(IS_SHORT_RUN).for(
     sampled(
       [
         ["simulate m.ts", IN_RULE],

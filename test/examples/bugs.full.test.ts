@@ -47,6 +47,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
     shows: /^(\w): rmdir .*f\.lock[^]*^\1: mkdir [^]*^(?!\1)\w: rmdir .*f\.lock/m,
   },
   "broadcast-channel has two leaders after a pause": {
+    isLarge: true,
     world: twoLeaders,
     property: "one leader",
     faults: ["pause"],
@@ -98,6 +99,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
     known: "333090; split c>a #1=first; net c>a #2=race; net c>a #3=race; net c>b #2=race",
   },
   "liferaft overwrites a committed command after a partition": {
+    isLarge: true,
     world: raftLog,
     property: "all commit the same first command",
     faults: ["partition"],

@@ -4,6 +4,7 @@ import type { WorkloadName } from "../../checks/harness/maelstrom/names.ts";
 import type { ProgramReport } from "../../checks/harness/maelstrom/report.ts";
 import type { ProgramOptions } from "../../checks/harness/maelstrom/test-program.ts";
 import { run } from "../harness/maelstrom/programs.ts";
+import { sampled } from "../support/tiers.ts";
 
 type Case = readonly [
   file: string,
@@ -69,7 +70,7 @@ for (const example of CASES) {
       expect(report).toMatchObject({ problem: null, reasons: [], verdict: "nothing-found" });
     });
 
-    it.for(defects)("fails with the defect %s", async (defect, { expect }) => {
+    it.for(sampled(defects, 2))("fails with the defect %s", async (defect, { expect }) => {
       const report = await reportOf(example, [defect], ({ verdict }) => verdict === "violated");
       expect(report).toMatchObject({ problem: null, verdict: "violated" });
       expect(report.conflict).not.toEqual([]);

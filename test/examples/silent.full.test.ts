@@ -59,8 +59,10 @@ describe("the default search finds nothing in", () => {
     expect(world).toHold({ seed: 1, runs: sized(runs, 1_000) }),
   );
 
-  it("the fix of redlock's expired lock, if no message takes as long as the lock lasts", () =>
-    expect(withFix).toHold({ delays: [5, 40], seed: 1, runs: sized(20, 1_000) }));
+  it.skipIf(IS_SHORT_RUN)(
+    "the fix of redlock's expired lock, if no message takes as long as the lock lasts",
+    () => expect(withFix).toHold({ delays: [5, 40], seed: 1, runs: sized(20, 1_000) }),
+  );
 
   it("the file that atomically writes, which is whole after a loss of power", () =>
     expect(withAtomically).toHold({

@@ -8,7 +8,7 @@ import { FEATURES } from "./rounds/features.ts";
 import type { Recipe } from "./rounds/recipe.ts";
 import type { ReferenceResult } from "./rounds/reference.ts";
 import { runAll } from "./rounds/runs.ts";
-import { sampled, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 import { textOf } from "./rounds/text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(80, 2_000), engine: check };
@@ -41,10 +41,12 @@ const bugs: Readonly<Record<string, (recipe: Recipe) => ReferenceResult | null>>
 
 describe("random synchronous models", () => {
   it("get the same results from the engine and the reference", async () => {
-    const { difference, skipped, features } = await runAll(RUNS);
+    const compared = sized(80, 2_000, 30);
+    const { difference, skipped, features } = await runAll({ ...RUNS, compared });
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
-    expect(skipped).toBeLessThan(RUNS.compared * 0.75);
-    expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
+    expect(skipped).toBeLessThan(compared * 0.75);
+    // A short run draws too few models to meet every feature.
+    if (!IS_SHORT_RUN) expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
   it.each(sampled(Object.entries(bugs), 4))(

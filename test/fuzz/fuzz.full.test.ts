@@ -8,7 +8,7 @@ import { randomByzantineRecipe } from "./models.ts";
 import { prngOf } from "./prng.ts";
 import { cellOf } from "./semantics/arena.ts";
 import type { Action, World } from "./semantics.ts";
-import { sampled, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 import { textOf } from "./text.ts";
 
 const RUNS = { seed: 1, from: 1, compared: sized(90, 2_000), engine: check };
@@ -86,10 +86,12 @@ const bugs: Readonly<Record<string, InjectedBug>> = {
 
 describe("random models", () => {
   it("get the same results from the engine and the reference", async () => {
-    const { difference, skipped, features } = await runAll(RUNS);
+    const compared = sized(90, 2_000, 40);
+    const { difference, skipped, features } = await runAll({ ...RUNS, compared });
     expect(difference && [...difference.differences, textOf(difference.recipe)]).toBeNull();
-    expect(skipped).toBeLessThan(RUNS.compared / 4);
-    expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
+    expect(skipped).toBeLessThan(compared / 4);
+    // A short run draws too few models to meet every feature.
+    if (!IS_SHORT_RUN) expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
   it("get the same results from both with Byzantine nodes", async () => {

@@ -23,7 +23,7 @@ interface Series {
   readonly eachAbove?: Partial<Counts>;
 }
 
-const RUNS = { raft: sized(5, 150, 3), multiPaxos: sized(20, 1_000), zab: sized(10, 1_000) };
+const RUNS = { raft: sized(5, 150, 2), multiPaxos: sized(20, 1_000, 8), zab: sized(10, 1_000) };
 const BUSY = { acknowledged: 10, reads: 10, installed: 1, terms: 1 };
 const EXPIRING_LEASES = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };
 

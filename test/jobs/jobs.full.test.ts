@@ -96,11 +96,14 @@ describe.concurrent("a run with worker processes", () => {
     ]);
   });
 
-  it("reruns a failed worker's check in the main process, and reports the error", async () => {
-    const { status, err } = await strategos(all, { cwd: folderWith("tell(); process.exit(0);") });
-    expect(status).toBe(2);
-    expect(err).toBe("strategos: shared.ts:18 ended the process, so there is no result\n");
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "reruns a failed worker's check in the main process, and reports the error",
+    async () => {
+      const { status, err } = await strategos(all, { cwd: folderWith("tell(); process.exit(0);") });
+      expect(status).toBe(2);
+      expect(err).toBe("strategos: shared.ts:18 ended the process, so there is no result\n");
+    },
+  );
 
   it("ends its workers when the main process dies, even if a rule never returns", async () => {
     const cwd = folderWith('process.kill(process.ppid, "SIGKILL"); for (;;);');
@@ -126,14 +129,17 @@ describe.concurrent("a run with worker processes", () => {
     ]);
   });
 
-  it("reruns a check with all the memory if its share is too small", async () => {
-    const cwd = temporaryFolder();
-    write(cwd, "texts.ts", ...texts);
-    const args = ["check", "--all", "texts.ts", "--json", "--jobs", "8"];
-    const { status, out } = await strategos(args, { cwd, freeMemory: 400 });
-    expect(status).toBe(0);
-    expect(JSON.parse(out).results[0]).toMatchObject({ stopped: null, states: 76 });
-    const limited = await strategos([...args, "--max-memory", "130"], { cwd });
-    expect(JSON.parse(limited.out).results[0]).toMatchObject({ stopped: "memory" });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "reruns a check with all the memory if its share is too small",
+    async () => {
+      const cwd = temporaryFolder();
+      write(cwd, "texts.ts", ...texts);
+      const args = ["check", "--all", "texts.ts", "--json", "--jobs", "8"];
+      const { status, out } = await strategos(args, { cwd, freeMemory: 400 });
+      expect(status).toBe(0);
+      expect(JSON.parse(out).results[0]).toMatchObject({ stopped: null, states: 76 });
+      const limited = await strategos([...args, "--max-memory", "130"], { cwd });
+      expect(JSON.parse(limited.out).results[0]).toMatchObject({ stopped: "memory" });
+    },
+  );
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SEARCH_SIZE } from "../../checks/analyses/simulate/guided/searcher.ts";
 import { strategos, temporaryFolder, write } from "../cli/strategos.ts";
-import { sampled } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../support/tiers.ts";
 
 /**
  * Two numbers, on one of whose many initial values the predicate runs `atNeedle`. A worker that evaluates it
@@ -68,7 +68,7 @@ describe("simulate --jobs", () => {
     expect(hasWorked()).toBe(true);
   });
 
-  it("exits with 3 at a timeout", async () => {
+  it.skipIf(IS_SHORT_RUN)("exits with 3 at a timeout", async () => {
     const args = ["--guided", "--runs", "1000000000", "--jobs", "2", "--timeout", "1"];
     expect(await numbers("return true").run(...args)).toMatchObject({
       status: 3,

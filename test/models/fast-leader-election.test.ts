@@ -4,7 +4,7 @@ import { bounds, check, type Trace } from "../../checks/index.ts";
 import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import fastLeaderElection from "../../models/elections/fast-leader-election.ts";
 import { statusOf } from "../support/toys.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 
 type Step = Trace["counterexample"]["steps"][number];
 
@@ -192,20 +192,23 @@ describe("an election", () => {
     );
   });
 
-  it("elects a leader with all committed transactions, whichever logs are ahead", async () => {
-    const lengths = [0, 1, 2];
-    const logs = lengths.flatMap((one) =>
-      lengths.flatMap((two) => lengths.map((three) => [one, two, three])),
-    );
-    // Only the relative order of the logs matters, so skip zxid combinations with gaps.
-    const different = logs.filter((zxids) => new Set(zxids).size === Math.max(...zxids) + 1);
-    expect(different).toHaveLength(13);
-    for (const zxids of different) {
-      const report = await check(fastLeaderElection, {
-        parameters: { zxids },
-        properties: ["is-up-to-date", "elects", "two-believe-they-lead"],
-      });
-      expect(report, String(zxids)).toMatchObject({ verdict: "holds-within-bounds" });
-    }
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "elects a leader with all committed transactions, whichever logs are ahead",
+    async () => {
+      const lengths = [0, 1, 2];
+      const logs = lengths.flatMap((one) =>
+        lengths.flatMap((two) => lengths.map((three) => [one, two, three])),
+      );
+      // Only the relative order of the logs matters, so skip zxid combinations with gaps.
+      const different = logs.filter((zxids) => new Set(zxids).size === Math.max(...zxids) + 1);
+      expect(different).toHaveLength(13);
+      for (const zxids of different) {
+        const report = await check(fastLeaderElection, {
+          parameters: { zxids },
+          properties: ["is-up-to-date", "elects", "two-believe-they-lead"],
+        });
+        expect(report, String(zxids)).toMatchObject({ verdict: "holds-within-bounds" });
+      }
+    },
+  );
 });

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../checks/index.ts";
 import model from "../../models/traitors/modular-redundancy.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 
 const SIGNS: Readonly<Record<string, string>> = { "holds-within-bounds": "+", violated: "-" };
 
@@ -23,7 +23,10 @@ it("tolerates K traitors among 2K + 1 modules, with one more module per crash", 
   expect(await grid(0, 1)).toEqual(["+--", "++-", "++-"].slice(0, sized(2, 3)));
 });
 
-it("tolerates a Byzantine sensor, but not together with a faulty module", async () => {
-  expect(await grid(1, 0)).toEqual(["+--", "++-", "++-"].slice(0, sized(2, 3)));
-  expect(await grid(1, 1)).toEqual(["+--", "+--", "+--"].slice(0, sized(2, 3)));
-});
+it.skipIf(IS_SHORT_RUN)(
+  "tolerates a Byzantine sensor, but not together with a faulty module",
+  async () => {
+    expect(await grid(1, 0)).toEqual(["+--", "++-", "++-"].slice(0, sized(2, 3)));
+    expect(await grid(1, 1)).toEqual(["+--", "+--", "+--"].slice(0, sized(2, 3)));
+  },
+);

@@ -132,12 +132,15 @@ describe("the seeded bugs of OM(m)", () => {
     expect(await verdict(bug, 7, 1)).toEqual(["ic1", 3]);
   });
 
-  it("the missing round violates IC1 at each minimal size n = 3t + 1", async () => {
-    const bug = "one-round-too-few";
-    expect(await verdict(bug, 4, 1)).toEqual(["ic1", 1]);
-    expect(await verdict(bug, 7, 2)).toEqual(["ic1", 3]);
-    if (!IS_SHORT_RUN) expect(await verdict(bug, 10, 3)).toEqual(["ic1", 8]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "the missing round violates IC1 at each minimal size n = 3t + 1",
+    async () => {
+      const bug = "one-round-too-few";
+      expect(await verdict(bug, 4, 1)).toEqual(["ic1", 1]);
+      expect(await verdict(bug, 7, 2)).toEqual(["ic1", 3]);
+      if (!IS_SHORT_RUN) expect(await verdict(bug, 10, 3)).toEqual(["ic1", 8]);
+    },
+  );
 
   it("the missing sender check lets one general impersonate others", async () => {
     expect(await verdict("believes-any-relayer", 4, 1)).toEqual(["ic2", 2]);

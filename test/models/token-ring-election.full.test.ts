@@ -25,7 +25,7 @@ describe("the ring election", () => {
     },
   );
 
-  it("elects the greatest live node after two crashes", async () => {
+  it.skipIf(IS_SHORT_RUN)("elects the greatest live node after two crashes", async () => {
     expect(await statusIn("two-of-four-crash")).toMatchObject({
       "all-follow-the-greatest": "holds",
       "elects-one-that-has-crashed": "met",

@@ -95,7 +95,7 @@ const modelOf = (automaton: Automaton, scenario: Partial<Scenario>): Model => {
 
 it("check decides reachability in timed automata as zones do, without an assumption", async () => {
   const seen = new Set<string>();
-  for (let run = 1; run <= sized(120, 20_000); run++) {
+  for (let run = 1; run <= sized(120, 20_000, 50); run++) {
     const prng = prngOf(1, run);
     const [ceiling, resolution] = prng.pick([
       [2, 1],

@@ -12,10 +12,10 @@ export const IS_QUICK = TIER === "quick";
 export const IS_SHORT_RUN = IS_QUICK || TIER === "ci";
 
 /** Scenarios that expect more states than this are left out of the `ci` tier, with their bugs. */
-const MAX_CI_STATES = 5_000;
+const MAX_CI_STATES = 3_000;
 
 /** Scenarios that expect more states than this are left out of `npm test`, with their bugs. */
-const MAX_QUICK_STATES = 2_000;
+const MAX_QUICK_STATES = 1_000;
 /** So are violations with longer counterexamples, since a search grows with its depth. */
 const MAX_QUICK_LENGTH = 12;
 

@@ -192,7 +192,7 @@ describe("random lies", () => {
     return good.take({ ...event, from: path.at(-1) ?? event.from });
   });
 
-  it("are shrunk to the single lie that causes the difference", async () => {
+  it.skipIf(IS_SHORT_RUN)("are shrunk to the single lie that causes the difference", async () => {
     const { difference } = await conform(oralMessages, gullible, {
       parameters,
       random: { runs: 100 },

@@ -19,7 +19,7 @@ import { randomRecipe as recipeInRounds } from "../../fuzz/rounds/models.ts";
 import { randomTimedRecipe } from "../../fuzz/time.ts";
 import { sized } from "../../support/tiers.ts";
 
-const MODELS = sized(60, 600, 8);
+const MODELS = sized(60, 600, 5);
 /** The brute-force search gives up after this many positions. */
 const MAX_POSITIONS = 150;
 const MAX_STATES = 2_000;

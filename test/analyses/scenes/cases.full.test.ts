@@ -13,7 +13,7 @@ import { instanceOf, type Instance } from "../../../checks/model/instance.ts";
 import { RoundRun } from "../../../checks/semantics/rounds/run.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import model from "../../../models/traitors/oral-messages.ts";
-import { IS_SHORT_RUN } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
 import signals from "./signals.ts";
 
 const casesOf = async (parameters: Readonly<Record<string, number>>, of: Model = model) => {
@@ -146,12 +146,17 @@ describe("the case analysis of four generals with one traitor", () => {
 });
 
 describe("the case analysis", () => {
-  it.each([
-    [5, 1, 1, [8, 24, 24, 8, 2, 8, 6]],
-    [6, 1, 1, [10, 40, 60, 40, 10, 2, 10, 20]],
-    [5, 1, 2, [2048, 2048, 2, 8, 6]],
-    [3, 0, 0, [2]],
-  ])(
+  it.each(
+    sampled(
+      [
+        [5, 1, 1, [8, 24, 24, 8, 2, 8, 6]],
+        [6, 1, 1, [10, 40, 60, 40, 10, 2, 10, 20]],
+        [5, 1, 2, [2048, 2048, 2, 8, 6]],
+        [3, 0, 0, [2]],
+      ],
+      2,
+    ),
+  )(
     "covers all runs of %i generals with %i traitors and m = %i",
     async (nodes, traitors, m, runs) => {
       const cases = await casesOf({ nodes, traitors, m });

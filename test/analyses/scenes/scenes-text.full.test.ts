@@ -99,12 +99,15 @@ describe("the text report of an indistinguishability chain", () => {
     expect(text).not.toMatch(/commander|lieutenant|attack|retreat/);
   });
 
-  it('stays within 100 columns, and never uses the word "proved"', async () => {
-    for (const text of [await generals(3, 1), await generals(7, 2, 1), await generals(4, 1)]) {
-      expect(Math.max(...text.split("\n").map(({ length }) => length))).toBeLessThanOrEqual(100);
-      expect(text).not.toMatch(/prove[dn]|\[\d+m/);
-    }
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    'stays within 100 columns, and never uses the word "proved"',
+    async () => {
+      for (const text of [await generals(3, 1), await generals(7, 2, 1), await generals(4, 1)]) {
+        expect(Math.max(...text.split("\n").map(({ length }) => length))).toBeLessThanOrEqual(100);
+        expect(text).not.toMatch(/prove[dn]|\[\d+m/);
+      }
+    },
+  );
 
   it("escapes control characters in views", async () => {
     const report = await scenes(model);

@@ -28,7 +28,7 @@ const BUGS: readonly (readonly [model: string, bug: string])[] = [
 ];
 
 describe("guided simulation", () => {
-  it.each(sampled(BUGS, 2))(
+  it.each(sampled(BUGS, 4))(
     "finds in %s the bug %s, with a short trace that replays",
     async (name, bug) => {
       const model = named(name);
@@ -54,7 +54,7 @@ describe("a guided search", () => {
     catalogue.map(({ name }) => name),
   );
 
-  it.each(names)("of %s does not depend on what the memos hold", async (name) => {
+  it.each(sampled(names, 2))("of %s does not depend on what the memos hold", async (name) => {
     const instance = instanceOf(named(name), {});
     const options = { seed: 1, runs: sized(150, 150, 60), steps: 100 };
     const [cold, warm] = [

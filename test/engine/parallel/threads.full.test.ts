@@ -23,7 +23,7 @@ describe("threads change nothing in the report", () => {
     },
   );
 
-  it("of TwoPhase 7, where the main thread competes for chunks", async () => {
+  it.skipIf(IS_SHORT_RUN)("of TwoPhase 7, where the main thread competes for chunks", async () => {
     const { report } = await expectSameOnThreads(twoPhase, { scenario: "rms-7" }, REAL);
     expect(report.generated).toBe(2_744_706);
   });

@@ -208,7 +208,7 @@ it("counted votes are verified on all inboxes of the plain search", async () => 
 describe("a large group", () => {
   const phases = Object.values(twoPhase.properties)[0]!.observation;
 
-  it("finds a violation, and a path to it that replays", async () => {
+  it.skipIf(IS_SHORT_RUN)("finds a violation, and a path to it that replays", async () => {
     const bug = "commits-when-one-is-prepared";
     const { property, counterexample, fallbacks } = await check(managers(10), { bug });
     expect([property, counterexample?.steps.length, fallbacks]).toEqual([

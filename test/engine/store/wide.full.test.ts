@@ -12,7 +12,7 @@ import {
   vocabulary,
 } from "../../../models/language/protocol.ts";
 import { check } from "../../../checks/index.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import { counted, counter, graph, seen, statusOf, stepsOf } from "../../support/toys.ts";
 
 describe("a packed state of more than two words", () => {
@@ -29,17 +29,20 @@ describe("a packed state of more than two words", () => {
     expect(report).toMatchObject({ states, depth: 4 });
   });
 
-  it("holds forty nodes with a shared limit of three, whichever properties are checked", async () => {
-    const low = always(counted, ({ counter }) => counter.every((count) => count <= 3));
-    const rises = alwaysStep(counted, (before, after) =>
-      before.counter.every((count, at) => count <= after.counter[at]!),
-    );
-    const states = 1 + 40 + 820 + 11_480;
-    for (const properties of [{}, { low }, { rises }, { low, rises }]) {
-      const model = counter({ nodes: 40, tick: 9, limits: { Tick: 3 }, properties });
-      expect(await check(model)).toMatchObject({ verdict: "holds-within-bounds", states });
-    }
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "holds forty nodes with a shared limit of three, whichever properties are checked",
+    async () => {
+      const low = always(counted, ({ counter }) => counter.every((count) => count <= 3));
+      const rises = alwaysStep(counted, (before, after) =>
+        before.counter.every((count, at) => count <= after.counter[at]!),
+      );
+      const states = 1 + 40 + 820 + 11_480;
+      for (const properties of [{}, { low }, { rises }, { low, rises }]) {
+        const model = counter({ nodes: 40, tick: 9, limits: { Tick: 3 }, properties });
+        expect(await check(model)).toMatchObject({ verdict: "holds-within-bounds", states });
+      }
+    },
+  );
 
   it("holds sixty nodes, any two of which may crash", async () => {
     const report = await check(graph({}, { walkers: 60, faults: { crash: 2 } }));

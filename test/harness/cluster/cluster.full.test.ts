@@ -7,7 +7,7 @@ import { describe, it } from "vitest";
 import { strategos, temporaryFolder, write } from "../../cli/strategos.ts";
 import { blocksOf, pageAt } from "../../docs/page.ts";
 import { ended, start } from "../../support/processes.ts";
-import { sampled } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
 import { background, call, cluster, eventually } from "./running.ts";
 
 const isGone = (url: string): Promise<boolean> =>
@@ -52,7 +52,7 @@ describe.concurrent("cluster", () => {
     expect(out).toMatch(/stopped; the data is removed\n$/);
   });
 
-  it.for(sampled(["multi-paxos", "zab", "pbft"], 3))(
+  it.skipIf(IS_SHORT_RUN).for(sampled(["multi-paxos", "zab", "pbft"], 3))(
     "goes on without its leader: %s",
     async (name, test) => {
       const { ready, printed } = await cluster(test, [name]);
@@ -112,7 +112,7 @@ describe.concurrent("cluster", () => {
     test.expect(await eventually(() => isGone(ready.url))).toBe(true);
   });
 
-  it("lets a spare replace the only voter", async (test) => {
+  it.skipIf(IS_SHORT_RUN)("lets a spare replace the only voter", async (test) => {
     const { ready, printed } = await cluster(test, ["raft", "--nodes", "1", "--spares", "1"]);
     const [founder, spare] = ready.nodes;
     await call("PUT", `${founder!.url}/kv/a`, "1");

@@ -72,16 +72,26 @@ describe("a cluster with a damaged node", () => {
     },
   );
 
-  it("does not give up a node without which it has no majority", async (test) => {
-    const [{ expect }, data] = [test, await written("raft", 1)];
-    const { status, err } = await strategos(["cluster", "raft", "--data", data, "--replace", "n0"]);
-    expect([status, err]).toEqual([
-      2,
-      expect.stringContaining("Too few nodes are left without n0"),
-    ]);
-    const { ready } = await cluster(test, ["raft", "--data", data]);
-    expect(ready.leader).toMatchObject({ node: 0 });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "does not give up a node without which it has no majority",
+    async (test) => {
+      const [{ expect }, data] = [test, await written("raft", 1)];
+      const { status, err } = await strategos([
+        "cluster",
+        "raft",
+        "--data",
+        data,
+        "--replace",
+        "n0",
+      ]);
+      expect([status, err]).toEqual([
+        2,
+        expect.stringContaining("Too few nodes are left without n0"),
+      ]);
+      const { ready } = await cluster(test, ["raft", "--data", data]);
+      expect(ready.leader).toMatchObject({ node: 0 });
+    },
+  );
 
   it("names every lost node if too few are left, and creates none anew", async ({ expect }) => {
     const data = await written("raft", 3);

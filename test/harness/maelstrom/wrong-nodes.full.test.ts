@@ -113,11 +113,11 @@ describe("an error", () => {
     },
   );
 
-  it.each(WRITES)("that is indefinite allows the effect: %s %s", async (name, type) => {
+  it.each(sampled(WRITES, 2))("that is indefinite allows the effect: %s %s", async (name, type) => {
     expect(await verdictOf(name, replying(type, inTurn(INDEFINITE), 5))).toBe("nothing-found");
   });
 
-  it.each([...WRITES, ...READS])(
+  it.each(sampled([...WRITES, ...READS], 2))(
     "without an effect is legal, unless it is a false observation: %s %s",
     async (name, type) => {
       const observed = (name === "lin-kv" && { read: [20], cas: [20, 22] }[type]) || [];

@@ -25,7 +25,7 @@ describe("a register history with distinct written values", () => {
         verdicts[`${isOrdered!}`]++;
         expect(isOrdered).toBe(isLinearizable(operations, 0, STEPS.register));
       }),
-      { numRuns: sized(4_000, 100_000) },
+      { numRuns: sized(4_000, 100_000, 1_500) },
     );
     expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200);
   });
@@ -40,7 +40,7 @@ describe("a queue history with distinct enqueued values", () => {
         verdicts[`${isOrdered!}`]++;
         expect(isOrdered).toBe(isLinearizable(all, [], STEPS.queue));
       }),
-      { numRuns: sized(4_000, 100_000) },
+      { numRuns: sized(4_000, 100_000, 1_500) },
     );
     expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200);
   });
@@ -111,7 +111,7 @@ describe("a session guarantee", () => {
             expect(verdict).toBe(verdictOf(operations, holdsByDefinition(operations, guarantee)));
           },
         ),
-        { numRuns: sized(3_000, 50_000) },
+        { numRuns: sized(3_000, 50_000, 1_000) },
       );
       expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
     },

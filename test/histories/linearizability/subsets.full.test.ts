@@ -55,7 +55,7 @@ const forSubsets = (
         );
       },
     ),
-    { numRuns: sized(1_500, 50_000) },
+    { numRuns: sized(1_500, 50_000, 500) },
   );
 
 describe.each(sampled(KINDS, 2))("a subset of a %s history", (object) => {

@@ -84,7 +84,7 @@ const missedOf = (
   hasRegisters: boolean,
   adapt = (history: readonly Tried[]) => history,
 ): number => {
-  const [random, runs] = [new Random(1), sized(500, 50_000)];
+  const [random, runs] = [new Random(1), sized(500, 50_000, 250)];
   const tallies = ORDERS.map((order) => ({ order, invalid: 0, missed: 0 }));
   for (let run = 0; run < runs; run++) {
     const history = adapt(drawn(random));

@@ -1,7 +1,7 @@
 /** Stress tests: dependency graphs with SCCs of thousands of transactions and few short cycles. */
 import { expect, it } from "vitest";
 import { transactions, type TransactionsReport } from "../../../checks/index.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_QUICK, sized } from "../../support/tiers.ts";
 
 type Step = readonly [does: "append" | "r", list: string, elements: number | readonly number[]];
 
@@ -11,7 +11,7 @@ const committed = (value: readonly Step[], process?: number) => ({ type: "ok", p
 const found = ({ anomalies }: TransactionsReport): readonly (readonly [string, number])[] =>
   anomalies.map(({ name, transactions: { length } }) => [name, length]);
 
-it("finds a single cycle through all transactions", () => {
+it.skipIf(IS_QUICK)("finds a single cycle through all transactions", () => {
   const length = sized(2_000, 5_000);
   const history = upTo(length).map((at) =>
     committed([

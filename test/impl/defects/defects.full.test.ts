@@ -10,9 +10,10 @@ const [FIRST] = Object.keys(TABLES);
 
 describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) => {
   const firstDrawn = WITH_LONG_RUNS.includes(model) ? table.findIndex(({ drawn }) => drawn) : -1;
-  // Each defect needs a separate search, so the default test run checks only every third.
+  // Each defect needs a separate search, so only the nightly run checks them all.
+  const stride = sized(3, 1, 6);
   const selected = table.filter(({ nightly }, at) =>
-    sized(nightly === undefined && (at % 3 === 0 || at === firstDrawn), true),
+    sized(nightly === undefined && (at % stride === 0 || at === firstDrawn), true),
   );
   const defects = selected.map((defect) => [defect.name, defect] as const);
 

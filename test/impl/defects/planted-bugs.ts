@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { ReplicatedLog } from "../../../impl/consensus/replicated-log.ts";
 import { temporaryFolder } from "../../cli/strategos.ts";
 import { prngOf } from "../../fuzz/prng.ts";
-import { IS_SHORT_RUN } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
 import { type Probabilities, runRandomSchedule } from "../random-schedule.ts";
 import { copyOf, type Mutation } from "./defect.ts";
 
@@ -34,16 +34,18 @@ export const testPlantedBugs = <Options>(
   bugs: readonly PlantedBug<Options>[],
 ): void => {
   const folder = temporaryFolder();
-  it.each(bugs.map((bug) => [bug.name, bug] as const))(
-    `${model} simulation detects the planted bug: %s`,
-    async (_, bug) => {
-      const file = copyOf(folder, model, bug).replace("/adapters/", "/");
-      const log: ReplicatedLog = (await import(file)).default(bug.options);
-      const { probabilities, size = 5 } = bug;
-      expect(() => {
-        for (const run of runOrder(RUNS_MAX, bug.knownRun))
-          runRandomSchedule(log, prngOf(1, run), { ticks: 600, probabilities, size });
-      }).toThrow(bug.shows);
-    },
-  );
+  it.each(
+    sampled(
+      bugs.map((bug) => [bug.name, bug] as const),
+      3,
+    ),
+  )(`${model} simulation detects the planted bug: %s`, async (_, bug) => {
+    const file = copyOf(folder, model, bug).replace("/adapters/", "/");
+    const log: ReplicatedLog = (await import(file)).default(bug.options);
+    const { probabilities, size = 5 } = bug;
+    expect(() => {
+      for (const run of runOrder(RUNS_MAX, bug.knownRun))
+        runRandomSchedule(log, prngOf(1, run), { ticks: 600, probabilities, size });
+    }).toThrow(bug.shows);
+  });
 };

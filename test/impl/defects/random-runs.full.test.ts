@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../cli/strategos.ts";
 import { argumentsFor, conform } from "./conform.ts";
 import type { Shows } from "./defect.ts";
-import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 import { TABLES, WITH_LONG_RUNS } from "./tables.ts";
 
 const folder = temporaryFolder();
@@ -24,7 +24,7 @@ const drawn = Object.entries(TABLES).filter(
   ([model, table]) => !SLOW.includes(model) && table.some((defect) => defect.drawn !== undefined),
 );
 
-describe.each(drawn)("an implementation of %s", (model, table) => {
+describe.each(sampled(drawn, 2))("an implementation of %s", (model, table) => {
   const all = table.flatMap((defect) =>
     defect.drawn === undefined ? [] : [[defect.name, defect, defect.drawn] as const],
   );

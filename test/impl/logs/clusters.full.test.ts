@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { mappingOf, MAPPINGS } from "../../../impl/logs/index.ts";
 import type { TraceLine } from "../../../impl/trace.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
-import { sampled, sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 import { mutate, type Mutation } from "../defects/defect.ts";
 import { runOf, SUBJECTS } from "./clusters.ts";
 
@@ -32,10 +32,13 @@ it("multi-paxos-open explains a restart with chosen slots after a lost snapshot"
   expect((await validate()).verdict).toBe("explained");
 });
 
-it("pbft explains a replica with signed values both within and beyond its schemas", async () => {
-  const { validate } = await runOf(SUBJECTS.pbft, 53);
-  expect((await validate()).verdict).toBe("explained");
-});
+it.skipIf(IS_SHORT_RUN)(
+  "pbft explains a replica with signed values both within and beyond its schemas",
+  async () => {
+    const { validate } = await runOf(SUBJECTS.pbft, 53);
+    expect((await validate()).verdict).toBe("explained");
+  },
+);
 
 it("a trace's first line chooses the model, and its number of nodes", async () => {
   const first = { input: { kind: "start", protocol: "zab", peers: [0, 1, 2, 3, 4] } };

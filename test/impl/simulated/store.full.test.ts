@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
 import { root, temporaryFolder } from "../../cli/strategos.ts";
-import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../../support/tiers.ts";
 import { mutate } from "../defects/defect.ts";
 import { SEEDED_DEFECTS } from "../defects/seeded.ts";
 import { type Store, storeWorld } from "./store-world.ts";
@@ -49,17 +49,22 @@ it("has a known schedule for each seeded defect", () => {
   expect(Object.keys(KNOWN)).toEqual(SEEDED_DEFECTS.map(({ name }) => name));
 });
 
-it.runIf(part === 1).each(SEEDED_DEFECTS)("the simulator finds $name", async (defect) => {
-  const impl = join(temporaryFolder(), "impl");
-  cpSync(join(root, "impl"), impl, { recursive: true });
-  symlinkSync(join(root, "node_modules"), join(impl, "node_modules"), "junction");
-  const file = join(impl, defect.part);
-  writeFileSync(file, mutate(readFileSync(file, "utf8"), defect));
-  const { replicated } = await import(join(impl, "services/replicated.ts"));
-  const store = { ...storeOn(RAFT, replicated), impl, sharesPower: true };
-  const expected = { verdict: "violated", property: expect.stringMatching(defect.breaks) };
-  const found = IS_SHORT_RUN ? null : await search(store, 600);
-  if (found !== null) expect(found).toMatchObject(expected);
-  const { verdict, property } = await simulate(storeWorld(store), { replay: KNOWN[defect.name]! });
-  expect({ verdict, property }, found?.schedule?.token ?? STALE).toEqual(expected);
-});
+it.runIf(part === 1).each(sampled(SEEDED_DEFECTS, 3))(
+  "the simulator finds $name",
+  async (defect) => {
+    const impl = join(temporaryFolder(), "impl");
+    cpSync(join(root, "impl"), impl, { recursive: true });
+    symlinkSync(join(root, "node_modules"), join(impl, "node_modules"), "junction");
+    const file = join(impl, defect.part);
+    writeFileSync(file, mutate(readFileSync(file, "utf8"), defect));
+    const { replicated } = await import(join(impl, "services/replicated.ts"));
+    const store = { ...storeOn(RAFT, replicated), impl, sharesPower: true };
+    const expected = { verdict: "violated", property: expect.stringMatching(defect.breaks) };
+    const found = IS_SHORT_RUN ? null : await search(store, 600);
+    if (found !== null) expect(found).toMatchObject(expected);
+    const { verdict, property } = await simulate(storeWorld(store), {
+      replay: KNOWN[defect.name]!,
+    });
+    expect({ verdict, property }, found?.schedule?.token ?? STALE).toEqual(expected);
+  },
+);

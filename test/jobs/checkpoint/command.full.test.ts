@@ -105,7 +105,7 @@ describe("a search with checkpoints", () => {
     });
   });
 
-  it("is refused if a source file is saved after it was loaded", async () => {
+  it.skipIf(IS_SHORT_RUN)("is refused if a source file is saved after it was loaded", async () => {
     const cwd = temporaryFolder();
     write(cwd, "a.ts", ...counter(), 'require("node:fs").appendFileSync(__filename, "// edited");');
     expect(await strategos(["check", "a.ts", "--checkpoint", "saved"], { cwd })).toMatchObject({

@@ -119,16 +119,19 @@ describe.concurrent("a run in a queue", () => {
     expect(found).toEqual([done, done, null]);
   });
 
-  it("uses no result from before an import changed", async ({ farm, expect }) => {
-    const { coordinator } = await held(farm);
-    await coordinator.kill();
-    write(farm.folder, "limit.ts", "export const LIMIT = 5;");
-    farm.release();
-    const { out } = await farm.coordinator(CHECK_ALL).ended;
-    expect(JSON.parse(out).results).toMatchObject([{ states: 6 }, { states: 6 }, { states: 6 }]);
-    // The second check was running when the file was saved.
-    expect(await farm.streams()).toEqual([["job.1", "job.2", "result.0"]]);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "uses no result from before an import changed",
+    async ({ farm, expect }) => {
+      const { coordinator } = await held(farm);
+      await coordinator.kill();
+      write(farm.folder, "limit.ts", "export const LIMIT = 5;");
+      farm.release();
+      const { out } = await farm.coordinator(CHECK_ALL).ended;
+      expect(JSON.parse(out).results).toMatchObject([{ states: 6 }, { states: 6 }, { states: 6 }]);
+      // The second check was running when the file was saved.
+      expect(await farm.streams()).toEqual([["job.1", "job.2", "result.0"]]);
+    },
+  );
 
   nightly(
     "repeats a job that timed out before the coordinator attached",

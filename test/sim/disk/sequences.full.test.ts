@@ -79,5 +79,5 @@ test.runIf(IS_LINUX)("random calls have the same results as on the real disk", a
     });
     expect(simulated).toEqual(real);
   });
-  await fc.assert(agree, { numRuns: sized(120, 2_000), seed: 1 });
+  await fc.assert(agree, { numRuns: sized(120, 2_000, 50), seed: 1 });
 });
