@@ -102,7 +102,7 @@ describe("the playground of the catalogue", () => {
     expect([status, out]).toEqual([1, expect.stringContaining("receives Prepare")]);
   });
 
-  it.skipIf(IS_SHORT_RUN)("lets no traitor beat four generals, and shows why", async () => {
+  it("lets no traitor beat four generals, and shows why", async () => {
     const page = await open("#model=oral-messages&scenario=four-generals-one-traitor");
     await page.getByRole("radio", { name: "lieutenant3" }).check();
     let outlook = await press(page, "Start");
@@ -193,7 +193,7 @@ describe("the playground of the catalogue", () => {
   });
 
   // At 150 % zoom, a window of 1280 x 720 has 853 x 480 CSS pixels.
-  it.skipIf(IS_SHORT_RUN).each(
+  it.each(
     sampled(
       [
         ["light", DESKTOP],

@@ -2,7 +2,6 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { withFaults } from "../../checks/cli/options/fault-flags.ts";
-import { IS_QUICK } from "../support/tiers.ts";
 import { root, strategosHere, write } from "./strategos.ts";
 import { counterFolder, lastCommandIn } from "./worlds.ts";
 
@@ -168,25 +167,22 @@ describe("--fault", () => {
 });
 
 describe("a saved trace of a world", () => {
-  it.skipIf(IS_QUICK)(
-    "is written once, and replays with the faults and properties of its search",
-    async () => {
-      const { cwd, run, simulate } = project("export const atomic = counter(true);");
-      const flags = ["--fault", "crash=1", "--fault", "restart=unlimited", "--out", "out"];
-      expect((await simulate(...flags)).out).toContain("wrote out/trace.json\n");
-      expect((await simulate(...flags)).out).toContain("out/trace.json has the same trace");
-      const names = ["trace.html", "trace.json", "trace.mmd", "trace.test.ts"];
-      expect(readdirSync(join(cwd, "out"))).toEqual(expect.arrayContaining(names));
-      expect(readFileSync(join(cwd, "out/trace.test.ts"), "utf8")).toContain('"../counter.js"');
-      const { status, out } = await run("replay", "out/trace.json");
-      expect(out).toMatch(/\nstill violates at most two\n$/);
-      expect(status).toBe(0);
-      await run("replay", "out/trace.json", "--out", "again");
-      expect(JSON.parse(readFileSync(join(cwd, "again/trace.json"), "utf8")).conclusion).toBe(
-        "failed",
-      );
-    },
-  );
+  it("is written once, and replays with the faults and properties of its search", async () => {
+    const { cwd, run, simulate } = project("export const atomic = counter(true);");
+    const flags = ["--fault", "crash=1", "--fault", "restart=unlimited", "--out", "out"];
+    expect((await simulate(...flags)).out).toContain("wrote out/trace.json\n");
+    expect((await simulate(...flags)).out).toContain("out/trace.json has the same trace");
+    const names = ["trace.html", "trace.json", "trace.mmd", "trace.test.ts"];
+    expect(readdirSync(join(cwd, "out"))).toEqual(expect.arrayContaining(names));
+    expect(readFileSync(join(cwd, "out/trace.test.ts"), "utf8")).toContain('"../counter.js"');
+    const { status, out } = await run("replay", "out/trace.json");
+    expect(out).toMatch(/\nstill violates at most two\n$/);
+    expect(status).toBe(0);
+    await run("replay", "out/trace.json", "--out", "again");
+    expect(JSON.parse(readFileSync(join(cwd, "again/trace.json"), "utf8")).conclusion).toBe(
+      "failed",
+    );
+  });
 
   it("no longer violates once the code is fixed", async () => {
     const { cwd, run, simulate } = project(RACY);

@@ -32,7 +32,7 @@ export const TOO_MANY_FOLLOW: string =
 
 /**
  * Returns how a path violates a liveness property (a lasso or an unreachable goal), or null if it
- * does not. Returns undefined if that is undecided: too many states follow the path, or a lasso
+ * does not. Returns undefined if that is undecided: too many states follow the path, or a run
  * found here misses its goal only by messages that may have to be lost.
  * @param loop the length of a recorded lasso's prefix; by default, all lengths are tried.
  */
@@ -44,8 +44,8 @@ export const endingOf = (
 ): Ending | null | undefined => {
   const worlds = followPath(interpreter, path).map(({ world }) => world);
   if (property.definition.kind === "alwaysPossible") {
-    // This search decides the result, so it may take longer than one that only explains it.
-    const isPossible = canReach(interpreter, property, worlds.at(-1)!, MAX_FOLLOWING, "distinct");
+    const purpose = loop === undefined ? "find" : "replay";
+    const isPossible = canReach(interpreter, property, worlds.at(-1)!, MAX_FOLLOWING, purpose);
     if (isPossible === null) return undefined;
     return isPossible ? null : { trap: { goesOn: [], wayOut: null } };
   }
@@ -212,15 +212,15 @@ const limitedIn = (
  * Whether `alwaysPossible` holds in a state: its premise is false, or a BFS without faults reaches
  * the goal. Also true if an exhausted budget truncates the search; null after more than `most` states,
  * or sooner with long inboxes (`MESSAGES_PER_STATE`) or at a deadline.
- * @param counted which successors count towards the limit on messages. With `distinct` the limit
- * bounds only memory, and with `generated` time too.
+ * @param purpose to `explain`, the limit on messages bounds time, and otherwise only memory. To
+ * `find` a violation, the result is also null if the goal may be missed only by lost messages.
  */
 export const canReach = (
   interpreter: Interpreter,
   property: CheckedProperty,
   from: GlobalState,
   most: number,
-  counted: "generated" | "distinct" = "generated",
+  purpose: "explain" | "find" | "replay" = "explain",
 ): boolean | null => {
   if (!isTriggered(interpreter.snapshot(from), property, false)) return true;
   const worlds = new Map([[globalStateKey(interpreter.instance, from), from]]);
@@ -237,9 +237,9 @@ export const canReach = (
       const key = globalStateKey(interpreter.instance, next);
       const isNew = !worlds.has(key);
       if (isNew) worlds.set(key, next);
-      if (isNew || counted === "generated")
-        for (const { length } of next.inboxes) messages += length;
+      if (isNew || purpose === "explain") for (const { length } of next.inboxes) messages += length;
     }
   }
-  return false;
+  const isInDoubt = (world: GlobalState): boolean => seesLostMessages(interpreter, world, property);
+  return purpose === "find" && [...worlds.values()].some(isInDoubt) ? null : false;
 };

@@ -8,7 +8,6 @@ import twoPhaseAdapter from "../../../impl/adapters/commit/two-phase-commit.ts";
 import oralAdapter from "../../../impl/adapters/traitors/oral-messages.ts";
 import twoPhase from "../../../models/commit/two-phase-commit.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
-import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { keepers } from "./keepers.ts";
 import { type LeaseBug, leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
@@ -24,7 +23,7 @@ describe.each(METHODS)("the %s method", (method, options) => {
   const found = (bug: LeaseBug, scenario = {}, overlap = true) =>
     differenceIn(leases(scenario), leaseServer(bug, { overlap }), options);
 
-  it.skipIf(IS_SHORT_RUN)("accepts a server that locks, with overlaps and crashes", async () => {
+  it("accepts a server that locks, with overlaps and crashes", async () => {
     const result = await conform(leases(RESTARTS), leaseServer(null), options);
     expect(result.difference).toBeNull();
     expect(result.async).toEqual(
@@ -95,7 +94,7 @@ const forgetful = withBug(askers, "asker", (good, event, count) =>
 );
 
 describe("an implementation that only adds sleeps", () => {
-  it.skipIf(IS_SHORT_RUN).each([
+  it.each([
     ["restarts", questions(2, 1, 1), askers, {}],
     ["a bug", questions(2, 1, 1), forgetful, {}],
     ["two-phase commit", twoPhase, twoPhaseAdapter, { parameters: { participants: 2 } }],

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Game } from "../../../checks/analyses/play/game.ts";
 import { check, follow, simulate } from "../../../checks/index.ts";
 import {
+  alwaysPossible,
   atQuiescence,
   eventually,
   noDeadlock,
@@ -14,23 +15,24 @@ import { modelOf } from "../../laws/table-models.ts";
 import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { mail } from "../../support/toys.ts";
 
+/** The analyses that find a violation. */
+const violatedIn = async (property: Property, options = {}) => {
+  const model = mail([[1]], { lossy: true, properties: { property }, ...options });
+  const found = {
+    check: (await check(model)).verdict === "violated",
+    random: (await simulate(model, { runs: 20 })).verdict === "violated",
+    guided: (await simulate(model, { runs: 20, guided: true })).verdict === "violated",
+    path: follow(model, "0").outcome === "violates",
+    play: new Game(model, {}).play([]).end !== null,
+  };
+  return Object.entries(found).flatMap(([name, isViolated]) => (isViolated ? [name] : []));
+};
+const ALL = ["check", "random", "guided", "path", "play"];
+
 describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_, kind) => {
   const isDrained = kind({ reader: (__, { inboxEmpty }) => inboxEmpty }, ({ reader }) =>
     reader.every(Boolean),
   );
-  /** The analyses that find a violation. */
-  const violatedIn = async (property: Property, options = {}) => {
-    const model = mail([[1]], { lossy: true, properties: { property }, ...options });
-    const found = {
-      check: (await check(model)).verdict === "violated",
-      random: (await simulate(model, { runs: 20 })).verdict === "violated",
-      guided: (await simulate(model, { runs: 20, guided: true })).verdict === "violated",
-      path: follow(model, "0").outcome === "violates",
-      play: new Game(model, {}).play([]).end !== null,
-    };
-    return Object.entries(found).flatMap(([name, isViolated]) => (isViolated ? [name] : []));
-  };
-  const ALL = ["check", "random", "guided", "path", "play"];
 
   it("does not see a message that would have to be lost", async () => {
     expect(await violatedIn(isDrained)).toEqual([]);
@@ -51,6 +53,14 @@ describe.each(Object.entries({ atQuiescence, noDeadlock, eventually }))("%s", (_
     );
     expect(await violatedIn(isDone)).toEqual(ALL);
   });
+});
+
+it("alwaysPossible sees a declined message, unless a fifo would discard it", async () => {
+  const drains = alwaysPossible({ reader: (_, { inboxEmpty }) => inboxEmpty }, ({ reader }) =>
+    reader.every(Boolean),
+  );
+  expect(await violatedIn(drains, { takes: () => false })).toEqual(ALL);
+  expect(await violatedIn(drains, { takes: () => false, network: "fifo" })).toEqual([]);
 });
 
 it("a cycle does not see a message that would have to be lost", async () => {

@@ -1,10 +1,11 @@
 /**
  * Checks `alwaysPossible` in single states, by a depth-first search for the goal without faults. A
- * state violates it only if that search is closed: it ends without meeting a bound or a limit.
+ * state violates it only if that search is closed: it meets no bound, limit or lost message.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { isPastDeadline } from "../../../base/pacer.ts";
+import { vectorSeesLostMessages } from "../../../engine/evaluation/property-checker.ts";
 import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
@@ -33,6 +34,7 @@ export class ClosedSearch {
   /** The number of successors computed since `forgetStates`. */
   work = 0;
   readonly #premise: Test;
+  readonly #tables: Tables;
   readonly #run: GuidedRun;
   readonly #actions: ListStepper;
   readonly #limited: LimitBlockedActions;
@@ -44,6 +46,7 @@ export class ClosedSearch {
     this.property = property;
     this.holds = run.testOf(property);
     this.#premise = run.triggerOf(property);
+    this.#tables = tables;
     this.#run = run;
     this.#actions = new ListStepper(tables);
     this.#limited = new LimitBlockedActions(tables, false);
@@ -82,6 +85,7 @@ export class ClosedSearch {
         return "reachable";
       } else {
         isOpen ||= this.#limited.actions(state).length > 0;
+        isOpen ||= vectorSeesLostMessages(this.#tables, state, this.property);
         stack.push({ id, state, number: 0 });
       }
     }
