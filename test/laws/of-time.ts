@@ -142,8 +142,8 @@ const isZeno = async (spec: TimedSpec, property: string): Promise<boolean> => {
 };
 
 /**
- * Asserts that every violation and every witness is still found, and returns their kinds. A Zeno
- * run is exempt: it is fair only while something due stops time, which a looser model may not do.
+ * Asserts that every violation and every witness is still found, and returns their kinds. If the
+ * delay changes, a Zeno run is exempt: the message that made it fair may no longer stop time.
  */
 const expectIncluded = async (fewer: TimedSpec, more: TimedSpec) => {
   const before = await reference(timedModelOf(fewer));
@@ -152,6 +152,7 @@ const expectIncluded = async (fewer: TimedSpec, more: TimedSpec) => {
   assert.equal(after.problem, null);
   for (const [at, { name, status }] of before.properties.entries())
     if (status === "met") assert.notEqual(after.properties[at]!.status, "not-met", name);
+  if (fewer.time === more.time) return expectStillViolated(before, after);
   const compared = [];
   for (const [at, one] of before.properties.entries()) {
     const isLost = one.status === "violated" && after.properties[at]!.status === "holds";

@@ -172,10 +172,8 @@ export class Orders {
     ];
     const seen = new Set<number | null>().add(null);
     const isNew = (delay: number | null): boolean => seen.size < seen.add(delay).size;
-    const delaysTo = (times: readonly number[]) => times.map((time) => this.#delayTo(time));
-    return groups
-      .map((times) => delaysTo(times).filter(isNew).map(String))
-      .filter((group) => group.length > 0);
+    const delays = groups.map((times) => times.map((time) => this.#delayTo(time)).filter(isNew));
+    return delays.filter((group) => group.length > 0).map((group) => group.map(String));
   }
 
   /** Meets any later event, or outlasts a deadline that no pending timer shows. */

@@ -109,7 +109,7 @@ const exposers = new Map<string, ReturnType<typeof exposerOf>>();
 
 /** What `import * as` gives for the result of `createBuiltin`. */
 export const namespaceOf = (name: string, exports: unknown, { run }: Incarnation): Namespace =>
-  exposers.get(name)!(exports, run);
+  exposers.get(name)!(exports, PURE.includes(name) ? null : run);
 
 export const createBuiltin = (name: string, incarnation: Incarnation, loader: Loader): unknown => {
   const exports = exportsOf(name, incarnation, loader);

@@ -46,9 +46,9 @@ const expose = (namespace: Namespace, exports: unknown, isHybrid: boolean): void
 /**
  * Compiles `expose` for all objects with the properties of a sample, such as the facades of one
  * built-in. V8 fills a literal ten times as fast as it adds the properties one by one. It
- * pretenures the getters, so they let go of the exports at the end of the run.
+ * pretenures the getters, so they let go of the exports at the end of the run, if any.
  */
-export const exposerOf = (sample: object): ((exports: unknown, run: Run) => Namespace) => {
+export const exposerOf = (sample: object): ((exports: unknown, run: Run | null) => Namespace) => {
   const names = (typeof sample === "function" ? Object.keys : Object.getOwnPropertyNames)(sample);
   const fields = names
     .filter((name) => name !== "default")
@@ -58,7 +58,7 @@ export const exposerOf = (sample: object): ((exports: unknown, run: Run) => Name
       return isGetter ? `get ${key}() { return from[${key}] }` : `${key}: from[${key}]`;
     });
   const literal = `{ __proto__: prototype, default: from, ${fields.join(", ")} }`;
-  const body = `run.onEnd.push(() => (from = prototype)), ${literal}`;
+  const body = `run?.onEnd.push(() => (from = prototype)), ${literal}`;
   return compileFunction(`return (from, run) => (${body})`, ["prototype"])(PROTOTYPE);
 };
 

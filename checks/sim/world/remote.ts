@@ -22,8 +22,8 @@ interface Handle {
   fields?: ReadonlyMap<string, unknown>;
 }
 
-/** By view or stub. A weak map that outlived the run would keep it until a major collection. */
-const handlesOf = (): Map<object, Handle> => new Map();
+/** By view or stub. One map for all runs would keep each until a major collection. */
+const handlesOf = (): WeakMap<object, Handle> => new WeakMap();
 
 const fieldsOf = (target: object): ReadonlyMap<string, unknown> =>
   new Map(Object.entries(target).filter(([, value]) => isPrimitive(value)));
