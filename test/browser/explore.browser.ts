@@ -102,7 +102,7 @@ describe("the playground of the catalogue", () => {
     expect([status, out]).toEqual([1, expect.stringContaining("receives Prepare")]);
   });
 
-  it("lets no traitor beat four generals, and shows why", async () => {
+  it.skipIf(IS_SHORT_RUN)("lets no traitor beat four generals, and shows why", async () => {
     const page = await open("#model=oral-messages&scenario=four-generals-one-traitor");
     await page.getByRole("radio", { name: "lieutenant3" }).check();
     let outlook = await press(page, "Start");
@@ -193,29 +193,27 @@ describe("the playground of the catalogue", () => {
   });
 
   // At 150 % zoom, a window of 1280 x 720 has 853 x 480 CSS pixels.
-  it.each(
-    sampled(
-      [
-        ["light", DESKTOP],
-        ["dark", PHONE],
-        ["dark", { width: 853, height: 480 }],
-      ] as const,
-      3,
-    ),
-  )("fits, without JSON, overlaps or axe findings: %s, %o", async (colorScheme, viewport) => {
-    const page = await open("", { colorScheme, viewport });
-    const challenges = TOURS.map((tour) => stopHash(tour, tour.stops.length));
-    for (const hash of [stopHash(TOURS[0]!, 1), CRASHES, ...challenges]) {
-      await page.evaluate((next) => void (location.hash = next), hash);
-      await outlookOf(page);
-      const found = {
-        flaws: await flawsIn(page),
-        axe: await violationsIn(page),
-        width: await widthOf(page),
-      };
-      expect(found, hash).toEqual({ flaws: [], axe: [], width: viewport.width });
-    }
-  });
+  it.skipIf(IS_SHORT_RUN).each([
+    ["light", DESKTOP],
+    ["dark", PHONE],
+    ["dark", { width: 853, height: 480 }],
+  ] as const)(
+    "fits, without JSON, overlaps or axe findings: %s, %o",
+    async (colorScheme, viewport) => {
+      const page = await open("", { colorScheme, viewport });
+      const challenges = TOURS.map((tour) => stopHash(tour, tour.stops.length));
+      for (const hash of [stopHash(TOURS[0]!, 1), CRASHES, ...challenges]) {
+        await page.evaluate((next) => void (location.hash = next), hash);
+        await outlookOf(page);
+        const found = {
+          flaws: await flawsIn(page),
+          axe: await violationsIn(page),
+          width: await widthOf(page),
+        };
+        expect(found, hash).toEqual({ flaws: [], axe: [], width: viewport.width });
+      }
+    },
+  );
 
   it("shows a model's names and values as text", async () => {
     const words = SHORT.filter((word) => word !== "__proto__");

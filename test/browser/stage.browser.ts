@@ -129,7 +129,7 @@ describe("the stage shows", () => {
     expect(await textsOf(page, ".letter.is-wall")).toEqual(["partition"]);
   });
 
-  it.skipIf(IS_SHORT_RUN).each(sampled(["light", "dark"] as const, 2))(
+  it.skipIf(IS_SHORT_RUN).each(["light", "dark"] as const)(
     "all of these accessibly: %s",
     async (colorScheme) => {
       for (const html of [figure8, splitBrain, lasso]) {

@@ -31,7 +31,7 @@ import {
 } from "../../checks/reports/documents/history-documents.ts";
 import { LogLineDocument } from "../../checks/reports/documents/log-document.ts";
 import { CYCLE, PASSING, runOf, STALE_READ } from "../reports/harness/runs.ts";
-import { sampled, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
 import { document, root, strategosHere as strategos, temporaryFolder, write } from "./strategos.ts";
 
 const published: readonly [string, Schema.Schema.AnyNoContext][] = [
@@ -201,9 +201,12 @@ describe("the output of --json matches its schema:", () => {
     expect(faultsOf("transactions", await document(["transactions", file]))).toBeNull();
   });
 
-  it.each(sampled(["three-phase-commit", "cap-register"], 2))("compare %s", async (name) => {
-    expect(faultsOf("compare", await document(["compare", name]))).toBeNull();
-  });
+  it.skipIf(IS_SHORT_RUN).each(["three-phase-commit", "cap-register"])(
+    "compare %s",
+    async (name) => {
+      expect(faultsOf("compare", await document(["compare", name]))).toBeNull();
+    },
+  );
 
   it.each([
     ["a pass", PASSING],

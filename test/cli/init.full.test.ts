@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Project } from "../docs/project.ts";
 import { root, strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
-import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 
 const project = (manifest: string, more: readonly string[] = []): Project => {
   const made = new Project();
@@ -103,7 +103,7 @@ describe("a project after init --sim", () => {
     { manifest: "{}", types: false, ending: "mjs" },
   ];
 
-  it.skipIf(IS_SHORT_RUN).concurrent.for(sampled(cases, 2))(
+  it.skipIf(IS_SHORT_RUN).concurrent.for(cases)(
     "has a race, which the fix in its comment removes: $ending",
     async ({ manifest, types, ending }, { expect }) => {
       const made = project(manifest);

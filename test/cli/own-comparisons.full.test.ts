@@ -7,6 +7,7 @@ import { splitOwn } from "../../checks/analyses/compare/own-election.ts";
 import { loadModel } from "../../checks/io/loaders/load-model.ts";
 import type { ComparisonPage } from "../../checks/reports/render/page-document.ts";
 import { pageIn } from "../pages/page-in.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
 import { strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 /** Runs a command on `mine.ts`: a catalogue model with some parts replaced, and other exports. */
@@ -166,18 +167,21 @@ describe("compare FILE", () => {
     expect(out).toContain("agreement is lost if the network is partitioned");
   });
 
-  it("measures a copy of a protocol like the catalogue's, from a scenario with faults", async () => {
-    const scenarios =
-      "scenarios: { crash: { parameters: { participants: 2 }, faults: { crash: 1 } } }";
-    const { status, out } = await withOwn(
-      "compare mine.ts two-phase-commit",
-      "two-phase-commit",
-      agreement(COMMITS),
-      scenarios,
-    );
-    expect(status).toBe(0);
-    expect(out).toMatch(/^mine.ts +(4 +2 +4 +0 of 3 .*)\ntwo-phase-commit +\1$/m);
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "measures a copy of a protocol like the catalogue's, from a scenario with faults",
+    async () => {
+      const scenarios =
+        "scenarios: { crash: { parameters: { participants: 2 }, faults: { crash: 1 } } }";
+      const { status, out } = await withOwn(
+        "compare mine.ts two-phase-commit",
+        "two-phase-commit",
+        agreement(COMMITS),
+        scenarios,
+      );
+      expect(status).toBe(0);
+      expect(out).toMatch(/^mine.ts +(4 +2 +4 +0 of 3 .*)\ntwo-phase-commit +\1$/m);
+    },
+  );
 
   it("resumes from states that the model's `initially` excludes", async () => {
     const initially = `initially: { observation: { coordinator: (node) => node.phase }, holds: (seen) => seen.coordinator[0] === "idle" }`;

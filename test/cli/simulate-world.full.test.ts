@@ -100,24 +100,24 @@ describe.concurrent("simulate --jobs with a world", () => {
     expect(has("worker")).toBe(true);
   });
 
-  it.skipIf(IS_SHORT_RUN).for(
-    sampled(
-      [
-        ["whose fault-free run differs", "calm = 2;"],
-        ["that loads a newer file", 'utimesSync("counter.ts", 1, 1);'],
-      ] as const,
-      2,
-    ),
-  )("gives no job to a worker %s", async ([, onLoad], { expect }) => {
+  it.skipIf(IS_SHORT_RUN).for([
+    ["whose fault-free run differs", "calm = 2;"],
+    ["that loads a newer file", 'utimesSync("counter.ts", 1, 1);'],
+  ] as const)("gives no job to a worker %s", async ([, onLoad], { expect }) => {
     const { run, has } = haystack("isFound = !isWorker", "", onLoad);
     expect((await run("2")).status).toBe(1);
     expect([has("forked"), has("worker")]).toEqual([true, false]);
   });
 
-  it.for([
-    ["SIGINT", 3],
-    ["SIGKILL", null],
-  ] as const)("leaves no worker after %s", async ([signal, status], { expect }) => {
+  it.for(
+    sampled(
+      [
+        ["SIGINT", 3],
+        ["SIGKILL", null],
+      ] as const,
+      3,
+    ),
+  )("leaves no worker after %s", async ([signal, status], { expect }) => {
     const { cwd, has } = haystack("{}", "for (;;) block(1000);");
     const args = [main, ...SIMULATE, "--runs", "1000000", "--jobs", "2"];
     const child = start(process.execPath, args, { cwd });

@@ -88,18 +88,13 @@ describe.concurrent("--timeout", () => {
     },
   );
 
-  it.skipIf(IS_SHORT_RUN).for(
-    sampled(
-      [
-        ["property", "property low"],
-        ["observation", "observation of one"],
-        ["initial", "initial.one"],
-        ["filter", "the filter of a schema"],
-        ["load", "the module's top-level code"],
-      ],
-      5,
-    ),
-  )("names the function: %s", async ([where, name], { expect }) => {
+  it.skipIf(IS_SHORT_RUN).for([
+    ["property", "property low"],
+    ["observation", "observation of one"],
+    ["initial", "initial.one"],
+    ["filter", "the filter of a schema"],
+    ["load", "the module's top-level code"],
+  ])("names the function: %s", async ([where, name], { expect }) => {
     const { status, err } = await run(where!, BLOCK, "check m.ts --timeout 2");
     expect(status).toBe(3);
     expect(err).toMatch(new RegExp(`m.ts:4: .*${name}.*: ${LATE}\n$`));
@@ -112,19 +107,14 @@ describe.concurrent("--timeout", () => {
     "impl.ts": `export default { roles: { one: () => { ${BLOCK} } } };`,
   };
 
-  it.skipIf(IS_SHORT_RUN).for(
-    sampled(
-      [
-        ["simulate m.ts", IN_RULE],
-        ["simulate m.ts --runs 5", IN_RULE],
-        ["witness m.ts full", IN_RULE],
-        ["bounds m.ts --nodes 2..3 --traitors 0", IN_RULE],
-        ["validate m.ts one.jsonl", IN_RULE],
-        ["conform m.ts --impl impl.ts --scenario c", `impl.ts:1: the implementation: ${LATE}`],
-      ],
-      6,
-    ),
-  )("ends with a document: %s", async ([command, line], { expect }) => {
+  it.skipIf(IS_SHORT_RUN).for([
+    ["simulate m.ts", IN_RULE],
+    ["simulate m.ts --runs 5", IN_RULE],
+    ["witness m.ts full", IN_RULE],
+    ["bounds m.ts --nodes 2..3 --traitors 0", IN_RULE],
+    ["validate m.ts one.jsonl", IN_RULE],
+    ["conform m.ts --impl impl.ts --scenario c", `impl.ts:1: the implementation: ${LATE}`],
+  ])("ends with a document: %s", async ([command, line], { expect }) => {
     const { status, out, err } = await run("rule", BLOCK, `${command} --timeout 2 --json`, files);
     expect(err).toContain(line);
     expect(status).toBe(3);
@@ -136,7 +126,7 @@ describe.concurrent("--timeout", () => {
     expect(status).toBe(3);
   });
 
-  it.skipIf(IS_SHORT_RUN).for(sampled([1, 2], 2))(
+  it.skipIf(IS_SHORT_RUN).for([1, 2])(
     "lets the other checks finish, with %i jobs",
     async (jobs, { expect }) => {
       const command = `check --all m.ts --jobs ${jobs} --timeout 5`;

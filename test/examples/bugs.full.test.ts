@@ -60,6 +60,7 @@ const BUGS: Readonly<Record<string, Bug>> = {
     shows: /holds the lock for \d+ ms[^]*holds the lock for (?:-\d+|0) ms/,
   },
   "the fix of that still returns an expired lock after a slow response": {
+    isLarge: true,
     world: withFix,
     property: "a new lock has not expired",
     faults: [],

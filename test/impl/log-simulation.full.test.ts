@@ -23,7 +23,7 @@ interface Series {
   readonly eachAbove?: Partial<Counts>;
 }
 
-const RUNS = { raft: sized(5, 150, 2), multiPaxos: sized(20, 1_000, 8), zab: sized(10, 1_000) };
+const RUNS = { raft: sized(5, 150, 3), multiPaxos: sized(20, 1_000), zab: sized(10, 1_000) };
 const BUSY = { acknowledged: 10, reads: 10, installed: 1, terms: 1 };
 const EXPIRING_LEASES = { ticks: 600, probabilities: PARTITIONS_ONLY, clockDrift: 0.1 };
 
@@ -58,7 +58,7 @@ const ZAB_CLUSTERS: readonly (readonly [number, Partial<ZabOptions>])[] = [
 ];
 
 const SERIES: readonly Series[] = [
-  ...sampled([...RAFT_EXTENSIONS.entries()], 7).map(([seed, options]): Series => ({
+  ...sampled([...RAFT_EXTENSIONS.entries()], 14).map(([seed, options]): Series => ({
     name: `Raft with ${JSON.stringify(options)}`,
     runs: RUNS.raft,
     seed,
@@ -87,7 +87,7 @@ const SERIES: readonly Series[] = [
     run: (prng) => runRandomSchedule(raft({ preVote, leaseReads: true }), prng, EXPIRING_LEASES),
     eachAbove: { reads: 0 },
   })),
-  ...sampled(PAXOS_CLUSTERS, 2).map(([size, options]): Series => ({
+  ...sampled(PAXOS_CLUSTERS, 4).map(([size, options]): Series => ({
     name: `Multi-Paxos on ${size} servers with ${JSON.stringify(options)}`,
     runs: RUNS.multiPaxos,
     seed: 1,

@@ -138,7 +138,7 @@ describe("the seeded bugs of OM(m)", () => {
       const bug = "one-round-too-few";
       expect(await verdict(bug, 4, 1)).toEqual(["ic1", 1]);
       expect(await verdict(bug, 7, 2)).toEqual(["ic1", 3]);
-      if (!IS_SHORT_RUN) expect(await verdict(bug, 10, 3)).toEqual(["ic1", 8]);
+      expect(await verdict(bug, 10, 3)).toEqual(["ic1", 8]);
     },
   );
 

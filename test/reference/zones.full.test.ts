@@ -13,7 +13,7 @@ import {
   type Scenario,
 } from "../../models/language/protocol.ts";
 import { prngOf, type Prng } from "../fuzz/prng.ts";
-import { sized } from "../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
 import { reachable, type Automaton, type Constraint, type Edge } from "./zones.ts";
 
 /** A chain with a few further edges. Most guards leave only a narrow window. */
@@ -116,6 +116,8 @@ it("check decides reachability in timed automata as zones do, without an assumpt
       expect(replay(model, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
     seen.add(isReachable ? `in ${counterexample!.timing?.resolution ?? "its unit"}` : "never");
   }
+  // A short run draws too few automata to meet every case.
+  if (IS_SHORT_RUN) return;
   expect([...seen]).toEqual(
     expect.arrayContaining(["never", "in its unit", "in 1", "in 0.5", "in 0.25"]),
   );

@@ -178,9 +178,12 @@ describe("under the vote-counting reduction", () => {
     },
   );
 
-  it("the lie mark follows the forged message, not its receiver's messages", async () => {
-    const story = storyOf(await trace(), { title: "", end: "" }, false);
-    const marked = story.replaceAll(/[\s│]+/g, " ").match(/\w+ \w+ \(a lie\)/g);
-    expect(new Set(marked)).toEqual(new Set(["from replica1 (a lie)"]));
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "the lie mark follows the forged message, not its receiver's messages",
+    async () => {
+      const story = storyOf(await trace(), { title: "", end: "" }, false);
+      const marked = story.replaceAll(/[\s│]+/g, " ").match(/\w+ \w+ \(a lie\)/g);
+      expect(new Set(marked)).toEqual(new Set(["from replica1 (a lie)"]));
+    },
+  );
 });

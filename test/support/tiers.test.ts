@@ -29,7 +29,7 @@ const model = {
       expect: { verdict: "violated" as const, property: "never", length: 13 },
     },
     large: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 1_001 } },
-    huge: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 3_001 } },
+    huge: { parameters: {}, expect: { verdict: "holds-within-bounds" as const, states: 2_001 } },
   },
   bugs: { quick: bug, slow: { ...bug, in: "short", nightly: true as const } },
 };

@@ -12,7 +12,7 @@ export const IS_QUICK = TIER === "quick";
 export const IS_SHORT_RUN = IS_QUICK || TIER === "ci";
 
 /** Scenarios that expect more states than this are left out of the `ci` tier, with their bugs. */
-const MAX_CI_STATES = 3_000;
+const MAX_CI_STATES = 2_000;
 
 /** Scenarios that expect more states than this are left out of `npm test`, with their bugs. */
 const MAX_QUICK_STATES = 1_000;
@@ -24,7 +24,6 @@ const MAX_QUICK_LENGTH = 12;
  * small: a reduction hides their size, or a violation has no pinned number of states.
  */
 export const SLOW_CHECKS: Readonly<Record<string, readonly string[]>> = {
-  "figure-8": ["four-terms"],
   "majority-write": ["three-ways-again"],
   "modular-redundancy": ["sensor-and-module-lie"],
   "mongodb-pv0": ["all-answer", "counts-late-votes"],

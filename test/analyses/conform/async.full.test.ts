@@ -8,6 +8,7 @@ import twoPhaseAdapter from "../../../impl/adapters/commit/two-phase-commit.ts";
 import oralAdapter from "../../../impl/adapters/traitors/oral-messages.ts";
 import twoPhase from "../../../models/commit/two-phase-commit.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { keepers } from "./keepers.ts";
 import { type LeaseBug, leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
@@ -94,7 +95,7 @@ const forgetful = withBug(askers, "asker", (good, event, count) =>
 );
 
 describe("an implementation that only adds sleeps", () => {
-  it.each([
+  it.skipIf(IS_SHORT_RUN).each([
     ["restarts", questions(2, 1, 1), askers, {}],
     ["a bug", questions(2, 1, 1), forgetful, {}],
     ["two-phase commit", twoPhase, twoPhaseAdapter, { parameters: { participants: 2 } }],

@@ -154,7 +154,7 @@ describe("the case analysis", () => {
         [5, 1, 2, [2048, 2048, 2, 8, 6]],
         [3, 0, 0, [2]],
       ],
-      2,
+      3,
     ),
   )(
     "covers all runs of %i generals with %i traitors and m = %i",

@@ -21,7 +21,7 @@ it.each(
       ["drifting", false],
       ["drifting", true],
     ],
-    6,
+    4,
   ),
 )("finds and shrinks the bug of a long lease: %s, guided %s", async (scenario, guided) => {
   const shortest = (await check(lease, { scenario, properties })).counterexample!.length;

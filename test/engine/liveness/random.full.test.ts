@@ -14,7 +14,7 @@ const RESULTS = [
 
 it.each([
   ["graphs", sized(80, 5_000)],
-  ["models", sized(80, 5_000, 40)],
+  ["models", sized(80, 5_000)],
 ] as const)("liveness results agree with brute force on random %s", async (drawn, compared) => {
   const span = { seed: 1, from: 1, compared };
   const { difference, features } = await runAllLiveness(drawn, { ...span, engine: check });

@@ -7,21 +7,18 @@ import { catalogue } from "../../../models/index.ts";
 import paxos from "../../reference/paxos.ts";
 import twoPhase from "../../reference/two-phase.ts";
 import { checkOnThreads, expectSameOnThreads } from "../../support/threads.ts";
-import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 
 const named = (name: string) => catalogue.find((model) => model.name === name)!;
 const REAL = { chunkBits: threadTuning.chunkBits, lead: threadTuning.lead };
 
 describe("threads change nothing in the report", () => {
-  it.skipIf(IS_SHORT_RUN).each(sampled([2, 5], 2))(
-    "of TwoPhase 7, with %i threads",
-    async (workers) => {
-      const options = { scenario: "rms-7", workers };
-      const { report, expanded } = await expectSameOnThreads(twoPhase, options, { chunkBits: 8 });
-      expect(report.states).toBe(296_448);
-      expect(expanded).toBeGreaterThan(report.states / 2);
-    },
-  );
+  it.skipIf(IS_SHORT_RUN).each([2, 5])("of TwoPhase 7, with %i threads", async (workers) => {
+    const options = { scenario: "rms-7", workers };
+    const { report, expanded } = await expectSameOnThreads(twoPhase, options, { chunkBits: 8 });
+    expect(report.states).toBe(296_448);
+    expect(expanded).toBeGreaterThan(report.states / 2);
+  });
 
   it.skipIf(IS_SHORT_RUN)("of TwoPhase 7, where the main thread competes for chunks", async () => {
     const { report } = await expectSameOnThreads(twoPhase, { scenario: "rms-7" }, REAL);

@@ -174,36 +174,34 @@ describe("the sizes of the stored orbits add up to the states of the plain searc
 });
 
 describe("nodes that refer to each other", () => {
-  it.each(
-    sampled(
-      [
-        ["graphs (OEIS A000088)", { nodes: 7, degree: 6, isMutual: true }, 1_044],
-        ["directed graphs (OEIS A000273)", { nodes: 4, degree: 3, isMutual: false }, 218],
-        [
-          "functions, a node without an edge being a fixed point (OEIS A001372)",
-          { nodes: 7, degree: 1, isMutual: false },
-          343,
-        ],
-        ["matchings", { nodes: 16, degree: 1, isMutual: true }, 9],
-        ["graphs of degree at most 2 (OEIS A003292)", { nodes: 9, degree: 2, isMutual: true }, 70],
-      ],
-      2,
-    ),
-  )("have one state for each of the unlabelled %s", async (_, parameters, count) => {
+  it.skipIf(IS_SHORT_RUN).each([
+    ["graphs (OEIS A000088)", { nodes: 7, degree: 6, isMutual: true }, 1_044],
+    ["directed graphs (OEIS A000273)", { nodes: 4, degree: 3, isMutual: false }, 218],
+    [
+      "functions, a node without an edge being a fixed point (OEIS A001372)",
+      { nodes: 7, degree: 1, isMutual: false },
+      343,
+    ],
+    ["matchings", { nodes: 16, degree: 1, isMutual: true }, 9],
+    ["graphs of degree at most 2 (OEIS A003292)", { nodes: 9, degree: 2, isMutual: true }, 70],
+  ])("have one state for each of the unlabelled %s", async (_, parameters, count) => {
     const { states, fallbacks } = await check(graphs(parameters));
     expect({ states, fallbacks }).toEqual({ states: count, fallbacks: undefined });
   });
 });
 
-it("counted votes are verified on all inboxes of the plain search", async () => {
-  const plain = await searched(reliableBroadcast, "counted-votes", false);
-  const reduced = await searched(reliableBroadcast, "counted-votes", true);
-  await verifyCountedVotes(reduced, [], { needsProgress: false, isExhaustive: false }, () =>
-    Promise.resolve(false),
-  );
-  for (const [node, { size }] of plain.tables.cells.entries())
-    expect(reduced.tables.cells[node]!.size).toBeGreaterThanOrEqual(size);
-});
+it.skipIf(IS_SHORT_RUN)(
+  "counted votes are verified on all inboxes of the plain search",
+  async () => {
+    const plain = await searched(reliableBroadcast, "counted-votes", false);
+    const reduced = await searched(reliableBroadcast, "counted-votes", true);
+    await verifyCountedVotes(reduced, [], { needsProgress: false, isExhaustive: false }, () =>
+      Promise.resolve(false),
+    );
+    for (const [node, { size }] of plain.tables.cells.entries())
+      expect(reduced.tables.cells[node]!.size).toBeGreaterThanOrEqual(size);
+  },
+);
 
 describe("a large group", () => {
   const phases = Object.values(twoPhase.properties)[0]!.observation;

@@ -178,7 +178,7 @@ describe("a state with a hundred thousand successors", () => {
     bugs: {},
   });
 
-  it("is left half-expanded at the state limit", async () => {
+  it.skipIf(IS_SHORT_RUN)("is left half-expanded at the state limit", async () => {
     const report = await check(dial, { maxStates: 5_000 });
     expect(report).toMatchObject({ verdict: "budget-exceeded", states: 5_000, depth: 2 });
   });
@@ -195,14 +195,17 @@ describe("a state with a hundred thousand successors", () => {
     expect(report.states).toBeLessThan(70_000);
   });
 
-  it("lets an abort signal through before the next state is expanded", async () => {
-    const { signal, abort } = abortable();
-    // Abort from a timer, which fires only if the search yields to the event loop.
-    const onProgress = () => void setTimeout(abort);
-    expect(await check(dial, { properties: [], signal, onProgress })).toMatchObject({
-      stopped: "interrupt",
-    });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "lets an abort signal through before the next state is expanded",
+    async () => {
+      const { signal, abort } = abortable();
+      // Abort from a timer, which fires only if the search yields to the event loop.
+      const onProgress = () => void setTimeout(abort);
+      expect(await check(dial, { properties: [], signal, onProgress })).toMatchObject({
+        stopped: "interrupt",
+      });
+    },
+  );
 });
 
 describe("the worst of several verdicts is reported", () => {

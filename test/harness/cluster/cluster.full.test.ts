@@ -7,7 +7,7 @@ import { describe, it } from "vitest";
 import { strategos, temporaryFolder, write } from "../../cli/strategos.ts";
 import { blocksOf, pageAt } from "../../docs/page.ts";
 import { ended, start } from "../../support/processes.ts";
-import { IS_SHORT_RUN, sampled } from "../../support/tiers.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
 import { background, call, cluster, eventually } from "./running.ts";
 
 const isGone = (url: string): Promise<boolean> =>
@@ -52,7 +52,7 @@ describe.concurrent("cluster", () => {
     expect(out).toMatch(/stopped; the data is removed\n$/);
   });
 
-  it.skipIf(IS_SHORT_RUN).for(sampled(["multi-paxos", "zab", "pbft"], 3))(
+  it.skipIf(IS_SHORT_RUN).for(["multi-paxos", "zab", "pbft"])(
     "goes on without its leader: %s",
     async (name, test) => {
       const { ready, printed } = await cluster(test, [name]);

@@ -27,7 +27,7 @@ describe("a register history with distinct written values", () => {
       }),
       { numRuns: sized(4_000, 100_000, 1_500) },
     );
-    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200);
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(sized(200, 200, 60));
   });
 });
 
@@ -42,7 +42,7 @@ describe("a queue history with distinct enqueued values", () => {
       }),
       { numRuns: sized(4_000, 100_000, 1_500) },
     );
-    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(200);
+    expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(sized(200, 200, 60));
   });
 });
 
@@ -113,7 +113,7 @@ describe("a session guarantee", () => {
         ),
         { numRuns: sized(3_000, 50_000, 1_000) },
       );
-      expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(100);
+      expect(Math.min(verdicts.yes, verdicts.no)).toBeGreaterThan(sized(100, 100, 25));
     },
   );
 

@@ -55,10 +55,10 @@ const forSubsets = (
         );
       },
     ),
-    { numRuns: sized(1_500, 50_000, 500) },
+    { numRuns: sized(1_500, 50_000) },
   );
 
-describe.each(sampled(KINDS, 2))("a subset of a %s history", (object) => {
+describe.each(sampled(KINDS, 4))("a subset of a %s history", (object) => {
   it.each(ORDERS)(
     "is %s together with its supporting operations if the whole history is",
     (guarantee) => {

@@ -11,7 +11,7 @@ const [FIRST] = Object.keys(TABLES);
 describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) => {
   const firstDrawn = WITH_LONG_RUNS.includes(model) ? table.findIndex(({ drawn }) => drawn) : -1;
   // Each defect needs a separate search, so only the nightly run checks them all.
-  const stride = sized(3, 1, 6);
+  const stride = sized(3, 1, 9);
   const selected = table.filter(({ nightly }, at) =>
     sized(nightly === undefined && (at % stride === 0 || at === firstDrawn), true),
   );

@@ -141,7 +141,7 @@ const textOf = (line: TraceLine | undefined): string =>
   JSON.stringify(line, (key, value: unknown) => (RANDOM.has(key) ? undefined : value));
 
 describe("validate rejects the first line that differs from the correct core's, if", () => {
-  it.each(sampled(DEFECTS, 2))("$of $name", async (defect) => {
+  it.each(sampled(DEFECTS, 4))("$of $name", async (defect) => {
     const [subject, linesMax] = [SUBJECTS[defect.of], defect.of === "pbft" ? 600 : 3_000];
     const correct = await runOf(subject, 0, { linesMax });
     const { lines, validate } = await runOf(subject, 0, { linesMax, impl: planted(defect) });

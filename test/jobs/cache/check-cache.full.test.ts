@@ -102,18 +102,21 @@ describe("check --all --cache", () => {
     expect(readdirSync(cwd)).not.toContain("cache");
   });
 
-  it("stores nothing if a file is edited while it is loaded, even if the edit is undone", async () => {
-    const edited = `${limit(4)} Array.edit();`;
-    const editor = `
+  it.skipIf(IS_SHORT_RUN)(
+    "stores nothing if a file is edited while it is loaded, even if the edit is undone",
+    async () => {
+      const edited = `${limit(4)} Array.edit();`;
+      const editor = `
       import { writeFileSync } from "node:fs";
       Array.edit = () => {
         for (const text of ${JSON.stringify([limit(9), edited])}) writeFileSync("limit.ts", text);
       };`;
-    const cwd = counterProject({ "editor.mjs": editor, "limit.ts": edited });
-    const env = { NODE_OPTIONS: "--import ./editor.mjs" };
-    const { out } = await strategos([...COMMAND, "--json"], { cwd, env });
-    expect(marksOf(JSON.parse(out).results)).toEqual(all("a source file changed during the run"));
-  });
+      const cwd = counterProject({ "editor.mjs": editor, "limit.ts": edited });
+      const env = { NODE_OPTIONS: "--import ./editor.mjs" };
+      const { out } = await strategos([...COMMAND, "--json"], { cwd, env });
+      expect(marksOf(JSON.parse(out).results)).toEqual(all("a source file changed during the run"));
+    },
+  );
 
   it("refuses checkpoints, which another version may have written", async () => {
     const flags = ["--checkpoint", "saved", "--resume"];

@@ -93,17 +93,20 @@ describe("a search with checkpoints", () => {
     },
   );
 
-  it("is refused if a property reads an environment variable that has changed", async () => {
-    const cwd = temporaryFolder();
-    write(cwd, "a.ts", ...counter().map((line) => line.replace("< 4", "< process.env.LIMIT")));
-    const args = ["check", "a.ts", "--scenario", "many", "--checkpoint", "saved", "--resume"];
-    const run = (LIMIT: string) => strategos(args, { cwd, env: { LIMIT } });
-    expect((await run("9")).status).toBe(0);
-    expect(await run("4")).toMatchObject({
-      status: 2,
-      err: expect.stringContaining("cannot resume: the environment variable LIMIT has changed"),
-    });
-  });
+  it.skipIf(IS_SHORT_RUN)(
+    "is refused if a property reads an environment variable that has changed",
+    async () => {
+      const cwd = temporaryFolder();
+      write(cwd, "a.ts", ...counter().map((line) => line.replace("< 4", "< process.env.LIMIT")));
+      const args = ["check", "a.ts", "--scenario", "many", "--checkpoint", "saved", "--resume"];
+      const run = (LIMIT: string) => strategos(args, { cwd, env: { LIMIT } });
+      expect((await run("9")).status).toBe(0);
+      expect(await run("4")).toMatchObject({
+        status: 2,
+        err: expect.stringContaining("cannot resume: the environment variable LIMIT has changed"),
+      });
+    },
+  );
 
   it.skipIf(IS_SHORT_RUN)("is refused if a source file is saved after it was loaded", async () => {
     const cwd = temporaryFolder();
