@@ -4,21 +4,18 @@
 const STRIDE = 0x9e3779b9;
 
 export class Random {
-  readonly #seed: number;
-  readonly #run: number;
+  readonly #stream: number;
   #drawn = 0;
 
   /** @param run selects one of the independent streams of a seed. */
   constructor(seed: number, run = 0) {
-    this.#seed = fmix32(seed);
-    this.#run = run;
+    this.#stream = fmix32(fmix32(seed) + Math.imul(run, STRIDE)) | 0;
   }
 
   /** A uniform random number in [0, 1). */
   next(): number {
     this.#drawn++;
-    const ofRun = fmix32(this.#seed + Math.imul(this.#run, STRIDE));
-    return fmix32(ofRun ^ fmix32(Math.imul(this.#drawn, STRIDE))) / 2 ** 32;
+    return fmix32(this.#stream ^ fmix32(Math.imul(this.#drawn, STRIDE))) / 2 ** 32;
   }
 
   /** A uniform random integer in [0, limit). */
