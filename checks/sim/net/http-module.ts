@@ -51,7 +51,9 @@ const withGlobalAgent = (owner: Incarnation | null, facade: object): object => {
   owner!.run.onEnd.push(() => (owner = null));
   return Object.defineProperty(facade, "globalAgent", {
     get: () => owner && defaultAgentOf(owner),
-    set: (agent: http.Agent) => void (owner && (owner.extension(defaults).agent = agent)),
+    set(agent: http.Agent) {
+      if (owner !== null) owner.extension(defaults).agent = agent;
+    },
     enumerable: true,
     configurable: true,
   });
