@@ -255,6 +255,15 @@ const finerTime = law({
 const limitedTimers = ({ roles, limits }: Recipe): readonly string[] =>
   roles.flatMap(({ deadlines = {} }) => Object.keys(deadlines)).filter((tag) => tag in limits);
 
+/** Whether a counterexample exceeds a limit with a timer that no deadline forces to fire. */
+const exceedsFreely = ({ roles, limits }: Recipe, { counterexample }: CheckReport): boolean =>
+  (counterexample?.timing?.unlimited ?? []).some((tag) => {
+    const fired = counterexample!.steps.filter(({ rule }) => rule?.endsWith(`.${tag}`));
+    const free = roles.filter(({ deadlines }) => deadlines?.[tag]?.kind !== "timeout");
+    const isFree = free.some(({ name }) => fired.some(({ rule }) => rule === `${name}.${tag}`));
+    return isFree && fired.length > limits[tag]!;
+  });
+
 const largerLimit = law({
   name: "larger-limit",
   statement: "a larger limit of a timer with a deadline never turns a violation into a plain pass",
@@ -267,7 +276,8 @@ const largerLimit = law({
     const more = limitedTimers(spec).map((tag) => [tag, spec.limits[tag]! + 1]);
     const limits = { ...spec.limits, ...Object.fromEntries(more) };
     const fewer = await replayed(timedModelOf(spec));
-    if (fewer.verdict !== "violated") return null;
+    // The search without a limit may find a run that the larger limit rightly excludes.
+    if (fewer.verdict !== "violated" || exceedsFreely({ ...spec, limits }, fewer)) return null;
     const larger = await replayed(timedModelOf({ ...spec, limits }));
     assert.ok(larger.verdict !== "holds-within-bounds" || larger.assumptions !== undefined);
     return [larger.verdict];

@@ -16,3 +16,8 @@ it("a delay may add a Zeno counterexample, which a network without one lacks", a
   const kinds = await law.test(law.draw(prngOf(67_015_140, 2210)));
   expect(kinds).toEqual([]);
 });
+
+it("a violation that was found without a limit may need more than the next limit", async () => {
+  const law = OF_TIME.find(({ name }) => name === "larger-limit")!;
+  expect(await law.test(law.draw(prngOf(74_886_663, 1475)))).toBeNull();
+});
