@@ -39,6 +39,8 @@ export const threadTuning = {
   patience: 20,
 };
 
+/** How long the main thread leaves a chunk to the workers if `lead` is 0. */
+const MAX_UNCLAIMED_MS = 10_000;
 /** After this many chunks in a row that were mostly handed back, the workers rest. */
 const MAX_FUTILE = 8;
 /** The first and the longest rest, in chunks. */
@@ -170,8 +172,10 @@ class Coordinator implements Lookahead {
     this.#number = number;
     this.#chunk = null;
     this.#offer();
-    const isOffered = Atomics.load(chunks[number % chunks.length]!.status, 0) !== Status.free;
-    if (!isOffered || (threadTuning.lead > 0 && this.#withdraw(number))) return;
+    // A worker that scans during a recall may pass a chunk by for good, so no offer is final.
+    if (threadTuning.lead === 0)
+      Atomics.wait(chunks[number % chunks.length]!.status, 0, number + 1, MAX_UNCLAIMED_MS);
+    if (this.#withdraw(number)) return;
     this.#chunk = this.#await(number);
     [this.#row, this.#offset, this.#takenBefore] = [number << chunkBits, 0, this.#taken];
   }
