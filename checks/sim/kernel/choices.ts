@@ -4,6 +4,7 @@
  * schedule lists the exceptions, so replay, shrinking and all searches share one format.
  */
 
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import type { Random } from "../../base/random.ts";
 
@@ -98,10 +99,8 @@ export class RunChoices {
 
   /** The choice point of a name. It keeps the options of its first use. */
   point(name: string, { kind, menu, allows, draw, rivals }: ChoiceOptions): ChoicePoint {
-    let point = this.#points.get(name);
-    if (point === undefined)
-      this.#points.set(name, (point = { name, kind, menu, allows, draw, rivals, count: 0 }));
-    return point;
+    const create = (): ChoicePoint => ({ name, kind, menu, allows, draw, rivals, count: 0 });
+    return getOrCreate(this.#points, name, create);
   }
 
   /** The number of choices that were made at a choice point. */
