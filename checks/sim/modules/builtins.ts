@@ -8,18 +8,13 @@ import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import { dnsModule, dnsPromisesModule } from "../net/dns-module.ts";
-import { httpModule } from "../net/http-module.ts";
+import { httpModule, httpsModule } from "../net/http-module.ts";
+import { http2Module } from "../net/http2/module.ts";
 import { netModule } from "../net/net-module.ts";
+import { tlsModule } from "../net/tls-module.ts";
 import { exposerOf, type Namespace } from "./es-module.ts";
 import { osModule, processOf } from "./process.ts";
-import {
-  completerOf,
-  type HttpModule,
-  httpsModule,
-  refusingModule,
-  tlsModule,
-  words,
-} from "./stand-ins.ts";
+import { completerOf, refusingModule, words } from "./stand-ins.ts";
 
 type Create = (incarnation: Incarnation, loader: Loader) => object;
 
@@ -34,7 +29,7 @@ const PURE = words(`
 /** All their functions refuse. */
 const REFUSED = words(`
   _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _tls_common
-  _tls_wrap child_process dgram http2
+  _tls_wrap child_process dgram
 `);
 
 /** By their exports. The real ones are never loaded: that has effects, or fails in some Nodes. */
@@ -65,10 +60,8 @@ const FACADES: Readonly<Record<string, Create>> = {
   cluster: () => Object.assign(new EventEmitter(), CLUSTER),
   fs: fsModule,
   "fs/promises": fsPromises,
-  https: (_, loader) => httpsModule(loader.builtin("http") as HttpModule),
   module: (_, loader) => moduleBuiltin(loader),
   os: osModule,
-  tls: tlsModule,
   tty: () => ({ isatty: () => false }),
   v8: () => ({
     ...keep("v8", "DefaultDeserializer DefaultSerializer deserialize serialize"),
@@ -87,7 +80,10 @@ const FACADES: Readonly<Record<string, Create>> = {
   timers: (incarnation) => ({ ...timers, promises: incarnation.extension(timerPromises) }),
   "timers/promises": (incarnation) => incarnation.extension(timerPromises),
   net: netModule,
+  tls: tlsModule,
   http: httpModule,
+  https: httpsModule,
+  http2: http2Module,
   dns: dnsModule,
   "dns/promises": dnsPromisesModule,
 };

@@ -47,6 +47,8 @@ class HostProcess extends EventEmitter {
   platform = PLATFORM.platform;
   ppid = 1;
   release = { name: "node" };
+  /** Loaders of native add-ons look here for the C library, or else start a process to find it. */
+  report = { getReport: () => ({ header: { glibcVersionRuntime: "2.36" }, sharedObjects: [] }) };
   title = "node";
   version = `v${VERSIONS.node}`;
   versions = { ...VERSIONS };

@@ -2,23 +2,12 @@
  * Stand-ins for what is not simulated. A package may import, inspect, wrap or extend them; only a
  * call is refused.
  */
-import { PassThrough } from "node:stream";
 import { isCompound } from "../../base/values.ts";
-import { currentIncarnation, within } from "../kernel/context.ts";
-import { Refusal } from "../kernel/run.ts";
+import { refusing } from "../builtins/refusing.ts";
+import { within } from "../kernel/context.ts";
 
 /** Splits a list of names at white space. */
 export const words = (text: string): string[] => text.trim().split(/\s+/);
-
-/** A function or a class that refuses. */
-const refusing = (name: string): (() => never) => {
-  const standIn = function (): never {
-    const message = `${name} is not simulated`;
-    currentIncarnation()?.refuse(message);
-    throw new Refusal(message);
-  };
-  return Object.defineProperty(standIn, "name", { value: name.slice(name.lastIndexOf(".") + 1) });
-};
 
 /** A module of which every export refuses, for built-ins that have effects as soon as they load. */
 export const refusingModule = (name: string, exports: string): object =>
@@ -65,34 +54,3 @@ const lazily = (key: string, create: () => unknown): PropertyDescriptor => {
     configurable: true,
   };
 };
-
-// TLS is not simulated. These are the parts that HTTP clients create even if they never use it.
-
-export interface HttpModule {
-  readonly Agent: { readonly prototype: object };
-}
-
-const refuseRequest = refusing("node:https.Agent");
-const refuseSocket = refusing("node:tls.TLSSocket");
-
-/** An agent refuses its first request. Like Node's own, it may be called without `new`. */
-export const httpsModule = (http: HttpModule): object => {
-  function Agent(this: object | undefined, options?: object): object {
-    if (!(this instanceof Agent)) return Reflect.construct(Agent, [options]);
-    return Object.assign(this, { options: { ...options }, defaultPort: 443, protocol: "https:" });
-  }
-  Agent.prototype = Object.assign(Object.create(http.Agent.prototype), {
-    addRequest: refuseRequest,
-    createConnection: refuseRequest,
-    destroy: () => {},
-  });
-  return { Agent, globalAgent: Reflect.construct(Agent, []) };
-};
-
-export const tlsModule = (): object => ({ TLSSocket });
-
-/** While it loads, `got` wraps a dummy stream in order to find a class that Node does not export. */
-function TLSSocket(stream: unknown): object {
-  if (!(stream instanceof PassThrough)) refuseSocket();
-  return { _handle: { _parentWrap: { constructor: refuseSocket } } };
-}

@@ -6,6 +6,7 @@ import { type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
 import { Body } from "./fetch-response.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
+import { openTlsSocket } from "./tls-socket.ts";
 
 /** undici's defaults, in ms. */
 const TIMEOUTS = { Connect: 10_000, Headers: 300_000, Body: 300_000 };
@@ -46,17 +47,21 @@ class Pool extends http.Agent {
   }
 }
 
+const poolWith = (createConnection: (options: object) => Socket): Pool =>
+  Object.assign(new Pool({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE }), { createConnection });
+
 const poolOf = (incarnation: Incarnation): Pool =>
-  Object.assign(new Pool({ keepAlive: true, keepAliveMsecs: KEEP_ALIVE }), {
-    createConnection: (options: object) => openSocket(incarnation, options),
-  });
+  poolWith((options) => openSocket(incarnation, options));
+
+const securePoolOf = (incarnation: Incarnation): Pool =>
+  poolWith((options) => openTlsSocket(incarnation, { ...options, ALPNProtocols: ["http/1.1"] }));
 
 const undiciError = (name: string, code: string, message: string): Error =>
   Object.assign(new Error(message), { name, code });
 
-/** Node's client reports an early FIN as a reset without a system call. */
+/** Node's client reports an early FIN as a reset without a system call, and TLS adds the host. */
 const causeOf = (error: NodeJS.ErrnoException): Error =>
-  error.code === "ECONNRESET" && error.syscall === undefined
+  error.code === "ECONNRESET" && error.syscall === undefined && !("host" in error)
     ? undiciError("SocketError", "UND_ERR_SOCKET", "other side closed")
     : error;
 
@@ -75,10 +80,11 @@ export class Exchange {
 
   constructor(incarnation: Incarnation, { url, method, headers, body, signal }: Outgoing) {
     const fields = { ...Object.fromEntries(headers), host: url.host };
+    const isSecure = url.protocol === "https:";
     const request = http.request({
-      agent: incarnation.extension(poolOf),
+      agent: incarnation.extension(isSecure ? securePoolOf : poolOf),
       host: url.hostname.replace(/^\[(.*)]$/, "$1"),
-      port: url.port || 80,
+      port: url.port || (isSecure ? 443 : 80),
       path: url.pathname + url.search,
       method,
       headers: { connection: "keep-alive", ...DEFAULT_HEADERS, ...fields },
@@ -96,7 +102,8 @@ export class Exchange {
     request.on("error", (error) => this.#fail(error));
     request.on("socket", (socket) => {
       this.#expect(socket.connecting ? "Connect" : "Headers");
-      if (socket.connecting) socket.once("connect", () => this.#expect("Headers"));
+      if (socket.connecting)
+        socket.once(isSecure ? "secureConnect" : "connect", () => this.#expect("Headers"));
     });
     signal?.addEventListener("abort", this.#onAbort);
     this.#send(body);

@@ -25,7 +25,7 @@ export const fetchIn = async (
   let outgoing = prepared instanceof Promise ? await prepared : prepared;
   for (let redirects = 0; ; redirects++) {
     outgoing.signal?.throwIfAborted();
-    if (outgoing.url.protocol !== "http:") throw fetchFailed(new Error("unknown scheme"));
+    if (!/^https?:$/.test(outgoing.url.protocol)) throw fetchFailed(new Error("unknown scheme"));
     const exchange = new Exchange(incarnation, outgoing);
     const message = await exchange.response;
     const { location } = message.headers;
@@ -41,10 +41,6 @@ export const fetchIn = async (
 };
 
 const assertSimulated = (incarnation: Incarnation, url: string): void => {
-  if (/^\s*https:/i.test(url))
-    incarnation.refuse(
-      `TLS is not simulated, so fetch cannot reach ${url}: use http:// and a host's name`,
-    );
   if (/^\s*(?:data|blob):/i.test(url))
     incarnation.refuse("fetch of data: and blob: URLs is not simulated");
 };

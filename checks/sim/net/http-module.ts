@@ -1,16 +1,31 @@
-/** `node:http` for one incarnation: Node's own client and server, on simulated sockets. */
+/** `node:http` and `node:https` for one incarnation: Node's own, on simulated sockets. */
 import http from "node:http";
+import https from "node:https";
 import type { Incarnation } from "../kernel/run.ts";
-import { incomingClassOf, responseClassOf, serverClassOf } from "./http-server.ts";
+import {
+  httpsServerClassOf,
+  incomingClassOf,
+  responseClassOf,
+  serverClassOf,
+} from "./http-server.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
 import { INCARNATION, plainSubclass, subclass } from "./subclass.ts";
+import { openTlsSocket } from "./tls-socket.ts";
 
 class SharedAgent extends http.Agent {
   declare [INCARNATION]: Incarnation;
 
   override createConnection(...args: unknown[]): Socket {
     return openSocket(this[INCARNATION], ...args);
+  }
+}
+
+class SharedHttpsAgent extends https.Agent {
+  declare [INCARNATION]: Incarnation;
+
+  override createConnection(...args: unknown[]): Socket {
+    return openTlsSocket(this[INCARNATION], ...args.filter((one) => typeof one !== "function"));
   }
 }
 
@@ -25,45 +40,53 @@ const withDefault = (_defaultAgent: http.Agent, [first, ...rest]: unknown[]): un
   return [first, { _defaultAgent, ...(options as object) }, callback];
 };
 
-const agentClassOf = subclass(http.Agent, SharedAgent, (agent, incarnation, options?: object) => {
-  agent[INCARNATION] = incarnation;
-  Reflect.apply(http.Agent, agent, [options]);
-});
+/** The agents of one protocol. */
+const agentsOf = (Real: typeof http.Agent, Shared: typeof SharedAgent) => {
+  const classOf = subclass(Real, Shared, (agent, incarnation, options?: object) => {
+    agent[INCARNATION] = incarnation;
+    Reflect.apply(Real, agent, [options]);
+  });
+  /** The default agent of an incarnation, which is created on first use and can be replaced. */
+  const defaults = (): { agent?: http.Agent } => ({});
+  const defaultOf = (incarnation: Incarnation): http.Agent =>
+    (incarnation.extension(defaults).agent ??= new (classOf(incarnation))(DEFAULT_AGENT));
+  /** V8 pretenures accessors, so these let go of the run when it ends. */
+  const addTo = (owner: Incarnation | null, facade: object): object => {
+    owner!.run.onEnd.push(() => (owner = null));
+    return Object.defineProperty(facade, "globalAgent", {
+      get: () => owner && defaultOf(owner),
+      set(agent: http.Agent) {
+        if (owner !== null) owner.extension(defaults).agent = agent;
+      },
+      enumerable: true,
+      configurable: true,
+    });
+  };
+  return { classOf, defaultOf, addTo };
+};
 
-/** The default agent of an incarnation, which is created on first use and can be replaced. */
-const defaults = (): { agent?: http.Agent } => ({});
-
-const defaultAgentOf = (incarnation: Incarnation): http.Agent =>
-  (incarnation.extension(defaults).agent ??= new (agentClassOf(incarnation))(DEFAULT_AGENT));
+const plainAgents = agentsOf(http.Agent, SharedAgent);
+const secureAgents = agentsOf(https.Agent, SharedHttpsAgent);
 
 const requestClassOf = subclass(
   http.ClientRequest,
   http.ClientRequest,
   (request, incarnation, ...args: unknown[]) => {
-    Reflect.apply(http.ClientRequest, request, withDefault(defaultAgentOf(incarnation), args));
+    Reflect.apply(
+      http.ClientRequest,
+      request,
+      withDefault(plainAgents.defaultOf(incarnation), args),
+    );
   },
 );
 
 const outgoingClassOf = plainSubclass(http.OutgoingMessage, http.OutgoingMessage);
 
-/** V8 pretenures accessors, so these let go of the run when it ends. */
-const withGlobalAgent = (owner: Incarnation | null, facade: object): object => {
-  owner!.run.onEnd.push(() => (owner = null));
-  return Object.defineProperty(facade, "globalAgent", {
-    get: () => owner && defaultAgentOf(owner),
-    set(agent: http.Agent) {
-      if (owner !== null) owner.extension(defaults).agent = agent;
-    },
-    enumerable: true,
-    configurable: true,
-  });
-};
-
 export const httpModule = (incarnation: Incarnation): object => {
   const ClientRequest = requestClassOf(incarnation);
   const Server = serverClassOf(incarnation);
-  return withGlobalAgent(incarnation, {
-    Agent: agentClassOf(incarnation),
+  return plainAgents.addTo(incarnation, {
+    Agent: plainAgents.classOf(incarnation),
     ClientRequest,
     IncomingMessage: incomingClassOf(incarnation),
     OutgoingMessage: outgoingClassOf(incarnation),
@@ -78,5 +101,18 @@ export const httpModule = (incarnation: Incarnation): object => {
     validateHeaderName: http.validateHeaderName,
     validateHeaderValue: http.validateHeaderValue,
     setMaxIdleHTTPParsers: () => {},
+  });
+};
+
+export const httpsModule = (incarnation: Incarnation): object => {
+  const Server = httpsServerClassOf(incarnation);
+  const request = (...args: unknown[]): http.ClientRequest =>
+    new (requestClassOf(incarnation))(...withDefault(secureAgents.defaultOf(incarnation), args));
+  return secureAgents.addTo(incarnation, {
+    Agent: secureAgents.classOf(incarnation),
+    Server,
+    createServer: (options?: object, listener?: unknown) => new Server(options, listener),
+    request,
+    get: (...args: unknown[]) => request(...args).end(),
   });
 };

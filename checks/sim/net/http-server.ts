@@ -1,5 +1,6 @@
-/** Node's own HTTP server, on simulated sockets and the host's clock. */
+/** Node's own HTTP and HTTPS servers, on simulated sockets and the host's clock. */
 import http from "node:http";
+import https from "node:https";
 import type { Socket } from "node:net";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Incarnation, SimEvent } from "../kernel/run.ts";
@@ -7,33 +8,42 @@ import { young } from "../kernel/young.ts";
 import { nodeError } from "./errors.ts";
 import { startListening } from "./server.ts";
 import { INCARNATION, plainSubclass, subclass } from "./subclass.ts";
+import { acceptTls, WITHOUT_CERTIFICATES } from "./tls-module.ts";
 
 const CONNECTIONS = Symbol("connections");
 
-class Server extends http.Server {
-  declare [INCARNATION]: Incarnation;
-  declare [CONNECTIONS]: HttpConnections;
+/** The methods that HTTP and HTTPS servers need replaced. */
+const simulated = (Real: typeof http.Server<typeof http.IncomingMessage>) =>
+  class Server extends Real {
+    declare [INCARNATION]: Incarnation;
+    declare [CONNECTIONS]: HttpConnections;
 
-  override listen(...args: unknown[]): this {
-    startListening(this, args);
-    return this;
-  }
+    override listen(...args: unknown[]): this {
+      startListening(this, args);
+      return this;
+    }
 
-  override close(callback?: (error?: Error) => void): this {
-    this[CONNECTIONS].stop();
-    return super.close(callback);
-  }
+    override close(callback?: (error?: Error) => void): this {
+      this[CONNECTIONS].stop();
+      return super.close(callback);
+    }
 
-  override closeAllConnections(): void {
-    for (const socket of this[CONNECTIONS].open.keys()) if (socket.parser) socket.destroy();
-  }
+    override closeAllConnections(): void {
+      for (const socket of this[CONNECTIONS].open.keys()) if (socket.parser) socket.destroy();
+    }
 
-  override closeIdleConnections(): void {
-    for (const [socket, { request }] of this[CONNECTIONS].open)
-      if (socket.parser && request?.complete && socket._httpMessage?.writableEnded !== false)
-        socket.destroy();
-  }
-}
+    override closeIdleConnections(): void {
+      for (const [socket, { request }] of this[CONNECTIONS].open)
+        if (socket.parser && request?.complete && socket._httpMessage?.writableEnded !== false)
+          socket.destroy();
+    }
+  };
+
+const Server = simulated(http.Server);
+type Server = InstanceType<typeof Server>;
+
+export const HttpsServer = simulated(https.Server as typeof http.Server);
+Object.assign(HttpsServer.prototype, WITHOUT_CERTIFICATES);
 
 const STORE_HEADER: () => void = Reflect.get(http.OutgoingMessage.prototype, "_storeHeader");
 
@@ -58,7 +68,7 @@ class ServerResponse extends http.ServerResponse {
 export const incomingClassOf = plainSubclass(http.IncomingMessage, http.IncomingMessage);
 export const responseClassOf = plainSubclass(http.ServerResponse, ServerResponse);
 
-const initialize = (
+export const initializeHttpServer = (
   server: Server,
   incarnation: Incarnation,
   first?: object | null,
@@ -68,15 +78,19 @@ const initialize = (
   const given: http.ServerOptions = options ?? {};
   const IncomingMessage = given.IncomingMessage ?? incomingClassOf(incarnation);
   const ServerResponse = given.ServerResponse ?? responseClassOf(incarnation);
-  Reflect.apply(http.Server, server, [{ ...given, IncomingMessage, ServerResponse }, listener]);
+  const isSecure = server instanceof https.Server;
+  const Real = isSecure ? https.Server : http.Server;
+  Reflect.apply(Real, server, [{ ...given, IncomingMessage, ServerResponse }, listener]);
   const connections = (server[CONNECTIONS] = new HttpConnections(incarnation, server));
   server[INCARNATION] = incarnation;
+  if (isSecure) acceptTls(server, incarnation, given);
   // Node's only listener starts its own tracking of connections.
   server.removeAllListeners("listening");
-  server.on("connection", (socket: Socket) => connections.add(socket));
+  server.on(isSecure ? "secureConnection" : "connection", (socket) => connections.add(socket));
 };
 
-export const serverClassOf = subclass(http.Server, Server, initialize);
+export const serverClassOf = subclass(http.Server, Server, initializeHttpServer);
+export const httpsServerClassOf = subclass(https.Server, HttpsServer, initializeHttpServer);
 
 // Tracks the connections of an HTTP server, to close idle ones and to time out slow requests. Node's
 // own tracking reads the real clock, and sweeps on a real interval.

@@ -1,6 +1,8 @@
 /** Describes the bytes of a write in a few words, for traces. */
 import { isUtf8 } from "node:buffer";
 import { counted } from "../../base/text.ts";
+import { describeFrames } from "./http2/frames.ts";
+import { decodeHello } from "./tls-handshake.ts";
 
 const MAX_LENGTH = 100;
 /** Only this many bytes are parsed. */
@@ -11,7 +13,13 @@ export const shortened = (text: string): string =>
 
 export const describeBytes = (bytes: Buffer): string => {
   const text = bytes.toString("latin1", 0, MAX_BYTES);
-  const described = http(text) ?? redis(text) ?? printable(bytes) ?? webSocket(bytes);
+  const described =
+    http(text) ??
+    describeFrames(bytes) ??
+    tls(bytes) ??
+    redis(text) ??
+    printable(bytes) ??
+    webSocket(bytes);
   return described === null ? counted(bytes.length, "byte") : shortened(described);
 };
 
@@ -27,6 +35,12 @@ const http = (text: string): string | null => {
   const [, size, chunk] = /^([\da-f]+)\r\n(.*?)\r\n(?:0\r\n\r\n)?$/s.exec(text) ?? [];
   const isChunk = chunk !== undefined && chunk.length === Number.parseInt(size!, 16);
   return isChunk ? printable(Buffer.from(chunk, "latin1")) : null;
+};
+
+const tls = (bytes: Buffer): string | null => {
+  const decoded = decodeHello(bytes);
+  if (typeof decoded === "string") return null;
+  return decoded.rest.length > 0 ? `TLS hello; ${describeBytes(decoded.rest)}` : "TLS hello";
 };
 
 /** Commands and replies in RESP, as `redis-cli` would take and show them. */

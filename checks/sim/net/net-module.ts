@@ -15,7 +15,7 @@ class SharedServer extends net.Server {
   }
 }
 
-const serverClassOf = subclass(
+export const netServerClassOf = subclass(
   net.Server,
   SharedServer,
   (server, incarnation, ...args: unknown[]) => {
@@ -33,7 +33,7 @@ export const openSocket = (incarnation: Incarnation, ...args: unknown[]): Socket
 
 export const netModule = (incarnation: Incarnation): object => {
   const Socket = socketClassOf(incarnation);
-  const Server = serverClassOf(incarnation);
+  const Server = netServerClassOf(incarnation);
   const connect = (...args: unknown[]): Socket => openSocket(incarnation, ...args);
   // A host has one address, so these settings have no effect.
   let autoSelectsFamily = true;

@@ -23,8 +23,9 @@ export type SocketOptions = net.SocketConstructorOpts & {
   readonly writableHighWaterMark?: number;
 };
 
-type ConnectOptions = SocketPlace & Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints">;
-type Done = (error?: Error | null) => void;
+export type ConnectOptions = SocketPlace &
+  Pick<net.TcpSocketConnectOpts, "lookup" | "family" | "hints">;
+export type WriteCallback = (error?: Error | null) => void;
 
 interface Chunk {
   readonly chunk: string | Buffer;
@@ -37,11 +38,15 @@ const KEEP_ALIVE = 7_200_000;
 /** The most that Node reads at once. */
 const MAX_CHUNK = 1 << 16;
 
-const STATE = Symbol("simulated socket");
+export const STATE = Symbol("simulated socket");
 
 /** Passes what an endpoint reads to its socket, and keeps the socket's idle timer. */
 class State implements Reader {
   keepAlive = 0;
+  /** Takes what arrives during a TLS handshake. */
+  handshake: ((chunk: Buffer | null) => void) | null = null;
+  /** The state of the socket that TLS has wrapped, which is not idle while this one is active. */
+  wrapped: State | null = null;
   readonly incarnation: Incarnation;
   readonly #socket: Socket;
   /** With the option `onread`: its callback, and the buffer for the next read. */
@@ -63,6 +68,10 @@ class State implements Reader {
   read(chunk: Buffer | null): boolean {
     const socket = this.#socket;
     this.touch();
+    if (this.handshake !== null) {
+      this.handshake(chunk);
+      return true;
+    }
     if (chunk !== null && this.#onread !== null) return this.#fill(this.#onread, chunk);
     const wantsMore = socket.push(chunk);
     if (chunk === null) socket.read(0);
@@ -88,6 +97,7 @@ class State implements Reader {
   touch(): void {
     const socket = this.#socket;
     const { timeout, destroyed } = socket;
+    this.wrapped?.touch();
     if (this.#timer !== null) this.#timer.isCancelled = true;
     if (!timeout || destroyed) return;
     const { incarnation } = this;
@@ -156,7 +166,12 @@ export class Socket extends net.Socket {
   }
 
   /** Node's `_write` and `_writev` both call this. */
-  _writeGeneric(isList: boolean, data: unknown, encoding: BufferEncoding, done: Done): void {
+  _writeGeneric(
+    isList: boolean,
+    data: unknown,
+    encoding: BufferEncoding,
+    done: WriteCallback,
+  ): void {
     if (this.connecting) return Reflect.apply(WRITE, this, [isList, data, encoding, done]);
     Object.assign(this, NOTHING_PENDING);
     if (this._handle === null) return done(nodeError("ERR_SOCKET_CLOSED", "Socket is closed"));
@@ -167,7 +182,7 @@ export class Socket extends net.Socket {
     this._handle.write(bytes, done);
   }
 
-  override _final(done: Done): void {
+  override _final(done: WriteCallback): void {
     if (this.connecting) return void this.once("connect", () => this._final(done));
     const endpoint = this._handle;
     endpoint?.shutdown();
@@ -175,7 +190,7 @@ export class Socket extends net.Socket {
     else done();
   }
 
-  override _destroy(error: Error | null, done: Done): void {
+  override _destroy(error: Error | null, done: WriteCallback): void {
     this[STATE].touch();
     const sockets = this[STATE].incarnation.run.extension(socketsOf);
     this.once("close", () => sockets.delete(this));
@@ -265,16 +280,18 @@ const presets = (): object => ({
 // Node's `_destroy` reads this getter, which opens a real stream on first use.
 void process.stderr;
 
-export const socketClassOf = subclass(
-  net.Socket,
-  Socket,
-  (socket, incarnation, options?: SocketOptions) => {
-    if (typeof options === "number" || options?.fd !== undefined)
-      incarnation.refuse("a socket on a file descriptor is not simulated");
-    const state = (socket[STATE] = new State(incarnation, socket, options?.onread));
-    incarnation.run.extension(socketsOf).add(socket);
-    if (options?.handle) options.handle.reader = state;
-    Reflect.apply(net.Socket, socket, [Object.assign(presets(), options)]);
-    if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);
-  },
-);
+export const initializeSocket = (
+  socket: Socket,
+  incarnation: Incarnation,
+  options?: SocketOptions,
+): void => {
+  if (typeof options === "number" || options?.fd !== undefined)
+    incarnation.refuse("a socket on a file descriptor is not simulated");
+  const state = (socket[STATE] = new State(incarnation, socket, options?.onread));
+  incarnation.run.extension(socketsOf).add(socket);
+  if (options?.handle) options.handle.reader = state;
+  Reflect.apply(net.Socket, socket, [Object.assign(presets(), options)]);
+  if (options?.keepAlive) socket.setKeepAlive(true, options.keepAliveInitialDelay);
+};
+
+export const socketClassOf = subclass(net.Socket, Socket, initializeSocket);

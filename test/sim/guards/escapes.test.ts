@@ -153,7 +153,7 @@ describe("there is no alarm for", () => {
     ["a failed assertion", () => assert.throws(() => assert.ok(Date.now() < 0))],
     ["a library's AsyncResource", () => new AsyncResource("Pool").runInAsyncScope(() => 1)],
     ["synchronous crypto", () => crypto.pbkdf2Sync("password", "salt", 1, 8, "sha1")],
-    ["a built-in that is loaded late", () => require("node:http2").constants],
+    ["a built-in that is loaded late", () => require("node:dns/promises").NODATA],
     ["a settled promise from outside", () => settled],
   ])("%s", async (_, main) =>
     expect(await inHost(async () => (await main(), "done"))).toBe("done"),

@@ -14,13 +14,20 @@ test("every built-in of this Node can be imported, and all its exports read", as
   expect(Math.min(...sizes)).toBeGreaterThan(1);
 });
 
-test.for(["child_process", "cluster", "https", "module", "os", "tls", "v8", "worker_threads"])(
-  "node:%s has all the exports of the real module",
-  async (name) => {
-    const keys = await inHost(async (host) => Object.keys((await host.import(name)).default));
-    expect(keys).toEqual(expect.arrayContaining(Object.keys(require(name))));
-  },
-);
+test.for([
+  "child_process",
+  "cluster",
+  "http2",
+  "https",
+  "module",
+  "os",
+  "tls",
+  "v8",
+  "worker_threads",
+])("node:%s has all the exports of the real module", async (name) => {
+  const keys = await inHost(async (host) => Object.keys((await host.import(name)).default));
+  expect(keys).toEqual(expect.arrayContaining(Object.keys(require(name))));
+});
 
 test("what is not simulated can be extended, wrapped and inspected", async () => {
   const result = await evaluated(`[
@@ -39,9 +46,11 @@ test("what is not simulated can be extended, wrapped and inspected", async () =>
 
 test.for([
   [`require("child_process").execSync("true")`, "node:child_process.execSync"],
-  [`new (class extends require("tls").TLSSocket {})()`, "node:tls.TLSSocket"],
-  [`require("https").createServer()`, "node:https.createServer"],
-  [`new (require("https").Agent)().createConnection({})`, "node:https.Agent"],
+  [`new (class extends require("dgram").Socket {})()`, "node:dgram.Socket"],
+  [
+    `require("tls").connect({ socket: new (require("stream").Duplex)() })`,
+    "TLS over a stream that is no socket",
+  ],
   [`require("dgram").createSocket("udp4")`, "node:dgram.createSocket"],
   [`new (require("worker_threads").Worker)("", { eval: true })`, "node:worker_threads.Worker"],
   [`require("vm").runInNewContext("Date.now()")`, "node:vm.runInNewContext"],

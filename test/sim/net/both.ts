@@ -1,7 +1,10 @@
 /** Runs one script on Node's own modules, over loopback, and in a simulated host. */
 import { type EventEmitter, once } from "node:events";
 import http from "node:http";
+import http2 from "node:http2";
+import https from "node:https";
 import net from "node:net";
+import tls from "node:tls";
 import { expect } from "vitest";
 import { inHost } from "../../support/worlds.ts";
 
@@ -9,7 +12,10 @@ export const HOST = "127.0.0.1";
 
 export interface Kit {
   readonly net: typeof net;
+  readonly tls: typeof tls;
   readonly http: typeof http;
+  readonly https: typeof https;
+  readonly http2: typeof http2;
   /** Starts a server on a free port, which it returns. The server is closed after the script. */
   readonly serve: (server: net.Server) => Promise<number>;
 }
@@ -26,15 +32,25 @@ const play = async (script: Script, modules: Omit<Kit, "serve">): Promise<unknow
   try {
     return await script({ ...modules, serve });
   } finally {
-    for (const server of servers) server.close().closeAllConnections?.();
+    for (const server of servers) {
+      server.close();
+      server.closeAllConnections?.();
+    }
   }
 };
 
-export const onLoopback = (script: Script): Promise<unknown> => play(script, { net, http });
+export const onLoopback = (script: Script): Promise<unknown> =>
+  play(script, { net, tls, http, https, http2 });
 
 export const simulated = (script: Script): Promise<unknown> =>
   inHost(async (host) =>
-    play(script, { net: await host.import("node:net"), http: await host.import("node:http") }),
+    play(script, {
+      net: await host.import("node:net"),
+      tls: await host.import("node:tls"),
+      http: await host.import("node:http"),
+      https: await host.import("node:https"),
+      http2: await host.import("node:http2"),
+    }),
   );
 
 export const expectSame = async (script: Script): Promise<void> => {

@@ -250,9 +250,9 @@ test("patches to the modules of one host reach no other", async () => {
   expect(await seenIn({ a: main, b: main })).toEqual([false, false]);
 });
 
-test("fetch refuses TLS, even if the host catches the error", async () => {
-  const { problem } = await faultFreeReport(() => fetch("https://a/").catch(() => {}));
-  expect(problem?.message).toContain("TLS is not simulated");
+test("fetch refuses a data: URL, even if the host catches the error", async () => {
+  const { problem } = await faultFreeReport(() => fetch("data:,a").catch(() => {}));
+  expect(problem?.message).toContain("URLs is not simulated");
 });
 
 describe("BroadcastChannel", () => {

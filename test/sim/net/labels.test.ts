@@ -23,6 +23,10 @@ test.each([
   ["x".repeat(200), `${"x".repeat(97)}...`],
   ["\x81\x82\x01\x02\x03\x04ik", "hi"],
   ["\x89\x00", "WebSocket ping"],
+  ['\x16\x03\x03\x00\x10["server",false]', "TLS hello"],
+  ["\0\0\0\x04\x01\0\0\0\0", "HTTP/2 settings acknowledged"],
+  ["\0\0\x04\x03\0\0\0\0\x03\0\0\0\x08", "stream 3: reset CANCEL"],
+  ["\0".repeat(9), "9 bytes"],
   ["\x00\x01\x02", "3 bytes"],
   ["\x1b[2J", "4 bytes"],
 ])("the bytes %j read as %s", (bytes, label) => {
