@@ -19,6 +19,15 @@ export type {
 } from "./results/world-report.ts";
 export type { Disk, DiskContents } from "./sim/disk/disk.ts";
 export { redisMain as redis, searchWorld as simulate } from "./sim/library.ts";
+export type { Postgres, PostgresOptions } from "./sim/postgres/options.ts";
+export type {
+  RealServer,
+  ServerClient,
+  ServerDriver,
+  ServerEvent,
+  ServerHandle,
+  ServerHost,
+} from "./sim/servers/driver.ts";
 export { world } from "./sim/world/world.ts";
 export type {
   Host,

@@ -204,7 +204,7 @@ export const FAULTS = {
   disconnect: {
     key: "disconnect",
     target: "connection",
-    injectedBy: { checker: 10 },
+    injectedBy: { checker: 10, simulator: 11 },
     noun: ["broken connection", "broken connections"],
     button: "Disconnect",
     step: {
@@ -271,6 +271,13 @@ export const FAULTS = {
     target: "disk",
     injectedBy: { simulator: 10 },
     noun: ["disk error", "disk errors"],
+  },
+  "slow-statement": {
+    key: "slowStatement",
+    target: "node",
+    injectedBy: { simulator: 12 },
+    noun: ["slow statement", "slow statements"],
+    isLasting: true,
   },
   membership: {
     key: "membership",

@@ -53,6 +53,10 @@ export interface WorldFaults {
   readonly slowDisk?: HostBudget;
   /** One disk call fails with `EIO` or `ENOSPC`. */
   readonly diskError?: HostBudget;
+  /** A TCP connection from or to a host is reset, and the data that was about to arrive is lost. */
+  readonly disconnect?: HostBudget;
+  /** One statement of a real server takes as long as an outage, and keeps its locks meanwhile. */
+  readonly slowStatement?: HostBudget;
 }
 
 /** What may happen in the runs of a world. Times are virtual, in milliseconds. */

@@ -36,6 +36,13 @@ export const allowSteps = (seconds: number): void => {
   Atomics.notify(limit, 0);
 };
 
+/** The ms that a step may take. */
+export const stepLimit = (): number => Atomics.load(limit, 0);
+
+/** The problem of a step that waits too long for something outside the simulation. */
+export const unendedStep = (cause: string): string =>
+  `${NOT_ENDED} after ${stepLimit() / 1000} s, since ${cause}: if it is only slow, raise \`stepTimeout\``;
+
 export const installWatchdog = (patches: Patches): void => {
   if (!isStarted) startThread(watch, watched);
   isStarted = true;
@@ -79,7 +86,7 @@ const canTerminate = (stack: unknown): boolean => {
 
 const stop = (incarnation: Incarnation, stack: Error): void => {
   const { run, machine } = incarnation;
-  const time = `${Atomics.load(limit, 0) / 1000} s of CPU time`;
+  const time = `${stepLimit() / 1000} s of CPU time`;
   const advice = "if the code is not in an infinite loop, raise `stepTimeout`";
   const host = machine.id === 0 && machine.main === null ? null : machine.name;
   run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack);

@@ -46,12 +46,13 @@ export const trackPromises = (): (() => void) =>
     init: (promise: Owned, parent?: Owned) => {
       if (current === null) return;
       promise[OWNER] = current;
-      if (current.run.log !== null) promise[ORIGIN] = deepStack();
+      current.run.log?.notePromise("created", (promise[ORIGIN] = deepStack()));
       if (parent !== undefined && parent[OWNER]?.run !== current.run) stranded.add(promise);
     },
     before: (promise: Owned) => {
       if (stranded.size > 0) stranded.delete(promise);
       current = promise[OWNER] ?? null;
+      current?.run.log?.notePromise("resumed", promise[ORIGIN]);
       if (current !== stepping && current !== null) reportWaking(current, promise[ORIGIN] ?? null);
     },
     after: () => {

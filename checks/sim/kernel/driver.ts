@@ -13,8 +13,8 @@ const { setImmediate } = timers;
 // oxlint-disable-next-line unbound-method
 const { nextTick } = process;
 
-/** Batches start small, since most runs are short, and double up to the second size. */
-const BATCH = { first: 16, last: 128 };
+/** Batches start small, since most runs are short, and double up to the last size. */
+const BATCH = { resumed: 4, first: 16, last: 128 };
 
 /**
  * Counts steps while one is running, and is 0 otherwise. It is shared memory, so that another
@@ -44,7 +44,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
     const next = (): void => {
       if (isDraining) return void (isDraining = false);
       enter(null);
-      if (isOver) return;
+      if (isOver || run.isSuspended) return;
       stepBeat[0] = beats = (beats % 2 ** 30) + 1;
       try {
         isOver = !step();
@@ -55,7 +55,7 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       }
     };
     // The watchdog may terminate a step. Node's queue of ticks survives that; that of immediates not.
-    const inTick = (): void => (isOver ? next() : nextTick(next));
+    const inTick = (): void => (isOver || run.isSuspended ? next() : nextTick(next));
     const batch = (size: number): void => {
       if (isDraining) {
         isDraining = false;
@@ -65,11 +65,18 @@ const driveAlone = (run: Run, step: () => boolean): Promise<void> =>
       stepBeat[0] = 0;
       if (isOver) for (const listener of run.onEnd) listener();
       if (isOver) return resolve(reportStranded(run));
+      if (run.isSuspended) return void workOutside(run).then(() => batch(BATCH.resumed), reject);
       for (let count = 0; count < size; count++) setImmediate(inTick);
       setImmediate(batch, Math.min(2 * size, BATCH.last));
     };
     batch(BATCH.first);
   });
+
+/** It runs between two batches, where callbacks of real I/O belong to no host. */
+const workOutside = async ({ outside }: Run): Promise<void> => {
+  for (const work of outside) await work();
+  outside.length = 0;
+};
 
 /**
  * Gives uncaught errors of hosts to their incarnations, and hides them from the listeners of a test

@@ -4,9 +4,9 @@
  */
 import type { WorldFault } from "../../results/constants.ts";
 import { RunBudgets } from "./budgets.ts";
-import type { ChoicePoint } from "./choices.ts";
+import type { ChoiceKind, ChoicePoint } from "./choices.ts";
 import { boot, hold, kill, Killed } from "./lifecycle.ts";
-import { partition } from "./link.ts";
+import { type Link, partition } from "./link.ts";
 import type { Incarnation, Machine, Run } from "./run.ts";
 
 /** The faults of each moment. A crash follows a step, so it can also follow the last one. */
@@ -14,10 +14,16 @@ export const FAULTS_AT = {
   before: ["pause", "partition", "oneWay", "clockJump", "clockDrift"],
   after: ["crash", "powerLoss"],
   io: ["slowDisk", "diskError"],
+  link: ["disconnect"],
+  statement: ["slowStatement"],
 } as const satisfies Record<string, readonly WorldFault[]>;
 
-type Moment = keyof typeof FAULTS_AT;
-type Injected = (typeof FAULTS_AT)[Moment][number];
+export type FaultMoment = keyof typeof FAULTS_AT;
+
+export const kindOfMoment = (moment: FaultMoment): ChoiceKind =>
+  moment === "link" || moment === "statement" ? "io" : moment;
+
+type Injected = (typeof FAULTS_AT)[FaultMoment][number];
 
 /** What follows the name of each fault in the value of a deviation. */
 const SYNTAX: Readonly<Record<Injected, RegExp>> = {
@@ -30,6 +36,8 @@ const SYNTAX: Readonly<Record<Injected, RegExp>> = {
   clockDrift: /^[\d.]*[1-9][\d.]*$/,
   slowDisk: /^[\d.]+$/,
   diskError: /^(?:EIO|ENOSPC)$/,
+  disconnect: /^RST$/,
+  slowStatement: /^[\d.]+$/,
 };
 
 /** The shortest downtime, in ms: the host is back before its peers notice. */
@@ -48,7 +56,13 @@ export class Faults {
   };
   readonly #run: Run;
   /** By machine id; null where no budget covers the host. */
-  readonly #points: Record<Moment, (ChoicePoint | null)[]> = { before: [], after: [], io: [] };
+  readonly #points: Record<FaultMoment, (ChoicePoint | null)[]> = {
+    before: [],
+    after: [],
+    io: [],
+    link: [],
+    statement: [],
+  };
 
   constructor(run: Run) {
     this.#run = run;
@@ -91,6 +105,19 @@ export class Faults {
     return { delay: Number(value) };
   }
 
+  /** May break a connection as data arrives. The budget of either end can pay for it. */
+  disconnects({ from, to, isLocal }: Link): boolean {
+    if (isLocal) return false;
+    return this.#choose("link", this.#point("link", to) === null ? from : to) !== NONE;
+  }
+
+  /** May make a statement of a real server slow. Returns the ms that it takes. */
+  statement(machine: Machine): number {
+    const [, duration = 0] = this.#choose("statement", machine);
+    this.#run.disturb(Number(duration));
+    return Number(duration);
+  }
+
   /** Ends the incarnation of a host, which restarts after the downtime if the budget allows. */
   crash(machine: Machine, death: "crash" | "power-loss", downtime: number): void {
     // Before its first start a host has no process to lose, and a restart would come too early.
@@ -112,10 +139,8 @@ export class Faults {
     });
   }
 
-  #choose(moment: Moment, machine: Machine): readonly string[] {
-    const points = this.#points[moment];
-    if (points[machine.id] === undefined) points[machine.id] = this.#pointOf(moment, machine);
-    const point = points[machine.id];
+  #choose(moment: FaultMoment, machine: Machine): readonly string[] {
+    const point = this.#point(moment, machine);
     const value = point ? this.#run.choices.choose(point) : null;
     if (value === null) return NONE;
     const words = value.split(" ");
@@ -123,7 +148,13 @@ export class Faults {
     return words;
   }
 
-  #pointOf(moment: Moment, machine: Machine): ChoicePoint | null {
+  #point(moment: FaultMoment, machine: Machine): ChoicePoint | null {
+    const known = this.#points[moment][machine.id];
+    if (known !== undefined) return known;
+    return (this.#points[moment][machine.id] = this.#newPoint(moment, machine));
+  }
+
+  #newPoint(moment: FaultMoment, machine: Machine): ChoicePoint | null {
     const { name, main } = machine;
     const faults = FAULTS_AT[moment].filter((fault) => this.budgets.covers(fault, name));
     if (main === null || faults.length === 0) return null;
@@ -134,7 +165,11 @@ export class Faults {
         .filter((group) => group.length > 0);
     const allows = (value: string): boolean =>
       allowed().some((f) => value.startsWith(`${f} `) && SYNTAX[f].test(value.slice(f.length + 1)));
-    return this.#run.choices.point(`${moment} ${name}`, { kind: moment, menu, allows });
+    return this.#run.choices.point(`${moment} ${name}`, {
+      kind: kindOfMoment(moment),
+      menu,
+      allows,
+    });
   }
 
   #variants(fault: Injected, host: string): readonly (string | number)[] {
@@ -154,6 +189,8 @@ export class Faults {
       clockDrift: () => [1 + drift, 1 - drift].map((rate) => Number(rate.toFixed(9))),
       slowDisk: () => outages,
       diskError: () => ["EIO", "ENOSPC"],
+      disconnect: () => ["RST"],
+      slowStatement: () => outages,
     };
     return variants[fault]();
   }

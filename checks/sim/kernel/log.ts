@@ -11,6 +11,10 @@ export interface Origin {
   readonly cause: number;
   /** Holds the stack trace. Read it only after the run: that may load source maps. */
   stack: Error;
+  /** For a request to a real server, and for the steps and the reply that serve it: its arrival. */
+  request?: Entry | undefined;
+  /** For such a reply, a hash of what must be the same in every run. */
+  digest?: number;
 }
 
 /** A message, whether or not it has arrived. */
@@ -62,6 +66,11 @@ export class RunLog {
   readonly sendings: Sending[] = [];
   /** For a deviation, the event that it has postponed, or else the one that was scheduled next. */
   readonly affected = new Map<Deviation, Origin>();
+  /**
+   * By entry, where the promises that it has created or resumed were created. Null unless the world
+   * has a real server, whose clients send a statement far from the line that asks for it.
+   */
+  promises: Record<"created" | "resumed", Error[][]> | null = null;
   #latest: Deviation | null = null;
 
   origin(): Origin {
@@ -88,6 +97,11 @@ export class RunLog {
 
   note(text: string): void {
     this.entries.at(-1)?.notes.push(text);
+  }
+
+  notePromise(how: "created" | "resumed", stack: Error | undefined): void {
+    if (this.promises !== null && stack !== undefined)
+      (this.promises[how][this.entries.length - 1] ??= []).push(stack);
   }
 
   deviate(deviation: Deviation): void {

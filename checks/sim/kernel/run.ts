@@ -148,6 +148,8 @@ export class Run extends Extensible {
   readonly timers = new Set<number>();
   /** Called after the last step, to free what the garbage collector cannot. */
   readonly onEnd: (() => void)[] = [];
+  /** Work outside the simulation, as of a real server. The run stands still until all is done. */
+  readonly outside: (() => Promise<void>)[] = [];
   /** Called when a host has crashed within a step, before the exception that stops it. */
   onMidStepCrash: (host: string) => void = () => {};
   /** Called before each step, after its event has left the queue. */
@@ -178,6 +180,11 @@ export class Run extends Extensible {
     this.hasPhases = hasPhases;
     this.log = log;
     this.choices = new RunChoices(strategy, (deviation) => log?.deviate(deviation));
+  }
+
+  /** Whether the next step must wait for work outside the simulation. */
+  get isSuspended(): boolean {
+    return this.outside.length > 0;
   }
 
   /**

@@ -8,7 +8,7 @@ import { hold, raise } from "./lifecycle.ts";
 import { type Orders, ordersOf } from "./orders.ts";
 import type { Incarnation, Machine, Run, SimEvent } from "./run.ts";
 
-/** Evaluates properties between steps. */
+/** Evaluates properties between steps. If it suspends the run, it is asked again. */
 export interface Monitor {
   /** Checks the current state. Returns false to end the run. */
   readonly check: () => boolean;
@@ -35,6 +35,8 @@ export class Scheduler {
   readonly #duration: number;
   /** The incarnation that took the latest step. */
   #last: Incarnation | null = null;
+  /** Whether the choices after that step have been made. */
+  #isLastOver = false;
   #extraSteps = 0;
   /** When faults stopped. */
   #closedAt = 0;
@@ -50,14 +52,17 @@ export class Scheduler {
 
   /**
    * Takes one step, and returns false if the run is over instead. The caller must let Node drain
-   * ticks and microtasks before the next call.
+   * ticks and microtasks before the next call, and wait while the run is suspended.
    */
   step(): boolean {
     const run = this.#run;
     if (!this.#isSound()) return false;
-    if (this.#last?.isAlive === true) {
+    if (run.isSuspended) return true;
+    if (!this.#isLastOver && this.#last?.isAlive === true) {
+      this.#isLastOver = true;
       this.#faults.after(this.#last.machine);
       if (!this.#last.isAlive && !this.#isSound()) return false;
+      if (run.isSuspended) return true;
       this.#catchUp(this.#last.machine);
     }
     for (;;) {
@@ -68,7 +73,7 @@ export class Scheduler {
       }
       const event = this.#first();
       if (event === undefined) this.#monitor.isSettled(true);
-      if (event === undefined || this.#endsBefore(event)) return false;
+      if (event === undefined || this.#endsBefore(event) || run.isSuspended) return run.isSuspended;
       run.queue.shift();
       if (event.due > run.now) run.now = event.due;
       if (event.machine === null) event.task.run();
@@ -79,8 +84,8 @@ export class Scheduler {
   #isSound(): boolean {
     const run = this.#run;
     run.clockReads = 0;
-    const isHolding = run.problem === null && this.#monitor.check();
-    run.log?.onState();
+    const isHolding = run.problem === null && (run.isSuspended || this.#monitor.check());
+    if (!run.isSuspended) run.log?.onState();
     return isHolding && run.problem === null;
   }
 
@@ -179,6 +184,7 @@ export class Scheduler {
     const from = gate?.from.name ?? null;
     run.log?.add({ time: run.now, kind, host: name, from, label: task.label(), origin });
     this.#last = incarnation;
+    this.#isLastOver = false;
     enter(incarnation);
     run.isInCallback = true;
     try {

@@ -4,6 +4,7 @@
  */
 import { AsyncResource } from "node:async_hooks";
 import type { LoopPhase } from "../kernel/event-loop.ts";
+import { faultsOf } from "../kernel/faults.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
 import { type Death, type Incarnation, type SimEvent, TICK } from "../kernel/run.ts";
 import { ALL, cutOf } from "./cuts.ts";
@@ -74,6 +75,8 @@ export class Endpoint extends AsyncResource {
   peer: Endpoint | null = null;
   /** Carries this end's segments. */
   link: Link | null = null;
+  /** Describes the writes of a real server's client. They are never cut, since it would not matter. */
+  describe: ((bytes: Buffer) => string) | null = null;
   readonly incarnation: Incarnation;
   /** Received, and not yet read. */
   readonly #inbox: Buffer[] = [];
@@ -132,6 +135,15 @@ export class Endpoint extends AsyncResource {
   write(bytes: Buffer, done: Done): void {
     this.bytesWritten += bytes.length;
     this.#write(bytes, done);
+  }
+
+  /** Sends one segment, whatever the window. Returns false if the connection is gone. */
+  push(bytes: Buffer, label: () => string): boolean {
+    if (!this.isOpen || this.#error !== null) return false;
+    this.#outstanding += bytes.length;
+    this.#send(bytes, label);
+    this.watch(true);
+    return true;
   }
 
   shutdown(): void {
@@ -288,6 +300,10 @@ export class Endpoint extends AsyncResource {
     const { run } = this.incarnation;
     this.#outstanding += bytes.length;
     run.mixData(bytes);
+    if (this.describe !== null) {
+      const label = run.log === null ? "" : this.describe(bytes);
+      return this.#send(bytes, () => label);
+    }
     const latest = this.#latest;
     // What is written behind a segment that is held back is read together with it.
     const merged =
@@ -319,6 +335,10 @@ export class Endpoint extends AsyncResource {
 
   #receive(bytes: Buffer): void {
     if (!this.isOpen || this.#error !== null) return this.#reset();
+    if (faultsOf(this.incarnation.run).disconnects(this.peer!.link!)) {
+      this.#reset();
+      return this.runInAsyncScope(() => this.#break("ECONNRESET"));
+    }
     this.#inbox.push(bytes);
     this.runInAsyncScope(() => this.#flush());
   }

@@ -30,6 +30,8 @@ export class Listener extends AsyncResource {
   readonly accept: (endpoint: Endpoint) => void;
   /** A Unix socket has none. */
   readonly getsockname: ((out: object) => number) | undefined;
+  /** Set for a real server: creates the `describe` of a new client. */
+  protocol: (() => (bytes: Buffer) => string) | null = null;
   readonly #listeners: Set<Listener>;
 
   constructor(incarnation: Incarnation, at: Address, accept: Listener["accept"]) {
@@ -132,6 +134,7 @@ export const connect = (
     server.link = back;
     server.peer = client;
     client.peer = server;
+    client.describe = listener.protocol?.() ?? null;
     // A listener that closes resets the connections that it has not accepted.
     const hasClosed = (): boolean => listenerAt(server.incarnation, client.remote!) !== listener;
     const complete = (): void => {
@@ -140,7 +143,9 @@ export const connect = (
       else if (server.isOpen) listener.runInAsyncScope(listener.accept, null, server);
       server.watch();
     };
-    const isLate = incarnation.run.deviates(`accept ${machine.name}>${target.name}`);
+    const isLate =
+      listener.protocol === null &&
+      incarnation.run.deviates(`accept ${machine.name}>${target.name}`);
     const establish = (): void => {
       client.clearTimer();
       client.retransmit = null;

@@ -65,6 +65,7 @@ export const play = async (
     for (const { incarnation } of run.machines.values())
       if (incarnation !== null) incarnation.isAlive = false;
     endAudit();
+    for (const server of stage.servers) await server.end();
   }
   let { violated } = stage.properties;
   if (run.problem === null)

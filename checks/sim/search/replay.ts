@@ -30,13 +30,17 @@ export const nondeterminismIn = async (
   if (escape) return escape;
   const [ones, others] = [first.run.log!.entries, second.run.log!.entries];
   const longer = ones.length < others.length ? others : ones;
-  const at = longer.findIndex((_, index) => entryText(ones[index]) !== entryText(others[index]));
+  const differs = (one?: Entry, other?: Entry): boolean =>
+    entryText(one) !== entryText(other) || one?.origin?.digest !== other?.origin?.digest;
+  const at = longer.findIndex((_, index) => differs(ones[index], others[index]));
   const difference =
     at < 0 ? "" : `: step ${at + 1} is ${entryText(ones[at])}, then ${entryText(others[at])}`;
   const causes = "state outside the world's function, or a real clock or random numbers";
-  const message = `two runs of one schedule differ${difference}; look for ${causes}`;
   const { host = null, origin = null } = longer[at] ?? {};
-  return problemIn(schedule, { message, host, stack: origin?.stack ?? null });
+  const request = origin?.digest === undefined ? undefined : origin.request;
+  const statement = request ? `, in reply to ${JSON.stringify(request.label)}` : "";
+  const message = `two runs of one schedule differ${difference}${statement}; look for ${causes}`;
+  return problemIn(schedule, { message, host, stack: (request?.origin ?? origin)?.stack ?? null });
 };
 
 /**

@@ -4,7 +4,7 @@ import { Random } from "../../base/random.ts";
 import type { ChoiceGroup } from "../../results/constants.ts";
 import { isSides } from "../kernel/budgets.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
-import { FAULTS_AT } from "../kernel/faults.ts";
+import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
 import type { World } from "../world/world.ts";
 import { type Branch, explore } from "./branches.ts";
 import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
@@ -173,11 +173,12 @@ const UNEXPLORED = { branches: [] as Branch[], skipped: [] as Branch[], counts: 
 /** The sum of the budgets of the faults at each kind of choice point. */
 const budgetsOf = ({ faults }: Settings): ChoiceCounts => {
   const totals = { ...NO_CHOICES };
-  for (const kind of ["before", "after", "io"] as const)
-    for (const fault of FAULTS_AT[kind]) {
+  for (const moment of Object.keys(FAULTS_AT) as FaultMoment[])
+    for (const fault of FAULTS_AT[moment]) {
       const budget = faults[fault] ?? 0;
       const counts = isSides(budget) ? [budget.times] : Object.values(budget);
-      for (const count of typeof budget === "number" ? [budget] : counts) totals[kind] += count;
+      for (const count of typeof budget === "number" ? [budget] : counts)
+        totals[kindOfMoment(moment)] += count;
     }
   return totals;
 };

@@ -101,7 +101,7 @@ const addedUp = (all: Deviations, at: number): readonly Deviations[] => {
     );
   return all.slice(0, at).flatMap((first, position) => {
     const [word, hosts] = siteWords(first);
-    if (!["arrive", "pool"].includes(word) || hosts.split(">").at(-1) !== host) return [];
+    if (!["arrive", "pool", "step"].includes(word) || hosts.split(">").at(-1) !== host) return [];
     const sum = Number((Number(first.value) + Number(value)).toFixed(3));
     return [rest.with(position, { ...first, value: String(sum) })];
   });

@@ -5,6 +5,7 @@ import { cancellationBy } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isLoop } from "../guards/watchdog.ts";
 import { deviationToken, scheduleOf } from "../kernel/choices.ts";
+import { stopServers } from "../servers/running.ts";
 import { inSession } from "../session.ts";
 import { isWorld, type World } from "../world/world.ts";
 import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
@@ -42,12 +43,16 @@ export const simulate = async (
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
   return inSession(
     async () => {
-      const result = await (token === undefined
-        ? search(runner, world, settings, stopped, onProgress)
-        : replayed(world, settings, token));
-      // A replay shows its schedule as it was given.
-      const explained = await explain(result, () => token !== undefined || stopped() !== null);
-      return reportOf(explained, seconds());
+      try {
+        const result = await (token === undefined
+          ? search(runner, world, settings, stopped, onProgress)
+          : replayed(world, settings, token));
+        // A replay shows its schedule as it was given.
+        const explained = await explain(result, () => token !== undefined || stopped() !== null);
+        return reportOf(explained, seconds());
+      } finally {
+        await stopServers(settings);
+      }
     },
     settings.stepTimeout,
     world.setup,

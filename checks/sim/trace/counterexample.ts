@@ -9,7 +9,8 @@ import { sentMessageOf, stepOf } from "./steps.ts";
 import { explainRun } from "./why.ts";
 
 export const worldTraceOf = (recording: Recording): WorldTrace => {
-  if (!recording.isObservedThroughout) recording.observe();
+  // A liveness property makes its queries only after the last step.
+  if (!recording.isObservedThroughout || recording.stage.servers.length > 0) recording.observe();
   const { log, stage, observed, arrays } = recording;
   const outline = outlineOf(recording);
   const { entries, numbers } = outline;
@@ -51,7 +52,7 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
     const change = group.findLast((entry) => observed.has(entry));
     const sendings = group.flatMap((entry) => sent.get(String(entry)) ?? []);
     const step: WorldStep = {
-      ...stepOf(entries, group),
+      ...stepOf(log, group),
       sends: sendings.map(sentMessageOf).map(({ to, tag, payload }) => ({ to, tag, payload })),
       deviations: group.flatMap((entry) => marks.get(entry) ?? []),
       cause: numbers.get(entries[group[0]]!.origin?.cause ?? -1) ?? null,

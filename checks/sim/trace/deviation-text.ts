@@ -57,6 +57,9 @@ export const traitsOf = (deviation: Deviation) => {
     before: [1, "own entry", faultText(host, value)],
     after: [1, "own entry", faultText(host, value)],
     io: [1, "choice", faultText(host, value)],
+    link: [2, "choice", faultText(host, value)],
+    statement: [2, "choice", faultText(host, value)],
+    step: [2, "moved event", `a session of ${host} continues ${lateness(value)}`],
   };
   const [version, shownAt, text] = table[word] ?? [2, "choice", undefined];
   return { version, shownAt, text: text ?? `${site} #${index}: ${value}` };
@@ -113,6 +116,8 @@ const faultText = (host: string, value: string): string | undefined => {
     clockDrift: `${host}'s clock runs at ${amount} times the true speed`,
     slowDisk: `a disk call of ${host} stalls for ${ms(amount)}`,
     diskError: `a disk call of ${host} fails with ${amount}`,
+    disconnect: `a connection of ${host} breaks, and a message is lost`,
+    slowStatement: `a statement of ${host} takes ${ms(amount)}`,
   } satisfies Record<Exclude<WorldFault, "restart">, string>;
   return texts[fault];
 };

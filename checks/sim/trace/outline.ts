@@ -98,7 +98,8 @@ const marksOf = (log: RunLog) => {
 type Group = readonly [number, ...number[]];
 
 /**
- * An immediate joins the latest step of its host, or the disk call that it answers.
+ * An immediate joins the latest step of its host, or the disk call that it answers, unless it is a
+ * named step of a real server.
  * @param isNotable whether an entry shows something. To keep all that a trace shows in its true
  * order, such an entry passes no step but other disk calls, and none at all if it has notes.
  * @param isDelayed whether a deviation has moved an entry, which is then a step of its own.
@@ -116,7 +117,8 @@ const fold = (
   let barrier = 0;
   for (const [at, entry] of entries.entries()) {
     const { kind, host, origin, notes } = entry;
-    const own = kind === "immediate" ? latest.get(host) : undefined;
+    const own =
+      kind === "immediate" && origin?.request === undefined ? latest.get(host) : undefined;
     const group = own !== undefined && isAnswer(entries, entry) ? groupOf[origin!.cause] : own;
     const isStrict = notes.length > 0 || at === entries.length - 1;
     const earliest = isStrict ? groups.length - 1 : isNotable(at) ? barrier : 0;

@@ -20,6 +20,10 @@ export const filesIn = (stack: Error): readonly string[] => framesOf(stack).map(
 export const placeOf = (stack: Error | null): string | null =>
   stack && getOrCreate(places, stack, () => placeAmong(framesOf(stack)));
 
+/** Like `placeOf`, but null unless the stack trace has a line of the user's code. */
+export const userPlaceOf = (stack: Error): string | null =>
+  framesOf(stack).some(({ file }) => isUserCode(file)) ? placeOf(stack) : null;
+
 /** @property site is absent if the stack trace is known only as text. */
 type Sited = Frame & { readonly site?: NodeJS.CallSite };
 

@@ -58,7 +58,9 @@ export class Recording {
   observe(): void {
     const predicate = this.declared?.holds;
     if (!predicate) return;
-    const variables = variablesOf(predicate, this.arrays);
+    const { properties, handles } = this.stage;
+    const answers = properties.answers.get(this.property) ?? new Map();
+    const variables = variablesOf(predicate, this.arrays, handles, answers);
     const text = JSON.stringify(variables);
     if (text !== this.#latest) this.observed.set(this.log.entries.length - 1, variables);
     this.#latest = text;
@@ -74,8 +76,16 @@ const VARIABLE = /(?<![\w$]|[^.]\.)[A-Za-z$][\w$]*/g;
 /** A string literal that is an absolute path. */
 const PATH = /(?<=["'`])\/[^"'`$\\\n]*(?=["'`])/g;
 
-/** @param arrays is told which arrays are lists. */
-const variablesOf = (predicate: object, arrays: FoundArrays): Readonly<Record<string, Json>> => {
+/**
+ * @param arrays is told which arrays are lists.
+ * @param handles of real servers, in whose place stand the `answers` to the predicate's queries.
+ */
+const variablesOf = (
+  predicate: object,
+  arrays: FoundArrays,
+  handles: ReadonlySet<unknown>,
+  answers: ReadonlyMap<string, unknown>,
+): Readonly<Record<string, Json>> => {
   const values = new Map<string, unknown>();
   const functions = new Set([predicate]);
   for (const code of functions) {
@@ -83,12 +93,13 @@ const variablesOf = (predicate: object, arrays: FoundArrays): Readonly<Record<st
     for (const [name, value] of closedOver(code, names)) {
       if (typeof value === "function" && functions.size < MAX_FUNCTIONS && !isClass(value))
         functions.add(value);
-      if (!values.has(name)) values.set(name, value);
+      if (!values.has(name) && !handles.has(value)) values.set(name, value);
     }
   }
   const words = new Set([...functions].flatMap(wordsIn));
   const literals = [...functions].flatMap((code) => sourceOf(code).match(PATH) ?? []);
   const paths = [...literals, ...values.values()].filter(isPath);
+  for (const [query, answer] of answers) values.set(query.trim().replaceAll(/\s+/g, " "), answer);
   return Object.fromEntries(
     [...values].flatMap(([name, value]) => {
       const isDisk = !types.isProxy(value) && value instanceof Volume;

@@ -3,9 +3,10 @@ import { truncated } from "../../base/text.ts";
 import type { ActionKind, WorldEvent } from "../../results/constants.ts";
 import type { Message } from "../../results/trace.ts";
 import type { WorldStep } from "../../results/world-report.ts";
-import type { Entry, Sending } from "../kernel/log.ts";
+import type { Entry, RunLog, Sending } from "../kernel/log.ts";
 import { isAnswer, notesOf } from "./outline.ts";
 import { placeOf } from "./places.ts";
+import { placeOfRequest } from "./request-places.ts";
 
 const MAX_TEXT = 300;
 const MAX_NOTES = 50;
@@ -30,9 +31,10 @@ const ACTIONS: Readonly<Record<WorldEvent, ActionKind>> = {
 
 /** The fields of a step that do not depend on other steps. */
 export const stepOf = (
-  entries: readonly Entry[],
+  log: RunLog,
   group: readonly number[],
 ): Omit<WorldStep, "sends" | "cause" | "deviations"> => {
+  const { entries } = log;
   const first = entries[group[0]!]!;
   const { kind, host, from, time, side, label } = first;
   const notes = group.flatMap((at) => notesOf(entries[at]!));
@@ -47,7 +49,9 @@ export const stepOf = (
     message: first.origin === null ? null : { tag: shortened(label), payload: {} },
     rule: null,
     section: null,
-    source: sourceOf(entries, first),
+    source: first.origin?.request
+      ? placeOfRequest(log, first.origin.request)
+      : sourceOf(entries, first),
     lie: false,
     round: null,
     reads: [],

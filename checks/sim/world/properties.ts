@@ -5,6 +5,7 @@ import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/run.ts";
 import type { Monitor } from "../kernel/scheduler.ts";
 import { young } from "../kernel/young.ts";
+import type { QueryReading } from "../servers/queries.ts";
 
 export interface Property {
   readonly name: string;
@@ -25,6 +26,11 @@ export class Properties implements Monitor {
   /** The names of the witnesses that were met. */
   readonly met = new Set<string>();
   violated: string | null = null;
+  /** By property, the answers of real servers that it got last, in a traced run. */
+  readonly answers = new Map<string, QueryReading["answers"]>();
+  #isEvaluating = false;
+  /** Null until the current predicate queries a real server. */
+  #reading: QueryReading | null = null;
   readonly #observer: Incarnation;
   readonly #only: readonly string[] | null;
   /** The host that crashed within the current step, if all invariants held at that moment. */
@@ -38,7 +44,9 @@ export class Properties implements Monitor {
     this.#observer = observer;
     this.#only = only;
     observer.run.onMidStepCrash = young((host: string) => {
-      const isSound = this.selected.every((one) => one.kind !== "always" || this.evaluate(one));
+      const isSound = this.selected.every(
+        (one) => one.kind !== "always" || this.evaluate(one) !== false,
+      );
       this.#crashed = isSound ? host : null;
     });
   }
@@ -68,11 +76,12 @@ export class Properties implements Monitor {
     if (run.uncaught !== null) this.violated = NO_UNCAUGHT_ERROR;
     for (const property of this.selected) {
       const { name, kind } = property;
-      if (kind === "always" && !this.evaluate(property)) this.violated ??= name;
+      if (kind === "always" && this.evaluate(property) === false) this.violated ??= name;
       else if (kind === "sometimes" && !this.met.has(name) && this.evaluate(property)) {
         this.met.add(name);
         run.mix(this.met.size);
       }
+      if (run.isSuspended) return this.violated === null;
     }
     if (this.#crashed !== null && this.violated !== null && run.uncaught === null)
       run.report(afterCrash(this.#crashed, this.violated), this.#crashed, null);
@@ -82,25 +91,40 @@ export class Properties implements Monitor {
 
   isSettled(isLast: boolean): boolean {
     // A host that starts too late makes the search vacuous; what it would have done is not missing.
-    const machines = [...this.#observer.run.machines.values()];
+    const { run } = this.#observer;
+    const machines = [...run.machines.values()];
     if (isLast && machines.some(({ main, hasStarted }) => main !== null && !hasStarted))
       return true;
     const pending = this.selected.find((one) => one.kind === "eventually" && !this.evaluate(one));
-    if (isLast && pending !== undefined) this.violated = pending.name;
+    if (isLast && pending !== undefined && !run.isSuspended) this.violated = pending.name;
     return pending === undefined;
   }
 
-  /** The truth of a predicate now. One that throws or returns no boolean is a problem. */
-  evaluate({ name, holds }: Omit<Property, "kind">): boolean {
+  /** The evaluation in progress, for a query; null outside of all predicates. */
+  reading(): QueryReading | null {
+    return this.#isEvaluating ? (this.#reading ??= { isComplete: true, answers: new Map() }) : null;
+  }
+
+  /**
+   * The truth of a predicate now; null if one of its queries has no answer. One that throws or
+   * returns no boolean is a problem.
+   */
+  evaluate({ name, holds }: Omit<Property, "kind">): boolean | null {
     const { run } = this.#observer;
+    this.#isEvaluating = true;
     try {
       const value = holds === null || within(this.#observer, holds);
-      if (typeof value === "boolean") return value;
+      if (typeof value === "boolean") return this.#reading?.isComplete === false ? null : value;
       const actual = isPromise(value) ? "a promise" : typeof value;
       run.report(`the property "${name}" must return a boolean, not ${actual}`, null, null);
     } catch (error) {
+      if (this.#reading?.isComplete === false) return null;
       const stack = error instanceof Error ? error : null;
       run.report(`the property "${name}" throws ${String(error)}`, null, stack);
+    } finally {
+      if (this.#reading?.isComplete) this.answers.set(name, this.#reading.answers);
+      this.#isEvaluating = false;
+      this.#reading = null;
     }
     return true;
   }

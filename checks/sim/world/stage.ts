@@ -1,11 +1,18 @@
 /** Instantiates a world for one run: implements the `w` that its function receives. */
 import { unknownName } from "../../base/names.ts";
+import { isFunction, isWhole } from "../../base/options.ts";
 import { createDisk } from "../disk/contents.ts";
 import { Volume } from "../disk/volume.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { LATENCY, Incarnation, Machine, type Run } from "../kernel/run.ts";
 import { withGetter } from "../kernel/young.ts";
+import { postgresDriver } from "../postgres/driver.ts";
+import type { Postgres } from "../postgres/options.ts";
+import type { ServerHandle } from "../servers/driver.ts";
+import { RealHost } from "../servers/host.ts";
+import { Queries } from "../servers/queries.ts";
+import type { AnyDriver } from "../servers/running.ts";
 import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
@@ -26,6 +33,9 @@ export class Stage {
   readonly hosts: Machine[] = [];
   /** Their functions, as the world has given them. */
   readonly mains = new Set<HostMain>();
+  readonly servers: RealHost[] = [];
+  /** What the world has got for them. */
+  readonly handles = new Set<object>();
   readonly #world: World;
   readonly #run: Run;
   #isSetUp = false;
@@ -64,6 +74,12 @@ export class Stage {
     return withGetter<WorldBuilder, "now">("now", now, {
       host: (name: string, first: HostOptions | HostMain, second?: HostMain) =>
         typeof first === "function" ? this.#host(name, {}, first) : this.#host(name, first, second),
+      server: (name, driver) =>
+        this.#server(name, driver as AnyDriver) as ServerHandle<unknown[], never>,
+      postgres: (options = {}) => {
+        const { name, url, driver, identity } = postgresDriver(options);
+        return Object.assign(this.#server(name, driver, identity), { url }) as Postgres;
+      },
       disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
       always: declare("always"),
       sometimes: declare("sometimes"),
@@ -96,11 +112,39 @@ export class Stage {
       this.observer.refuse(`w.${method} must be called while the world is set up, not in a host`);
   }
 
+  #assertNewHost(method: string, name: string): void {
+    this.#assertSetup(method);
+    assertHostName(this.observer, name);
+    if (this.#run.machines.has(name.toLowerCase()))
+      this.observer.refuse(`two hosts are named ${name}`);
+  }
+
+  /** A real server listens before any other host can reach it. */
+  #server(name: string, driver: AnyDriver, identity = ""): ServerHandle<unknown[], unknown> {
+    this.#assertNewHost("server", name);
+    if (!isWhole(driver?.port, 1) || !isFunction(driver.start))
+      this.observer.refuse(`w.server("${name}"): expected a driver like { port, start }`);
+    const main = (incarnation: Incarnation): void => host.listen(incarnation);
+    const machine = new Machine(this.#run, { name, main });
+    const host = new RealHost(machine, driver, identity);
+    this.hosts.push(machine);
+    this.servers.push(host);
+    boot(machine, 0);
+    const queries = new Queries(host);
+    const misplaced = `only a property may call the \`query\` of ${name}: hosts connect to it`;
+    const query = (...args: unknown[]): unknown =>
+      queries.read(
+        args,
+        this.properties.reading() ?? (currentIncarnation() ?? this.observer).refuse(misplaced),
+      );
+    const handle = { query };
+    this.handles.add(handle);
+    return handle;
+  }
+
   #host(name: string, options: HostOptions | undefined, main: HostMain | undefined): void {
     const { observer } = this;
-    this.#assertSetup("host");
-    assertHostName(observer, name);
-    if (this.#run.machines.has(name.toLowerCase())) observer.refuse(`two hosts are named ${name}`);
+    this.#assertNewHost("host", name);
     if (typeof main !== "function")
       return observer.refuse(`w.host("${name}"): the last argument must be a function`);
     const unknown = Object.keys(options ?? {}).find((key) => !HOST_OPTIONS.includes(key));

@@ -9,6 +9,8 @@ import type {
 } from "../../histories/linearizability/history.ts";
 import type { LogCoverage, WorldBounds } from "../../results/world-report.ts";
 import type { Disk, DiskContents } from "../disk/disk.ts";
+import type { Postgres, PostgresOptions } from "../postgres/options.ts";
+import type { ServerDriver, ServerHandle } from "../servers/driver.ts";
 
 /** A simulated system. It is plain data, so any copy of this package can run it. */
 export interface World {
@@ -29,6 +31,13 @@ export interface WorldBuilder {
     (name: string, main: HostMain): void;
     (name: string, options: HostOptions, main: HostMain): void;
   };
+  /** Adds a host for a real PostgreSQL server. Every run starts with the same data. */
+  readonly postgres: (options?: PostgresOptions) => Postgres;
+  /** Adds a host for any other real server. Its driver is the only way out of a world. */
+  readonly server: <Query extends unknown[], Result>(
+    name: string,
+    driver: ServerDriver<Query, Result>,
+  ) => ServerHandle<Query, Result>;
   /** Creates a disk, which several hosts may share. */
   readonly disk: (contents?: DiskContents) => Disk;
   /** An invariant: it must hold after every step. */

@@ -1,0 +1,129 @@
+/** The server on which a search has its scratch database: a temporary one, or one that a URL names. */
+import { randomBytes } from "node:crypto";
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { folderOfProgram, ServerPool, type ServerProgram } from "../servers/process.ts";
+import { Backend } from "./backend.ts";
+import { POSTGRES_PORT, type ServerAddress } from "./login.ts";
+
+const MIN_VERSION = 14;
+
+/** Debian and Homebrew keep the server's programs off the path, in a folder for each version. */
+const VERSIONED = ["/usr/lib/postgresql", "/opt/homebrew/opt", "/usr/local/opt"];
+
+/** The folder of PostgreSQL's server programs; null if this machine has none. */
+export const postgresFolder = (): string | null => {
+  const folders = VERSIONED.filter((parent) => existsSync(parent)).flatMap((parent) =>
+    readdirSync(parent)
+      .toSorted((one, other) => other.localeCompare(one, "en", { numeric: true }))
+      .map((name) => join(parent, name, "bin")),
+  );
+  return folderOfProgram("postgres", folders);
+};
+
+const NOT_INSTALLED =
+  "PostgreSQL is not installed: run `sudo apt-get install postgresql` or `brew install postgresql@17`, " +
+  "or name a server with the option `url` or with STRATEGOS_POSTGRES_URL";
+
+/** Nothing is durable, and nothing happens in the background. */
+const SETTINGS = `fsync=off synchronous_commit=off full_page_writes=off wal_level=minimal
+  max_wal_senders=0 autovacuum=off max_connections=200 shared_buffers=32MB log_min_messages=fatal
+  update_process_title=off listen_addresses=`;
+
+const localAddress = (host: string): ServerAddress => ({
+  host,
+  port: POSTGRES_PORT,
+  user: "postgres",
+  password: "",
+  database: "postgres",
+  sslmode: "disable",
+});
+
+const program = (): ServerProgram => {
+  const bin = postgresFolder();
+  if (bin === null) throw new Error(NOT_INSTALLED);
+  const options = ["--username=postgres", "--auth=trust", "--no-locale", "--encoding=UTF8"];
+  const settings = SETTINGS.split(/\s+/).map((setting) => `--${setting}`);
+  return {
+    setup: [join(bin, "initdb"), ...options, "--no-sync", "data"],
+    command: (folder) => [join(bin, "postgres"), "-D", "data", "-k", folder, ...settings],
+    signal: "QUIT",
+    probe: async (folder) => (await Backend.connect(localAddress(folder))).close(),
+  };
+};
+
+const pool = new ServerPool(program);
+
+/**
+ * A scratch database is in use while a connection has its name as `application_name`. Killed
+ * processes leave theirs behind, so each search drops those that are not in use.
+ */
+const ABANDONED = `SELECT datname FROM pg_database
+  WHERE datname ~ '^strategos_scratch_[0-9a-f]{24}$' AND pg_get_userbyid(datdba) = current_user
+    AND datname::text NOT IN (SELECT application_name FROM pg_stat_activity)`;
+
+/** Those of a temporary server, besides its built-in ones. */
+const ROLES = "SELECT rolname, quote_ident(rolname) FROM pg_roles WHERE oid >= 16384";
+
+export class Cluster {
+  /** Whether it is a temporary server of ours, whose processes we may signal. */
+  readonly isOwn: boolean;
+  /** The address of the scratch database. */
+  readonly scratch: ServerAddress;
+  readonly #admin: Backend;
+
+  /** @param given null for a temporary server. */
+  static async open(given: ServerAddress | null): Promise<Cluster> {
+    const address = given ?? localAddress(await pool.take());
+    const database = `strategos_scratch_${randomBytes(12).toString("hex")}`;
+    const admin = await Backend.connect(address, { application_name: database }).catch(
+      ({ message, code }: NodeJS.ErrnoException) => {
+        const reason = message || code;
+        throw new Error(
+          `cannot connect to PostgreSQL at ${address.host}:${address.port}: ${reason}`,
+        );
+      },
+    );
+    return new Cluster({ ...address, database }, admin, given === null);
+  }
+
+  constructor(scratch: ServerAddress, admin: Backend, isOwn: boolean) {
+    this.scratch = scratch;
+    this.#admin = admin;
+    this.isOwn = isOwn;
+  }
+
+  /** Creates the scratch database, in place of an earlier one. */
+  async createDatabase(): Promise<void> {
+    const [admin, { database }] = [this.#admin, this.scratch];
+    const version = Number((await admin.run("SHOW server_version_num"))[0]![0]);
+    if (version < MIN_VERSION * 10_000)
+      throw new Error(`PostgreSQL ${MIN_VERSION} or later is needed`);
+    await this.#dropDatabase();
+    await admin.run(`CREATE DATABASE ${database} TEMPLATE template0`);
+    // Only a superuser may set it. The default of a second outlasts nearly all real waits too.
+    await admin.run(`ALTER DATABASE ${database} SET deadlock_timeout = '1d'`).catch(() => {});
+  }
+
+  /** The roles that a schema has created. */
+  async roles(): Promise<readonly string[]> {
+    return this.isOwn ? (await this.#admin.run(ROLES)).map(([name]) => name!) : [];
+  }
+
+  async close(): Promise<void> {
+    try {
+      await this.#dropDatabase();
+      for (const [name] of await this.#admin.run(ABANDONED))
+        await this.#admin.run(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
+      if (this.isOwn) pool.giveBack(this.scratch.host);
+    } finally {
+      this.#admin.close();
+    }
+  }
+
+  async #dropDatabase(): Promise<void> {
+    await this.#admin.run(`DROP DATABASE IF EXISTS ${this.scratch.database} WITH (FORCE)`);
+    if (!this.isOwn) return;
+    for (const [, role] of await this.#admin.run(ROLES)) await this.#admin.run(`DROP ROLE ${role}`);
+  }
+}

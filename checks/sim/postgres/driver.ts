@@ -1,0 +1,94 @@
+/** The driver of `w.postgres`. */
+import process from "node:process";
+import { types } from "node:util";
+import { isListOf, isText, type Rule, validatedOptions } from "../../base/options.ts";
+import type { RealServer } from "../servers/driver.ts";
+import type { AnyDriver } from "../servers/running.ts";
+import { Cluster } from "./cluster.ts";
+import { PostgresConnection } from "./connection.ts";
+import { ScratchDatabase } from "./database.ts";
+import { requestDescriber } from "./labels.ts";
+import { addressIn, POSTGRES_PORT } from "./login.ts";
+import type { PostgresOptions } from "./options.ts";
+import { Sessions } from "./sessions.ts";
+
+const RULES: Readonly<Record<keyof PostgresOptions, Rule>> = {
+  schema: ["SQL, or a list of scripts", (value) => isText(value) || isListOf(value, isText)],
+  name: ["the name of a host", isText],
+  url: ["a URL", isText],
+};
+
+/** @throws UsageError for an invalid option. */
+export const postgresDriver = (options: PostgresOptions) => {
+  const { schema = [], name = "postgres", url } = validatedOptions(options, "w.postgres", RULES);
+  const scripts = [schema].flat();
+  const start = () => startPostgres(url || process.env["STRATEGOS_POSTGRES_URL"], scripts);
+  return {
+    name,
+    url: `postgres://postgres@${name}:${POSTGRES_PORT}/postgres`,
+    driver: { port: POSTGRES_PORT, start, describer: requestDescriber } as AnyDriver,
+    identity: [url, ...scripts].join(),
+  };
+};
+
+type Query = [sql: string, parameters?: readonly unknown[]];
+
+const startPostgres = async (
+  url: string | undefined,
+  scripts: readonly string[],
+): Promise<RealServer<Query>> => {
+  const address = url ? addressIn(url) : null;
+  // The message leaves out the URL, which may hold a password.
+  if (url && address === null)
+    throw new Error("the URL of PostgreSQL must look like postgres://user:password@host/database");
+  const cluster = await Cluster.open(address);
+  const database = new ScratchDatabase(cluster, scripts);
+  const stop = (): Promise<void> => {
+    database.disconnect();
+    return cluster.close();
+  };
+  try {
+    await database.create();
+  } catch (error) {
+    await stop().catch(() => {});
+    throw error;
+  }
+  let sessions: Sessions;
+  return {
+    reset: (host) => {
+      sessions = new Sessions(database, host);
+      return database.reset(host);
+    },
+    serve: (client) => new PostgresConnection(sessions, client).serve(),
+    crash: () => {
+      sessions.commits++;
+      return database.crash();
+    },
+    query: async (sql, parameters = []) => {
+      const now = Math.floor(sessions.host.now() * 1000);
+      const json = await database.observe(database.observation(sql), parameters.map(textOf), now);
+      return json === undefined ? undefined : JSON.parse(json);
+    },
+    version: (sql) => {
+      const { usesClock, readsCatalog } = database.observation(sql);
+      const isVolatile = usesClock || readsCatalog || database.hasVolatileCode;
+      return isVolatile ? undefined : sessions.commits;
+    },
+    stop,
+  };
+};
+
+/** A parameter in PostgreSQL's text format. */
+const textOf = (value: unknown): string | null => {
+  if (value === null || value === undefined) return null;
+  if (types.isDate(value)) return value.toISOString();
+  if (types.isUint8Array(value)) return `\\x${Buffer.from(value).toString("hex")}`;
+  if (Array.isArray(value)) return `{${value.map(elementOf).join()}}`;
+  return typeof value === "object" ? JSON.stringify(value) : `${value as string}`;
+};
+
+const elementOf = (value: unknown): string => {
+  const text = textOf(value);
+  if (text === null || Array.isArray(value)) return text ?? "NULL";
+  return `"${text.replaceAll(/["\\]/g, "\\$&")}"`;
+};

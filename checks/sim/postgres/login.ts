@@ -1,0 +1,91 @@
+/** Opens a real connection to a server, and answers its requests for a password. */
+import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { connect, isIP, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { encodeMessages, int32, MessageFields, OPENING } from "./wire.ts";
+import { type PgMessage, pgMessage } from "./wire.ts";
+
+export interface ServerAddress {
+  /** A name, an IP address, or the folder of a Unix socket. */
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string;
+  readonly database: string;
+  /** As in libpq, except that `prefer` and `allow` use no TLS. */
+  readonly sslmode: string;
+}
+
+export const POSTGRES_PORT = 5432;
+const CONNECT_TIMEOUT = 30_000;
+
+/** Returns null unless the text is a URL of PostgreSQL. */
+export const addressIn = (text: string): ServerAddress | null => {
+  if (!/^postgres(?:ql)?:\/\//i.test(text) || !URL.canParse(text)) return null;
+  const { hostname, port, username, password, pathname, searchParams } = new URL(text);
+  const user = decodeURIComponent(username) || "postgres";
+  const host = decodeURIComponent(hostname).replaceAll(/^\[|\]$/g, "") || "localhost";
+  return {
+    host: searchParams.get("host") ?? host,
+    port: Number(port || POSTGRES_PORT),
+    user,
+    password: decodeURIComponent(password),
+    database: decodeURIComponent(pathname.slice(1)) || user,
+    sslmode: searchParams.get("sslmode") ?? "prefer",
+  };
+};
+
+export const connectToServer = async ({ host, port, sslmode }: ServerAddress): Promise<Socket> => {
+  const socket = host.startsWith("/") ? connect(`${host}/.s.PGSQL.${port}`) : connect(port, host);
+  socket.setTimeout(CONNECT_TIMEOUT, () => socket.destroy(new Error("the connection timed out")));
+  await once(socket, "connect");
+  socket.setNoDelay().setTimeout(0);
+  if (["disable", "allow", "prefer"].includes(sslmode)) return socket;
+  socket.write(encodeMessages([pgMessage("", int32(OPENING.ssl))]));
+  if (String((await once(socket, "data"))[0]) !== "S") {
+    socket.destroy();
+    throw new Error("the server does not offer TLS");
+  }
+  const name = isIP(host) === 0 && { servername: host };
+  const secure = connectTls({ socket, host, ...name, rejectUnauthorized: sslmode !== "require" });
+  await once(secure, "secureConnect");
+  return secure;
+};
+
+const md5 = (...parts: (string | Buffer)[]): string =>
+  parts.reduce((hash, part) => hash.update(part), createHash("md5")).digest("hex");
+const hmac = (key: Buffer, text: string): Buffer => createHmac("sha256", key).update(text).digest();
+
+/** Returns the function that answers each request to authenticate; with null if none is due. */
+export const authenticator = ({ user, password }: ServerAddress) => {
+  const first = `n=,r=${randomBytes(18).toString("base64")}`;
+  return (request: PgMessage): PgMessage | null => {
+    const fields = new MessageFields(request);
+    const [method, data] = [fields.int32(), fields.bytes()];
+    if (method === 0 || method === 12) return null;
+    if (method === 3) return pgMessage("p", password);
+    if (method === 5) return pgMessage("p", `md5${md5(md5(password, user), data)}`);
+    if (method === 10)
+      return pgMessage("p", "SCRAM-SHA-256", int32(first.length + 3), Buffer.from(`n,,${first}`));
+    if (method === 11) return pgMessage("p", scramProof(password, first, data.toString()));
+    throw new Error("the server asks for another authentication than a password");
+  };
+};
+
+/** The client's final message of SCRAM-SHA-256 (RFC 5802). */
+const scramProof = (password: string, first: string, challenge: string): Buffer => {
+  const [nonce, salt, rounds] = challenge.split(",").map((attribute) => attribute.slice(2));
+  const salted = pbkdf2Sync(
+    password.normalize("NFKC"),
+    Buffer.from(salt!, "base64"),
+    Number(rounds),
+    32,
+    "sha256",
+  );
+  const [key, final] = [hmac(salted, "Client Key"), `c=biws,r=${nonce}`];
+  const stored = createHash("sha256").update(key).digest();
+  const signature = hmac(stored, [first, challenge, final].join());
+  const proof = Buffer.from(key.map((byte, at) => byte ^ signature[at]!));
+  return Buffer.from(`${final},p=${proof.toString("base64")}`);
+};

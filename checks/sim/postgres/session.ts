@@ -1,0 +1,311 @@
+/**
+ * A client's backend in lockstep. Each exchange of messages takes no virtual time, unless the backend
+ * waits for a lock or sleeps: the simulation then goes on, and the timeouts run.
+ */
+import type { ServerClient, ServerEvent } from "../servers/driver.ts";
+import type { Backend } from "./backend.ts";
+import { CALL_CODE, WAKE } from "./functions.ts";
+import { replyLabel, stablePart } from "./labels.ts";
+import type { Statement } from "./rewrite.ts";
+import type { LockWait, PeerSession, Sessions } from "./sessions.ts";
+import { TIMEOUT_ERRORS, TIMEOUT_NAMES, type TimeoutName } from "./timeouts.ts";
+import { type Timeouts, timeoutsIn } from "./timeouts.ts";
+import { encodeMessages, errorMessage, executeMessages, FLUSH, isErrorMessage } from "./wire.ts";
+import { noticeFields, prepareMessage, rowsIn, SYNC, type PgMessage, pgMessage } from "./wire.ts";
+
+/** Ends a session, with a last message for its client. */
+export class SessionEnd extends Error {
+  readonly reply: PgMessage;
+
+  constructor(code: string, text: string) {
+    super(text);
+    this.reply = errorMessage(code, text, "FATAL");
+  }
+}
+
+const QUERY_CANCELED = "57014";
+/** Fails, which aborts the current transaction. */
+const INVALID = prepareMessage("", "abort the transaction");
+const ROLL_BACK = [pgMessage("f", ""), INVALID, SYNC, pgMessage("Q", "ROLLBACK")];
+const DISCARD = pgMessage("Q", "DISCARD ALL");
+
+/** Runs a statement of ours, without replacing the client's unnamed one. */
+export const hiddenMessages = (sql: string): PgMessage[] => [
+  prepareMessage("strategos", sql),
+  ...executeMessages("strategos"),
+  pgMessage("C", "Pstrategos"),
+  pgMessage("C", "Sstrategos"),
+];
+
+/** `SHOW` takes no snapshot, so `SET TRANSACTION` can still follow. */
+const SHOW_TIMEOUTS = TIMEOUT_NAMES.flatMap((name) => hiddenMessages(`SHOW strategos.${name}`));
+
+/** Statements that neither read nor write, and those that cannot commit by themselves. */
+const CONTROL = /^(?:begin|start|commit|end|rollback|abort|savepoint|release|set|reset|show|)$/;
+const DATA = /^(?:select|insert|update|delete|with|merge|begin|start)$/;
+
+export const isControl = ({ verb }: Statement): boolean => CONTROL.test(verb);
+
+/** Each message of a client but CopyData gets exactly one of these, unless there is an error. */
+const COMPLETES = "123TnCIsG";
+
+const isCall = (message: PgMessage): boolean =>
+  message.type === "N" && noticeFields(message)["C"] === CALL_CODE;
+
+export class BackendSession implements PeerSession {
+  readonly backend: Backend;
+  /** `I` outside of a transaction block, `T` in one, and `E` in a failed one. */
+  status = "I";
+  /** Whether not even an implicit transaction is open. */
+  isIdle = true;
+  readonly #sessions: Sessions;
+  readonly #client: ServerClient;
+  #timeouts: Timeouts;
+  /** Whether the session has ever set a timeout, and whether one may have changed since. */
+  #hasSetTimeouts = false;
+  #areTimeoutsStale = false;
+  #isListening = false;
+  /** When the transaction and the statement began, in µs. */
+  #began: number | null = null;
+  #sent = 0;
+  /** Runs from the first pause of a statement, since no time passes before. */
+  #statementTimer: ServerEvent | null = null;
+  #signals: Partial<Record<"cancel" | "terminate", ServerEvent>> = {};
+
+  constructor(sessions: Sessions, client: ServerClient, backend: Backend, timeouts: Timeouts) {
+    this.#sessions = sessions;
+    this.#client = client;
+    this.backend = backend;
+    this.#timeouts = timeouts;
+    sessions.open.set(backend.pid, this);
+  }
+
+  /**
+   * Sends messages, and returns the answer. After an error it ends with ReadyForQuery in any case:
+   * only then has the backend released its locks.
+   * @param statement the one that the messages execute, if any.
+   */
+  async exchange(messages: readonly PgMessage[], syncs: boolean, statement?: Statement) {
+    const sessions = this.#sessions;
+    this.#sent = sessions.tick();
+    this.#began ??= this.#sent;
+    delete this.#signals.cancel;
+    this.#isListening ||= statement?.listens === true;
+    this.#hasSetTimeouts ||= statement?.setsTimeouts === true;
+    const isData = statement !== undefined && DATA.test(statement.verb);
+    this.#areTimeoutsStale ||= this.#hasSetTimeouts && (!isData || statement.setsTimeouts);
+    if (messages.length > 0) await this.#setClock(this.#sent);
+    let answer = await this.#roundTrip(messages, syncs);
+    if (statement !== undefined && !isControl(statement) && !answer.some(isErrorMessage))
+      answer = await this.#slowDown(answer);
+    this.#statementTimer?.cancel();
+    this.#statementTimer = null;
+    if (isData && !this.isIdle) return answer;
+    sessions.commits++;
+    for (const other of sessions.open.values())
+      if (other !== this) await other.deliverNotifications();
+    if (this.#areTimeoutsStale && answer.at(-1)?.type === "Z") await this.#readTimeouts();
+    return answer;
+  }
+
+  /** Waits for the client's next write. @throws SessionEnd */
+  async idle(): Promise<void> {
+    if (this.#client.hasInput) return;
+    const name = this.isIdle ? "idle_session_timeout" : "idle_in_transaction_session_timeout";
+    const timer = this.#timer(name);
+    while (!this.#client.hasInput) {
+      if (timer?.isDue) throw new SessionEnd(...TIMEOUT_ERRORS[name]);
+      await this.#wait();
+    }
+    timer?.cancel();
+  }
+
+  /** Rolls back, and returns the backend to its initial state. */
+  async close(): Promise<void> {
+    const { backend } = this;
+    const { inbox } = backend;
+    this.#statementTimer?.cancel();
+    inbox.length = 0;
+    backend.send([...(this.isIdle ? [] : ROLL_BACK), DISCARD]);
+    while (inbox.at(-1)?.type !== "Z" || !inbox.some(({ body }) => body.equals(DISCARD.body)))
+      await backend.change();
+    inbox.length = 0;
+    this.#sessions.open.delete(backend.pid);
+    this.#sessions.database.takeBack(backend);
+    await this.#sessions.grantLocks();
+  }
+
+  /** A backend has sent all notifications of earlier commits when it answers a Sync. */
+  async deliverNotifications(): Promise<void> {
+    if (!this.#isListening || !this.isIdle) return;
+    this.backend.send([SYNC]);
+    const sent = (await this.backend.untilReady()).slice(0, -1);
+    this.#client.write(encodeMessages(sent), () => replyLabel(sent), stablePart(sent));
+  }
+
+  signal(signal: "cancel" | "terminate"): void {
+    this.#signals[signal] = this.#client.schedule(`gets the signal to ${signal}`);
+  }
+
+  async #roundTrip(messages: readonly PgMessage[], syncs: boolean): Promise<PgMessage[]> {
+    const { backend } = this;
+    const { inbox } = backend;
+    const expected = messages.filter(({ type }) => type !== "d").length;
+    this.isIdle = false;
+    backend.send([...messages, syncs ? SYNC : FLUSH]);
+    const isDone = (): boolean => {
+      if (!syncs && inbox.some(isErrorMessage)) {
+        syncs = true;
+        backend.send([SYNC]);
+      }
+      if (syncs) return inbox.some(({ type }) => type === "Z");
+      return inbox.filter(({ type }) => COMPLETES.includes(type)).length >= expected;
+    };
+    const failure = await this.#untilDone(isDone);
+    while (!isDone()) await backend.change();
+    const answer = inbox.splice(0).map((one) => this.#explained(one, failure));
+    for (const message of answer) this.#track(message);
+    await this.#sessions.grantLocks();
+    return answer;
+  }
+
+  /** Returns the error with which the simulation has cancelled the statement, if it has. */
+  async #untilDone(isDone: () => boolean): Promise<PgMessage | null> {
+    const { inbox, pid } = this.backend;
+    const hasNews = (): boolean => isDone() || inbox.some(isCall);
+    let failure: PgMessage | null = null;
+    while (failure === null) {
+      const call = inbox.findIndex(isCall);
+      if (call >= 0) failure = await this.#answerCall(inbox.splice(call, 1)[0]!);
+      else if (isDone()) break;
+      else {
+        // The timer only says when to ask. Whether it is blocked is the server's answer.
+        const { length } = inbox;
+        await this.backend.change(this.#sessions.open.size > 1 ? 1 : undefined);
+        const [blockers = ""] = inbox.length > length ? [] : await this.#sessions.blockersOf([pid]);
+        if (blockers !== "")
+          failure = await this.#waitForLock({
+            pid,
+            client: this.#client,
+            blockers,
+            hasNews,
+            grant: null,
+          });
+      }
+    }
+    return failure;
+  }
+
+  #explained(message: PgMessage, failure: PgMessage | null): PgMessage {
+    if (failure === null || !isErrorMessage(message)) return message;
+    const { C: code, W: context = "" } = noticeFields(message);
+    if (code !== QUERY_CANCELED) return message;
+    if (/^PL\/pgSQL function (?!strategos\.)/m.test(context))
+      this.#sessions.host.assume("no PL/pgSQL handler catches a deadlock or a lock timeout");
+    return failure;
+  }
+
+  #track({ type, body }: PgMessage): void {
+    if (type === "Z") this.status = body.toString();
+    // Within a pipeline the status is unknown, and `I` is the one that takes more steps.
+    else if (type === "C" && /^(?:COMMIT|ROLLBACK)/.test(body.toString())) this.status = "I";
+    this.isIdle = type === "Z" && this.status === "I";
+    if (this.isIdle) this.#began = null;
+  }
+
+  async #waitForLock(wait: LockWait): Promise<PgMessage | null> {
+    const sessions = this.#sessions;
+    const limit = this.#timer("lock_timeout");
+    let check = this.#timer("deadlock_timeout");
+    let isGranted = false;
+    try {
+      await sessions.beginWait(wait);
+      for (; wait.grant?.isDue !== true; await this.#wait()) {
+        if (wait.grant !== null) continue;
+        const failure = this.#interruption();
+        if (failure !== null) return failure;
+        if (limit?.isDue) return errorMessage(...TIMEOUT_ERRORS.lock_timeout);
+        if (check?.isDue !== true) continue;
+        check = null;
+        if (await sessions.isDeadlocked(wait.pid))
+          return errorMessage(...TIMEOUT_ERRORS.deadlock_timeout);
+      }
+      await this.#setClock(sessions.tick());
+      isGranted = true;
+      return null;
+    } finally {
+      for (const event of [limit, check, wait.grant]) event?.cancel();
+      if (!isGranted) await sessions.cancel(wait.pid);
+      sessions.endWait(wait);
+    }
+  }
+
+  /** Serves a function of `functions.ts`. */
+  async #answerCall(notice: PgMessage): Promise<PgMessage | null> {
+    const [sessions, { pid }] = [this.#sessions, this.backend];
+    const [name, argument] = noticeFields(notice)["M"]!.split(" ");
+    if (name === "cancel" || name === "terminate")
+      sessions.open.get(Number(argument))?.signal(name);
+    if (name !== "sleep") return null;
+    let failure: PgMessage | null = errorMessage(QUERY_CANCELED, "");
+    try {
+      await sessions.grantLocks();
+      failure = await this.#pauseFor(Math.max(0, Number(argument)), "wakes from pg_sleep");
+      return failure;
+    } finally {
+      await this.#setClock(sessions.tick());
+      await (failure === null
+        ? sessions.database.control.query(WAKE, [String(pid)])
+        : sessions.cancel(pid));
+    }
+  }
+
+  /** The fault `slowStatement`: the statement has its snapshot and its locks, but does not end. */
+  async #slowDown(answer: PgMessage[]): Promise<PgMessage[]> {
+    const ms = answer.at(-1)?.type === "G" ? 0 : this.#client.slowness();
+    const failure = ms > 0 ? await this.#pauseFor(ms, "ends its slow statement") : null;
+    if (failure === null) return answer;
+    const ready = (await this.#roundTrip([INVALID], true)).at(-1)!;
+    return [...answer.filter(({ type }) => "123".includes(type)), failure, ready];
+  }
+
+  async #pauseFor(ms: number, label: string): Promise<PgMessage | null> {
+    const end = this.#client.schedule(label, ms);
+    while (this.#interruption() === null && !end.isDue) await this.#wait();
+    end.cancel();
+    return this.#interruption();
+  }
+
+  /** The error that ends the current statement, if its time is up or it was cancelled. */
+  #interruption(): PgMessage | null {
+    this.#statementTimer ??= this.#timer("statement_timeout");
+    if (this.#statementTimer?.isDue) return errorMessage(...TIMEOUT_ERRORS.statement_timeout);
+    if (this.#signals.cancel?.isDue !== true) return null;
+    return errorMessage(QUERY_CANCELED, "canceling statement due to user request");
+  }
+
+  async #wait(): Promise<void> {
+    if (this.#signals.terminate?.isDue !== true) await this.#client.wait();
+    if (this.#signals.terminate?.isDue)
+      throw new SessionEnd("57P01", "terminating connection due to administrator command");
+  }
+
+  #timer(name: TimeoutName): ServerEvent | null {
+    const ms = this.#timeouts[name];
+    return ms > 0 ? this.#client.schedule(`reaches its ${name}`, ms) : null;
+  }
+
+  async #setClock(now: number): Promise<void> {
+    const { database } = this.#sessions;
+    if (database.usesClock) await database.setTimes(this.backend, now, this.#sent, this.#began!);
+  }
+
+  async #readTimeouts(): Promise<void> {
+    if (this.status === "E") return;
+    this.backend.send([...SHOW_TIMEOUTS, SYNC]);
+    this.#timeouts = timeoutsIn(rowsIn(await this.backend.untilReady()).map(([value]) => value!));
+    this.#areTimeoutsStale = false;
+    if (this.#timeouts.transaction_timeout > 0)
+      this.#sessions.host.assume("no transaction reaches its transaction_timeout");
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * The sessions of one run, as they affect each other: by locks, notifications and signals.
+ *
+ * When a lock is released, its waiters would race with each other in real time. So the backend of a
+ * waiter is stopped with SIGSTOP, and continues in a step of its own. On a server that is not ours
+ * it runs on at once, and only its answer waits for that step.
+ */
+import process from "node:process";
+import { setTimeout } from "node:timers/promises";
+import type { ServerClient, ServerEvent, ServerHost } from "../servers/driver.ts";
+import type { SqlRows } from "./backend.ts";
+import type { ScratchDatabase } from "./database.ts";
+
+/** What other sessions need of one. */
+export interface PeerSession {
+  /** Sends the client the notifications that have been committed. */
+  readonly deliverNotifications: () => Promise<void>;
+  readonly signal: (signal: "cancel" | "terminate") => void;
+}
+
+export interface LockWait {
+  readonly pid: number;
+  readonly client: ServerClient;
+  readonly blockers: string;
+  /** Whether the backend has answered, or called the driver. */
+  readonly hasNews: () => boolean;
+  /** The step in which it continues; null while it waits. */
+  grant: ServerEvent | null;
+}
+
+const BLOCKERS = `SELECT pid, unnest(pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid))
+  FROM unnest($1::int[]) pid ORDER BY 1, 2`;
+
+/** Who waits for whom, and whether that one holds the lock or is only ahead in its queue. */
+const WAITS_FOR = `WITH locks AS (SELECT pid, granted, (locktype, database, relation, page, tuple,
+    virtualxid, transactionid, classid, objid, objsubid)::text AS object FROM pg_locks)
+  SELECT pid, blocker, (blocker, true, object) IN (SELECT * FROM locks)
+  FROM locks, unnest(pg_blocking_pids(pid)) blocker WHERE NOT granted`;
+
+const isInCycle = (edges: SqlRows, pid: number): boolean => {
+  const reached = new Set<unknown>([String(pid)]);
+  for (const one of reached) for (const [from, to] of edges) if (from === one) reached.add(to);
+  return edges.some(([from, to]) => reached.has(from) && to === String(pid));
+};
+
+export class Sessions {
+  readonly database: ScratchDatabase;
+  readonly host: ServerHost;
+  /** By pid, in the order of their connection. */
+  readonly open = new Map<number, PeerSession>();
+  /** Grows whenever committed data may have changed. */
+  commits = 0;
+  readonly #waits = new Set<LockWait>();
+  #clock = { read: 0, ticks: 0 };
+
+  constructor(database: ScratchDatabase, host: ServerHost) {
+    this.database = database;
+    this.host = host;
+  }
+
+  /** The time in µs. No two readings are equal, as on a real server. */
+  tick(): number {
+    const read = Math.floor(this.host.now() * 1000);
+    this.#clock = { read, ticks: read === this.#clock.read ? this.#clock.ticks + 1 : 0 };
+    return read + this.#clock.ticks;
+  }
+
+  /** For each backend, the sessions that block it, as text. Other processes end by themselves. */
+  async blockersOf(pids: readonly number[]): Promise<string[]> {
+    const edges = await this.database.control.query(BLOCKERS, [`{${pids.join()}}`]);
+    const ours = edges.filter(([, blocker]) => this.open.has(Number(blocker)));
+    return pids.map((pid) => ours.filter(([from]) => Number(from) === pid).join());
+  }
+
+  async beginWait(wait: LockWait): Promise<void> {
+    if (this.database.cluster.isOwn) process.kill(wait.pid, "SIGSTOP");
+    else this.host.assume(`no statement overtakes one that has got its lock in ${this.host.name}`);
+    // The statement may have released one lock before it asked for this one.
+    await this.grantLocks();
+    this.#waits.add(wait);
+  }
+
+  endWait(wait: LockWait): void {
+    this.#waits.delete(wait);
+    if (this.database.cluster.isOwn) process.kill(wait.pid, "SIGCONT");
+  }
+
+  /** Schedules the step of each waiter that has got its lock. */
+  async grantLocks(): Promise<void> {
+    if (this.#waits.size === 0) return;
+    const waits = [...this.#waits];
+    const { isOwn } = this.database.cluster;
+    const blockers = await (isOwn ? this.blockersOf(waits.map(({ pid }) => pid)) : this.#settled());
+    for (const [at, wait] of waits.entries())
+      if (isOwn ? blockers[at] === "" : blockers[at] !== wait.blockers)
+        wait.grant ??= wait.client.schedule("gets its lock");
+  }
+
+  /** The server's own check, which runs on a real timer there. */
+  async isDeadlocked(pid: number): Promise<boolean> {
+    const edges = await this.database.control.query(WAITS_FOR);
+    if (!isInCycle(edges, pid)) return false;
+    const hard = edges.filter(([, , isHeld]) => isHeld === "t");
+    if (isInCycle(hard, pid)) return true;
+    throw new Error("a cycle of waits that reordering a lock's queue resolves is not simulated");
+  }
+
+  async cancel(pid: number): Promise<void> {
+    await this.database.control.query("SELECT pg_cancel_backend($1)", [String(pid)]);
+  }
+
+  /** Waits until each waiter has answered or is blocked again, in two readings that agree. */
+  async #settled(): Promise<string[]> {
+    const waits = [...this.#waits];
+    for (let before = null; ;) {
+      const hadNews = waits.map((wait) => wait.hasNews());
+      const blockers = await this.blockersOf(waits.map(({ pid }) => pid));
+      const isStill = blockers.every((one, at) => one !== "" || hadNews[at]);
+      if (isStill && blockers.join(";") === before) return blockers;
+      before = isStill ? blockers.join(";") : null;
+      if (!isStill) await setTimeout(1);
+      if (!isStill) this.commits++;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+/** The messages of PostgreSQL's wire protocol, version 3. */
+
+export interface PgMessage {
+  /** One letter; empty for the first message of a client, which has none. */
+  readonly type: string;
+  readonly body: Buffer;
+}
+
+type Part = string | Buffer;
+
+export const int16 = (value: number): Buffer => Buffer.of(value >> 8, value);
+export const int32 = (value: number): Buffer =>
+  Buffer.of(value >> 24, value >> 16, value >> 8, value);
+
+/** @param parts strings get their terminating zero. */
+export const pgMessage = (type: string, ...parts: readonly Part[]): PgMessage => ({
+  type,
+  body: Buffer.concat(
+    parts.map((one) => (typeof one === "string" ? Buffer.from(`${one}\0`) : one)),
+  ),
+});
+
+export const encodeMessages = (messages: readonly PgMessage[]): Buffer => {
+  const size = messages.reduce((sum, { type, body }) => sum + type.length + 4 + body.length, 0);
+  const bytes = Buffer.allocUnsafe(size);
+  let at = 0;
+  for (const { type, body } of messages) {
+    if (type !== "") bytes[at++] = type.charCodeAt(0);
+    at = bytes.writeInt32BE(body.length + 4, at);
+    at += body.copy(bytes, at);
+  }
+  return bytes;
+};
+
+/** Splits a stream into messages. */
+export class MessageStream {
+  #bytes: Buffer = Buffer.alloc(0);
+
+  add(bytes: Buffer): void {
+    this.#bytes = this.#bytes.length === 0 ? bytes : Buffer.concat([this.#bytes, bytes]);
+  }
+
+  /** Null until a message has arrived completely. No type is 0, but a first message starts so. */
+  next(): PgMessage | null {
+    const bytes = this.#bytes;
+    const start = bytes[0] === 0 ? 0 : 1;
+    if (bytes.length < start + 4) return null;
+    const end = start + Math.max(4, bytes.readUInt32BE(start));
+    if (bytes.length < end) return null;
+    this.#bytes = bytes.subarray(end);
+    return { type: bytes.toString("latin1", 0, start), body: bytes.subarray(start + 4, end) };
+  }
+}
+
+/** Reads the fields of a message in order. */
+export class MessageFields {
+  readonly #body: Buffer;
+  #at = 0;
+
+  constructor({ body }: PgMessage) {
+    this.#body = body;
+  }
+
+  bytes(length = this.#body.length - this.#at): Buffer {
+    return this.#body.subarray(this.#at, (this.#at += length));
+  }
+
+  text(): string {
+    return this.bytes(this.#body.indexOf(0, this.#at) + 1 - this.#at)
+      .toString()
+      .slice(0, -1);
+  }
+
+  int32(): number {
+    return this.bytes(4).readInt32BE();
+  }
+
+  /** A count of 16 bits, and so many items. */
+  list<T>(item: () => T): T[] {
+    return Array.from({ length: this.bytes(2).readUInt16BE() }, item);
+  }
+
+  /** The columns of a row, or the parameters of a statement. */
+  values(): (Buffer | null)[] {
+    return this.list(() => {
+      const length = this.int32();
+      return length < 0 ? null : this.bytes(length);
+    });
+  }
+}
+
+/** The codes of a client's first message. */
+export const OPENING = { startup: 196_608, cancel: 80_877_102, ssl: 80_877_103, gss: 80_877_104 };
+
+export const [FLUSH, SYNC] = [pgMessage("H"), pgMessage("S")];
+
+export const startupMessage = (parameters: Readonly<Record<string, string>>): PgMessage =>
+  pgMessage("", int32(OPENING.startup), ...Object.entries(parameters).flat(), "");
+
+export const startupParameters = (fields: MessageFields): Record<string, string> => {
+  const entries: [string, string][] = [];
+  for (let name = fields.text(); name !== ""; name = fields.text())
+    entries.push([name, fields.text()]);
+  return Object.fromEntries(entries);
+};
+
+/** Binds parameters as text, and executes. A portal has the name of its statement. */
+export const executeMessages = (
+  name: string,
+  parameters: readonly (string | null)[] = [],
+): [bind: PgMessage, execute: PgMessage] => {
+  const values = parameters.flatMap((one) =>
+    one === null ? [int32(-1)] : [int32(Buffer.byteLength(one)), Buffer.from(one)],
+  );
+  const bind = pgMessage("B", name, name, int16(0), int16(parameters.length), ...values, int16(0));
+  return [bind, pgMessage("E", name, int32(0))];
+};
+
+export const prepareMessage = (name: string, sql: string): PgMessage =>
+  pgMessage("P", name, sql, int16(0));
+
+/** The fields of an error or a notice, by their letters: `C` is the code, and `M` the message. */
+export const noticeFields = ({ body }: PgMessage): Partial<Record<string, string>> =>
+  Object.fromEntries(
+    body
+      .toString()
+      .split("\0")
+      .map((field) => [field.slice(0, 1), field.slice(1)]),
+  );
+
+export const errorMessage = (code: string, text: string, severity = "ERROR"): PgMessage =>
+  pgMessage("E", `S${severity}`, `V${severity}`, `C${code}`, `M${text}`, "");
+
+export const isErrorMessage = ({ type }: PgMessage): boolean => type === "E";
+
+export const rowsIn = (messages: readonly PgMessage[]): (string | null)[][] =>
+  messages
+    .filter(({ type }) => type === "D")
+    .map((row) => new MessageFields(row).values().map((value) => value?.toString() ?? null));

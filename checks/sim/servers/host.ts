@@ -1,0 +1,140 @@
+/** A host that stands for a real server in one run: it listens, and keeps the server in lockstep. */
+import { clearTimeout, setTimeout } from "node:timers";
+import { stepLimit, unendedStep } from "../guards/watchdog.ts";
+import { deepStack } from "../kernel/log.ts";
+import { EPOCH, type Incarnation, type Machine } from "../kernel/run.ts";
+import { young } from "../kernel/young.ts";
+import type { Endpoint } from "../net/endpoint.ts";
+import { listen, type Listener } from "../net/handshake.ts";
+import { describeBytes } from "../net/labels.ts";
+import { type Suspender, SimulatedClient } from "./client.ts";
+import type { RealServer, ServerHost } from "./driver.ts";
+import { type AnyDriver, type RunningServer, runningServer } from "./running.ts";
+
+export class RealHost implements ServerHost, Suspender {
+  readonly name: string;
+  readonly machine: Machine;
+  /** The number of times that the server has had control. */
+  turns = 0;
+  readonly #driver: AnyDriver;
+  readonly #running: RunningServer;
+  readonly #clients: SimulatedClient[] = [];
+  /** Holds the place of the declaration, in a traced run. */
+  readonly #declared: Error | null;
+  #connections = 0;
+  #isSuspended = false;
+
+  /** @param identity must be the same in every run, since only the first starts the server. */
+  constructor(machine: Machine, driver: AnyDriver, identity: string) {
+    const { run, name } = machine;
+    this.name = name;
+    this.machine = machine;
+    this.#driver = driver;
+    this.#running = runningServer(run.search, name, identity);
+    this.#declared = run.log && deepStack();
+    if (run.log !== null) run.log.promises ??= { created: [], resumed: [] };
+    if (this.#running.identity !== identity)
+      this.#report(`the options of ${name} differ between runs: make them constants`);
+    // A large schema takes its time, so neither has the limit of a step.
+    const prepare = async (): Promise<void> => (await this.#running.start(driver)).reset(this);
+    run.outside.push(() => this.#reporting(prepare));
+  }
+
+  get server(): RealServer<unknown[]> {
+    return this.#running.server!;
+  }
+
+  now(): number {
+    return EPOCH + this.machine.clockOffset + this.machine.monotonic();
+  }
+
+  random(): number {
+    return this.machine.incarnation?.random.next() ?? 0;
+  }
+
+  assume(text: string): void {
+    this.machine.run.assumptions.add(text);
+  }
+
+  /** The main function of each incarnation. */
+  listen(incarnation: Incarnation): void {
+    const at = { address: "0.0.0.0", port: this.#driver.port };
+    const listener = listen(incarnation, at, (endpoint) => this.#accept(endpoint)) as Listener;
+    listener.protocol = young(() => {
+      const tag = `#${++this.#connections}`;
+      const describe = this.#driver.describer?.() ?? describeBytes;
+      return (bytes: Buffer) => `${tag} ${describe(bytes)}`;
+    });
+    incarnation.onDeath.add(() =>
+      this.suspend(async () => {
+        await this.#abort();
+        await this.server.crash?.();
+      }),
+    );
+  }
+
+  /** Ends the sessions that are left after a run. */
+  end(): Promise<void> {
+    return this.#work(() => this.#abort());
+  }
+
+  suspend(work: () => Promise<void>): void {
+    this.turns++;
+    this.observe(work);
+  }
+
+  /** Like `suspend`, for work that changes nothing. */
+  observe(work: () => Promise<void>): void {
+    const { run } = this.machine;
+    run.outside.push(async () => (run.problem === null ? this.#work(work) : undefined));
+  }
+
+  assertSuspended(): void {
+    if (this.#isSuspended) return;
+    const message = `the driver of ${this.name} uses a client outside of its steps`;
+    this.#report(`${message}: await the server's answer in \`serve\``);
+    throw new Error(message);
+  }
+
+  #accept(endpoint: Endpoint): void {
+    const client = new SimulatedClient(endpoint, this, `#${this.#connections}`);
+    if (this.#connections > 1)
+      this.assume(
+        `a statement in ${this.name} runs without interleaving until it ends or blocks, and TCP ` +
+          "does not cut its reply",
+      );
+    this.#clients.push(client);
+    this.suspend(() => client.start((one) => this.server.serve(one)));
+  }
+
+  async #abort(): Promise<void> {
+    for (const client of this.#clients.splice(0)) await client.abort();
+  }
+
+  async #work(work: () => Promise<void>): Promise<void> {
+    const running = this.#running;
+    if (running.failure !== null) return;
+    let timer: NodeJS.Timeout | undefined;
+    const limit = (_: unknown, reject: (error: Error) => void): void => {
+      const cause = `${this.name} has not answered`;
+      const expire = (): void => reject((running.failure = new Error(unendedStep(cause))));
+      timer = setTimeout(expire, stepLimit());
+    };
+    this.#isSuspended = true;
+    await this.#reporting(() => Promise.race([work(), new Promise(limit)]));
+    this.#isSuspended = false;
+    clearTimeout(timer);
+  }
+
+  async #reporting(work: () => Promise<unknown>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.#report((error as Error | null)?.message ?? String(error));
+    }
+  }
+
+  #report(message: string): void {
+    this.machine.run.report(message, this.name, this.#declared);
+  }
+}

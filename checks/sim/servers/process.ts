@@ -1,0 +1,105 @@
+/** Runs a server's program in a temporary folder, for as long as this process lives. */
+import { spawn } from "node:child_process";
+import { accessSync, chownSync, constants, mkdtempSync, statSync } from "node:fs";
+import type { Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import process from "node:process";
+import { setTimeout } from "node:timers/promises";
+import { quoted } from "../../base/text.ts";
+
+/** PostgreSQL refuses to run as root, and no server of a test needs that power. */
+const NOBODY = 65_534;
+/** The path of a Unix socket has about 100 bytes. */
+const MAX_PARENT_LENGTH = 60;
+const MAX_LOG_LENGTH = 2_000;
+const START = { timeout: 120_000, interval: 10 };
+
+/** The first of some folders, or else of the path, that has a program; null if none has. */
+export const folderOfProgram = (program: string, others: readonly string[] = []): string | null => {
+  const has = (folder: string): boolean => {
+    try {
+      accessSync(join(folder, program), constants.X_OK);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+  return [...(process.env["PATH"] ?? "").split(delimiter), ...others].find(has) ?? null;
+};
+
+const isOpenToAll = (folder: string): boolean =>
+  (statSync(folder).mode & 1) === 1 && (folder === dirname(folder) || isOpenToAll(dirname(folder)));
+
+export interface ServerProgram {
+  /** The command that prepares the folder, and that of the server. Both run in the folder. */
+  readonly setup: readonly string[];
+  readonly command: (folder: string) => readonly string[];
+  /** The signal that ends it at once. */
+  readonly signal: "QUIT" | "KILL";
+  /** Rejects until the server answers. */
+  readonly probe: (folder: string) => Promise<unknown>;
+}
+
+/**
+ * A shell supervises the server. Its input ends however this process does, even by SIGKILL, and it
+ * then stops the server and removes the folder.
+ * @returns the folder, once the server answers.
+ */
+const startProgram = async (program: ServerProgram): Promise<string> => {
+  const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
+  const isUsable = tmpdir().length <= MAX_PARENT_LENGTH && (!user || isOpenToAll(tmpdir()));
+  const folder = mkdtempSync(join(isUsable ? tmpdir() : "/tmp", "strategos-server-"));
+  if (user) chownSync(folder, user.uid, user.gid);
+  const command = program.command(folder);
+  const script = `trap '' PIPE
+    if ${program.setup.map(quoted).join(" ")} </dev/null >/dev/null; then
+      ${command.map(quoted).join(" ")} </dev/null &
+    fi
+    exec >/dev/null 2>&1
+    read -r _; kill -${program.signal} $!; wait; rm -rf ${quoted(folder)}`;
+  // Without the user's variables, such as PGPORT or a locale that is not installed.
+  const env = { PATH: process.env["PATH"], LC_ALL: "C" };
+  const child = spawn("/bin/sh", ["-c", `exec 2>&1; ${script}`], {
+    cwd: folder,
+    env,
+    detached: true,
+    stdio: ["pipe", "pipe", "ignore"],
+    ...user,
+  });
+  let [log, hasEnded] = ["", false];
+  const note = (text: unknown): void => void (log = `${log}${String(text)}`.slice(-MAX_LOG_LENGTH));
+  child.on("error", note).unref();
+  child.stdout.on("data", note).on("close", () => (hasEnded = true));
+  for (const pipe of [child.stdin, child.stdout]) (pipe as Socket).unref();
+  for (let waited = 0; waited < START.timeout; waited += START.interval) {
+    const isUp = await program.probe(folder).then(
+      () => true,
+      () => false,
+    );
+    if (isUp) return folder;
+    if (hasEnded) break;
+    await setTimeout(START.interval);
+  }
+  child.stdin.destroy();
+  throw new Error(`${command[0]} did not start: ${log.trim()}`);
+};
+
+/** Lends servers of one kind, each to one search at a time. They are slow to start, so they stay. */
+export class ServerPool {
+  readonly #idle: string[] = [];
+  readonly #program: () => ServerProgram;
+
+  constructor(program: () => ServerProgram) {
+    this.#program = program;
+  }
+
+  /** @returns the server's folder. */
+  async take(): Promise<string> {
+    return this.#idle.pop() ?? startProgram(this.#program());
+  }
+
+  giveBack(folder: string): void {
+    this.#idle.push(folder);
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Lets properties read a real server synchronously. A query without a current answer suspends the
+ * run and stops the predicate, which is called again once the answer is there.
+ */
+import { Refusal } from "../kernel/run.ts";
+import type { RealHost } from "./host.ts";
+
+/** Stops a predicate. Catching it changes nothing. */
+const NO_ANSWER = new Refusal("the server has not answered yet");
+
+/** A predicate whose query differs in each call would never get its answer. */
+const MAX_QUERIES = 500;
+
+/** The evaluation of one predicate. */
+export interface QueryReading {
+  /** Cleared if a query had no answer, so that the predicate's result means nothing. */
+  isComplete: boolean;
+  /** The answers that it got, by their queries. */
+  readonly answers: Map<string, unknown>;
+}
+
+interface Answer {
+  readonly version: number | string;
+  readonly value: unknown;
+  readonly error?: Error;
+}
+
+const textOf = (query: readonly unknown[]): string =>
+  query.map((part) => (typeof part === "string" ? part : JSON.stringify(part, whole))).join(" ");
+
+const whole = (_: string, value: unknown): unknown =>
+  typeof value === "bigint" ? String(value) : value;
+
+export class Queries {
+  readonly #host: RealHost;
+  readonly #answers = new Map<string, Answer>();
+  #asked = { step: 0, count: 0 };
+
+  constructor(host: RealHost) {
+    this.#host = host;
+  }
+
+  read(query: unknown[], reading: QueryReading): unknown {
+    const host = this.#host;
+    const { server, machine, name, turns } = host;
+    const { run } = machine;
+    if (server.query === undefined) throw new Error(`the driver of ${name} has no \`query\``);
+    const key = JSON.stringify(query, whole);
+    const version = server.version?.(...query) ?? `${turns} ${run.now} ${machine.clockOffset}`;
+    const known = this.#answers.get(key);
+    const current = known?.version === version ? known : undefined;
+    if (current?.error !== undefined) throw new Error(current.error.message);
+    if (current?.value !== undefined) {
+      if (run.log !== null) reading.answers.set(textOf(query), current.value);
+      return structuredClone(current.value);
+    }
+    if (this.#asked.step !== run.steps) this.#asked = { step: run.steps, count: 0 };
+    if (++this.#asked.count > MAX_QUERIES)
+      throw new Error(`more than ${MAX_QUERIES} different queries in one state`);
+    reading.isComplete = false;
+    if (current !== undefined)
+      host.assume(`the properties hold while a lock in ${name} blocks their queries`);
+    else
+      host.observe(async () => {
+        const answer = await server.query!(...query).then(
+          (value) => ({ version, value }),
+          (error: Error) => ({ version, value: undefined, error }),
+        );
+        this.#answers.set(key, answer);
+      });
+    throw NO_ANSWER;
+  }
+}
