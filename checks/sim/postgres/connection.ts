@@ -6,7 +6,7 @@ import { bufferOf } from "../servers/client.ts";
 import type { ServerClient } from "../servers/driver.ts";
 import { SqlError } from "./backend.ts";
 import { replyLabel, sqlLabel, stablePart } from "./labels.ts";
-import type { Statement } from "./rewrite.ts";
+import type { Statement } from "./statement.ts";
 import { hiddenMessages, isControl, BackendSession, SessionEnd } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 import { withVirtualTimeouts } from "./timeouts.ts";
@@ -105,9 +105,15 @@ export class PostgresConnection {
         this.#statements.set(name, statement);
         return void this.#pending.push(pgMessage("P", name, statement.sql, fields.bytes()));
       }
-      case "B":
-        this.#portals.set(fields.text(), this.#statements.get(fields.text()));
+      case "B": {
+        const [portal, statement] = [fields.text(), this.#statements.get(fields.text())];
+        this.#portals.set(portal, statement);
+        if (statement?.sql.includes("set_config") && message.body.includes("_timeout"))
+          this.#sessions.host.assume(
+            `no timeout expires that is set by: ${sqlLabel(statement.text)}`,
+          );
         return void this.#pending.push(message);
+      }
       case "D":
       case "C":
         return void this.#pending.push(message);

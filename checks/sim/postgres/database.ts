@@ -7,7 +7,7 @@ import { Baseline } from "./baseline.ts";
 import type { Cluster } from "./cluster.ts";
 import { CREATE_FUNCTIONS, createSequencesSql, SET_TIMES } from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
-import { rewritten, type Statement } from "./rewrite.ts";
+import { type Statement, statementOf } from "./statement.ts";
 import { TIMEOUT_NAMES, withVirtualTimeouts } from "./timeouts.ts";
 import { splitStatements } from "./tokens.ts";
 
@@ -39,6 +39,7 @@ export class ScratchDatabase {
   hasVolatileCode = false;
   readonly #scripts: readonly string[];
   readonly #statements = new Map<string, Statement>();
+  readonly #observations = new Map<string, Statement>();
   /** Starting a backend takes longer than a run, so they are reused. A key has their parameters. */
   #backends: { readonly key: string; readonly backend: Backend; isLent: boolean }[] = [];
   #observer: Backend | null = null;
@@ -96,7 +97,7 @@ export class ScratchDatabase {
 
   /** A statement of a client. @throws if it would leave the database. */
   prepare(text: string): Statement {
-    const statement = this.#rewritten(text);
+    const statement = this.#statementOf(text);
     if (!this.#used.has(statement)) this.#nameAssumptions(statement);
     this.#used.add(statement);
     return statement;
@@ -129,10 +130,11 @@ export class ScratchDatabase {
 
   /** A statement of a property, which `observe` runs. */
   observation(text: string): Statement {
-    if (!text.includes(";")) return this.#rewritten(text);
-    const [{ sql = "" } = {}, second] = splitStatements(text);
-    if (second !== undefined) throw new Error("a query is one statement");
-    return this.#rewritten(sql);
+    return getOrCreate(this.#observations, text, () => {
+      const [{ sql = "" } = {}, second] = splitStatements(text);
+      if (second !== undefined) throw new Error("a query is one statement");
+      return this.#statementOf(sql);
+    });
   }
 
   /** Returns the rows as JSON; undefined if a transaction has locked their table. */
@@ -167,7 +169,7 @@ export class ScratchDatabase {
     const script = given.replace(/^\uFEFF/, "").replaceAll(/^\\(?:un)?restrict .*/gm, "");
     for (const { sql, start } of splitStatements(script))
       try {
-        const statement = this.#rewritten(sql);
+        const statement = this.#statementOf(sql);
         if (statement.verb === "copy")
           throw new Error("COPY is not supported here: use INSERT, as pg_dump --inserts does");
         await loader.run(statement.sql);
@@ -182,9 +184,9 @@ export class ScratchDatabase {
     await loader.run("COMMIT");
   }
 
-  #rewritten(text: string): Statement {
+  #statementOf(text: string): Statement {
     if (this.#statements.size >= MAX_STATEMENTS) this.#statements.clear();
-    const statement = getOrCreate(this.#statements, text, () => rewritten(text));
+    const statement = getOrCreate(this.#statements, text, () => statementOf(text));
     if (statement.escapes || (statement.changesRoles && !this.cluster.isOwn))
       throw new Error(`this statement reaches beyond the world's database: ${sqlLabel(text)}`);
     this.usesClock ||= statement.usesClock;

@@ -6,7 +6,7 @@ import type { ServerClient, ServerEvent } from "../servers/driver.ts";
 import type { Backend } from "./backend.ts";
 import { CALL_CODE, WAKE } from "./functions.ts";
 import { replyLabel, stablePart } from "./labels.ts";
-import type { Statement } from "./rewrite.ts";
+import type { Statement } from "./statement.ts";
 import type { LockWait, PeerSession, Sessions } from "./sessions.ts";
 import { TIMEOUT_ERRORS, TIMEOUT_NAMES, type TimeoutName } from "./timeouts.ts";
 import { type Timeouts, timeoutsIn } from "./timeouts.ts";
@@ -31,10 +31,10 @@ const DISCARD = pgMessage("Q", "DISCARD ALL");
 
 /** Runs a statement of ours, without replacing the client's unnamed one. */
 export const hiddenMessages = (sql: string): PgMessage[] => [
-  prepareMessage("strategos", sql),
-  ...executeMessages("strategos"),
   pgMessage("C", "Pstrategos"),
   pgMessage("C", "Sstrategos"),
+  prepareMessage("strategos", sql),
+  ...executeMessages("strategos"),
 ];
 
 /** `SHOW` takes no snapshot, so `SET TRANSACTION` can still follow. */
@@ -100,11 +100,11 @@ export class BackendSession implements PeerSession {
       answer = await this.#slowDown(answer);
     this.#statementTimer?.cancel();
     this.#statementTimer = null;
+    if (this.#areTimeoutsStale && answer.at(-1)?.type === "Z") await this.#readTimeouts();
     if (isData && !this.isIdle) return answer;
     sessions.commits++;
     for (const other of sessions.open.values())
       if (other !== this) await other.deliverNotifications();
-    if (this.#areTimeoutsStale && answer.at(-1)?.type === "Z") await this.#readTimeouts();
     return answer;
   }
 

@@ -1,0 +1,79 @@
+/** What the driver must know about a statement, as far as its words tell. */
+import { rewriteSql } from "./rewrite.ts";
+
+export interface Statement {
+  /** As the user has written it. */
+  readonly text: string;
+  /** As the server gets it. */
+  readonly sql: string;
+  /** Its first word, in lower case. */
+  readonly verb: string;
+  /** Whether it defines code that later statements run: a function, a view or a rule. */
+  readonly isRoutine: boolean;
+  readonly usesClock: boolean;
+  readonly setsTimeouts: boolean;
+  readonly listens: boolean;
+  /** Whether it reads the server's own state, such as OIDs, which may differ between runs. */
+  readonly readsCatalog: boolean;
+  /** The tables that it names for an insert or an update, in lower case. */
+  readonly writes: readonly string[];
+  readonly mayChangeSchema: boolean;
+  /** Whether the code that it defines or holds may change the schema. */
+  readonly mayRunDdl: boolean;
+  readonly changesRoles: boolean;
+  /** Whether it would reach beyond the database, or outlive its session. */
+  readonly escapes: boolean;
+  /** What it uses that does not follow the simulation. */
+  readonly uncontrolled: readonly string[];
+}
+
+// These patterns see the words of `rewriteSql`, with single spaces between them.
+
+/** Matches any of some commands at the start of a statement, also of one in a routine. */
+const command = (...patterns: readonly RegExp[]): RegExp => {
+  const any = patterns.map(({ source }) => source).join("|");
+  return new RegExp(String.raw`(?:^|(?:[;']|\b(?:begin|then|else|loop)) )(?:${any})(?: |$)`);
+};
+
+const OUTSIDE_COMMAND = command(
+  /(?:create|alter|drop) (?:database|tablespace|subscription|server)/,
+  /alter system|prepare transaction/,
+  /copy (?![^;]* (?:stdin|stdout)\b)[^;]*'/,
+);
+const OUTSIDE_CALL =
+  /\b(?:dblink\w*|lo_(?:im|ex)port|pg_read(?:_binary)?_file|pg_ls_\w+|pg_reload_conf|pg_create_\w+_slot) \(/;
+const ROLES = command(
+  /(?:create|alter|drop) (?:role|user|group)|(?:reassign|drop) owned/,
+  /(?:grant|revoke)(?![^;]* on (?!(?:database|tablespace|parameter) ))/,
+);
+const DDL =
+  /\b(?:create|alter|drop|grant|revoke|refresh|comment on|analyze|cluster|reindex|lo_\w+)\b|^select .*\binto\b/;
+const ROUTINE = /^create (?:or replace )?(?:recursive )?(?:function|procedure|view|rule)\b/;
+const WRITE = /\b(?:into|update|copy|truncate) (?:table )?(?:only )?(?:\S+ \. )?(\S+)/g;
+const CATALOG =
+  /\bpg_(?!advisory|try_advisory|notify|sleep)|\b(?:oid|regclass|regtype|last_value)\b/;
+const UNCONTROLLED =
+  /'[a-z]+'|\b(?:gen_salt|uuid_generate_v1\w*|uuidv7|pg_sleep_until|txid_current|pg_current_xact_id|pg_backend_pid|tablesample|synchronous_commit)\b|\bage(?= \( [^,]*?\))/g;
+
+export const statementOf = (text: string): Statement => {
+  const { sql, words: list, usesClock, timeouts, hiddenTimeouts } = rewriteSql(text);
+  const [words, verb = ""] = [list.join(" "), list[0]];
+  const isRoutine = ROUTINE.test(words);
+  const hasDdl = DDL.test(list.slice(1).join(" ")) || list.includes("execute");
+  return {
+    text,
+    sql,
+    verb,
+    isRoutine,
+    usesClock,
+    setsTimeouts: timeouts.size > 0,
+    listens: list.includes("listen"),
+    readsCatalog: CATALOG.test(words),
+    writes: [...words.matchAll(WRITE)].map(([, table]) => table!),
+    mayChangeSchema: DDL.test(words),
+    mayRunDdl: (isRoutine || verb === "do") && hasDdl,
+    changesRoles: ROLES.test(words),
+    escapes: OUTSIDE_COMMAND.test(words) || OUTSIDE_CALL.test(words),
+    uncontrolled: [...new Set([...hiddenTimeouts, ...(words.match(UNCONTROLLED) ?? [])])],
+  };
+};

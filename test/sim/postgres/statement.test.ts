@@ -1,0 +1,70 @@
+import { describe, expect, it } from "vitest";
+import { statementOf } from "../../../checks/sim/postgres/statement.ts";
+import { splitStatements } from "../../../checks/sim/postgres/tokens.ts";
+
+describe("a script", () => {
+  it.for([
+    "SELECT ';', 'it''s;', E'\\';', \";\"",
+    "SELECT $$;$$, $a$ $$; $a$, x$y$",
+    "SELECT 1 /* ; /* ; */ ; */ -- ;\n",
+    "CREATE RULE r AS ON INSERT TO t DO (NOTIFY a; NOTIFY b)",
+    "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; SELECT 2; END",
+    `SELECT '${"''".repeat(1_000_000)}'`,
+  ])("is split after statement %#, and not within it", (sql) => {
+    expect(splitStatements(`;${sql}; END;; -- done`).map((one) => one.sql)).toEqual([sql, "END"]);
+  });
+});
+
+describe("a statement", () => {
+  it.for([
+    ["SELECT NOW (), pg_catalog.now()", "SELECT strategos.now (), strategos.now()"],
+    [
+      "SELECT CURRENT_DATE, localtime(2)",
+      'SELECT strategos."current_date"(), strategos."localtime"(2)',
+    ],
+    ["SELECT public.uuid_generate_v4()", "SELECT strategos.uuid_generate_v4()"],
+    ["SET LOCAL lock_timeout = 5", "SET LOCAL strategos.lock_timeout = 5"],
+    [
+      "SELECT set_config('lock_timeout', $1, true)",
+      "SELECT set_config('strategos.lock_timeout', $1, true)",
+    ],
+    [
+      "DO $x$ BEGIN EXECUTE 'SELECT now(), ''now()'''; END $x$",
+      "DO $x$ BEGIN EXECUTE 'SELECT strategos.now(), ''now()'''; END $x$",
+    ],
+  ])("%s goes to the simulation", ([text, sql]) => {
+    expect(statementOf(text!).sql).toBe(sql);
+  });
+
+  it.for([
+    "SELECT 'now()', $$now()$$, app.now(), now, t.current_date, \"current_date\" -- now()",
+    "CREATE FUNCTION now() RETURNS int LANGUAGE sql AS $$ SELECT 1 $$",
+    "UPDATE settings SET lock_timeout = 5 WHERE name = 'lock_timeout'",
+    "INSERT INTO settings VALUES (1) ON CONFLICT (id) DO UPDATE SET lock_timeout = 5",
+  ])("%s stays as it is", (text) => {
+    expect(statementOf(text).sql).toBe(text);
+  });
+
+  it.for([
+    ["drop /* it */ DATABASE other", true],
+    ["ALTER SYSTEM SET port = 1", true],
+    ["COPY t TO '/file'", true],
+    ["COPY t FROM PROGRAM $$true$$", true],
+    ["DO $$ BEGIN PERFORM dblink('other', ''); END $$", true],
+    ["COPY (SELECT extract(day FROM '2020-01-01'::date)) TO STDOUT", false],
+    ["ALTER TABLE t DROP server", false],
+    ["SELECT 'DROP DATABASE other'", false],
+  ] as const)("%s leaves the database: %s", ([text, escapes]) => {
+    expect(statementOf(text).escapes).toBe(escapes);
+  });
+
+  it.for([
+    ["CREATE ROLE app", true],
+    ["GRANT admin TO app", true],
+    ["GRANT SELECT ON t TO app", false],
+    ["ALTER TABLE t DROP role", false],
+    ["SELECT 1 FROM a JOIN parameter ON parameter.id = a.id", false],
+  ] as const)("%s changes the server's roles: %s", ([text, changes]) => {
+    expect(statementOf(text).changesRoles).toBe(changes);
+  });
+});
