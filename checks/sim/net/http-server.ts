@@ -42,7 +42,7 @@ const simulated = (Real: typeof http.Server<typeof http.IncomingMessage>) =>
 const Server = simulated(http.Server);
 type Server = InstanceType<typeof Server>;
 
-export const HttpsServer = simulated(https.Server as typeof http.Server);
+export const HttpsServer = simulated(https.Server);
 Object.assign(HttpsServer.prototype, WITHOUT_CERTIFICATES);
 
 const STORE_HEADER: () => void = Reflect.get(http.OutgoingMessage.prototype, "_storeHeader");

@@ -161,7 +161,7 @@ const shakeHands = (socket: TLSSocket, unread?: Buffer): void => {
   const endpoint = socket._handle!;
   const { isServer = false, servername = "", ALPNProtocols } = socket._tlsOptions;
   // A real server has no TLS behind the simulated network, and its port takes clients of both kinds.
-  if (Reflect.get(endpoint, "describe"))
+  if (endpoint.describe !== null)
     return endpoint.soon("poll", "TLS connects", () => {
       if (!socket.destroyed) establish(socket, servername, false);
     });

@@ -114,10 +114,6 @@ const SCRIPTS: Record<string, Script> = {
         .on("response", () => controller.abort());
     },
   ),
-  "a body that is shorter than announced": between(
-    (stream) => (stream.respond({ "content-length": 5 }), stream.end()),
-    async (session) => (await historyOf(session.request())).slice(-3),
-  ),
   "a timeout": between(
     () => {},
     (session) => {
@@ -135,9 +131,9 @@ const SCRIPTS: Record<string, Script> = {
     },
   ),
   "headers with several values": between(
-    (stream, { ":authority": _, ...headers }) => {
+    (stream, headers) => {
       stream.respond({ "set-cookie": "a", long: "x".repeat(300), "X-Two": ["1", "2"] });
-      stream.end(JSON.stringify(headers));
+      stream.end(JSON.stringify({ ...headers, ":authority": undefined }));
     },
     async (session) => [
       thrownBy(() => session.request({ connection: "close" })),
@@ -220,6 +216,15 @@ const SCRIPTS: Record<string, Script> = {
 
 test.each(Object.entries(SCRIPTS))("as in Node: %s", (_, script) => expectSame(script));
 
+// Node 24 hangs here, so the result is that of Node 20.
+test("a body that is shorter than announced is a protocol error", async () => {
+  const short = between(
+    (stream) => (stream.respond({ "content-length": 5 }), stream.end()),
+    async (session) => (await historyOf(session.request())).slice(-3),
+  );
+  expect(await simulated(short)).toEqual(["error ERR_HTTP2_STREAM_ERROR", "close ", "code 1"]);
+});
+
 test("server push is refused", async () => {
   const pushing = exchange((stream) => stream.pushStream({}, () => {}));
   await expect(simulated(pushing)).rejects.toThrow("pushStream is not simulated");
@@ -233,9 +238,9 @@ const doubling = (isAnswered: boolean) =>
     const answers = new Map<number, string>();
     w.host("api", async (host) => {
       const { createSecureServer } = await http2Of(host);
-      createSecureServer({}, async (request, response) => {
+      createSecureServer({}, (request, response) => {
         response.addTrailers({ "grpc-status": "0" });
-        response.end(String(2 * Number(await text(request))));
+        void text(request).then((body) => response.end(String(2 * Number(body))));
       }).listen(443);
     });
     w.host("app", { start: 50 }, async (host) => {

@@ -1,21 +1,22 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { TLSSocket } from "node:tls";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { faultFreeReport } from "../../support/worlds.ts";
 import { eventsOf, expectSame, HOST, type Kit, type Script, simulated } from "./both.ts";
 
-/** A key and its self-signed certificate, in one text. */
-const pem = execFileSync(
-  "openssl",
-  `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=api
-  -addext subjectAltName=DNS:api,IP:${HOST}`.split(/\s+/),
-  { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] },
-);
-const KEYS = { key: pem, cert: pem };
+const cwd = mkdtempSync(join(inject("folders"), "tls-"));
+const SELF_SIGN = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert
+  -subj /CN=api -addext subjectAltName=DNS:api,IP:${HOST}`;
+execFileSync("openssl", SELF_SIGN.split(/\s+/), { cwd, stdio: "ignore" });
+
+const pem = readFileSync(join(cwd, "cert"));
+const KEYS = { key: readFileSync(join(cwd, "key")), cert: pem };
 const TRUST = { ca: pem, host: HOST };
 
 const codeOf = async (emitter: NodeJS.EventEmitter, event = "error"): Promise<unknown> =>

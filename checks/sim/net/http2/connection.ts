@@ -9,7 +9,7 @@ import { deepStack } from "../../kernel/log.ts";
 import { type Incarnation, TICK } from "../../kernel/run.ts";
 import { ACK, decodeFields, decodeFrames, encodeFields, encodeFrame } from "./frames.ts";
 import { END_HEADERS, END_STREAM, FRAME, H2_ERROR, type H2Frame } from "./frames.ts";
-import { PREFACE, uint32s } from "./frames.ts";
+import { isRoutine, PREFACE, uint32s } from "./frames.ts";
 
 const INITIAL_WINDOW = 65_535;
 /** The streams that a client opens before it knows the server's limit. */
@@ -74,7 +74,8 @@ export class H2Connection {
   lastId = 0;
   localWindow = INITIAL_WINDOW;
   remoteWindow = INITIAL_WINDOW;
-  refusesStreams = false;
+  /** After a GOAWAY, later streams than this are ignored. */
+  lastAllowed = Infinity;
   readonly #flows = new Map<number, Flow>();
   readonly #incarnation: Incarnation;
   readonly #socket: Duplex;
@@ -249,15 +250,15 @@ export class H2Connection {
 
   /** As in Node, ticks and microtasks run after each frame that a stream may notice. */
   #readOn(): void {
-    const isSilent = ({ type }: H2Frame): boolean =>
-      type === FRAME.settings || type === FRAME.window;
-    for (let frame; !this.#isOver && (frame = this.#inbox.shift());) {
-      this.#handle(frame);
-      this.#owner.onActivity();
-      if (isSilent(frame) || this.#inbox.length === 0) continue;
+    const end = this.#inbox.findIndex((frame) => !isRoutine(frame)) + 1;
+    const frames = this.#inbox.splice(0, end || this.#inbox.length);
+    // Scheduled first, since a listener may throw.
+    if (this.#inbox.length > 0) {
       const task = taskOf("poll", "HTTP/2 reads on", () => this.#readOn());
-      return void this.#incarnation.schedule(TICK, { ...task, continues: true });
+      this.#incarnation.schedule(TICK, { ...task, continues: true });
     }
+    for (const frame of frames) if (!this.#isOver) this.#handle(frame);
+    this.#owner.onActivity();
   }
 
   #handle(frame: H2Frame): void {
@@ -298,7 +299,7 @@ export class H2Connection {
 
   #accept(frame: H2Frame): void {
     const { id, flags } = frame;
-    if (this.refusesStreams) return;
+    if (id > this.lastAllowed) return;
     this.lastId = id;
     if (this.#flows.size >= this.local.maxConcurrentStreams!)
       return this.send(FRAME.reset, 0, id, uint32s(H2_ERROR.refused));

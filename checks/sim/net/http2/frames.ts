@@ -46,6 +46,10 @@ export const encodeFrame = (type: number, flags: number, id: number, payload: Bu
   return Buffer.concat([head, payload]);
 };
 
+/** Whether a frame only maintains the connection. */
+export const isRoutine = ({ type }: H2Frame): boolean =>
+  type === FRAME.settings || type === FRAME.window;
+
 export const uint32s = (...numbers: number[]): Buffer => {
   const bytes = Buffer.alloc(4 * numbers.length);
   for (const [at, number] of numbers.entries()) bytes.writeUInt32BE(number, 4 * at);
@@ -106,8 +110,6 @@ export const describeFrames = (bytes: Buffer): string | null => {
   const { frames, rest } = decodeFrames(bytes.subarray(hasPreface ? PREFACE.length : 0));
   const texts = frames.map(describeFrame);
   if (rest.length > 0 || frames.length === 0 || texts.includes(null)) return null;
-  const isRoutine = ({ type }: H2Frame): boolean =>
-    type === FRAME.settings || type === FRAME.window;
   if (frames.every(isRoutine)) return `HTTP/2 ${[...new Set(texts)].join(", ")}`;
   let [label, latest] = ["", -1];
   for (const [at, frame] of frames.entries()) {

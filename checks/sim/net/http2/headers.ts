@@ -2,7 +2,7 @@
 import http2 from "node:http2";
 import { nodeError } from "../errors.ts";
 
-export type H2Headers = Record<string | symbol, unknown>;
+export type H2Headers = Record<string | symbol, string | number | string[] | undefined>;
 
 /** The pseudo-headers that each kind of message may have. */
 const PSEUDO = {

@@ -214,8 +214,10 @@ export class Http2Session extends EventEmitter {
     const [payload = Buffer.alloc(8), callback] = args.length === 1 ? [undefined, args[0]] : args;
     if (payload.byteLength !== 8)
       throw nodeError("ERR_HTTP2_PING_LENGTH", "HTTP2 ping payload must be 8 bytes", RangeError);
-    if (!this.destroyed && (this.connecting || this.closed))
-      return void process.nextTick(callback, pingCancelled());
+    if (!this.destroyed && (this.connecting || this.closed)) {
+      process.nextTick(callback, pingCancelled());
+      return undefined;
+    }
     this.#whenConnected((connection) => connection.send(FRAME.ping, 0, 0, payload));
     this.#pings.push({ since: this.#parent.incarnation.machine.monotonic(), callback });
     return true;
@@ -223,8 +225,8 @@ export class Http2Session extends EventEmitter {
 
   goaway(code = 0, lastId = 0, data: Uint8Array = Buffer.alloc(0)): void {
     this.#whenConnected((connection) => {
-      const head = uint32s(lastId > 0 ? lastId : connection.lastId, code);
-      connection.refusesStreams = true;
+      connection.lastAllowed = lastId > 0 ? lastId : connection.lastId;
+      const head = uint32s(connection.lastAllowed, code);
       connection.send(FRAME.goaway, 0, 0, Buffer.concat([head, data]));
     });
   }
@@ -285,9 +287,7 @@ export class Http2Session extends EventEmitter {
 
   destroy(reason: Error | number | null = H2_ERROR.none, given?: number): void {
     if (this.destroyed) return;
-    const isCode = typeof reason === "number";
-    const code = isCode ? reason : (given ?? (reason ? H2_ERROR.internal : H2_ERROR.none));
-    const error = isCode ? (reason && sessionError(reason)) || undefined : (reason ?? undefined);
+    const [error, code] = causeOf(reason, given);
     this.destroyed = true;
     this.#destroyCode = code;
     this.#timer.set(0);
@@ -311,6 +311,12 @@ export class Http2Session extends EventEmitter {
     socket.end(() => this.closed || this.#soon(() => socket.destroy(error)));
   }
 }
+
+/** Reads the arguments of `destroy`: an error with or without a code, or only a code. */
+const causeOf = (reason: Error | number | null, code?: number): [Error | undefined, number] => {
+  if (typeof reason === "number") return [reason > 0 ? sessionError(reason) : undefined, reason];
+  return [reason ?? undefined, code ?? (reason ? H2_ERROR.internal : H2_ERROR.none)];
+};
 
 const cancelled = (cause: Error | undefined): Error => {
   const message = `The pending stream has been canceled${cause ? ` (caused by: ${cause.message})` : ""}`;
