@@ -7,7 +7,7 @@ import type * as Files from "node:fs/promises";
 import type * as Http from "node:http";
 import type * as Net from "node:net";
 import { resolve } from "node:path";
-import { Requests } from "../checks/sim/redis/resp.ts";
+import { Requests } from "../checks/sim/redis-server/resp.ts";
 import { simulate } from "../checks/sim/search/simulate.ts";
 import { world, type World } from "../checks/sim/world/world.ts";
 import { cpuSeconds } from "./usage.ts";

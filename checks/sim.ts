@@ -20,6 +20,7 @@ export type {
 export type { Disk, DiskContents } from "./sim/disk/disk.ts";
 export { redisMain as redis, searchWorld as simulate } from "./sim/library.ts";
 export type { Postgres, PostgresOptions } from "./sim/postgres/options.ts";
+export type { Redis, RedisOptions, RedisValue } from "./sim/redis-server/options.ts";
 export type {
   RealServer,
   ServerClient,

@@ -1,8 +1,16 @@
 /** The commands on connections, transactions and channels. */
-import { type Command, type Commands, fail, integer, matches, parseOptions } from "./command.ts";
-import { unsupported, wrongArity } from "./command.ts";
+import { ErrorReply, NO_ARRAY, OK, type Reply, status } from "../redis-server/resp.ts";
+import {
+  type Command,
+  type Commands,
+  fail,
+  integer,
+  matches,
+  parseOptions,
+  unsupported,
+  wrongArity,
+} from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
-import { ErrorReply, NO_ARRAY, OK, type Reply, status } from "./resp.ts";
 import type { Client } from "./server.ts";
 
 const VERSION = "7.2.0";

@@ -1,7 +1,7 @@
 /** The commands on hashes and sets. */
+import { OK, type Reply } from "../redis-server/resp.ts";
 import { type Commands, countOf, int64, pairsOf, sum, syntaxError, wrongArity } from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
-import { OK, type Reply } from "./resp.ts";
 
 /** Removes members from a hash, a set or a sorted set, and returns how many it had. */
 export const remove = (db: Keyspace, key: string, type: "hash" | "set" | "zset", all: string[]) => {

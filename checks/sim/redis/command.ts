@@ -1,7 +1,7 @@
 /** What all commands share: their form, and the parsing of their arguments. */
 import { currentIncarnation } from "../kernel/context.ts";
+import { ErrorReply, type Reply } from "../redis-server/resp.ts";
 import type { Keyspace } from "./keyspace.ts";
-import { ErrorReply, type Reply } from "./resp.ts";
 
 /** The arity counts the name too, as in Redis; `-n` means at least n. */
 export type Command<Target = Keyspace> = readonly [
@@ -23,7 +23,7 @@ export const wrongArity = (name: string): never =>
 
 /** Ends the search. A library might swallow an error reply, and so pass without doing anything. */
 export const unsupported = (what: string): never => {
-  const message = `the simulated Redis does not support ${what}`;
+  const message = `the simulated Redis does not support ${what}: \`w.redis()\` runs a real server`;
   currentIncarnation()?.refuse(message);
   throw new Error(message);
 };

@@ -1,7 +1,7 @@
 /** One database of Redis: typed values that may expire, and that transactions may watch. */
 import { increase } from "../../base/collections.ts";
 import { currentIncarnation } from "../kernel/context.ts";
-import { ErrorReply } from "./resp.ts";
+import { ErrorReply } from "../redis-server/resp.ts";
 
 interface Values {
   string: string | null;

@@ -1,8 +1,17 @@
 /** The commands on lists. Here the blocking ones return at once, as they do in a transaction. */
-import { between, type Command, type Commands, countOf, fail, float, integer } from "./command.ts";
-import { syntaxError, wrongArity } from "./command.ts";
+import { NO_ARRAY, OK, type Reply } from "../redis-server/resp.ts";
+import {
+  between,
+  type Command,
+  type Commands,
+  countOf,
+  fail,
+  float,
+  integer,
+  syntaxError,
+  wrongArity,
+} from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
-import { NO_ARRAY, OK, type Reply } from "./resp.ts";
 
 type End = "left" | "right";
 

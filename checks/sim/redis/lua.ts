@@ -1,10 +1,10 @@
 /** Runs the scripts of EVAL in the environment that Redis gives them. */
 import { createHash } from "node:crypto";
 import { within } from "../kernel/context.ts";
+import { doubleText, ErrorReply, type Reply, status, untyped } from "../redis-server/resp.ts";
 import { unsupported } from "./command.ts";
 import { isTable, loadLua, type LuaValue, type Native, tableOf } from "./interpreter.ts";
 import { numberText, printf } from "./printf.ts";
-import { doubleText, ErrorReply, type Reply, status, untyped } from "./resp.ts";
 
 // The JSON library of Redis's scripts. Both functions return nil for what they cannot convert.
 

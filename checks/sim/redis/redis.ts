@@ -1,13 +1,13 @@
 /** A small Redis as a host: reads requests from sockets, and lets blocking commands wait. */
 import type * as Net from "node:net";
 import { caught } from "../../base/errors.ts";
+import { ErrorReply, NO_ARRAY, OK, type Reply, status } from "../redis-server/resp.ts";
 import type { Host } from "../world/world.ts";
 import { CONNECTION_COMMANDS, SERVER_COMMANDS } from "./client-commands.ts";
 import { COLLECTION_COMMANDS } from "./collections.ts";
 import { type Commands, fail, integer, unsupported, wrongArity } from "./command.ts";
 import { LIST_COMMANDS, timeoutOf } from "./lists.ts";
 import { runScript, sha1 } from "./lua.ts";
-import { ErrorReply, NO_ARRAY, OK, type Reply, status } from "./resp.ts";
 import { Client, Server } from "./server.ts";
 import { SORTED_SET_COMMANDS } from "./sorted-sets.ts";
 import { STRING_COMMANDS } from "./strings.ts";

@@ -1,7 +1,7 @@
 /** The state of a Redis server and of its clients. */
 import type { Socket } from "node:net";
+import { encode, type Reply, Requests } from "../redis-server/resp.ts";
 import { Keyspace } from "./keyspace.ts";
-import { encode, type Reply, Requests } from "./resp.ts";
 
 export class Server {
   readonly databases: Keyspace[] = [];

@@ -1,9 +1,20 @@
 /** The commands on sorted sets. */
+import { double, type Reply } from "../redis-server/resp.ts";
 import { remove } from "./collections.ts";
-import { between, type Command, type Commands, countOf, fail, float, integer } from "./command.ts";
-import { parseOptions, pairsOf, syntaxError, unsupported } from "./command.ts";
+import {
+  between,
+  type Command,
+  type Commands,
+  countOf,
+  fail,
+  float,
+  integer,
+  pairsOf,
+  parseOptions,
+  syntaxError,
+  unsupported,
+} from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
-import { double, type Reply } from "./resp.ts";
 
 type Scored = readonly [member: string, score: number];
 

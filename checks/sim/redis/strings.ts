@@ -1,8 +1,19 @@
 /** The commands on strings, and on keys of any type. */
-import { type Command, type Commands, fail, int64, integer, matches } from "./command.ts";
-import { parseOptions, pairsOf, sum, syntaxError, wrongArity } from "./command.ts";
+import { OK, type Reply, status } from "../redis-server/resp.ts";
+import {
+  type Command,
+  type Commands,
+  fail,
+  int64,
+  integer,
+  matches,
+  pairsOf,
+  parseOptions,
+  sum,
+  syntaxError,
+  wrongArity,
+} from "./command.ts";
 import type { Keyspace } from "./keyspace.ts";
-import { OK, type Reply, status } from "./resp.ts";
 
 /** The ways to give an expiry, each with its one value. */
 const EXPIRY = { ex: 1, px: 1, exat: 1, pxat: 1 };

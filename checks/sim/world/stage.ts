@@ -9,6 +9,8 @@ import { LATENCY, Incarnation, Machine, type Run } from "../kernel/run.ts";
 import { withGetter } from "../kernel/young.ts";
 import { postgresDriver } from "../postgres/driver.ts";
 import type { Postgres } from "../postgres/options.ts";
+import { redisDriver } from "../redis-server/driver.ts";
+import type { Redis } from "../redis-server/options.ts";
 import type { ServerHandle } from "../servers/driver.ts";
 import { RealHost } from "../servers/host.ts";
 import { Queries } from "../servers/queries.ts";
@@ -79,6 +81,10 @@ export class Stage {
       postgres: (options = {}) => {
         const { name, url, driver, identity } = postgresDriver(options);
         return Object.assign(this.#server(name, driver, identity), { url }) as Postgres;
+      },
+      redis: (options = {}) => {
+        const { name, url, driver, identity } = redisDriver(options);
+        return Object.assign(this.#server(name, driver, identity), { url }) as Redis;
       },
       disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
       always: declare("always"),

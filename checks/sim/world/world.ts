@@ -10,6 +10,7 @@ import type {
 import type { LogCoverage, WorldBounds } from "../../results/world-report.ts";
 import type { Disk, DiskContents } from "../disk/disk.ts";
 import type { Postgres, PostgresOptions } from "../postgres/options.ts";
+import type { Redis, RedisOptions } from "../redis-server/options.ts";
 import type { ServerDriver, ServerHandle } from "../servers/driver.ts";
 
 /** A simulated system. It is plain data, so any copy of this package can run it. */
@@ -33,6 +34,8 @@ export interface WorldBuilder {
   };
   /** Adds a host for a real PostgreSQL server. Every run starts with the same data. */
   readonly postgres: (options?: PostgresOptions) => Postgres;
+  /** Adds a host for a real `redis-server`. Every run starts with no keys. */
+  readonly redis: (options?: RedisOptions) => Redis;
   /** Adds a host for any other real server. Its driver is the only way out of a world. */
   readonly server: <Query extends unknown[], Result>(
     name: string,

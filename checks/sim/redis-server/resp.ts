@@ -53,6 +53,10 @@ export const untyped = ({ type, value }: Typed): Reply => {
 export class Requests {
   #input = "";
 
+  get isEmpty(): boolean {
+    return this.#input === "";
+  }
+
   add(bytes: string): void {
     this.#input += bytes;
   }

@@ -1,0 +1,68 @@
+/** Replies of a real server, with the types of the wire. Strings hold one byte per character. */
+
+export interface RespFrame {
+  /** The first byte, such as `+` or `*`. */
+  readonly type: string;
+  /** A map has its keys and values in turns. Null is a missing string or array of version 2. */
+  readonly value: string | null | readonly RespFrame[];
+}
+
+export const bulkFrame = (value: string): RespFrame => ({ type: "$", value });
+export const statusFrame = (value: string): RespFrame => ({ type: "+", value });
+export const integerFrame = (value: number): RespFrame => ({ type: ":", value: String(value) });
+
+export const isErrorFrame = ({ type }: RespFrame): boolean => type === "-";
+export const textIn = (frame?: RespFrame): string =>
+  typeof frame?.value === "string" ? frame.value : "";
+export const itemsIn = (frame?: RespFrame): readonly RespFrame[] =>
+  typeof frame?.value === "object" ? (frame.value ?? []) : [];
+
+const STRINGS = "$=!";
+const AGGREGATES = "*%~>";
+
+export const encodeReply = ({ type, value }: RespFrame): string => {
+  if (value === null) return `${type}-1\r\n`;
+  if (typeof value !== "string")
+    return `${type}${value.length / (type === "%" ? 2 : 1)}\r\n${value.map(encodeReply).join("")}`;
+  return STRINGS.includes(type) ? `${type}${value.length}\r\n${value}\r\n` : `${type}${value}\r\n`;
+};
+
+/** Splits the bytes from a server into replies. */
+export class FrameStream {
+  #input = "";
+  #at = 0;
+
+  add(bytes: string): void {
+    this.#input += bytes;
+  }
+
+  /** Null if the next reply has not arrived completely. */
+  next(): RespFrame | null {
+    this.#at = 0;
+    const frame = this.#read();
+    if (frame !== null) this.#input = this.#input.slice(this.#at);
+    return frame;
+  }
+
+  #read(): RespFrame | null {
+    const end = this.#input.indexOf("\r\n", this.#at);
+    if (end === -1) return null;
+    const [type, line] = [this.#input[this.#at]!, this.#input.slice(this.#at + 1, end)];
+    this.#at = end + 2;
+    if (!STRINGS.includes(type) && !AGGREGATES.includes(type)) return { type, value: line };
+    const length = Number(line) * (type === "%" ? 2 : 1);
+    if (length < 0) return { type, value: null };
+    if (STRINGS.includes(type)) {
+      this.#at += length + 2;
+      if (this.#at > this.#input.length) return null;
+      return { type, value: this.#input.slice(end + 2, this.#at - 2) };
+    }
+    const items: RespFrame[] = [];
+    while (items.length < length) {
+      const item = this.#read();
+      if (item === null) return null;
+      items.push(item);
+    }
+    return { type, value: items };
+  }
+}

@@ -1,0 +1,20 @@
+/** The public types of `w.redis`. */
+
+export interface RedisOptions {
+  /** The name of its host. Default: `redis`. */
+  readonly name?: string;
+  /** Whether every write survives a crash, as with `appendfsync always`. Default: none does. */
+  readonly persistent?: boolean;
+}
+
+export type RedisValue = string | number | null | RedisValue[];
+
+export interface Redis {
+  /** The address for clients in the world. Any user and password will do. */
+  readonly url: string;
+  /** Runs a read-only command in database 0, synchronously. Only properties may call it. */
+  readonly query: <Value extends RedisValue = RedisValue>(
+    command: string,
+    ...args: readonly (string | number)[]
+  ) => Value;
+}
