@@ -39,10 +39,11 @@ const simulated = (Real: typeof http.Server<typeof http.IncomingMessage>) =>
     }
   };
 
-const Server = simulated(http.Server);
-type Server = InstanceType<typeof Server>;
+/** Spelled out, since a `.d.ts` file cannot name the type of the class. */
+type Server = http.Server & { [INCARNATION]: Incarnation; [CONNECTIONS]: HttpConnections };
 
-export const HttpsServer = simulated(https.Server);
+const HttpServer = simulated(http.Server);
+const HttpsServer = simulated(https.Server);
 Object.assign(HttpsServer.prototype, WITHOUT_CERTIFICATES);
 
 const STORE_HEADER: () => void = Reflect.get(http.OutgoingMessage.prototype, "_storeHeader");
@@ -89,7 +90,7 @@ export const initializeHttpServer = (
   server.on(isSecure ? "secureConnection" : "connection", (socket) => connections.add(socket));
 };
 
-export const serverClassOf = subclass(http.Server, Server, initializeHttpServer);
+export const serverClassOf = subclass(http.Server, HttpServer, initializeHttpServer);
 export const httpsServerClassOf = subclass(https.Server, HttpsServer, initializeHttpServer);
 
 // Tracks the connections of an HTTP server, to close idle ones and to time out slow requests. Node's
