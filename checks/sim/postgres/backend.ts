@@ -1,5 +1,5 @@
 /** A real connection, and the server's process at its other end. */
-import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { clearTimeout, setTimeout } from "node:timers";
 import { authenticator, connectToServer, type ServerAddress } from "./login.ts";
 import { encodeMessages, executeMessages, isErrorMessage, MessageStream } from "./wire.ts";
@@ -20,12 +20,14 @@ export class SqlError extends Error {
 export type SqlRows = (string | null)[][];
 
 export class Backend {
+  /** As clients know it, and as SQL does. They differ only on PGlite. */
   pid = 0;
+  processId = 0;
   /** The server's parameters, as it sent them after the login. */
   greeting: readonly PgMessage[] = [];
   /** The messages that have arrived, and were not taken yet. */
   readonly inbox: PgMessage[] = [];
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   /** The names of the statements that `query` has prepared, by their SQL. */
   readonly #prepared = new Map<string, string>();
   #onChange: () => void = () => {};
@@ -45,7 +47,7 @@ export class Backend {
     }
   }
 
-  constructor(socket: Socket) {
+  constructor(socket: Duplex) {
     this.#socket = socket;
     const stream = new MessageStream();
     socket.on("data", (bytes: Buffer) => {
@@ -86,15 +88,25 @@ export class Backend {
     }
   }
 
-  /** Runs one statement, which stays prepared. @throws SqlError */
-  async query(sql: string, parameters: readonly (string | null)[] = []): Promise<SqlRows> {
+  /**
+   * Runs one statement, which stays prepared.
+   * @param before is sent first, in the same transaction.
+   * @throws SqlError
+   */
+  async query(
+    sql: string,
+    parameters: readonly (string | null)[] = [],
+    before: readonly PgMessage[] = [],
+  ): Promise<SqlRows> {
     const known = this.#prepared.get(sql);
     const name = known ?? `s${this.#prepared.size}`;
-    const parse = known === undefined ? [prepareMessage(name, sql)] : [];
-    this.send([...parse, ...executeMessages(name, parameters), SYNC]);
+    const parse =
+      known === undefined ? [pgMessage("C", `S${name}`), prepareMessage(name, sql)] : [];
+    this.send([...before, ...parse, ...executeMessages(name, parameters), SYNC]);
     const answer = await this.untilReady();
-    if (answer.some(({ type }) => type === "1")) this.#prepared.set(sql, name);
-    return rowsOrError(answer);
+    const rows = rowsOrError(answer);
+    this.#prepared.set(sql, name);
+    return rows;
   }
 
   /** Runs any number of statements. @throws SqlError */
@@ -116,7 +128,7 @@ export class Backend {
       const next = this.inbox.shift()!;
       if (next.type === "Z") return void (this.greeting = greeting);
       if (next.type === "E") throw new SqlError(next);
-      if (next.type === "K") this.pid = next.body.readInt32BE();
+      if (next.type === "K") this.processId = this.pid = next.body.readInt32BE();
       if (next.type === "S") greeting.push(next);
       const response = next.type === "R" ? answer(next) : null;
       if (response !== null) this.send([response]);

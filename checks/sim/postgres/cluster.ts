@@ -6,6 +6,19 @@ import { folderOfProgram, ServerPool, type ServerProgram } from "../servers/proc
 import { Backend } from "./backend.ts";
 import { POSTGRES_PORT, type ServerAddress } from "./login.ts";
 
+export type SessionParameters = Readonly<Record<string, string>>;
+
+export interface DatabaseServer {
+  /** Only a temporary server is ours: we may signal its processes, and change its roles. */
+  readonly kind: "temporary" | "named" | "embedded";
+  /** Creates the scratch database, in place of an earlier one. */
+  createDatabase(): Promise<void>;
+  connect(parameters: SessionParameters, role?: string): Promise<Backend>;
+  /** The roles that the schema has created. */
+  roles(): Promise<readonly string[]>;
+  close(): Promise<void>;
+}
+
 const MIN_VERSION = 14;
 
 /** Debian and Homebrew keep the server's programs off the path, in a folder for each version. */
@@ -23,7 +36,8 @@ export const postgresFolder = (): string | null => {
 
 const NOT_INSTALLED =
   "PostgreSQL is not installed: run `sudo apt-get install postgresql` or `brew install postgresql@17`, " +
-  "or name a server with the option `url` or with STRATEGOS_POSTGRES_URL";
+  "or name a server with the option `url` or with STRATEGOS_POSTGRES_URL. " +
+  "Without overlapping transactions, `npm install -D @electric-sql/pglite` will do too";
 
 /** Nothing is durable, and nothing happens in the background. */
 const SETTINGS = `fsync=off synchronous_commit=off full_page_writes=off wal_level=minimal
@@ -65,9 +79,8 @@ const ABANDONED = `SELECT datname FROM pg_database
 /** Those of a temporary server, besides its built-in ones. */
 const ROLES = "SELECT rolname, quote_ident(rolname) FROM pg_roles WHERE oid >= 16384";
 
-export class Cluster {
-  /** Whether it is a temporary server of ours, whose processes we may signal. */
-  readonly isOwn: boolean;
+export class Cluster implements DatabaseServer {
+  readonly kind: "temporary" | "named";
   /** The address of the scratch database. */
   readonly scratch: ServerAddress;
   readonly #admin: Backend;
@@ -84,16 +97,15 @@ export class Cluster {
         );
       },
     );
-    return new Cluster({ ...address, database }, admin, given === null);
+    return new Cluster({ ...address, database }, admin, given ? "named" : "temporary");
   }
 
-  constructor(scratch: ServerAddress, admin: Backend, isOwn: boolean) {
+  constructor(scratch: ServerAddress, admin: Backend, kind: Cluster["kind"]) {
     this.scratch = scratch;
     this.#admin = admin;
-    this.isOwn = isOwn;
+    this.kind = kind;
   }
 
-  /** Creates the scratch database, in place of an earlier one. */
   async createDatabase(): Promise<void> {
     const [admin, { database }] = [this.#admin, this.scratch];
     const version = Number((await admin.run("SHOW server_version_num"))[0]![0]);
@@ -105,9 +117,12 @@ export class Cluster {
     await admin.run(`ALTER DATABASE ${database} SET deadlock_timeout = '1d'`).catch(() => {});
   }
 
-  /** The roles that a schema has created. */
+  connect(parameters: SessionParameters, user = this.scratch.user): Promise<Backend> {
+    return Backend.connect({ ...this.scratch, user }, parameters);
+  }
+
   async roles(): Promise<readonly string[]> {
-    return this.isOwn ? (await this.#admin.run(ROLES)).map(([name]) => name!) : [];
+    return this.kind === "temporary" ? (await this.#admin.run(ROLES)).map(([name]) => name!) : [];
   }
 
   async close(): Promise<void> {
@@ -115,7 +130,7 @@ export class Cluster {
       await this.#dropDatabase();
       for (const [name] of await this.#admin.run(ABANDONED))
         await this.#admin.run(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
-      if (this.isOwn) pool.giveBack(this.scratch.host);
+      if (this.kind === "temporary") pool.giveBack(this.scratch.host);
     } finally {
       this.#admin.close();
     }
@@ -123,7 +138,7 @@ export class Cluster {
 
   async #dropDatabase(): Promise<void> {
     await this.#admin.run(`DROP DATABASE IF EXISTS ${this.scratch.database} WITH (FORCE)`);
-    if (!this.isOwn) return;
+    if (this.kind === "named") return;
     for (const [, role] of await this.#admin.run(ROLES)) await this.#admin.run(`DROP ROLE ${role}`);
   }
 }

@@ -7,13 +7,14 @@ import type { ServerClient } from "../servers/driver.ts";
 import { SqlError } from "./backend.ts";
 import { replyLabel, sqlLabel, stablePart } from "./labels.ts";
 import type { Statement } from "./statement.ts";
-import { hiddenMessages, isControl, BackendSession, SessionEnd } from "./session.ts";
+import { isControl, BackendSession } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 import { withVirtualTimeouts } from "./timeouts.ts";
 import { splitStatements } from "./tokens.ts";
+import { SessionEnd } from "./waits.ts";
 import { encodeMessages, executeMessages, int32, isErrorMessage, MessageFields } from "./wire.ts";
 import { MessageStream, noticeFields, OPENING, prepareMessage, startupParameters } from "./wire.ts";
-import { type PgMessage, pgMessage } from "./wire.ts";
+import { hiddenMessages, type PgMessage, pgMessage } from "./wire.ts";
 
 const DESCRIBE_PORTAL = pgMessage("D", "P");
 /** The warning of a `BEGIN` within a transaction. */
@@ -86,6 +87,7 @@ export class PostgresConnection {
     const { database, host } = this.#sessions;
     if (given["replication"] !== undefined) throw new Error("replication is not simulated");
     const { parameters, timeouts } = withVirtualTimeouts(given);
+    await this.#sessions.awaitTurn(this.#client);
     const backend = await database.lend(parameters).catch((error: unknown) => {
       throw error instanceof SqlError ? new SessionEnd(error.code!, error.message) : error;
     });

@@ -2,19 +2,18 @@
 import { getOrCreate } from "../../base/collections.ts";
 import { EPOCH } from "../kernel/run.ts";
 import type { ServerHost } from "../servers/driver.ts";
-import { Backend, SqlError } from "./backend.ts";
+import { type Backend, SqlError } from "./backend.ts";
 import { Baseline } from "./baseline.ts";
-import type { Cluster } from "./cluster.ts";
+import type { DatabaseServer, SessionParameters } from "./cluster.ts";
 import { CREATE_FUNCTIONS, createSequencesSql, SET_TIMES } from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
 import { type Statement, statementOf } from "./statement.ts";
 import { TIMEOUT_NAMES, withVirtualTimeouts } from "./timeouts.ts";
 import { splitStatements } from "./tokens.ts";
-
-type Parameters = Readonly<Record<string, string>>;
+import { hiddenMessages } from "./wire.ts";
 
 /** Parallel and synchronised scans return rows in any order. A client may set others. */
-const SETTINGS: Parameters = {
+const SETTINGS: SessionParameters = {
   TimeZone: "UTC",
   jit: "off",
   max_parallel_workers_per_gather: "0",
@@ -23,18 +22,19 @@ const SETTINGS: Parameters = {
 };
 
 /** In lockstep nobody releases a lock while a property waits, so any wait would be forever. */
-const OBSERVER = "SET default_transaction_read_only = on; SET lock_timeout = 1";
+const READ_ONLY = hiddenMessages(`SELECT WHERE set_config('transaction_read_only', 'on', true) ||
+  set_config('lock_timeout', '1', true) IS NULL`);
 const LOCK_NOT_AVAILABLE = "55P03";
 
 const MAX_STATEMENTS = 10_000;
 const MAX_BACKENDS = 64;
 
 export class ScratchDatabase {
-  readonly cluster: Cluster;
+  readonly server: DatabaseServer;
   /** For the driver's own queries. */
   control!: Backend;
   /** Whether any statement so far reads the clock. Until then, nobody needs to set it. */
-  usesClock = false;
+  usesClock: boolean;
   /** Whether the result of a view or a function may change without a commit. */
   hasVolatileCode = false;
   readonly #scripts: readonly string[];
@@ -42,7 +42,6 @@ export class ScratchDatabase {
   readonly #observations = new Map<string, Statement>();
   /** Starting a backend takes longer than a run, so they are reused. A key has their parameters. */
   #backends: { readonly key: string; readonly backend: Backend; isLent: boolean }[] = [];
-  #observer: Backend | null = null;
   #baseline!: Baseline;
   #roles: readonly string[] = [];
   /** Of the schema, the statements that define code, and those with uncontrolled parts. */
@@ -51,17 +50,22 @@ export class ScratchDatabase {
   readonly #used = new Set<Statement>();
   #host: ServerHost | null = null;
 
-  constructor(cluster: Cluster, scripts: readonly string[]) {
-    this.cluster = cluster;
+  constructor(server: DatabaseServer, scripts: readonly string[]) {
+    this.server = server;
     this.#scripts = scripts;
+    // On PGlite the clock can be set only before a transaction.
+    this.usesClock = server.kind === "embedded";
   }
 
   /** Creates the database, in place of an earlier one. */
   async create(): Promise<void> {
     this.disconnect();
-    await this.cluster.createDatabase();
-    this.control = await Backend.connect(this.cluster.scratch, SETTINGS);
-    await this.control.run(CREATE_FUNCTIONS);
+    await this.server.createDatabase();
+    this.control = await this.server.connect({
+      ...SETTINGS,
+      ...withVirtualTimeouts({}).parameters,
+    });
+    await this.control.run(`${CREATE_FUNCTIONS}; ${createSequencesSql(this.control.processId)}`);
     const loader = await this.#connect();
     try {
       await this.setTimes(loader, EPOCH * 1000);
@@ -72,8 +76,8 @@ export class ScratchDatabase {
     } finally {
       loader.close();
     }
-    this.#roles = await this.cluster.roles();
-    this.#baseline = new Baseline(this.control, this.cluster.isOwn);
+    this.#roles = await this.server.roles();
+    this.#baseline = new Baseline(this.control, this.server.kind === "temporary");
     await this.#baseline.take();
   }
 
@@ -82,6 +86,8 @@ export class ScratchDatabase {
     const used = [...this.#used];
     this.#used.clear();
     this.#host = host;
+    if (this.server.kind === "embedded")
+      host.assume(`no two transactions in ${host.name} overlap, since PGlite has one session`);
     const routines = this.#code.filter(({ isRoutine }) => isRoutine);
     const ran = used.length === 0 ? [] : [...used, ...routines];
     const isSuspect = used.some((one) => one.mayChangeSchema) || ran.some((one) => one.mayRunDdl);
@@ -98,13 +104,15 @@ export class ScratchDatabase {
   /** A statement of a client. @throws if it would leave the database. */
   prepare(text: string): Statement {
     const statement = this.#statementOf(text);
+    if (statement.needsOwnSession && this.server.kind === "embedded")
+      throw new Error(`PGlite has one session, so this needs a real server: ${sqlLabel(text)}`);
     if (!this.#used.has(statement)) this.#nameAssumptions(statement);
     this.#used.add(statement);
     return statement;
   }
 
   /** Lends the first free backend, so that a connection has the same pid in every run. */
-  async lend({ user = "", database: _, ...parameters }: Parameters): Promise<Backend> {
+  async lend({ user = "", database: _, ...parameters }: SessionParameters): Promise<Backend> {
     const role = this.#roles.includes(user) ? user : undefined;
     const key = JSON.stringify([role, parameters]);
     let entry = this.#backends.find((one) => !one.isLent && one.key === key);
@@ -124,8 +132,8 @@ export class ScratchDatabase {
   }
 
   /** Sets what the clock functions return in a backend, in µs. */
-  async setTimes({ pid }: Backend, now: number, sent = now, began = now): Promise<void> {
-    await this.control.query(SET_TIMES, [pid, began, sent, now].map(String));
+  async setTimes({ processId }: Backend, now: number, sent = now, began = now): Promise<void> {
+    await this.control.query(SET_TIMES, [processId, began, sent, now].map(String));
   }
 
   /** A statement of a property, which `observe` runs. */
@@ -139,11 +147,10 @@ export class ScratchDatabase {
 
   /** Returns the rows as JSON; undefined if a transaction has locked their table. */
   async observe({ sql }: Statement, parameters: readonly (string | null)[], now: number) {
-    if (this.#observer === null) await (this.#observer = await this.#connect()).run(OBSERVER);
-    if (this.usesClock) await this.setTimes(this.#observer, now);
+    if (this.usesClock) await this.setTimes(this.control, now);
     const json = `SELECT coalesce(json_agg(strategos_row.*), '[]') FROM (${sql}\n) strategos_row`;
     try {
-      return (await this.#observer.query(json, parameters))[0]![0]!;
+      return (await this.control.query(json, parameters, READ_ONLY))[0]![0]!;
     } catch (error) {
       if (error instanceof SqlError && error.code === LOCK_NOT_AVAILABLE) return undefined;
       throw error;
@@ -152,15 +159,13 @@ export class ScratchDatabase {
 
   disconnect(): void {
     for (const { backend } of this.#backends) backend.close();
-    this.#observer?.close();
     this.control?.close();
-    [this.#backends, this.#observer] = [[], null];
+    this.#backends = [];
   }
 
   async #connect(parameters = withVirtualTimeouts({}).parameters, role?: string): Promise<Backend> {
-    const address = { ...this.cluster.scratch, ...(role !== undefined && { user: role }) };
-    const backend = await Backend.connect(address, { ...SETTINGS, ...parameters });
-    await this.control.run(createSequencesSql(backend.pid));
+    const backend = await this.server.connect({ ...SETTINGS, ...parameters }, role);
+    await this.control.run(createSequencesSql(backend.processId));
     return backend;
   }
 
@@ -187,7 +192,7 @@ export class ScratchDatabase {
   #statementOf(text: string): Statement {
     if (this.#statements.size >= MAX_STATEMENTS) this.#statements.clear();
     const statement = getOrCreate(this.#statements, text, () => statementOf(text));
-    if (statement.escapes || (statement.changesRoles && !this.cluster.isOwn))
+    if (statement.escapes || (statement.changesRoles && this.server.kind !== "temporary"))
       throw new Error(`this statement reaches beyond the world's database: ${sqlLabel(text)}`);
     this.usesClock ||= statement.usesClock;
     this.hasVolatileCode ||= statement.isRoutine && (statement.usesClock || statement.readsCatalog);

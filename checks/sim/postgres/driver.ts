@@ -1,12 +1,13 @@
 /** The driver of `w.postgres`. */
 import process from "node:process";
 import { types } from "node:util";
-import { isListOf, isText, type Rule, validatedOptions } from "../../base/options.ts";
+import { BOOLEAN, isListOf, isText, type Rule, validatedOptions } from "../../base/options.ts";
 import type { RealServer } from "../servers/driver.ts";
 import type { AnyDriver } from "../servers/running.ts";
-import { Cluster } from "./cluster.ts";
+import { Cluster, type DatabaseServer, postgresFolder } from "./cluster.ts";
 import { PostgresConnection } from "./connection.ts";
 import { ScratchDatabase } from "./database.ts";
+import { EmbeddedServer, hasPGlite } from "./embedded.ts";
 import { requestDescriber } from "./labels.ts";
 import { addressIn, POSTGRES_PORT } from "./login.ts";
 import type { PostgresOptions } from "./options.ts";
@@ -16,36 +17,54 @@ const RULES: Readonly<Record<keyof PostgresOptions, Rule>> = {
   schema: ["SQL, or a list of scripts", (value) => isText(value) || isListOf(value, isText)],
   name: ["the name of a host", isText],
   url: ["a URL", isText],
+  embedded: BOOLEAN,
 };
 
-/** @throws UsageError for an invalid option. */
-export const postgresDriver = (options: PostgresOptions) => {
-  const { schema = [], name = "postgres", url } = validatedOptions(options, "w.postgres", RULES);
+/**
+ * @param file the world's.
+ * @throws UsageError for an invalid option.
+ */
+export const postgresDriver = (options: PostgresOptions, file: string) => {
+  const {
+    schema = [],
+    name = "postgres",
+    url,
+    embedded,
+  } = validatedOptions(options, "w.postgres", RULES);
   const scripts = [schema].flat();
-  const start = () => startPostgres(url || process.env["STRATEGOS_POSTGRES_URL"], scripts);
+  const start = async () => startPostgres(await openServer(options, file), scripts);
   return {
     name,
     url: `postgres://postgres@${name}:${POSTGRES_PORT}/postgres`,
     driver: { port: POSTGRES_PORT, start, describer: requestDescriber } as AnyDriver,
-    identity: [url, ...scripts].join(),
+    identity: [url, embedded, ...scripts].join(),
   };
+};
+
+const openServer = (
+  { url: given, embedded }: PostgresOptions,
+  file: string,
+): Promise<DatabaseServer> => {
+  const url = given || process.env["STRATEGOS_POSTGRES_URL"];
+  if (embedded ?? (!url && postgresFolder() === null && hasPGlite(file)))
+    return EmbeddedServer.open(file);
+  const address = url ? addressIn(url) : null;
+  // The message leaves out the URL, which may hold a password.
+  if (url && address === null)
+    throw new Error("the URL of PostgreSQL must look like postgres://user:password@host/database");
+  return Cluster.open(address);
 };
 
 type Query = [sql: string, parameters?: readonly unknown[]];
 
 const startPostgres = async (
-  url: string | undefined,
+  server: DatabaseServer,
   scripts: readonly string[],
 ): Promise<RealServer<Query>> => {
-  const address = url ? addressIn(url) : null;
-  // The message leaves out the URL, which may hold a password.
-  if (url && address === null)
-    throw new Error("the URL of PostgreSQL must look like postgres://user:password@host/database");
-  const cluster = await Cluster.open(address);
-  const database = new ScratchDatabase(cluster, scripts);
+  const database = new ScratchDatabase(server, scripts);
   const stop = (): Promise<void> => {
     database.disconnect();
-    return cluster.close();
+    return server.close();
   };
   try {
     await database.create();
@@ -65,6 +84,7 @@ const startPostgres = async (
       return database.crash();
     },
     query: async (sql, parameters = []) => {
+      if (sessions.isTaken) return undefined;
       const now = Math.floor(sessions.host.now() * 1000);
       const json = await database.observe(database.observation(sql), parameters.map(textOf), now);
       return json === undefined ? undefined : JSON.parse(json);

@@ -10,6 +10,11 @@ export interface PostgresOptions {
    * or else a temporary server, from the programs on this machine.
    */
   readonly url?: string | undefined;
+  /**
+   * Whether to use PGlite, on which transactions cannot overlap. Default: if the project has it, and
+   * there is no server.
+   */
+  readonly embedded?: boolean;
 }
 
 export interface Postgres {

@@ -2,40 +2,21 @@
  * A client's backend in lockstep. Each exchange of messages takes no virtual time, unless the backend
  * waits for a lock or sleeps: the simulation then goes on, and the timeouts run.
  */
-import type { ServerClient, ServerEvent } from "../servers/driver.ts";
+import type { ServerClient } from "../servers/driver.ts";
 import type { Backend } from "./backend.ts";
 import { CALL_CODE, WAKE } from "./functions.ts";
 import { replyLabel, stablePart } from "./labels.ts";
 import type { Statement } from "./statement.ts";
-import type { LockWait, PeerSession, Sessions } from "./sessions.ts";
-import { TIMEOUT_ERRORS, TIMEOUT_NAMES, type TimeoutName } from "./timeouts.ts";
-import { type Timeouts, timeoutsIn } from "./timeouts.ts";
-import { encodeMessages, errorMessage, executeMessages, FLUSH, isErrorMessage } from "./wire.ts";
+import type { PeerSession, Sessions } from "./sessions.ts";
+import { TIMEOUT_NAMES, type Timeouts, timeoutsIn } from "./timeouts.ts";
+import { QUERY_CANCELED, SessionWaits } from "./waits.ts";
+import { encodeMessages, errorMessage, FLUSH, hiddenMessages, isErrorMessage } from "./wire.ts";
 import { noticeFields, prepareMessage, rowsIn, SYNC, type PgMessage, pgMessage } from "./wire.ts";
 
-/** Ends a session, with a last message for its client. */
-export class SessionEnd extends Error {
-  readonly reply: PgMessage;
-
-  constructor(code: string, text: string) {
-    super(text);
-    this.reply = errorMessage(code, text, "FATAL");
-  }
-}
-
-const QUERY_CANCELED = "57014";
 /** Fails, which aborts the current transaction. */
 const INVALID = prepareMessage("", "abort the transaction");
 const ROLL_BACK = [pgMessage("f", ""), INVALID, SYNC, pgMessage("Q", "ROLLBACK")];
 const DISCARD = pgMessage("Q", "DISCARD ALL");
-
-/** Runs a statement of ours, without replacing the client's unnamed one. */
-export const hiddenMessages = (sql: string): PgMessage[] => [
-  pgMessage("C", "Pstrategos"),
-  pgMessage("C", "Sstrategos"),
-  prepareMessage("strategos", sql),
-  ...executeMessages("strategos"),
-];
 
 /** `SHOW` takes no snapshot, so `SET TRANSACTION` can still follow. */
 const SHOW_TIMEOUTS = TIMEOUT_NAMES.flatMap((name) => hiddenMessages(`SHOW strategos.${name}`));
@@ -60,7 +41,7 @@ export class BackendSession implements PeerSession {
   isIdle = true;
   readonly #sessions: Sessions;
   readonly #client: ServerClient;
-  #timeouts: Timeouts;
+  readonly #waits: SessionWaits;
   /** Whether the session has ever set a timeout, and whether one may have changed since. */
   #hasSetTimeouts = false;
   #areTimeoutsStale = false;
@@ -68,15 +49,12 @@ export class BackendSession implements PeerSession {
   /** When the transaction and the statement began, in µs. */
   #began: number | null = null;
   #sent = 0;
-  /** Runs from the first pause of a statement, since no time passes before. */
-  #statementTimer: ServerEvent | null = null;
-  #signals: Partial<Record<"cancel" | "terminate", ServerEvent>> = {};
 
   constructor(sessions: Sessions, client: ServerClient, backend: Backend, timeouts: Timeouts) {
     this.#sessions = sessions;
     this.#client = client;
     this.backend = backend;
-    this.#timeouts = timeouts;
+    this.#waits = new SessionWaits(sessions, client, timeouts);
     sessions.open.set(backend.pid, this);
   }
 
@@ -87,9 +65,10 @@ export class BackendSession implements PeerSession {
    */
   async exchange(messages: readonly PgMessage[], syncs: boolean, statement?: Statement) {
     const sessions = this.#sessions;
+    if (this.isIdle && sessions.isTaken) await sessions.awaitTurn(this.#client);
     this.#sent = sessions.tick();
     this.#began ??= this.#sent;
-    delete this.#signals.cancel;
+    this.#waits.betweenStatements();
     this.#isListening ||= statement?.listens === true;
     this.#hasSetTimeouts ||= statement?.setsTimeouts === true;
     const isData = statement !== undefined && DATA.test(statement.verb);
@@ -98,8 +77,7 @@ export class BackendSession implements PeerSession {
     let answer = await this.#roundTrip(messages, syncs);
     if (statement !== undefined && !isControl(statement) && !answer.some(isErrorMessage))
       answer = await this.#slowDown(answer);
-    this.#statementTimer?.cancel();
-    this.#statementTimer = null;
+    this.#waits.betweenStatements();
     if (this.#areTimeoutsStale && answer.at(-1)?.type === "Z") await this.#readTimeouts();
     if (isData && !this.isIdle) return answer;
     sessions.commits++;
@@ -109,22 +87,17 @@ export class BackendSession implements PeerSession {
   }
 
   /** Waits for the client's next write. @throws SessionEnd */
-  async idle(): Promise<void> {
-    if (this.#client.hasInput) return;
-    const name = this.isIdle ? "idle_session_timeout" : "idle_in_transaction_session_timeout";
-    const timer = this.#timer(name);
-    while (!this.#client.hasInput) {
-      if (timer?.isDue) throw new SessionEnd(...TIMEOUT_ERRORS[name]);
-      await this.#wait();
-    }
-    timer?.cancel();
+  idle(): Promise<void> {
+    return this.#waits.forInput(
+      this.isIdle ? "idle_session_timeout" : "idle_in_transaction_session_timeout",
+    );
   }
 
   /** Rolls back, and returns the backend to its initial state. */
   async close(): Promise<void> {
     const { backend } = this;
     const { inbox } = backend;
-    this.#statementTimer?.cancel();
+    this.#waits.betweenStatements();
     inbox.length = 0;
     backend.send([...(this.isIdle ? [] : ROLL_BACK), DISCARD]);
     while (inbox.at(-1)?.type !== "Z" || !inbox.some(({ body }) => body.equals(DISCARD.body)))
@@ -144,7 +117,7 @@ export class BackendSession implements PeerSession {
   }
 
   signal(signal: "cancel" | "terminate"): void {
-    this.#signals[signal] = this.#client.schedule(`gets the signal to ${signal}`);
+    this.#waits.signal(signal);
   }
 
   async #roundTrip(messages: readonly PgMessage[], syncs: boolean): Promise<PgMessage[]> {
@@ -181,16 +154,10 @@ export class BackendSession implements PeerSession {
       else {
         // The timer only says when to ask. Whether it is blocked is the server's answer.
         const { length } = inbox;
-        await this.backend.change(this.#sessions.open.size > 1 ? 1 : undefined);
+        await this.backend.change(this.#sessions.mayBlock ? 1 : undefined);
         const [blockers = ""] = inbox.length > length ? [] : await this.#sessions.blockersOf([pid]);
-        if (blockers !== "")
-          failure = await this.#waitForLock({
-            pid,
-            client: this.#client,
-            blockers,
-            hasNews,
-            grant: null,
-          });
+        const wait = { pid, client: this.#client, blockers, hasNews, grant: null };
+        if (blockers !== "") failure = await this.#waits.forLock(wait, () => this.#setClock());
       }
     }
     return failure;
@@ -213,33 +180,6 @@ export class BackendSession implements PeerSession {
     if (this.isIdle) this.#began = null;
   }
 
-  async #waitForLock(wait: LockWait): Promise<PgMessage | null> {
-    const sessions = this.#sessions;
-    const limit = this.#timer("lock_timeout");
-    let check = this.#timer("deadlock_timeout");
-    let isGranted = false;
-    try {
-      await sessions.beginWait(wait);
-      for (; wait.grant?.isDue !== true; await this.#wait()) {
-        if (wait.grant !== null) continue;
-        const failure = this.#interruption();
-        if (failure !== null) return failure;
-        if (limit?.isDue) return errorMessage(...TIMEOUT_ERRORS.lock_timeout);
-        if (check?.isDue !== true) continue;
-        check = null;
-        if (await sessions.isDeadlocked(wait.pid))
-          return errorMessage(...TIMEOUT_ERRORS.deadlock_timeout);
-      }
-      await this.#setClock(sessions.tick());
-      isGranted = true;
-      return null;
-    } finally {
-      for (const event of [limit, check, wait.grant]) event?.cancel();
-      if (!isGranted) await sessions.cancel(wait.pid);
-      sessions.endWait(wait);
-    }
-  }
-
   /** Serves a function of `functions.ts`. */
   async #answerCall(notice: PgMessage): Promise<PgMessage | null> {
     const [sessions, { pid }] = [this.#sessions, this.backend];
@@ -250,10 +190,10 @@ export class BackendSession implements PeerSession {
     let failure: PgMessage | null = errorMessage(QUERY_CANCELED, "");
     try {
       await sessions.grantLocks();
-      failure = await this.#pauseFor(Math.max(0, Number(argument)), "wakes from pg_sleep");
+      failure = await this.#waits.forTime(Math.max(0, Number(argument)), "wakes from pg_sleep");
       return failure;
     } finally {
-      await this.#setClock(sessions.tick());
+      await this.#setClock();
       await (failure === null
         ? sessions.database.control.query(WAKE, [String(pid)])
         : sessions.cancel(pid));
@@ -263,49 +203,26 @@ export class BackendSession implements PeerSession {
   /** The fault `slowStatement`: the statement has its snapshot and its locks, but does not end. */
   async #slowDown(answer: PgMessage[]): Promise<PgMessage[]> {
     const ms = answer.at(-1)?.type === "G" ? 0 : this.#client.slowness();
-    const failure = ms > 0 ? await this.#pauseFor(ms, "ends its slow statement") : null;
+    const failure = ms > 0 ? await this.#waits.forTime(ms, "ends its slow statement") : null;
     if (failure === null) return answer;
     const ready = (await this.#roundTrip([INVALID], true)).at(-1)!;
     return [...answer.filter(({ type }) => "123".includes(type)), failure, ready];
   }
 
-  async #pauseFor(ms: number, label: string): Promise<PgMessage | null> {
-    const end = this.#client.schedule(label, ms);
-    while (this.#interruption() === null && !end.isDue) await this.#wait();
-    end.cancel();
-    return this.#interruption();
-  }
-
-  /** The error that ends the current statement, if its time is up or it was cancelled. */
-  #interruption(): PgMessage | null {
-    this.#statementTimer ??= this.#timer("statement_timeout");
-    if (this.#statementTimer?.isDue) return errorMessage(...TIMEOUT_ERRORS.statement_timeout);
-    if (this.#signals.cancel?.isDue !== true) return null;
-    return errorMessage(QUERY_CANCELED, "canceling statement due to user request");
-  }
-
-  async #wait(): Promise<void> {
-    if (this.#signals.terminate?.isDue !== true) await this.#client.wait();
-    if (this.#signals.terminate?.isDue)
-      throw new SessionEnd("57P01", "terminating connection due to administrator command");
-  }
-
-  #timer(name: TimeoutName): ServerEvent | null {
-    const ms = this.#timeouts[name];
-    return ms > 0 ? this.#client.schedule(`reaches its ${name}`, ms) : null;
-  }
-
-  async #setClock(now: number): Promise<void> {
-    const { database } = this.#sessions;
-    if (database.usesClock) await database.setTimes(this.backend, now, this.#sent, this.#began!);
+  async #setClock(now = this.#sessions.tick()): Promise<void> {
+    const { database, isTaken } = this.#sessions;
+    if (database.usesClock && !isTaken)
+      await database.setTimes(this.backend, now, this.#sent, this.#began!);
   }
 
   async #readTimeouts(): Promise<void> {
     if (this.status === "E") return;
     this.backend.send([...SHOW_TIMEOUTS, SYNC]);
-    this.#timeouts = timeoutsIn(rowsIn(await this.backend.untilReady()).map(([value]) => value!));
+    this.#waits.timeouts = timeoutsIn(
+      rowsIn(await this.backend.untilReady()).map(([value]) => value!),
+    );
     this.#areTimeoutsStale = false;
-    if (this.#timeouts.transaction_timeout > 0)
+    if (this.#waits.timeouts.transaction_timeout > 0)
       this.#sessions.host.assume("no transaction reaches its transaction_timeout");
   }
 }

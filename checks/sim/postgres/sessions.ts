@@ -13,6 +13,7 @@ import type { ScratchDatabase } from "./database.ts";
 
 /** What other sessions need of one. */
 export interface PeerSession {
+  readonly isIdle: boolean;
   /** Sends the client the notifications that have been committed. */
   readonly deliverNotifications: () => Promise<void>;
   readonly signal: (signal: "cancel" | "terminate") => void;
@@ -51,11 +52,36 @@ export class Sessions {
   /** Grows whenever committed data may have changed. */
   commits = 0;
   readonly #waits = new Set<LockWait>();
+  /** On PGlite, the clients that wait for the end of another's transaction, and their steps. */
+  readonly #queued = new Map<ServerClient, ServerEvent | null>();
+  readonly #isOwn: boolean;
   #clock = { read: 0, ticks: 0 };
 
   constructor(database: ScratchDatabase, host: ServerHost) {
     this.database = database;
     this.host = host;
+    this.#isOwn = database.server.kind === "temporary";
+  }
+
+  /** Whether a statement can wait for a lock. */
+  get mayBlock(): boolean {
+    return this.open.size > 1 && this.database.server.kind !== "embedded";
+  }
+
+  /** Whether the only session of PGlite is within a transaction. */
+  get isTaken(): boolean {
+    return (
+      this.database.server.kind === "embedded" &&
+      [...this.open.values()].some(({ isIdle }) => !isIdle)
+    );
+  }
+
+  async awaitTurn(client: ServerClient): Promise<void> {
+    while (this.isTaken) {
+      this.#queued.set(client, null);
+      while (this.#queued.get(client)?.isDue !== true) await client.wait();
+      this.#queued.delete(client);
+    }
   }
 
   /** The time in µs. No two readings are equal, as on a real server. */
@@ -73,7 +99,7 @@ export class Sessions {
   }
 
   async beginWait(wait: LockWait): Promise<void> {
-    if (this.database.cluster.isOwn) process.kill(wait.pid, "SIGSTOP");
+    if (this.#isOwn) process.kill(wait.pid, "SIGSTOP");
     else this.host.assume(`no statement overtakes one that has got its lock in ${this.host.name}`);
     // The statement may have released one lock before it asked for this one.
     await this.grantLocks();
@@ -82,14 +108,17 @@ export class Sessions {
 
   endWait(wait: LockWait): void {
     this.#waits.delete(wait);
-    if (this.database.cluster.isOwn) process.kill(wait.pid, "SIGCONT");
+    if (this.#isOwn) process.kill(wait.pid, "SIGCONT");
   }
 
   /** Schedules the step of each waiter that has got its lock. */
   async grantLocks(): Promise<void> {
+    for (const [client, step] of this.#queued)
+      if (step === null && !this.isTaken)
+        this.#queued.set(client, client.schedule("gets its turn"));
     if (this.#waits.size === 0) return;
     const waits = [...this.#waits];
-    const { isOwn } = this.database.cluster;
+    const isOwn = this.#isOwn;
     const blockers = await (isOwn ? this.blockersOf(waits.map(({ pid }) => pid)) : this.#settled());
     for (const [at, wait] of waits.entries())
       if (isOwn ? blockers[at] === "" : blockers[at] !== wait.blockers)
@@ -112,6 +141,7 @@ export class Sessions {
   /** Waits until each waiter has answered or is blocked again, in two readings that agree. */
   async #settled(): Promise<string[]> {
     const waits = [...this.#waits];
+    this.commits++;
     for (let before = null; ;) {
       const hadNews = waits.map((wait) => wait.hasNews());
       const blockers = await this.blockersOf(waits.map(({ pid }) => pid));
@@ -119,7 +149,6 @@ export class Sessions {
       if (isStill && blockers.join(";") === before) return blockers;
       before = isStill ? blockers.join(";") : null;
       if (!isStill) await setTimeout(1);
-      if (!isStill) this.commits++;
     }
   }
 }

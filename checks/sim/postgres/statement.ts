@@ -20,6 +20,8 @@ export interface Statement {
   readonly mayChangeSchema: boolean;
   /** Whether the code that it defines or holds may change the schema. */
   readonly mayRunDdl: boolean;
+  /** Whether it leaves state in its session, or lets time pass within itself. */
+  readonly needsOwnSession: boolean;
   readonly changesRoles: boolean;
   /** Whether it would reach beyond the database, or outlive its session. */
   readonly escapes: boolean;
@@ -48,6 +50,8 @@ const ROLES = command(
 );
 const DDL =
   /\b(?:create|alter|drop|grant|revoke|refresh|comment on|analyze|cluster|reindex|lo_\w+)\b|^select .*\binto\b/;
+const SESSION =
+  /^(?:set (?!local|transaction|constraints)|reset|listen|prepare|deallocate|discard|copy|create temp|declare .* with hold)|\bpg_(?:(?:try_)?advisory_lock|sleep|cancel_backend|terminate_backend)|\bset_config \( [^;]*?, false \)/;
 const ROUTINE = /^create (?:or replace )?(?:recursive )?(?:function|procedure|view|rule)\b/;
 const WRITE = /\b(?:into|update|copy|truncate) (?:table )?(?:only )?(?:\S+ \. )?(\S+)/g;
 const CATALOG =
@@ -72,6 +76,7 @@ export const statementOf = (text: string): Statement => {
     writes: [...words.matchAll(WRITE)].map(([, table]) => table!),
     mayChangeSchema: DDL.test(words),
     mayRunDdl: (isRoutine || verb === "do") && hasDdl,
+    needsOwnSession: SESSION.test(words),
     changesRoles: ROLES.test(words),
     escapes: OUTSIDE_COMMAND.test(words) || OUTSIDE_CALL.test(words),
     uncontrolled: [...new Set([...hiddenTimeouts, ...(words.match(UNCONTROLLED) ?? [])])],

@@ -119,6 +119,14 @@ export const executeMessages = (
 export const prepareMessage = (name: string, sql: string): PgMessage =>
   pgMessage("P", name, sql, int16(0));
 
+/** Runs a statement of ours, without replacing the client's unnamed one. */
+export const hiddenMessages = (sql: string): PgMessage[] => [
+  pgMessage("C", "Pstrategos"),
+  pgMessage("C", "Sstrategos"),
+  prepareMessage("strategos", sql),
+  ...executeMessages("strategos"),
+];
+
 /** The fields of an error or a notice, by their letters: `C` is the code, and `M` the message. */
 export const noticeFields = ({ body }: PgMessage): Partial<Record<string, string>> =>
   Object.fromEntries(

@@ -14,6 +14,8 @@ export interface Suspender {
   suspend(work: () => Promise<void>): void;
   /** @throws unless such work is in progress. */
   assertSuspended(): void;
+  /** Ends the search for a mistake of the driver. */
+  refuse(mistake: string): never;
 }
 
 /** Shared, since one ends every session of every run. */
@@ -125,7 +127,7 @@ export class SimulatedClient implements ServerClient {
 
   async wait(): Promise<void> {
     this.#suspender.assertSuspended();
-    if (this.#resume !== null) throw new Error("a session may await only one call of its client");
+    if (this.#resume !== null) this.#suspender.refuse("awaits two calls of one client at once");
     this.#isFresh = false;
     if (!this.#isAborted)
       await new Promise<void>((resume) => {

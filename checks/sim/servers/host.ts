@@ -90,9 +90,13 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   assertSuspended(): void {
-    if (this.#isSuspended) return;
-    const message = `the driver of ${this.name} uses a client outside of its steps`;
-    this.#report(`${message}: await the server's answer in \`serve\``);
+    if (!this.#isSuspended)
+      this.refuse("uses a client outside of its steps: await the server's answer in `serve`");
+  }
+
+  refuse(mistake: string): never {
+    const message = `the driver of ${this.name} ${mistake}`;
+    this.#report(message);
     throw new Error(message);
   }
 

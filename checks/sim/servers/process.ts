@@ -28,8 +28,12 @@ export const folderOfProgram = (program: string, others: readonly string[] = [])
   return [...(process.env["PATH"] ?? "").split(delimiter), ...others].find(has) ?? null;
 };
 
-const isOpenToAll = (folder: string): boolean =>
-  (statSync(folder).mode & 1) === 1 && (folder === dirname(folder) || isOpenToAll(dirname(folder)));
+const [ENTER, WRITE] = [0o1, 0o3];
+
+/** Whether any user has some rights to a folder, and can reach it. */
+const allowsAll = (folder: string, rights: number): boolean =>
+  (statSync(folder).mode & rights) === rights &&
+  (folder === dirname(folder) || allowsAll(dirname(folder), ENTER));
 
 export interface ServerProgram {
   /** The command that prepares the folder, and that of the server. Both run in the folder. */
@@ -48,7 +52,7 @@ export interface ServerProgram {
  */
 const startProgram = async (program: ServerProgram): Promise<string> => {
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
-  const isUsable = tmpdir().length <= MAX_PARENT_LENGTH && (!user || isOpenToAll(tmpdir()));
+  const isUsable = tmpdir().length <= MAX_PARENT_LENGTH && (!user || allowsAll(tmpdir(), WRITE));
   const folder = mkdtempSync(join(isUsable ? tmpdir() : "/tmp", "strategos-server-"));
   if (user) chownSync(folder, user.uid, user.gid);
   const command = program.command(folder);

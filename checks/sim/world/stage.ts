@@ -79,7 +79,7 @@ export class Stage {
       server: (name, driver) =>
         this.#server(name, driver as AnyDriver) as ServerHandle<unknown[], never>,
       postgres: (options = {}) => {
-        const { name, url, driver, identity } = postgresDriver(options);
+        const { name, url, driver, identity } = postgresDriver(options, this.#world.file);
         return Object.assign(this.#server(name, driver, identity), { url }) as Postgres;
       },
       redis: (options = {}) => {

@@ -1,4 +1,5 @@
 /** Worlds whose hosts each talk to PostgreSQL with `pg`. */
+import { resolve } from "node:path";
 import type * as Pg from "pg";
 import { expect } from "vitest";
 import { type Host, type Postgres, type PostgresOptions, simulate } from "../../../checks/sim.ts";
@@ -56,7 +57,9 @@ export const search = async (scene: Scene, options: WorldOptions) => {
       });
     properties?.(w, db, seen);
   });
-  const report = await simulate(subject, options);
+  // The examples have PGlite.
+  const file = server.embedded ? resolve("examples/world.ts") : subject.file;
+  const report = await simulate({ ...subject, file }, options);
   return { ...report, seen, subject };
 };
 

@@ -1,0 +1,150 @@
+/**
+ * PGlite in place of a server. It has one session, which all connections share: they take turns by
+ * transaction, and each has its own names for prepared statements.
+ */
+import { createRequire } from "node:module";
+import { Duplex } from "node:stream";
+import { bufferOf } from "../servers/client.ts";
+import { Backend } from "./backend.ts";
+import type { DatabaseServer, SessionParameters } from "./cluster.ts";
+import { encodeMessages, FLUSH, MessageFields, MessageStream } from "./wire.ts";
+import { type PgMessage, pgMessage } from "./wire.ts";
+
+const PGLITE = "@electric-sql/pglite";
+
+interface PGlite {
+  exec(sql: string): Promise<unknown>;
+  query(sql: string, values?: unknown[]): Promise<{ rows: Record<string, string | number>[] }>;
+  execProtocolRaw(bytes: Uint8Array): Promise<Uint8Array>;
+}
+
+/** @param file one of the project, which must have installed the package. */
+export const hasPGlite = (file: string): boolean => {
+  try {
+    createRequire(file).resolve(PGLITE);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/** One takes seconds to start, so it serves later searches too. */
+const idle: PGlite[] = [];
+
+const SCHEMAS = `SELECT string_agg(quote_ident(nspname), ',') AS names FROM pg_namespace
+  WHERE nspname !~ '^(pg_|information_schema)'`;
+
+/** The parameters of a client that change no result. */
+const HARMLESS = /^(?:application_name|client_encoding|strategos\..*)$/;
+
+const DISCARD = pgMessage("Q", "DISCARD ALL");
+const DISCARDED = encodeMessages([{ ...DISCARD, type: "C" }, pgMessage("Z", Buffer.from("I"))]);
+
+export class EmbeddedServer implements DatabaseServer {
+  readonly kind = "embedded";
+  readonly #pglite: PGlite;
+  #connections = 0;
+  /** Those of the first connection, which stand for all. */
+  #settings: SessionParameters | null = null;
+  /** The end of the latest exchange. */
+  #queue: Promise<unknown> = Promise.resolve();
+
+  static async open(file: string): Promise<EmbeddedServer> {
+    if (!hasPGlite(file))
+      throw new Error(`PGlite is not installed: run \`npm install -D ${PGLITE}\``);
+    return new EmbeddedServer(idle.pop() ?? (await createRequire(file)(PGLITE).PGlite.create()));
+  }
+
+  constructor(pglite: PGlite) {
+    this.#pglite = pglite;
+  }
+
+  async createDatabase(): Promise<void> {
+    await this.#queue;
+    await this.#pglite.exec("ROLLBACK; DEALLOCATE ALL");
+    const { names } = (await this.#pglite.query(SCHEMAS)).rows[0]!;
+    await this.#pglite.exec(`DROP SCHEMA ${names} CASCADE; CREATE SCHEMA public`);
+  }
+
+  async connect(parameters: SessionParameters): Promise<Backend> {
+    const settings = (this.#settings ??= parameters);
+    const own = Object.keys(parameters).find(
+      (name) => !HARMLESS.test(name) && parameters[name] !== settings[name],
+    );
+    if (own !== undefined) throw new Error(`PGlite has one session, so no client can set ${own}`);
+    await (this.#queue = this.#queue.then(() => this.#resetSettings()));
+    const backend = new Backend(this.#socket(`c${++this.#connections}_`));
+    const { rows } = await this.#pglite.query(
+      "SELECT pg_backend_pid() AS pid, current_setting('server_version') AS version",
+    );
+    backend.pid = this.#connections;
+    backend.processId = Number(rows[0]!["pid"]);
+    const status = { server_version: String(rows[0]!["version"]), client_encoding: "UTF8" };
+    backend.greeting = Object.entries(status).map((entry) => pgMessage("S", ...entry));
+    return backend;
+  }
+
+  async roles(): Promise<readonly string[]> {
+    return [];
+  }
+
+  async close(): Promise<void> {
+    await this.#queue;
+    idle.push(this.#pglite);
+  }
+
+  async #resetSettings(): Promise<void> {
+    await this.#pglite.exec("RESET ALL");
+    await this.#pglite.query("SELECT set_config(key, value, false) FROM json_each_text($1)", [
+      this.#settings,
+    ]);
+  }
+
+  #socket(prefix: string): Duplex {
+    const [stream, names] = [new MessageStream(), new Set<string>()];
+    const rename = (name: string): string => {
+      if (name !== "") names.add(prefix + name);
+      return name && prefix + name;
+    };
+    const exchange = async (message: PgMessage): Promise<Buffer> => {
+      if (message.type !== "Q" || !message.body.equals(DISCARD.body))
+        return this.#send([renamed(message, rename)]);
+      // Another connection may be within a transaction, which closing statements does not disturb.
+      await this.#send([...[...names].map((name) => pgMessage("C", `S${name}`)), FLUSH]);
+      names.clear();
+      return DISCARDED;
+    };
+    const answer = async (bytes: Buffer): Promise<Buffer> => {
+      const parts: Buffer[] = [];
+      stream.add(bytes);
+      for (let next = stream.next(); next; next = stream.next()) parts.push(await exchange(next));
+      return Buffer.concat(parts);
+    };
+    const socket: Duplex = new Duplex({
+      read: () => {},
+      // The scripts of a schema may have changed settings.
+      destroy: (error, done) => {
+        this.#queue = this.#queue.then(() => this.#resetSettings()).catch(() => {});
+        done(error);
+      },
+      write: (bytes: Buffer, _, done) => {
+        const answered = this.#queue.then(() => answer(bytes));
+        this.#queue = answered.then((reply) => (done(), socket.push(reply)), done);
+      },
+    });
+    return socket;
+  }
+
+  async #send(messages: readonly PgMessage[]): Promise<Buffer> {
+    return Buffer.from(bufferOf(await this.#pglite.execProtocolRaw(encodeMessages(messages))));
+  }
+}
+
+/** Changes the name of the prepared statement that a message refers to. */
+const renamed = (message: PgMessage, rename: (name: string) => string): PgMessage => {
+  const [{ type, body }, fields] = [message, new MessageFields(message)];
+  if (type === "P") return pgMessage(type, rename(fields.text()), fields.bytes());
+  if (type === "B") return pgMessage(type, fields.text(), rename(fields.text()), fields.bytes());
+  if (!"CD".includes(type) || body.toString("latin1", 0, 1) !== "S") return message;
+  return pgMessage(type, fields.bytes(1), rename(fields.text()));
+};

@@ -1,0 +1,55 @@
+import { describe, expect, it } from "vitest";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
+import { ROWS, saying, type Scene, type Script, search, seenIn } from "./clients.ts";
+
+/** Both clients prepare a statement of one name. */
+const increments = (begin: string, commit: string): Scene => {
+  const add = async ({ client, sql, see, host }: Script) => {
+    await sql(begin);
+    const text = `SELECT n AS ${host.name} FROM t WHERE id = $1`;
+    const { rows } = await client.query({ name: "read", text, values: [1] });
+    await sql("UPDATE t SET n = $1 WHERE id = 1", [rows[0][host.name] + 1]);
+    see(await sql(commit));
+  };
+  const properties: Scene["properties"] = (w, db, seen) =>
+    w.always("none is lost", () => db.query("SELECT max(n) FROM t")[0]!["max"] >= seen.length);
+  return { embedded: true, hosts: { a: add, b: add }, properties };
+};
+
+// It takes several seconds to start.
+describe.skipIf(IS_SHORT_RUN)("on PGlite", () => {
+  it("a race between transactions is found", async () => {
+    expect((await search(increments("SELECT 1", "SELECT 1"), {})).property).toBe("none is lost");
+  });
+
+  it("one within transactions is not, and the verdict says why", async () => {
+    const scene = increments("BEGIN", "COMMIT");
+    const { verdict, assumptions } = await search(scene, { deviations: 1 });
+    expect(verdict).toBe("holds-within-bounds");
+    expect(assumptions).toContain(
+      "no two transactions in postgres overlap, since PGlite has one session",
+    );
+    expect((await search({ ...scene, embedded: false }, {})).property).toBe("none is lost");
+  });
+
+  it("a session waits for the end of another, in virtual time", async () => {
+    const a = async ({ sql, host, client }: Script) => {
+      await sql("BEGIN; UPDATE t SET n = 1; CREATE TABLE more ()");
+      await host.sleep(2_000).then(() => client.end());
+    };
+    const schema = `${ROWS}; SET search_path = ''`;
+    const b = saying("SELECT to_char(now(), 'YYYY SS ') || max(n) FROM t", "CREATE TABLE more ()");
+    expect(await seenIn({ embedded: true, schema, hosts: { a, b } })).toEqual([
+      "b 2010 2024 02 0",
+      "b 2012 CREATE",
+    ]);
+  });
+
+  it.for(["LISTEN c", "SELECT pg_advisory_lock(1)", "SET search_path = x"])(
+    "%s is refused",
+    async (sql) => {
+      const { problem } = await search({ embedded: true, hosts: { a: saying(sql) } }, {});
+      expect(problem?.message).toBe(`PGlite has one session, so this needs a real server: ${sql}`);
+    },
+  );
+});

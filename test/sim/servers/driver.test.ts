@@ -1,0 +1,149 @@
+/** The extension point, with a driver for a real TCP server that keeps one number. */
+import { once } from "node:events";
+import * as net from "node:net";
+import { describe, expect, it } from "vitest";
+import { type RealServer, type ServerDriver, simulate, world } from "../../../checks/sim.ts";
+import type { WorldOptions } from "../../../checks/sim.ts";
+
+const calls: string[] = [];
+
+/** `get` reads the number, and a number replaces it. */
+const register = (changes: Partial<RealServer<[]>> = {}): ServerDriver<[], number> => ({
+  port: 7,
+  start: async () => {
+    let value = "";
+    const server = net.createServer((socket) =>
+      socket.on("data", (data) =>
+        socket.write(String(data) === "get" ? value : (value = String(data))),
+      ),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const socket = net.connect((server.address() as net.AddressInfo).port, "127.0.0.1");
+    const ask = async (request: Uint8Array | string) => (
+      socket.write(request),
+      (await once(socket, "data"))[0]
+    );
+    calls.push("start");
+    return {
+      reset: () => ask("0"),
+      crash: () => ask("0"),
+      serve: async (client) => {
+        for (let bytes; (bytes = await client.read());) client.write(await ask(bytes));
+      },
+      query: async () => Number(await ask("get")),
+      stop: async () => {
+        calls.push("stop");
+        socket.destroy();
+        await once(server.close(), "close");
+      },
+      ...(changes as object),
+    };
+  },
+});
+
+const increments = (
+  driver: ServerDriver<[], number>,
+  starts: number[],
+  options: WorldOptions = {},
+) =>
+  simulate(
+    world((w) => {
+      const number = w.server("register", driver);
+      let done = 0;
+      for (const start of starts)
+        w.host(`client${start}`, { start }, async (host) => {
+          const socket = (await host.import<typeof net>("node:net")).connect(7, "register");
+          socket.on("error", () => {}).write("get");
+          socket.once("data", (old) => {
+            socket.write(String(Number(old) + 1));
+            socket.once("data", () => done++);
+          });
+        });
+      w.always("none is lost", () => number.query() >= done);
+    }),
+    options,
+  );
+
+describe("a real server", () => {
+  it("starts once, takes no virtual time, and stops after the search", async () => {
+    calls.length = 0;
+    const { property, counterexample, search } = await increments(register(), [0, 20]);
+    expect([property, calls]).toEqual(["none is lost", ["start", "stop"]]);
+    expect(search.runs).toBeGreaterThan(1);
+    const steps = counterexample!.steps.map(({ time, text }) => `${Math.floor(time)} ${text}`);
+    expect(steps).toEqual(
+      expect.arrayContaining(["23 client20 → register: #1 get", "24 register → client20: #1 0"]),
+    );
+  });
+
+  it("is reset for each run, and told of a crash", async () => {
+    expect((await increments(register(), [0], { runs: 50 })).verdict).toBe("holds-within-bounds");
+    const { schedule } = await increments(register(), [0], { faults: { crash: { register: 1 } } });
+    expect(schedule!.deviations).toEqual(["register crashes"]);
+  });
+
+  it.for([
+    [{ reset: () => Promise.reject(new Error("no space")) }, "no space"],
+    [
+      { serve: async (client: any) => void (await client.read(), null!["x"]) },
+      "Cannot read properties",
+    ],
+    [
+      { serve: (client: any) => Promise.all([client.read(), client.read()]) },
+      "two calls of one client",
+    ],
+    [
+      {
+        serve: async (client: any) => (
+          client.write(Buffer.from(`${Math.random()}`)),
+          client.wait()
+        ),
+      },
+      "two runs of one schedule differ",
+    ],
+    [{ query: undefined }, "the driver of register has no `query`"],
+  ] as const)(
+    "with defect %# in its driver makes the world invalid",
+    async ([changes, message]) => {
+      const { problem } = await increments(register(changes as never), [0]);
+      expect(problem?.message).toContain(message);
+    },
+  );
+
+  it("cannot be queried by a host", async () => {
+    const subject = world((w) => {
+      const number = w.server("register", register());
+      w.host("a", () => number.query());
+    });
+    expect((await simulate(subject)).problem?.message).toMatch(/^only a property may call/);
+  });
+});
+
+describe("the fault disconnect", () => {
+  it("resets any TCP connection at both ends, and loses the data in flight", async () => {
+    const outcomes = new Set<string>();
+    const subject = world((w) => {
+      const seen: string[] = [];
+      const watch = (name: string, socket: net.Socket) =>
+        socket
+          .on("data", () => seen.push(`${name} reads`))
+          .on("error", ({ message }) => seen.push(`${name} ${message}`));
+      w.host("a", async (host) => {
+        const { createServer } = await host.import<typeof net>("node:net");
+        createServer((socket) => watch("a", socket).once("data", () => socket.write("y"))).listen(
+          7,
+        );
+      });
+      w.host("b", { start: 50 }, async (host) =>
+        watch("b", (await host.import<typeof net>("node:net")).connect(7, "a")).write("x"),
+      );
+      w.eventually("is recorded", () => !!outcomes.add(seen.join(", ")));
+    });
+    await simulate(subject, { faults: { disconnect: { a: 1 } }, deviations: 1 });
+    expect([...outcomes].toSorted()).toEqual([
+      "a read ECONNRESET, b read ECONNRESET",
+      "a reads, b read ECONNRESET, a read ECONNRESET",
+      "a reads, b reads",
+    ]);
+  });
+});
