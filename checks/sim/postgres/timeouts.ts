@@ -56,6 +56,7 @@ export const withVirtualTimeouts = (given: Readonly<Record<string, string>>) => 
     Reflect.deleteProperty(parameters, name);
     parameters[`strategos.${name}`] = values[at]!;
   }
-  parameters["options"] = options.replaceAll(IN_OPTIONS, "");
+  const rest = options.replaceAll(IN_OPTIONS, "").trim();
+  if (rest !== "") parameters["options"] = rest;
   return { parameters, timeouts: timeoutsIn(values) };
 };

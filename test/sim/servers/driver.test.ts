@@ -84,10 +84,7 @@ describe("a real server", () => {
 
   it.for([
     [{ reset: () => Promise.reject(new Error("no space")) }, "no space"],
-    [
-      { serve: async (client: any) => void (await client.read(), null!["x"]) },
-      "Cannot read properties",
-    ],
+    [{ serve: (client: any) => client.read().then(() => client.x.y) }, "Cannot read properties"],
     [
       { serve: (client: any) => Promise.all([client.read(), client.read()]) },
       "two calls of one client",
