@@ -70,7 +70,9 @@ const answer = async (lockstep: RedisLockstep, query: Query): Promise<RedisValue
       `a query may only read, and ${words[0]!.toUpperCase()} is not a read-only command`,
     );
   const digest = textIn(await instance.load(ONE_COMMAND));
-  const reply = await expiry.observe(now, lockstep.evaluation(digest, ["0", ...words], 0));
+  const command = lockstep.evaluation(digest, ["0", ...words], 0);
+  // PFCOUNT caches its result in the key, which would abort a transaction that watches it.
+  const reply = await expiry.observe(now, command, /^pfcount$/i.test(words[0]!));
   instance.notes.length = 0;
   if (isErrorFrame(reply)) throw new Error(textIn(reply));
   return valueOf(reply);

@@ -60,9 +60,13 @@ export class KeyExpiry {
     if (commands.length > 0) await this.#quietly(commands);
   }
 
-  /** Runs a command as if the keys that are due were gone, and leaves them for `sweep`. */
-  async observe(now: number, command: RedisWords): Promise<RespFrame> {
-    if (now <= this.next) return (await this.#control.exchange([command]))[0]!;
+  /**
+   * Runs a command as if the keys that are due were gone, and leaves them for `sweep`.
+   * @param mayWrite makes it run on a copy of the data in any case.
+   */
+  async observe(now: number, command: RedisWords, mayWrite: boolean): Promise<RespFrame> {
+    const isHarmless = now <= this.next && !mayWrite && !this.events.includes("m");
+    if (isHarmless) return (await this.#control.exchange([command]))[0]!;
     const copy = ["EVAL", COPY_LIVE_KEYS, "0", String(now)];
     const select = ["SELECT", String(SPARE_DATABASE)];
     return (await this.#quietly([copy, select, command, ["EVAL", DELETE_KEYS, "0"]]))[2]!;

@@ -13,7 +13,14 @@ const MAX_SCRIPTS = 1_000;
 export const SPARE_DATABASE = 16;
 
 /** Compact hashes keep their order of insertion, which is the same in every process. */
-const SETTINGS = `--port 0 --save  --loglevel warning --databases ${SPARE_DATABASE + 1} --hash-max-listpack-entries 1000000000 --hash-max-listpack-value 1000000000`;
+const SETTINGS = Object.entries({
+  port: 0,
+  save: "",
+  loglevel: "warning",
+  databases: SPARE_DATABASE + 1,
+  "hash-max-listpack-entries": 1e9,
+  "hash-max-listpack-value": 1e9,
+}).flatMap(([name, value]) => [`--${name}`, String(value)]);
 
 /** The settings that clients may change, with their defaults. */
 export const OPEN_SETTINGS = new Map([
@@ -32,7 +39,7 @@ const program = (): ServerProgram => {
   const server = join(bin, "redis-server");
   return {
     setup: [server, "--version"],
-    command: (folder) => [server, "--unixsocket", socketIn(folder), ...SETTINGS.split(" ")],
+    command: (folder) => [server, "--unixsocket", socketIn(folder), ...SETTINGS],
     signal: "KILL",
     probe: async (folder) => (await RedisLink.open(socketIn(folder))).close(),
   };

@@ -31,3 +31,5 @@ export const redisRefusal = (name: string, place = ""): Error =>
 
 export const volatileAssumption = (name: string): string =>
   `nothing depends on the reply to Redis's ${spelled(name)}, which does not follow the simulation`;
+
+export const INFO_ASSUMPTION = "nothing depends on the statistics that Redis's INFO leaves out";

@@ -7,7 +7,7 @@ import { REFUSED_COMMANDS, VOLATILE_COMMANDS } from "./limits.ts";
 /** Stored expiry times are a century late, so that the server's own clock never reaches them. */
 export const EXPIRY_SHIFT = 100 * 365 * 86_400_000;
 /** Scripts tell the driver what they did on a shard channel, which no client's pattern matches. */
-export const NOTES_CHANNEL = "strategos";
+export const NOTES_CHANNEL = "strategos:notes";
 
 /** `call` returns errors, as `redis.pcall` does. Invalid arguments are left for the server to report. */
 const BASICS = `
@@ -29,11 +29,12 @@ const BASICS = `
     for name in names:gmatch('%S+') do commands[name] = handler end
   end`;
 
+/** A deadline of 1 is past for the real clock too. One beyond exact integers stays as it is. */
 const EXPIRY = `
   local function deadline(unit, value)
     local count = integer(value)
-    if not count or math.abs(count) > 2 ^ 52 / 1000 and unit:find('^e') or math.abs(count) > 2 ^ 52 then return end
-    local at = count * (unit:find('^p') and 1 or 1000) + (unit:find('at$') and 0 or now)
+    local at = count and count * (unit:find('^p') and 1 or 1000) + (unit:find('at$') and 0 or now)
+    if not at or math.abs(at) > 2 ^ 52 then return end
     return at > now and at + ${EXPIRY_SHIFT} or 1
   end
   local function expiring(at, args)
@@ -87,7 +88,8 @@ const EXPIRY = `
  * The time at which a pending entry was delivered is stored decades early, since XCLAIM accepts no
  * time in the real future. An entry that has been idle for less than a day therefore has a real
  * time, from a read in this step. The server tells only idle times, so `idleTime` repeats its
- * question until the real clock has not moved meanwhile.
+ * question until the real clock has not moved meanwhile. For XAUTOCLAIM, the entries that are too
+ * recent get the real time for a moment.
  */
 const STREAMS = `
   local EARLY, DAY = 1e12, 864e5
@@ -189,12 +191,16 @@ const STREAMS = `
     return reply
   end)`;
 
-/** The server's hash tables have a random seed. A cursor here is a position in the order of SHA-1. */
+/**
+ * The server's hash tables have a random seed. The order of SHA-1 takes the place of theirs, since
+ * it is as arbitrary, and a cursor is a position in it. Sets of integers ascend, as small ones do.
+ */
 const ORDER = `
   local function sorted(list)
-    local isNumeric = true
+    local isNumeric, ranks = true, {}
     for _, item in ipairs(list) do isNumeric = isNumeric and #item < 16 and integer(item) end
-    table.sort(list, isNumeric and function(a, b) return tonumber(a) < tonumber(b) end or nil)
+    for _, item in ipairs(list) do ranks[item] = isNumeric and tonumber(item) or real.sha1hex(item) end
+    table.sort(list, function(a, b) return ranks[a] < ranks[b] end)
     return list
   end
   local function picked(list, count, repeats)
@@ -208,6 +214,8 @@ const ORDER = `
   define('keys smembers sinter sunion sdiff', function(args) return sorted(call(unpack(args))) end)
   define('pubsub', function(args)
     local reply = call(unpack(args))
+    local ours = word(args[2]) == 'shardchannels' and option(reply, 1, '${NOTES_CHANNEL}')
+    if ours then table.remove(reply, ours) end
     return word(args[2]):find('channels') and sorted(reply) or reply
   end)
   define('randomkey', function(args)

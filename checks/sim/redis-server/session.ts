@@ -33,12 +33,13 @@ export class RedisSession implements RedisPeer {
   #blocked: { readonly command: CommandTranslation; readonly timer: ServerEvent | null } | null =
     null;
   /** The number of subscriptions: to channels and patterns, and to shard channels. */
-  readonly #subscriptions = { plain: 0, shard: 0 };
+  #subscriptions = { plain: 0, shard: 0 };
   /** The step in which a listener hears of the next expiry. */
   #alarm: { readonly time: number; readonly event: ServerEvent } | null = null;
   #output: RespFrame[] = [];
-  /** Whether the output waits for a slow command, or differs between runs. */
+  /** Whether the output waits for a slow command. */
   #isSlow = false;
+  /** Whether it may differ between runs. */
   #isVolatile = false;
   /** Whether the current step has had its command. */
   #isStepUsed = false;
@@ -113,7 +114,6 @@ export class RedisSession implements RedisPeer {
     if (this.#blocked?.timer?.isDue) {
       await lockstep.instance.control.ask("CLIENT", "UNBLOCK", this.realId);
       await this.unblocked();
-      lockstep.groupsRead.length = 0;
     }
     if (this.isBlocked && !client.isOpen) return false;
     const words = this.isBlocked ? null : caught(ErrorReply, () => this.#requests.next());
@@ -149,6 +149,7 @@ export class RedisSession implements RedisPeer {
     const delay = client.slowness();
     this.#isSlow = delay > 0;
     const hasScripts = await this.#run(name, words);
+    // Even a read may cause a notification, of a missing key.
     const isReadOnly = lockstep.instance.flagsOf(words)?.has("readonly") === true;
     if (!isReadOnly || hasScripts || lockstep.expiry.events !== "")
       await lockstep.settle(client, hasScripts);
@@ -194,41 +195,34 @@ export class RedisSession implements RedisPeer {
 
   /** @returns whether the server has run a script. */
   async #run(name: string, words: RedisWords): Promise<boolean> {
+    if (name === "reset" && words.length === 1) this.#subscriptions = { plain: 0, shard: 0 };
+    if (SUBSCRIPTION.test(name) || this.#isRestricted) {
+      await this.#subscribe(words);
+      return false;
+    }
     const queued = this.#queued;
     this.#queued = null;
-    const timed = queued === null && !this.#isRestricted ? withoutTimeout(words) : null;
+    const timed = withoutTimeout(words);
     const commands: CommandTranslation[] = [];
-    for (const one of name === "exec" ? (queued ?? []) : [])
+    for (const one of [...(name === "exec" ? (queued ?? []) : []), timed?.words ?? words])
       commands.push(await this.#translator.translate(one));
-    const isTranslated = !this.#isRestricted || name === "reset";
-    const last = isTranslated ? await this.#translator.translate(timed?.words ?? words) : { words };
-    if (timed !== null) await this.#block(last, timed.ms);
-    else if (SUBSCRIPTION.test(name) || (this.#isRestricted && name !== "reset"))
-      await this.#subscribe(words);
-    else if (queued === null)
-      this.#output.push(revised(last, (await this.#exchange([last.words]))[0]!));
-    else await this.#transact(commands, last);
-    if (name === "reset") Object.assign(this.#subscriptions, { plain: 0, shard: 0 });
-    return [...commands, last].some((command) => command.words[0]!.startsWith("EVALSHA"));
+    if (timed !== null) await this.#block(commands[0]!, timed.ms);
+    else await this.#execute(commands, queued !== null);
+    return commands.some((command) => command.words[0]!.startsWith("EVALSHA"));
   }
 
-  /** Returns the replies to some commands, and passes on the pushes that come with them. */
-  async #exchange(commands: readonly RedisWords[]): Promise<RespFrame[]> {
-    if (!this.#isListening) return this.#link.exchange(commands);
-    const frames = await this.#link.drain(commands);
-    const pushes = inStableOrder(frames.filter(({ type }) => type === ">"));
+  /** Runs one command, or a transaction with the command that ends it. */
+  async #execute(commands: readonly CommandTranslation[], isTransaction: boolean): Promise<void> {
+    const all = [...(isTransaction ? [["MULTI"]] : []), ...commands.map(({ words }) => words)];
+    const frames = await (this.#isListening ? this.#link.drain(all) : this.#link.exchange(all));
+    const replies = frames.filter(({ type }) => type !== ">");
+    let reply = revised(commands.at(-1)!, replies.at(-1)!);
+    if (isTransaction && itemsIn(reply).length > 0) {
+      const accepted = commands.filter((_, at) => !isErrorFrame(replies[at + 1]!));
+      reply = { ...reply, value: itemsIn(reply).map((one, at) => revised(accepted[at]!, one)) };
+    }
     // An invalidation must not overtake the reply that the client will cache.
-    this.#link.inbox.push(...pushes);
-    return frames.filter(({ type }) => type !== ">");
-  }
-
-  async #transact(commands: readonly CommandTranslation[], end: CommandTranslation): Promise<void> {
-    const all = [["MULTI"], ...commands.map(({ words }) => words), end.words];
-    const replies = await this.#exchange(all);
-    const accepted = commands.filter((_, at) => !isErrorFrame(replies[at + 1]!));
-    const reply = revised(end, replies.at(-1)!);
-    const results = itemsIn(reply).map((result, at) => revised(accepted[at]!, result));
-    this.#output.push(results.length === 0 ? reply : { ...reply, value: results });
+    this.#output.push(reply, ...inStableOrder(frames.filter(({ type }) => type === ">")));
   }
 
   async #subscribe(words: RedisWords): Promise<void> {

@@ -2,7 +2,7 @@
 import { bulkFrame, integerFrame, isErrorFrame, itemsIn, type RespFrame } from "./frames.ts";
 import { statusFrame, textIn } from "./frames.ts";
 import { OPEN_SETTINGS, scriptDigest, SPARE_DATABASE } from "./instance.ts";
-import { nameAmong, redisRefusal } from "./limits.ts";
+import { INFO_ASSUMPTION, nameAmong, redisRefusal } from "./limits.ts";
 import type { RedisWords } from "./link.ts";
 import type { RedisLockstep } from "./lockstep.ts";
 import { ONE_COMMAND, TRANSLATED_COMMANDS } from "./prelude.ts";
@@ -32,6 +32,12 @@ const WITH_SUBCOMMANDS = new Set(
   `script|load script|exists script|flush config|get config|set client|id client|list client|info
   client|unblock client|tracking`.split(/\s+/),
 );
+
+/** With no more than this many words, these commands involve no time. */
+const TIMELESS_UP_TO = new Map([
+  ["set", 4],
+  ["xpending", 3],
+]);
 
 export class CommandTranslator {
   protocol = 2;
@@ -68,10 +74,12 @@ export class CommandTranslator {
         return answered(statusFrame("OK"));
       // A script could not block.
       case "xreadgroup":
-        return onSuccess(words, () => this.#noteGroups(words));
+        return { words, revise: (reply) => this.#noteGroups(words, reply) };
       default:
         if (!TRANSLATED_COMMANDS.has(name)) return this.#aboutServer(name, words);
-        return name === "set" && words.length < 5 ? { words } : this.#inScript(name, words);
+        return words.length <= (TIMELESS_UP_TO.get(name) ?? 0)
+          ? { words }
+          : this.#inScript(name, words);
     }
   }
 
@@ -90,6 +98,7 @@ export class CommandTranslator {
           () => ([this.protocol, this.isTracking, this.#database] = [2, false, "0"]),
         );
       case "info":
+        if (words.length > 1) this.#lockstep.host.assume(INFO_ASSUMPTION);
         return { words, revise: stableInfo };
       case "config|get":
         return { words, revise: stableSettings };
@@ -177,10 +186,12 @@ export class CommandTranslator {
     };
   }
 
-  #noteGroups(words: RedisWords): void {
-    const group = words.findIndex((word) => /^group$/i.test(word)) + 1;
-    const streams = words.findIndex((word, at) => at > group + 1 && /^streams$/i.test(word)) + 1;
-    for (const key of words.slice(streams, (streams + words.length) / 2))
-      this.#lockstep.groupsRead.push([this.#database, key, words[group]!]);
+  /** The reply has a pair for each stream that was read, or is a map in version 3. */
+  #noteGroups(words: RedisWords, reply: RespFrame): RespFrame {
+    const group = words[words.findIndex((word) => /^group$/i.test(word)) + 1]!;
+    const parts = reply.type === "%" ? itemsIn(reply) : itemsIn(reply).flatMap(itemsIn);
+    for (const key of parts.filter(({ type }) => type === "$"))
+      this.#lockstep.groupsRead.push([this.#database, textIn(key), group]);
+    return reply;
   }
 }

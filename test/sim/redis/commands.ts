@@ -57,7 +57,7 @@ const wordsOf = (form: string): fc.Arbitrary<string[]> => {
   return fc.tuple(...parts).map((words) => words.filter((word) => word !== null));
 };
 
-const oneOf = (forms: string): fc.Arbitrary<string[]> =>
+export const oneOf = (forms: string): fc.Arbitrary<string[]> =>
   fc.oneof(
     ...forms
       .trim()

@@ -1,0 +1,165 @@
+import { expect, it } from "vitest";
+import { simulate, type WorldFaults } from "../../../checks/sim.ts";
+import { describeWith } from "../../support/servers.ts";
+import { sized } from "../../support/tiers.ts";
+import { repliesTo, saying, type Scene, type Script, search, seenIn } from "./worlds.ts";
+
+const RUNS = sized(300, 3_000, 40);
+
+describeWith("redis-server")("the search", () => {
+  const counting = (increment: (script: Script) => Promise<unknown>, runs: number) => {
+    const one = async (script: Script) => script.see(String(await increment(script)));
+    const properties: Scene["properties"] = (w, cache, seen) =>
+      w.always("counts both", () => seen.length < 2 || cache.query("GET", "n") === "2");
+    return search({ hosts: { a: one, b: one }, properties }, { runs });
+  };
+  const next = async ({ ask }: Script) => 1 + Math.max(0, Number((await ask("GET n")).slice(1)));
+
+  it("finds a lost update, and shows its commands and replies", async () => {
+    const { counterexample, subject, schedule } = await counting(
+      async (script) => script.ask(`SET n ${await next(script)}`),
+      1_000,
+    );
+    expect(counterexample!.steps.map(({ text }) => text)).toEqual(
+      expect.arrayContaining([
+        "a → redis: #1 GET n",
+        "redis → b: #2 nil",
+        "b → redis: #2 SET n 1",
+        "redis → a: #1 OK",
+      ]),
+    );
+    expect((await simulate(subject, { replay: schedule!.token })).property).toBe("counts both");
+  });
+
+  it("finds none with WATCH", async () => {
+    const { verdict } = await counting(async (script) => {
+      do {
+        await script.ask("WATCH n");
+        for (const command of [`MULTI`, `SET n ${await next(script)}`]) await script.ask(command);
+      } while ((await script.ask("EXEC")) === "*-1");
+    }, RUNS);
+    expect(verdict).toBe("holds-within-bounds");
+  });
+
+  it.for([
+    ["a pipeline", "INCR n\r\nDECR n", "violated"],
+    ["no transaction", "MULTI\r\nINCR n\r\nDECR n\r\nEXEC", "holds-within-bounds"],
+  ])("puts another client's command into %s", async ([, commands, expected]) => {
+    const hosts = { a: ({ ask }: Script) => ask(commands!), b: saying("GET n") };
+    const properties: Scene["properties"] = (w, _, seen) =>
+      w.always("is hidden", () => !seen.includes("$1"));
+    expect((await search({ hosts, properties }, { deviations: 2, runs: 150 })).verdict).toBe(
+      expected,
+    );
+  });
+
+  it("lets a lock expire under its holder, from a lifetime that only a script knows", async () => {
+    const lock = `EVAL "return redis.call('set', 'lock', 1, 'nx', 'px', 7000)" 0`;
+    const properties: Scene["properties"] = (w, _, seen) =>
+      w.always("still holds it", () => !seen.includes(":0"));
+    const hosts = { a: saying(`${lock}; DEL lock`) };
+    const { property, times } = await search({ hosts, properties }, { runs: 200 });
+    expect([property, times.at(-1)! > 7_000]).toEqual(["still holds it", true]);
+  });
+});
+
+describeWith("redis-server")("a fault", () => {
+  const SCRIPT = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
+
+  it.for([
+    [false, "$-1"],
+    [true, "$v"],
+  ] as const)("loses scripts, and with persistent: %s leaves %s", async ([persistent, value]) => {
+    const a = async (script: Script) =>
+      saying(`SETEX k 5 v; SCRIPT LOAD "return 1"; BLPOP l 0`)(script).catch(() => {});
+    const b = saying(`1000; GET k; SCRIPT EXISTS ${SCRIPT}; RPUSH l x; LLEN l; 5000; GET k`);
+    const { seen } = await seenIn(
+      { persistent, hosts: { a, b } },
+      { replay: "1; after redis #5=crash 50", faults: { crash: 1 } },
+    );
+    expect(seen).toContain(`$${SCRIPT}`);
+    expect(seen.slice(-5)).toEqual([value, "[:0]", ":1", ":1", "$-1"]);
+  });
+
+  it("delays a reply, but not the command", async () => {
+    const faults: WorldFaults = { slowStatement: 1 };
+    const { seen, times } = await seenIn(
+      { hosts: { a: saying("INCR n"), b: saying("INCR n") } },
+      { replay: "v2; 1; statement redis #1=slowStatement 3000", faults },
+    );
+    expect([seen, times]).toEqual([
+      [":2", ":1"],
+      [204, 3_104],
+    ]);
+  });
+});
+
+describeWith("redis-server")("every run", () => {
+  it("starts with no keys, scripts or changed settings", async () => {
+    const runs = new Set<string>();
+    const a = async ({ ask }: Script) => {
+      const seen = [];
+      for (const command of [
+        "INCR n",
+        "SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db",
+        "CONFIG GET maxmemory-policy",
+        "CLIENT ID",
+        'EVAL "return 1" 0',
+        "CONFIG SET maxmemory-policy allkeys-lru",
+        "AUTH anybody anything",
+      ])
+        seen.push(await ask(command));
+      runs.add(seen.join());
+    };
+    await search({ hosts: { a } }, { runs: 3 });
+    expect([...runs]).toEqual([":1,*1,:0,*2,$maxmemory-policy,$noeviction,:1,:1,+OK,+OK"]);
+  });
+
+  const MEMBERS = Array.from({ length: 600 }, (_, at) => `m${at}`);
+  const UNORDERED = `
+    SADD s ${MEMBERS.join(" ")}; MSET ${MEMBERS.join(" ")}; HSET h ${MEMBERS.join(" 1 ")} 1; ZADD z 1 ${MEMBERS.join(" 1 ")}
+    SMEMBERS s; SUNION s; KEYS *; HGETALL h; SCAN 0; SSCAN s 0; HSCAN h 0; ZSCAN z 0; SORT s BY nosort
+    SPOP s 3; SRANDMEMBER s -3; RANDOMKEY; HRANDFIELD h 3; ZRANDMEMBER z; CONFIG GET *; CLIENT LIST; HELLO
+    EVAL "return {math.random(1e9), redis.call('spop', 's'), redis.call('keys', 'm1*')}" 0; INFO
+    PSUBSCRIBE * a* ?; <; <; SUBSCRIBE ${MEMBERS.slice(0, 9).join(" ")}; ${"<; ".repeat(8)} UNSUBSCRIBE; ${"<; ".repeat(8)} <; <; <`;
+
+  it("is the same on two servers, whose hash tables differ, and follows its seed", async () => {
+    const hosts = { a: saying(UNORDERED), b: saying("500; PUBLISH a 1") };
+    // Searches that overlap have a server each.
+    const [one, same, other] = await Promise.all(
+      ["1", "1", "2"].map(async (replay) => (await seenIn({ hosts }, { replay })).seen),
+    );
+    expect(one!.filter((reply) => reply.startsWith("[$pmessage"))).toHaveLength(3);
+    expect(same).toEqual(one);
+    expect(one!.filter((reply, at) => reply !== other![at]).length).toBeGreaterThan(4);
+  });
+
+  it("scans each key once, also if those that it has seen are deleted", async () => {
+    const found: string[] = [];
+    const a = async ({ ask }: Script) => {
+      found.length = 0;
+      await ask(`MSET ${MEMBERS.slice(0, 50).join(" 1 ")} 1`);
+      let cursor = "0";
+      do {
+        const [, next, page] = (await ask(`SCAN ${cursor}`)) as [string, string, string[]];
+        const keys = page.slice(1).map((key) => key.slice(1));
+        expect(await ask(["DEL", ...keys])).toBe(":10");
+        found.push(...keys);
+        cursor = next.slice(1);
+      } while (cursor !== "0");
+    };
+    await seenIn({ hosts: { a } });
+    expect(found.toSorted()).toEqual(MEMBERS.slice(0, 50).toSorted());
+  });
+
+  it("pops each member once", async () => {
+    const seen = await repliesTo("SADD s a b c; SPOP s; SPOP s 5; EXISTS s");
+    expect(
+      seen
+        .slice(1)
+        .join()
+        .match(/[a-c0]/g)!
+        .toSorted(),
+    ).toEqual(["0", "a", "b", "c"]);
+  });
+});
