@@ -113,7 +113,8 @@ export class Faults {
 
   /** May make a statement of a real server slow. Returns the ms that it takes. */
   statement(machine: Machine): number {
-    const [, duration = 0] = this.#choose("statement", machine);
+    const [fault, duration] = this.#choose("statement", machine);
+    if (fault === undefined) return 0;
     this.#run.disturb(Number(duration));
     return Number(duration);
   }

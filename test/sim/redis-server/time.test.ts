@@ -68,6 +68,14 @@ describeWith("redis-server")("in virtual time", () => {
     expect(seen).toEqual([":1", ":1"]);
   });
 
+  it("a client that polls does not keep its run from ending", async () => {
+    const a = async (script: Script) => {
+      for (;;) await saying("BLPOP l 1")(script);
+    };
+    const { times } = await seenIn({ hosts: { a } }, { duration: 8_000, steps: 200 });
+    expect(times).toHaveLength(7);
+  });
+
   it("a stream numbers its entries", async () => {
     const seen = await repliesTo(
       "XADD s MAXLEN ~ 9 * f v; XADD s 1704067300000-5 f v; XADD s NOMKSTREAM * f v",
