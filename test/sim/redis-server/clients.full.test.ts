@@ -6,6 +6,7 @@ import { describeWith } from "../../support/servers.ts";
 import { IS_SHORT_RUN } from "../../support/tiers.ts";
 
 const { resolve } = createRequire(new URL("../../../examples/package.json", import.meta.url));
+const [IOREDIS, NODE_REDIS, BULLMQ] = [resolve("ioredis"), resolve("redis"), resolve("bullmq")];
 
 /** What the hosts of a world record in its fault-free run. */
 const recorded = async (
@@ -20,7 +21,7 @@ const recorded = async (
     replay: "1",
     duration: 70_000,
   });
-  expect([problem, reason, property]).toEqual([null, null, null]);
+  expect([problem?.message, reason, property]).toEqual([undefined, null, null]);
   expect(assumptions.join()).not.toContain("Redis's");
   return seen;
 };
@@ -29,7 +30,7 @@ describeWith("redis-server")("a real client", () => {
   it("runs unchanged: ioredis", async () => {
     const seen = await recorded((w, url, see) =>
       w.host("app", async (host) => {
-        const { default: Redis } = await host.import(resolve("ioredis"));
+        const { default: Redis } = await host.import(IOREDIS);
         const [client, subscriber] = [new Redis(url, { password: "any", db: 2 }), new Redis(url)];
         await subscriber.on("message", (...message: string[]) => see(message)).subscribe("news");
         client.defineCommand("lease", {
@@ -48,7 +49,7 @@ describeWith("redis-server")("a real client", () => {
   it.skipIf(IS_SHORT_RUN).for([2, 3])("runs unchanged: node-redis, version %d", async (RESP) => {
     const seen = await recorded((w, url, see) =>
       w.host("app", async (host) => {
-        const { createClient } = await host.import(resolve("redis"));
+        const { createClient } = await host.import(NODE_REDIS);
         const client = await createClient({
           url,
           RESP,
@@ -73,7 +74,7 @@ describeWith("redis-server")("BullMQ", () => {
       const connection = { url };
       let count = 0;
       w.host("producer", async (host) => {
-        const { Queue, QueueEvents } = await host.import(resolve("bullmq"));
+        const { Queue, QueueEvents } = await host.import(BULLMQ);
         const events = new QueueEvents("mail", { connection });
         await events.waitUntilReady();
         const job = await new Queue("mail", { connection }).add("send", {}, options);
@@ -82,7 +83,7 @@ describeWith("redis-server")("BullMQ", () => {
       });
       for (const name of ["a", "b"])
         w.host(name, { start: name === "a" ? 0 : 500 }, async (host) => {
-          const { Worker } = await host.import(resolve("bullmq"));
+          const { Worker } = await host.import(BULLMQ);
           const process = async () => {
             see(Math.floor(w.now / 1000));
             await work(host, ++count);
