@@ -1,0 +1,105 @@
+/** The default search finds reported races on real servers, and nothing after their remedies. */
+import { describe, expect, it } from "vitest";
+import { simulate, type World } from "../../checks/sim.ts";
+import "../../checks/vitest.ts";
+import bullmqWait, { withAge } from "../../examples/reported/bullmq-wait.ts";
+import drizzleTimeout, { withStatementTimeout } from "../../examples/reported/drizzle-timeout.ts";
+import knexLock, { withLockRow } from "../../examples/reported/knex-lock.ts";
+import kyselyMigrator, { fixed as kysely } from "../../examples/reported/kysely-migrator.ts";
+import postgresReconnect, {
+  fixed as postgres,
+  withoutHandler,
+} from "../../examples/reported/postgres-reconnect.ts";
+import sessionLogout, { withoutResave, withWrite } from "../../examples/reported/session-logout.ts";
+import typeormVersion, { withCondition } from "../../examples/reported/typeorm-version.ts";
+import { IS_SHORT_RUN, sized } from "../support/tiers.ts";
+
+interface Race {
+  readonly world: World;
+  readonly property: string;
+  /** What tells the reported race from others, in the trace's steps and their notes. */
+  readonly shows: RegExp;
+  /** A token of the race. A short run only replays it, and leaves out the races without one. */
+  readonly known?: string;
+}
+
+/** The session is read, deleted by the logout, and written again. */
+const REVIVED = /GET sess:[^]*DEL sess:[^]*SET sess:[^]*GET \/user/;
+
+const RACES: Readonly<Record<string, Race>> = {
+  "Knex inserts two lock rows, and then cannot take its lock": {
+    world: knexLock,
+    property: "the migration runs once",
+    shows: /(?:insert into "knex_migrations_lock"[^]*){2}(?:UPDATE 2[^]*already locked[^]*){2}/,
+  },
+  "Kysely runs a migration twice, although both replicas take its lock": {
+    world: kyselyMigrator,
+    property: "no migration runs twice",
+    shows: /(?:pg_advisory_xact_lock\([^]*){2}(?:UPDATE prices[^]*){2}/,
+  },
+  "postgres.js commits the rest of a failed transaction on a new connection": {
+    world: postgresReconnect,
+    property: "a transfer is atomic",
+    shows: /#1 UPDATE .*'ann'[^]*#1 error 25P03[^]*#2 UPDATE .*'bob'[^]*#2 commits/,
+    known: "v2; 1; net app>audit #1=race",
+  },
+  "postgres.js throws outside of any promise after the server has ended a transaction": {
+    world: withoutHandler,
+    property: "no uncaught error",
+    shows: /error 25P03[^]*Cannot read properties of null \(reading 'write'\)/,
+  },
+  "TypeORM saves two edits of one version": {
+    world: typeormVersion,
+    property: "one edit of a version is accepted",
+    shows: /UPDATE 1: version=2[^]*UPDATE 1: version=3/,
+  },
+  "Drizzle returns a connection to the pool with its transaction open": {
+    world: drizzleTimeout,
+    property: "a confirmed order is stored",
+    shows: /#1 begin(?:(?!rollback)[^])*Query read timeout(?:(?!rollback)[^])*#1 INSERT .*'jam'/,
+    known: "v2; 1; statement postgres #1=slowStatement 2500",
+  },
+  "express-session saves an unchanged session after its logout": {
+    world: sessionLogout,
+    property: "a logout lasts",
+    shows: REVIVED,
+    known: "1; net api>redis #4=5",
+  },
+  "express-session saves a changed session after its logout, even without resave": {
+    world: withWrite,
+    property: "a logout lasts",
+    shows: REVIVED,
+  },
+  "BullMQ misses a job that was removed on completion": {
+    world: bullmqWait,
+    property: "a job that succeeds is not reported as failed",
+    shows: /fails with Error: Missing key for job \S+ isFinished/,
+  },
+};
+
+describe("the default search finds that", () => {
+  const races = Object.entries(RACES).filter(([, { known }]) => !IS_SHORT_RUN || known);
+  it.each(races)("%s", async (_, { world, property, shows, known }) => {
+    const report = await simulate(world, IS_SHORT_RUN ? { replay: known! } : {});
+    expect(report).toMatchObject({ verdict: "violated", property, warnings: [] });
+    const lines = report.counterexample!.steps.flatMap(({ text, notes }) => [text, ...notes]);
+    expect([...lines, report.reason].join("\n")).toMatch(shows);
+    if (known !== undefined && !IS_SHORT_RUN)
+      await expect(world).toViolate(property, { replay: known });
+  });
+});
+
+/** So many runs find the race in the world without the remedy. */
+const REMEDIES: readonly (readonly [title: string, world: World, runs: number])[] = [
+  ["Knex, if its lock row exists", withLockRow, 50],
+  ["Kysely 0.28.21", kysely, 50],
+  ["postgres.js 4.4.0", postgres, 300],
+  ["TypeORM, if the UPDATE names the version", withCondition, 50],
+  ["Drizzle with statement_timeout", withStatementTimeout, 150],
+  ["express-session without resave, if the session is unchanged", withoutResave, 150],
+  ["BullMQ, if it keeps jobs for five minutes", withAge, 150],
+];
+
+describe.skipIf(IS_SHORT_RUN)("the default search finds nothing in", () => {
+  it.each(REMEDIES)("%s", (_, world, runs) => expect(world).toHold({ runs: sized(runs, 1_000) }));
+});
