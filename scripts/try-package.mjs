@@ -117,6 +117,7 @@ function tryAs(tarball, language) {
   tryTraces(project, `models/lock.${language}`);
   tryShipped(project, language);
   tryWorld(project, language);
+  tryPostgres(project, language);
   if (language === "ts") run(project, "npx", "--no-install", "tsc", "--noEmit");
 }
 
@@ -194,6 +195,41 @@ function tryWorld(project, language) {
   writeFileSync(service, text.replace(/const count = [^]*return true;/, fix));
   expectIn(npx(0, "strategos", "simulate", world), /^holds within these bounds/m);
   npx(0, "vitest", "run", `test/shop.test.${language}`);
+}
+
+/**
+ * Installs what `init --postgres` asks for, finds the race in its SQL, replays it, and fixes it as
+ * its comment says. PostgreSQL must be installed.
+ *
+ * @param {string} project
+ * @param {"ts" | "js"} language
+ */
+function tryPostgres(project, language) {
+  const test = `test/tickets.test.${language}`;
+  /** @param {number} status */
+  const vitest = (status) =>
+    runExpecting(status, project, "npx", ["--no-install", "vitest", "run", test, "--reporter=tap"]);
+  /** @type {(file: string, from: string | RegExp, to: string) => void} */
+  const edit = (file, from, to) => {
+    const path = join(project, file);
+    writeFileSync(
+      path,
+      readFileSync(path, "utf8").replace(from, () => to),
+    );
+  };
+  const next = run(project, "npx", "--no-install", "strategos", "init", "--postgres");
+  for (const [, packages = ""] of next.matchAll(/^ {2}npm install (.*)$/gm))
+    run(project, "npm", "install", "--no-audit", "--no-fund", ...packages.split(" "));
+  const found = vitest(1);
+  expectIn(found, /SELECT seats FROM shows[^]*sim\/tickets\.[jt]s:\d+/);
+  const again = `toHold({ replay: "${expectIn(found, /replay: \\"(.*?)\\"/)}" })`;
+  edit(test, "toHold()", again);
+  expectIn(vitest(1), /violates \\"never oversold[^]*ran +1 run,/);
+  edit(test, again, "toHold()");
+  const service = `sim/tickets.${language}`;
+  const fix = expectIn(readFileSync(join(project, service), "utf8"), /lock the row: (.*)/);
+  edit(service, /(?<=")SELECT [^"]*/, fix);
+  vitest(0);
 }
 
 /** The body of a test file. Its head gives it `test`, `assert`, the package and `claims`. */

@@ -126,6 +126,61 @@ describe("a project after init --sim", () => {
   );
 });
 
+describe("a project after init --postgres", () => {
+  const cases = [
+    { manifest: '{ "type": "module" }', types: true, ending: "ts" },
+    { manifest: "{}", types: false, ending: "mjs" },
+  ];
+
+  it.for(cases.slice(0, sized(2, 2, 1)))(
+    "has a race in its SQL, which the fix in its comment removes: $ending",
+    async ({ manifest, types, ending }) => {
+      const made = project(manifest);
+      if (types) made.write("tsconfig.json", strict.replace("models", "sim"));
+      const [service, test] = [`sim/seats.${ending}`, `test/seats.test.${ending}`];
+      const { out } = await strategosHere(["init", "--postgres", "seats"], { cwd: made.folder });
+      const forTypes = types ? "  npm install --save-dev @types/pg\n" : "";
+      expect(out).toContain(`\nnext:\n  npm install pg\n${forTypes}  npx vitest run\n`);
+      expect(made.read("package.json")).toBe(manifest);
+      expect(made.read(test).trimEnd().split("\n").length).toBeLessThanOrEqual(20);
+      for (const name of ["pg", "@types"])
+        symlinkSync(
+          join(root, "examples/node_modules", name),
+          join(made.folder, "node_modules", name),
+        );
+
+      const [found] = await made.run(["npx vitest run"]);
+      expect(found?.text).toContain('it violates "never oversold"');
+      expect(found?.text).toMatch(/(?:#\d SELECT seats[^]*){2}(?:#\d UPDATE shows[^]*){2}/);
+      const lines = made.read(service).split("\n");
+      for (const call of ['query("SELECT', 'query("UPDATE'])
+        expect(found?.text).toContain(
+          `${service}:${lines.findIndex((line) => line.includes(call)) + 1}`,
+        );
+      if (IS_SHORT_RUN) return;
+
+      const [, again = ""] = /to see it again: (.*)/.exec(found!.text) ?? [];
+      const searching = made.read(test);
+      made.write(test, searching.replace("toHold()", again));
+      const [replayed, ...compiled] = await made.run([
+        "npx vitest run",
+        ...(types ? ["npx tsc -p ."] : []),
+      ]);
+      expect(replayed?.text).toMatch(/it violates "never oversold"[^]*^ran +1 run,/m);
+      expect(compiled).toEqual(types ? [{ text: "", status: 0 }] : []);
+
+      const [, fix = ""] = /lock the row: (.*)/.exec(made.read(service)) ?? [];
+      made.write(
+        service,
+        made.read(service).replace(/(?<=")SELECT [^"]*/, () => fix),
+      );
+      made.write(test, searching.replace("toHold()", `toHold({ runs: ${sized(100, 1_000)} })`));
+      const [tested] = await made.run(["npx vitest run"]);
+      expect(tested?.text).toMatch(/Tests +1 passed \(1\)/);
+    },
+  );
+});
+
 describe("a subfolder of a project", () => {
   it("gets the files, and the nearest package.json gets the script", async () => {
     const made = project('{ "type": "module" }', ["tsconfig.json"]);

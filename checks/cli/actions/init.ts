@@ -17,7 +17,7 @@ export const runInit = (given: string | undefined, flags: Flags<"init">): Promis
   execute(flags, null, () => createStarter(given, flags));
 
 const createStarter = (given: string | undefined, flags: Flags<"init">): CommandOutcome => {
-  const starter = flags.sim ? WORLD_STARTER : MODEL_STARTER;
+  const starter = starterFor(flags);
   const name = given ?? starter.name;
   if (!/^[a-z][a-z\d]*(?:-[a-z\d]+)*$/.test(name))
     throw badValue("NAME", "a word in kebab-case", name);
@@ -30,15 +30,21 @@ const createStarter = (given: string | undefined, flags: Flags<"init">): Command
     throw new UsageError(`${taken.file} exists, and is not overwritten; nothing was written`);
   const files = templates.map(({ file }) => file);
   const path = posix.join(...project.folder.split(sep), files[0]!);
-  const script = starter.command;
-  const command = `strategos ${script} ${quoted(path)}`;
-  const scripts = script in project.scripts ? {} : { [script]: command };
+  const { command, packages = [] } = starter;
+  const script = command && { name: command, line: `strategos ${command} ${quoted(path)}` };
+  const isNew = script !== null && !(script.name in project.scripts);
+  const scripts = isNew ? { [script.name]: script.line } : {};
   write(templates, project, scripts);
-  const missing = ["strategos", "vitest"].filter((one) => !isInstalled(one));
+  const types = language === "ts" ? packages.map((one) => `@types/${one}`) : [];
+  const missing = {
+    dependencies: packages.filter(isMissing),
+    devDependencies: ["strategos", "vitest", ...types].filter(isMissing),
+  };
+  const advice = starter.advice(files);
   const { isModule, manifest, folder } = project;
   return {
     document: { version: 1, files, scripts },
-    text: () => initText({ files, scripts, script, command, missing, isModule, manifest, folder }),
+    text: () => initText({ files, script, isNew, missing, advice, isModule, manifest, folder }),
   };
 };
 
@@ -96,8 +102,8 @@ const isHereOrAbove = (name: string): boolean => folderWith(name, resolve("")) !
 
 const firstLineOf = (error: unknown): string => String(Object(error).message).split("\n")[0]!;
 
-const isInstalled = (name: string): boolean =>
-  isHereOrAbove(join("node_modules", name, "package.json"));
+const isMissing = (name: string): boolean =>
+  !isHereOrAbove(join("node_modules", name, "package.json"));
 
 /** A file that `init` creates. It comes from `templates/`, which is type-checked and tested. */
 interface Template {
@@ -108,11 +114,15 @@ interface Template {
 interface Starter {
   /** The default name, which the templates have in their paths and imports. */
   readonly name: string;
-  /** The command that runs the first file, and the name of its script. */
-  readonly command: "check" | "simulate";
+  /** The command that runs the first file, and the name of its script; null if only Vitest runs it. */
+  readonly command: "check" | "simulate" | null;
+  /** The packages that its service imports. */
+  readonly packages?: readonly string[];
   /** Paths in `templates/`, without the extension. */
   readonly files: readonly string[];
   readonly toJavaScript: (text: string) => string;
+  /** The paragraphs that follow the next steps. */
+  readonly advice: (files: readonly string[]) => readonly string[];
 }
 
 const MODEL_STARTER: Starter = {
@@ -121,6 +131,7 @@ const MODEL_STARTER: Starter = {
   files: ["models/lock", "test/lock.test"],
   // A model needs no annotations, so editors can check its types in JavaScript too.
   toJavaScript: (text) => `// @ts-check\n${text}`,
+  advice: () => [],
 };
 
 /** Matches the TypeScript syntax that the templates of a world use. */
@@ -131,11 +142,33 @@ const TYPES = [
   /<typeof import\(.*?\)>/g,
 ];
 
+const withoutTypes = (text: string): string =>
+  TYPES.reduce((rest, syntax) => rest.replaceAll(syntax, ""), text);
+
 const WORLD_STARTER: Starter = {
   name: "shop",
   command: "simulate",
   files: ["sim/shop.world", "sim/shop", "test/shop.test"],
-  toJavaScript: (text) => TYPES.reduce((rest, syntax) => rest.replaceAll(syntax, ""), text),
+  toJavaScript: withoutTypes,
+  advice: ([, service]) => [`Both find a race. A comment in ${service} says how to fix it.`],
+};
+
+const POSTGRES_STARTER: Starter = {
+  name: "tickets",
+  command: null,
+  packages: ["pg"],
+  files: ["sim/tickets", "test/tickets.test"],
+  toJavaScript: withoutTypes,
+  advice: ([service]) => [
+    `The test finds a race. A comment in ${service} says how to fix it.`,
+    "It starts a temporary PostgreSQL, which must be installed: `sudo apt-get install postgresql` " +
+      "or `brew install postgresql@17`. To use a running server, set STRATEGOS_POSTGRES_URL.",
+  ],
+};
+
+const starterFor = ({ postgres, sim }: Flags<"init">): Starter => {
+  if (postgres) return POSTGRES_STARTER;
+  return sim ? WORLD_STARTER : MODEL_STARTER;
 };
 
 /** Fills in the templates. @param ending the files' extension: ts, mts, js or mjs. */

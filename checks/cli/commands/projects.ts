@@ -5,18 +5,22 @@ import * as shared from "../options/shared.ts";
 const init = {
   description: "add a starter model or world, and its test, to the current project",
   operands: {
-    "[NAME]": "the name of the files, in kebab-case (default: lock, or shop with --sim)",
+    "[NAME]": "the name of the files, in kebab-case (default: lock, shop or tickets)",
   },
   options: {
     sim: flag(
       "--sim",
       "write a world for the simulator: a service class with a race to find and fix",
     ),
+    postgres: flag(
+      "--postgres",
+      "write an HTTP service on PostgreSQL with a race, and a test that finds it",
+    ),
     ts: flag("--ts", "write TypeScript (default if there is a tsconfig.json)"),
     js: flag("--js", "write JavaScript (default otherwise)"),
     ...shared.formats(),
   },
-  examples: ["init", "init --sim"],
+  examples: ["init", "init --sim", "init --postgres"],
 } satisfies DeclaredCommand;
 
 const merge = {

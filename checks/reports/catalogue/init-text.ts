@@ -4,14 +4,14 @@ import { paint, paragraphs, wrapped } from "../render/terminal.ts";
 
 interface Initialised {
   readonly files: readonly string[];
-  /** Scripts that were added to package.json. */
-  readonly scripts: Readonly<Record<string, string>>;
-  /** The subcommand that runs the first file, which is also the name of the script. */
-  readonly script: "check" | "simulate";
-  /** Command for that script, even if package.json already defines a different one. */
-  readonly command: string;
+  /** The script that runs the first file, named after its subcommand; null if there is none. */
+  readonly script: { readonly name: string; readonly line: string } | null;
+  /** Whether the script was added to package.json, which may already define a different one. */
+  readonly isNew: boolean;
   /** Required packages that are not installed yet. */
-  readonly missing: readonly string[];
+  readonly missing: Readonly<Record<"dependencies" | "devDependencies", readonly string[]>>;
+  /** The last paragraphs. */
+  readonly advice: readonly string[];
   readonly isModule: boolean;
   /** Path of package.json, relative to the working directory. */
   readonly manifest: string;
@@ -20,22 +20,31 @@ interface Initialised {
 }
 
 export const initText = (initialised: Initialised): string => {
-  const { files, scripts, script, command, missing, isModule, manifest, folder } = initialised;
-  const added = Object.entries(scripts).map(
-    ([name, line]) => `added to ${manifest}: the script ${name}, which runs ${line}`,
-  );
+  const { files, script, missing, advice, isModule, manifest, folder } = initialised;
   const notes = filled([
     folder !== "" && `the files are in ${folder}, a folder of the project`,
     !isModule &&
       wrapped("", `${manifest} lacks "type": "module", so the file names end in mjs or mts`),
+    scriptNote(initialised),
   ]);
-  const kept = `${manifest} already has a ${script} script, which was kept; the command is ${command}`;
-  const race = `Both find a race. A comment in ${files[1]} says how to fix it.`;
-  const wrote = files.map((file) => paint("good", `wrote ${file}`));
-  const install = missing.length > 0 ? [`  npm install --save-dev ${missing.join(" ")}`] : [];
+  const { dependencies, devDependencies } = missing;
+  const next = filled([
+    dependencies.length > 0 && `  npm install ${dependencies.join(" ")}`,
+    devDependencies.length > 0 && `  npm install --save-dev ${devDependencies.join(" ")}`,
+    script !== null && `  npx strategos ${script.name} ${files[0]}`,
+    "  npx vitest run",
+  ]);
   return `${paragraphs([
-    [...wrote, ...notes, ...(added.length > 0 ? added : [wrapped("", kept)])],
-    ["next:", ...install, `  npx strategos ${script} ${files[0]}`, "  npx vitest run"],
-    script === "simulate" ? [wrapped("", race)] : [],
+    [...files.map((file) => paint("good", `wrote ${file}`)), ...notes],
+    ["next:", ...next],
+    ...advice.map((text) => [wrapped("", text)]),
   ])}\n`;
+};
+
+const scriptNote = ({ script, isNew, manifest }: Initialised): string | false => {
+  if (script === null) return false;
+  const { name, line } = script;
+  if (isNew) return `added to ${manifest}: the script ${name}, which runs ${line}`;
+  const kept = `${manifest} already has a ${name} script, which was kept`;
+  return wrapped("", `${kept}; the command is ${line}`);
 };
