@@ -1,0 +1,50 @@
+/** The default search finds each anomaly of Hermitage at exactly the levels that permit it. */
+import { describe, expect, it } from "vitest";
+import { simulate } from "../../checks/sim.ts";
+import "../../checks/vitest.ts";
+import { ANOMALIES } from "../../examples/hermitage/anomalies.ts";
+import { hermitage } from "../../examples/hermitage/hermitage.ts";
+import { IS_SHORT_RUN, sampled, sized } from "../support/tiers.ts";
+import { tableIn } from "./readme-table.ts";
+
+const LEVELS = ["no transaction", "read committed", "repeatable read", "serializable"];
+
+const ROWS = tableIn("examples/hermitage/README.md");
+
+const cellsWith = (result: string) =>
+  ROWS.flatMap((row) =>
+    LEVELS.filter((level) => row[level] === result).map(
+      (level) => [row["anomaly"]!, level] as const,
+    ),
+  );
+
+describe("the table of Hermitage", () => {
+  it("has every anomaly, and a control to the left of each prevented cell", () => {
+    expect(ROWS.map((row) => row["anomaly"])).toEqual(Object.keys(ANOMALIES));
+    for (const row of ROWS)
+      expect(LEVELS.map((level) => row[level]).join()).toMatch(/^found(?:,found)*(?:,prevented)+$/);
+  });
+});
+
+describe("the default search", () => {
+  it.each(sampled(cellsWith("found").toReversed(), 10))("finds %s with %s", async (name, level) => {
+    const world = hermitage(name, level);
+    const report = await simulate(world);
+    expect(report).toMatchObject({ verdict: "violated", property: `no ${name}`, warnings: [] });
+    expect(report.schedule!.deviations).not.toEqual([]);
+    await expect(world).toViolate(`no ${name}`, { replay: report.schedule!.token });
+  });
+
+  // `toHold` fails unless some run meets the witness that transactions overlap.
+  it.each(sampled(cellsWith("prevented").toReversed(), 25))("finds no %s with %s", (name, level) =>
+    expect(hermitage(name, level)).toHold({ runs: sized(150, 1_000, 25) }),
+  );
+});
+
+describe("the fault-free run", () => {
+  it.skipIf(IS_SHORT_RUN).each(Object.keys(ANOMALIES))("of %s is serial", async (name) => {
+    const report = await simulate(hermitage(name, "read committed"), { replay: "1" });
+    expect(report).toMatchObject({ property: null, problem: null });
+    expect(report.coverage.witnesses).toEqual([{ property: "transactions overlap", runs: 0 }]);
+  });
+});
