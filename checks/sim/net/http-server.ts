@@ -69,7 +69,7 @@ class ServerResponse extends http.ServerResponse {
 export const incomingClassOf = plainSubclass(http.IncomingMessage, http.IncomingMessage);
 export const responseClassOf = plainSubclass(http.ServerResponse, ServerResponse);
 
-export const initializeHttpServer = (
+const initializeHttpServer = (
   server: Server,
   incarnation: Incarnation,
   first?: object | null,

@@ -1,0 +1,52 @@
+/** The usual back-end packages run unchanged, and the table of `examples/stack` says what is so. */
+import { readdirSync, readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { simulate } from "../../checks/sim.ts";
+import "../../checks/vitest.ts";
+import { STACK, STACK_PAGE, stackPage, worldsOf } from "../../scripts/stack-page.ts";
+import { IS_SHORT_RUN } from "../support/tiers.ts";
+
+/** Each needs something of its own: TLS upgrades, WebAssembly, an optional add-on, HTTP/2. */
+it.each([
+  ["pg", 5],
+  ["postgres", 5],
+  ["prisma", 3],
+  ["bullmq", 3],
+  ["fastify", 3],
+  ["grpc", 40],
+])("the world of %s holds", async (name, runs) =>
+  expect((await worldsOf(name)).default).toHold({ runs }),
+);
+
+it("Knex without a lock pays twice, and each statement has its line", async () => {
+  const { withoutLock } = await worldsOf("knex");
+  const { property, counterexample } = await simulate(withoutLock!);
+  const statements = counterexample!.steps.filter(
+    ({ text }) => /(?:select \*|update) /.test(text) && text.startsWith("api"),
+  );
+  const lines = readFileSync("examples/stack/knex.ts", "utf8").split("\n");
+  expect(property).toBe("at most one is paid");
+  expect(
+    statements.map(({ source }) => lines[Number(source!.split(":")[1]) - 1]!.includes(".update(")),
+  ).toEqual([false, false, true, true]);
+});
+
+it("the table has every world", () => {
+  const files = readdirSync("examples/stack").filter((name) => /(?<!account)\.ts$/.test(name));
+  expect(
+    Object.keys(STACK)
+      .map((name) => `${name}.ts`)
+      .toSorted(),
+  ).toEqual(files);
+});
+
+it.skipIf(IS_SHORT_RUN)(
+  "the table is that of a fresh search, in which every world holds",
+  async () => {
+    const page = await stackPage();
+    await expect(page).toMatchFileSnapshot(STACK_PAGE);
+    expect(page.match(/\| holds(?:; without the lock: violated)? \|/g)).toHaveLength(
+      Object.keys(STACK).length,
+    );
+  },
+);
