@@ -1,10 +1,35 @@
 /** The resources that this process has used. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 /** The CPU time of all threads, the compiler's and the garbage collector's included. */
 export const cpuSeconds = (): number => {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
+};
+
+/** Linux counts CPU time in ticks of this many seconds. */
+const TICK = 0.01;
+
+/** The CPU time of all processes below this one, also of those that have ended. Needs `/proc`. */
+export const descendantSeconds = (): number => {
+  const processes = readdirSync("/proc").flatMap((pid) => {
+    try {
+      const fields = readFileSync(`/proc/${Number(pid)}/stat`, "utf8")
+        .split(") ")
+        .at(-1)!
+        .split(" ");
+      const ticks = fields.slice(11, 15).reduce((sum, one) => sum + Number(one), 0);
+      return [{ pid, parent: fields[1], ticks }];
+    } catch {
+      return [];
+    }
+  });
+  const below = (pid: string): number =>
+    processes.reduce(
+      (sum, one) => (one.parent === pid ? sum + one.ticks + below(one.pid) : sum),
+      0,
+    );
+  return below(String(process.pid)) * TICK;
 };
 
 /** The CPU time of this thread alone; null where there is no `/proc`. */

@@ -7,10 +7,12 @@ import type * as Files from "node:fs/promises";
 import type * as Http from "node:http";
 import type * as Net from "node:net";
 import { resolve } from "node:path";
+import type * as Pg from "pg";
+import { postgresFolder } from "../checks/sim/postgres/cluster.ts";
 import { Requests } from "../checks/sim/redis-server/resp.ts";
 import { simulate } from "../checks/sim/search/simulate.ts";
 import { world, type World } from "../checks/sim/world/world.ts";
-import { cpuSeconds } from "./usage.ts";
+import { cpuSeconds, descendantSeconds } from "./usage.ts";
 
 export interface WorldTiming {
   readonly name: string;
@@ -97,6 +99,37 @@ const ioredis = world(
   { name: "ioredis" },
 );
 
+/** Two requests of three statements each, which contend for one row. */
+const postgres = world(
+  (w) => {
+    const db = w.postgres({
+      schema: `CREATE TABLE accounts (id int PRIMARY KEY, balance int);
+        INSERT INTO accounts VALUES (1, 100)`,
+    });
+    w.host("service", async (host) => {
+      const { Pool } = await host.import<typeof Pg>("pg");
+      const pool = new Pool({ connectionString: db.url });
+      const withdraw = async (): Promise<void> => {
+        const client = await pool.connect();
+        await client.query("BEGIN");
+        await client.query("UPDATE accounts SET balance = balance - $1 WHERE balance >= $1", [60]);
+        await client.query("COMMIT");
+        client.release();
+      };
+      await Promise.all([withdraw(), withdraw()]);
+      await pool.end();
+    });
+    w.always(
+      "no overdraft",
+      () => db.query("SELECT id FROM accounts WHERE balance < 0").length === 0,
+    );
+  },
+  { name: "PostgreSQL, with its server" },
+);
+
+const HAS_PROC = existsSync("/proc/self");
+const allSeconds = (): number => cpuSeconds() + (HAS_PROC ? descendantSeconds() : 0);
+
 const liveHeap = (): number => {
   globalThis.gc?.();
   return process.memoryUsage().heapUsed;
@@ -108,11 +141,11 @@ const measure = async (subject: World, runs: number): Promise<WorldTiming> => {
     if (done === runs / 10) heap[0] = liveHeap();
     if (done === runs) heap[1] = liveHeap();
   };
-  const began = cpuSeconds();
+  const began = allSeconds();
   const { verdict, coverage, search } = await simulate(subject, { runs, onRuns });
   if (search.runs !== runs) throw new Error(`${subject.name} ends early, as ${verdict}`);
   const { steps, simulatedSeconds } = coverage;
-  return { name: subject.name, runs, steps, simulatedSeconds, seconds: cpuSeconds() - began, heap };
+  return { name: subject.name, runs, steps, simulatedSeconds, seconds: allSeconds() - began, heap };
 };
 
 const isSmoke = process.argv.includes("--smoke");
@@ -120,4 +153,6 @@ const timings: WorldTiming[] = [];
 for (const subject of [timers, remote, disk, http])
   timings.push(await measure(subject, isSmoke ? 20 : 10_000));
 if (existsSync(IOREDIS)) timings.push(await measure(ioredis, isSmoke ? 20 : 1_000));
+if (HAS_PROC && postgresFolder() !== null)
+  timings.push(await measure(postgres, isSmoke ? 20 : 5_000));
 console.log(JSON.stringify(timings));
