@@ -1,16 +1,7 @@
 /** The real servers that worlds can run. `.ci/run` installs both; `npm test` needs neither. */
 import { describe } from "vitest";
-import { postgresFolder } from "../../checks/sim/postgres/cluster.ts";
-import { folderOfProgram } from "../../checks/sim/servers/process.ts";
+import { IS_INSTALLED } from "./installed.ts";
 import { IS_QUICK } from "./tiers.ts";
-
-const IS_INSTALLED = {
-  PostgreSQL: postgresFolder() !== null,
-  "redis-server": folderOfProgram("redis-server") !== null,
-};
-
-export const missingServers = (): string[] =>
-  Object.entries(IS_INSTALLED).flatMap(([name, isInstalled]) => (isInstalled ? [] : name));
 
 /** `describe` for tests that need a server. Without it `npm test` skips them; other tiers fail. */
 export const describeWith = (server: keyof typeof IS_INSTALLED) =>

@@ -2,9 +2,12 @@
 import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
+import { REDIS_HANDSHAKE, sessionRoles } from "./sessions.ts";
 
 /** A trace is filled up to about this many lines, if it has no more that must be shown. */
 const MAX_LINES = 28;
+/** With a real server it has more room, since a race shows only in the order of many statements. */
+const MAX_LINES_WITH_SERVER = 48;
 /** The usual room for the text of a step, in columns. */
 export const LINE = 68;
 const LAST_STEPS = 4;
@@ -17,16 +20,16 @@ const MAX_REPEATS = 4;
 /** The steps on each side of a deviation that are shown even if they are routine. */
 const CONTEXT = 2;
 
+/** On the scale of `relevanceOf`. Without room for all, the statements that write go first. */
+const SESSION_RANKS = { change: 0, read: 1, result: 2, routine: 3, handshake: 3 };
+
 const HANDSHAKE = /^(?:connect \S+|connected|FIN|end of body)$/;
-/** What Redis clients send on each new connection. A write may hold several commands. */
-const REDIS_HANDSHAKE =
-  /^(?:(?:hello [23]|client (?:set|maint_)\w+)[^;]*(?:; |$)|info(?:; | \(.*|$))+$/i;
 
 /** Returns the zero-based indices of the steps to show, each with the notes to show. */
 export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, readonly string[]> => {
   const all = [...steps.keys()];
   const where = (is: (step: WorldStep) => boolean): number[] => all.filter((at) => is(steps[at]!));
-  const noise = noiseOf(steps);
+  const [noise, roles] = [noiseOf(steps), sessionRoles(steps)];
   const signal = all.filter((at) => !noise.has(at));
   const deviating = where((step) => step.deviations.length > 0 || isInjectedEvent(step.event));
   const changing = where(({ observed }) => observed !== undefined).slice(-MAX_NOTABLE);
@@ -50,18 +53,22 @@ export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, read
   const causes = new Set([...shown].map((at) => (steps[at]!.cause ?? 0) - 1));
   const linesOf = (some: Iterable<number>): number =>
     [...some].reduce((sum, at) => sum + Math.ceil(steps[at]!.text.length / LINE), 0);
-  const isShort = linesOf(signal) <= MAX_LINES;
+  const room = roles.some(Boolean) ? MAX_LINES_WITH_SERVER : MAX_LINES;
+  const isShort = linesOf(signal) <= room;
   const isRelevant = (at: number): boolean =>
     isShort ||
+    roles[at] !== null ||
     deviating.some((one) => Math.abs(one - at) <= CONTEXT) ||
     (past.has(at + 1) && (causes.has(at) || alike.get(shapeOf(steps[at]!))!.length <= MAX_REPEATS));
   const distanceOf = (at: number): number =>
     causes.has(at) ? 0 : Math.min(...pivots.map((pivot) => Math.abs(pivot - at)));
+  const rankOf = (at: number): number =>
+    roles[at] === null ? ranks[at]! : SESSION_RANKS[roles[at]!];
   const others = signal
     .filter((at) => !shown.has(at) && isRelevant(at))
-    .map((at) => ({ at, rank: causes.has(at) ? 0 : ranks[at]!, distance: distanceOf(at) }))
+    .map((at) => ({ at, rank: causes.has(at) ? 0 : rankOf(at), distance: distanceOf(at) }))
     .toSorted((a, b) => a.rank - b.rank || a.distance - b.distance || b.at - a.at);
-  for (const { at } of others) if (linesOf([...shown, at]) <= MAX_LINES) shown.add(at);
+  for (const { at } of others) if (linesOf([...shown, at]) <= room) shown.add(at);
   // A single step takes no more room than the line that would stand for it.
   const isThere = (at: number): boolean => shown.has(at) || steps[at] === undefined;
   return new Map(
@@ -102,20 +109,24 @@ const tagOf = ({ event, message }: WorldStep): string =>
   event === "message" ? (message?.tag ?? "") : "";
 
 /** For each step, whether it only opens or closes a connection. */
-export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] =>
-  requestsOf(steps).map(
+export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] => {
+  const roles = sessionRoles(steps);
+  return requestsOf(steps).map(
     (request, at) =>
-      HANDSHAKE.test(tagOf(steps[at]!)) || REDIS_HANDSHAKE.test(tagOf(steps[request ?? at]!)),
+      roles[at] === "handshake" ||
+      HANDSHAKE.test(tagOf(steps[at]!)) ||
+      REDIS_HANDSHAKE.test(tagOf(steps[request ?? at]!)),
   );
+};
 
 /** Handshakes, calls of scripts that Redis has yet to load, and packages that read their own files. */
 const noiseOf = (steps: readonly WorldStep[]): ReadonlySet<number> => {
-  const handshakes = handshakesOf(steps);
+  const [handshakes, roles] = [handshakesOf(steps), sessionRoles(steps)];
   return new Set(
     steps.flatMap((step, at) => {
-      if (tagOf(step).startsWith("NOSCRIPT ")) return [(step.cause ?? 0) - 1, at];
+      if (/^(?:#\d+ )?NOSCRIPT /.test(tagOf(step))) return [(step.cause ?? 0) - 1, at];
       const isOfPackage = step.event === "disk" && step.text.includes("/node_modules/");
-      return handshakes[at]! || isOfPackage ? [at] : [];
+      return handshakes[at]! || roles[at] === "routine" || isOfPackage ? [at] : [];
     }),
   );
 };

@@ -88,7 +88,7 @@ export class Cluster implements DatabaseServer {
   /** @param given null for a temporary server. */
   static async open(given: ServerAddress | null): Promise<Cluster> {
     const address = given ?? localAddress(await pool.take());
-    const database = `strategos_scratch_${randomBytes(12).toString("hex")}`;
+    const database = given ? `strategos_scratch_${randomBytes(12).toString("hex")}` : "world";
     const admin = await Backend.connect(address, { application_name: database }).catch(
       ({ message, code }: NodeJS.ErrnoException) => {
         const reason = message || code;

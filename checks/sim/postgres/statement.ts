@@ -55,7 +55,7 @@ const SESSION =
 const ROUTINE = /^create (?:or replace )?(?:recursive )?(?:function|procedure|view|rule)\b/;
 const WRITE = /\b(?:into|update|copy|truncate) (?:table )?(?:only )?(?:\S+ \. )?(\S+)/g;
 const CATALOG =
-  /\bpg_(?!advisory|try_advisory|notify|sleep)|\b(?:oid|regclass|regtype|last_value)\b/;
+  /\bpg_(?!advisory|try_advisory|notify|sleep)|\b(?:oid|regclass|regtype|last_value|information_schema|current_database|current_catalog)\b/;
 const UNCONTROLLED =
   /'[a-z]+'|\b(?:gen_salt|uuid_generate_v1\w*|uuidv7|pg_sleep_until|txid_current|pg_current_xact_id|pg_backend_pid|tablesample|synchronous_commit)\b|\bage(?= \( [^,]*?\))/g;
 

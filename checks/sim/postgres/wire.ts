@@ -8,7 +8,7 @@ export interface PgMessage {
 
 type Part = string | Buffer;
 
-export const int16 = (value: number): Buffer => Buffer.of(value >> 8, value);
+const int16 = (value: number): Buffer => Buffer.of(value >> 8, value);
 export const int32 = (value: number): Buffer =>
   Buffer.of(value >> 24, value >> 16, value >> 8, value);
 

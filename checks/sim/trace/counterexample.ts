@@ -9,8 +9,7 @@ import { sentMessageOf, stepOf } from "./steps.ts";
 import { explainRun } from "./why.ts";
 
 export const worldTraceOf = (recording: Recording): WorldTrace => {
-  // A liveness property makes its queries only after the last step.
-  if (!recording.isObservedThroughout || recording.stage.servers.length > 0) recording.observe();
+  if (!recording.isObservedThroughout) recording.observe();
   const { log, stage, observed, arrays } = recording;
   const outline = outlineOf(recording);
   const { entries, numbers } = outline;

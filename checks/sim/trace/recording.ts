@@ -1,6 +1,6 @@
 /**
  * Records what a trace needs of a run, besides its log. It calls no predicate, so the run is
- * unchanged.
+ * unchanged; only with a real server is a liveness property evaluated after every step.
  */
 import { types } from "node:util";
 import { closedOver } from "../../base/host/closures.ts";
@@ -31,6 +31,7 @@ export class Recording {
 
   /** Must be called before the world is set up. */
   constructor(stage: Stage, log: RunLog, property: string) {
+    stage.explained = property;
     this.stage = stage;
     this.log = log;
     this.property = property;

@@ -28,6 +28,8 @@ export class Properties implements Monitor {
   violated: string | null = null;
   /** By property, the answers of real servers that it got last, in a traced run. */
   readonly answers = new Map<string, QueryReading["answers"]>();
+  /** A liveness property whose queries a trace shows after every step, as it does its variables. */
+  watched: string | null = null;
   #isEvaluating = false;
   /** Null until the current predicate queries a real server. */
   #reading: QueryReading | null = null;
@@ -81,6 +83,7 @@ export class Properties implements Monitor {
         this.met.add(name);
         run.mix(this.met.size);
       }
+      if (kind === "eventually" && name === this.watched) this.evaluate(property, true);
       if (run.isSuspended) return this.violated === null;
     }
     if (this.#crashed !== null && this.violated !== null && run.uncaught === null)
@@ -108,8 +111,9 @@ export class Properties implements Monitor {
   /**
    * The truth of a predicate now; null if one of its queries has no answer. One that throws or
    * returns no boolean is a problem.
+   * @param mayThrow whether it is called before its time, when it need not work yet.
    */
-  evaluate({ name, holds }: Omit<Property, "kind">): boolean | null {
+  evaluate({ name, holds }: Omit<Property, "kind">, mayThrow = false): boolean | null {
     const { run } = this.#observer;
     this.#isEvaluating = true;
     try {
@@ -118,7 +122,7 @@ export class Properties implements Monitor {
       const actual = isPromise(value) ? "a promise" : typeof value;
       run.report(`the property "${name}" must return a boolean, not ${actual}`, null, null);
     } catch (error) {
-      if (this.#reading?.isComplete === false) return null;
+      if (mayThrow || this.#reading?.isComplete === false) return null;
       const stack = error instanceof Error ? error : null;
       run.report(`the property "${name}" throws ${String(error)}`, null, stack);
     } finally {

@@ -38,6 +38,8 @@ export class Stage {
   readonly servers: RealHost[] = [];
   /** What the world has got for them. */
   readonly handles = new Set<object>();
+  /** The property whose violation this run is to explain. */
+  explained: string | null = null;
   readonly #world: World;
   readonly #run: Run;
   #isSetUp = false;
@@ -135,6 +137,7 @@ export class Stage {
     const host = new RealHost(machine, driver, identity);
     this.hosts.push(machine);
     this.servers.push(host);
+    this.properties.watched = this.explained;
     boot(machine, 0);
     const queries = new Queries(host);
     const misplaced = `only a property may call the \`query\` of ${name}: hosts connect to it`;
