@@ -6,20 +6,20 @@ const schema = `CREATE TABLE accounts (id int PRIMARY KEY, balance int);
   INSERT INTO accounts VALUES (1, 100)`;
 
 const readThenWrite = (db: Database, amount: number) =>
-  db.transaction(async (sql) => {
-    const [account] = await sql("SELECT balance FROM accounts WHERE id = 1");
-    if (account?.["balance"] < amount) return false;
-    await sql("UPDATE accounts SET balance = $1 WHERE id = 1", account?.["balance"] - amount);
-    return true;
+  db.transaction(async (tx) => {
+    const { rows } = await tx.query("SELECT balance FROM accounts WHERE id = 1");
+    const left = rows[0].balance - amount;
+    if (left >= 0) await tx.query("UPDATE accounts SET balance = $1 WHERE id = 1", [left]);
+    return left >= 0;
   });
 
 /** An update that has waited for a row's lock evaluates its condition again. */
 const conditionalUpdate = async (db: Database, amount: number) => {
-  const rows = await db.sql(
-    "UPDATE accounts SET balance = balance - $1 WHERE id = 1 AND balance >= $1 RETURNING balance",
-    amount,
+  const { rowCount } = await db.query(
+    "UPDATE accounts SET balance = balance - $1 WHERE id = 1 AND balance >= $1",
+    [amount],
   );
-  return rows.length === 1;
+  return rowCount === 1;
 };
 
 const withdrawing = (withdraw: typeof readThenWrite) =>
@@ -28,8 +28,8 @@ const withdrawing = (withdraw: typeof readThenWrite) =>
     let [paid, refused] = [0, 0];
     for (const [name, start] of Object.entries({ app1: 0, app2: 30 }))
       w.host(name, { start }, async (host) => {
-        const { connect } = await host.import<typeof import("./database.ts")>("./database.ts");
-        if (await withdraw(connect(db.url), 60)) paid += 60;
+        const { Database } = await host.import<typeof import("./database.ts")>("./database.ts");
+        if (await withdraw(new Database(db.url), 60)) paid += 60;
         else refused++;
       });
     const balance = () => db.query("SELECT balance FROM accounts")[0]?.["balance"];

@@ -6,28 +6,28 @@ const schema = `CREATE TABLE payments (id serial PRIMARY KEY, amount int);
   CREATE TABLE requests (key text PRIMARY KEY)`;
 
 const PAY = "INSERT INTO payments (amount) VALUES (100)";
-const RECORD = "INSERT INTO requests VALUES ($1) ON CONFLICT DO NOTHING RETURNING key";
+const RECORD = "INSERT INTO requests VALUES ($1) ON CONFLICT DO NOTHING";
 
 /** Returns "paid", or "repeated" if an earlier attempt has used the key. */
 type Pay = (db: Database, key: string) => Promise<string>;
 
 const withoutKey: Pay = (db) =>
-  db.transaction(async (sql) => {
-    await sql(PAY);
+  db.transaction(async (tx) => {
+    await tx.query(PAY);
     return "paid";
   });
 
 /** Still wrong: the key may be committed without the payment. */
-const keyThenPayment: Pay = async ({ sql }, key) => {
-  if ((await sql(RECORD, key)).length === 0) return "repeated";
-  await sql(PAY);
+const keyThenPayment: Pay = async (db, key) => {
+  if ((await db.query(RECORD, [key])).rowCount === 0) return "repeated";
+  await db.query(PAY);
   return "paid";
 };
 
 const keyWithPayment: Pay = (db, key) =>
-  db.transaction(async (sql) => {
-    if ((await sql(RECORD, key)).length === 0) return "repeated";
-    await sql(PAY);
+  db.transaction(async (tx) => {
+    if ((await tx.query(RECORD, [key])).rowCount === 0) return "repeated";
+    await tx.query(PAY);
     return "paid";
   });
 
@@ -38,8 +38,8 @@ const paying = (pay: Pay) =>
       let answer: string | void;
       const payments = () => db.query("SELECT * FROM payments").length;
       w.host("app", async (host) => {
-        const { connect } = await host.import<typeof import("./database.ts")>("./database.ts");
-        const database = connect(db.url);
+        const { Database } = await host.import<typeof import("./database.ts")>("./database.ts");
+        const database = new Database(db.url);
         while (!answer)
           answer = await pay(database, "order-1").catch((error) => host.note(String(error)));
       });

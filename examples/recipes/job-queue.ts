@@ -8,7 +8,7 @@ const schema = `CREATE TABLE jobs (id int PRIMARY KEY, worker text);
 const CLAIM = `UPDATE jobs SET worker = $1
   WHERE id = (SELECT id FROM jobs WHERE worker IS NULL ORDER BY id LIMIT 1) RETURNING id`;
 
-const CLAIM_UNLOCKED = `UPDATE jobs SET worker = $1
+const CLAIM_SKIPPING = `UPDATE jobs SET worker = $1
   WHERE id = (SELECT id FROM jobs WHERE worker IS NULL ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED)
   RETURNING id`;
 
@@ -18,10 +18,13 @@ const working = (claim: string) =>
     const done: number[] = [];
     for (const [name, start] of Object.entries({ worker1: 0, worker2: 30 }))
       w.host(name, { start }, async (host) => {
-        const { connect } = await host.import<typeof import("./database.ts")>("./database.ts");
-        const { sql } = connect(db.url);
-        for (let [job] = await sql(claim, name); job !== undefined; [job] = await sql(claim, name))
-          done.push(job["id"]);
+        const { Database } = await host.import<typeof import("./database.ts")>("./database.ts");
+        const database = new Database(db.url);
+        for (;;) {
+          const { rows } = await database.query(claim, [name]);
+          if (rows.length === 0) break;
+          done.push(rows[0].id);
+        }
       });
     w.always("no job runs twice", () => new Set(done).size === done.length);
     w.eventually("all jobs run", () => done.length === 2);
@@ -33,4 +36,4 @@ const working = (claim: string) =>
 
 export default working(CLAIM);
 
-export const fixed = working(CLAIM_UNLOCKED);
+export const fixed = working(CLAIM_SKIPPING);

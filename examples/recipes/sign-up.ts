@@ -1,25 +1,33 @@
 /** A form is sent twice. Only a unique index keeps an email address unique. */
 import { world } from "strategos/sim";
-import type { Sql } from "./database.ts";
+import type { Database } from "./database.ts";
 
 const TABLE = "CREATE TABLE users (id serial PRIMARY KEY, email text)";
 const INDEX = "CREATE UNIQUE INDEX ON users (email)";
 
-const checkThenInsert = async (sql: Sql, email: string) => {
-  const found = await sql("SELECT id FROM users WHERE email = $1", email);
-  return found.length > 0 ? [] : sql("INSERT INTO users (email) VALUES ($1) RETURNING id", email);
+const checkThenInsert = async (db: Database, email: string) => {
+  const found = await db.query("SELECT id FROM users WHERE email = $1", [email]);
+  if (found.rowCount !== 0) return false;
+  await db.query("INSERT INTO users (email) VALUES ($1)", [email]);
+  return true;
 };
 
 /** Still wrong: even a single statement does not see a row that is not committed yet. */
-const insertIfAbsent = (sql: Sql, email: string) =>
-  sql(
-    `INSERT INTO users (email) SELECT $1
-      WHERE NOT EXISTS (SELECT FROM users WHERE email = $1) RETURNING id`,
-    email,
+const insertIfAbsent = async (db: Database, email: string) => {
+  const { rowCount } = await db.query(
+    "INSERT INTO users (email) SELECT $1 WHERE NOT EXISTS (SELECT FROM users WHERE email = $1)",
+    [email],
   );
+  return rowCount === 1;
+};
 
-const insertOrSkip = (sql: Sql, email: string) =>
-  sql("INSERT INTO users (email) VALUES ($1) ON CONFLICT (email) DO NOTHING RETURNING id", email);
+const insertOrSkip = async (db: Database, email: string) => {
+  const { rowCount } = await db.query(
+    "INSERT INTO users (email) VALUES ($1) ON CONFLICT (email) DO NOTHING",
+    [email],
+  );
+  return rowCount === 1;
+};
 
 const signingUp = (schema: readonly string[], signUp: typeof checkThenInsert) =>
   world((w) => {
@@ -27,9 +35,8 @@ const signingUp = (schema: readonly string[], signUp: typeof checkThenInsert) =>
     let [created, refused] = [0, 0];
     for (const [name, start] of Object.entries({ app1: 0, app2: 30 }))
       w.host(name, { start }, async (host) => {
-        const { connect } = await host.import<typeof import("./database.ts")>("./database.ts");
-        const rows = await signUp(connect(db.url).sql, "ann@example.com");
-        if (rows.length > 0) created++;
+        const { Database } = await host.import<typeof import("./database.ts")>("./database.ts");
+        if (await signUp(new Database(db.url), "ann@example.com")) created++;
         else refused++;
       });
     w.always("no address has two users", () => db.query("SELECT * FROM users").length <= 1);

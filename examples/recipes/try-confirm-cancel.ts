@@ -2,8 +2,8 @@
  * Try-Confirm-Cancel (TCC): an order of 1,000 is paid with a voucher of 200 and 800 from an account,
  * each in a database of its own. If a try times out, its cancel may arrive first: an empty rollback.
  */
+import type { ClientBase } from "pg";
 import { world } from "strategos/sim";
-import type { Sql } from "./database.ts";
 
 const PARTS = { voucher: 200, account: 800 };
 const TRY_TIMEOUT_MS = 500;
@@ -15,38 +15,39 @@ const schemaWith = (amount: number) => `CREATE TABLE funds (free int, frozen int
 const FREEZE = "UPDATE funds SET free = free - $1, frozen = frozen + $1";
 const THAW = "UPDATE funds SET free = free + $1, frozen = frozen - $1";
 const SPEND = "UPDATE funds SET frozen = frozen - $1";
-const CLAIM = "INSERT INTO branches VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING id";
-const FINISH = "UPDATE branches SET state = $2 WHERE id = $1 AND state = 'tried' RETURNING id";
+const CLAIM = "INSERT INTO branches VALUES ($1, $2) ON CONFLICT DO NOTHING";
+const FINISH = "UPDATE branches SET state = $2 WHERE id = $1 AND state = 'tried'";
 
 /** Each phase is one local transaction. */
-type Phase = (sql: Sql, id: string, amount: number) => Promise<unknown>;
+type Phase = (tx: ClientBase, id: string, amount: number) => Promise<unknown>;
 
-const reserve: Phase = async (sql, id, amount) => {
-  const isFirst = (await sql(CLAIM, id, "tried")).length > 0;
-  if (isFirst) await sql(FREEZE, amount);
+const reserve: Phase = async (tx, id, amount) => {
+  const isFirst = (await tx.query(CLAIM, [id, "tried"])).rowCount === 1;
+  if (isFirst) await tx.query(FREEZE, [amount]);
   return isFirst;
 };
 
-const confirm: Phase = async (sql, id, amount) => {
-  if ((await sql(FINISH, id, "confirmed")).length > 0) await sql(SPEND, amount);
+const confirm: Phase = async (tx, id, amount) => {
+  if ((await tx.query(FINISH, [id, "confirmed"])).rowCount === 1) await tx.query(SPEND, [amount]);
 };
 
 /** Wrong: it releases what was never reserved. */
-const cancelBlindly: Phase = (sql, _, amount) => sql(THAW, amount);
+const cancelBlindly: Phase = (tx, _, amount) => tx.query(THAW, [amount]);
 
 /** Still wrong: an empty rollback leaves no record, so a late try reserves for ever. */
-const cancelIfTried: Phase = async (sql, id, amount) => {
-  if ((await sql(FINISH, id, "cancelled")).length > 0) await sql(THAW, amount);
+const cancelIfTried: Phase = async (tx, id, amount) => {
+  if ((await tx.query(FINISH, [id, "cancelled"])).rowCount === 1) await tx.query(THAW, [amount]);
 };
 
 /** The row is a fence: it rejects a late try, and waits for one that has not committed yet. */
-const cancelWithFence: Phase = async (sql, id, amount) => {
-  if ((await sql(CLAIM, id, "cancelled")).length === 0) await cancelIfTried(sql, id, amount);
+const cancelWithFence: Phase = async (tx, id, amount) => {
+  if ((await tx.query(CLAIM, [id, "cancelled"])).rowCount === 0)
+    await cancelIfTried(tx, id, amount);
 };
 
-const paying = (cancel: Phase) =>
+const paying = (undo: Phase) =>
   world((w) => {
-    const phases = { try: reserve, confirm, cancel };
+    const phases = { try: reserve, confirm, cancel: undo };
     let decision: string | undefined;
     let isLateTryRejected = false;
 
@@ -54,14 +55,16 @@ const paying = (cancel: Phase) =>
       const db = w.postgres({ name: `${name}-db`, schema: schemaWith(amount) });
       w.host(name, async (host) => {
         const { createServer } = await host.import<typeof import("node:http")>("node:http");
-        const { connect } = await host.import<typeof import("./database.ts")>("./database.ts");
-        const { transaction } = connect(db.url);
+        const { Database } = await host.import<typeof import("./database.ts")>("./database.ts");
+        const database = new Database(db.url);
         createServer(({ url = "" }, response) => {
           const [, id, phase] = url.split("/") as [string, string, keyof typeof phases];
-          void transaction((sql) => phases[phase](sql, id, amount)).then((result) => {
-            isLateTryRejected ||= result === false;
-            response.writeHead(result === false ? 409 : 200).end();
-          });
+          void database
+            .transaction((tx) => phases[phase](tx, id, amount))
+            .then((result) => {
+              isLateTryRejected ||= result === false;
+              response.writeHead(result === false ? 409 : 200).end();
+            });
         }).listen(80);
       });
       return { name, amount, funds: () => db.query("SELECT free, frozen FROM funds")[0]! };
