@@ -63,6 +63,8 @@ export class RedisInstance {
   readonly notes: string[];
   readonly #folder: string;
   readonly #links = new Set<RedisLink>();
+  /** The connections that no client uses, with their ids. */
+  readonly #idle: [link: RedisLink, id: string][] = [];
   readonly #commands = new Map<string, CommandInfo>();
   /** The digests of scripts with the prelude, by their source. They stay loaded between runs. */
   readonly #loaded = new Map<string, RespFrame>();
@@ -105,13 +107,18 @@ export class RedisInstance {
 
   /** A connection for a client, and its id. */
   async connect(): Promise<[link: RedisLink, id: string]> {
+    if (this.#idle.length > 0) return this.#idle.pop()!;
     const link = await RedisLink.open(socketIn(this.#folder));
     this.#links.add(link);
     return [link, textIn(await link.ask("CLIENT", "ID"))];
   }
 
   /** The server may notice a mere close late, and meanwhile give an item to a blocked client. */
-  async disconnect(link: RedisLink, id: string): Promise<void> {
+  async disconnect(link: RedisLink, id: string, isBlocked: boolean): Promise<void> {
+    if (!isBlocked) {
+      await link.drain([["RESET"]]);
+      return void this.#idle.push([link, id]);
+    }
     await this.control.ask("CLIENT", "KILL", "ID", id);
     this.#links.delete(link);
     link.close();

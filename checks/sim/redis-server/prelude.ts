@@ -251,7 +251,8 @@ const ORDER = `
     end
     args[at], args[#args + 1], args[#args + 2] = 0, 'count', 1e9
     local all = call(unpack(args))[2]
-    if name:find('^[hz]') and from == 0 and call(name == 'hscan' and 'hlen' or 'zcard', args[2]) <= 128 then return { '0', all } end
+    local isCompact = name:find('^[hz]') and #all <= 256 and call('object', 'encoding', args[2]) == 'listpack'
+    if isCompact and from == 0 then return { '0', all } end
     for place = 1, #all, width do
       local position = tonumber(real.sha1hex(all[place]):sub(1, 11), 16) + 1
       if position >= from then entries[#entries + 1] = { position, unpack(all, place, place + width - 1) } end

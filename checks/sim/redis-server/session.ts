@@ -55,7 +55,7 @@ export class RedisSession implements RedisPeer {
       lockstep.sessions.delete(session);
       session.#blocked?.timer?.cancel();
       session.#alarm?.event.cancel();
-      await lockstep.instance.disconnect(link, realId);
+      await lockstep.instance.disconnect(link, realId, session.isBlocked);
     }
   }
 

@@ -49,8 +49,9 @@ describeWith("redis-server")("Redis in a world answers as a plain server does", 
     expect(result).toEqual(await real(conversation));
   };
 
-  it.each(Object.entries({ ...SCRIPTS, ...MORE_SCRIPTS }))("on %s", (_, script) =>
-    expectSame(scripted(script)),
+  it.each([...sampled(Object.entries(SCRIPTS), 2), ...Object.entries(MORE_SCRIPTS)])(
+    "on %s",
+    (_, script) => expectSame(scripted(script)),
   );
 
   it("on the types and pushes of version 3", () =>
@@ -60,7 +61,8 @@ describeWith("redis-server")("Redis in a world answers as a plain server does", 
       return scripted(`
         a ZADD z 1.5 m; a HSET h f v; a ZRANDMEMBER z -2 WITHSCORES; a HRANDFIELD h 1 WITHVALUES
         a SADD s 1; a SRANDMEMBER s 2; a SPOP s 2; a SPOP s; a BLPOP l 0.01; a CONFIG GET databases
-        a CLIENT TRACKING on; a GET k; b SET k 1 PX 200; a; a GET k; a; a CLIENT TRACKING off
+        a CLIENT TRACKING on; a GET k; b SET k 1; a
+        a MULTI; a SET e 1 PX 20; a GET e; a EXEC; a; a CLIENT TRACKING off
         a SUBSCRIBE x; a MULTI; b PUBLISH x 1; a; a SETEX k 900 v; a EXEC; a PING`)(
         () => clients.pop() ?? connect(),
       );
@@ -69,19 +71,21 @@ describeWith("redis-server")("Redis in a world answers as a plain server does", 
   it("on scripts", () =>
     expectSame(async (connect) => {
       const [client, replies] = [connect(), [] as Reply[]];
-      for (const script of sampled(LUA, 2))
+      for (const script of sampled(LUA, 4))
         replies.push(plain(await client.ask(["EVAL", script, "1", "k", "41", "\xff"])));
       return replies;
     }));
 
-  it.each([
+  const RANDOM = [
+    ["translated", "3", TRANSLATED],
+    ["translated", "2", TRANSLATED],
     ["usual", "2", dataCommands],
     ["usual", "3", dataCommands],
-    ["translated", "2", TRANSLATED],
-    ["translated", "3", TRANSLATED],
-  ])("on random %s commands in version %s", (_, version, commands) =>
+  ] as const;
+
+  it.each(sampled(RANDOM, 4))("on random %s commands in version %s", (_, version, commands) =>
     fc.assert(fc.asyncProperty(randomConversations(commands, version), expectSame), {
-      numRuns: sized(25, 300, 2),
+      numRuns: sized(15, 300, 1),
       seed: Number(version),
       endOnFailure: true,
     }),

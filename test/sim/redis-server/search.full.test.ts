@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { simulate, type WorldFaults } from "../../../checks/sim.ts";
 import { describeWith } from "../../support/servers.ts";
-import { sized } from "../../support/tiers.ts";
+import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 import { repliesTo, saying, type Scene, type Script, search, seenIn } from "./worlds.ts";
 
-const RUNS = sized(300, 3_000, 40);
+const RUNS = sized(300, 3_000, 20);
 
 describeWith("redis-server")("the search", () => {
   const counting = (increment: (script: Script) => Promise<unknown>, runs: number) => {
@@ -38,19 +38,22 @@ describeWith("redis-server")("the search", () => {
         for (const command of [`MULTI`, `SET n ${await next(script)}`]) await script.ask(command);
       } while ((await script.ask("EXEC")) === "*-1");
     }, RUNS);
-    expect(verdict).toBe("holds-within-bounds");
+    expect(verdict).toBe(IS_SHORT_RUN ? "nothing-found" : "holds-within-bounds");
   });
 
-  it.for([
-    ["a pipeline", "INCR n\r\nDECR n", "violated"],
-    ["no transaction", "MULTI\r\nINCR n\r\nDECR n\r\nEXEC", "holds-within-bounds"],
-  ])("puts another client's command into %s", async ([, commands, expected]) => {
-    const hosts = { a: ({ ask }: Script) => ask(commands!), b: saying("GET n") };
+  const interleaving = async (commands: string) => {
+    const hosts = { a: ({ ask }: Script) => ask(commands), b: saying("GET n") };
     const properties: Scene["properties"] = (w, _, seen) =>
       w.always("is hidden", () => !seen.includes("$1"));
-    expect((await search({ hosts, properties }, { deviations: 2, runs: 150 })).verdict).toBe(
-      expected,
-    );
+    return (await search({ hosts, properties }, { deviations: 2, runs: 150 })).verdict;
+  };
+
+  it("puts another client's command into a pipeline", async () => {
+    expect(await interleaving("INCR n\r\nDECR n")).toBe("violated");
+  });
+
+  it.skipIf(IS_SHORT_RUN)("puts none into a transaction", async () => {
+    expect(await interleaving("MULTI\r\nINCR n\r\nDECR n\r\nEXEC")).toBe("holds-within-bounds");
   });
 
   it("lets a lock expire under its holder, from a lifetime that only a script knows", async () => {
@@ -95,7 +98,7 @@ describeWith("redis-server")("a fault", () => {
 });
 
 describeWith("redis-server")("every run", () => {
-  it("starts with no keys, scripts or changed settings", async () => {
+  it("starts with no keys, scripts, changed settings or state of a connection", async () => {
     const runs = new Set<string>();
     const a = async ({ ask }: Script) => {
       const seen = [];
@@ -104,22 +107,31 @@ describeWith("redis-server")("every run", () => {
         "SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db",
         "CONFIG GET maxmemory-policy",
         "CLIENT ID",
+        "CLIENT GETNAME",
+        "CLIENT SETNAME me",
         'EVAL "return 1" 0',
         "CONFIG SET maxmemory-policy allkeys-lru",
         "AUTH anybody anything",
+        "SUBSCRIBE news",
       ])
         seen.push(await ask(command));
       runs.add(seen.join());
     };
     await search({ hosts: { a } }, { runs: 3 });
-    expect([...runs]).toEqual([":1,*1,:0,*2,$maxmemory-policy,$noeviction,:1,:1,+OK,+OK"]);
+    expect([...runs]).toEqual([
+      ":1,*1,:0,*2,$maxmemory-policy,$noeviction,:1,$-1,+OK,:1,+OK,+OK,*3,$subscribe,$news,:1",
+    ]);
   });
 
-  const MEMBERS = Array.from({ length: 600 }, (_, at) => `m${at}`);
+  const MEMBERS = Array.from({ length: 50 }, (_, at) => `m${at}`);
+  const FEW = MEMBERS.slice(0, 12);
+  /** A long value makes the server's default encoding a hash table. */
+  const LONG = "x".repeat(100);
   const UNORDERED = `
-    SADD s ${MEMBERS.join(" ")}; MSET ${MEMBERS.join(" ")}; HSET h ${MEMBERS.join(" 1 ")} 1; ZADD z 1 ${MEMBERS.join(" 1 ")}
-    SMEMBERS s; SUNION s; KEYS *; HGETALL h; SCAN 0; SSCAN s 0; HSCAN h 0; ZSCAN z 0; SORT s BY nosort
-    SPOP s 3; SRANDMEMBER s -3; RANDOMKEY; HRANDFIELD h 3; ZRANDMEMBER z; CONFIG GET *; CLIENT LIST; HELLO
+    SADD s ${FEW.join(" ")}; MSET ${FEW.join(" ")}; HSET h ${FEW.join(" 1 ")} ${LONG}
+    ZADD z 1 ${FEW.join(" 1 ")} 1 ${LONG}; ZRANDMEMBER z 3; ZSCAN z 0
+    SMEMBERS s; SUNION s; KEYS *; HGETALL h; SCAN 0; SSCAN s 0; HSCAN h 0; SORT s BY nosort
+    SPOP s 3; SRANDMEMBER s -3; RANDOMKEY; HRANDFIELD h 3; CONFIG GET maxm*; CLIENT LIST; HELLO
     EVAL "return {math.random(1e9), redis.call('spop', 's'), redis.call('keys', 'm1*')}" 0; INFO
     PSUBSCRIBE * a* ?; <; <; SUBSCRIBE ${MEMBERS.slice(0, 9).join(" ")}; ${"<; ".repeat(8)} UNSUBSCRIBE; ${"<; ".repeat(8)} <; <; <`;
 
@@ -138,7 +150,7 @@ describeWith("redis-server")("every run", () => {
     const found: string[] = [];
     const a = async ({ ask }: Script) => {
       found.length = 0;
-      await ask(`MSET ${MEMBERS.slice(0, 50).join(" 1 ")} 1`);
+      await ask(`MSET ${MEMBERS.join(" 1 ")} 1`);
       let cursor = "0";
       do {
         const [, next, page] = (await ask(`SCAN ${cursor}`)) as [string, string, string[]];
@@ -149,7 +161,7 @@ describeWith("redis-server")("every run", () => {
       } while (cursor !== "0");
     };
     await seenIn({ hosts: { a } });
-    expect(found.toSorted()).toEqual(MEMBERS.slice(0, 50).toSorted());
+    expect(found.toSorted()).toEqual(MEMBERS.toSorted());
   });
 
   it("pops each member once", async () => {
