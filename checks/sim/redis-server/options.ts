@@ -13,6 +13,7 @@ export interface Redis {
   /** The address for clients in the world. Any user and password will do. */
   readonly url: string;
   /** Runs a read-only command in database 0, synchronously. Only properties may call it. */
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters
   readonly query: <Value extends RedisValue = RedisValue>(
     command: string,
     ...args: readonly (string | number)[]
