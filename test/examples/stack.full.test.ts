@@ -1,9 +1,17 @@
 /** The usual back-end packages run unchanged, and the table of `examples/stack` says what is so. */
 import { readdirSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { expect, it } from "vitest";
 import { simulate } from "../../checks/sim.ts";
 import "../../checks/vitest.ts";
-import { STACK, STACK_PAGE, stackPage, worldsOf } from "../../scripts/stack-page.ts";
+import {
+  STACK,
+  STACK_PAGE,
+  stackPage,
+  stackRows,
+  withStackTable,
+  worldsOf,
+} from "../../scripts/stack-page.ts";
 import { IS_SHORT_RUN } from "../support/tiers.ts";
 
 /** Each needs something of its own: TLS upgrades, WebAssembly, an optional add-on, HTTP/2. */
@@ -41,12 +49,14 @@ it("the table has every world", () => {
 });
 
 it.skipIf(IS_SHORT_RUN)(
-  "the table is that of a fresh search, in which every world holds",
+  "the table is that of a fresh search, which violates only the worlds without a lock",
   async () => {
-    const page = await stackPage();
-    await expect(page).toMatchFileSnapshot(STACK_PAGE);
-    expect(page.match(/\| holds(?:; without the lock: violated)? \|/g)).toHaveLength(
-      Object.keys(STACK).length,
-    );
+    const rows = await stackRows();
+    const guide = resolve("docs/SIMULATOR.md");
+    await expect(stackPage(rows)).toMatchFileSnapshot(STACK_PAGE);
+    await expect(withStackTable(readFileSync(guide, "utf8"), rows)).toMatchFileSnapshot(guide);
+    expect(
+      rows.filter(([, , verdict]) => /^no violation(?:;.*: violated)?$/.test(verdict!)),
+    ).toHaveLength(Object.keys(STACK).length);
   },
 );

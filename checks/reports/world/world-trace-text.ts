@@ -6,6 +6,7 @@ import { timeAxisText } from "../histories/time-axis-text.ts";
 import { paint, sanitize, sanitizeReport, widthMax, wrapped } from "../render/terminal.ts";
 import { handshakesOf, LINE, shownSteps } from "../trace/elision.ts";
 import { placesOf } from "../trace/phrases.ts";
+import { sessionRoles } from "../trace/sessions.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { conflictView, observedChanges, sizeText, leftOutText, timeText } from "./world-steps.ts";
@@ -62,13 +63,15 @@ export const worldTraceText = (
 const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
   const { steps } = trace;
   const [shown, changes] = [shownSteps(trace), observedChanges(trace)];
-  const handshakes = handshakesOf(steps);
+  const [handshakes, roles] = [handshakesOf(steps), sessionRoles(steps)];
   const descriptions = new Map<Step, StepDescription>();
   const named = new Set<string | null>();
   for (const [at, notes] of shown) {
     const step = steps[at]!;
-    // A place that was named before is not worth a line of its own.
-    const hasPlace = !named.has(step.source) || `${step.text}  ${step.source}`.length <= LINE;
+    // A place that was named before is not worth a line of its own, except for a statement.
+    const isStatement = roles[at] === "read" || roles[at] === "change";
+    const hasPlace =
+      isStatement || !named.has(step.source) || `${step.text}  ${step.source}`.length <= LINE;
     named.add(step.source);
     const source = hasPlace ? step.source : null;
     descriptions.set(step, describe({ ...step, notes, source }, changes[at] ?? null));
