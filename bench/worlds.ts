@@ -154,5 +154,5 @@ for (const subject of [timers, remote, disk, http])
   timings.push(await measure(subject, isSmoke ? 20 : 10_000));
 if (existsSync(IOREDIS)) timings.push(await measure(ioredis, isSmoke ? 20 : 1_000));
 if (HAS_PROC && postgresFolder() !== null)
-  timings.push(await measure(postgres, isSmoke ? 20 : 5_000));
+  timings.push(await measure(postgres, isSmoke ? 20 : 10_000));
 console.log(JSON.stringify(timings));

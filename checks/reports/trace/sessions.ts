@@ -14,7 +14,7 @@ const SQL_HANDSHAKE = /^(?:log in|log out|request TLS)$/;
 const ROUTINE =
   /^(?:prepare |set (?:search_path|time ?zone)|select version\(\)|select .*\bfrom (?:information_schema\.|pg_catalog\.|pg_type))/i;
 const READ = /^(?:select(?!.* for (?:update|share|no key))|show|[hm]?get|exists|p?ttl)/i;
-const ECHO = /^(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SET|SAVEPOINT|RELEASE)$/;
+const ECHO = /^(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SET|SAVEPOINT|RELEASE) done$/;
 
 const roleOfRequest = (label: string): SessionRole => {
   if (SQL_HANDSHAKE.test(label) || REDIS_HANDSHAKE.test(label)) return "handshake";
@@ -39,7 +39,8 @@ export const sessionRoles = (steps: readonly WorldStep[]): readonly (SessionRole
     }
     const request = latest.get(`${from ?? node} ${connection}`);
     if (request === undefined || label.startsWith("error ")) return "change";
-    const isEcho = ECHO.test(label) && !(label === "ROLLBACK" && /^commit/i.test(request.label));
+    const isEcho =
+      ECHO.test(label) && !(label === "ROLLBACK done" && /^commit/i.test(request.label));
     const role = roleOfRequest(request.label);
     if (role === "handshake" || role === "routine") return role;
     if (isEcho || (label === "commits" && request.at === lastRequest)) return "routine";

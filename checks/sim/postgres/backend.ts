@@ -1,6 +1,7 @@
 /** A real connection, and the server's process at its other end. */
 import type { Duplex } from "node:stream";
 import { clearTimeout, setTimeout } from "node:timers";
+import { young } from "../kernel/young.ts";
 import { authenticator, connectToServer, type ServerAddress } from "./login.ts";
 import { encodeMessages, executeMessages, isErrorMessage, MessageStream } from "./wire.ts";
 import { noticeFields, prepareMessage, rowsIn, startupMessage, SYNC } from "./wire.ts";
@@ -30,6 +31,10 @@ export class Backend {
   readonly #socket: Duplex;
   /** The names of the statements that `query` has prepared, by their SQL. */
   readonly #prepared = new Map<string, string>();
+  #names = 0;
+  /** Queries that wait for the next write, and the number of their answers that are yet to come. */
+  readonly #deferred: PgMessage[] = [];
+  #ignored = 0;
   #onChange: () => void = () => {};
   #failure: Error | null = null;
 
@@ -52,8 +57,10 @@ export class Backend {
     const stream = new MessageStream();
     socket.on("data", (bytes: Buffer) => {
       stream.add(bytes);
-      for (let next = stream.next(); next !== null; next = stream.next()) this.inbox.push(next);
-      this.#onChange();
+      for (let next = stream.next(); next !== null; next = stream.next())
+        if (this.#ignored === 0) this.inbox.push(next);
+        else if (next.type === "Z") this.#ignored--;
+      if (this.inbox.length > 0) this.#onChange();
     });
     socket.on("error", () => {});
     socket.on("close", () => {
@@ -65,7 +72,13 @@ export class Backend {
   }
 
   send(messages: readonly PgMessage[]): void {
-    this.#socket.write(encodeMessages(messages));
+    this.#ignored += this.#deferred.length;
+    this.#socket.write(encodeMessages([...this.#deferred.splice(0), ...messages]));
+  }
+
+  /** Runs a statement before the next message, which saves a round trip. Its answer is dropped. */
+  defer(sql: string): void {
+    this.#deferred.push(pgMessage("Q", sql));
   }
 
   /** Waits until more has arrived, or for some real ms. */
@@ -73,39 +86,40 @@ export class Backend {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     return new Promise((resolve) => {
       const timer = ms === undefined ? undefined : setTimeout(resolve, ms);
-      this.#onChange = () => {
+      this.#onChange = young(() => {
         clearTimeout(timer);
         resolve();
-      };
+      });
     });
   }
 
-  /** Takes the messages up to the `count`-th ReadyForQuery. */
-  async untilReady(count = 1): Promise<PgMessage[]> {
-    for (let at = 0, left = count; ; at++) {
+  /** Takes the messages up to ReadyForQuery. */
+  async untilReady(): Promise<PgMessage[]> {
+    for (let at = 0; ; at++) {
       while (at === this.inbox.length) await this.change();
-      if (this.inbox[at]!.type === "Z" && --left === 0) return this.inbox.splice(0, at + 1);
+      if (this.inbox[at]!.type === "Z") return this.inbox.splice(0, at + 1);
     }
   }
 
   /**
-   * Runs one statement, which stays prepared.
-   * @param before is sent first, in the same transaction.
+   * Runs a statement, which stays prepared.
+   * @param before another one, which runs first in the same transaction.
    * @throws SqlError
    */
   async query(
     sql: string,
     parameters: readonly (string | null)[] = [],
-    before: readonly PgMessage[] = [],
+    before?: string,
   ): Promise<SqlRows> {
-    const known = this.#prepared.get(sql);
-    const name = known ?? `s${this.#prepared.size}`;
-    const parse =
-      known === undefined ? [pgMessage("C", `S${name}`), prepareMessage(name, sql)] : [];
-    this.send([...before, ...parse, ...executeMessages(name, parameters), SYNC]);
-    const answer = await this.untilReady();
-    const rows = rowsOrError(answer);
-    this.#prepared.set(sql, name);
+    const texts = before === undefined ? [sql] : [before, sql];
+    const names = texts.map((text) => this.#prepared.get(text) ?? `s${this.#names++}`);
+    const messages = texts.flatMap((text, at) => [
+      ...(this.#prepared.has(text) ? [] : [prepareMessage(names[at]!, text)]),
+      ...executeMessages(names[at]!, text === sql ? parameters : []),
+    ]);
+    this.send([...messages, SYNC]);
+    const rows = rowsOrError(await this.untilReady());
+    for (const [at, text] of texts.entries()) this.#prepared.set(text, names[at]!);
     return rows;
   }
 

@@ -65,8 +65,8 @@ export class Baseline {
   /** The OID and the lower-case name of each table, partitioned ones included. */
   #names: SqlRows = [];
   #fingerprint: string | null = null;
-  /** Restores all sequences, and returns the OIDs of the changed tables. */
-  #check = "";
+  /** Queries without a row, each of which restores a sequence. */
+  readonly #sequences: string[] = [];
   #restores = 0;
 
   /** @param isOwn whether the server is a temporary one. */
@@ -83,7 +83,6 @@ export class Baseline {
     this.#names = await control.run(
       `SELECT c.oid, lower(relname) FROM ${RELATIONS} WHERE relkind IN ('r', 'p')`,
     );
-    const parts = this.#tables.map(({ oid, isChanged }) => `SELECT ${oid} WHERE ${isChanged}`);
     const sequences = await control.run(
       `SELECT c.oid, ${NAME} FROM ${RELATIONS} WHERE relkind = 'S'`,
     );
@@ -91,9 +90,8 @@ export class Baseline {
       const [value, isCalled] = (
         await control.run(`SELECT last_value, is_called FROM ${name}`)
       )[0]!;
-      parts.push(`SELECT 0 WHERE setval(${oid}, ${value}, '${isCalled}') IS NULL`);
+      this.#sequences.push(`SELECT 0 WHERE setval(${oid}, ${value}, '${isCalled}') IS NULL`);
     }
-    this.#check = parts.join(" UNION ALL ");
     await this.#refill(this.#tables);
     this.#fingerprint = (await control.query(FINGERPRINT))[0]![0]!;
   }
@@ -104,11 +102,13 @@ export class Baseline {
 
   /** @param written names of tables. A write that was rolled back leaves no row, but takes a slot. */
   async restore(written: ReadonlySet<string>): Promise<void> {
-    const oids = new Set((await this.#control.query(this.#check)).map(([oid]) => oid));
-    for (const [oid, name] of this.#names) if (written.has(name!)) oids.add(oid);
-    for (const oid of oids)
-      for (const [from, to] of this.#dependencies) if (from === oid) oids.add(to);
-    await this.#refill(this.#tables.filter(({ oid }) => oids.has(oid)));
+    const named = this.#names.flatMap(([oid, name]) => (written.has(name!) ? oid : []));
+    const known = this.#withDependents(named);
+    const others = this.#tables.filter((table) => !known.includes(table));
+    const checks = others.map(({ oid, isChanged }) => `SELECT ${oid} WHERE ${isChanged}`);
+    const sql = [...checks, ...this.#sequences].join(" UNION ALL ");
+    const changed = sql === "" ? [] : (await this.#control.query(sql)).flat();
+    await this.#refill(this.#withDependents([...named, ...changed]));
     if (!this.#isOwn || ++this.#restores % RESTORES_PER_VACUUM !== 0) return;
     await this.#control.run("VACUUM pg_class, pg_trigger");
     await this.#control.run("CHECKPOINT");
@@ -118,6 +118,13 @@ export class Baseline {
   async crash(): Promise<void> {
     const unlogged = this.#tables.filter(({ isUnlogged }) => isUnlogged);
     await this.#refill(unlogged.map((table) => ({ ...table, fill: null })));
+  }
+
+  #withDependents(some: readonly (string | null | undefined)[]): Table[] {
+    const oids = new Set(some);
+    for (const oid of oids)
+      for (const [from, to] of this.#dependencies) if (from === oid) oids.add(to);
+    return this.#tables.filter(({ oid }) => oids.has(oid));
   }
 
   async #copy([oid, name, isUnlogged, columns, triggers]: (string | null)[]): Promise<Table> {
@@ -149,7 +156,8 @@ export class Baseline {
     const fills = tables.flatMap(({ fill, oid }) => (fill === null ? [] : `t${oid} AS (${fill})`));
     await this.#control.run(
       [
-        "SET CONSTRAINTS ALL IMMEDIATE",
+        // No trigger can be switched while a check is pending.
+        ...(tables.some(({ triggers }) => triggers) ? ["SET CONSTRAINTS ALL IMMEDIATE"] : []),
         ...switches("DISABLE"),
         `TRUNCATE ${tables.map(({ name }) => name).join()} CASCADE`,
         ...(fills.length === 0 ? [] : [`WITH ${fills.join()} SELECT`]),

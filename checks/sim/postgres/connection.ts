@@ -91,7 +91,7 @@ export class PostgresConnection {
     const backend = await database.lend(parameters).catch((error: unknown) => {
       throw error instanceof SqlError ? new SessionEnd(error.code!, error.message) : error;
     });
-    await backend.run(`SELECT setseed(${host.random()})`);
+    backend.defer(`SELECT setseed(${host.random()})`);
     this.#session = new BackendSession(this.#sessions, this.#client, backend, timeouts);
     const key = pgMessage("K", int32(backend.pid), int32(0));
     this.#reply(pgMessage("R", int32(0)), ...backend.greeting, key, this.#ready());

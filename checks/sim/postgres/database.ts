@@ -10,7 +10,6 @@ import { sqlLabel } from "./labels.ts";
 import { type Statement, statementOf } from "./statement.ts";
 import { TIMEOUT_NAMES, withVirtualTimeouts } from "./timeouts.ts";
 import { splitStatements } from "./tokens.ts";
-import { hiddenMessages } from "./wire.ts";
 
 /** Parallel and synchronised scans return rows in any order. A client may set others. */
 const SETTINGS: SessionParameters = {
@@ -22,8 +21,8 @@ const SETTINGS: SessionParameters = {
 };
 
 /** In lockstep nobody releases a lock while a property waits, so any wait would be forever. */
-const READ_ONLY = hiddenMessages(`SELECT WHERE set_config('transaction_read_only', 'on', true) ||
-  set_config('lock_timeout', '1', true) IS NULL`);
+const READ_ONLY = `SELECT WHERE set_config('transaction_read_only', 'on', true) ||
+  set_config('lock_timeout', '1', true) IS NULL`;
 const LOCK_NOT_AVAILABLE = "55P03";
 
 const MAX_STATEMENTS = 10_000;
@@ -109,6 +108,11 @@ export class ScratchDatabase {
     if (!this.#used.has(statement)) this.#nameAssumptions(statement);
     this.#used.add(statement);
     return statement;
+  }
+
+  /** Whether a session of this run may hold something, such as an advisory lock, between transactions. */
+  get hasSessionState(): boolean {
+    return [...this.#used, ...this.#code].some(({ needsOwnSession }) => needsOwnSession);
   }
 
   /** Lends the first free backend, so that a connection has the same pid in every run. */

@@ -80,7 +80,9 @@ export const replyLabel = (messages: readonly PgMessage[]): string => {
     } else if (type === "C" || type === "s") {
       const tag = type === "s" ? "SELECT" : fields.text().replace("INSERT 0", "INSERT");
       const isQuery = /^(?:SELECT|SHOW)/.test(tag) && columns.length + count > 0;
-      const head = isQuery || tag === "SELECT 0" ? counted(count, "row") : tag;
+      // Without a count, a tag such as `COMMIT` would read like the request.
+      const done = /\d$/.test(tag) ? tag : `${tag} done`;
+      const head = isQuery || tag === "SELECT 0" ? counted(count, "row") : done;
       parts.push(count === 0 ? head : `${head}: ${truncated(rows.join(", "), MAX.rows)}`);
       [columns, rows, count] = [[], [], 0];
     } else if (type === "E") {

@@ -16,7 +16,7 @@ import { noticeFields, prepareMessage, rowsIn, SYNC, type PgMessage, pgMessage }
 /** Fails, which aborts the current transaction. */
 const INVALID = prepareMessage("", "abort the transaction");
 const ROLL_BACK = [pgMessage("f", ""), INVALID, SYNC, pgMessage("Q", "ROLLBACK")];
-const DISCARD = pgMessage("Q", "DISCARD ALL");
+const DISCARD_ALL = "DISCARD ALL";
 
 /** `SHOW` takes no snapshot, so `SET TRANSACTION` can still follow. */
 const SHOW_TIMEOUTS = TIMEOUT_NAMES.flatMap((name) => hiddenMessages(`SHOW strategos.${name}`));
@@ -34,13 +34,13 @@ const isCall = (message: PgMessage): boolean =>
   message.type === "N" && noticeFields(message)["C"] === CALL_CODE;
 
 export class BackendSession implements PeerSession {
+  readonly client: ServerClient;
   readonly backend: Backend;
   /** `I` outside of a transaction block, `T` in one, and `E` in a failed one. */
   status = "I";
   /** Whether not even an implicit transaction is open. */
   isIdle = true;
   readonly #sessions: Sessions;
-  readonly #client: ServerClient;
   readonly #waits: SessionWaits;
   /** Whether the session has ever set a timeout, and whether one may have changed since. */
   #hasSetTimeouts = false;
@@ -52,7 +52,7 @@ export class BackendSession implements PeerSession {
 
   constructor(sessions: Sessions, client: ServerClient, backend: Backend, timeouts: Timeouts) {
     this.#sessions = sessions;
-    this.#client = client;
+    this.client = client;
     this.backend = backend;
     this.#waits = new SessionWaits(sessions, client, timeouts);
     sessions.open.set(backend.pid, this);
@@ -65,7 +65,7 @@ export class BackendSession implements PeerSession {
    */
   async exchange(messages: readonly PgMessage[], syncs: boolean, statement?: Statement) {
     const sessions = this.#sessions;
-    if (this.isIdle && sessions.isTaken) await sessions.awaitTurn(this.#client);
+    if (this.isIdle && sessions.isTaken) await sessions.awaitTurn(this.client);
     this.#sent = sessions.tick();
     this.#began ??= this.#sent;
     this.#waits.betweenStatements();
@@ -96,16 +96,14 @@ export class BackendSession implements PeerSession {
   /** Rolls back, and returns the backend to its initial state. */
   async close(): Promise<void> {
     const { backend } = this;
-    const { inbox } = backend;
+    const { database, open } = this.#sessions;
     this.#waits.betweenStatements();
-    inbox.length = 0;
-    backend.send([...(this.isIdle ? [] : ROLL_BACK), DISCARD]);
-    while (inbox.at(-1)?.type !== "Z" || !inbox.some(({ body }) => body.equals(DISCARD.body)))
-      await backend.change();
-    inbox.length = 0;
-    this.#sessions.open.delete(backend.pid);
-    this.#sessions.database.takeBack(backend);
-    await this.#sessions.grantLocks();
+    const holdsNothing = this.isIdle && !database.hasSessionState;
+    if (holdsNothing) backend.defer(DISCARD_ALL);
+    else await this.#discard();
+    open.delete(backend.pid);
+    database.takeBack(backend);
+    if (!holdsNothing) await this.#sessions.grantLocks();
   }
 
   /** A backend has sent all notifications of earlier commits when it answers a Sync. */
@@ -113,11 +111,22 @@ export class BackendSession implements PeerSession {
     if (!this.#isListening || !this.isIdle) return;
     this.backend.send([SYNC]);
     const sent = (await this.backend.untilReady()).slice(0, -1);
-    this.#client.write(encodeMessages(sent), () => replyLabel(sent), stablePart(sent));
+    this.client.write(encodeMessages(sent), () => replyLabel(sent), stablePart(sent));
   }
 
   signal(signal: "cancel" | "terminate"): void {
     this.#waits.signal(signal);
+  }
+
+  /** A cancelled statement may have yet to answer. */
+  async #discard(): Promise<void> {
+    const { backend } = this;
+    const [{ inbox }, discard] = [backend, pgMessage("Q", DISCARD_ALL)];
+    inbox.length = 0;
+    backend.send([...(this.isIdle ? [] : ROLL_BACK), discard]);
+    while (inbox.at(-1)?.type !== "Z" || !inbox.some(({ body }) => body.equals(discard.body)))
+      await backend.change();
+    inbox.length = 0;
   }
 
   async #roundTrip(messages: readonly PgMessage[], syncs: boolean): Promise<PgMessage[]> {
@@ -156,7 +165,7 @@ export class BackendSession implements PeerSession {
         const { length } = inbox;
         await this.backend.change(this.#sessions.mayBlock ? 1 : undefined);
         const [blockers = ""] = inbox.length > length ? [] : await this.#sessions.blockersOf([pid]);
-        const wait = { pid, client: this.#client, blockers, hasNews, grant: null };
+        const wait = { pid, client: this.client, blockers, hasNews, grant: null };
         if (blockers !== "") failure = await this.#waits.forLock(wait, () => this.#setClock());
       }
     }
@@ -202,7 +211,7 @@ export class BackendSession implements PeerSession {
 
   /** The fault `slowStatement`: the statement has its snapshot and its locks, but does not end. */
   async #slowDown(answer: PgMessage[]): Promise<PgMessage[]> {
-    const ms = answer.at(-1)?.type === "G" ? 0 : this.#client.slowness();
+    const ms = answer.at(-1)?.type === "G" ? 0 : this.client.slowness();
     const failure = ms > 0 ? await this.#waits.forTime(ms, "ends its slow statement") : null;
     if (failure === null) return answer;
     const ready = (await this.#roundTrip([INVALID], true)).at(-1)!;

@@ -13,6 +13,7 @@ import type { ScratchDatabase } from "./database.ts";
 
 /** What other sessions need of one. */
 export interface PeerSession {
+  readonly client: ServerClient;
   readonly isIdle: boolean;
   /** Sends the client the notifications that have been committed. */
   readonly deliverNotifications: () => Promise<void>;
@@ -30,7 +31,7 @@ export interface LockWait {
 }
 
 const BLOCKERS = `SELECT pid, unnest(pg_blocking_pids(pid) || pg_safe_snapshot_blocking_pids(pid))
-  FROM unnest($1::int[]) pid ORDER BY 1, 2`;
+  FROM unnest($1::int[]) pid`;
 
 /** Who waits for whom, and whether that one holds the lock or is only ahead in its queue. */
 const WAITS_FOR = `WITH locks AS (SELECT pid, granted, (locktype, database, relation, page, tuple,
@@ -91,14 +92,23 @@ export class Sessions {
     return read + this.#clock.ticks;
   }
 
-  /** For each backend, the sessions that block it, as text. Other processes end by themselves. */
+  /** For each backend, the sessions that block it, as `#1, #3`. Other processes end by themselves. */
   async blockersOf(pids: readonly number[]): Promise<string[]> {
     const edges = await this.database.control.query(BLOCKERS, [`{${pids.join()}}`]);
     const ours = edges.filter(([, blocker]) => this.open.has(Number(blocker)));
-    return pids.map((pid) => ours.filter(([from]) => Number(from) === pid).join());
+    const nameOf = ([, blocker]: SqlRows[number]): string =>
+      `#${this.open.get(Number(blocker))!.client.id}`;
+    return pids.map((pid) =>
+      ours
+        .filter(([from]) => Number(from) === pid)
+        .map(nameOf)
+        .toSorted()
+        .join(", "),
+    );
   }
 
   async beginWait(wait: LockWait): Promise<void> {
+    wait.client.note(`waits for a lock of ${wait.blockers}`);
     if (this.#isOwn) process.kill(wait.pid, "SIGSTOP");
     else this.host.assume(`no statement overtakes one that has got its lock in ${this.host.name}`);
     // The statement may have released one lock before it asked for this one.

@@ -51,7 +51,7 @@ const ROLES = command(
 const DDL =
   /\b(?:create|alter|drop|grant|revoke|refresh|comment on|analyze|cluster|reindex|lo_\w+)\b|^select .*\binto\b/;
 const SESSION =
-  /^(?:set (?!local|transaction|constraints)|reset|listen|prepare|deallocate|discard|copy|create temp|declare .* with hold)|\bpg_(?:(?:try_)?advisory_lock|sleep|cancel_backend|terminate_backend)|\bset_config \( [^;]*?, false \)/;
+  /^(?:set (?!local|transaction|constraints)|reset|prepare|deallocate|discard|copy|create temp|declare .* with hold)|\blisten\b|\bpg_(?:(?:try_)?advisory_lock|sleep|cancel_backend|terminate_backend)|\bset_config \( [^;]*?, false \)/;
 const ROUTINE = /^create (?:or replace )?(?:recursive )?(?:function|procedure|view|rule)\b/;
 const WRITE = /\b(?:into|update|copy|truncate) (?:table )?(?:only )?(?:\S+ \. )?(\S+)/g;
 const CATALOG =

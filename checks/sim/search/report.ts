@@ -75,7 +75,10 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
     stopped: found?.kind === "stop" ? found.stopped : null,
     vacuity,
     warnings: warningsOf(totals, baseline, settings, found === null && search.replayed === null),
-    assumptions: [...totals.assumptions],
+    assumptions: [
+      ...totals.assumptions,
+      ...(traced ? [] : baseline.stage.servers.map(({ assumption }) => assumption)),
+    ],
     schedule: violation && {
       token: tokenOf(violation.schedule),
       deviations: violation.schedule.deviations.map(deviationText),

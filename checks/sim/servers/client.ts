@@ -25,12 +25,11 @@ export const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, length);
 
 export class SimulatedClient implements ServerClient {
+  readonly id: number;
   isOpen = true;
   readonly #endpoint: Endpoint;
   readonly #incarnation: Incarnation;
   readonly #suspender: Suspender;
-  /** Tells connections apart in a trace: `#2`. */
-  readonly #tag: string;
   readonly #inbox: { readonly bytes: Buffer; readonly arrival: Entry | undefined }[] = [];
   /** In a traced run, the arrival of the write that was read last. */
   #request: Entry | undefined;
@@ -42,11 +41,11 @@ export class SimulatedClient implements ServerClient {
   #isFresh = false;
   #isAborted = false;
 
-  constructor(endpoint: Endpoint, suspender: Suspender, tag: string) {
+  constructor(endpoint: Endpoint, suspender: Suspender, id: number) {
     this.#endpoint = endpoint;
     this.#incarnation = endpoint.incarnation;
     this.#suspender = suspender;
-    this.#tag = tag;
+    this.id = id;
     const [read, fail] = [this.#receive.bind(this), this.#receive.bind(this, null)];
     endpoint.reader = { keepAlive: 0, capacity: Infinity, read, fail, touch() {} };
     endpoint.readStart();
@@ -92,7 +91,7 @@ export class SimulatedClient implements ServerClient {
     this.#suspender.assertSuspended();
     const { run } = this.#incarnation;
     const copy = Buffer.from(bytes);
-    const text = run.log === null ? "" : `${this.#tag} ${label?.() ?? describeBytes(copy)}`;
+    const text = run.log === null ? "" : `#${this.id} ${label?.() ?? describeBytes(copy)}`;
     if (this.#isAborted || copy.length === 0 || !this.#endpoint.push(copy, () => text)) return;
     const digest = crc32(stable);
     run.mix(digest);
@@ -108,7 +107,7 @@ export class SimulatedClient implements ServerClient {
   schedule(label: string, ms?: number): ServerEvent {
     this.#suspender.assertSuspended();
     const incarnation = this.#incarnation;
-    const describe = (): string => `${this.#tag} ${label || "continues"}`;
+    const describe = (): string => `#${this.id} ${label || "continues"}`;
     const run = (): void => {
       handle.isDue = true;
       this.#wake();
@@ -135,6 +134,10 @@ export class SimulatedClient implements ServerClient {
         this.#pause();
       });
     if (this.#isAborted) throw ABORTED;
+  }
+
+  note(text: string): void {
+    this.#incarnation.note(`#${this.id} ${text}`);
   }
 
   slowness(): number {

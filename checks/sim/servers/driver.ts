@@ -55,6 +55,8 @@ export interface ServerHost {
  * `step` or `wait`, and stands still while it awaits anything else.
  */
 export interface ServerClient {
+  /** The number of the connection, from 1, by which a trace names it: `#2`. */
+  readonly id: number;
   /** False once the client has closed or lost the connection. Its earlier writes can still be read. */
   readonly isOpen: boolean;
   /** Whether `read` would not have to wait for the client. */
@@ -76,6 +78,8 @@ export interface ServerClient {
   schedule(label: string, ms?: number): ServerEvent;
   /** Continues at the session's next event: a write, the close, or a scheduled step. */
   wait(): Promise<void>;
+  /** Adds a line to the trace, such as `waits for a lock`. */
+  note(text: string): void;
   /** The virtual ms that the fault `slowStatement` adds to the current statement; usually 0. */
   slowness(): number;
 }

@@ -22,7 +22,9 @@ export class RealHost implements ServerHost, Suspender {
   /** Holds the place of the declaration, in a traced run. */
   readonly #declared: Error | null;
   #connections = 0;
-  #isSuspended = false;
+  /** Rejects the work in progress; null if there is none. */
+  #interrupt: ((error: Error) => void) | null = null;
+  #limit: NodeJS.Timeout | undefined;
 
   /** @param identity must be the same in every run, since only the first starts the server. */
   constructor(machine: Machine, driver: AnyDriver, identity: string) {
@@ -37,11 +39,17 @@ export class RealHost implements ServerHost, Suspender {
       this.#report(`the options of ${name} differ between runs: make them constants`);
     // A large schema takes its time, so neither has the limit of a step.
     const prepare = async (): Promise<void> => (await this.#running.start(driver)).reset(this);
-    run.outside.push(() => this.#reporting(prepare));
+    run.outside.push(() => prepare().catch((error: unknown) => this.#fail(error)));
   }
 
   get server(): RealServer<unknown[]> {
     return this.#running.server!;
+  }
+
+  /** What lockstep leaves out. It can hide a violation, but not cause one. */
+  get assumption(): string {
+    const statement = `a statement in ${this.name} runs without interleaving until it ends or blocks`;
+    return `${statement}, and TCP does not cut its reply`;
   }
 
   now(): number {
@@ -74,8 +82,9 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   /** Ends the sessions that are left after a run. */
-  end(): Promise<void> {
-    return this.#work(() => this.#abort());
+  async end(): Promise<void> {
+    await this.#work(() => this.#abort());
+    clearTimeout(this.#limit);
   }
 
   suspend(work: () => Promise<void>): void {
@@ -90,7 +99,7 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   assertSuspended(): void {
-    if (!this.#isSuspended)
+    if (this.#interrupt === null)
       this.refuse("uses a client outside of its steps: await the server's answer in `serve`");
   }
 
@@ -101,12 +110,7 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   #accept(endpoint: Endpoint): void {
-    const client = new SimulatedClient(endpoint, this, `#${this.#connections}`);
-    if (this.#connections > 1)
-      this.assume(
-        `a statement in ${this.name} runs without interleaving until it ends or blocks, and TCP ` +
-          "does not cut its reply",
-      );
+    const client = new SimulatedClient(endpoint, this, this.#connections);
     this.#clients.push(client);
     this.suspend(() => client.start((one) => this.server.serve(one)));
   }
@@ -116,26 +120,27 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   async #work(work: () => Promise<void>): Promise<void> {
-    const running = this.#running;
-    if (running.failure !== null) return;
-    let timer: NodeJS.Timeout | undefined;
-    const limit = (_: unknown, reject: (error: Error) => void): void => {
-      const cause = `${this.name} has not answered`;
-      const expire = (): void => reject((running.failure = new Error(unendedStep(cause))));
-      timer = setTimeout(expire, stepLimit());
-    };
-    this.#isSuspended = true;
-    await this.#reporting(() => Promise.race([work(), new Promise(limit)]));
-    this.#isSuspended = false;
-    clearTimeout(timer);
+    if (this.#running.failure !== null) return;
+    this.#limit = this.#limit?.refresh() ?? setTimeout(() => this.#expire(), stepLimit());
+    try {
+      await new Promise<void>((resolve, reject) => {
+        this.#interrupt = reject;
+        work().then(resolve, reject);
+      });
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#interrupt = null;
   }
 
-  async #reporting(work: () => Promise<unknown>): Promise<void> {
-    try {
-      await work();
-    } catch (error) {
-      this.#report((error as Error | null)?.message ?? String(error));
-    }
+  #expire(): void {
+    if (this.#interrupt === null) return;
+    const cause = `${this.name} has not answered`;
+    this.#interrupt((this.#running.failure = new Error(unendedStep(cause))));
+  }
+
+  #fail(error: unknown): void {
+    this.#report((error as Error | null)?.message ?? String(error));
   }
 
   #report(message: string): void {

@@ -40,18 +40,23 @@ export class Queries {
     this.#host = host;
   }
 
-  read(query: unknown[], reading: QueryReading): unknown {
+  /** @param isNamed whether a trace must say which server has answered. */
+  read(query: unknown[], reading: QueryReading, isNamed: boolean): unknown {
     const host = this.#host;
     const { server, machine, name, turns } = host;
     const { run } = machine;
     if (server.query === undefined) throw new Error(`the driver of ${name} has no \`query\``);
-    const key = JSON.stringify(query, whole);
+    const key =
+      query.length === 1 && typeof query[0] === "string"
+        ? `'${query[0]}`
+        : JSON.stringify(query, whole);
     const version = server.version?.(...query) ?? `${turns} ${run.now} ${machine.clockOffset}`;
     const known = this.#answers.get(key);
     const current = known?.version === version ? known : undefined;
     if (current?.error !== undefined) throw new Error(current.error.message);
     if (current?.value !== undefined) {
-      if (run.log !== null) reading.answers.set(textOf(query), current.value);
+      if (run.log !== null)
+        reading.answers.set(textOf(isNamed ? [`${name}:`, ...query] : query), current.value);
       return structuredClone(current.value);
     }
     if (this.#asked.step !== run.steps) this.#asked = { step: run.steps, count: 0 };

@@ -59,10 +59,10 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
       ...(skipped > 0 && { skipped }),
     };
     down = downBy(step, down);
-    const isLost = step.event === "message" && down.has(step.node!);
-    return isLost
-      ? { ...step, action: "discard", text: `${step.text} (${step.node} is down)` }
-      : step;
+    const isDown = step.event === "message" && down.has(step.node!);
+    const isReset = entries[group[0]]!.deviations.some(({ site }) => site.startsWith("link "));
+    const why = isReset ? "lost" : `${step.node} is down`;
+    return isDown || isReset ? { ...step, action: "discard", text: `${step.text} (${why})` } : step;
   });
 };
 

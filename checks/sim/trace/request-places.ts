@@ -13,19 +13,32 @@ const places = new WeakMap<Entry, string | null>();
 
 /**
  * The first that is known: the line that wrote it, the line that awaits its reply, that of an equal
- * request, or the last line that made a promise in the step that sent it.
+ * request, or the last line that made a promise in the steps that led to it.
  * @param request its arrival.
  */
 export const placeOfRequest = (log: RunLog, request: Entry): string | null =>
   getOrCreate(places, request, () => {
     const equals = log.entries.filter((one) => isRequest(one) && textOf(one) === textOf(request));
-    const created = log.promises?.created[request.origin!.cause] ?? [];
     return (
       firstFound([request, ...equals], (one) => certainPlace(log, one)) ??
-      firstFound(created.slice(-MAX_PROMISES).toReversed(), userPlaceOf) ??
+      latestPlace(log, request) ??
       placeOf(request.origin!.stack)
     );
   });
+
+/** A pool that has no connection yet sends the request after it has logged in, in so many steps. */
+const MAX_CAUSES = 12;
+
+const latestPlace = ({ entries, promises }: RunLog, request: Entry): string | null => {
+  let at = request.origin!.cause;
+  for (let left = MAX_CAUSES; at >= 0 && left > 0; left--) {
+    const created = promises?.created[at] ?? [];
+    const place = firstFound(created.slice(-MAX_PROMISES).toReversed(), userPlaceOf);
+    if (place !== null) return place;
+    at = entries[at]!.origin?.cause ?? -1;
+  }
+  return null;
+};
 
 const isRequest = (entry: Entry): boolean => entry.origin?.request === entry;
 

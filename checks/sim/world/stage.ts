@@ -145,6 +145,7 @@ export class Stage {
       queries.read(
         args,
         this.properties.reading() ?? (currentIncarnation() ?? this.observer).refuse(misplaced),
+        this.servers.length > 1,
       );
     const handle = { query };
     this.handles.add(handle);

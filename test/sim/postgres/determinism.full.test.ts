@@ -88,7 +88,7 @@ describe("the server", () => {
   it("has the verdict name a statement that reads the real time", async () => {
     const sql = "SELECT 'Now'::date > '2020-01-01'";
     const { assumptions } = await search({ hosts: { a: saying(sql) } }, { replay: "1" });
-    expect(assumptions).toEqual([`'now' needs no simulation in: ${sql}`]);
+    expect(assumptions).toContain(`'now' needs no simulation in: ${sql}`);
   });
 
   it("logs a client in as a role of the schema", async () => {
@@ -146,9 +146,9 @@ describe("a property", () => {
 
   it("names the assumption if a lock hides a table", async () => {
     const { assumptions } = await checking(never(1), { a: saying("BEGIN; LOCK t", "COMMIT") });
-    expect(assumptions).toEqual([
+    expect(assumptions).toContain(
       "the properties hold while a lock in postgres blocks their queries",
-    ]);
+    );
   });
 
   it.for([

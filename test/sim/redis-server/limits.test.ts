@@ -64,6 +64,7 @@ describeWith("redis-server")("what a world cannot follow", () => {
       expect.stringContaining("LASTSAVE"),
       expect.stringContaining("OBJECT IDLETIME"),
       expect.stringContaining("INFO"),
+      expect.stringContaining("without interleaving"),
     ]);
   });
 
