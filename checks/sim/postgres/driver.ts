@@ -73,6 +73,12 @@ const startPostgres = async (
     throw error;
   }
   let sessions: Sessions;
+  const version = (sql: string): number | undefined => {
+    const { usesClock, readsCatalog } = database.observation(sql);
+    return usesClock || readsCatalog || database.hasVolatileCode ? undefined : sessions.commits;
+  };
+  /** The answers before the first commit, which all runs share. */
+  const initial = new Map<string, string>();
   return {
     reset: (host) => {
       sessions = new Sessions(database, host);
@@ -85,15 +91,15 @@ const startPostgres = async (
     },
     query: async (sql, parameters = []) => {
       if (sessions.isTaken) return undefined;
-      const now = Math.floor(sessions.host.now() * 1000);
-      const json = await database.observe(database.observation(sql), parameters.map(textOf), now);
-      return json === undefined ? undefined : JSON.parse(json);
+      const [now, values] = [Math.floor(sessions.host.now() * 1000), parameters.map(textOf)];
+      const key = version(sql) === 0 ? JSON.stringify([sql, values]) : "";
+      const json =
+        initial.get(key) ?? (await database.observe(database.observation(sql), values, now));
+      if (json === undefined) return undefined;
+      if (key !== "") initial.set(key, json);
+      return JSON.parse(json);
     },
-    version: (sql) => {
-      const { usesClock, readsCatalog } = database.observation(sql);
-      const isVolatile = usesClock || readsCatalog || database.hasVolatileCode;
-      return isVolatile ? undefined : sessions.commits;
-    },
+    version,
     stop,
   };
 };

@@ -40,6 +40,7 @@ export class SimulatedClient implements ServerClient {
   /** Whether the current step has brought input that is yet to be read. */
   #isFresh = false;
   #isAborted = false;
+  #hasEnded = false;
 
   constructor(endpoint: Endpoint, suspender: Suspender, id: number) {
     this.#endpoint = endpoint;
@@ -59,6 +60,7 @@ export class SimulatedClient implements ServerClient {
       } catch (error) {
         if (error !== ABORTED) throw error;
       }
+      this.#hasEnded = true;
       if (!this.#isAborted) this.#endpoint.close(() => {});
     };
     return this.#untilPause(() => {
@@ -160,7 +162,7 @@ export class SimulatedClient implements ServerClient {
   }
 
   #wake(): void {
-    this.#suspender.suspend(() => this.#continue());
+    if (!this.#hasEnded) this.#suspender.suspend(() => this.#continue());
   }
 
   async #continue(): Promise<void> {

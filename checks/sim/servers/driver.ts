@@ -26,7 +26,7 @@ export interface RealServer<Query extends unknown[] = never, Result = unknown> {
   /** Discards what a crash loses, after all sessions have ended. */
   readonly crash?: () => Promise<void>;
   /**
-   * Answers a property, and changes nothing. The result is copied with `structuredClone`. It is
+   * Answers a property, and changes nothing. The result is
    * undefined if a lock hides the data: the property is then not checked in this state.
    */
   readonly query?: (...query: Query) => Promise<Result | undefined>;

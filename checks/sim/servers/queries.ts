@@ -2,6 +2,7 @@
  * Lets properties read a real server synchronously. A query without a current answer suspends the
  * run and stops the predicate, which is called again once the answer is there.
  */
+import { isCompound } from "../../base/values.ts";
 import { Refusal } from "../kernel/run.ts";
 import type { RealHost } from "./host.ts";
 
@@ -31,6 +32,13 @@ const textOf = (query: readonly unknown[]): string =>
 const whole = (_: string, value: unknown): unknown =>
   typeof value === "bigint" ? String(value) : value;
 
+/** A predicate may sort its rows. `structuredClone` would take longer than the rest of a step. */
+const copyOf = (value: unknown): unknown => {
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (!isCompound(value) || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, copyOf(field)]));
+};
+
 export class Queries {
   readonly #host: RealHost;
   readonly #answers = new Map<string, Answer>();
@@ -57,7 +65,7 @@ export class Queries {
     if (current?.value !== undefined) {
       if (run.log !== null)
         reading.answers.set(textOf(isNamed ? [`${name}:`, ...query] : query), current.value);
-      return structuredClone(current.value);
+      return copyOf(current.value);
     }
     if (this.#asked.step !== run.steps) this.#asked = { step: run.steps, count: 0 };
     if (++this.#asked.count > MAX_QUERIES)
