@@ -1,4 +1,4 @@
-/** The parts of V8 and Node that answer from other threads, or depend on the garbage collector. */
+/** The parts of V8 and Node that answer from other threads, or depend on the garbage collector or the optimiser. */
 import { Blob } from "node:buffer";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
@@ -12,6 +12,29 @@ export const patchEngine = (patches: Patches): void => {
   patchAtomics(patches);
   patchWeakReferences(patches);
   patches.method(Blob.prototype, "stream", stream);
+  if (typeof Error.prepareStackTrace === "function")
+    patches.wrap(Error, "prepareStackTrace", (_, format, error, sites: NodeJS.CallSite[]) =>
+      format(error, withoutEventLoop(sites)),
+    );
+};
+
+/** The most frames that Node's event loop has below a step. */
+const LOOP_FRAMES = 5;
+
+/**
+ * Those frames vary with async hooks and the optimiser, and hosts may send a stack trace, as BullMQ
+ * does for a failed job. So may the number of async frames that fit after them.
+ */
+const withoutEventLoop = (sites: NodeJS.CallSite[]): NodeJS.CallSite[] => {
+  const end = sites.findIndex(
+    (site) =>
+      site.getFileName() === "node:internal/process/task_queues" ||
+      site.getFunctionName() === "runMicrotasks",
+  );
+  if (end < 0) return sites;
+  const room = Math.max(0, Error.stackTraceLimit - end - LOOP_FRAMES);
+  const awaiting = sites.slice(end).filter((site) => site.isAsync());
+  return [...sites.slice(0, end), ...awaiting.slice(0, room)];
 };
 
 const patchWebAssembly = (patches: Patches): void => {

@@ -132,3 +132,16 @@ it("shows in the trace what a host prints, and prints nothing", async () => {
   expect(calls).toEqual([]);
   expect(JSON.stringify(counterexample)).toMatch(/3 items.*written.*Warning: careful/);
 });
+
+it("a stack trace is the same in runs with and without an audit", async () => {
+  const stacks = new Set<string | undefined>();
+  const subject = world((w) =>
+    w.host("a", async (host) => {
+      await host.sleep(1);
+      stacks.add(new Error("sent").stack);
+    }),
+  );
+  await simulate(subject, { runs: 30 });
+  expect([...stacks]).toEqual([expect.stringMatching(/^Error: sent\n.*determinism\.test\.ts/)]);
+  expect([...stacks][0]).not.toContain("node:internal");
+});
