@@ -116,7 +116,7 @@ export class ScratchDatabase {
   }
 
   /** Lends the first free backend, so that a connection has the same pid in every run. */
-  async lend({ user = "", database: _, ...parameters }: SessionParameters): Promise<Backend> {
+  async lend({ user = "", ...parameters }: SessionParameters): Promise<Backend> {
     const role = this.#roles.includes(user) ? user : undefined;
     const key = JSON.stringify([role, parameters]);
     let entry = this.#backends.find((one) => !one.isLent && one.key === key);
@@ -143,9 +143,9 @@ export class ScratchDatabase {
   /** A statement of a property, which `observe` runs. */
   observation(text: string): Statement {
     return getOrCreate(this.#observations, text, () => {
-      const [{ sql = "" } = {}, second] = splitStatements(text);
+      const [first, second] = splitStatements(text);
       if (second !== undefined) throw new Error("a query is one statement");
-      return this.#statementOf(sql);
+      return this.#statementOf(first?.sql ?? "");
     });
   }
 

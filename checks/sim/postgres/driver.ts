@@ -110,7 +110,7 @@ const textOf = (value: unknown): string | null => {
   if (types.isDate(value)) return value.toISOString();
   if (types.isUint8Array(value)) return `\\x${Buffer.from(value).toString("hex")}`;
   if (Array.isArray(value)) return `{${value.map(elementOf).join()}}`;
-  return typeof value === "object" ? JSON.stringify(value) : `${value as string}`;
+  return typeof value === "object" ? JSON.stringify(value) : (value as string | number).toString();
 };
 
 const elementOf = (value: unknown): string => {

@@ -35,7 +35,7 @@ const SCHEMAS = `SELECT string_agg(quote_ident(nspname), ',') AS names FROM pg_n
   WHERE nspname !~ '^(pg_|information_schema)'`;
 
 /** The parameters of a client that change no result. */
-const HARMLESS = /^(?:application_name|client_encoding|strategos\..*)$/;
+const HARMLESS = /^(?:application_name|client_encoding|database|strategos\..*)$/;
 
 const DISCARD = pgMessage("Q", "DISCARD ALL");
 const DISCARDED = encodeMessages([{ ...DISCARD, type: "C" }, pgMessage("Z", Buffer.from("I"))]);

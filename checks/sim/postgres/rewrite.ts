@@ -27,8 +27,8 @@ const QUOTE = /^(?:e?'|\$.*?\$)/is;
 const TIME_LITERAL = /^'(?:now|today|tomorrow|yesterday)'$/i;
 const HAS_BODY = /^(?:do\b|create (?:or replace )?(?:function|procedure)\b)/;
 /** After the first of these a string is code; after the second a name with parentheses is no call. */
-const BEFORE_CODE = ["as", "do", "execute", "format"];
-const BEFORE_NAME = ["function", "exists", "table", "into", "references"];
+const BEFORE_CODE = new Set(["as", "do", "execute", "format"]);
+const BEFORE_NAME = new Set(["function", "exists", "table", "into", "references"]);
 
 /** @param isInBody whether the text is, or is within, the body of a function or a `DO` block. */
 const rewrite = (sql: string, found: Findings, isInBody: boolean): string => {
@@ -57,7 +57,7 @@ const rewrite = (sql: string, found: Findings, isInBody: boolean): string => {
       found.timeouts.add(timeout);
       if (hasCode || wordAt(0) === "alter") found.hiddenTimeouts.add(timeout);
     } else if (quote !== undefined) {
-      const isCode = hasCode && (quote.startsWith("$") || BEFORE_CODE.includes(caller));
+      const isCode = hasCode && (quote.startsWith("$") || BEFORE_CODE.has(caller));
       if (isCode) replace(at, at, rewriteBody(text, quote, found));
     } else if (TIME_KEYWORDS.includes(text.toLowerCase()) && before !== "." && before !== "as") {
       replace(at, at, `strategos."${word}"${after === "(" ? "" : "()"}`);
@@ -66,7 +66,7 @@ const rewrite = (sql: string, found: Findings, isInBody: boolean): string => {
       const first = before === "." ? at - 2 : at;
       // An extension's functions may be in any schema.
       const isOurs = first === at || wordAt(first) === "pg_catalog" || /^(?:uuid|gen)/.test(word);
-      if (!isOurs || BEFORE_NAME.includes(wordAt(first - 1))) continue;
+      if (!isOurs || BEFORE_NAME.has(wordAt(first - 1))) continue;
       replace(first, at, `strategos.${word}`);
       found.usesClock ||= SIMULATED_FUNCTIONS[word]!.includes("strategos.time");
     }

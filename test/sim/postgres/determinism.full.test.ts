@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../../checks/sim.ts";
+import { type Postgres, simulate } from "../../../checks/sim.ts";
 import { ROWS, saying, type Scene, type Script, search, seenIn } from "./clients.ts";
 
 const problemOf = async (scene: Partial<Scene>, ...texts: string[]) => {
@@ -107,9 +107,9 @@ describe("a property", () => {
     "UPDATE t SET n = 2",
     "UPDATE t SET n = 0",
   );
-  const checking = (holds: (db: any) => boolean, hosts = { a }) =>
+  const checking = (holds: (db: Postgres) => boolean, hosts = { a }) =>
     search({ hosts, properties: (w, db) => w.always("p", () => holds(db)) }, { replay: "1" });
-  const never = (n: number) => (db: any) =>
+  const never = (n: number) => (db: Postgres) =>
     db.query("SELECT id FROM t WHERE n = $1", [n]).length === 0;
 
   it("sees each committed state, and no other", async () => {
@@ -128,7 +128,7 @@ describe("a property", () => {
   });
 
   it("cannot pass by catching the wait for its query", async () => {
-    const catching = (db: any) => {
+    const catching = (db: Postgres) => {
       try {
         return never(2)(db);
       } catch {
@@ -139,7 +139,8 @@ describe("a property", () => {
   });
 
   it("sees time pass", async () => {
-    const early = (db: any) => db.query("SELECT now() < '2024-01-01 00:00:05' AS early;")[0].early;
+    const early = (db: Postgres) =>
+      db.query("SELECT now() < '2024-01-01 00:00:05' AS early;")[0]!["early"];
     const { property } = await checking(early, { a: ({ host }) => host.sleep(6_000) });
     expect(property).toBe("p");
   });
@@ -152,11 +153,11 @@ describe("a property", () => {
   });
 
   it.for([
-    [(db: any) => db.query("SELECT * FROM t FOR UPDATE"), "read-only transaction"],
-    [(db: any) => db.query("SELECT 1; DELETE FROM t"), "a query is one statement"],
-    [(db: any) => db.query("SELECT * FROM none"), 'relation "none" does not exist'],
-    [(db: any) => db.query(`SELECT ${Math.random()}`), "different queries in one state"],
-    [async (db: any) => db.query("SELECT 1"), "must return a boolean, not a promise"],
+    [(db: Postgres) => db.query("SELECT * FROM t FOR UPDATE"), "read-only transaction"],
+    [(db: Postgres) => db.query("SELECT 1; DELETE FROM t"), "a query is one statement"],
+    [(db: Postgres) => db.query("SELECT * FROM none"), 'relation "none" does not exist'],
+    [(db: Postgres) => db.query(`SELECT ${Math.random()}`), "different queries in one state"],
+    [async (db: Postgres) => db.query("SELECT 1"), "must return a boolean, not a promise"],
   ] as const)("with mistake %# makes the world invalid", async ([holds, message]) => {
     expect((await checking(holds as never)).problem?.message).toContain(message);
   });

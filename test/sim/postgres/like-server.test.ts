@@ -1,4 +1,5 @@
 /** The same conversation with a plain PostgreSQL, and with one in a world. */
+// oxlint-disable no-explicit-any -- the messages and the connection of `pg` have no full types.
 import pg from "pg";
 import { expect, it } from "vitest";
 import { Cluster } from "../../../checks/sim/postgres/cluster.ts";
@@ -11,8 +12,7 @@ const SCHEMA = `${ROWS}; CREATE TABLE late (id int UNIQUE DEFERRABLE INITIALLY D
 
 /** What `pg` needs to send any messages: it reports the types and tags of the answers. */
 const raw =
-  (send: (connection: any) => void, copy = (_: any): void => {}) =>
-  (client: pg.Client) =>
+  (send: (connection: any) => void, copy?: (connection: any) => void) => (client: pg.Client) =>
     new Promise((resolve) => {
       const { connection } = client as any;
       const seen: string[] = [];
@@ -29,7 +29,7 @@ const raw =
               one.chunk,
             ].join(),
           );
-        if (one.name === "copyInResponse") copy(connection);
+        if (one.name === "copyInResponse") copy?.(connection);
         if (one.name !== "readyForQuery") return;
         connection.off("message", note);
         resolve(seen);
@@ -122,7 +122,8 @@ describeWith("PostgreSQL")("a client in a world", () => {
     const plain = new pg.Client(cluster.scratch);
     await plain.connect();
     await plain.query(SCHEMA);
-    const expected = await converse(plain).finally(() => plain.end());
+    const expected = await converse(plain);
+    await plain.end();
     await cluster.close();
     let actual;
     const a = async ({ client }: { client: pg.Client }) => (actual = await converse(client));

@@ -102,7 +102,7 @@ const CASES: Record<string, readonly [Scene, string[]]> = {
       hosts: {
         a: holder(500),
         b: ({ sql, client }) => {
-          setTimeout(() => (client as any).connection.stream.destroy(), 50);
+          setTimeout(() => client.connection.stream.destroy(), 50);
           return sql(INCREMENT);
         },
         c: async (script) =>

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import * as net from "node:net";
 import { describe, expect, it } from "vitest";
 import { type RealServer, type ServerDriver, simulate, world } from "../../../checks/sim.ts";
-import type { WorldOptions } from "../../../checks/sim.ts";
+import type { ServerClient, WorldOptions } from "../../../checks/sim.ts";
 
 const calls: string[] = [];
 
@@ -84,14 +84,20 @@ describe("a real server", () => {
 
   it.for([
     [{ reset: () => Promise.reject(new Error("no space")) }, "no space"],
-    [{ serve: (client: any) => client.read().then(() => client.x.y) }, "Cannot read properties"],
     [
-      { serve: (client: any) => Promise.all([client.read(), client.read()]) },
+      {
+        serve: (client: ServerClient) =>
+          client.read().then(() => Promise.reject(new Error("no reply"))),
+      },
+      "no reply",
+    ],
+    [
+      { serve: (client: ServerClient) => Promise.all([client.read(), client.read()]) },
       "two calls of one client",
     ],
     [
       {
-        serve: async (client: any) => (
+        serve: async (client: ServerClient) => (
           client.write(Buffer.from(`${Math.random()}`)),
           client.wait()
         ),
