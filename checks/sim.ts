@@ -28,6 +28,7 @@ export type {
   ServerEvent,
   ServerHandle,
   ServerHost,
+  ServerProgram,
 } from "./sim/servers/driver.ts";
 export { world } from "./sim/world/world.ts";
 export type {

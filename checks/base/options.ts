@@ -56,6 +56,7 @@ export const validatedOptions = <Options extends object>(
 export const shown = (value: unknown): string => {
   if (typeof value === "function") return "a function";
   if (Array.isArray(value) && value.some(isFunction)) return "a list with functions";
+  if (ArrayBuffer.isView(value)) return "bytes";
   if (typeof value === "number" || typeof value === "bigint") return String(value);
   try {
     return JSON.stringify(value) ?? typeof value;

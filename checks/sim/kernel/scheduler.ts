@@ -85,7 +85,7 @@ export class Scheduler {
     const run = this.#run;
     run.clockReads = 0;
     const isHolding = run.problem === null && (run.isSuspended || this.#monitor.check());
-    if (!run.isSuspended) run.log?.onState();
+    if (!isHolding || !run.isSuspended) run.log?.onState();
     return isHolding && run.problem === null;
   }
 

@@ -17,7 +17,7 @@ import { subclass } from "./subclass.ts";
 import { type ClientHello, decodeHello, encodeHello, type Hello } from "./tls-handshake.ts";
 import { protocolsOf, type ServerHello, wrongVersion } from "./tls-handshake.ts";
 
-const UNCHECKED = "all TLS certificates are valid: none is checked, and none can be read";
+const UNCHECKED = "every TLS peer has a valid certificate: none is checked, and none can be read";
 const OVER_STREAM = "TLS over a stream that is no socket";
 const CIPHER = "TLS_AES_256_GCM_SHA384";
 

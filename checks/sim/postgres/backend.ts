@@ -21,9 +21,9 @@ export class SqlError extends Error {
 export type SqlRows = (string | null)[][];
 
 export class Backend {
-  /** As clients know it, and as SQL does. They differ only on PGlite. */
   pid = 0;
-  processId = 0;
+  /** Its place in the pool, by which it finds its times. */
+  slot = 0;
   /** The server's parameters, as it sent them after the login. */
   greeting: readonly PgMessage[] = [];
   /** The messages that have arrived, and were not taken yet. */
@@ -142,7 +142,7 @@ export class Backend {
       const next = this.inbox.shift()!;
       if (next.type === "Z") return void (this.greeting = greeting);
       if (next.type === "E") throw new SqlError(next);
-      if (next.type === "K") this.processId = this.pid = next.body.readInt32BE();
+      if (next.type === "K") this.pid = next.body.readInt32BE();
       if (next.type === "S") greeting.push(next);
       const response = next.type === "R" ? answer(next) : null;
       if (response !== null) this.send([response]);

@@ -64,7 +64,9 @@ export class Baseline {
   #dependencies: SqlRows = [];
   /** The OID and the lower-case name of each table, partitioned ones included. */
   #names: SqlRows = [];
-  #fingerprint: string | null = null;
+  #fingerprint = "";
+  /** Queries whose results change if a materialised view is refreshed concurrently. */
+  #views: readonly string[] = [];
   /** Queries without a row, each of which restores a sequence. */
   readonly #sequences: string[] = [];
   #restores = 0;
@@ -93,11 +95,18 @@ export class Baseline {
       this.#sequences.push(`SELECT 0 WHERE setval(${oid}, ${value}, '${isCalled}') IS NULL`);
     }
     await this.#refill(this.#tables);
-    this.#fingerprint = (await control.query(FINGERPRINT))[0]![0]!;
+    const views = await control.run(
+      `SELECT ${NAME} FROM ${RELATIONS} WHERE relkind = 'm' AND relispopulated`,
+    );
+    this.#views = views.map(
+      ([name]) => `SELECT (count(*), max(xmin::text::bigint))::text FROM ${name}`,
+    );
+    this.#fingerprint = await this.#readFingerprint();
   }
 
   async hasSameSchema(): Promise<boolean> {
-    return (await this.#control.query(FINGERPRINT))[0]![0] === this.#fingerprint;
+    // The query fails if a materialised view is gone.
+    return (await this.#readFingerprint().catch(() => null)) === this.#fingerprint;
   }
 
   /** @param written names of tables. A write that was rolled back leaves no row, but takes a slot. */
@@ -118,6 +127,10 @@ export class Baseline {
   async crash(): Promise<void> {
     const unlogged = this.#tables.filter(({ isUnlogged }) => isUnlogged);
     await this.#refill(unlogged.map((table) => ({ ...table, fill: null })));
+  }
+
+  async #readFingerprint(): Promise<string> {
+    return (await this.#control.query([FINGERPRINT, ...this.#views].join(" UNION ALL "))).join();
   }
 
   #withDependents(some: readonly (string | null | undefined)[]): Table[] {

@@ -2,7 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { folderOfProgram, ServerPool, type ServerProgram } from "../servers/process.ts";
+import { folderOfProgram, ServerPool } from "../servers/process.ts";
+import type { ServerProgram } from "../servers/driver.ts";
 import { Backend } from "./backend.ts";
 import { POSTGRES_PORT, type ServerAddress } from "./login.ts";
 
@@ -51,6 +52,7 @@ const localAddress = (host: string): ServerAddress => ({
   password: "",
   database: "postgres",
   sslmode: "disable",
+  sslrootcert: null,
 });
 
 const program = (): ServerProgram => {

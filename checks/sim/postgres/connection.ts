@@ -17,6 +17,10 @@ import { MessageStream, noticeFields, OPENING, prepareMessage, startupParameters
 import { hiddenMessages, type PgMessage, pgMessage } from "./wire.ts";
 
 const DESCRIBE_PORTAL = pgMessage("D", "P");
+/** The answers that the simple protocol lacks, and ReadyForQuery, which it has once. */
+const EXTENDED_ONLY = "12nZ";
+/** No name of a time or a setting is longer. */
+const MAX_NAME = 64;
 /** The warning of a `BEGIN` within a transaction. */
 const ACTIVE_TRANSACTION = "25001";
 
@@ -110,10 +114,7 @@ export class PostgresConnection {
       case "B": {
         const [portal, statement] = [fields.text(), this.#statements.get(fields.text())];
         this.#portals.set(portal, statement);
-        if (statement?.sql.includes("set_config") && message.body.includes("_timeout"))
-          this.#sessions.host.assume(
-            `no timeout expires that is set by: ${sqlLabel(statement.text)}`,
-          );
+        if (statement !== undefined) this.#screenParameters(statement, fields);
         return void this.#pending.push(message);
       }
       case "D":
@@ -136,6 +137,16 @@ export class PostgresConnection {
       default:
         throw new Error(`PostgreSQL's message "${message.type}" is not simulated`);
     }
+  }
+
+  /** Rewriting sees no parameter. */
+  #screenParameters({ sql, text }: Statement, fields: MessageFields): void {
+    const { database, host } = this.#sessions;
+    fields.list(() => fields.bytes(2));
+    const values = fields.values().map((value) => value?.toString("latin1", 0, MAX_NAME));
+    database.nameTimes(values, text);
+    if (sql.includes("set_config") && values.some((value) => value?.endsWith("_timeout")))
+      host.assume(`no timeout expires that is set by: ${sqlLabel(text)}`);
   }
 
   /** The extended protocol. Within a transaction block, a Sync that follows needs no step. */
@@ -176,11 +187,13 @@ export class PostgresConnection {
       }
       const [bind, execute] = executeMessages("");
       this.#pending = [prepareMessage("", statement.sql), bind, DESCRIBE_PORTAL, execute];
-      let answer = await this.#run(statement, this.#needsNoCommit(statement), "12nZ");
+      let answer = await this.#run(statement, this.#needsNoCommit(statement), EXTENDED_ONLY);
       if (begins && isImplicit)
         answer = answer.filter((one) => noticeFields(one)["C"] !== ACTIVE_TRANSACTION);
       isImplicit &&= !begins && session.status !== "I";
-      this.#output = this.#output.concat(answer.filter(({ type }) => !"12nZ".includes(type)));
+      this.#output = this.#output.concat(
+        answer.filter(({ type }) => !EXTENDED_ONLY.includes(type)),
+      );
       if (answer.some(isErrorMessage)) break;
     }
     if (isImplicit || (session.status === "I" && !session.isIdle)) await this.#commit(isImplicit);

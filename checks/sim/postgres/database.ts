@@ -3,22 +3,14 @@ import { getOrCreate } from "../../base/collections.ts";
 import { EPOCH } from "../kernel/run.ts";
 import type { ServerHost } from "../servers/driver.ts";
 import { type Backend, SqlError } from "./backend.ts";
+import { BackendPool, connectDriver } from "./backends.ts";
 import { Baseline } from "./baseline.ts";
 import type { DatabaseServer, SessionParameters } from "./cluster.ts";
 import { CREATE_FUNCTIONS, createSequencesSql, SET_TIMES } from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
+import { isTimeName } from "./rewrite.ts";
 import { type Statement, statementOf } from "./statement.ts";
-import { TIMEOUT_NAMES, withVirtualTimeouts } from "./timeouts.ts";
 import { splitStatements } from "./tokens.ts";
-
-/** Parallel and synchronised scans return rows in any order. A client may set others. */
-const SETTINGS: SessionParameters = {
-  TimeZone: "UTC",
-  jit: "off",
-  max_parallel_workers_per_gather: "0",
-  synchronize_seqscans: "off",
-  ...Object.fromEntries(TIMEOUT_NAMES.slice(0, 4).map((name) => [name, "0"])),
-};
 
 /** In lockstep nobody releases a lock while a property waits, so any wait would be forever. */
 const READ_ONLY = `SELECT WHERE set_config('transaction_read_only', 'on', true) ||
@@ -26,7 +18,6 @@ const READ_ONLY = `SELECT WHERE set_config('transaction_read_only', 'on', true) 
 const LOCK_NOT_AVAILABLE = "55P03";
 
 const MAX_STATEMENTS = 10_000;
-const MAX_BACKENDS = 64;
 
 export class ScratchDatabase {
   readonly server: DatabaseServer;
@@ -34,13 +25,14 @@ export class ScratchDatabase {
   control!: Backend;
   /** Whether any statement so far reads the clock. Until then, nobody needs to set it. */
   usesClock: boolean;
+  /** Whether a function may run `LISTEN`. */
+  hasListeningCode = false;
   /** Whether the result of a view or a function may change without a commit. */
   hasVolatileCode = false;
   readonly #scripts: readonly string[];
   readonly #statements = new Map<string, Statement>();
   readonly #observations = new Map<string, Statement>();
-  /** Starting a backend takes longer than a run, so they are reused. A key has their parameters. */
-  #backends: { readonly key: string; readonly backend: Backend; isLent: boolean }[] = [];
+  #backends!: BackendPool;
   #baseline!: Baseline;
   #roles: readonly string[] = [];
   /** Of the schema, the statements that define code, and those with uncontrolled parts. */
@@ -60,12 +52,10 @@ export class ScratchDatabase {
   async create(): Promise<void> {
     this.disconnect();
     await this.server.createDatabase();
-    this.control = await this.server.connect({
-      ...SETTINGS,
-      ...withVirtualTimeouts({}).parameters,
-    });
-    await this.control.run(`${CREATE_FUNCTIONS}; ${createSequencesSql(this.control.processId)}`);
-    const loader = await this.#connect();
+    this.control = await connectDriver(this.server);
+    this.#backends = new BackendPool(this.server, this.control);
+    await this.control.run(`${CREATE_FUNCTIONS}; ${createSequencesSql(0)}`);
+    const loader = await connectDriver(this.server);
     try {
       await this.setTimes(loader, EPOCH * 1000);
       await loader.run("SELECT setseed(0)");
@@ -86,7 +76,9 @@ export class ScratchDatabase {
     this.#used.clear();
     this.#host = host;
     if (this.server.kind === "embedded")
-      host.assume(`no two transactions in ${host.name} overlap, since PGlite has one session`);
+      host.assume(
+        `no two transactions in ${host.name} overlap, or wait for another connection, since PGlite has one session`,
+      );
     const routines = this.#code.filter(({ isRoutine }) => isRoutine);
     const ran = used.length === 0 ? [] : [...used, ...routines];
     const isSuspect = used.some((one) => one.mayChangeSchema) || ran.some((one) => one.mayRunDdl);
@@ -103,41 +95,30 @@ export class ScratchDatabase {
   /** A statement of a client. @throws if it would leave the database. */
   prepare(text: string): Statement {
     const statement = this.#statementOf(text);
-    if (statement.needsOwnSession && this.server.kind === "embedded")
+    if ((statement.needsOwnSession || statement.definesSettings) && this.server.kind === "embedded")
       throw new Error(`PGlite has one session, so this needs a real server: ${sqlLabel(text)}`);
     if (!this.#used.has(statement)) this.#nameAssumptions(statement);
     this.#used.add(statement);
     return statement;
   }
 
-  /** Whether a session of this run may hold something, such as an advisory lock, between transactions. */
-  get hasSessionState(): boolean {
-    return [...this.#used, ...this.#code].some(({ needsOwnSession }) => needsOwnSession);
+  /** Whether some statement of this run, or some routine that it may have called, has a trait. */
+  mayHaveRun(trait: "needsOwnSession" | "definesSettings"): boolean {
+    return [...this.#used, ...this.#code].some((statement) => statement[trait]);
   }
 
-  /** Lends the first free backend, so that a connection has the same pid in every run. */
-  async lend({ user = "", ...parameters }: SessionParameters): Promise<Backend> {
-    const role = this.#roles.includes(user) ? user : undefined;
-    const key = JSON.stringify([role, parameters]);
-    let entry = this.#backends.find((one) => !one.isLent && one.key === key);
-    if (entry === undefined) {
-      const spare = this.#backends.findLastIndex(({ isLent }) => !isLent);
-      if (this.#backends.length >= MAX_BACKENDS && spare >= 0)
-        this.#backends.splice(spare, 1)[0]!.backend.close();
-      entry = { key, backend: await this.#connect(parameters, role), isLent: true };
-      this.#backends.push(entry);
-    }
-    entry.isLent = true;
-    return entry.backend;
+  lend({ user = "", ...parameters }: SessionParameters): Promise<Backend> {
+    return this.#backends.lend(parameters, this.#roles.includes(user) ? user : undefined);
   }
 
+  /** No command makes a backend forget the name of a custom setting, which a new one does not know. */
   takeBack(backend: Backend): void {
-    this.#backends.find((one) => one.backend === backend)!.isLent = false;
+    this.#backends.takeBack(backend, !this.mayHaveRun("definesSettings"));
   }
 
   /** Sets what the clock functions return in a backend, in µs. */
-  async setTimes({ processId }: Backend, now: number, sent = now, began = now): Promise<void> {
-    await this.control.query(SET_TIMES, [processId, began, sent, now].map(String));
+  async setTimes({ slot }: Backend, now: number, sent = now, began = now): Promise<void> {
+    await this.control.query(SET_TIMES, [slot, began, sent, now].map(String));
   }
 
   /** A statement of a property, which `observe` runs. */
@@ -150,7 +131,10 @@ export class ScratchDatabase {
   }
 
   /** Returns the rows as JSON; undefined if a transaction has locked their table. */
-  async observe({ sql }: Statement, parameters: readonly (string | null)[], now: number) {
+  async observe(statement: Statement, parameters: readonly (string | null)[], now: number) {
+    const { sql, text } = statement;
+    this.#nameAssumptions(statement);
+    this.nameTimes(parameters, text);
     if (this.usesClock) await this.setTimes(this.control, now);
     const json = `SELECT coalesce(json_agg(strategos_row.*), '[]') FROM (${sql}\n) strategos_row`;
     try {
@@ -162,15 +146,8 @@ export class ScratchDatabase {
   }
 
   disconnect(): void {
-    for (const { backend } of this.#backends) backend.close();
+    this.#backends?.close();
     this.control?.close();
-    this.#backends = [];
-  }
-
-  async #connect(parameters = withVirtualTimeouts({}).parameters, role?: string): Promise<Backend> {
-    const backend = await this.server.connect({ ...SETTINGS, ...parameters }, role);
-    await this.control.run(createSequencesSql(backend.processId));
-    return backend;
   }
 
   /** Runs a script one statement at a time, as psql does, but without psql's own commands. */
@@ -199,11 +176,18 @@ export class ScratchDatabase {
     if (statement.escapes || (statement.changesRoles && this.server.kind !== "temporary"))
       throw new Error(`this statement reaches beyond the world's database: ${sqlLabel(text)}`);
     this.usesClock ||= statement.usesClock;
-    this.hasVolatileCode ||= statement.isRoutine && (statement.usesClock || statement.readsCatalog);
+    this.hasVolatileCode ||= statement.isRoutine && statement.isVolatile;
+    this.hasListeningCode ||= statement.isRoutine && statement.listens;
     return statement;
   }
 
-  #nameAssumptions({ uncontrolled, text }: Statement): void {
+  /** A parameter such as `now` reads the real clock if it is taken for a time. */
+  nameTimes(parameters: readonly (string | null | undefined)[], text: string): void {
+    const uncontrolled = parameters.flatMap((one) => (one && isTimeName(one) ? `'${one}'` : []));
+    this.#nameAssumptions({ uncontrolled, text });
+  }
+
+  #nameAssumptions({ uncontrolled, text }: Pick<Statement, "uncontrolled" | "text">): void {
     for (const name of uncontrolled)
       this.#host?.assume(`${name} needs no simulation in: ${sqlLabel(text)}`);
   }

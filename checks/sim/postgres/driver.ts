@@ -1,7 +1,9 @@
 /** The driver of `w.postgres`. */
 import process from "node:process";
 import { types } from "node:util";
+import { UsageError } from "../../base/errors.ts";
 import { BOOLEAN, isListOf, isText, type Rule, validatedOptions } from "../../base/options.ts";
+import { mapNumbers } from "../../base/text.ts";
 import type { RealServer } from "../servers/driver.ts";
 import type { AnyDriver } from "../servers/running.ts";
 import { Cluster, type DatabaseServer, postgresFolder } from "./cluster.ts";
@@ -32,6 +34,9 @@ export const postgresDriver = (options: PostgresOptions, file: string) => {
     embedded,
   } = validatedOptions(options, "w.postgres", RULES);
   const scripts = [schema].flat();
+  const path = scripts.find((script) => /^\S+\.sql$/i.test(script));
+  if (path !== undefined)
+    throw new UsageError(`schema: expected SQL, as of readFileSync("${path}", "utf8")`);
   const start = async () => startPostgres(await openServer(options, file), scripts);
   return {
     name,
@@ -74,8 +79,8 @@ const startPostgres = async (
   }
   let sessions: Sessions;
   const version = (sql: string): number | undefined => {
-    const { usesClock, readsCatalog } = database.observation(sql);
-    return usesClock || readsCatalog || database.hasVolatileCode ? undefined : sessions.commits;
+    const isVolatile = database.observation(sql).isVolatile || database.hasVolatileCode;
+    return isVolatile ? undefined : sessions.commits;
   };
   /** The answers before the first commit, which all runs share. */
   const initial = new Map<string, string>();
@@ -97,12 +102,16 @@ const startPostgres = async (
         initial.get(key) ?? (await database.observe(database.observation(sql), values, now));
       if (json === undefined) return undefined;
       if (key !== "") initial.set(key, json);
-      return JSON.parse(json);
+      return JSON.parse(mapNumbers(json, exact));
     },
     version,
     stop,
   };
 };
+
+/** As a number it would equal its neighbours. */
+const exact = (number: string): string =>
+  Math.abs(Number(number)) > Number.MAX_SAFE_INTEGER && !/e/i.test(number) ? `"${number}"` : number;
 
 /** A parameter in PostgreSQL's text format. */
 const textOf = (value: unknown): string | null => {

@@ -74,12 +74,9 @@ export class EmbeddedServer implements DatabaseServer {
     if (own !== undefined) throw new Error(`PGlite has one session, so no client can set ${own}`);
     await (this.#queue = this.#queue.then(() => this.#resetSettings()));
     const backend = new Backend(this.#socket(`c${++this.#connections}_`));
-    const { rows } = await this.#pglite.query(
-      "SELECT pg_backend_pid() AS pid, current_setting('server_version') AS version",
-    );
+    const { rows } = await this.#pglite.query("SHOW server_version");
     backend.pid = this.#connections;
-    backend.processId = Number(rows[0]!["pid"]);
-    const status = { server_version: String(rows[0]!["version"]), client_encoding: "UTF8" };
+    const status = { server_version: String(rows[0]!["server_version"]), client_encoding: "UTF8" };
     backend.greeting = Object.entries(status).map((entry) => pgMessage("S", ...entry));
     return backend;
   }

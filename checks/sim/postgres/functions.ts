@@ -7,16 +7,16 @@
 /** The SQLSTATE of those notices. Clients do not see them. */
 export const CALL_CODE = "STRAT";
 
-/** Each backend has these sequences. The first two hold times, in µs since 1970. */
+/** Each backend has these sequences, named by its setting `strategos.slot`. The first two hold times, in µs since 1970. */
 const SEQUENCES = ["began", "sent", "woken"];
 
-export const createSequencesSql = (pid: number): string =>
+export const createSequencesSql = (slot: number): string =>
   SEQUENCES.map(
-    (name) => `CREATE SEQUENCE IF NOT EXISTS strategos.${name}_${pid} MINVALUE 0;
-      GRANT SELECT ON strategos.${name}_${pid} TO PUBLIC;`,
+    (name) => `CREATE SEQUENCE strategos.${name}_${slot} MINVALUE 0;
+      GRANT SELECT ON strategos.${name}_${slot} TO PUBLIC;`,
   ).join("");
 
-/** Takes a backend's pid, and the times of its transaction, of its statement and of the clock. */
+/** Takes a backend's slot, and the times of its transaction, of its statement and of the clock. */
 export const SET_TIMES = `SELECT setval(('strategos.began_' || $1)::regclass, $2),
   setval(('strategos.sent_' || $1)::regclass, $3), setval('strategos.clock', $4)`;
 
@@ -26,7 +26,7 @@ const sql = (returns: string, body: string, volatility = "VOLATILE"): string =>
   `RETURNS ${returns} LANGUAGE sql ${volatility} AS $$ SELECT ${body} $$`;
 
 const own = (sequence: string): string =>
-  `('strategos.${sequence}_' || pg_backend_pid())::regclass`;
+  `('strategos.${sequence}_' || current_setting('strategos.slot'))::regclass`;
 const timeIn = (sequence: string): string => `strategos.time(${own(sequence)})`;
 const CLOCK = "strategos.time('strategos.clock')";
 const NOW = `() ${sql("timestamptz", timeIn("began"), "STABLE")}`;

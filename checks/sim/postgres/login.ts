@@ -1,6 +1,7 @@
 /** Opens a real connection to a server, and answers its requests for a password. */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { encodeMessages, int32, MessageFields, OPENING } from "./wire.ts";
@@ -15,28 +16,36 @@ export interface ServerAddress {
   readonly database: string;
   /** As in libpq, except that `prefer` and `allow` use no TLS. */
   readonly sslmode: string;
+  /** The file of the authority's certificate, if it is none that Node trusts. */
+  readonly sslrootcert: string | null;
 }
 
 export const POSTGRES_PORT = 5432;
 const CONNECT_TIMEOUT = 30_000;
 
 /** Returns null unless the text is a URL of PostgreSQL. */
-export const addressIn = (text: string): ServerAddress | null => {
+export const addressIn = (given: string): ServerAddress | null => {
+  // libpq allows a user without a host.
+  const text = given.replace(/^([^/]*\/\/[^/]*@)\//, "$1localhost/");
   if (!/^postgres(?:ql)?:\/\//i.test(text) || !URL.canParse(text)) return null;
   const { hostname, port, username, password, pathname, searchParams } = new URL(text);
   const user = decodeURIComponent(username) || "postgres";
   const host = decodeURIComponent(hostname).replaceAll(/^\[|\]$/g, "") || "localhost";
   return {
     host: searchParams.get("host") ?? host,
-    port: Number(port || POSTGRES_PORT),
+    port: Number(searchParams.get("port") ?? (port || POSTGRES_PORT)),
     user,
     password: decodeURIComponent(password),
     database: decodeURIComponent(pathname.slice(1)) || user,
     sslmode: searchParams.get("sslmode") ?? "prefer",
+    sslrootcert: searchParams.get("sslrootcert"),
   };
 };
 
-export const connectToServer = async ({ host, port, sslmode }: ServerAddress): Promise<Socket> => {
+export const connectToServer = async (address: ServerAddress): Promise<Socket> => {
+  const { host, port, sslmode, sslrootcert } = address;
+  const authority = sslrootcert !== null &&
+    sslrootcert !== "system" && { ca: readFileSync(sslrootcert) };
   const socket = host.startsWith("/") ? connect(`${host}/.s.PGSQL.${port}`) : connect(port, host);
   socket.setTimeout(CONNECT_TIMEOUT, () => socket.destroy(new Error("the connection timed out")));
   await once(socket, "connect");
@@ -48,7 +57,13 @@ export const connectToServer = async ({ host, port, sslmode }: ServerAddress): P
     throw new Error("the server does not offer TLS");
   }
   const name = isIP(host) === 0 && { servername: host };
-  const secure = connectTls({ socket, host, ...name, rejectUnauthorized: sslmode !== "require" });
+  const secure = connectTls({
+    socket,
+    host,
+    ...name,
+    ...authority,
+    rejectUnauthorized: sslmode !== "require",
+  });
   await once(secure, "secureConnect");
   return secure;
 };

@@ -11,23 +11,33 @@ interface Findings {
   /** In lower case. A string is `'`, unless it names a time. */
   readonly words: string[];
   usesClock: boolean;
-  /** The timeouts that it sets or reads, and those that it sets where the driver cannot see them. */
+  definesSettings: boolean;
+  /** The timeouts that it sets or reads. */
   readonly timeouts: Set<string>;
-  readonly hiddenTimeouts: Set<string>;
+  /** Timeouts that it sets where the driver cannot see them, and calls that dynamic SQL may make. */
+  readonly hidden: Set<string>;
 }
 
 export const rewriteSql = (text: string): Findings & { readonly sql: string } => {
-  const [timeouts, hiddenTimeouts] = [new Set<string>(), new Set<string>()];
-  const found: Findings = { words: [], usesClock: false, timeouts, hiddenTimeouts };
+  const [timeouts, hidden] = [new Set<string>(), new Set<string>()];
+  const found: Findings = { words: [], usesClock: false, definesSettings: false, timeouts, hidden };
   const sql = rewrite(text, found, false);
   return { ...found, sql };
 };
 
+/** Whether PostgreSQL reads a text as a time relative to its own clock, as it does `now()`. */
+export const isTimeName = (text: string): boolean =>
+  /^(?:now(?:\(\))?|today|tomorrow|yesterday)$/i.test(text);
+
+const NAMES = [
+  ...Object.keys(SIMULATED_FUNCTIONS).map((name) => `${name}\\s*\\(`),
+  ...TIME_KEYWORDS,
+];
+const NOT_REWRITTEN = new RegExp(`(?<!strategos\\."?)\\b(?:${NAMES.join("|")})`, "i");
+
 const QUOTE = /^(?:e?'|\$.*?\$)/is;
-const TIME_LITERAL = /^'(?:now|today|tomorrow|yesterday)'$/i;
 const HAS_BODY = /^(?:do\b|create (?:or replace )?(?:function|procedure)\b)/;
-/** After the first of these a string is code; after the second a name with parentheses is no call. */
-const BEFORE_CODE = new Set(["as", "do", "execute", "format"]);
+/** After these words, a name with parentheses is no call. */
 const BEFORE_NAME = new Set(["function", "exists", "table", "into", "references"]);
 
 /** @param isInBody whether the text is, or is within, the body of a function or a `DO` block. */
@@ -35,7 +45,10 @@ const rewrite = (sql: string, found: Findings, isInBody: boolean): string => {
   const tokens = sqlTokens(sql);
   const wordAt = (at: number): string => tokens[at]?.word ?? "";
   const hasCode = isInBody || HAS_BODY.test([0, 1, 2, 3].map(wordAt).join(" "));
-  let [result, copied, isInUpdate] = ["", 0, false];
+  const isDynamic = isInBody && tokens.some(({ word }) => word === "execute");
+  /** `update` or `execute`, within such a statement. */
+  let command = "";
+  let [result, copied] = ["", 0];
   const replace = (first: number, last: number, text: string): void => {
     result += sql.slice(copied, tokens[first]!.start) + text;
     copied = tokens[last]!.end;
@@ -44,21 +57,32 @@ const rewrite = (sql: string, found: Findings, isInBody: boolean): string => {
     const [before, after, quote] = [wordAt(at - 1), wordAt(at + 1), QUOTE.exec(text)?.[0]];
     const caller = before === "(" ? wordAt(at - 2) : before;
     const timeout = TIMEOUT_NAMES.find((name) => word === name || word === `'${name}'`);
-    found.words.push(quote === undefined || TIME_LITERAL.test(text) ? word.toLowerCase() : "'");
-    if (word === "update" || word === ";") isInUpdate = word === "update";
+    found.words.push(
+      quote === undefined || isTimeName(text.slice(1, -1)) ? word.toLowerCase() : "'",
+    );
+    if (["update", "execute", "using", ";"].includes(word)) command = word;
+    found.definesSettings ||= definesSetting(
+      word,
+      [1, 2, 3].map((ahead) => wordAt(at + ahead)),
+      command,
+    );
     if (timeout !== undefined) {
       const ours = `strategos.${timeout}`;
       if (before === "show") replace(at - 1, at, `SELECT current_setting('${ours}') AS ${timeout}`);
       const isSetting = quote
         ? ["set_config", "current_setting"].includes(caller)
-        : ["set", "local", "session", "reset"].includes(before) && !isInUpdate;
+        : ["set", "local", "session", "reset"].includes(before) && command !== "update";
       if (!isSetting) continue;
       replace(at, at, quote ? `'${ours}'` : ours);
       found.timeouts.add(timeout);
-      if (hasCode || wordAt(0) === "alter") found.hiddenTimeouts.add(timeout);
+      if (hasCode || wordAt(0) === "alter") found.hidden.add(timeout);
     } else if (quote !== undefined) {
-      const isCode = hasCode && (quote.startsWith("$") || BEFORE_CODE.has(caller));
-      if (isCode) replace(at, at, rewriteBody(text, quote, found));
+      const isBody = before === "as" || before === "do" || (!isInBody && quote.startsWith("$"));
+      const isCode = hasCode && (isBody || command === "execute");
+      const final = isCode ? rewriteBody(text, quote, found) : text;
+      replace(at, at, final);
+      const missed = isDynamic && !isBody ? NOT_REWRITTEN.exec(final) : null;
+      if (missed !== null) found.hidden.add(missed[0].replace(/\s*\($/, "()"));
     } else if (TIME_KEYWORDS.includes(text.toLowerCase()) && before !== "." && before !== "as") {
       replace(at, at, `strategos."${word}"${after === "(" ? "" : "()"}`);
       found.usesClock = true;
@@ -72,6 +96,18 @@ const rewrite = (sql: string, found: Findings, isInBody: boolean): string => {
     }
   }
   return result + sql.slice(copied);
+};
+
+/** `SET app.tenant`, or a `set_config` of such a name or of an unknown one. */
+const definesSetting = (
+  word: string,
+  [first, second, third]: string[],
+  command: string,
+): boolean => {
+  if (word === "set_config") return first === "(" && !/^'\w+'$/.test(second!);
+  const isScoped = first === "local" || first === "session";
+  const name = isScoped ? [second, third] : [first, second];
+  return word === "set" && command !== "update" && name.join("").includes(".");
 };
 
 /** Rewrites the code in a string. One with backslash escapes stays as it is. */

@@ -74,7 +74,8 @@ export class BackendSession implements PeerSession {
     const isData = statement !== undefined && DATA.test(statement.verb);
     this.#areTimeoutsStale ||= this.#hasSetTimeouts && (!isData || statement.setsTimeouts);
     if (messages.length > 0) await this.#setClock(this.#sent);
-    let answer = await this.#roundTrip(messages, syncs);
+    let answer = await this.#roundTrip(messages, syncs, !isData);
+    if (statement?.chains === true && !this.isIdle) this.#began = this.#sent;
     if (statement !== undefined && !isControl(statement) && !answer.some(isErrorMessage))
       answer = await this.#slowDown(answer);
     this.#waits.betweenStatements();
@@ -98,7 +99,7 @@ export class BackendSession implements PeerSession {
     const { backend } = this;
     const { database, open } = this.#sessions;
     this.#waits.betweenStatements();
-    const holdsNothing = this.isIdle && !database.hasSessionState;
+    const holdsNothing = this.isIdle && !database.mayHaveRun("needsOwnSession");
     if (holdsNothing) backend.defer(DISCARD_ALL);
     else await this.#discard();
     open.delete(backend.pid);
@@ -108,7 +109,8 @@ export class BackendSession implements PeerSession {
 
   /** A backend has sent all notifications of earlier commits when it answers a Sync. */
   async deliverNotifications(): Promise<void> {
-    if (!this.#isListening || !this.isIdle) return;
+    const mayListen = this.#isListening || this.#sessions.database.hasListeningCode;
+    if (!mayListen || !this.isIdle) return;
     this.backend.send([SYNC]);
     const sent = (await this.backend.untilReady()).slice(0, -1);
     this.client.write(encodeMessages(sent), () => replyLabel(sent), stablePart(sent));
@@ -129,7 +131,12 @@ export class BackendSession implements PeerSession {
     inbox.length = 0;
   }
 
-  async #roundTrip(messages: readonly PgMessage[], syncs: boolean): Promise<PgMessage[]> {
+  /** @param mayCommit whether it can do so before it waits, as a procedure can. */
+  async #roundTrip(
+    messages: readonly PgMessage[],
+    syncs: boolean,
+    mayCommit = false,
+  ): Promise<PgMessage[]> {
     const { backend } = this;
     const { inbox } = backend;
     const expected = messages.filter(({ type }) => type !== "d").length;
@@ -143,7 +150,7 @@ export class BackendSession implements PeerSession {
       if (syncs) return inbox.some(({ type }) => type === "Z");
       return inbox.filter(({ type }) => COMPLETES.includes(type)).length >= expected;
     };
-    const failure = await this.#untilDone(isDone);
+    const failure = await this.#untilDone(isDone, mayCommit);
     while (!isDone()) await backend.change();
     const answer = inbox.splice(0).map((one) => this.#explained(one, failure));
     for (const message of answer) this.#track(message);
@@ -152,11 +159,12 @@ export class BackendSession implements PeerSession {
   }
 
   /** Returns the error with which the simulation has cancelled the statement, if it has. */
-  async #untilDone(isDone: () => boolean): Promise<PgMessage | null> {
+  async #untilDone(isDone: () => boolean, mayCommit: boolean): Promise<PgMessage | null> {
     const { inbox, pid } = this.backend;
     const hasNews = (): boolean => isDone() || inbox.some(isCall);
     let failure: PgMessage | null = null;
     while (failure === null) {
+      if (mayCommit) this.#sessions.commits++;
       const call = inbox.findIndex(isCall);
       if (call >= 0) failure = await this.#answerCall(inbox.splice(call, 1)[0]!);
       else if (isDone()) break;
@@ -186,12 +194,12 @@ export class BackendSession implements PeerSession {
     // Within a pipeline the status is unknown, and `I` is the one that takes more steps.
     else if (type === "C" && /^(?:COMMIT|ROLLBACK)/.test(body.toString())) this.status = "I";
     this.isIdle = type === "Z" && this.status === "I";
-    if (this.isIdle) this.#began = null;
+    if (this.isIdle || (type === "C" && body.includes("COMMIT"))) this.#began = null;
   }
 
   /** Serves a function of `functions.ts`. */
   async #answerCall(notice: PgMessage): Promise<PgMessage | null> {
-    const [sessions, { pid }] = [this.#sessions, this.backend];
+    const [sessions, { pid, slot }] = [this.#sessions, this.backend];
     const [name, argument] = noticeFields(notice)["M"]!.split(" ");
     if (name === "cancel" || name === "terminate")
       sessions.open.get(Number(argument))?.signal(name);
@@ -204,7 +212,7 @@ export class BackendSession implements PeerSession {
     } finally {
       await this.#setClock();
       await (failure === null
-        ? sessions.database.control.query(WAKE, [String(pid)])
+        ? sessions.database.control.query(WAKE, [String(slot)])
         : sessions.cancel(pid));
     }
   }
@@ -221,7 +229,7 @@ export class BackendSession implements PeerSession {
   async #setClock(now = this.#sessions.tick()): Promise<void> {
     const { database, isTaken } = this.#sessions;
     if (database.usesClock && !isTaken)
-      await database.setTimes(this.backend, now, this.#sent, this.#began!);
+      await database.setTimes(this.backend, now, this.#sent, this.#began ?? now);
   }
 
   async #readTimeouts(): Promise<void> {

@@ -11,6 +11,12 @@ export interface Statement {
   /** Whether it defines code that later statements run: a function, a view or a rule. */
   readonly isRoutine: boolean;
   readonly usesClock: boolean;
+  /** Whether its result can change without a commit. */
+  readonly isVolatile: boolean;
+  /** Whether it ends a transaction and begins the next. */
+  readonly chains: boolean;
+  /** Whether it may set a custom setting, such as `app.tenant`. */
+  readonly definesSettings: boolean;
   readonly setsTimeouts: boolean;
   readonly listens: boolean;
   /** Whether it reads the server's own state, such as OIDs, which may differ between runs. */
@@ -39,11 +45,12 @@ const command = (...patterns: readonly RegExp[]): RegExp => {
 
 const OUTSIDE_COMMAND = command(
   /(?:create|alter|drop) (?:database|tablespace|subscription|server)/,
-  /alter system|prepare transaction/,
+  /alter system|prepare transaction|security label|comment on (?:database|role|tablespace)/,
+  /(?:insert into|update|delete from) (?:pg_catalog \. )?pg_\w+/,
   /copy (?![^;]* (?:stdin|stdout)\b)[^;]*'/,
 );
 const OUTSIDE_CALL =
-  /\b(?:dblink\w*|lo_(?:im|ex)port|pg_read(?:_binary)?_file|pg_ls_\w+|pg_reload_conf|pg_create_\w+_slot) \(/;
+  /\b(?:dblink\w*|lo_(?:im|ex)port|pg_read(?:_binary)?_file|pg_ls_\w+|pg_(?:reload_conf|promote|switch_wal|rotate_logfile|(?:\w+_)?(?:replication|backup|logical|wal_replay|stat_reset|file)_?\w*)) \(/;
 const ROLES = command(
   /(?:create|alter|drop) (?:role|user|group)|(?:reassign|drop) owned/,
   /(?:grant|revoke)(?![^;]* on (?!(?:database|tablespace|parameter) ))/,
@@ -52,18 +59,20 @@ const DDL =
   /\b(?:create|alter|drop|grant|revoke|refresh|comment on|analyze|cluster|reindex|lo_\w+)\b|^select .*\binto\b/;
 const SESSION =
   /^(?:set (?!local|transaction|constraints)|reset|prepare|deallocate|discard|copy|create temp|declare .* with hold)|\blisten\b|\bpg_(?:(?:try_)?advisory_lock|sleep|cancel_backend|terminate_backend)|\bset_config \( [^;]*?, false \)/;
-const ROUTINE = /^create (?:or replace )?(?:recursive )?(?:function|procedure|view|rule)\b/;
+const ROUTINE = command(/create (?:or replace )?(?:recursive )?(?:function|procedure|view|rule)/);
 const WRITE = /\b(?:into|update|copy|truncate) (?:table )?(?:only )?(?:\S+ \. )?(\S+)/g;
 const CATALOG =
   /\bpg_(?!advisory|try_advisory|notify|sleep)|\b(?:oid|regclass|regtype|last_value|information_schema|current_database|current_catalog)\b/;
 const UNCONTROLLED =
-  /'[a-z]+'|\b(?:gen_salt|uuid_generate_v1\w*|uuidv7|pg_sleep_until|txid_current|pg_current_xact_id|pg_backend_pid|tablesample|synchronous_commit)\b|\bage(?= \( [^,]*?\))/g;
+  /'\S+'|\b(?:pg_stat_\w+|gen_salt|uuid_generate_v1\w*|uuidv7|pg_sleep_until|txid_current|pg_current_xact_id|pg_backend_pid|tablesample|synchronous_commit)\b|\bage(?= \( [^,]*?\))/g;
 
 export const statementOf = (text: string): Statement => {
-  const { sql, words: list, usesClock, timeouts, hiddenTimeouts } = rewriteSql(text);
+  const { sql, words: list, usesClock, timeouts, hidden, definesSettings } = rewriteSql(text);
   const [words, verb = ""] = [list.join(" "), list[0]];
   const isRoutine = ROUTINE.test(words);
   const hasDdl = DDL.test(list.slice(1).join(" ")) || list.includes("execute");
+  const readsCatalog = CATALOG.test(words);
+  const uncontrolled = [...new Set([...hidden, ...(words.match(UNCONTROLLED) ?? [])])];
   return {
     text,
     sql,
@@ -72,13 +81,16 @@ export const statementOf = (text: string): Statement => {
     usesClock,
     setsTimeouts: timeouts.size > 0,
     listens: list.includes("listen"),
-    readsCatalog: CATALOG.test(words),
+    readsCatalog,
+    isVolatile: usesClock || readsCatalog || uncontrolled.length > 0,
+    chains: /^(?:commit|end|rollback|abort)\b.* and chain/.test(words),
+    definesSettings,
     writes: [...words.matchAll(WRITE)].map(([, table]) => table!),
     mayChangeSchema: DDL.test(words),
     mayRunDdl: (isRoutine || verb === "do") && hasDdl,
     needsOwnSession: SESSION.test(words),
     changesRoles: ROLES.test(words),
     escapes: OUTSIDE_COMMAND.test(words) || OUTSIDE_CALL.test(words),
-    uncontrolled: [...new Set([...hiddenTimeouts, ...(words.match(UNCONTROLLED) ?? [])])],
+    uncontrolled,
   };
 };

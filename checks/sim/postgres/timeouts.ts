@@ -11,9 +11,18 @@ const DEFAULTS = {
 };
 
 export type Timeouts = Readonly<typeof DEFAULTS>;
-export type TimeoutName = keyof Timeouts;
+/** Those that are simulated. */
+export type TimeoutName = Exclude<keyof Timeouts, "transaction_timeout">;
 
-export const TIMEOUT_NAMES = Object.keys(DEFAULTS) as TimeoutName[];
+export const TIMEOUT_NAMES = Object.keys(DEFAULTS) as (keyof Timeouts)[];
+
+/** For a real session, whatever its server or role has. */
+export const NO_REAL_TIMEOUTS = {
+  statement_timeout: "0",
+  lock_timeout: "0",
+  idle_in_transaction_session_timeout: "0",
+  idle_session_timeout: "0",
+};
 
 /** The SQLSTATE and the message with which each ends a statement or a session. */
 export const TIMEOUT_ERRORS: Readonly<Record<TimeoutName, readonly [code: string, text: string]>> =
@@ -25,7 +34,6 @@ export const TIMEOUT_ERRORS: Readonly<Record<TimeoutName, readonly [code: string
       "terminating connection due to idle-in-transaction timeout",
     ],
     idle_session_timeout: ["57P05", "terminating connection due to idle-session timeout"],
-    transaction_timeout: ["25P04", "terminating connection due to transaction timeout"],
     deadlock_timeout: ["40P01", "deadlock detected"],
   };
 

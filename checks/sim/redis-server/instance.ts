@@ -1,7 +1,8 @@
 /** A temporary `redis-server` for one search, with the connection that controls it. */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { folderOfProgram, ServerPool, type ServerProgram } from "../servers/process.ts";
+import { folderOfProgram, ServerPool } from "../servers/process.ts";
+import type { ServerProgram } from "../servers/driver.ts";
 import { isErrorFrame, itemsIn, type RespFrame, textIn } from "./frames.ts";
 import { RedisLink, type RedisWords } from "./link.ts";
 import { NOTES_CHANNEL, withPrelude } from "./prelude.ts";
@@ -38,9 +39,7 @@ const program = (): ServerProgram => {
     );
   const server = join(bin, "redis-server");
   return {
-    setup: [server, "--version"],
     command: (folder) => [server, "--unixsocket", socketIn(folder), ...SETTINGS],
-    signal: "KILL",
     probe: async (folder) => (await RedisLink.open(socketIn(folder))).close(),
   };
 };

@@ -33,3 +33,6 @@ export const volatileAssumption = (name: string): string =>
   `nothing depends on the reply to Redis's ${spelled(name)}, which does not follow the simulation`;
 
 export const INFO_ASSUMPTION = "nothing depends on the statistics that Redis's INFO leaves out";
+
+export const ORDER_ASSUMPTION =
+  "nothing depends on the order of keys or members, and no scan repeats one";

@@ -250,16 +250,21 @@ const ORDER = `
       if word(args[place]) == 'count' then count = tonumber(args[place + 1]) end
     end
     args[at], args[#args + 1], args[#args + 2] = 0, 'count', 1e9
-    local all = call(unpack(args))[2]
+    local found, matches, unfiltered = call(unpack(args))[2], {}, { unpack(args, 1, at) }
+    for _, one in ipairs({ 'count', 1e9, width == 1 and name == 'hscan' and 'novalues' or nil }) do
+      unfiltered[#unfiltered + 1] = one
+    end
+    local all = call(unpack(unfiltered))[2]
     local isCompact = name:find('^[hz]') and #all <= 256 and call('object', 'encoding', args[2]) == 'listpack'
-    if isCompact and from == 0 then return { '0', all } end
+    if isCompact and from == 0 then return { '0', found } end
+    for place = 1, #found, width do matches[found[place]] = true end
     for place = 1, #all, width do
       local position = tonumber(real.sha1hex(all[place]):sub(1, 11), 16) + 1
       if position >= from then entries[#entries + 1] = { position, unpack(all, place, place + width - 1) } end
     end
     table.sort(entries, function(a, b) return a[1] < b[1] end)
     for place = 1, math.min(count, #entries) do
-      for part = 1, width do page[#page + 1] = entries[place][part + 1] end
+      for part = 1, matches[entries[place][2]] and width or 0 do page[#page + 1] = entries[place][part + 1] end
     end
     return { tostring(entries[count + 1] and entries[count + 1][1] or 0), page }
   end)`;

@@ -2,7 +2,7 @@
 import { bulkFrame, integerFrame, isErrorFrame, itemsIn, type RespFrame } from "./frames.ts";
 import { statusFrame, textIn } from "./frames.ts";
 import { OPEN_SETTINGS, scriptDigest, SPARE_DATABASE } from "./instance.ts";
-import { INFO_ASSUMPTION, nameAmong, redisRefusal } from "./limits.ts";
+import { INFO_ASSUMPTION, nameAmong, ORDER_ASSUMPTION, redisRefusal } from "./limits.ts";
 import type { RedisWords } from "./link.ts";
 import type { RedisLockstep } from "./lockstep.ts";
 import { ONE_COMMAND, TRANSLATED_COMMANDS } from "./prelude.ts";
@@ -38,6 +38,8 @@ const TIMELESS_UP_TO = new Map([
   ["set", 4],
   ["xpending", 3],
 ]);
+
+const UNORDERED = /^(?:keys|[shz]?scan|smembers|sinter|sunion|sdiff)$/;
 
 export class CommandTranslator {
   protocol = 2;
@@ -77,6 +79,7 @@ export class CommandTranslator {
         return { words, revise: (reply) => this.#noteGroups(words, reply) };
       default:
         if (!TRANSLATED_COMMANDS.has(name)) return this.#aboutServer(name, words);
+        if (UNORDERED.test(name)) this.#lockstep.host.assume(ORDER_ASSUMPTION);
         return words.length <= (TIMELESS_UP_TO.get(name) ?? 0)
           ? { words }
           : this.#inScript(name, words);

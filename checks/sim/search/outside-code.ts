@@ -7,7 +7,7 @@ import { locateRules } from "../../base/host/host.ts";
 import { fileShownAs, shownPath } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
 import { wasPatched } from "../kernel/patch.ts";
-import type { Run } from "../kernel/run.ts";
+import type { Machine, Run } from "../kernel/run.ts";
 import { hasLoaded } from "../modules/registry.ts";
 import { filesIn } from "../trace/places.ts";
 import type { World } from "../world/world.ts";
@@ -15,7 +15,7 @@ import type { RunResult } from "./play.ts";
 
 /** The assumptions that a traced run needs. The world's own file is meant to be shared. */
 export const assumptionsAbout = (world: World, { run, stage }: RunResult): readonly string[] => {
-  const files = filesOnStacks(run);
+  const files = filesOnStacks(run, new Set(stage.servers.map(({ machine }) => machine)));
   const early: string[] = [];
   const callees = calleesIn([...stage.mains].join(), world.setup);
   // The loop also visits the entries that it adds.
@@ -43,13 +43,15 @@ const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 /** Formatting a stack trace takes about as long as a step, and the first steps show most modules. */
 const MAX_ENTRIES = 300;
 
-const filesOnStacks = ({ log, machines }: Run): Set<string> => {
+/** @param servers the machines of real servers, whose drivers are meant to be outside. */
+const filesOnStacks = ({ log, machines }: Run, servers: ReadonlySet<Machine>): Set<string> => {
   const entries = log?.entries.slice(0, MAX_ENTRIES) ?? [];
   const files = new Set<string>();
   for (const { origin } of entries) {
     const host = entries[origin?.cause ?? -1]?.host;
     const machine = machines.get(host?.toLowerCase() ?? "");
-    if (origin === null || !machine?.main || machine.incarnation === null) continue;
+    if (origin === null || !machine?.main || machine.incarnation === null || servers.has(machine))
+      continue;
     for (const file of filesIn(origin.stack))
       if (file.startsWith("/") && !isOurs(file) && !hasLoaded(machine.incarnation, file))
         files.add(file);

@@ -35,7 +35,9 @@ export const nondeterminismIn = async (
   const at = longer.findIndex((_, index) => differs(ones[index], others[index]));
   const difference =
     at < 0 ? "" : `: step ${at + 1} is ${entryText(ones[at])}, then ${entryText(others[at])}`;
-  const causes = "state outside the world's function, or a real clock or random numbers";
+  const server =
+    first.stage.servers.length > 0 ? "data that a server keeps or processes share, " : "";
+  const causes = `${server}state outside the world's function, or a real clock or random numbers`;
   const { host = null, origin = null } = longer[at] ?? {};
   const request = origin?.digest === undefined ? undefined : origin.request;
   const statement = request ? `, in reply to ${JSON.stringify(request.label)}` : "";

@@ -8,10 +8,27 @@
 export interface ServerDriver<Query extends unknown[] = never, Result = unknown> {
   /** The port on which the host listens in the simulated network. */
   readonly port: number;
-  /** Starts the server, or connects to it: once for each search and process. */
-  readonly start: () => Promise<RealServer<Query, Result>>;
+  /**
+   * Starts the server, or connects to it: once for each search and process.
+   * @param spawn runs a program in a temporary folder, which it returns. Both go when the search or
+   * its process ends.
+   */
+  readonly start: (
+    spawn: (program: ServerProgram) => Promise<string>,
+  ) => Promise<RealServer<Query, Result>>;
   /** Called for each connection. Its result describes the client's writes for a trace, in order. */
   readonly describer?: () => (bytes: Uint8Array) => string;
+}
+
+/** Commands run in the folder; as the user `nobody`, if this process is root. */
+export interface ServerProgram {
+  /** Prepares the folder, as `initdb` does. */
+  readonly setup?: readonly string[];
+  readonly command: (folder: string) => readonly string[];
+  /** Rejects until the server answers. */
+  readonly probe: (folder: string) => Promise<unknown>;
+  /** Ends it at once, with its children. Default: `KILL`. */
+  readonly signal?: "QUIT" | "KILL" | "TERM";
 }
 
 /** An error of any of these functions makes the world invalid, with its message. */

@@ -7,6 +7,7 @@ import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import { quoted } from "../../base/text.ts";
+import type { ServerProgram } from "./driver.ts";
 
 /** PostgreSQL refuses to run as root, and no server of a test needs that power. */
 const NOBODY = 65_534;
@@ -35,35 +36,26 @@ const allowsAll = (folder: string, rights: number): boolean =>
   (statSync(folder).mode & rights) === rights &&
   (folder === dirname(folder) || allowsAll(dirname(folder), ENTER));
 
-export interface ServerProgram {
-  /** The command that prepares the folder, and that of the server. Both run in the folder. */
-  readonly setup: readonly string[];
-  readonly command: (folder: string) => readonly string[];
-  /** The signal that ends it at once. */
-  readonly signal: "QUIT" | "KILL";
-  /** Rejects until the server answers. */
-  readonly probe: (folder: string) => Promise<unknown>;
-}
-
 /**
  * A shell supervises the server. Its input ends however this process does, even by SIGKILL, and it
  * then stops the server and removes the folder.
- * @returns the folder, once the server answers.
+ * Resolves once the server answers.
  */
-const startProgram = async (program: ServerProgram): Promise<string> => {
+export const startProgram = async (program: ServerProgram) => {
+  const { setup = ["true"], signal = "KILL" } = program;
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
   const isUsable = tmpdir().length <= MAX_PARENT_LENGTH && (!user || allowsAll(tmpdir(), WRITE));
   const folder = mkdtempSync(join(isUsable ? tmpdir() : "/tmp", "strategos-server-"));
   if (user) chownSync(folder, user.uid, user.gid);
   const command = program.command(folder);
   const script = `trap '' PIPE
-    if ${program.setup.map(quoted).join(" ")} </dev/null >/dev/null; then
+    if ${setup.map(quoted).join(" ")} </dev/null >/dev/null; then
       ${command.map(quoted).join(" ")} </dev/null &
     fi
     exec >/dev/null 2>&1
-    read -r _; kill -${program.signal} $!; wait; rm -rf ${quoted(folder)}`;
+    read -r _; kill -${signal} $!; wait; rm -rf ${quoted(folder)}`;
   // Without the user's variables, such as PGPORT or a locale that is not installed.
-  const env = { PATH: process.env["PATH"], LC_ALL: "C" };
+  const env = { PATH: `${process.env["PATH"] ?? ""}:/usr/bin:/bin`, LC_ALL: "C" };
   const child = spawn("/bin/sh", ["-c", `exec 2>&1; ${script}`], {
     cwd: folder,
     env,
@@ -76,16 +68,17 @@ const startProgram = async (program: ServerProgram): Promise<string> => {
   child.on("error", note).unref();
   child.stdout.on("data", note).on("close", () => (hasEnded = true));
   for (const pipe of [child.stdin, child.stdout]) (pipe as Socket).unref();
+  const stop = (): void => void child.stdin.destroy();
   for (let waited = 0; waited < START.timeout; waited += START.interval) {
     const isUp = await program.probe(folder).then(
       () => true,
       () => false,
     );
-    if (isUp) return folder;
+    if (isUp) return { folder, stop };
     if (hasEnded) break;
     await setTimeout(START.interval);
   }
-  child.stdin.destroy();
+  stop();
   throw new Error(`${command[0]} did not start: ${log.trim()}`);
 };
 
@@ -100,7 +93,7 @@ export class ServerPool {
 
   /** @returns the server's folder. */
   async take(): Promise<string> {
-    return this.#idle.pop() ?? startProgram(this.#program());
+    return this.#idle.pop() ?? (await startProgram(this.#program())).folder;
   }
 
   giveBack(folder: string): void {

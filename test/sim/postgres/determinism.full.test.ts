@@ -60,7 +60,38 @@ describe("every run starts from the same data", () => {
   });
 });
 
+it("every run starts without the refresh or the custom settings of the one before", async () => {
+  const schema = `${ROWS}; CREATE MATERIALIZED VIEW v AS SELECT * FROM t; CREATE UNIQUE INDEX ON v (id)`;
+  const change = "SET app.n = 1; DELETE FROM t; REFRESH MATERIALIZED VIEW CONCURRENTLY v";
+  const a = saying("SELECT count(*) FROM v", "SHOW app.n", change);
+  expect(await seenIn({ schema, hosts: { a } })).toEqual(["a 6 2", "a 8 42704", "a 10 REFRESH"]);
+  expect(await seenIn({ hosts: { a: saying("SHOW app.n", "SET app.n = 1") } })).toEqual([
+    "a 6 42704",
+    "a 8 SET",
+  ]);
+});
+
 describe("the server", () => {
+  it("notifies a session that listens in a function, and has a new now() in a chained transaction", async () => {
+    const schema = "CREATE FUNCTION f() RETURNS void LANGUAGE sql AS 'LISTEN c'";
+    const a = async ({ sql, client, see }: Script) => {
+      client.on("notification", () => see("notified"));
+      for (const text of ["SELECT f()", "BEGIN", "COMMIT AND CHAIN"]) await sql(text);
+      see(await sql("SELECT to_char(now(), 'MS')"));
+      await sql("COMMIT");
+    };
+    const hosts = { a, b: ({ sql }: Script) => sql("NOTIFY c") };
+    expect(await seenIn({ schema, hosts })).toEqual(["a 12 009", "a 106 notified"]);
+  });
+
+  it("has the verdict name a parameter or a property that reads the real time", async () => {
+    const hosts = { a: ({ sql }: Script) => sql("SELECT $1::date > '2020-01-01'", ["NOW()"]) };
+    const properties: Scene["properties"] = (w, db) =>
+      w.always("p", () => db.query("SELECT age(now())").length === 1);
+    const { assumptions } = await search({ hosts, properties }, { replay: "1" });
+    expect(assumptions.slice(0, 2).map((one) => one.split(" ")[0])).toEqual(["age", "'NOW()'"]);
+  });
+
   it("takes its time and its random numbers from the simulation", async () => {
     const schema = `CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT CURRENT_TIMESTAMP(3));
       CREATE FUNCTION today() RETURNS text LANGUAGE sql AS 'SELECT current_date::text'; INSERT INTO t DEFAULT VALUES`;
@@ -138,6 +169,34 @@ describe("a property", () => {
     expect((await checking(catching)).property).toBe("p");
   });
 
+  it("sees the commit of a procedure that has yet to end", async () => {
+    const body = "UPDATE t SET n = 3; COMMIT; PERFORM pg_sleep(1); UPDATE t SET n = 0";
+    expect((await checking(never(3), { a: saying(`DO $$ BEGIN ${body}; END $$`) })).property).toBe(
+      "p",
+    );
+  });
+
+  it("tells large integers apart", async () => {
+    const sql = "SELECT 1000000000000000001 AS large, 1.5 AS small";
+    const isExact = (db: Postgres) =>
+      JSON.stringify(db.query(sql)) === '[{"large":"1000000000000000001","small":1.5}]';
+    expect((await checking(isExact)).verdict).toBe("nothing-found");
+  });
+
+  it("sees time pass in a view, and shows its last rows", async () => {
+    const view = "CREATE VIEW late AS SELECT 1 AS n WHERE now() > '2024-01-01 00:00:05'";
+    const properties: Scene["properties"] = (w, db) => {
+      w.always("p", () => db.query("TABLE late").length === 0);
+      w.sometimes("never", () => db.query("SELECT FROM late WHERE false").length > 0);
+    };
+    const hosts = { a: ({ host }: Script) => host.sleep(6_000) };
+    const { counterexample } = await search(
+      { schema: `DO $$ BEGIN ${view}; END $$`, hosts, properties },
+      { replay: "1" },
+    );
+    expect(counterexample!.why!.seen).toEqual([{ node: "TABLE late", value: [{ n: 1 }] }]);
+  });
+
   it("sees time pass", async () => {
     const early = (db: Postgres) =>
       db.query("SELECT now() < '2024-01-01 00:00:05' AS early;")[0]!["early"];
@@ -170,6 +229,13 @@ describe("a world is invalid", () => {
     });
     expect(message).toBe('the schema fails at line 3 of script 2: syntax error at or near "TABEL"');
     expect(source).toMatch(/clients\.ts:\d+$/);
+  });
+
+  it.for([
+    ["schema.sql", 'schema: expected SQL, as of readFileSync("schema.sql", "utf8")'],
+    [Buffer.from(ROWS), "schema: expected SQL, or a list of scripts, actual bytes"],
+  ] as const)("if its schema is no SQL: %#", async ([schema, message]) => {
+    expect((await problemOf({ schema: schema as string })).message).toContain(message);
   });
 
   it("if a statement leaves its database", async () => {

@@ -27,7 +27,7 @@ describe.skipIf(IS_SHORT_RUN)("on PGlite", () => {
     const { verdict, assumptions } = await search(scene, { deviations: 1 });
     expect(verdict).toBe("holds-within-bounds");
     expect(assumptions).toContain(
-      "no two transactions in postgres overlap, since PGlite has one session",
+      "no two transactions in postgres overlap, or wait for another connection, since PGlite has one session",
     );
     expect((await search({ ...scene, embedded: false }, {})).property).toBe("none is lost");
   });

@@ -11,7 +11,8 @@ import { saying, search, seenIn } from "./clients.ts";
 
 describe("a server with a URL", () => {
   let [cluster, admin] = [] as unknown as [Cluster, Backend];
-  const urlOf = (login: string) => `postgresql://${login}@x/shop?host=${cluster.scratch.host}`;
+  const urlOf = (login: string) =>
+    `postgresql://${login}@/shop?host=${cluster.scratch.host}&port=5432`;
   const databases = async () =>
     (await admin.run("SELECT datname FROM pg_database ORDER BY 1")).flat();
   const allow = (rules: string) => {

@@ -164,6 +164,11 @@ describeWith("redis-server")("every run", () => {
     expect(found.toSorted()).toEqual(MEMBERS.toSorted());
   });
 
+  it("filters a scan after it has taken a page, which may then be empty", async () => {
+    const seen = await repliesTo(`MSET ${MEMBERS.join(" 1 ")} 1; SCAN 0 MATCH none`);
+    expect(seen[1]).toMatch(/^\[\$[1-9]\d* \[\]\]$/);
+  });
+
   it("pops each member once", async () => {
     const seen = await repliesTo("SADD s a b c; SPOP s; SPOP s 5; EXISTS s");
     expect(

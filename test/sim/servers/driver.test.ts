@@ -1,5 +1,7 @@
 /** The extension point, with a driver for a real TCP server that keeps one number. */
 import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { access } from "node:fs/promises";
 import * as net from "node:net";
 import { describe, expect, it } from "vitest";
 import { type RealServer, type ServerDriver, simulate, world } from "../../../checks/sim.ts";
@@ -112,6 +114,21 @@ describe("a real server", () => {
       expect(problem?.message).toContain(message);
     },
   );
+
+  it("may be a program that its driver spawns, which ends with the search", async () => {
+    let folder = "";
+    const start: ServerDriver<[], number>["start"] = async (spawn) => {
+      const command = () => ["sh", "-c", "touch ready && exec sleep 600"];
+      folder = await spawn({ command, probe: (at) => access(`${at}/ready`) });
+      return register().start(spawn);
+    };
+    const { problem, assumptions } = await increments({ port: 7, start }, [0], { replay: "1" });
+    expect([problem, assumptions]).toEqual([
+      null,
+      [expect.stringContaining("without interleaving")],
+    ]);
+    await expect.poll(() => existsSync(folder), { timeout: 120_000 }).toBe(false);
+  });
 
   it("cannot be queried by a host", async () => {
     const subject = world((w) => {
