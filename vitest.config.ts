@@ -28,10 +28,7 @@ export default defineConfig(({ mode }) => ({
     exclude: tierOf(mode) === "quick" ? ["**/*.full.test.ts"] : [],
     // The worlds of `examples` must use the same copy of the simulator as the tests that run them.
     alias: { "strategos/sim": fileURLToPath(new URL("checks/sim.ts", import.meta.url)) },
-    globalSetup: [
-      "test/support/folders.ts",
-      ...(tierOf(mode) === "quick" ? ["test/support/installed.ts"] : []),
-    ],
+    globalSetup: "test/support/folders.ts",
     // Workers and signals behave in a forked process as they do for users.
     pool: "forks",
     // Tests of clusters, queues and servers mostly wait, and one more worker uses that time.

@@ -1,4 +1,5 @@
 /** Doctests of the guides other than the tutorial: runs their commands, and compares the output. */
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { root } from "../cli/strategos.ts";
@@ -35,6 +36,7 @@ describe("a page with commands", () => {
     "shows their actual output: $path",
     async (one, { expect }) => {
       const { path, page, project } = one;
+      symlinkSync(join(root, "node_modules/pg"), join(project.folder, "node_modules/pg"));
       await expect(await executePage(page, project)).toMatchFileSnapshot(join(root, path));
     },
   );

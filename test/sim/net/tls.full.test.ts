@@ -141,6 +141,6 @@ test("fetch reaches an HTTPS server without a certificate, and fails on a plain 
 test("the verdict assumes that certificates are valid, but only where TLS is used", async () => {
   const assumed = async (url: string) =>
     (await faultFreeReport(() => fetch(url).catch(() => {}))).assumptions;
-  expect(await assumed("https://a/")).toEqual([expect.stringContaining("certificates")]);
+  expect(await assumed("https://a/")).toEqual([expect.stringContaining("valid certificate")]);
   expect(await assumed("http://a/")).toEqual([]);
 });
