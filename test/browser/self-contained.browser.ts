@@ -62,9 +62,12 @@ describe("a page", () => {
     const html = await written(...command.split(" "));
     const { page, complaints } = await open(save(html), { offline: true });
     for (const link of await page.locator("a.cell").all()) {
+      // The page follows its address only in a later task.
       await link.click();
+      await link.waitFor({ state: "hidden" });
       await page.keyboard.press("Home");
       await page.keyboard.press("Escape");
+      await link.waitFor();
     }
     for (let step = 0; step <= 5; step++) await page.keyboard.press("ArrowRight");
     await page.getByLabel("colours").selectOption("dark");
