@@ -2,7 +2,7 @@
 import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
-import { REDIS_HANDSHAKE, sessionRoles } from "./sessions.ts";
+import { REDIS_HANDSHAKE, type SessionRoles, sessionRoles } from "./sessions.ts";
 
 /** A trace is filled up to about this many lines, if it has no more that must be shown. */
 const MAX_LINES = 28;
@@ -29,7 +29,8 @@ const HANDSHAKE = /^(?:connect \S+|connected|FIN|end of body)$/;
 export const shownSteps = ({ steps, why }: WorldTrace): ReadonlyMap<number, readonly string[]> => {
   const all = [...steps.keys()];
   const where = (is: (step: WorldStep) => boolean): number[] => all.filter((at) => is(steps[at]!));
-  const [noise, roles] = [noiseOf(steps), sessionRoles(steps)];
+  const roles = sessionRoles(steps);
+  const noise = noiseOf(steps, roles);
   const signal = all.filter((at) => !noise.has(at));
   const deviating = where((step) => step.deviations.length > 0 || isInjectedEvent(step.event));
   const changing = where(({ observed }) => observed !== undefined).slice(-MAX_NOTABLE);
@@ -109,19 +110,20 @@ const tagOf = ({ event, message }: WorldStep): string =>
   event === "message" ? (message?.tag ?? "") : "";
 
 /** For each step, whether it only opens or closes a connection. */
-export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] => {
-  const roles = sessionRoles(steps);
-  return requestsOf(steps).map(
+export const handshakesOf = (
+  steps: readonly WorldStep[],
+  roles: SessionRoles,
+): readonly boolean[] =>
+  requestsOf(steps).map(
     (request, at) =>
       roles[at] === "handshake" ||
       HANDSHAKE.test(tagOf(steps[at]!)) ||
       REDIS_HANDSHAKE.test(tagOf(steps[request ?? at]!)),
   );
-};
 
 /** Handshakes, calls of scripts that Redis has yet to load, and packages that read their own files. */
-const noiseOf = (steps: readonly WorldStep[]): ReadonlySet<number> => {
-  const [handshakes, roles] = [handshakesOf(steps), sessionRoles(steps)];
+const noiseOf = (steps: readonly WorldStep[], roles: SessionRoles): ReadonlySet<number> => {
+  const handshakes = handshakesOf(steps, roles);
   return new Set(
     steps.flatMap((step, at) => {
       if (/^(?:#\d+ )?NOSCRIPT /.test(tagOf(step))) return [(step.cause ?? 0) - 1, at];

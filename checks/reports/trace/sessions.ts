@@ -2,7 +2,7 @@
 import type { WorldStep } from "../../results/world-report.ts";
 
 /** An error, a wait and a commit count as changes, and any other reply that says something as a result. */
-export type SessionRole = "handshake" | "routine" | "result" | "read" | "change";
+type SessionRole = "handshake" | "routine" | "result" | "read" | "change";
 
 /** The label of such a step starts with the number of its connection. */
 const CONNECTION = /^#\d+ /;
@@ -23,7 +23,9 @@ const roleOfRequest = (label: string): SessionRole => {
 };
 
 /** For each step its role; null if it is not of a real server. */
-export const sessionRoles = (steps: readonly WorldStep[]): readonly (SessionRole | null)[] => {
+export type SessionRoles = readonly (SessionRole | null)[];
+
+export const sessionRoles = (steps: readonly WorldStep[]): SessionRoles => {
   /** By server and connection, the latest request. A server's first such step is one. */
   const latest = new Map<string, { readonly label: string; readonly at: number }>();
   const servers = new Set<string | null>();

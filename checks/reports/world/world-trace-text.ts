@@ -63,7 +63,8 @@ export const worldTraceText = (
 const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
   const { steps } = trace;
   const [shown, changes] = [shownSteps(trace), observedChanges(trace)];
-  const [handshakes, roles] = [handshakesOf(steps), sessionRoles(steps)];
+  const roles = sessionRoles(steps);
+  const handshakes = handshakesOf(steps, roles);
   const descriptions = new Map<Step, StepDescription>();
   const named = new Set<string | null>();
   for (const [at, notes] of shown) {

@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { words } from "../modules/stand-ins.ts";
 import { folderOfProgram, ServerPool } from "../servers/process.ts";
 import type { ServerProgram } from "../servers/driver.ts";
 import { Backend } from "./backend.ts";
@@ -59,7 +60,7 @@ const program = (): ServerProgram => {
   const bin = postgresFolder();
   if (bin === null) throw new Error(NOT_INSTALLED);
   const options = ["--username=postgres", "--auth=trust", "--no-locale", "--encoding=UTF8"];
-  const settings = SETTINGS.split(/\s+/).map((setting) => `--${setting}`);
+  const settings = words(SETTINGS).map((setting) => `--${setting}`);
   return {
     setup: [join(bin, "initdb"), ...options, "--no-sync", "data"],
     command: (folder) => [join(bin, "postgres"), "-D", "data", "-k", folder, ...settings],

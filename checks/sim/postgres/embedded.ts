@@ -4,7 +4,6 @@
  */
 import { createRequire } from "node:module";
 import { Duplex } from "node:stream";
-import { bufferOf } from "../servers/client.ts";
 import { Backend } from "./backend.ts";
 import type { DatabaseServer, SessionParameters } from "./cluster.ts";
 import { encodeMessages, FLUSH, MessageFields, MessageStream } from "./wire.ts";
@@ -133,7 +132,7 @@ export class EmbeddedServer implements DatabaseServer {
   }
 
   async #send(messages: readonly PgMessage[]): Promise<Buffer> {
-    return Buffer.from(bufferOf(await this.#pglite.execProtocolRaw(encodeMessages(messages))));
+    return Buffer.from(await this.#pglite.execProtocolRaw(encodeMessages(messages)));
   }
 }
 

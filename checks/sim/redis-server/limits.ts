@@ -1,6 +1,7 @@
 /** The commands that a world cannot follow. `client|kill` is a subcommand, as Redis names it. */
+import { words as wordsOf } from "../modules/stand-ins.ts";
 
-const names = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
+const names = (text: string): ReadonlySet<string> => new Set(wordsOf(text));
 
 /** They reach outside the world, defeat lockstep, or keep time where we do not translate it. */
 export const REFUSED_COMMANDS = names(`
