@@ -85,7 +85,7 @@ const maxLengthOf = (within: number | undefined): number => {
 const OPTIONS =
   `scenario bug properties parameters maxStates maxDepth maxMemory timeout maxStrategies
   method workers workersAfter signal goOn verifyReductions reduce counterexamples samples seek from
-  checkpoints onGraph onProgress onPile`.split(/\s+/);
+  fastest checkpoints onGraph onProgress onPile`.split(/\s+/);
 
 /**
  * Runs `check` and prints warnings: about unbounded channels, since the test could otherwise time

@@ -63,6 +63,11 @@ export interface CheckOptions extends LimitOptions {
   readonly verifyReductions?: boolean | "never";
   /** Whether to use partial-order reduction. Default: as the scenario says, or else false. */
   readonly reduce?: boolean;
+  /**
+   * Whether to reach the verdict by the fastest sound means: also by reductions that the scenario
+   * does not ask for. It adds no assumption, and changes the counts.
+   */
+  readonly fastest?: boolean;
   /** The number of causally distinct counterexamples to look for. Default: 1. */
   readonly counterexamples?: number;
   /** The number of sample traces to report if nothing is violated. Default: 0. */
@@ -417,6 +422,11 @@ export const reportFields = {
   /** Reasons why a result without violations may be vacuous, one line each. */
   vacuity: defaulted(Texts, []),
   ...caveatFields,
+  /** Present if the option `fastest` was given: which of its means were used. */
+  fastest: optional(
+    S.Array(S.Literal("symmetric", "reduce", "abstraction")),
+    "With the option fastest: which of its means were used. Pinned counts do not apply.",
+  ),
   /** Coverage statistics of the search; null if no search was run. */
   coverage: defaulted(S.NullOr(struct<Coverage>(coverageFields, "Coverage")), null),
   /**

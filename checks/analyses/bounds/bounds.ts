@@ -20,7 +20,8 @@ import type { ProvedCell } from "./proved-cells.ts";
 import type { GridOptions } from "./ranges.ts";
 
 /** Options of `bounds`, a parameter sweep. Search limits apply to each combination separately. */
-export interface BoundsOptions extends GridOptions, LimitOptions, Pick<CheckOptions, "signal"> {
+export interface BoundsOptions
+  extends GridOptions, LimitOptions, Pick<CheckOptions, "signal" | "fastest"> {
   /** Answers no cell by a proof, even if `z3-solver` is installed. */
   readonly searchOnly?: boolean;
   /** Called with what the solver turns to. */

@@ -41,7 +41,7 @@ export const adviceFor = async (
   // No reduction ends a search in which a timer or request can send forever.
   if (coverage.pile !== null && coverage.pile.limits !== null) return NO_ADVICE;
   const instance = instanceOf(model, selectionOf(options));
-  if (options.from !== undefined) return NO_ADVICE;
+  if (options.from !== undefined || options.fastest === true) return NO_ADVICE;
   if (instance.inRounds) {
     const { method } = fastestMethod(model, selectionOf(options));
     return { ...NO_ADVICE, canAbstract: method === "abstraction" && options.method === undefined };

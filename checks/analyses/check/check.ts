@@ -16,6 +16,7 @@ import { abstractedReportOf } from "./abstracted.ts";
 import { qualifyPasses, withAssumptions } from "./caveats.ts";
 import { verifyConnections } from "./connections.ts";
 import { decideStatuses } from "./decide.ts";
+import { checkFastest } from "./fastest.ts";
 import { unlessDefective, reportIdentityOf, selectionOf } from "./identity.ts";
 import { checkLiveness } from "./liveness.ts";
 import { minimise } from "./minimise.ts";
@@ -40,8 +41,8 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     instance = instanceOf(model, selectionOf(options), options.from?.counterexample);
     const properties = propertiesFor(instance, options);
     chosen = { parameters: toJsonRecord(instance.parameters) };
-    const first = await checkWithFallbacks({ instance, properties, options });
-    const result = await verifyConnections(first, { instance, options, recheck });
+    const question = { instance, properties, options };
+    const result = await (options.fastest ? checkFastest(question, decided) : decided(question));
     const selected = options.seek === undefined ? options.properties : [options.seek];
     const reports = withUnchecked(model, selected, result.properties ?? []);
     const warnings = collectWarnings(instance, result);
@@ -53,6 +54,9 @@ export const check = async (model: Model, options: CheckOptions = {}): Promise<C
     return { ...named, ...BLANK, ...chosen, seconds: host.now() - since, ...defect, warnings };
   });
 };
+
+const decided = async (question: CheckQuestion): Promise<PartialReport> =>
+  verifyConnections(await checkWithFallbacks(question), { ...question, recheck });
 
 const recheck: CheckTask["recheck"] = (instance, options) =>
   checkWithFallbacks({ instance, properties: propertiesFor(instance, options), options });

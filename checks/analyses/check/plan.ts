@@ -54,7 +54,7 @@ export const fastestMethod = (model: Model, choice: Choice): Pick<CheckOptions, 
   return method === null ? {} : { method };
 };
 
-const fasterThanDefault = (instance: Instance): "composition" | "abstraction" | null => {
+export const fasterThanDefault = (instance: Instance): "composition" | "abstraction" | null => {
   if (refusalOf(instance) === null) {
     const { composedAbove = Infinity } = recursionOf(instance)!;
     const strategies = strategiesOf(instance)!;

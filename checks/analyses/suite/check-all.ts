@@ -26,7 +26,7 @@ import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck }
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
 
 /** Options of `checkAll`. Limits apply to each check separately. */
-export interface CheckAllOptions extends LimitOptions, Pick<CheckOptions, "signal"> {
+export interface CheckAllOptions extends LimitOptions, Pick<CheckOptions, "signal" | "fastest"> {
   /**
    * Runs only one shard of the checks, to split them across machines; `strategos merge` combines
    * the results.
@@ -163,7 +163,7 @@ const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions)
   const planned = subjects.flatMap(({ model, checks }) => checks.map((one) => ({ model, ...one })));
   return planned.map(({ model, name, options: selection }, at): SuiteCheck => {
     const running = { ...name, place: at + 1, count: planned.length };
-    const expected = expectationOf(model, selection, name.scenario);
+    const expected = expectationOf(model, { ...limits, ...selection }, name.scenario);
     return {
       model,
       options: {

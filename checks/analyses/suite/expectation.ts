@@ -31,7 +31,7 @@ const HOLDS: Expectation = { verdict: "holds-within-bounds", counts: {}, of: "" 
 
 /**
  * Returns the expected result of a check. Pinned counts are valid for one exact search, so they are
- * dropped if parameters or `reduce` are overridden, or properties filtered. `unmetExpectations` also
+ * dropped with `fastest`, if parameters or `reduce` are overridden, or properties filtered. `unmetExpectations` also
  * ignores them if a limit stopped the search.
  * @param verdict given with `--expect`, which overrides the model's expected result.
  */
@@ -54,7 +54,7 @@ export const expectationOf = (
     return HOLDS;
   if (overridden || (selected ?? []).length > 0) return { ...expected, counts: {} };
   const isReduced = model.scenarios[scenarioName]?.reduce === true;
-  if ((options.reduce ?? isReduced) === isReduced) return expected;
+  if (options.fastest !== true && (options.reduce ?? isReduced) === isReduced) return expected;
   return { ...expected, counts: picked(expected.counts, "length") };
 };
 
@@ -127,9 +127,11 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
     report.reduced === undefined ||
     counterexample?.minimal === true ||
     length < (expected.counts.length ?? 0);
+  // Pinned counts refer to the global states of the scenario's own search.
+  const isOwn =
+    report.fastest === undefined && !["composition", "abstraction"].includes(report.method);
   const actual = {
-    // Pinned counts refer to global states, which only a search enumerates.
-    ...(!["composition", "abstraction"].includes(report.method) && { states, generated, depth }),
+    ...(isOwn && { states, generated, depth }),
     ...(isComparable && { length }),
   };
   return Object.entries(actual).flatMap(([figure, to]) => {

@@ -116,7 +116,13 @@ const optionsOf = (model: Model, flags: Flags<"bounds">): BoundsOptions => {
   const fixed = param.filter((one) => !isRange(one));
   return {
     ...(Object.keys(axes).length > 0 && { axes }),
-    ...withoutUndefined({ nodes, traitors, bug, searchOnly: flags.searchOnly }),
+    ...withoutUndefined({
+      nodes,
+      traitors,
+      bug,
+      searchOnly: flags.searchOnly,
+      fastest: flags.fastest,
+    }),
     parameters: chosenParameters(model, fixed),
     ...limitsGiven(flags),
   };

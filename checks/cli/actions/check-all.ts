@@ -35,7 +35,7 @@ export const runAll = (name: string | null, flags: Flags<"check">): Promise<Exit
     const updates = flags.update ? updatesOf(subjects) : null;
     const options = {
       ...limitsGiven(flags),
-      ...picked(flags, "shard", "nightly"),
+      ...picked(flags, "shard", "nightly", "fastest"),
       ...progressOfChecks(session, titleOf),
       onResult: (result: CheckResult) =>
         session.print(reporter.onResult(result, updates?.statusOf(result) ?? null)),
@@ -64,6 +64,8 @@ export const runAll = (name: string | null, flags: Flags<"check">): Promise<Exit
  */
 const assertUpdateFlags = (flags: Flags<"check">): void => {
   if (flags.update !== true) return;
+  if (flags.fastest)
+    throw new UsageError("--update cannot be combined with --fastest, which has other counts");
   if (flags.shard !== undefined)
     throw new UsageError("--update cannot be combined with --shard: it needs all results");
   const reporter = flags.format ?? "text";

@@ -75,7 +75,7 @@ const optionsOf = async (
   const { from, samples } = flags;
   return withoutUndefined({
     ...(await configurationGiven(model, flags)),
-    ...picked(flags, "method", "verifyReductions", "reduce", "counterexamples"),
+    ...picked(flags, "method", "verifyReductions", "reduce", "fastest", "counterexamples"),
     goOn: flags.continue,
     samples: samples === true ? SAMPLES : samples,
     ...(from !== undefined &&
@@ -156,6 +156,13 @@ const famousBugHints = ({ name, flags, report }: CheckRun): readonly string[] =>
 
 /** Reproduces a result. Search limits are omitted: a counterexample is found without them too. */
 const commandOf = (name: string, flags: Flags<"check">): string => {
-  const more = wordsOfFlags(flags, ["method", "reduce", "from", "counterexamples", "samples"]);
+  const more = wordsOfFlags(flags, [
+    "method",
+    "reduce",
+    "fastest",
+    "from",
+    "counterexamples",
+    "samples",
+  ]);
   return commandLine("check", name, ...choiceWords(flags, more));
 };

@@ -34,6 +34,11 @@ const VERDICTS: readonly Verdict[] = [
 
 const METHODS = ["search", "composition", "abstraction"] as const satisfies readonly Method[];
 
+const fastest = flag(
+  "--fastest",
+  "reach the verdict by the fastest sound means; counts may differ",
+);
+
 export const OF_ONE_CHECK = underHeading("Options for one check:", {
   ...shared.configuration,
   bug: noted(shared.bug, ", and expect it to violate its property"),
@@ -104,6 +109,7 @@ const check = {
       "--watch",
       "check again whenever the MODEL file, or a file that it imports by path, changes",
     ),
+    fastest,
     ...shared.limits,
     workers: shared.threads,
     checkpoint: textOption(
@@ -219,6 +225,7 @@ export const OF_GRIDS = underHeading("Options for a grid:", {
     parse: asTyped,
   },
   searchOnly: flag("--search-only", "answer no cell by a proof, even if z3-solver is installed"),
+  fastest,
   maxStates: shared.maxStates,
   maxDepth: shared.limits.maxDepth,
   maxMemory: shared.maxMemory,

@@ -69,6 +69,9 @@ const stopsText = (tag: string): string => `${tag} stops while a node cannot tak
 const assumptionsOfFlaws = ({ traitors, signatures }: Instance): readonly string[] =>
   traitors === 0 ? [] : [...new Set(signatures.flaws.flatMap(({ assumes }) => assumes ?? []))];
 
+export const isSymmetryAssumed = (assumption: string): boolean =>
+  assumption.includes(`are symmetric ${IN_PART}`);
+
 /** Lists the unverified assumptions that could hide a violation. */
 export const assumptionsOfHolding = (tables: Tables): readonly string[] => [
   ...Array.from(

@@ -129,7 +129,7 @@ const assumptionsOf = (folder: string, sources: ModuleSources): readonly string[
 
 /** The options that determine which states are searched. Limits and outputs may differ. */
 const decisiveOf = ({ model }: Loaded, options: CheckOptions): Readonly<Record<string, string>> => {
-  const { bug, properties, parameters = {}, goOn, verifyReductions, from } = options;
+  const { bug, properties, parameters = {}, goOn, verifyReductions, fastest, from } = options;
   const assignments = Object.entries(parameters).map(([name, one]) => `${name}=${print(one)}`);
   return {
     "the model": model.name,
@@ -139,6 +139,7 @@ const decisiveOf = ({ model }: Loaded, options: CheckOptions): Readonly<Record<s
     ...(properties && { "--property": [...new Set(properties)].toSorted().join(" --property ") }),
     ...(goOn && { "--continue": "" }),
     ...(verifyReductions && { "--verify-reductions": "" }),
+    ...(fastest && { "--fastest": "" }),
     ...(from && { "--from": `a trace with the digest ${digestOf(JSON.stringify(from))}` }),
   };
 };

@@ -29,6 +29,7 @@ const CHECK_OPTIONS: readonly string[] = [
   "maxMemory",
   "maxStrategies",
   "timeout",
+  "fastest",
 ] satisfies (keyof JobOf<"check">["options"])[];
 
 export const hasPlainOptions = (job: PortableJob): boolean =>

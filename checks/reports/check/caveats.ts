@@ -7,7 +7,10 @@ import type { CheckReport } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { sanitize, wrapped } from "../render/terminal.ts";
 
-export type Caveats = Pick<CheckReport, "assumptions" | "reduced" | "fallbacks" | "sampled">;
+export type Caveats = Pick<
+  CheckReport,
+  "assumptions" | "fastest" | "reduced" | "fallbacks" | "sampled"
+>;
 
 /** Returns the suffix `, assuming that ...` for a verdict; empty if it has no assumptions. */
 export const assumingText = ({ assumptions = [] }: Pick<Caveats, "assumptions">): string =>
@@ -72,10 +75,14 @@ const NOT_USED = {
 
 /** Returns notes on partial-order reduction, on disabled reductions, and on sampled checks. */
 export const caveatNotes = ({
+  fastest,
   reduced,
   fallbacks = [],
   sampled = [],
 }: Caveats): readonly string[] => [
+  ...(fastest
+    ? [`fastest uses ${fastest.length === 0 ? "no further means" : listed(fastest)}`]
+    : []),
   ...(reduced
     ? [`partial-order reduction is on: ${listed(reduced.map((it) => REDUCED[it]))}`]
     : []),

@@ -47,7 +47,9 @@ export const failureReasonsOf = (result: CheckResult): readonly string[] => {
  */
 export const warningTexts = ({ results }: CheckAllReport): readonly string[] => {
   const all = results.flatMap((result) => {
-    const fallbacks = result.fallbacks?.filter(({ property }) => property === null) ?? [];
+    // `fastest` tries reductions that nobody has asked for.
+    const asked = result.fastest === undefined ? (result.fallbacks ?? []) : [];
+    const fallbacks = asked.filter(({ property }) => property === null);
     return [...result.warnings, ...caveatNotes({ fallbacks })].map((text) => ({ result, text }));
   });
   const groups = groupedBy(all, ({ result, text }) => `${result.model} ${text}`);
