@@ -29,9 +29,24 @@ export const recorderOf = ({ history }: Model, role: string, tag: string): Recor
 /**
  * Binds a recorder to a step, as a function from the history variable to its next value. That runs
  * model code, so call it within `callModel`.
+ * @param onTag is called if the recorder reads the tag.
  */
-export const recording = (recorder: Recorder, { node, tag, event, before, after }: Recorded) => {
-  const context = Object.freeze(guardedContext({ ...node.context, before, after, tag }));
+export const recording = (
+  recorder: Recorder,
+  { node, tag, event, before, after }: Recorded,
+  onTag?: () => void,
+) => {
+  const context = Object.freeze(
+    guardedContext({
+      before,
+      after,
+      ...node.context,
+      get tag(): string {
+        onTag?.();
+        return tag;
+      },
+    }),
+  );
   return (history: object): object => recorder(history, event, context);
 };
 

@@ -1,20 +1,23 @@
+import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import { FieldMemo } from "../../checks/base/memory/field-memo.ts";
+import { recordsOf } from "../../checks/base/memory/field-reads.ts";
 
 const states = Array.from({ length: 100 }, (_, id) => ({ term: id % 3, log: id }));
 const messages = Array.from({ length: 50 }, (_, id) => ({ term: id % 2, value: id }));
 
+const recordsIn = (all: readonly Readonly<Record<string, number>>[]) =>
+  recordsOf(
+    (id) => all[id]!,
+    (id, name) => (all[id]![name] ?? -1) + 1,
+  );
+
 const memoOf = (call: (state: object, message: object) => boolean) => {
   let calls = 0;
-  const memo = new FieldMemo(
-    (id) => states[id]!,
-    (id) => messages[id]!,
-    String,
-    (state, message) => {
-      calls++;
-      return call(state, message);
-    },
-  );
+  const memo = new FieldMemo(recordsIn(states), recordsIn(messages), (state, message) => {
+    calls++;
+    return call(state, message);
+  });
   const results = states.map((_, state) => messages.map((__, one) => memo.result(state, one)));
   return { results, calls };
 };
@@ -33,6 +36,16 @@ describe("a function memoized by the fields that it reads", () => {
     const { results, calls } = memoOf((state, message) => isOlder({ ...state }, { ...message }));
     expect(results).toEqual(expected);
     expect(calls).toBe(states.length * messages.length);
+  });
+
+  it.each([
+    ["Object.hasOwn", (state: object) => Object.hasOwn(state, "vote")],
+    ["in", (state: object) => "vote" in state],
+    ["inspect", (state: object) => inspect(state).includes("vote")],
+  ])("sees a field that is read by %s", (_, hasVote) => {
+    const records = recordsIn([{ term: 0 }, { term: 0, vote: 1 }]);
+    const memo = new FieldMemo(records, records, hasVote);
+    expect([memo.result(0, 0), memo.result(1, 0)]).toEqual([false, true]);
   });
 
   it("returns correct results even if it throws on a Proxy", () => {

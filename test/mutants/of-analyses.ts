@@ -126,7 +126,7 @@ export const ANALYSES: readonly Mutant[] = [
     name: "rule-determinism-is-not-checked",
     class: "cross-check dropped",
     file: "checks/engine/memos/steps.ts",
-    find: "if (!equal(result, again))",
+    find: "if (again !== undefined && !equal(result, again))",
     replace: "if (false)",
     tests: ["test/model/invalid-rules.test.ts"],
   },

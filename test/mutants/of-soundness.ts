@@ -86,8 +86,8 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "recorders-are-taken-for-symmetric",
     class: "unsound verdict",
     file: "checks/engine/memos/ghost-state.ts",
-    find: "this.onInput?.(history, step, next);",
-    replace: "",
+    find: "if (this.#nextOfClass.get(history, group) >= 0) return false;",
+    replace: "return false;",
     tests: reductions,
   },
   {

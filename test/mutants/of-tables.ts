@@ -6,7 +6,7 @@ export const TABLES: readonly Mutant[] = [
     name: "hash-collision-counts-as-equal-bytes",
     class: "equality check skipped",
     file: "checks/base/memory/byte-table.ts",
-    find: "if (this.#equals(entry - 1, key)) return entry - 1;",
+    find: "if (this.#equals(entry - 1, key, from, to)) return entry - 1;",
     replace: "return entry - 1;",
     tests: ["test/engine/store/tables.test.ts"],
   },

@@ -106,8 +106,8 @@ export const TRAITORS: readonly Mutant[] = [
     name: "rejection-cache-uses-the-wrong-key",
     class: "distinct cases merged",
     file: "checks/base/memory/rejection-cache.ts",
-    find: "const id = side === 0 ? left : right;",
-    replace: "const id = right;",
+    find: "read.numbers(read.isLeft ? left : right)",
+    replace: "read.isLeft ? 0 : read.numbers(right)",
     tests: [
       "test/semantics/adversary/signatures.full.test.ts",
       "test/semantics/adversary/traitors-without-rounds.test.ts",

@@ -24,17 +24,17 @@ export class ByteTable {
     return this.#bytes.byteLength + this.#starts.byteLength + this.#slots.byteLength;
   }
 
-  /** The intern id of a byte string, which is copied if it is new. @throws OutOfMemory */
-  intern(key: Uint8Array): number {
+  /** The intern id of a range of bytes, which is copied if it is new. @throws OutOfMemory */
+  intern(key: Uint8Array, from = 0, to = key.length): number {
     const mask = (1 << this.#bits) - 1;
-    let slot = hashBytes(key, 0, key.length) >>> (32 - this.#bits);
+    let slot = hashBytes(key, from, to) >>> (32 - this.#bits);
     for (;;) {
       const entry = this.#slots[slot]!;
       if (entry === 0) break;
-      if (this.#equals(entry - 1, key)) return entry - 1;
+      if (this.#equals(entry - 1, key, from, to)) return entry - 1;
       slot = (slot + 1) & mask;
     }
-    this.#slots[slot] = this.#append(key) + 1;
+    this.#slots[slot] = this.#append(key, from, to) + 1;
     if (this.#size * 5 > 3 << this.#bits) this.#rehash();
     return this.#size - 1;
   }
@@ -42,6 +42,15 @@ export class ByteTable {
   /** The bytes of an id, as a view that is valid until the next `intern`. */
   get(id: number): Uint8Array {
     return this.#bytes.subarray(this.#starts[id], this.#starts[id + 1]);
+  }
+
+  lengthOf(id: number): number {
+    return this.#starts[id + 1]! - this.#starts[id]!;
+  }
+
+  /** Copies the bytes of an id into a buffer that is long enough. Returns where they end. */
+  copy(id: number, buffer: Uint8Array, at: number): number {
+    return copyBytes(this.#bytes, this.#starts[id]!, this.#starts[id + 1]!, buffer, at);
   }
 
   /** Compares two interned strings lexicographically; a prefix sorts first. */
@@ -55,21 +64,20 @@ export class ByteTable {
     return starts[a + 1]! - one - (starts[b + 1]! - other);
   }
 
-  #equals(id: number, key: Uint8Array): boolean {
+  #equals(id: number, key: Uint8Array, from: number, to: number): boolean {
     const bytes = this.#bytes;
-    const start = this.#starts[id]!;
-    const length = key.length;
-    if (this.#starts[id + 1]! - start !== length) return false;
-    for (let at = 0; at < length; at++) if (bytes[start + at] !== key[at]) return false;
+    const shift = this.#starts[id]! - from;
+    if (this.#starts[id + 1]! - shift !== to) return false;
+    for (let at = from; at < to; at++) if (bytes[shift + at] !== key[at]) return false;
     return true;
   }
 
-  #append(key: Uint8Array): number {
+  #append(key: Uint8Array, from: number, to: number): number {
     const start = this.#starts[this.#size]!;
-    const end = start + key.length;
+    const end = start + to - from;
     if (end > 0xffff_ffff) throw new OutOfMemory("a table of bytes is limited to 4 GiB");
     if (end > this.#bytes.length) this.#bytes = grown(this.#bytes, end);
-    this.#bytes.set(key, start);
+    copyBytes(key, from, to, this.#bytes, start);
     if (this.#size + 2 > this.#starts.length) this.#starts = grown(this.#starts, this.#size + 2);
     this.#starts[this.#size + 1] = end;
     return this.#size++;
@@ -87,6 +95,12 @@ export class ByteTable {
     }
   }
 }
+
+/** For the few bytes of a state, a loop is faster than `set` of a `subarray`. */
+const copyBytes = (bytes: Uint8Array, from: number, to: number, into: Uint8Array, at: number) => {
+  for (let next = from; next < to; next++) into[at++] = bytes[next]!;
+  return at;
+};
 
 const hashBytes = (bytes: Uint8Array, from: number, to: number): number => {
   let hash = to - from;

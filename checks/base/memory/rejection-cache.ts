@@ -3,89 +3,80 @@
  * reads. Equal values read imply the same next read, so one call covers all pairs that agree on
  * those fields.
  */
-import { getOrCreate } from "../collections.ts";
-import { watchFields } from "./field-memo.ts";
+import { type FieldNumbers, type Records, watchFields } from "./field-reads.ts";
+import { PairMap } from "./pair-map.ts";
 
-type RecordOf = (id: number) => object;
-
-/** A field of one of the two arguments. Given the ids of both, returns its serialized value. */
-type Field = (left: number, right: number) => string;
-
-/** A decision tree node: the next field that the function reads, and a child for each value. */
-interface TreeNode {
-  readonly field: Field;
-  readonly next: Map<string, Next>;
+/** The read of a field of one of the two arguments. */
+interface Read {
+  readonly isLeft: boolean;
+  readonly numbers: FieldNumbers;
 }
-type Next = TreeNode | "declines";
+
+const WHOLE: FieldNumbers = (id) => id;
 
 export class RejectionCache {
-  readonly #call: (left: object, right: object) => unknown;
-  readonly #records: readonly [RecordOf, RecordOf];
-  readonly #text: (value: unknown) => string;
-  readonly #fields = new Map<string, Field>();
-  #first: Next | undefined;
+  readonly #left: Records;
+  readonly #right: Records;
+  /** By node of the tree, the root first: the next read; null where the function rejects. */
+  readonly #reads: (Read | null)[];
+  /** (node, number of the value read) -> child. */
+  readonly #children = new PairMap();
 
-  /**
-   * @param records for each of the two arguments, maps an id to the record passed to the function.
-   * @param text serializes a field's value; must be injective.
-   */
-  constructor(
-    records: readonly [RecordOf, RecordOf],
-    text: (value: unknown) => string,
-    call: (left: object, right: object) => unknown,
-  ) {
-    this.#records = records;
-    this.#text = text;
-    this.#call = call;
+  /** @param kindOf numbers the right arguments by the function that they are passed to. */
+  constructor(left: Records, right: Records, kindOf: FieldNumbers) {
+    this.#left = left;
+    this.#right = right;
+    this.#reads = [{ isLeft: false, numbers: kindOf }];
   }
 
   /** Whether the cache shows that the function rejects this pair of arguments. */
   has(left: number, right: number): boolean {
-    let at = this.#first;
-    while (at !== undefined && at !== "declines") at = at.next.get(at.field(left, right));
-    return at === "declines";
-  }
-
-  /** Records that the function rejects this pair of arguments. */
-  add(left: number, right: number): void {
-    const fields = this.#readsOf(left, right);
-    if (fields === null) return;
-    const ends = fields.map((field) => field(left, right));
-    const subtreeAt = (at: number): Next =>
-      at === fields.length ? "declines" : { field: fields[at]!, next: new Map<string, Next>() };
-    let node = (this.#first ??= subtreeAt(0));
-    for (const [at, value] of ends.entries()) {
-      if (node === "declines") return;
-      node = getOrCreate<string, Next>(node.next, value, () => subtreeAt(at + 1));
+    for (let node = 0; node >= 0;) {
+      const read = this.#reads[node] as Read | null;
+      if (read === null) return true;
+      node = this.#children.get(node, read.numbers(read.isLeft ? left : right));
     }
+    return false;
   }
 
-  /** The fields that the function reads, in order; null if it may depend on a whole record. */
-  #readsOf(left: number, right: number): readonly Field[] | null {
-    const read = new Set<Field>();
-    let isWhole = false;
-    const watched = (side: 0 | 1, id: number): object =>
-      watchFields(
-        this.#records[side](id),
-        (name) => read.add(this.#fieldOf(side, name)),
-        () => (isWhole = true),
-      );
+  /**
+   * Calls the function, and caches a result of null, its rejection. Returns undefined if it throws,
+   * as `structuredClone` does on a Proxy.
+   */
+  call<T>(left: number, right: number, call: (left: object, right: object) => T): T | undefined {
+    const path = [this.#reads[0]!];
+    let result: T;
     try {
-      this.#call(watched(0, left), watched(1, right));
+      result = call(
+        watched(this.#left, left, true, path),
+        watched(this.#right, right, false, path),
+      );
     } catch {
-      // Some functions, such as structuredClone, throw when given a Proxy.
-      return null;
+      return undefined;
     }
-    return isWhole ? null : [...read];
+    if (result === null) this.#add(left, right, path);
+    return result;
   }
 
-  #fieldOf(side: 0 | 1, name: string): Field {
-    return getOrCreate(this.#fields, `${side} ${name}`, () => {
-      const known: string[] = [];
-      return (left, right) => {
-        const id = side === 0 ? left : right;
-        return (known[id] ??= this.#text(Reflect.get(this.#records[side](id), name)));
-      };
-    });
+  #add(left: number, right: number, path: readonly Read[]): void {
+    const reads = this.#reads;
+    for (let at = 0, node = 0; at < path.length; at++) {
+      const { isLeft, numbers } = path[at]!;
+      // Only an impure function reads something else after equal values.
+      if (reads[node]?.numbers !== numbers) return;
+      node = this.#children.intern(node, numbers(isLeft ? left : right), reads.length);
+      if (node === reads.length) reads.push(path[at + 1] ?? null);
+    }
   }
 }
+
+/** A record that appends to a path what is read of it for the first time. */
+const watched = (records: Records, id: number, isLeft: boolean, path: Read[]): object => {
+  const seen: (string | null)[] = [];
+  const note = (name: string | null): void => {
+    if (seen.includes(name) || seen.includes(null)) return;
+    seen.push(name);
+    path.push({ isLeft, numbers: name === null ? WHOLE : records.field(name) });
+  };
+  return watchFields(records.value(id), { note, noteWhole: () => note(null) });
+};

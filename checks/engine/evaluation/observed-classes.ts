@@ -9,7 +9,7 @@ import { charge, RULE_COST } from "../memos/work-meter.ts";
 import type { Images } from "../states/images.ts";
 import type { Symmetry } from "../states/symmetry.ts";
 import { RENAMING } from "../states/verification.ts";
-import { type Projection, STANDINGS, TRAITOR } from "./projections.ts";
+import { localIn, type Projection, STANDINGS, TRAITOR } from "./projections.ts";
 
 /** The image of a class whose orbit was too large to enumerate. */
 export const UNKNOWN_IMAGE = -1;
@@ -61,21 +61,27 @@ export class ObservedClasses {
   }
 
   classOf(at: number, input: number): number {
-    if (!this.#ofInput[at]!.has(input)) {
-      const orbit = this.#orbitOf(at, input);
-      if (orbit === null) return this.#intern({ at, input, images: [] }, null);
-      const classes = this.#namesOf(orbit).map((name, one) => this.#intern(orbit[one]!, name));
-      const placement: number[] = [];
-      const isAnonymous = orbit.every(
-        ({ at }, one) => (placement[at] ??= classes[one]!) === classes[one],
-      );
-      for (const [one, member] of orbit.entries()) {
-        this.placements[member.at]![classes[one]!] = isAnonymous ? placement : null;
-        for (const [generator, image] of member.images.entries())
-          this.images[generator]![member.at]![classes[one]!] = classes[image]!;
-      }
+    const known = this.#ofInput[at]!;
+    // An orbit that has been observed is like that of any input with the same values read.
+    const { isGroupSmall } = this.#symmetry.verification;
+    const first = isGroupSmall ? this.#projections[at]!.firstLike(input) : input;
+    return known.get(input) ?? known.get(first) ?? this.#classify(at, input);
+  }
+
+  #classify(at: number, input: number): number {
+    const orbit = this.#orbitOf(at, input);
+    if (orbit === null) return this.#intern({ at, input, images: [] }, null);
+    const classes = this.#namesOf(orbit).map((name, one) => this.#intern(orbit[one]!, name));
+    const placement: number[] = [];
+    const isAnonymous = orbit.every(
+      ({ at }, one) => (placement[at] ??= classes[one]!) === classes[one],
+    );
+    for (const [one, member] of orbit.entries()) {
+      this.placements[member.at]![classes[one]!] = isAnonymous ? placement : null;
+      for (const [generator, image] of member.images.entries())
+        this.images[generator]![member.at]![classes[one]!] = classes[image]!;
     }
-    return this.#ofInput[at]!.get(input)!;
+    return classes[0]!;
   }
 
   /** Enumerates the orbit of an input; null if it is too large. */
@@ -137,6 +143,6 @@ export class ObservedClasses {
 const imageOf = (images: Images, column: number, input: number): number => {
   if (column >= images.permutation.length) return images.historyOf(input);
   if (input === TRAITOR) return TRAITOR;
-  const local = images.localOf(column, Math.floor(input / STANDINGS) - 1);
+  const local = images.localOf(column, localIn(input));
   return STANDINGS * (local + 1) + (input % STANDINGS);
 };

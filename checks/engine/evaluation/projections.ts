@@ -5,8 +5,11 @@ import type {
   Observed,
   Standing,
 } from "../../../models/language/protocol.ts";
+import { cached, range } from "../../base/collections.ts";
 import { attempt, type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import { grown } from "../../base/memory/byte-table.ts";
+import { FieldClasses, FieldReads, trackingReads } from "../../base/memory/field-reads.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import {
   evaluateOnce,
@@ -32,8 +35,15 @@ export class Projection {
   readonly #numbers = new Map<string, number>();
   #absent: number | null = null;
   readonly #find: (number: number) => number;
+  /** The first input that agrees with a given one in all that the observation has read so far. */
+  readonly firstLike: (input: number) => number;
 
-  constructor(column: number, find: (projection: Projection, number: number) => number) {
+  constructor(
+    column: number,
+    find: (projection: Projection, number: number) => number,
+    firstLike = (input: number): number => input,
+  ) {
+    this.firstLike = firstLike;
     this.column = column;
     this.#find = (number) => find(this, number);
   }
@@ -55,11 +65,11 @@ export class Projection {
 
   /**
    * Interns an observed value. Calls `look` twice, to detect nondeterminism.
+   * @param first the result of the first call, if that has been made.
    * @throws InvalidModel if `look` is nondeterministic, or its value has no unique serialisation.
    */
-  observe(look: () => Observed, place: DefectLocation): number {
-    const id = this.#intern(readBy(look, place));
-    if (id === this.#intern(readBy(look, place))) return id;
+  observe(look: () => Observed, place: DefectLocation, first = readBy(look, place)): number {
+    if (first.text === readBy(look, place).text) return this.#intern(first);
     throw notDeterministic(place, "calls");
   }
 
@@ -99,9 +109,16 @@ export const projectObservation = (
   const { nodes } = tables.instance;
   const seen = nodes.filter(({ role }) => observation[role] !== undefined);
   const history = observation["history"];
+  const readsOf = cached((_role: string) => new FieldReads());
   const projections = [
     ...seen.map(({ index, role }) =>
-      nodeProjection(tables, index, observation[role] as ObserveFunction, isByStanding),
+      nodeProjection(
+        tables,
+        index,
+        observation[role] as ObserveFunction,
+        isByStanding,
+        readsOf(role),
+      ),
     ),
     ...(history === undefined ? [] : [historyProjection(tables, history as ObserveFunction)]),
   ];
@@ -162,51 +179,75 @@ export const standingOf = (tables: Tables, node: number, cell: number): number =
   return STANDINGS * (cells.local(cell) + 1) + (cells.isUp(cell) ? 2 : 0) + (inboxEmpty ? 1 : 0);
 };
 
-/** What properties see of one node: a memoised function of its state, `up` and `inboxEmpty`. */
+/**
+ * What properties see of one node: a function of its state, `up` and `inboxEmpty`, memoised by the
+ * fields that it reads.
+ * @param reads those fields, of this node or another of its role.
+ */
 export const nodeProjection = (
   tables: Tables,
   index: number,
   look: ObserveFunction,
   isByStanding = false,
+  reads = new FieldReads(),
 ): Projection => {
   const node = tables.instance.nodes[index]!;
+  const place = { rule: `observation of ${node.role}` };
+  const classes = new FieldClasses(tables.steps.records[index]!, reads);
+  const firsts = new PairMap();
+  const firstLike = (standing: number): number =>
+    standing === TRAITOR
+      ? standing
+      : firsts.intern(classes.classOf(localIn(standing)), standing % STANDINGS, standing);
   /** Memo: `standingOf` -> id of the observed value. */
-  const known = new Projection(index, (_, standing) => observe(standing));
-  const projection: Projection = new Projection(index, (_, number) =>
-    known.idOf(isByStanding ? number : standingOf(tables, index, number)),
-  );
-  const observe = (standing: number): number => {
+  const known: Projection = new Projection(index, (_, standing) => {
     if (standing === TRAITOR) return projection.absent();
-    const local = Math.floor(standing / STANDINGS) - 1;
-    const [up, inboxEmpty] = [(standing & 2) !== 0, (standing & 1) !== 0];
-    const place = { rule: `observation of ${node.role}` };
-    const state = tables.steps.state(index, local);
-    let readsInbox = false;
-    const lookWith = (isEmpty: boolean) => (): Observed => {
-      const context: Context & Standing = guardedContext({
+    const id = known.ids[firstLike(standing)] ?? -1;
+    return id >= 0 ? id : observe(standing);
+  });
+  const projection: Projection = new Projection(
+    index,
+    (_, number) => known.idOf(isByStanding ? number : standingOf(tables, index, number)),
+    isByStanding ? firstLike : undefined,
+  );
+  let readsInbox = false;
+  const contexts = range(STANDINGS).map((bits): Context & Standing =>
+    Object.freeze(
+      guardedContext({
         ...node.context,
-        up,
+        up: (bits & 2) !== 0,
         get inboxEmpty(): boolean {
           readsInbox = true;
-          return isEmpty;
+          return (bits & 1) !== 0;
         },
-      });
-      return look(state, context);
-    };
-    const id = projection.observe(lookWith(inboxEmpty), place);
+      }),
+    ),
+  );
+  const observe = (standing: number): number => {
+    const [state, bits] = [tables.steps.state(index, localIn(standing)), standing % STANDINGS];
+    const seen = (as: number): Seen =>
+      trackingReads([reads], (watch) =>
+        readBy(() => look(watch(state, reads), contexts[as]!), place),
+      );
+    const id = projection.observe(() => look(state, contexts[bits]!), place, seen(bits));
     if (readsInbox && !tables.observed.dependsOnInbox) {
-      const other = attempt(() => readBy(lookWith(!inboxEmpty), place).text);
+      const other = attempt(() => seen(bits ^ 1).text);
       tables.observed.dependsOnInbox = other !== textOf(projection.values[id]!);
     }
+    readsInbox = false;
     return id;
   };
   return projection;
 };
 
+/** The local state in a result of `standingOf`. */
+export const localIn = (standing: number): number => Math.floor(standing / STANDINGS) - 1;
+
 const historyProjection = (tables: Tables, look: ObserveFunction): Projection => {
   const { instance, history } = tables;
   const place = { rule: "observation of history" };
-  return new Projection(instance.nodes.length + 1, (projection, number) =>
-    projection.observe(() => look(history.value(number), instance.setting), place),
-  );
+  return new Projection(instance.nodes.length + 1, (projection, number) => {
+    const value = history.value(number);
+    return projection.observe(() => look(value, instance.setting), place);
+  });
 };

@@ -1,13 +1,16 @@
 /**
  * The history variable: ghost state that is updated at each step, and that only properties read.
- * The model's update functions are pure, so they are memoised.
+ * The model's update functions are pure, so they are memoised, by what they read of a step.
  */
 import type { Recorder } from "../../../models/language/protocol.ts";
+import { cached } from "../../base/collections.ts";
 import { type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
+import { type ReadThrough, trackingReads } from "../../base/memory/field-reads.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { callModel, insideSchema } from "../../model/apply.ts";
+import { sharingFields } from "../../model/fields.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { JointStep } from "../../model/instance/joint-steps.ts";
@@ -19,6 +22,7 @@ import {
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
 import type { JointEffect } from "./joint-memo.ts";
+import { RecordedClasses } from "./recorded-classes.ts";
 import { EvenSample } from "./sample.ts";
 import type { StepMemo } from "./steps.ts";
 
@@ -29,6 +33,9 @@ const KEPT_RECORDINGS = 2 ** 14;
 interface Recording {
   readonly place: DefectLocation;
   readonly record: (past: object) => object;
+  /** How its records are watched, and as of which version of the reads. */
+  readonly watch: ReadThrough;
+  readonly version: number;
 }
 
 /** Interns history values; id 0 is the initial value, and the only one if nothing is recorded. */
@@ -37,7 +44,7 @@ export class HistoryMemo implements Journalled {
   onEntry: Journalled["onEntry"] = null;
   /**
    * Called when an update of the history variable is first memoised, with the id of the old value,
-   * the step, and the id of the new value.
+   * the step, and the id of the new value; but for only one step of each class.
    */
   onInput: ((history: number, step: number | JointEffect, next: number) => void) | null = null;
   readonly #instance: Instance;
@@ -52,6 +59,13 @@ export class HistoryMemo implements Journalled {
   /** Cache by step, since a step is recorded on many values of the history variable. */
   readonly #recordings = new Map<number, Recording>();
   readonly #next = new PairMap();
+  readonly #classes: RecordedClasses;
+  /** Memo: (history variable's id, class of a step) -> its next id. */
+  readonly #nextOfClass = new PairMap();
+  /** The version of the classes for which that memo has all of `#next`; -1 after a restore. */
+  #grouped = 0;
+  /** By node, the decoder of states before a step, which share no object with those after it. */
+  readonly #earlier = cached((node: number) => sharingFields(this.#instance.nodes[node]!.state));
   /** Memo: (history variable's id, effect of a multi-node step) -> its next id. */
   readonly #nextJoint = new PairMap();
   /** Memo of whether each rule has a recorder. */
@@ -66,7 +80,8 @@ export class HistoryMemo implements Journalled {
   constructor(instance: Instance, steps: StepMemo, kept: boolean) {
     this.#instance = instance;
     this.#steps = steps;
-    this.#codec = kept ? instance.history : null;
+    this.#codec = kept && instance.history !== null ? sharingFields(instance.history) : null;
+    this.#classes = new RecordedClasses(instance, steps);
     this.#isJoint = new Set(
       kept ? instance.joint.filter((step) => isJointStepRecorded(instance, step)) : [],
     );
@@ -131,14 +146,43 @@ export class HistoryMemo implements Journalled {
   }
 
   #memoise(history: number, step: number): number {
-    const next = this.#record(history, step);
-    if (this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
+    if (this.#grouped < 0) this.#learnReads();
+    const known = this.#nextOfClass.get(history, this.#classes.classOf(step));
+    const next = known >= 0 ? known : this.#record(history, step);
+    if (known < 0 && this.#steps.repeats.takesNext(true)) this.#expectSame(history, step, next);
     this.#add(history, step, next);
-    this.onInput?.(history, step, next);
+    if (this.#grouped !== this.#classes.version)
+      for (const first of this.#regroup()) this.onInput?.(...first, this.#next.get(...first));
+    else if (this.#isFirst(history, step, next)) this.onInput?.(history, step, next);
     return next;
   }
 
+  /** Memoises an update for the class of its step. Returns whether it is the first. */
+  #isFirst(history: number, step: number, next: number): boolean {
+    const group = this.#classes.classOf(step);
+    if (this.#nextOfClass.get(history, group) >= 0) return false;
+    this.#nextOfClass.set(history, group, next);
+    return true;
+  }
+
+  /** Memoises all updates for the new classes of their steps. Returns the first of each. */
+  #regroup(): readonly (readonly [number, number])[] {
+    this.#grouped = this.#classes.version;
+    return [...this.#next.keys()].filter((input) =>
+      this.#isFirst(...input, this.#next.get(...input)),
+    );
+  }
+
+  /** Finds out again what the restored updates have read. */
+  #learnReads(): void {
+    for (const [history, step] of this.#next.keys())
+      if (this.#nextOfClass.get(history, this.#classes.classOf(step)) < 0)
+        this.#isFirst(history, step, this.#record(history, step));
+    this.#regroup();
+  }
+
   restore([history, step, next]: MemoEntry): void {
+    this.#grouped = -1;
     this.#add(history!, step!, next!);
   }
 
@@ -172,31 +216,40 @@ export class HistoryMemo implements Journalled {
   }
 
   #record(history: number, step: number): number {
-    const { place, record } = this.#recordings.get(step) ?? this.#bind(step);
-    return this.#derive(history, place, record);
+    return trackingReads(this.#classes.reads, (watch) => {
+      const known = this.#recordings.get(step);
+      const isCurrent = known?.watch === watch && known.version === this.#classes.version;
+      const { place, record } = isCurrent ? known : this.#bind(step, watch);
+      return this.#derive(history, place, record);
+    });
   }
 
-  #bind(step: number): Recording {
-    const node = this.#instance.nodes[this.#steps.node(step)]!;
+  #bind(step: number, watch: ReadThrough): Recording {
+    const [steps, classes] = [this.#steps, this.#classes];
+    const node = this.#instance.nodes[steps.node(step)]!;
     const { name, tag, recorder } = this.#recorder(step);
-    const event = this.#steps.value(node, this.#steps.event(step));
-    const before = this.#steps.state(node.index, this.#steps.before(step));
-    const after = this.#steps.state(node.index, this.#steps.after(step));
-    const record = recording(recorder!, { node, tag, event, before, after });
-    const bound = { place: { rule: `history.${name}` }, record };
+    const event = watch(steps.value(node, steps.event(step)), classes.event);
+    const before = watch(this.#stateBefore(node.index, steps.before(step)), classes.before);
+    const after = watch(steps.state(node.index, steps.after(step)), classes.after);
+    const change = { node, tag, event, before, after };
+    const record = recording(recorder!, change, () => classes.event.noteWhole());
+    const bound = { place: { rule: `history.${name}` }, record, watch, version: classes.version };
     if (this.#recordings.size === KEPT_RECORDINGS) this.#recordings.clear();
     this.#recordings.set(step, bound);
     return bound;
   }
 
+  #stateBefore(node: number, local: number): object {
+    return deepFreeze(this.#earlier(node).decode(this.#steps.stateBytes(node, local)) as object);
+  }
+
   #recordJointly(history: number, { step, before, after }: JointEffect): number {
     const place = { rule: `history.${step.name}` };
-    const [earlier, later] = [before, after].map((locals) =>
-      step.nodes.map((node, at) => this.#steps.state(node, locals[at]!)),
-    );
+    const earlier = step.nodes.map((node, at) => this.#stateBefore(node, before[at]!));
+    const later = step.nodes.map((node, at) => this.#steps.state(node, after[at]!));
     const record = (): number =>
       this.#derive(history, place, (past) =>
-        recordJointStep(this.#instance, past, { step, before: earlier!, after: later! }),
+        recordJointStep(this.#instance, past, { step, before: earlier, after: later }),
       );
     const next = record();
     if (this.#steps.repeats.takesNext(true) && next !== record())

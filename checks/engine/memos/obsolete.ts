@@ -132,19 +132,14 @@ export class ObsoleteMessages implements Journalled {
     const { obsolete, rule, name } = message;
     if (obsolete === null) return [];
     const { envelopes, steps } = this.#sources;
-    const results = new FieldMemo(
-      (local) => steps.state(node.index, local),
-      (envelope) => envelopes.event(envelope),
-      print,
-      (state, event) => {
-        const place = { rule: `obsolete.${name}`, event: () => `${message.tag} ${print(event)}` };
-        const isObsolete = callModel(() => obsolete(state, event, node.context), place);
-        if (!isObsolete) return "matters";
-        this.hasDropped = true;
-        const result = applyRule(rule, state, event, node.context, { ...place, rule: name });
-        return result === null ? "obsolete" : "taken";
-      },
-    );
+    const results = new FieldMemo(steps.records[node.index]!, envelopes.events, (state, event) => {
+      const place = { rule: `obsolete.${name}`, event: () => `${message.tag} ${print(event)}` };
+      const isObsolete = callModel(() => obsolete(state, event, node.context), place);
+      if (!isObsolete) return "matters";
+      this.hasDropped = true;
+      const result = applyRule(rule, state, event, node.context, { ...place, rule: name });
+      return result === null ? "obsolete" : "taken";
+    });
     return [{ node, tag, results }];
   }
 

@@ -4,16 +4,16 @@
  * again after the search.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { areEqual } from "../../base/collections.ts";
+import { areEqual, cached } from "../../base/collections.ts";
 import { type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
+import { type Records, recordsOf } from "../../base/memory/field-reads.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { RejectionCache } from "../../base/memory/rejection-cache.ts";
 import {
   type AnyRule,
   applyRule,
-  callModel,
   type Handler,
   insideSchema,
   type RuleResult,
@@ -26,8 +26,10 @@ import {
   isInterruptible,
   NO_FILE_USE,
 } from "../../model/faults/file-crashes.ts";
+import { fieldNumbererOf, sharingFields } from "../../model/fields.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance, Node } from "../../model/instance.ts";
+import type { Codec } from "../../model/schema/codec.ts";
 import { print } from "../../model/schema/print.ts";
 import { envelopesOf } from "../../model/sends.ts";
 import type { EnvelopeTable } from "../../semantics/network/envelopes.ts";
@@ -39,7 +41,7 @@ import { charge, RULE_COST } from "./work-meter.ts";
 /** The capacity of each node's cache of decoded local states. */
 const KEPT_STATES = 1 << 12;
 
-/** In a journal entry, in place of the next state: the rejection of a lie was generalised. */
+/** In a journal entry, in place of the next state: a rejection was generalised. */
 const GENERALISED = -2;
 
 export interface StepSources {
@@ -53,9 +55,12 @@ export class StepMemo implements Journalled {
   onEntry: Journalled["onEntry"] = null;
   /** Called whenever a rule's result is memoised for a new local state and event. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
+  /** The local states of each node. */
+  readonly records: readonly Records[];
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
   readonly #locals: readonly ByteTable[];
+  readonly #codecs: readonly Codec[];
   readonly #memo: readonly PairMap[];
   readonly #nodes: number[] = [];
   readonly #before: number[] = [];
@@ -68,8 +73,8 @@ export class StepMemo implements Journalled {
   readonly repeats = new Repeats();
   readonly #sample = new EvenSample<SampledCall>();
   readonly coverage: CoverageCounts;
-  /** Memos of the forged messages that rules reject, by node and message type. */
-  readonly #declined: readonly RejectionCache[][];
+  /** By node: the events that its rules reject, by the fields that they have read. */
+  readonly #declined: readonly RejectionCache[];
   readonly #values: readonly Map<number, object>[];
   readonly #fileUses = new Map<number, InternedFileUse>();
 
@@ -79,8 +84,30 @@ export class StepMemo implements Journalled {
     this.coverage = new CoverageCounts(instance);
     this.#locals = instance.nodes.map(() => new ByteTable());
     this.#memo = instance.nodes.map(() => new PairMap());
-    this.#declined = instance.nodes.map(() => []);
+    this.#codecs = instance.nodes.map(({ state }) => sharingFields(state));
     this.#values = instance.nodes.map(() => new Map());
+    this.records = instance.nodes.map(({ index, state }) => {
+      const numberField = fieldNumbererOf(state);
+      return recordsOf(
+        (local) => this.state(index, local),
+        (local, name) => numberField(this.stateBytes(index, local), name),
+      );
+    });
+    this.#declined = instance.nodes.map((node) => this.#rejectionsOf(node));
+  }
+
+  /** The messages of one type share a rule; each other event has its own. */
+  #rejectionsOf(node: Node): RejectionCache {
+    const { events, tag } = this.#envelopes;
+    const field = cached((name: string) => {
+      const numbers = events.field(name);
+      return (event: number) => ((event & 1) === 0 ? numbers(event >> 1) : 0);
+    });
+    return new RejectionCache(
+      this.records[node.index]!,
+      { value: (event) => this.value(node, event), field },
+      (event) => ((event & 1) === 0 ? messageEvent(tag(event >> 1)) : event),
+    );
   }
 
   get size(): number {
@@ -102,8 +129,11 @@ export class StepMemo implements Journalled {
    */
   step(node: number, local: number, event: number): number {
     const known = this.#memo[node]!.get(local, event);
-    if (known >= 0) return known - 1;
-    const step = this.#run(this.#instance.nodes[node]!, local, event);
+    return known >= 0 ? known - 1 : this.#derive(node, local, event, !this.#instance.inRounds);
+  }
+
+  #derive(node: number, local: number, event: number, generalises: boolean): number {
+    const step = this.#run(this.#instance.nodes[node]!, local, event, generalises);
     this.#memoise(node, local, event, step);
     this.onInput?.(node, local, event);
     return step;
@@ -118,8 +148,7 @@ export class StepMemo implements Journalled {
   restore(entry: MemoEntry): void {
     const [index, local, event, after] = entry as readonly [number, number, number, number];
     const node = this.#instance.nodes[index]!;
-    if (after === GENERALISED)
-      return this.#declinedBy(node, this.#envelopes.tag(event >> 1)).add(local, event >> 1);
+    if (after === GENERALISED) return void this.#generalise(node, local, event);
     const run = after === NONE ? null : { after, sends: entry.slice(4) };
     this.#memoise(index, local, event, this.#add(node, local, event, run));
   }
@@ -131,35 +160,12 @@ export class StepMemo implements Journalled {
 
   /**
    * Like `step`, for a message that traitors forge. There are very many, and rules reject most
-   * after reading a few fields, so rejections are memoised by the fields that were read.
+   * after reading a few fields, so rejections are generalised in rounds too.
    */
   stepOnLie(node: number, local: number, envelope: number): number {
     const event = messageEvent(envelope);
     const known = this.#memo[node]!.get(local, event);
-    if (known >= 0) return known - 1;
-    const declined = this.#declinedBy(this.#instance.nodes[node]!, this.#envelopes.tag(envelope));
-    if (declined.has(local, envelope)) {
-      const { name } = this.handler(this.#instance.nodes[node]!, event);
-      this.coverage.declines(this.coverage.rule(name));
-      this.#memoise(node, local, event, NONE);
-      this.onInput?.(node, local, event);
-      return NONE;
-    }
-    const step = this.step(node, local, event);
-    if (step !== NONE) return step;
-    declined.add(local, envelope);
-    this.onEntry?.([node, local, event, GENERALISED]);
-    return NONE;
-  }
-
-  #declinedBy(node: Node, tag: number): RejectionCache {
-    const known = this.#declined[node.index]!;
-    const { rule, name } = node.receives[tag]!;
-    return (known[tag] ??= new RejectionCache(
-      [(local) => this.state(node.index, local), this.#envelopes.event.bind(this.#envelopes)],
-      print,
-      (state, event) => callModel(() => rule(state, event, node.context), { rule: name }),
-    ));
+    return known >= 0 ? known - 1 : this.#derive(node, local, event, true);
   }
 
   /**
@@ -168,7 +174,7 @@ export class StepMemo implements Journalled {
   stepUncached(node: number, local: number, event: number): number {
     const known = this.#memo[node]!.get(local, event);
     if (known >= 0) return known - 1;
-    const step = this.#run(this.#instance.nodes[node]!, local, event);
+    const step = this.#run(this.#instance.nodes[node]!, local, event, !this.#instance.inRounds);
     if (step !== NONE) this.#memoise(node, local, event, step);
     return step;
   }
@@ -180,7 +186,7 @@ export class StepMemo implements Journalled {
 
   /** Interns a local state, and returns its id. @throws OutsideSchema */
   internState(node: number, state: unknown): number {
-    return this.#locals[node]!.intern(this.#instance.nodes[node]!.state.encode(state));
+    return this.#locals[node]!.intern(this.#codecs[node]!.encode(state));
   }
 
   /** Interns a local state by its canonical bytes. */
@@ -235,7 +241,7 @@ export class StepMemo implements Journalled {
     const known = values.get(local);
     if (known !== undefined) return known;
     const bytes = this.stateBytes(node, local);
-    const value = deepFreeze(this.#instance.nodes[node]!.state.decode(bytes) as object);
+    const value = deepFreeze(this.#codecs[node]!.decode(bytes) as object);
     if (values.size === KEPT_STATES) values.clear();
     values.set(local, value);
     return value;
@@ -275,19 +281,34 @@ export class StepMemo implements Journalled {
     }
   }
 
-  #run(node: Node, local: number, event: number): number {
+  /** @param generalises whether a rejection stands for all inputs with the same values read. */
+  #run(node: Node, local: number, event: number, generalises: boolean): number {
+    if (generalises && this.#declined[node.index]!.has(local, event)) {
+      charge(1);
+      return this.#add(node, local, event, null);
+    }
     charge(RULE_COST);
     const place = this.#placeOf(node, event);
     const { rule: call } = this.handler(node, event);
     const result = this.#call(call, node, local, event, place);
     const run = this.#interned(node, event, result, place);
-    if (this.repeats.takesNext(this.#instance.inRounds)) {
-      // The repeated call skips validation and encoding of its result, which dominate the cost.
-      const again = this.#call(uncheckedOf(call), node, local, event, place);
-      if (!equal(result, again))
-        this.#expectSame(node, run, this.#interned(node, event, again, place), place);
-    }
+    const isRepeated = this.repeats.takesNext(this.#instance.inRounds);
+    let again = generalises && result === null ? this.#generalise(node, local, event) : undefined;
+    // The repeated call skips validation and encoding of its result, which dominate the cost.
+    if (again === undefined && isRepeated)
+      again = this.#call(uncheckedOf(call), node, local, event, place);
+    if (again !== undefined && !equal(result, again))
+      this.#expectSame(node, run, this.#interned(node, event, again, place), place);
     return this.#add(node, local, event, run);
+  }
+
+  /** Repeats a call that has returned null, to see what it reads; undefined if that fails. */
+  #generalise(node: Node, local: number, event: number): RuleResult | undefined {
+    const [{ rule }, place] = [this.handler(node, event), this.#placeOf(node, event)];
+    this.onEntry?.([node.index, local, event, GENERALISED]);
+    return this.#declined[node.index]!.call(local, event, (state, value) =>
+      applyRule(uncheckedOf(rule), state, value, node.context, place),
+    );
   }
 
   /** Numbers the result of a rule as a step, or returns `NONE` if the rule is disabled. */

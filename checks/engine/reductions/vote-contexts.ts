@@ -10,7 +10,6 @@ import { RejectionCache } from "../../base/memory/rejection-cache.ts";
 import { callModel } from "../../model/apply.ts";
 import type { Node } from "../../model/instance.ts";
 import { messageEvent } from "../../semantics/network/events.ts";
-import { print } from "../../model/schema/print.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { NotReducible } from "../../model/reductions.ts";
 
@@ -41,8 +40,8 @@ export class VoteContexts {
   readonly #tried = new Map<number, number[]>();
   /** All messages to the node that may become obsolete. */
   readonly #perishable: readonly number[];
-  /** For each message type, the messages that the rule rejects without reading any votes. */
-  readonly #ignored: readonly RejectionCache[];
+  /** The messages that rules reject without reading any votes. */
+  readonly #ignored: RejectionCache;
 
   constructor(tables: Tables, node: Node) {
     const { cells, voteGroups, steps, envelopes } = tables;
@@ -68,17 +67,7 @@ export class VoteContexts {
       (one) =>
         envelopes.receiver(one) === node.index && node.receives[envelopes.tag(one)]?.obsolete,
     );
-    this.#ignored = node.receives.map(
-      ({ rule, name }) =>
-        new RejectionCache(
-          [(local) => steps.state(node.index, local), (envelope) => envelopes.event(envelope)],
-          print,
-          (state, event) => {
-            const call = () => rule(this.#sealed(state), event, node.context);
-            if (callModel(call, { rule: name }) !== null) throw SEALED;
-          },
-        ),
-    );
+    this.#ignored = new RejectionCache(steps.records[node.index]!, envelopes.events, envelopes.tag);
   }
 
   /** Returns every set of votes that the node's inbox held in a given local state. */
@@ -129,9 +118,11 @@ export class VoteContexts {
   }
 
   #isIgnored(local: number, envelope: number): boolean {
-    const ignored = this.#ignored[this.#tables.envelopes.tag(envelope)]!;
-    if (!ignored.has(local, envelope)) ignored.add(local, envelope);
-    return ignored.has(local, envelope);
+    if (this.#ignored.has(local, envelope)) return true;
+    const { rule, name } = this.#tables.envelopes.type(envelope);
+    const call = (state: object, event: object) =>
+      callModel(() => rule(this.#sealed(state), event, this.#node.context), { rule: name });
+    return this.#ignored.call(local, envelope, call) === null;
   }
 
   /** Wraps a state in a proxy that throws when a set of votes is read. */

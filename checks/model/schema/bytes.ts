@@ -17,10 +17,24 @@ export const widthOf = (count: number): number => {
 export class Output {
   bytes = new Uint8Array(256);
   at = 0;
+  /** The views that `written` has returned, by length: making one takes longer than encoding. */
+  #views: Uint8Array[] = [];
 
   byte(value: number): void {
-    if (this.at >= this.bytes.length) this.bytes = grown(this.bytes, this.at + 1);
+    if (this.at >= this.bytes.length) this.reserve(1);
     this.bytes[this.at++] = value;
+  }
+
+  /** Makes room for `count` more bytes. */
+  reserve(count: number): void {
+    if (this.at + count <= this.bytes.length) return;
+    this.bytes = grown(this.bytes, this.at + count);
+    this.#views = [];
+  }
+
+  /** A view of the bytes written so far. */
+  written(): Uint8Array {
+    return (this.#views[this.at] ??= this.bytes.subarray(0, this.at));
   }
 
   /** Writes a non-negative integer in big-endian order, in `width` bytes (at most 7). */

@@ -3,14 +3,16 @@
  * their fields, set members or map entries. State identity depends on this.
  */
 import { ByteReader, Output } from "./bytes.ts";
-import { decoderOf } from "./decoder.ts";
-import { encoderOf } from "./encoder.ts";
+import { type Decoder, decoderOf } from "./decoder.ts";
+import { encoderOf, type Write } from "./encoder.ts";
 import { assertMatches } from "./explain.ts";
 import { holdsNode } from "./map-leaves.ts";
 import { permuterOf, type Permute } from "./permuter.ts";
-import { partsOf, type Shape } from "./shape.ts";
+import { type Field, partsOf, type Shape } from "./shape.ts";
 
 export interface Codec {
+  readonly shape: Shape;
+  readonly nodes: readonly string[];
   /**
    * Returns a value's canonical bytes, as a view that the next call overwrites.
    * @throws OutsideSchema
@@ -27,21 +29,33 @@ export interface Codec {
   readonly permuted: (bytes: Uint8Array, to: readonly number[]) => Uint8Array;
 }
 
-export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
-  const write = encoderOf(shape, nodes);
-  const read = decoderOf(shape, nodes);
+export interface FieldCodec {
+  readonly read: Decoder;
+  readonly write: Write;
+}
+
+/** @param ofField replaces the codecs of the outermost record's fields. */
+export const codecOf = (
+  shape: Shape,
+  nodes: readonly string[],
+  ofField?: (field: Field) => FieldCodec,
+): Codec => {
+  const write = encoderOf(shape, nodes, ofField && ((field) => ofField(field).write));
+  const read = decoderOf(shape, nodes, ofField && ((field) => ofField(field).read));
   const out = new Output();
   const input = new ByteReader();
   let permute: Permute | null = null;
   const mayReject = refinesNodes(shape);
   const codec: Codec = {
+    shape,
+    nodes,
     encode(value) {
       out.at = 0;
       if (!write(value, out)) {
         assertMatches(shape, nodes, value);
         throw new Error("the encoder rejects a value that the validator accepts");
       }
-      return out.bytes.subarray(0, out.at);
+      return out.written();
     },
     decode(bytes) {
       input.bytes = bytes;
@@ -54,7 +68,7 @@ export const codecOf = (shape: Shape, nodes: readonly string[]): Codec => {
       input.bytes = out.bytes;
       input.at = 0;
       (permute ??= permuterOf(shape, nodes))(input, to);
-      const image = out.bytes.subarray(0, out.at);
+      const image = out.written();
       return mayReject ? codec.encode(codec.decode(image)) : image;
     },
   };

@@ -4,7 +4,12 @@ import type { Field, Shape } from "./shape.ts";
 
 export type Decoder = (input: ByteReader) => unknown;
 
-export const decoderOf = (shape: Shape, nodes: readonly string[]): Decoder => {
+/** @param ofField makes the decoders of the outermost record's fields. */
+export const decoderOf = (
+  shape: Shape,
+  nodes: readonly string[],
+  ofField = (field: Field): Decoder => decoderOf(field.shape, nodes),
+): Decoder => {
   const decoder = (inner: Shape): Decoder => decoderOf(inner, nodes);
   switch (shape.kind) {
     case "literal":
@@ -20,7 +25,7 @@ export const decoderOf = (shape: Shape, nodes: readonly string[]): Decoder => {
     case "string":
       return (input) => input.text();
     case "struct":
-      return struct(shape.fields, decoder);
+      return struct(shape.fields, shape.fields.map(ofField));
     case "tuple": {
       const items = shape.items.map(decoder);
       return (input) => items.map((read) => read(input));
@@ -33,11 +38,11 @@ export const decoderOf = (shape: Shape, nodes: readonly string[]): Decoder => {
       return map(shape, decoder(shape.key), decoder(shape.value));
     case "union": {
       const width = widthOf(shape.members.length);
-      const members = shape.members.map(decoder);
+      const members = shape.members.map((member) => decoderOf(member, nodes, ofField));
       return (input) => members[input.number(width)]!(input);
     }
     case "refined":
-      return decoder(shape.of);
+      return decoderOf(shape.of, nodes, ofField);
   }
 };
 
@@ -53,8 +58,7 @@ const whole = (min: number, max: number): Decoder => {
   return width === 1 ? (input) => min + input.byte() : (input) => min + input.number(width);
 };
 
-const struct = (fields: readonly Field[], decoder: (shape: Shape) => Decoder): Decoder => {
-  const decoders = fields.map(({ shape }) => decoder(shape));
+const struct = (fields: readonly Field[], decoders: readonly Decoder[]): Decoder => {
   const names = fields.map(({ name }) => name);
   const optional = fields.map((field) => field.optional);
   return (input) => {

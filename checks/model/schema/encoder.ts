@@ -9,8 +9,13 @@ import { type Field, isPlainObject, type Shape } from "./shape.ts";
 /**
  * Compiles an encoder. It returns false, leaving garbage output, for a value that violates the
  * schema.
+ * @param ofField makes the encoders of the outermost record's fields.
  */
-export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
+export const encoderOf = (
+  shape: Shape,
+  nodes: readonly string[],
+  ofField = (field: Field): Write => encoderOf(field.shape, nodes),
+): Write => {
   const encoder = (inner: Shape): Write => encoderOf(inner, nodes);
   switch (shape.kind) {
     case "literal":
@@ -30,7 +35,7 @@ export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
         return true;
       };
     case "struct":
-      return struct(shape.fields, encoder);
+      return struct(shape.fields, shape.fields.map(ofField));
     case "tuple":
       return tuple(shape.items.map(encoder));
     case "list":
@@ -44,9 +49,13 @@ export const encoderOf = (shape: Shape, nodes: readonly string[]): Write => {
         ? record(encoder(shape.key), encoder(shape.value))
         : map(shape, encoder(shape.key), encoder(shape.value));
     case "union":
-      return union(shape.members, nodes);
+      refuseAmbiguity(shape.members, nodes);
+      return union(
+        shape.members,
+        shape.members.map((member) => encoderOf(member, nodes, ofField)),
+      );
     case "refined": {
-      const write = encoder(shape.of);
+      const write = encoderOf(shape.of, nodes, ofField);
       return (value, out) => write(value, out) && shape.holds(value);
     }
   }
@@ -90,8 +99,7 @@ const wide =
     return true;
   };
 
-const struct = (fields: readonly Field[], encoder: (shape: Shape) => Write): Write => {
-  const encoders = fields.map(({ shape }) => encoder(shape));
+const struct = (fields: readonly Field[], encoders: readonly Write[]): Write => {
   const names = fields.map(({ name }) => name);
   const optional = fields.map((field) => field.optional);
   return (value, out) => {
@@ -160,9 +168,7 @@ const entry =
   (pair, out) =>
     Array.isArray(pair) && key(pair[0], out) && item(pair[1], out);
 
-const union = (members: readonly Shape[], nodes: readonly string[]): Write => {
-  const encoders = members.map((member) => encoderOf(member, nodes));
-  refuseAmbiguity(members, nodes);
+const union = (members: readonly Shape[], encoders: readonly Write[]): Write => {
   const width = widthOf(members.length);
   const choose = chooserOf(members, accepts);
   return (value, out) => {

@@ -3,15 +3,16 @@
  * several times faster than decoding, renaming and encoding, and does not validate the result.
  */
 import { type ByteReader, widthOf } from "./bytes.ts";
-import { decoderOf } from "./decoder.ts";
 import { holdsNode } from "./map-leaves.ts";
 import type { Shape } from "./shape.ts";
+import { skipperOf } from "./skipper.ts";
 
 /** Rewrites the value at the cursor, and moves past it. `to` maps a node's index to its image's. */
 export type Permute = (input: ByteReader, to: readonly number[]) => void;
 
 export const permuterOf = (shape: Shape, nodes: readonly string[]): Permute => {
   const permuter = (inner: Shape): Permute => permuterOf(inner, nodes);
+  if (!holdsNode(shape)) return skipperOf(shape, nodes);
   switch (shape.kind) {
     case "node":
       return node(widthOf(nodes.length));
@@ -26,7 +27,7 @@ export const permuterOf = (shape: Shape, nodes: readonly string[]): Permute => {
     case "list":
       return list(permuter(shape.item));
     case "set":
-      return (holdsNode(shape) ? sorted : list)(permuter(shape.item));
+      return sorted(permuter(shape.item));
     case "map":
       return (holdsNode(shape.key) ? sorted : list)(
         sequence([permuter(shape.key), permuter(shape.value)]),
@@ -41,7 +42,7 @@ export const permuterOf = (shape: Shape, nodes: readonly string[]): Permute => {
     case "literal":
     case "int":
     case "string":
-      return decoderOf(shape, nodes);
+      return skipperOf(shape, nodes);
   }
 };
 

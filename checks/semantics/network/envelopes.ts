@@ -3,9 +3,12 @@
  * define the canonical message order.
  */
 import type { NetworkKind } from "../../../models/language/protocol.ts";
+import { cached } from "../../base/collections.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
+import { recordsOf } from "../../base/memory/field-reads.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { End } from "../../model/faults/connections.ts";
+import { fieldNumbererOf } from "../../model/fields.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import type { Instance, MessageType } from "../../model/instance.ts";
 import type { Notice } from "../../model/instance/network-kinds.ts";
@@ -50,6 +53,7 @@ export class EnvelopeTable {
   readonly #lateTypes = new Map<MessageType, MessageType>();
   readonly #events: object[] = [];
   readonly #signed = new Map<number, SignedValue>();
+  readonly #numbererOf = cached(fieldNumbererOf);
   readonly #scale: number;
   #scratch = new Uint8Array(64);
 
@@ -150,11 +154,24 @@ export class EnvelopeTable {
     const known = this.#events[envelope];
     if (known !== undefined) return known;
     const from = this.#instance.nodes[this.sender(envelope)]!.id;
-    const round = this.#instance.inRounds ? { round: this.round(envelope) } : {};
-    const event = deepFreeze({ ...(this.payload(envelope) as object), from, ...round });
+    // A spread with further fields gives each event its own hidden class, which slows down rules.
+    const event = Object.assign(this.payload(envelope) as object, { from });
+    if (this.#instance.inRounds) Object.assign(event, { round: this.round(envelope) });
+    deepFreeze(event);
     if (envelope < MAX_CACHED_EVENTS) this.#events[envelope] = event;
     return event;
   }
+
+  /** The events of messages. The numbers of their fields are comparable within one type. */
+  readonly events = recordsOf(
+    (envelope) => this.event(envelope),
+    (envelope, name) => {
+      if (name === "from") return this.sender(envelope);
+      if (name === "round" && this.#instance.inRounds) return this.round(envelope);
+      const numberField = this.#numbererOf(this.type(envelope).payload);
+      return numberField(this.key(envelope).subarray(HEADER), name);
+    },
+  );
 
   /** Interns a message and returns its id. @throws OutsideSchema for an invalid payload. */
   intern = (sender: number, receiver: number, tag: number, payload: unknown, round = 0): number => {
@@ -239,7 +256,7 @@ export class EnvelopeTable {
     putShort(key, 6, round >>> 16);
     putShort(key, 8, round);
     key.set(bytes, HEADER);
-    const id = this.#known.intern(key.subarray(0, length));
+    const id = this.#known.intern(key, 0, length);
     if (id === this.#senders.length) {
       this.#senders.push(sender);
       this.#receivers.push(receiver);

@@ -61,6 +61,7 @@ const calling = model({
   },
   bugs: {},
 });
+type Change = { readonly self: string; readonly after: { readonly heard: ReadonlySet<string> } };
 const inSymmetric = { scenario: "alike" };
 
 describe("a symmetric scenario", () => {
@@ -106,6 +107,15 @@ describe("a symmetric scenario", () => {
     const reason = "node.Begin distinguishes node1 and node2";
     expect(fallbacks).toEqual([{ reduction: "symmetric", property: null, reason }]);
     expect(states).toBe((await check(partial, { scenario: "plain" })).states);
+  });
+
+  it.each([1, 2, 3])("detects a recorder that reads a field only at node%i", async (at) => {
+    const record = (history: object, _: unknown, { self, after }: Change) =>
+      self === `node${at}` && after.heard.size === 2 ? { first: self } : history;
+    const history = { initial: { first: null }, record: { node: record } };
+    const options = { ...inSymmetric, properties: ["somebody-is-first"], goOn: true };
+    const { fallbacks } = await check({ ...calling, history } as Model, options);
+    expect(fallbacks?.[0]?.reason).toMatch(/^history.node.\w+ distinguishes node/);
   });
 
   it.each([1, 2, 3, 4])("detects a rule that names node%i of four", async (at) => {
