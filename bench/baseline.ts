@@ -1,13 +1,17 @@
-/**
- * Compiles the engine and the catalogue of an earlier git revision, to run today's cases on them.
- * The revision uses today's dependencies and compiler.
- */
-import { cpSync, existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** Builds an earlier git revision, with today's dependencies and compiler. */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { compile, run, succeeded } from "./command.ts";
+import { type Build, COMPILED } from "./program.ts";
 
-/** The revision that the targets in `aims.ts` are relative to. */
 export const DEFAULT_BASELINE = "8442776";
 
 const SOURCES = ["checks", "models", "impl"];
@@ -19,39 +23,33 @@ export const commitOf = async (repository: string, revision: string): Promise<st
   return status === 0 ? stdout.trim() : null;
 };
 
-/**
- * Returns a folder like `compiled`, but with the commit's engine and models. It lies beside
- * `compiled`, where it finds the same packages, and is kept for later runs.
- * @param compiled the folder of today's compiled benchmarks, with `bench` and `test` in it
- */
-export const baselineFolder = async (
-  repository: string,
-  commit: string,
-  compiled: string,
-): Promise<string> => {
-  const folder = `${compiled}-${commit.slice(0, 12)}`;
-  if (!existsSync(folder)) await build(repository, commit, folder);
-  for (const part of ["bench", "test"])
-    cpSync(join(compiled, part), join(folder, part), { recursive: true });
-  return folder;
+/** Returns a build of the commit, with today's compiled benchmarks. It is kept for later runs. */
+export const baselineOf = async (repository: string, commit: string): Promise<Build> => {
+  const root = join(repository, `${COMPILED}-${commit.slice(0, 12)}`);
+  if (!existsSync(root)) await build(repository, commit, root);
+  const benchmarks = join(COMPILED, "bench");
+  cpSync(join(repository, benchmarks), join(root, benchmarks), { recursive: true });
+  return { name: commit.slice(0, 8), root };
 };
 
-const build = async (cwd: string, commit: string, folder: string): Promise<void> => {
-  const sources = mkdtempSync(join(tmpdir(), "strategos-baseline-"));
+const build = async (repository: string, commit: string, root: string): Promise<void> => {
   // Renamed at the end, so that an interrupted build is never taken for a complete one.
-  const outDir = `${folder}-${process.pid}`;
+  const cwd = `${root}-${process.pid}`;
+  mkdirSync(cwd, { recursive: true });
   try {
-    const archive = join(sources, "sources.tar");
-    const paths = [...SOURCES, "package.json", "tsconfig.json"];
-    succeeded("git", await run("git", ["archive", "-o", archive, commit, ...paths], { cwd }));
-    succeeded("tar", await run("tar", ["-xf", archive], { cwd: sources }));
-    const compilerOptions = { rootDir: ".", outDir, noEmit: false, noCheck: true, types: [] };
-    const project = join(sources, "tsconfig.baseline.json");
+    const archive = ["archive", "-o", join(cwd, "sources.tar"), commit];
+    succeeded("git", await run("git", archive, { cwd: repository }));
+    succeeded("tar", await run("tar", ["-xf", "sources.tar"], { cwd }));
+    symlinkSync(join(repository, "node_modules"), join(cwd, "node_modules"), "junction");
+    succeeded("the build", await run(process.execPath, ["scripts/build.mjs"], { cwd }));
+    // Scripts such as `delegated.ts` import modules that the bundle does not export.
+    const compilerOptions = { rootDir: ".", outDir: COMPILED, noEmit: false, noCheck: true };
+    const project = join(cwd, "tsconfig.baseline.json");
     const settings = { extends: "./tsconfig.json", compilerOptions, include: SOURCES };
     writeFileSync(project, JSON.stringify(settings));
     await compile(project);
-    renameSync(outDir, folder);
+    renameSync(cwd, root);
   } finally {
-    for (const path of [sources, outDir]) rmSync(path, { recursive: true, force: true });
+    rmSync(cwd, { recursive: true, force: true });
   }
 };

@@ -28,7 +28,7 @@ export const abortOnSignals = (): void => {
 export const run = (
   command: string,
   args: readonly string[],
-  options: { readonly cwd?: string } = {},
+  options: { readonly cwd?: string; readonly killSignal?: NodeJS.Signals } = {},
 ): Promise<ProcessResult> =>
   new Promise((resolve, reject) => {
     const child = spawn(command, args, {
@@ -46,10 +46,10 @@ export const run = (
     child.on("close", (status, signal) => resolve({ status, signal, stdout, stderr }));
   });
 
-/** Returns the standard output of a command. @throws if the command failed */
-export const succeeded = (what: string, result: ProcessResult): string => {
+/** Returns the standard output of a command. @throws unless it exited as expected */
+export const succeeded = (what: string, result: ProcessResult, expected = 0): string => {
   const { status, signal, stdout, stderr } = result;
-  if (status === 0) return stdout;
+  if (status === expected) return stdout;
   throw new Error(`${what} failed (${signal ?? `exit status ${status}`}):\n${stdout}${stderr}`);
 };
 
@@ -60,13 +60,12 @@ export const compile = async (project: string): Promise<void> => {
   succeeded("tsc", await run(process.execPath, [COMPILER, "-p", project]));
 };
 
-/** Runs a compiled benchmark script and parses its JSON output. @throws if the script fails */
-export const runJsonScript = async (script: string, args: readonly string[]): Promise<unknown> => {
-  const result = await run(process.execPath, [
-    // The memory held at the end can be measured only after a garbage collection.
-    "--expose-gc",
-    script,
-    ...args,
-  ]);
-  return JSON.parse(succeeded([script.replace(/.*\//, ""), ...args].join(" "), result));
+/** Runs a compiled benchmark script, and returns its output. @throws if the script fails */
+export const runScript = async (script: string, args: readonly string[]): Promise<string> => {
+  // The live heap can be measured only after a garbage collection.
+  const result = await run(process.execPath, ["--expose-gc", script, ...args]);
+  return succeeded([script.replace(/.*\//, ""), ...args].join(" "), result);
 };
+
+export const runJsonScript = async (script: string, args: readonly string[]): Promise<unknown> =>
+  JSON.parse(await runScript(script, args));

@@ -1,5 +1,5 @@
 /**
- * Measures how fast `strategos test` routes messages, with its journal: `harness.js` prints JSON;
+ * Measures how fast `strategos test` routes messages, with its journal.
  * `--smoke` is short. The baseline passes the output of the same nodes on as unparsed bytes.
  */
 import { spawn } from "node:child_process";
@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { grouped } from "../checks/base/text.ts";
 import { testProgram } from "../checks/harness/maelstrom/test-program.ts";
 import { cpuSeconds } from "./usage.ts";
 
@@ -17,11 +18,6 @@ interface Throughput {
   readonly seconds: number;
   /** Of the routing process alone. */
   readonly cpuSeconds: number;
-}
-
-export interface HarnessTiming {
-  readonly harness: Throughput;
-  readonly pipes: Throughput;
 }
 
 /** Two nodes that each start 2,000 messages, and return every one that they get. */
@@ -85,8 +81,10 @@ const measure = async (route: (seconds: number) => Promise<number>): Promise<Thr
   return { messages, seconds, cpuSeconds: cpuSeconds() - cpuSince };
 };
 
-const timing: HarnessTiming = {
-  harness: await measure(throughHarness),
-  pipes: await measure(throughPipes),
-};
-console.log(JSON.stringify(timing));
+const [harness, pipes] = [await measure(throughHarness), await measure(throughPipes)];
+const rate = harness.messages / harness.seconds;
+console.log(
+  `harness: ${grouped(Math.round(rate))} messages a second are routed and journalled, ` +
+    `${(rate / (pipes.messages / pipes.seconds)).toFixed(2)} of the rate of bare pipes, with ` +
+    `${((harness.cpuSeconds / harness.messages) * 1e6).toFixed(1)} µs of CPU each`,
+);

@@ -1,34 +1,32 @@
 /**
- * Measures liveness checking after a search: `liveness.js` prints JSON; `--smoke` uses tiny models.
+ * Measures liveness checking after a search; `--smoke` uses tiny models.
  * Search and liveness check are timed in one process, so that their ratio is comparable between
  * machines.
  */
+import { host } from "../checks/base/host/host.ts";
 import { checkLivenessProperty } from "../checks/engine/liveness/check.ts";
+import { CheckingSearch } from "../checks/engine/search/checking-search.ts";
+import { instanceOf } from "../checks/model/instance.ts";
+import { propertiesOf } from "../checks/model/properties/checked-property.ts";
+import raft from "../models/consensus/raft.ts";
 import { alwaysPossible, eventually, type Model } from "../models/language/protocol.ts";
 import twoPhase from "../test/reference/two-phase.ts";
-import { MIDDLE, TINY, TINY_RAFT } from "./cases.ts";
-import { RAFT } from "./protocol-cases.ts";
-import { timedSearch } from "./timed-search.ts";
-import { unreducedRaft } from "./unreduced.ts";
+import { PROTOCOLS, unreduced } from "./protocols.ts";
 import { cpuSeconds } from "./usage.ts";
 
-export interface LivenessTiming {
-  readonly model: string;
-  readonly states: number;
-  /** CPU seconds of the search with its safety properties, and of each liveness property. */
-  readonly searching: number;
-  readonly judging: Readonly<Record<string, number>>;
-  /** Extra memory per state that checking one liveness property needs, in bytes. */
-  readonly bytesPerState: number;
-}
+const NO_LIMITS = {
+  maxStates: Infinity,
+  maxDepth: Infinity,
+  maxMemory: Infinity,
+  timeout: Infinity,
+};
 
 /** Times two liveness properties whose goal is that a node of `role` reaches a given phase. */
 const measure = async (
-  name: string,
   model: Model,
   scenario: string,
   [role, ...goal]: readonly [string, ...string[]],
-): Promise<LivenessTiming> => {
+): Promise<void> => {
   const observation = { [role]: (node: object) => ("phase" in node ? String(node.phase) : "") };
   const isGoal = (seen: object): boolean =>
     (Object.values(seen)[0] as readonly string[]).some((phase) => goal.includes(phase));
@@ -36,26 +34,31 @@ const measure = async (
     alwaysPossible: alwaysPossible(observation, isGoal),
     eventually: eventually(observation, isGoal),
   };
-  const { search, searching } = await timedSearch(model, scenario);
+  const since = cpuSeconds();
+  const instance = instanceOf(model, { scenario });
+  const safety = propertiesOf(instance, undefined, false);
+  const search = new CheckingSearch(instance, safety, NO_LIMITS, host);
+  await search.run({});
+  const searching = cpuSeconds() - since;
   const before = process.memoryUsage().arrayBuffers;
-  const judging: Record<string, number> = {};
+  const ratios = [];
   for (const [kind, definition] of Object.entries(properties)) {
     const checked = { name: kind, definition, outOfReach: false, decides: true };
     const began = cpuSeconds();
     await checkLivenessProperty(search, checked, () => Promise.resolve(false));
-    judging[kind] = cpuSeconds() - began;
+    ratios.push(`${kind} ${((cpuSeconds() - began) / searching).toFixed(2)}`);
   }
   const bytes = process.memoryUsage().arrayBuffers - before;
   const bytesPerState = Math.max(0, bytes / search.states / Object.keys(properties).length);
-  return { model: name, states: search.states, searching, judging, bytesPerState };
+  console.log(
+    `${model.name}: liveness checking time, relative to the search: ${ratios.join(", ")}; ` +
+      `with ${bytesPerState.toFixed(1)} bytes per state`,
+  );
 };
 
-const [commit, consensus] = process.argv.includes("--smoke")
-  ? [TINY, TINY_RAFT]
-  : [MIDDLE, RAFT.own];
-console.log(
-  JSON.stringify([
-    await measure(commit.name, twoPhase, commit.scenario, ["rm", "committed", "aborted"]),
-    await measure(consensus.name, unreducedRaft, consensus.scenario, ["server", "leader"]),
-  ]),
-);
+const isSmoke = process.argv.includes("--smoke");
+const protocol = PROTOCOLS.find(({ name }) => name === raft.name)!;
+// About a million states each.
+const size = isSmoke ? protocol.tiny : { limits: { ElectionTimeout: 2, Command: 1 } };
+await measure(twoPhase, isSmoke ? "rms-3" : "rms-8", ["rm", "committed", "aborted"]);
+await measure(unreduced(raft, protocol, size), "scenario", ["server", "leader"]);

@@ -4,8 +4,9 @@ import { KINDS } from "../checks/model/kinds.ts";
 import { isWitnessIn } from "../checks/model/properties/witnesses.ts";
 import { catalogue } from "../models/index.ts";
 import type { Model } from "../models/language/protocol.ts";
+import type { Benchmark } from "./benchmark.ts";
 import { runJsonScript } from "./command.ts";
-import type { Options } from "./rounds.ts";
+import { scriptOf } from "./program.ts";
 import type { BugDetection, StepRates } from "./simulate-model.ts";
 
 /** Some bugs, and the CPU seconds within which each should be found. */
@@ -15,7 +16,7 @@ interface BugTable {
   readonly bugs: readonly BugDetection[];
 }
 
-export interface SimulationTimings {
+interface SimulationTimings {
   readonly tables: readonly BugTable[];
   readonly rates: readonly StepRates[];
 }
@@ -47,17 +48,12 @@ export const bugsOf = (model: Model, kind: "safety" | "liveness"): readonly stri
       : [bug];
   });
 
-/** Runs only with `--only` or `--smoke`: simulating every bug takes far longer than the rest. */
-export const measureSimulation = async (
-  { quick, smoke, only }: Pick<Options, "quick" | "smoke" | "only">,
-  compiled: string,
-): Promise<SimulationTimings | null> => {
-  if (quick || (only === "" && !smoke) || !"simulate".includes(only.toLowerCase())) return null;
+export const measureSimulation: Benchmark = async ({ build, smoke }) => {
   const measured = async <Result>(runs: readonly (readonly (string | number)[])[]) => {
     const results: Result[] = [];
     for (const words of smoke ? runs.slice(0, 1) : runs) {
       const args = (smoke ? words.with(2, 0.1) : words).map(String);
-      results.push(...((await runJsonScript(`${compiled}/simulate-model.js`, args)) as Result[]));
+      results.push(...((await runJsonScript(scriptOf(build, "simulate-model"), args)) as Result[]));
     }
     return results;
   };
@@ -74,7 +70,7 @@ export const measureSimulation = async (
   const alone = deep.flatMap(([model, bugs]) => bugs.map((bug) => [model, "", bug]));
   const scenarioOf = (name: string, bug: string): string =>
     catalogue.find((model) => model.name === name)!.bugs[bug]!.in;
-  return {
+  return simulationTexts({
     tables: [
       await table("safety bugs", 10, ofCatalogue("safety")),
       await table("liveness bugs", 10, ofCatalogue("liveness")),
@@ -84,7 +80,7 @@ export const measureSimulation = async (
     rates: await measured<StepRates>(
       deep.map(([model, [bug]]) => ["rates", model, RATE_SECONDS, scenarioOf(model, bug!)]),
     ),
-  };
+  });
 };
 
 const row = (name: string, ...cells: readonly string[]): string =>

@@ -1,140 +1,118 @@
 /**
- * Benchmarks SPIN on the same state spaces. The Promela files in `spin/` are compiled with spin and
- * gcc in a temporary folder, which is always removed.
- *
- * SPIN counts stored plus matched states as transitions, which here equals the engine's count,
- * initial state and self-loops included. It prints seven digits. Time is the verifier's CPU time,
- * without compilation. Memory is as SPIN reports it. Both depend on the size of the hash table,
- * which is chosen from the known number of states.
+ * Compiles and runs the Promela files in `spin/`. SPIN counts stored plus matched states as
+ * transitions, which equals the engine's `generated`. Its hash table is sized from the known number
+ * of states, which a user would have to guess.
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtempSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import type { PromelaModel } from "./case.ts";
+import { fileURLToPath } from "node:url";
 import { run, succeeded } from "./command.ts";
-import type { Measurement } from "./measure.ts";
+import type { Size } from "./protocols.ts";
 
-export const NOT_INSTALLED =
-  "SPIN: not measured, spin and gcc are not installed (Debian packages spin, gcc)";
+export const PROMELA_FOLDER = fileURLToPath(new URL("spin", import.meta.url));
 
-interface Variant {
+export interface Variant {
   readonly name: string;
-  /** Whether the engine's speed target is relative to this SPIN configuration. */
-  readonly isDepthFirst: boolean;
-  readonly compilerFlags: readonly string[];
-  /** The least number of slots in the hash table for each state. */
-  readonly slots: number;
+  readonly spin?: readonly string[];
+  readonly gcc: readonly string[];
+  readonly verifier?: readonly string[];
 }
 
-const FLAGS = ["-DSAFETY", "-DNOREDUCE", "-DNOFAIR", "-DNOCLAIM", "-DXUSAFE", "-DMEMLIM=8192"];
-/**
- * SPIN's flags. Paths have at most 30 steps; `-n -E` mute unreached code and invalid end states.
- */
-const VERIFIER_FLAGS = ["-m1000", "-n", "-E"];
+const CORES = Math.max(2, availableParallelism());
+const FLAGS = ["-O3", "-w", "-DSAFETY", "-DNOFAIR", "-DNOCLAIM", "-DNOBOUNDCHECK", "-DMEMLIM=4096"];
 
-const FASTEST: Variant = {
-  name: "depth-first",
-  isDepthFirst: true,
-  compilerFlags: ["-O3", "-DNOBOUNDCHECK", ...FLAGS],
-  slots: 4,
+/** The fastest flags that we found. -DNOCOMP saves a sixth of the time, and costs a little memory. */
+export const ONE_CORE: Variant = { name: "one core", gcc: ["-DNOREDUCE", "-DNOCOMP"] };
+
+export const MULTI_CORE: Variant = {
+  name: "-DNCORE",
+  gcc: [...ONE_CORE.gcc, `-DNCORE=${CORES}`, "-DVMAX=256"],
+  // The depth at which a core hands states over. The default of 20 suits deeper searches.
+  verifier: ["-z8"],
 };
-const OTHERS: readonly Variant[] = [
-  {
-    name: "smaller table",
-    isDepthFirst: true,
-    compilerFlags: ["-O2", ...FLAGS],
-    slots: 1,
-  },
-  {
-    name: "COLLAPSE",
-    isDepthFirst: false,
-    compilerFlags: ["-O3", "-DCOLLAPSE", ...FLAGS],
-    slots: 1,
-  },
-  {
-    name: "breadth-first",
-    isDepthFirst: false,
-    compilerFlags: ["-O3", "-DBFS", ...FLAGS],
-    slots: 1,
-  },
-];
 
-/** Runs SPIN verifiers, compiling each on first use. */
-export interface Spin {
-  readonly variants: readonly Variant[];
-  readonly measure: (variant: Variant, text: PromelaModel, states: number) => Promise<Measurement>;
+/** It saves no state of these models: each step uses the network, a limit or an observed variable. */
+export const PARTIAL_ORDER: Variant = {
+  name: "partial-order reduction",
+  spin: ["-DPROCESSES"],
+  gcc: ["-DNOCOMP"],
+};
+
+export const PARALLEL_BFS: Variant = {
+  name: "-DBFS_PAR",
+  // Without -DNO_HC it stores only hashes, and may miss states.
+  gcc: ["-DNOREDUCE", "-DBFS_PAR", "-DNO_HC"],
+  verifier: [`-u${CORES}`],
+};
+
+export const hasSpin = async (): Promise<boolean> =>
+  (await run("spin", ["-V"])).status === 0 && (await run("gcc", ["--version"])).status === 0;
+
+interface Search {
+  readonly verdict: "holds" | "violated" | "incomplete";
+  readonly states: number;
+  readonly generated: number;
+  /** Of one process, as is the peak memory. */
+  readonly cpuSeconds: number;
+  readonly bytes: number;
 }
 
-/**
- * Runs a task with SPIN, or with null if SPIN is not installed.
- * @param promelaFolder the folder of the Promela files
- */
-export const withSpin = async <T>(
-  promelaFolder: string,
-  hasAll: boolean,
-  task: (spin: Spin | null) => Promise<T>,
-): Promise<T> => {
-  if (!(await isInstalled("spin", "-V")) || !(await isInstalled("gcc", "--version")))
-    return task(null);
-  const folder = await mkdtemp(join(tmpdir(), "strategos-spin-"));
-  const timer = join(promelaFolder, "cpu-time.c");
-  const built = new Map<string, string>();
-  try {
-    const measure = async (
-      variant: Variant,
-      { name, size = 0 }: PromelaModel,
-      states: number,
-    ): Promise<Measurement> => {
-      const key = `${variant.name}, ${name} ${size}`;
-      const defined = [`-DN=${size}`, join(promelaFolder, `${name}.pml`)];
-      const program =
-        built.get(key) ??
-        (await build(folder, defined, [...variant.compilerFlags, timer], built.size));
-      built.set(key, program);
-      const table = `-w${Math.ceil(Math.log2(variant.slots * states))}`;
-      return measurementOf(succeeded("SPIN", await run(program, [table, ...VERIFIER_FLAGS])));
-    };
-    return await task({ variants: hasAll ? [FASTEST, ...OTHERS] : [FASTEST], measure });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+export interface SpinRun extends Search {
+  /** Elapsed, without the compilation. */
+  readonly seconds: number;
+}
+
+export interface Verifier {
+  /** The elapsed time of spin and gcc. */
+  readonly compileSeconds: number;
+  /** Null if the verifier fails, as for lack of shared memory. */
+  readonly search: () => Promise<SpinRun | null>;
+}
+
+/** @param folder a temporary folder, in which the verifier gets its own. */
+export const verifierOf = async (
+  folder: string,
+  promelaFile: string,
+  size: Size,
+  variant: Variant,
+): Promise<Verifier> => {
+  const cwd = mkdtempSync(join(folder, "spin-"));
+  const macros = Object.entries({ ...size.parameters, ...size.limits }).map(
+    ([name, value]) => `-D${name}=${Number(value)}`,
+  );
+  const began = performance.now();
+  const generate = ["-a", ...macros, ...(variant.spin ?? []), promelaFile];
+  succeeded("spin", await run("spin", generate, { cwd }));
+  const sources = ["pan.c", join(PROMELA_FOLDER, "usage.c")];
+  succeeded("gcc", await run("gcc", [...FLAGS, ...variant.gcc, "-o", "pan", ...sources], { cwd }));
+  // Three to six slots for each state are fastest. -n and -E mute unreached code and end states.
+  const table = `-w${Math.ceil(Math.log2(3 * size.states))}`;
+  const args = [table, "-m1000", "-n", "-E", ...(variant.verifier ?? [])];
+  const search = async (): Promise<SpinRun | null> => {
+    const since = performance.now();
+    // Only on SIGINT does a multi-core verifier release its shared memory.
+    const { status, stdout } = await run(join(cwd, "pan"), args, { cwd, killSignal: "SIGINT" });
+    const seconds = (performance.now() - since) / 1_000;
+    return status === 0 ? { ...searchIn(stdout), seconds } : null;
+  };
+  return { compileSeconds: (performance.now() - began) / 1_000, search };
 };
 
-const isInstalled = async (command: string, flag: string): Promise<boolean> =>
-  (await run(command, [flag])).status === 0;
-
-const build = async (
-  cwd: string,
-  defined: readonly string[],
-  compilerArguments: readonly string[],
-  number: number,
-): Promise<string> => {
-  const program = join(cwd, `explorer-${number}`);
-  succeeded("spin", await run("spin", ["-a", ...defined], { cwd }));
-  const args = [...compilerArguments, "-w", "-o", program, "pan.c"];
-  succeeded("gcc", await run("gcc", args, { cwd }));
-  return program;
-};
-
-/** Parses the output of SPIN. */
-export const measurementOf = (output: string): Measurement => {
+/** Parses the output of a verifier. */
+export const searchIn = (output: string): Search => {
   const numberAt = (pattern: RegExp): number => {
     const [, found] = pattern.exec(output) ?? [];
     if (found === undefined)
       throw new Error(`SPIN's output does not match ${pattern.source}:\n${output}`);
     return Number(found);
   };
-  const errors = numberAt(/errors: (\d+)/);
-  const seconds = numberAt(/CPU time ([\d.]+) seconds/);
+  const isWhole = numberAt(/errors: (\d+)/) === 0 && !/not completed|depth too small/.test(output);
   return {
-    verdict: errors === 0 && !output.includes("Search not completed") ? HOLDS : "violated",
+    verdict: output.includes("assertion violated") ? "violated" : isWhole ? "holds" : "incomplete",
     states: numberAt(/([\d.e+]+) states, stored/),
     generated: numberAt(/([\d.e+]+) transitions/),
-    depth: null,
-    seconds,
-    peak: numberAt(/([\d.]+)\s+total actual memory usage/) * 2 ** 20,
-    arrays: null,
-    gap: null,
+    cpuSeconds: numberAt(/CPU time ([\d.]+) seconds/),
+    bytes: numberAt(/peak memory (\d+) bytes/),
   };
 };
-const HOLDS = "holds-within-bounds";

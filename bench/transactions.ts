@@ -2,10 +2,10 @@
 import { createWriteStream } from "node:fs";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { simulated, type Simulation } from "../test/histories/transactions/simulated.ts";
-import { type ProcessTiming, withHistoryFile } from "./history-file.ts";
-
-export type TransactionsTiming = Simulation & ProcessTiming;
+import { grouped } from "../checks/base/text.ts";
+import { simulated } from "../test/histories/transactions/simulated.ts";
+import type { Benchmark } from "./benchmark.ts";
+import { mebibytes, timeProgram, withFolder } from "./program.ts";
 
 /** A serial store leaves no cycle to search for; a stale one has cycles throughout. */
 const LEVELS = [
@@ -13,30 +13,24 @@ const LEVELS = [
   ["stale", "read-committed"],
 ] as const;
 
-/**
- * @param root the root of the built repository.
- * @param compiled the folder of the compiled benchmarks.
- */
-export const measureTransactions = (
-  root: string,
-  compiled: string,
-  transactions: number,
-): Promise<readonly TransactionsTiming[]> =>
-  withHistoryFile(compiled, async (file, time) => {
-    const timings: TransactionsTiming[] = [];
+export const measureTransactions: Benchmark = ({ build, smoke }) =>
+  withFolder(async (folder) => {
+    const [file, transactions] = [join(folder, "history.jsonl"), smoke ? 100 : 1_000_000];
+    const lines = [];
     for (const writes of ["append", "w"] as const)
       for (const [store, level] of LEVELS) {
-        const simulation = { writes, store, transactions };
-        await pipeline(linesOf(simulated(simulation)), createWriteStream(file));
-        const timing = await time(join(root, "dist"), [
-          "transactions",
-          file,
-          "--consistency",
-          level,
-        ]);
-        timings.push({ ...simulation, ...timing });
+        await pipeline(
+          linesOf(simulated({ writes, store, transactions })),
+          createWriteStream(file),
+        );
+        const args = ["transactions", file, "--consistency", level];
+        const { seconds, bytes } = await timeProgram(build, args);
+        lines.push(
+          `${writes === "w" ? "registers" : "lists"}: ${grouped(transactions)} transactions of a ` +
+            `${store} store are checked in ${seconds.toFixed(2)} seconds, with ${mebibytes(bytes)}`,
+        );
       }
-    return timings;
+    return lines;
   });
 
 function* linesOf(records: Iterable<object>): Generator<string> {

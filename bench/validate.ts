@@ -1,23 +1,20 @@
 /** Measures `strategos validate` on long traces of our Raft: the whole process, from start to exit. */
 import { appendFileSync, createReadStream, mkdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { grouped } from "../checks/base/text.ts";
 import raft from "../impl/consensus/raft.ts";
 import { traced } from "../impl/trace.ts";
 import { prngOf } from "../test/fuzz/prng.ts";
 import { PARTITIONS_ONLY, runRandomSchedule } from "../test/impl/random-schedule.ts";
-import { type ProcessTiming, withHistoryFile } from "./history-file.ts";
+import type { Benchmark } from "./benchmark.ts";
+import { mebibytes, timeProgram, withFolder } from "./program.ts";
 import { cpuSeconds } from "./usage.ts";
 
 interface Traces {
   readonly lines: number;
   readonly restarts: number;
   readonly snapshots: number;
-}
-
-export interface ValidateTiming extends Traces, ProcessTiming {
-  /** The CPU time to read the files and parse their lines, and nothing else. */
-  readonly parseSeconds: number;
 }
 
 const NODES = [0, 1, 2];
@@ -33,24 +30,21 @@ const PROBABILITIES = {
   compactionProbability: 0.02,
 };
 
-/**
- * @param root the root of the built repository.
- * @param compiled the folder of the compiled benchmarks.
- */
-export const measureValidation = (
-  root: string,
-  compiled: string,
-  sizes: readonly number[],
-): Promise<readonly ValidateTiming[]> =>
-  withHistoryFile(compiled, async (file, time) => {
-    const timings: ValidateTiming[] = [];
-    for (const lines of sizes) {
-      const folder = join(dirname(file), String(lines));
-      const traces = writeTraces(folder, lines);
-      const timing = await time(join(root, "dist"), ["validate", "raft-open", folder]);
-      timings.push({ ...traces, ...timing, parseSeconds: await timeParsing(folder) });
+export const measureValidation: Benchmark = ({ build, smoke }) =>
+  withFolder(async (parent) => {
+    const texts = [];
+    for (const size of smoke ? [1_000] : [100_000, 1_000_000]) {
+      const folder = join(parent, String(size));
+      const { lines, restarts, snapshots } = writeTraces(folder, size);
+      const used = await timeProgram(build, ["validate", "raft-open", folder]);
+      const ratio = used.cpuSeconds / (await timeParsing(folder));
+      texts.push(
+        `validate: ${grouped(lines)} lines with ${restarts} restarts and ${snapshots} installed ` +
+          `snapshots: ${grouped(Math.round(lines / used.cpuSeconds))} in a CPU second, ` +
+          `${ratio.toFixed(1)} times as long as parsing them, with ${mebibytes(used.bytes)}`,
+      );
     }
-    return timings;
+    return texts;
   });
 
 const fileOf = (folder: string, node: number): string => join(folder, `n${node}.jsonl`);
@@ -78,6 +72,7 @@ const writeTraces = (folder: string, lines: number): Traces => {
   return counts;
 };
 
+/** The CPU time to read the files and parse their lines, and nothing else. */
 const timeParsing = async (folder: string): Promise<number> => {
   const since = cpuSeconds();
   for (const node of NODES)

@@ -1,5 +1,5 @@
 /**
- * Measures the simulator: `worlds.js` prints JSON; `--smoke` takes few runs. Each world is searched
+ * Measures the simulator: `worlds.js --smoke` takes few runs. Each world is searched
  * as a user would, with its audits and checks of determinism.
  */
 import { existsSync } from "node:fs";
@@ -8,21 +8,12 @@ import type * as Http from "node:http";
 import type * as Net from "node:net";
 import { resolve } from "node:path";
 import type * as Pg from "pg";
+import { grouped } from "../checks/base/text.ts";
 import { postgresFolder } from "../checks/sim/postgres/cluster.ts";
 import { Requests } from "../checks/sim/redis-server/resp.ts";
 import { simulate } from "../checks/sim/search/simulate.ts";
 import { world, type World } from "../checks/sim/world/world.ts";
 import { cpuSeconds, descendantSeconds } from "./usage.ts";
-
-export interface WorldTiming {
-  readonly name: string;
-  readonly runs: number;
-  readonly steps: number;
-  readonly simulatedSeconds: number;
-  readonly seconds: number;
-  /** The live heap after the first tenth of the runs and after the last run, in bytes. */
-  readonly heap: readonly [number, number];
-}
 
 const timers = world(
   (w) => {
@@ -135,7 +126,8 @@ const liveHeap = (): number => {
   return process.memoryUsage().heapUsed;
 };
 
-const measure = async (subject: World, runs: number): Promise<WorldTiming> => {
+const measure = async (subject: World, runs: number): Promise<void> => {
+  // The live heap after the first tenth of the runs, and after the last run.
   const heap: [number, number] = [0, 0];
   const onRuns = (done: number): void => {
     if (done === runs / 10) heap[0] = liveHeap();
@@ -144,15 +136,17 @@ const measure = async (subject: World, runs: number): Promise<WorldTiming> => {
   const began = allSeconds();
   const { verdict, coverage, search } = await simulate(subject, { runs, onRuns });
   if (search.runs !== runs) throw new Error(`${subject.name} ends early, as ${verdict}`);
-  const { steps, simulatedSeconds } = coverage;
-  return { name: subject.name, runs, steps, simulatedSeconds, seconds: allSeconds() - began, heap };
+  const seconds = allSeconds() - began;
+  const rate = (count: number): string => grouped(Math.round(count / seconds));
+  const [early, late] = heap.map((bytes) => (bytes / 2 ** 20).toFixed(1));
+  console.log(
+    `${subject.name}: ${rate(runs)} runs, ${rate(coverage.steps)} steps and ` +
+      `${rate(coverage.simulatedSeconds)} simulated seconds in a CPU second; the heap goes from ` +
+      `${early} to ${late} MiB in ${grouped(runs)} runs`,
+  );
 };
 
 const isSmoke = process.argv.includes("--smoke");
-const timings: WorldTiming[] = [];
-for (const subject of [timers, remote, disk, http])
-  timings.push(await measure(subject, isSmoke ? 20 : 10_000));
-if (existsSync(IOREDIS)) timings.push(await measure(ioredis, isSmoke ? 20 : 1_000));
-if (HAS_PROC && postgresFolder() !== null)
-  timings.push(await measure(postgres, isSmoke ? 20 : 10_000));
-console.log(JSON.stringify(timings));
+for (const subject of [timers, remote, disk, http]) await measure(subject, isSmoke ? 20 : 10_000);
+if (existsSync(IOREDIS)) await measure(ioredis, isSmoke ? 20 : 1_000);
+if (HAS_PROC && postgresFolder() !== null) await measure(postgres, isSmoke ? 20 : 10_000);

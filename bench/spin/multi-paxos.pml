@@ -1,142 +1,175 @@
 /*
- * Multi-Paxos with three servers, N ballots (1 or 2) and two commands, for SPIN. With two ballots,
- * it has the same states as the scenario `two-ballots` of models/consensus/multi-paxos.ts without
- * symmetry reduction and without pruning of obsolete messages.
- *
- * The network is a set: a sent message may be delivered any number of times, or never. With three
- * servers, the first answer completes a quorum, so no server stores votes. Whatever follows from
- * other variables is not stored either. Every action is one atomic step of a single process, so
- * that SPIN stores no intermediate states. There are no assertions.
+ * models/consensus/multi-paxos.ts with three servers. Parameters: commands (at most 2) and told.
+ * Limits: LeaderTimeout (at most 2) and Submit (at most 3), which also bounds the slots.
  */
-#ifndef N
-#define N 2
-#endif
+#include "common.pml"
+
 #define FOLLOWER 0
 #define PREPARING 1
 #define LEADING 2
 
-#define PEER(p, d) ((p + 1 + d) % 3)
-
-/* A proposal takes four bits, and a higher ballot makes a larger number. Command 0 is the no-op. */
+/* Slots begin at 0. A proposal takes four bits, and a higher ballot makes a larger number. */
 #define PROPOSAL(b, command) (4 * (b) + (command))
-/* The proposal for slot s, 0 or 1, in a log of two proposals; 0 if there is none. */
-#define AT(log, s) (((log) >> (4 * (s))) & 15)
-#define PUT(log, s, proposal) log = (log & (240 >> (4 * (s)))) | ((proposal) << (4 * (s)))
+#define AT(proposals, s) GET(proposals, 4, s)
+#define TAIL(proposals, first) ((proposals) >> 4 * (first) << 4 * (first))
+/* A map from slots to commands has two bits for each: the command + 1, or 0. The no-op is 0. */
+#define HAS(map, s) GET(map, 2, s)
+#define COMMAND(map, s) (GET(map, 2, s) - 1)
 
-byte phase[3];
-byte promised[3];
-byte accepted[3];
-/* The chosen command + 1, in four bits for each slot; 0 if the server does not know it. */
-byte chosen[3];
-/* The slot of a leader's next proposal. */
-byte next[3];
+typedef Server {
+  unsigned phase : 2;
+  unsigned promised : 2;
+  unsigned accepted : 12;
+  unsigned chosen : 6;
+  /* Two bits for each command. */
+  unsigned applied : 4;
+  unsigned promises : 3;
+  unsigned next : 2;
+  unsigned found : 12;
+  /* Three bits for each slot. */
+  unsigned votes : 9;
+  /* The Chosen messages that it has sent. */
+  unsigned announced : 6
+};
+Server server[3];
+#define me server[self]
 unsigned timeouts : 2;
 unsigned submits : 2;
 
-/* A server either proposes a ballot or promises it, at most once. */
-#define OF(p, b) (3 * ((b) - 1) + p)
-/*
- * Bits 0 and 1: the first unknown slot + 1 in the server's Prepare. Bits 2 and 3: the receiver + 1
- * of its Promise. Bits 4 and 5: the slots for which it has sent Accepted.
- */
-byte sent[3 * N];
-#define FIRST(p, b) (sent[OF(p, b)] & 3)
-#define PROMISED_TO(p, b) ((sent[OF(p, b)] >> 2) & 3)
-#define ACKNOWLEDGED(s) (16 << s)
-/* The log in the server's Promise. */
-byte reported[3 * N];
-/* Accept messages, by ballot, which has one leader. For each slot: 4 * (leader + 1) + command. */
-byte accepts[N];
+/* The messages that a server has sent in one ballot. */
+typedef Sent {
+  /* Prepare: the first unknown slot + 1. */
+  unsigned prepare : 3;
+  /* Promise: the receiver + 1, and the accepted proposals. */
+  unsigned promise : 2;
+  unsigned reported : 12;
+  unsigned accept : 6;
+  /* Accepted: a bit for each slot and peer. */
+  unsigned acknowledged : 6
+};
+Sent sent[6];
+#define SENT(p, b) sent[3 * (b - 1) + p]
 
-/* Scratch variables, which are not part of the state. */
-hidden byte found;
+/* History: for each slot and command, the ballot in which it was first learned. */
+int history;
+#define LEARNED_IN(s, command) GET(history, 2, 3 * s + command)
 
-/* The part of a log from a slot on; `first` is that slot + 1. */
-#define TAIL(log, first) (log & (255 << (4 * ((first) - 1))))
-
-#define PROPOSE(p, s, command) \
-  PUT(accepted[p], s, PROPOSAL(promised[p], command)); \
-  PUT(accepts[promised[p] - 1], s, 4 * (p + 1) + (command))
-
-#define PREPARED(p, q, b) \
-  :: d_step { \
-       b > promised[p] && FIRST(q, b) -> \
-       phase[p] = FOLLOWER; next[p] = 0; promised[p] = b; \
-       sent[OF(p, b)] = 4 * (q + 1); \
-       reported[OF(p, b)] = TAIL(accepted[p], FIRST(q, b)) \
-     }
-
-/* A new leader proposes the latest command that it finds for a slot, or else a no-op. */
-#define TAKE_OVER(p, q, s) \
-  if \
-  :: s < next[p] && !AT(chosen[p], s) -> \
-     found = AT(reported[OF(q, promised[p])], s); \
-     found = (found > AT(accepted[p], s) -> found : AT(accepted[p], s)); \
-     PROPOSE(p, s, found & 3) \
-  :: else \
-  fi
-
-#define ANSWERED(p, q) \
-  :: d_step { \
-       phase[p] == PREPARING && PROMISED_TO(q, promised[p]) == p + 1 -> \
-       phase[p] = LEADING; \
-       found = accepted[p] | reported[OF(q, promised[p])]; \
-       next[p] = (found > 15 -> 2 : found > 0); \
-       TAKE_OVER(p, q, 0); \
-       TAKE_OVER(p, q, 1) \
-     }
-
-#define OFFERED(b, s) PROPOSAL(b, AT(accepts[b - 1], s) & 3)
-#define ACCEPTING(p, b, s) \
-  :: d_step { \
-       b >= promised[p] && AT(accepts[b - 1], s) && AT(accepted[p], s) != OFFERED(b, s) -> \
-       phase[p] = FOLLOWER; next[p] = 0; promised[p] = b; \
-       PUT(accepted[p], s, OFFERED(b, s)); \
-       sent[OF(p, b)] = sent[OF(p, b)] | ACKNOWLEDGED(s) \
-     }
-
-#define LEARNING(p, q, s) \
-  :: d_step { \
-       phase[p] == LEADING && (sent[OF(q, promised[p])] & ACKNOWLEDGED(s)) && !AT(chosen[p], s) -> \
-       PUT(chosen[p], s, (AT(accepted[p], s) & 3) + 1) \
-     }
-
-#define IS_APPLIED(p, command) \
-  (AT(chosen[p], 0) == command + 1 || (AT(chosen[p], 0) && AT(chosen[p], 1) == command + 1))
-#define SUBMIT(p, command) \
-  :: d_step { \
-       phase[p] == LEADING && submits < 2 && !IS_APPLIED(p, command) -> \
-       submits++; \
-       PROPOSE(p, next[p], command); \
-       next[p]++ \
-     }
-
-#define IN_BALLOT(p, b) \
-  PREPARED(p, PEER(p, 0), b) PREPARED(p, PEER(p, 1), b) ACCEPTING(p, b, 0) ACCEPTING(p, b, 1)
-
-#define WITH_PEER(p, q) ANSWERED(p, q) LEARNING(p, q, 0) LEARNING(p, q, 1)
-
-#define SERVER(p) \
-  :: d_step { \
-       phase[p] != LEADING && timeouts < N -> \
-       timeouts++; \
-       phase[p] = PREPARING; \
-       promised[p]++; \
-       sent[OF(p, promised[p])] = (AT(chosen[p], 0) -> (AT(chosen[p], 1) -> 3 : 2) : 1) \
-     } \
-  SUBMIT(p, 1) SUBMIT(p, 2) WITH_PEER(p, PEER(p, 0)) WITH_PEER(p, PEER(p, 1))
-
-#define BALLOT(b) IN_BALLOT(0, b) IN_BALLOT(1, b) IN_BALLOT(2, b)
-
-active proctype system()
-{
-  do
-  SERVER(0)
-  SERVER(1)
-  SERVER(2)
-  BALLOT(1)
-#if N > 1
-  BALLOT(2)
-#endif
-  od
+inline follow(self, b) {
+  me.phase = FOLLOWER; me.promised = b; me.promises = 0; me.found = 0; me.next = 0; me.votes = 0
 }
+
+inline propose(self, s, command) {
+  PUT(SENT(self, me.promised).accept, 2, s, (command) + 1);
+  PUT(me.accepted, 4, s, PROPOSAL(me.promised, command))
+}
+
+inline takeOver(self, s) {
+  if
+  :: s < me.next && !HAS(me.chosen, s) -> propose(self, s, AT(me.found, s) & 3)
+  :: else
+  fi
+}
+
+#define FIRST_UNKNOWN (HAS(me.chosen, 0) -> (HAS(me.chosen, 1) -> (HAS(me.chosen, 2) -> 3 : 2) : 1) : 0)
+#define IS_APPLIED(command) (GET(me.applied, 2, 0) == command || GET(me.applied, 2, 1) == command)
+inline apply(self, s) {
+  if
+  :: s < FIRST_UNKNOWN && COMMAND(me.chosen, s) > 0 && !IS_APPLIED(COMMAND(me.chosen, s)) ->
+     ADD(me.applied, COMMAND(me.chosen, s) << (me.applied -> 2 : 0))
+  :: else
+  fi
+}
+
+inline learn(self, s, command) {
+  /* chosen-for-good */
+  assert(!HAS(me.chosen, s) || COMMAND(me.chosen, s) == (command));
+  PUT(me.chosen, 2, s, (command) + 1);
+  PUT(me.votes, 3, s, 0);
+  me.applied = 0; apply(self, 0); apply(self, 1); apply(self, 2);
+  if
+  :: !LEARNED_IN(s, (command)) -> PUT(history, 2, 3 * s + (command), me.promised)
+  :: else
+  fi
+}
+
+#define OFFERED(d, b, s) PROPOSAL(b, COMMAND(SENT(PEER(d), b).accept, s))
+#define ON_ACCEPT(d, b, s) \
+  :: d_step { \
+       b >= me.promised && HAS(SENT(PEER(d), b).accept, s) && AT(me.accepted, s) != OFFERED(d, b, s) -> \
+       follow(self, b); \
+       PUT(me.accepted, 4, s, OFFERED(d, b, s)); \
+       ADD(SENT(self, b).acknowledged, BIT(2 * s + d)) \
+     }
+
+#define IN_BALLOT(d, b) \
+  ON_ACCEPT(d, b, 0) ON_ACCEPT(d, b, 1) ON_ACCEPT(d, b, 2) \
+  :: d_step { \
+       b > me.promised && SENT(PEER(d), b).prepare -> \
+       follow(self, b); \
+       SENT(self, b).promise = PEER(d) + 1; \
+       SENT(self, b).reported = TAIL(me.accepted, SENT(PEER(d), b).prepare - 1) \
+     }
+
+#define IN_SLOT(d, s) \
+  :: d_step { \
+       me.phase == LEADING && !HAS(me.chosen, s) \
+         && (SENT(PEER(d), me.promised).acknowledged & BIT(2 * s + 1 - d)) -> \
+       ADD(me.votes, BIT(3 * s + PEER(d))); \
+       if \
+       :: IS_MAJORITY(GET(me.votes, 3, s) | BIT(self)) -> \
+          learn(self, s, AT(me.accepted, s) & 3); \
+          PUT(me.announced, 2, s, told * HAS(me.chosen, s)) \
+       :: else \
+       fi \
+     } \
+  :: d_step { \
+       told && HAS(server[PEER(d)].announced, s) && !HAS(me.chosen, s) -> \
+       learn(self, s, COMMAND(server[PEER(d)].announced, s)) \
+     }
+
+#define MERGE(d, s) \
+  PUT(me.found, 4, s, MAX(AT(me.found, s), AT(SENT(PEER(d), me.promised).reported, s)))
+#define IS_USED(s) (AT(me.found, s) || HAS(me.chosen, s))
+#define WITH_PEER(d) \
+  IN_BALLOT(d, 1) IN_BALLOT(d, 2) IN_SLOT(d, 0) IN_SLOT(d, 1) IN_SLOT(d, 2) \
+  :: d_step { \
+       me.phase == PREPARING && SENT(PEER(d), me.promised).promise == self + 1 -> \
+       ADD(me.promises, BIT(PEER(d))); MERGE(d, 0); MERGE(d, 1); MERGE(d, 2); \
+       if \
+       :: IS_MAJORITY(me.promises) -> \
+          me.next = (IS_USED(2) -> 3 : (IS_USED(1) -> 2 : IS_USED(0))); \
+          takeOver(self, 0); takeOver(self, 1); takeOver(self, 2); \
+          me.phase = LEADING; me.promises = 0; me.found = 0 \
+       :: else \
+       fi \
+     }
+
+#define ON_SUBMIT(command) \
+  :: d_step { \
+       me.phase == LEADING && submits < Submit && command <= commands && !IS_APPLIED(command) -> \
+       submits++; propose(self, me.next, command); me.next = me.next + 1 \
+     }
+
+#define STEPS \
+  :: d_step { \
+       me.phase != LEADING && timeouts < LeaderTimeout -> \
+       timeouts++; \
+       follow(self, me.promised + 1); \
+       me.phase = PREPARING; me.promises = BIT(self); me.found = TAIL(me.accepted, FIRST_UNKNOWN); \
+       SENT(self, me.promised).prepare = FIRST_UNKNOWN + 1 \
+     } \
+  ON_SUBMIT(1) ON_SUBMIT(2) WITH_PEER(0) WITH_PEER(1)
+
+#define ONE_COMMAND(s) (!LEARNED_IN(s, 0) + !LEARNED_IN(s, 1) + !LEARNED_IN(s, 2) >= 2)
+#define APPLIED(p, at) GET(server[p].applied, 2, at)
+#define AGREE(p, q, at) (!APPLIED(p, at) || !APPLIED(q, at) || APPLIED(p, at) == APPLIED(q, at))
+#define SAME_ORDER(p, q) (AGREE(p, q, 0) && AGREE(p, q, 1))
+#define ONCE(p) (!APPLIED(p, 1) || APPLIED(p, 0) != APPLIED(p, 1))
+
+#define INVARIANTS \
+  ALWAYS(EVERY(ONE_COMMAND)) /* agreement */ \
+  ALWAYS(EVERY_PAIR(SAME_ORDER)) /* same-order */ \
+  ALWAYS(EVERY(ONCE)) /* exactly-once */
+
+#define NODES 3
+#include "system.pml"

@@ -1,137 +1,201 @@
 /*
- * Raft with three servers, two elections and one command, for SPIN. It has the same states as the
- * scenario `two-terms` of models/consensus/raft.ts without symmetry reduction and without pruning
- * of obsolete messages.
- *
- * The network is a set: a sent message may be delivered any number of times, or never. A log has at
- * most one entry and is represented by that entry's term, or 0 if empty. With three servers, the
- * first vote that a candidate receives elects it. Every action is one atomic step of a single
- * process, so that SPIN stores no intermediate states. There are no assertions.
+ * models/consensus/raft.ts with three servers and no heartbeats.
+ * Limits: ElectionTimeout (at most 3), Command (at most 2) and Replicate (at most 3).
  */
+#include "common.pml"
+
 #define FOLLOWER 0
 #define CANDIDATE 1
 #define LEADER 2
 
-/* The peers of server p are PEER(p, 0) and PEER(p, 1). To that peer, p is its peer 1 - d. */
-#define PEER(p, d) ((p + 1 + d) % 3)
+/* A log has two bits for the term of each entry. Indices begin at 1. */
+#define TERM_AT(log, index) GET((log) << 2, 2, index)
+#define LENGTH(log) ((log) > 3 -> 2 : (log) > 0)
+#define UP_TO(log, index) PREFIX(log, 2, index)
+/* The last entry's term and index, as one number that is larger for a more up-to-date log. */
+#define LAST(log) (4 * TERM_AT(log, LENGTH(log)) + LENGTH(log))
 
-byte phase[3];
-byte term[3];
-/* votedFor + 1; 0 if the server has not voted. */
-byte voted[3];
-byte log[3];
-byte commit[3];
-/* Leader state for peer d. Bit d: nextIndex is past the entry. Bit 2 + d: matchIndex is 1. */
-byte known[3];
-byte elections;
-bit commands;
+typedef Server {
+  unsigned phase : 2;
+  unsigned term : 2;
+  /* votedFor + 1, or 0. */
+  unsigned voted : 2;
+  unsigned votes : 3;
+  unsigned log : 4;
+  unsigned commit : 2;
+  byte next[2];
+  byte match[2]
+};
+Server server[3];
+#define me server[self]
+unsigned elections : 2;
+unsigned commands : 2;
+unsigned replications : 2;
 
-/* RequestVote messages, per candidate: one for term 1, and one for term 2 per possible log. */
-short requests;
-#define REQUEST(c, t, last) (1 << (3 * c + t - 1 + last))
+/* RequestVote, by candidate and term: LAST(log) + 1. */
+byte requests[9];
+#define REQUEST(p, t) requests[3 * (t - 1) + p]
+/* The replies of server p to its peer d in term t. */
+byte replies[18];
+#define REPLIES(p, d, t) replies[6 * (t - 1) + 2 * p + d]
+#define RECEIVED(d, reply) (REPLIES(PEER(d), 1 - d, me.term) & reply)
+#define APPENDED(index) BIT(index)
+#define REFUSED(index) BIT(3 + index)
+#define VOTE BIT(6)
+/* AppendEntries, sorted, so that equal sets are equal arrays. */
+short appends[3];
+#define TO(m) GET(m, 2, 0)
+#define FROM_PEER(m) GET(m, 1, 2)
+#define TERM(m) GET(m >> 3, 2, 0)
+#define PREV_INDEX(m) GET(m >> 3, 2, 1)
+#define PREV_TERM(m) GET(m >> 3, 2, 2)
+#define COMMIT(m) GET(m >> 3, 2, 3)
+#define ENTRIES(m) (m >> 11)
 
-/* The messages that server p has sent to its peer d in term t. */
-#define LINK(t, p, d) (6 * (t - 1) + 2 * p + d)
-byte answers[12];
-#define VOTE 1
-#define APPENDED_NOTHING 2
-#define APPENDED 4
-#define REFUSED 8
-/*
- * AppendEntries messages, by number: 0 is for an empty log, 1 to 4 carry the entry, and 5 to 8 are
- * heartbeats after it. In each group of four, two are for an entry of term 1 and two for term 2;
- * the second of each pair marks the entry as committed.
- */
-short appends[12];
-#define ENTRY(k) ((k + 1) / 2 - 2 * (k > 4))
-#define TOLD(k) (k > 0 && k % 2 == 0)
+/* History: the leaders of each term, and the term in which each entry was first committed. */
+short elected;
+short committed;
+#define ENTRY(index, t) (3 * (index - 1) + t - 1)
+#define COMMITTED_IN(index, t) GET(committed, 2, ENTRY(index, t))
 
-/* A higher term turns any server into a follower that has not voted. */
-#define HEAR(p, t) \
-  if \
-  :: t > term[p] -> term[p] = t; voted[p] = 0; phase[p] = FOLLOWER; known[p] = 0 \
-  :: else \
+/* Temporaries, which are 0 between steps. */
+short message, other;
+byte i, oldTerm, oldVote;
+
+inline follow(self) {
+  me.phase = FOLLOWER; me.votes = 0;
+  me.next[0] = 0; me.next[1] = 0; me.match[0] = 0; me.match[1] = 0
+}
+
+inline hear(self, t) {
+  if
+  :: t > me.term -> me.term = t; me.voted = 0; follow(self)
+  :: else
   fi
+}
 
-#define GRANTS(p, c, t, last) (t == term[p] && (voted[p] == 0 || voted[p] == c + 1) && last >= log[p])
-#define REQUESTED(p, d, t, last) \
-  :: d_step { \
-       (requests & REQUEST(PEER(p, d), t, last)) && (t > term[p] || GRANTS(p, PEER(p, d), t, last)) -> \
-       HEAR(p, t); \
-       if \
-       :: GRANTS(p, PEER(p, d), t, last) -> \
-          voted[p] = PEER(p, d) + 1; \
-          answers[LINK(t, p, d)] = answers[LINK(t, p, d)] | VOTE \
-       :: else \
-       fi \
-     }
-
-#define ANSWERED(p, d, t) \
-  :: d_step { \
-       (answers[LINK(t, PEER(p, d), 1 - d)] & VOTE) && phase[p] == CANDIDATE && t == term[p] -> \
-       phase[p] = LEADER; \
-       known[p] = (log[p] > 0 -> 3 : 0) \
-     } \
-  :: d_step { \
-       (answers[LINK(t, PEER(p, d), 1 - d)] & REFUSED) && t == term[p] && (known[p] & (5 << d)) == (1 << d) -> \
-       known[p] = known[p] - (1 << d) \
-     } \
-  :: d_step { \
-       (answers[LINK(t, PEER(p, d), 1 - d)] & APPENDED) && phase[p] == LEADER && t == term[p] && !(known[p] & (4 << d)) -> \
-       known[p] = known[p] | (5 << d); \
-       commit[p] = (log[p] == t -> 1 : commit[p]) \
-     }
-
-#define APPENDING(p, d, t, k) \
-  :: d_step { \
-       (appends[LINK(t, PEER(p, d), 1 - d)] & (1 << k)) && t >= term[p] -> \
-       HEAR(p, t); \
-       phase[p] = FOLLOWER; \
-       known[p] = 0; \
-       if \
-       :: k > 4 && log[p] != ENTRY(k) -> \
-          answers[LINK(t, p, d)] = answers[LINK(t, p, d)] | REFUSED \
-       :: else -> \
-          log[p] = (k > 0 -> ENTRY(k) : log[p]); \
-          commit[p] = (TOLD(k) -> 1 : commit[p]); \
-          answers[LINK(t, p, d)] = answers[LINK(t, p, d)] | (k > 0 -> APPENDED : APPENDED_NOTHING) \
-       fi \
-     }
-
-#define REPLICATE(p, d) \
-  :: d_step { \
-       phase[p] == LEADER -> \
-       appends[LINK(term[p], p, d)] = appends[LINK(term[p], p, d)] \
-         | (log[p] == 0 -> 1 : 1 << (2 * log[p] - 1 + commit[p] + ((known[p] & (1 << d)) -> 4 : 0))) \
-     }
-
-#define WITH_PEER(p, d) \
-  REQUESTED(p, d, 1, 0) REQUESTED(p, d, 2, 0) REQUESTED(p, d, 2, 1) \
-  ANSWERED(p, d, 1) ANSWERED(p, d, 2) \
-  APPENDING(p, d, 1, 0) APPENDING(p, d, 1, 1) APPENDING(p, d, 1, 2) \
-  APPENDING(p, d, 1, 5) APPENDING(p, d, 1, 6) \
-  APPENDING(p, d, 2, 0) APPENDING(p, d, 2, 1) APPENDING(p, d, 2, 2) \
-  APPENDING(p, d, 2, 3) APPENDING(p, d, 2, 4) APPENDING(p, d, 2, 5) \
-  APPENDING(p, d, 2, 6) APPENDING(p, d, 2, 7) APPENDING(p, d, 2, 8) \
-  REPLICATE(p, d)
-
-#define SERVER(p) \
-  :: d_step { \
-       phase[p] != LEADER && elections < 2 -> \
-       elections++; \
-       term[p] = term[p] + 1; \
-       voted[p] = p + 1; \
-       phase[p] = CANDIDATE; \
-       requests = requests | REQUEST(p, term[p], log[p]) \
-     } \
-  :: d_step { phase[p] == LEADER && !commands -> commands = 1; log[p] = term[p] } \
-  WITH_PEER(p, 0) WITH_PEER(p, 1)
-
-active proctype system()
-{
+inline replicate(self, d) {
+  i = me.next[d] - 1;
+  message = (PEER(d) | (1 - d) << 2 | me.term << 3 | i << 5 | TERM_AT(me.log, i) << 7
+    | me.commit << 9 | (me.log >> 2 * i) << 11);
+  i = 0;
   do
-  SERVER(0)
-  SERVER(1)
-  SERVER(2)
+  :: message == 0 || message == appends[i] -> break
+  :: else ->
+     if
+     :: message > appends[i] -> other = appends[i]; appends[i] = message; message = other
+     :: else
+     fi;
+     i++
+  od;
+  replications++; message = 0; other = 0; i = 0
+}
+
+inline append(self, m) {
+  hear(self, TERM(m));
+  follow(self);
+  if
+  :: TERM_AT(me.log, PREV_INDEX(m)) != PREV_TERM(m) ->
+     ADD(REPLIES(self, FROM_PEER(m), me.term), REFUSED(PREV_INDEX(m)))
+  :: else ->
+     i = PREV_INDEX(m) + LENGTH(ENTRIES(m));
+     other = UP_TO(me.log, PREV_INDEX(m)) | ENTRIES(m) << 2 * PREV_INDEX(m);
+     me.log = (UP_TO(me.log, i) == other -> me.log : other);
+     me.commit = MAX(me.commit, MIN(COMMIT(m), i));
+     ADD(REPLIES(self, FROM_PEER(m), me.term), APPENDED(i));
+     other = 0; i = 0
+  fi
+}
+
+#define HOLDERS(index) (4 | (me.match[0] >= index) | (me.match[1] >= index) << 1)
+#define MAY_COMMIT(index) (TERM_AT(me.log, index) == me.term && IS_MAJORITY(HOLDERS(index)))
+inline advanceCommit(self) {
+  do
+  :: me.commit < (MAY_COMMIT(2) -> 2 : MAY_COMMIT(1)) ->
+     me.commit = me.commit + 1;
+     if
+     :: !COMMITTED_IN(me.commit, TERM_AT(me.log, me.commit)) ->
+        PUT(committed, 2, ENTRY(me.commit, TERM_AT(me.log, me.commit)), me.term)
+     :: else
+     fi
+  :: else -> break
   od
 }
+
+/* A step that can change the term or the vote, with the property votes-once. */
+#define VOTING(guard, effect) \
+  :: d_step { \
+       guard -> oldTerm = me.term; oldVote = me.voted; effect; \
+       assert(me.term > oldTerm || (me.term == oldTerm && (!oldVote || oldVote == me.voted))); \
+       oldTerm = 0; oldVote = 0 \
+     }
+
+#define GRANTS(c, t) (t == me.term && (!me.voted || me.voted == c + 1) && REQUEST(c, t) > LAST(me.log))
+#define ON_REQUEST_VOTE(d, t) \
+  VOTING(REQUEST(PEER(d), t) && (t > me.term || GRANTS(PEER(d), t)), \
+    hear(self, t); \
+    if \
+    :: GRANTS(PEER(d), t) -> me.voted = PEER(d) + 1; ADD(REPLIES(self, d, t), VOTE) \
+    :: else \
+    fi)
+
+#define ON_APPEND_ENTRIES(k) \
+  VOTING(appends[k] && TO(appends[k]) == self && TERM(appends[k]) >= me.term, \
+    append(self, appends[k]))
+
+#define ON_APPENDED(d, index) \
+  :: d_step { \
+       me.phase == LEADER && RECEIVED(d, APPENDED(index)) && index > me.match[d] -> \
+       me.match[d] = index; me.next[d] = index + 1; advanceCommit(self); skip \
+     }
+
+#define WITH_PEER(d) \
+  ON_REQUEST_VOTE(d, 1) ON_REQUEST_VOTE(d, 2) ON_REQUEST_VOTE(d, 3) \
+  ON_APPENDED(d, 1) ON_APPENDED(d, 2) \
+  :: d_step { \
+       me.phase == CANDIDATE && RECEIVED(d, VOTE) -> \
+       ADD(me.votes, BIT(PEER(d))); \
+       if \
+       :: IS_MAJORITY(me.votes) -> \
+          me.phase = LEADER; me.votes = 0; \
+          me.next[0] = LENGTH(me.log) + 1; me.next[1] = me.next[0]; \
+          ADD(elected, BIT(3 * (me.term - 1) + self)) \
+       :: else \
+       fi \
+     } \
+  :: d_step { me.phase == LEADER && replications < Replicate -> replicate(self, d) } \
+  :: d_step { \
+       me.next[d] - 1 > me.match[d] && RECEIVED(d, REFUSED(me.next[d] - 1)) -> me.next[d]-- \
+     }
+
+#define STEPS \
+  VOTING(me.phase != LEADER && elections < ElectionTimeout, \
+    elections++; \
+    me.phase = CANDIDATE; me.term = me.term + 1; me.voted = self + 1; me.votes = BIT(self); \
+    REQUEST(self, me.term) = LAST(me.log) + 1) \
+  :: d_step { \
+       me.phase == LEADER && commands < Command -> \
+       commands++; ADD(me.log, me.term << 2 * LENGTH(me.log)) \
+     } \
+  WITH_PEER(0) WITH_PEER(1) \
+  ON_APPEND_ENTRIES(0) ON_APPEND_ENTRIES(1) ON_APPEND_ENTRIES(2)
+
+#define ONE_LEADER(t) AT_MOST_ONE(GET(elected, 3, t))
+#define LOGS_MATCH(p, q) \
+  (!TERM_AT(server[p].log, 2) || TERM_AT(server[p].log, 2) != TERM_AT(server[q].log, 2) \
+    || server[p].log == server[q].log)
+#define HAS(p, index, t) \
+  (!COMMITTED_IN(index, t) || server[p].term <= COMMITTED_IN(index, t) || TERM_AT(server[p].log, index) == t)
+#define HAS_ALL(p, index) (HAS(p, index, 1) && HAS(p, index, 2) && HAS(p, index, 3))
+#define IS_COMPLETE(p) (server[p].phase != LEADER || (HAS_ALL(p, 1) && HAS_ALL(p, 2)))
+#define ONE_ENTRY(index) (!COMMITTED_IN(index, 1) + !COMMITTED_IN(index, 2) + !COMMITTED_IN(index, 3) >= 2)
+#define APPLY_ALIKE(p, q) (!UP_TO(server[p].log ^ server[q].log, MIN(server[p].commit, server[q].commit)))
+
+#define INVARIANTS \
+  ALWAYS(EVERY(ONE_LEADER)) /* election-safety */ \
+  ALWAYS(EVERY_PAIR(LOGS_MATCH)) /* log-matching */ \
+  ALWAYS(EVERY(IS_COMPLETE)) /* leader-completeness */ \
+  ALWAYS(ONE_ENTRY(1) && ONE_ENTRY(2) && EVERY_PAIR(APPLY_ALIKE)) /* state-machine-safety */
+
+#define NODES 3
+#include "system.pml"

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { baselineFolder, commitOf } from "../../bench/baseline.ts";
+import { baselineOf, commitOf } from "../../bench/baseline.ts";
 import { temporaryFolder, write } from "../cli/strategos.ts";
 
 /** A repository in which `checks/index.ts` has changed since its only commit. */
@@ -14,6 +14,9 @@ const repository = (): string => {
     mkdirSync(join(root, folder));
     write(root, `${folder}/index.ts`, 'export const age: string = "old";');
   }
+  mkdirSync(join(root, "scripts"));
+  const builder = 'import { cpSync } from "node:fs"; cpSync("checks/index.ts", "dist/index.ts");';
+  write(root, "scripts/build.mjs", builder);
   write(root, "package.json", '{ "type": "module" }');
   write(root, "tsconfig.json", '{ "compilerOptions": { "module": "nodenext" } }');
   git("init");
@@ -37,17 +40,19 @@ it("a revision that the clone lacks has no commit", async () => {
   expect([await commitOf(root, "8442776"), await commitOf(root, "--all")]).toEqual([null, null]);
 });
 
-it("the baseline has the engine of its commit, compiled once, and today's benchmarks", async () => {
+it("the baseline has the program of its commit, built once, and today's benchmarks", async () => {
   const root = repository();
   const commit = (await commitOf(root, "HEAD"))!;
-  const compiled = join(temporaryFolder(), "compiled");
-  for (const part of ["bench", "test"]) mkdirSync(join(compiled, part), { recursive: true });
-  write(compiled, "bench/measure.js", "yesterday");
-  await baselineFolder(root, commit, compiled);
+  mkdirSync(join(root, "out/bench/bench"), { recursive: true });
+  write(root, "out/bench/bench/probe.js", "yesterday");
+  await baselineOf(root, commit);
   rmSync(join(root, ".git"), { recursive: true });
-  write(compiled, "bench/measure.js", "today");
-  const folder = await baselineFolder(root, commit, compiled);
-  expect(
-    ["checks/index.js", "bench/measure.js"].map((file) => readFileSync(join(folder, file), "utf8")),
-  ).toEqual(['export const age = "old";\n', "today\n"]);
+  write(root, "out/bench/bench/probe.js", "today");
+  const baseline = await baselineOf(root, commit);
+  const files = ["dist/index.ts", "out/bench/checks/index.js", "out/bench/bench/probe.js"];
+  expect(files.map((file) => readFileSync(join(baseline.root, file), "utf8"))).toEqual([
+    'export const age: string = "old";\n',
+    'export const age = "old";\n',
+    "today\n",
+  ]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bugsOf, measureSimulation, simulationTexts } from "../../bench/simulate.ts";
+import { bugsOf, simulationTexts } from "../../bench/simulate.ts";
 import changRoberts from "../../models/elections/chang-roberts.ts";
 
 describe("the tables of bugs found by guided simulation", () => {
@@ -25,9 +25,5 @@ describe("the tables of bugs found by guided simulation", () => {
   it("separate liveness bugs from safety bugs", () => {
     expect(bugsOf(changRoberts, "liveness")).toEqual(["never-comes-to-rest"]);
     expect(bugsOf(changRoberts, "safety")).not.toContain("never-comes-to-rest");
-  });
-
-  it.each(["hub", ""])("are skipped unless they are selected: --only %j", async (only) => {
-    expect(await measureSimulation({ quick: false, smoke: false, only }, "")).toBeNull();
   });
 });
