@@ -54,7 +54,7 @@ export const recording = (
  * The role's function for updating the history variable, if one function covers all its events;
  * otherwise null. Multi-node steps ignore the functions that are declared per event.
  */
-const wholeRecorderOf = ({ history }: Model, { role }: Node): Recorder | null => {
+export const wholeRecorderOf = ({ history }: Model, { role }: Node): Recorder | null => {
   const given = history?.record[role];
   return typeof given === "function" ? given : null;
 };

@@ -98,7 +98,8 @@ const isEqual = (a: unknown, b: unknown): boolean => {
   if (kind === "collection") {
     const [these, those] = [[...(a as Iterable<unknown>)], [...(b as Iterable<unknown>)]];
     // Decoded collections are sorted, so equal ones usually match in one pass.
-    return areEqualLists(these, those) || (isAmong(these, those) && isAmong(those, these));
+    const same = commonPrefix(these, those);
+    return isAmong(these.slice(same), those) && isAmong(those.slice(same), these);
   }
   if (kind === "list") return areEqualLists(a as readonly unknown[], b as readonly unknown[]);
   const [left, right] = [a as Fields, b as Fields];
@@ -108,10 +109,14 @@ const isEqual = (a: unknown, b: unknown): boolean => {
   return true;
 };
 
-const areEqualLists = (a: readonly unknown[], b: readonly unknown[]): boolean => {
-  if (a.length !== b.length) return false;
-  for (let at = 0; at < a.length; at++) if (!isEqual(a[at], b[at])) return false;
-  return true;
+const areEqualLists = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.length === b.length && commonPrefix(a, b) === a.length;
+
+/** The length of the longest common prefix of two lists. */
+const commonPrefix = (a: readonly unknown[], b: readonly unknown[]): number => {
+  let at = 0;
+  while (at < a.length && at < b.length && isEqual(a[at], b[at])) at++;
+  return at;
 };
 
 const kindOf = (value: object): "collection" | "list" | "record" => {

@@ -32,6 +32,14 @@ describe("a function memoized by the fields that it reads", () => {
     expect(memoOf(isOlder)).toEqual({ results: expected, calls: 6 });
   });
 
+  it("splits its classes when it first reads another field", () => {
+    const isLate = (state: object, message: object): boolean =>
+      isOlder(state, message) && (message as { value: number }).value > 9;
+    expect(memoOf(isLate).results).toEqual(
+      states.map((state) => messages.map((message) => isLate(state, message))),
+    );
+  });
+
   it("is called for every pair of records if it reads all fields", () => {
     const { results, calls } = memoOf((state, message) => isOlder({ ...state }, { ...message }));
     expect(results).toEqual(expected);

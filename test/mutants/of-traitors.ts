@@ -107,7 +107,7 @@ export const TRAITORS: readonly Mutant[] = [
     class: "distinct cases merged",
     file: "checks/base/memory/rejection-cache.ts",
     find: "read.numbers(read.isLeft ? left : right)",
-    replace: "read.isLeft ? 0 : read.numbers(right)",
+    replace: "read.numbers(right)",
     tests: [
       "test/semantics/adversary/signatures.full.test.ts",
       "test/semantics/adversary/traitors-without-rounds.test.ts",

@@ -32,12 +32,11 @@ export const observedIn = (
   if (symmetry === null) return plain;
   const classes = new ObservedClasses(symmetry, plain.projections);
   const orbits = new Orbits({ instance, symmetry, classes, plain, predicates });
-  const projections = plain.projections.map(
-    ({ column }, at) =>
-      new Projection(column, (_, id) =>
-        orbits.classOf(at, column < cells.length ? standingOf(tables, column, id) : id),
-      ),
-  );
+  const projections = plain.projections.map(({ column }, at) => {
+    const ofInputs = new Projection(column, (_, input) => orbits.classOf(at, input));
+    if (column >= cells.length) return ofInputs;
+    return new Projection(column, (_, cell) => ofInputs.idOf(standingOf(tables, column, cell)));
+  });
   return { projections, holding: (...states) => orbits.holding(states) };
 };
 

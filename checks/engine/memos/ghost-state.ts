@@ -21,6 +21,7 @@ import {
   recorderOf,
 } from "../../model/recorders.ts";
 import type { Codec } from "../../model/schema/codec.ts";
+import { IgnoredSteps } from "./ignored-steps.ts";
 import type { JointEffect } from "./joint-memo.ts";
 import { RecordedClasses } from "./recorded-classes.ts";
 import { EvenSample } from "./sample.ts";
@@ -59,6 +60,7 @@ export class HistoryMemo implements Journalled {
   /** Cache by step, since a step is recorded on many values of the history variable. */
   readonly #recordings = new Map<number, Recording>();
   readonly #next = new PairMap();
+  readonly #ignored: IgnoredSteps;
   readonly #classes: RecordedClasses;
   /** Memo: (history variable's id, class of a step) -> its next id. */
   readonly #nextOfClass = new PairMap();
@@ -81,6 +83,9 @@ export class HistoryMemo implements Journalled {
     this.#instance = instance;
     this.#steps = steps;
     this.#codec = kept && instance.history !== null ? sharingFields(instance.history) : null;
+    this.#ignored = new IgnoredSteps(instance, steps, (node, local) =>
+      this.#stateBefore(node, local),
+    );
     this.#classes = new RecordedClasses(instance, steps);
     this.#isJoint = new Set(
       kept ? instance.joint.filter((step) => isJointStepRecorded(instance, step)) : [],
@@ -102,11 +107,16 @@ export class HistoryMemo implements Journalled {
     return this.known.size;
   }
 
-  /** Whether a step may change the history variable. */
+  /** Whether a step has a recorder. */
   records(step: number): boolean {
     if (this.#codec === null) return false;
     return (this.#isRecorded[this.#steps.rule(step)] ??=
       this.#recorder(step).recorder !== undefined);
+  }
+
+  /** Whether a step has a recorder that may change some value of the history variable. */
+  mayChange(step: number): boolean {
+    return this.records(step) && !this.#ignored.has(step);
   }
 
   value(history: number): object {
@@ -132,7 +142,8 @@ export class HistoryMemo implements Journalled {
   /** Returns the id of the history variable's value after a step. @throws InvalidModel */
   after(history: number, step: number): number {
     const known = this.#next.get(history, step);
-    return known >= 0 ? known : this.#memoise(history, step);
+    if (known >= 0) return known;
+    return this.#ignored.has(step) ? history : this.#memoise(history, step);
   }
 
   /** The memoised updates: each an old value, and a step or the id of a multi-node step's effect. */

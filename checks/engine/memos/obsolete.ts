@@ -7,6 +7,7 @@ import { distinctBy, range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 import { applyRule, callModel } from "../../model/apply.ts";
 import type { MessageType, Node } from "../../model/instance.ts";
 import { print } from "../../model/schema/print.ts";
@@ -158,13 +159,9 @@ export class ObsoleteMessages implements Journalled {
     let version: number;
     do {
       version = results.version + others.version;
-      const lefts = distinctBy(
-        locals,
-        (id) => `${results.leftClass(id)} ${others.leftClass(stateOf(id))}`,
-      );
-      const rights = distinctBy(
-        messages,
-        (id) => `${results.rightClass(id)} ${others.rightClass(messageOf(id))}`,
+      const lefts = distinctPairs(locals, results.leftClass, (id) => others.leftClass(stateOf(id)));
+      const rights = distinctPairs(messages, results.rightClass, (id) =>
+        others.rightClass(messageOf(id)),
       );
       for (const local of lefts)
         for (const one of rights)
@@ -176,11 +173,11 @@ export class ObsoleteMessages implements Journalled {
 
   #expectLasting(declaration: Declaration, messages: readonly number[]): void {
     const { node, results } = declaration;
-    const seen = new Set<string>();
-    for (const { before, after, rule } of this.#changesOf(node)) {
-      const classes = `${results.leftClass(before)},${results.leftClass(after)}`;
-      if (seen.has(classes)) continue;
-      seen.add(classes);
+    const seen = new PairMap();
+    this.#eachChange(node, (before, after, rule) => {
+      const [from, to] = [results.leftClass(before), results.leftClass(after)];
+      if (from === to || seen.get(from, to) >= 0) return;
+      seen.set(from, to, 1);
       const revived = messages.find(
         (envelope) =>
           results.result(before, envelope) === "obsolete" &&
@@ -188,23 +185,24 @@ export class ObsoleteMessages implements Journalled {
       );
       if (revived !== undefined)
         throw this.#refuted(declaration, revived, before, `but no longer after ${rule}`);
-    }
+    });
   }
 
-  /** Yields every change of a node's local state, including restarts and power losses. */
-  *#changesOf(node: Node): Generator<Change> {
+  /** Visits every change of a node's local state, including restarts and power losses. */
+  #eachChange(node: Node, visit: (before: number, after: number, rule: string) => void): void {
     const { steps } = this.#sources;
-    yield* this.#joint[node.index]!.values();
+    for (const { before, after, rule } of this.#joint[node.index]!.values())
+      visit(before, after, rule);
     for (let step = 0; step < steps.size; step++)
       if (steps.node(step) === node.index) {
         const rule = steps.handler(node, steps.event(step)).name;
-        yield { before: steps.before(step), after: steps.after(step), rule };
+        visit(steps.before(step), steps.after(step), rule);
         for (const { local } of steps.fileUse(step).crashes)
-          yield { before: steps.before(step), after: local, rule: `a crash within ${rule}` };
+          visit(steps.before(step), local, `a crash within ${rule}`);
       }
     if (node.faults.powerLoss < 0) return;
     for (let before = steps.locals(node.index) - 1; before >= 0; before--)
-      yield { before, after: steps.afterLoss(node, before), rule: "a power loss" };
+      visit(before, steps.afterLoss(node, before), "a power loss");
   }
 
   #refuted({ node, tag }: Declaration, envelope: number, local: number, why: string): InvalidModel {
@@ -217,3 +215,13 @@ export class ObsoleteMessages implements Journalled {
     });
   }
 }
+
+/** The first of the ids that have each pair of keys. */
+const distinctPairs = (
+  ids: readonly number[],
+  first: (id: number) => number,
+  second: (id: number) => number,
+): readonly number[] => {
+  const firsts = new PairMap();
+  return ids.filter((id) => firsts.intern(first(id), second(id), id) === id);
+};

@@ -55,7 +55,7 @@ export class StepMemo implements Journalled {
   onEntry: Journalled["onEntry"] = null;
   /** Called whenever a rule's result is memoised for a new local state and event. */
   onInput: ((node: number, local: number, event: number) => void) | null = null;
-  /** The local states of each node. */
+  /** The local states of each node. The numbers of their fields are comparable within a role. */
   readonly records: readonly Records[];
   readonly #instance: Instance;
   readonly #envelopes: EnvelopeTable;
@@ -86,8 +86,9 @@ export class StepMemo implements Journalled {
     this.#memo = instance.nodes.map(() => new PairMap());
     this.#codecs = instance.nodes.map(({ state }) => sharingFields(state));
     this.#values = instance.nodes.map(() => new Map());
+    const numbererOf = cached(fieldNumbererOf);
     this.records = instance.nodes.map(({ index, state }) => {
-      const numberField = fieldNumbererOf(state);
+      const numberField = numbererOf(state);
       return recordsOf(
         (local) => this.state(index, local),
         (local, name) => numberField(this.stateBytes(index, local), name),

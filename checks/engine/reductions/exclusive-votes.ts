@@ -25,10 +25,14 @@ export const exclusionIn = (tables: Tables, starts: readonly Start[]): Exclusion
   const initial = new Set(
     sent.flatMap((one) => (voteGroups.of(one) === null ? [] : [voteGroups.direct(one)])),
   );
+  /** The edges on which each message is sent. */
+  const sending = new Map<number, Edge[]>();
+  for (const edge of graphs.flatMap((edges) => [...edges.values()].flat()))
+    for (const vote of edge.sends) getOrCreate(sending, vote, () => []).push(edge);
   /** All messages that the sender of a vote may send in the same step or later. */
   const sentFrom = cached((vote: number): ReadonlySet<number> => {
     const edges = graphs[envelopes.sender(vote)]!;
-    const taken = new Set([...edges.values()].flat().filter(({ sends }) => sends.includes(vote)));
+    const taken = new Set(sending.get(vote));
     const reached = new Set<number>();
     for (const { to } of taken) {
       if (reached.has(to)) continue;

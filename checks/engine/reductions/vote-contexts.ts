@@ -19,7 +19,7 @@ export interface SentVotes {
   readonly number: number;
   readonly inbox: readonly number[];
   /** The inbox's votes, normalised to the messages that their signers would send directly. */
-  readonly direct: ReadonlySet<number>;
+  readonly direct: readonly number[];
 }
 
 /** The events that the search tried in one local state of a node. */
@@ -52,7 +52,7 @@ export class VoteContexts {
     const votesIn = cached((id: number): SentVotes => {
       const inbox = [...table.inboxes.messages(id)].filter((one) => voteGroups.of(one) !== null);
       const number = lists.intern(inbox);
-      const directOf = () => new Set(inbox.map((one) => voteGroups.direct(one)));
+      const directOf = () => inbox.map((one) => voteGroups.direct(one));
       return (distinct[number] ??= { number, inbox, direct: directOf() });
     });
     for (let cell = 0; cell < table.size; cell++) {

@@ -3,6 +3,7 @@
  * of votes one by one, in any order. Each reduced local state is paired with the concrete states it
  * represents; each concrete step must be invisible, or match a sequence of reduced steps.
  */
+import { cached, getOrCreate } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Node } from "../../model/instance.ts";
@@ -30,9 +31,25 @@ export interface VotePair {
 }
 
 /**
- * A sequence of a node's steps under the vote-counting reduction, each with its resulting state.
+ * A sequence of a node's steps under the vote-counting reduction. Those that may simulate one
+ * delivery form a tree, which all inboxes share.
  */
-type Steps = readonly Pick<Counted, "step" | "local">[];
+interface Sequence {
+  readonly steps: readonly number[];
+  /** The local states that it passes through, from its start to `end`. */
+  readonly locals: readonly number[];
+  readonly end: number;
+  readonly sends: readonly number[];
+  /** Equal for sequences that need not both be extended. */
+  readonly key: string;
+  longer?: Map<Counted, Sequence>;
+  counts?: Counter;
+  /** Whether it has the effect of the delivery, apart from the history variable. */
+  isSame?: boolean;
+}
+
+/** The enabled steps that deliver a quorum of votes at once, by inbox. */
+type Counter = (sent: SentVotes) => readonly Counts[];
 
 /** Equal votes in counting order, and the steps that count them. */
 interface Counts {
@@ -62,11 +79,11 @@ export class VoteSimulation {
   readonly #needsProgress: boolean;
   /** The members of each set of traitors. */
   readonly #traitors: readonly (readonly number[])[];
-  /** Memos of `#deliverable` and `#counts`, by interned keys. */
+  /** Memos of `#deliverable` and `#counter`, by interned keys. */
   readonly #deliverableKeys = new ListInterner();
   readonly #deliverableVotes: (readonly number[])[] = [];
   readonly #countKeys = new ListInterner();
-  readonly #countsKnown: (readonly Counts[])[] = [];
+  readonly #counters: Counter[] = [];
 
   constructor(
     tables: Tables,
@@ -96,7 +113,7 @@ export class VoteSimulation {
     this.work += all.length / 16;
     // Use only inboxes that contain the votes already delivered, to avoid mixing votes of different
     // runs.
-    const inboxes = all.filter((sent) => this.#contains(sent, pair));
+    const inboxes = pair.received.reduce((some, vote) => this.#retaining(pair, some, vote), all);
     if (inboxes.length === 0) return [];
     const observer = this.#views.distinguishing(counted, single);
     if (observer !== null)
@@ -107,8 +124,10 @@ export class VoteSimulation {
     for (const vote of this.#deliverable(pair, inboxes))
       next.push(...this.#afterVote(pair, inboxes, vote));
     next.push(...this.#afterPowerLoss(pair));
-    if (this.#needsProgress)
-      for (const sent of inboxes) next.push(...this.#expectProgress(pair, sent));
+    if (!this.#needsProgress) return next;
+    const counts = this.#counter(pair, counted);
+    for (const sent of inboxes)
+      for (const some of counts(sent)) next.push(...this.#expectProgress(pair, some));
     return next;
   }
 
@@ -116,15 +135,16 @@ export class VoteSimulation {
     return this.#traitors[coalition]!;
   }
 
-  /** Whether an inbox is consistent with the delivered votes: it retains all non-obsolete ones. */
-  #contains({ direct }: SentVotes, pair: VotePair): boolean {
+  /** The inboxes that are consistent with a delivered vote: they retain it, unless it is obsolete. */
+  #retaining(pair: VotePair, inboxes: readonly SentVotes[], vote: number): readonly SentVotes[] {
     const { coalitions, envelopes } = this.#tables;
-    return pair.received.every(
-      (vote) =>
-        direct.has(vote) ||
-        coalitions[pair.coalition]!.has(envelopes.sender(vote)) ||
-        (this.#mayHaveLeft(pair, vote) &&
-          ![...direct].some((other) => this.#excludes(vote, other))),
+    if (coalitions[pair.coalition]!.has(envelopes.sender(vote))) return inboxes;
+    let mayHaveLeft: boolean | undefined;
+    return inboxes.filter(
+      ({ direct }) =>
+        direct.includes(vote) ||
+        ((mayHaveLeft ??= this.#mayHaveLeft(pair, vote)) &&
+          !direct.some((other) => this.#excludes(vote, other))),
     );
   }
 
@@ -172,7 +192,12 @@ export class VoteSimulation {
     const after =
       first === NONE || step === NONE || isHidden()
         ? null
-        : this.#follow(pair, inboxes, step, [{ step: first, local: steps.after(first) }]);
+        : this.#follow(
+            pair,
+            () => inboxes,
+            step,
+            this.#extended(startOf(pair), first, steps.after(first)),
+          );
     if (after !== null) return after;
     const { name } = steps.handler(this.#node, event);
     throw refuted(`${name} depends on the votes that its node holds`);
@@ -182,10 +207,13 @@ export class VoteSimulation {
     const { voteGroups, steps } = this.#tables;
     const step = this.#step(before, messageEvent(vote));
     if (step === NONE) return [];
-    const received = [...new Set([...before.received, voteGroups.direct(vote)])];
-    const pair = { ...before, received: received.toSorted((a, b) => a - b) };
-    const consistent = inboxes.filter((sent) => this.#contains(sent, pair));
-    const after = this.#follow(pair, consistent, step, []);
+    const direct = voteGroups.direct(vote);
+    const received = before.received.includes(direct)
+      ? before.received
+      : [...before.received, direct].toSorted((a, b) => a - b);
+    const pair = { ...before, received };
+    const consistent = () => this.#retaining(pair, inboxes, direct);
+    const after = this.#follow(pair, consistent, step, startOf(pair));
     if (after !== null) return after;
     const { name } = steps.handler(this.#node, messageEvent(vote));
     throw refuted(`${name} depends on more than the number of equal votes`);
@@ -212,86 +240,97 @@ export class VoteSimulation {
    */
   #follow(
     pair: VotePair,
-    inboxes: readonly SentVotes[],
+    inboxes: () => readonly SentVotes[],
     step: number,
-    first: Steps,
+    first: Sequence,
   ): readonly VotePair[] | null {
-    const { steps } = this.#tables;
-    const single = steps.after(step);
-    const isExact = (some: Steps): boolean => this.#views.keepsOwn(endOf(pair, some), single);
-    if (isExact(first) && this.#matches(pair, step, first))
-      return [this.#pairOf(pair, endOf(pair, first), single)];
+    const single = this.#tables.steps.after(step);
+    if (this.#views.keepsOwn(first.end, single) && this.#matches(step, first))
+      return [this.#pairOf(pair, first.end, single)];
     const ends = new Set<number>();
-    for (const sent of inboxes) {
-      let found: Steps | undefined;
-      for (const some of this.#continuations(pair, sent, first, steps.sends(step).length)) {
-        if (!this.#matches(pair, step, some)) continue;
-        if (found === undefined || isExact(some)) found = some;
-        if (isExact(some)) break;
-      }
+    for (const sent of inboxes()) {
+      const found = this.#simulating(pair, sent, step, first);
       if (found === undefined) return null;
-      ends.add(endOf(pair, found));
+      ends.add(found.end);
     }
     return [...ends].map((counted) => this.#pairOf(pair, counted, single));
   }
 
   /**
-   * Yields the step sequence `first` and its extensions by steps that deliver a quorum of votes at
-   * once, in BFS order, as long as they send at most `sends` messages.
+   * Extends `first` by steps that deliver a quorum of votes at once, in BFS order, until it matches
+   * a step. Prefers a sequence after which the node holds the same votes of its own.
    */
-  *#continuations(pair: VotePair, sent: SentVotes, first: Steps, sends: number): Generator<Steps> {
+  #simulating(
+    pair: VotePair,
+    sent: SentVotes,
+    step: number,
+    first: Sequence,
+  ): Sequence | undefined {
     const { steps } = this.#tables;
     const queue = [first];
     const seen = new Set<string>();
+    let found: Sequence | undefined;
     for (const some of queue) {
       this.work++;
-      yield some;
-      if (some.length >= (this.#views.allowsSeveral ? MAX_STEPS : 1)) continue;
-      const counts = this.#counts(pair, sent, endOf(pair, some));
-      for (const next of counts.flatMap(({ counted }) => counted)) {
-        const longer = [...some, next];
-        const all = longer.flatMap(({ step }) => steps.sends(step));
-        const key = [this.#tables.history.isKept ? next.step : next.local, ...all].join();
-        if (all.length <= sends && !seen.has(key)) queue.push(longer);
-        seen.add(key);
+      if (this.#matches(step, some)) {
+        if (this.#views.keepsOwn(some.end, steps.after(step))) return some;
+        found ??= some;
       }
+      if (some.steps.length >= (this.#views.allowsSeveral ? MAX_STEPS : 1)) continue;
+      for (const { counted } of (some.counts ??= this.#counter(pair, some.end))(sent))
+        for (const next of counted) {
+          if (some.sends.length + steps.sends(next.step).length > steps.sends(step).length)
+            continue;
+          const longer = getOrCreate((some.longer ??= new Map()), next, () =>
+            this.#extended(some, next.step, next.local),
+          );
+          if (!seen.has(longer.key)) queue.push(longer);
+          seen.add(longer.key);
+        }
     }
+    return found;
   }
 
-  /**
-   * Returns the enabled steps that deliver a quorum of votes at once, given a local state, an inbox
-   * and the votes that traitors can cast.
-   */
-  #counts(pair: VotePair, sent: SentVotes, local: number): readonly Counts[] {
+  #extended(some: Sequence, step: number, end: number): Sequence {
+    const { steps, history } = this.#tables;
+    const sends = [...some.sends, ...steps.sends(step)];
+    const key = `${history.isKept ? step : end} ${sends.join()}`;
+    return { steps: [...some.steps, step], locals: [...some.locals, end], end, sends, key };
+  }
+
+  /** What a node can count in a local state, with the votes that traitors can cast. */
+  #counter(pair: VotePair, local: number): Counter {
     const { voteGroups, lists } = this.#tables;
     const isLive = (vote: number): boolean => !this.#contexts.isObsolete(local, vote);
     const received = pair.received.filter(isLive).map((vote) => voteGroups.of(vote)!);
-    const id = this.#countKeys.intern([pair.coalition, sent.number, local, ...received]);
-    if (this.#countsKnown[id] !== undefined) return this.#countsKnown[id];
     const traitors = this.#traitorsOf(pair);
-    const live = sent.inbox.filter(isLive);
-    const values = new Set([...live.map((vote) => voteGroups.of(vote)!), ...received]);
-    return (this.#countsKnown[id] = [...values]
-      .map((value) => voteGroups.matching(value, live, traitors))
-      .filter(({ length }) => length > 0)
-      .map((votes) => ({
-        votes,
-        counted: lists.votes.voteStepsOf(this.#node, local, votes, traitors).counted,
-      })));
+    const id = this.#countKeys.intern([pair.coalition, local, ...received]);
+    return (this.#counters[id] ??= cached(({ inbox }: SentVotes) => {
+      const live = inbox.filter(isLive);
+      const values = new Set([...live.map((vote) => voteGroups.of(vote)!), ...received]);
+      return [...values]
+        .map((value) => voteGroups.matching(value, live, traitors))
+        .filter(({ length }) => length > 0)
+        .map((votes) => ({
+          votes,
+          counted: lists.votes.voteStepsOf(this.#node, local, votes, traitors).counted,
+        }));
+    }));
   }
 
   /**
    * Whether a sequence of steps under the `countsVotes` reduction has the same effect as one step
    * of the unreduced model.
    */
-  #matches(pair: VotePair, single: number, some: Steps): boolean {
+  #matches(single: number, some: Sequence): boolean {
     const { steps, envelopes, history } = this.#tables;
-    const all = some.map(({ step }) => step);
-    const isSame =
-      this.#views.areEqualWithoutVotes(endOf(pair, some), steps.after(single)) &&
-      areSameSends(all.flatMap(steps.sends), steps.sends(single), envelopes) &&
-      (some.length < 2 || this.#views.isOneStep([pair.counted, ...some.map(({ local }) => local)]));
-    if (!isSame || ![single, ...all].some((step) => history.records(step))) return isSame;
+    const all = some.steps;
+    some.isSame ??=
+      this.#views.areEqualWithoutVotes(some.end, steps.after(single)) &&
+      areSameSends(some.sends, steps.sends(single), envelopes) &&
+      (all.length < 2 || this.#views.isOneStep(some.locals));
+    if (!some.isSame || !history.isKept) return some.isSame;
+    if (![single, ...all].some((step) => history.records(step))) return true;
     this.work += this.#histories;
     const after = (before: number, step: number): number =>
       history.records(step) ? history.after(before, step) : before;
@@ -312,7 +351,8 @@ export class VoteSimulation {
    * node can accept one of those votes; otherwise the reduction could hide a lack of progress.
    * Returns the (reduced, unreduced) states after such steps that only record the node's own vote.
    */
-  #expectProgress(pair: VotePair, sent: SentVotes): readonly VotePair[] {
+  #expectProgress(pair: VotePair, { votes, counted }: Counts): readonly VotePair[] {
+    if (counted.length === 0) return [];
     const { envelopes, steps } = this.#tables;
     const isLoyal = (vote: number): boolean =>
       !this.#traitorsOf(pair).includes(envelopes.sender(vote));
@@ -320,16 +360,14 @@ export class VoteSimulation {
       steps.sends(step).length === 0 &&
       !this.#tables.history.records(step) &&
       this.#views.areEqualWithoutVotes(local, pair.counted);
-    return this.#counts(pair, sent, pair.counted).flatMap(({ votes, counted }) => {
-      const required = counted.filter(({ vote }) => isLoyal(vote));
-      if (
-        required.every(isSilent) ||
-        votes.some((vote) => isLoyal(vote) && this.#canTake(pair, vote))
-      )
-        return required.filter(isSilent).map(({ local }) => this.#pairOf(pair, local, pair.single));
-      const { name } = steps.handler(this.#node, messageEvent(votes[0]!));
-      throw refuted(`${name} can miss a quorum although all its votes were delivered`);
-    });
+    const required = counted.filter(({ vote }) => isLoyal(vote));
+    if (
+      required.every(isSilent) ||
+      votes.some((vote) => isLoyal(vote) && this.#canTake(pair, vote))
+    )
+      return required.filter(isSilent).map(({ local }) => this.#pairOf(pair, local, pair.single));
+    const { name } = steps.handler(this.#node, messageEvent(votes[0]!));
+    throw refuted(`${name} can miss a quorum although all its votes were delivered`);
   }
 
   /** Whether the node accepts a new vote. Redelivery is no progress: it could repeat forever. */
@@ -344,6 +382,12 @@ export class VoteSimulation {
   }
 }
 
-const endOf = ({ counted }: VotePair, some: Steps): number => some.at(-1)?.local ?? counted;
+const startOf = ({ counted }: VotePair): Sequence => ({
+  steps: [],
+  locals: [counted],
+  end: counted,
+  sends: [],
+  key: "",
+});
 
 const refuted = (reason: string): NotReducible => new NotReducible("countsVotes", reason);

@@ -6,6 +6,7 @@ import {
   type Standing,
 } from "../../../models/language/protocol.ts";
 import { cached } from "../../base/collections.ts";
+import { FieldMemo } from "../../base/memory/field-memo.ts";
 import { memoisedTest } from "../../base/memory/pair-map.ts";
 import type { Fields } from "../../base/values.ts";
 import { mayBeDown, type Node } from "../../model/instance.ts";
@@ -36,6 +37,7 @@ export class VoteViews {
   readonly #fields: ReadonlySet<string>;
   /** Each context in which the observers' functions of the node may be called. */
   readonly #contexts: readonly (Context & Standing)[];
+  readonly #seen: FieldMemo<readonly string[]>;
 
   constructor(tables: Tables, node: Node, properties: readonly CheckedProperty[]) {
     const { within } = tables.instance.scenario;
@@ -54,6 +56,8 @@ export class VoteViews {
     this.#contexts = ALL_STANDINGS.filter(({ up }) => up || mayBeDown(node)).map((status) =>
       guardedContext({ ...node.context, ...status }),
     );
+    const states = tables.steps.records[node.index]!;
+    this.#seen = new FieldMemo(states, states, (state) => this.#textsOf(state));
     this.allowsSeveral = all.every(
       ({ observation, seesSteps }) => !seesSteps || observation["history"] === undefined,
     );
@@ -108,12 +112,16 @@ export class VoteViews {
   }
 
   /** For each observer, a text of all that it may see of a local state. */
-  readonly #seenOf = cached((local: number): readonly string[] => {
+  #seenOf(local: number): readonly string[] {
+    return this.#seen.result(local, local);
+  }
+
+  #textsOf(state: object): readonly string[] {
     const { role } = this.#node;
-    const [state, place] = [this.#stateOf(local), { rule: `observation of ${role}` }];
+    const place = { rule: `observation of ${role}` };
     const textOf = cached((look: ObserveFunction) =>
       this.#contexts.map((context) => readBy(() => look(state, context), place).text).join(),
     );
     return this.#observers.map(({ observation }) => textOf(observation[role] as ObserveFunction));
-  });
+  }
 }

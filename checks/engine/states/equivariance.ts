@@ -294,7 +294,7 @@ class GroupGenerator {
 
   /**
    * Recorders can tell the rules of a group apart, so some image of the step must give the
-   * permuted history. The first enabled step of a group closes the memo, for all of them.
+   * permuted history. The first step of a group that may change it closes the memo, for all of them.
    */
   keepsHistory(before: number, step: number | JointEffect, after: number): boolean {
     const [from, to] = [this.images.historyOf(before), this.images.historyOf(after)];
@@ -307,7 +307,11 @@ class GroupGenerator {
     const { history, steps } = this.#sources;
     const [node, local, event] = [steps.node(step), steps.before(step), steps.event(step)];
     const group = (event & 1) === 0 ? [] : this.#groups.inputs[node]![event >> 1]!;
-    if (group.find((at) => steps.step(node, local, inputEvent(at)) !== NONE) === event >> 1)
+    const updates = (at: number): boolean => {
+      const one = steps.step(node, local, inputEvent(at));
+      return one !== NONE && history.mayChange(one);
+    };
+    if (group.find(updates) === event >> 1)
       for (const image of this.#otherRules(node, local, event))
         if (image !== NONE) history.after(from, image);
     const isImage = (image: number): boolean =>
@@ -348,6 +352,7 @@ class GroupGenerator {
   }
 
   #sendsImages(sends: readonly number[], others: readonly number[]): boolean {
+    if (sends.length === 0) return others.length === 0;
     const images = sends.map((envelope) => this.images.envelopeOf(envelope));
     return areSameSends(images, others, this.#sources.envelopes);
   }

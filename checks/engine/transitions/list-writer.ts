@@ -101,7 +101,8 @@ export class ListWriter {
       this.#addIdle(action, rule);
       return;
     }
-    const flags = (gate < 0 ? 0 : GATED) | (isRecorded ? RECORDED : 0) | this.#fairnessOf(action);
+    const updates = isRecorded && (isIdle || history.mayChange(step));
+    const flags = (gate < 0 ? 0 : GATED) | (updates ? RECORDED : 0) | this.#fairnessOf(action);
     this.#put(flags, next - cell, step, action, gate, sends);
   }
 

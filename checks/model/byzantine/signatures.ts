@@ -60,6 +60,8 @@ type Has = (key: string) => boolean;
 type Finder = (value: unknown, found: SignedValue[]) => void;
 
 const NOTHING: readonly SignedValue[] = [];
+/** A long log has ever new contents to vote for. */
+const KEPT_CONTENTS = 1 << 12;
 
 export class Signatures {
   /** The flaws of verification that the injected bug has. */
@@ -67,6 +69,8 @@ export class Signatures {
   readonly #ids: readonly string[];
   readonly #schemas: Schema[] = [];
   readonly #numbers = new Map<symbol | string, number>();
+  /** The keys of all nodes' votes for one content, by that of the first node. */
+  readonly #voteKeys = new Map<string, readonly string[]>();
   readonly #finders = new WeakMap<Shape, Finder | null>();
 
   /** @param shapes the schemas of all messages and node states. */
@@ -209,9 +213,12 @@ export class Signatures {
 
   /** The nodes whose signatures on these contents are available. */
   #signersOf(schema: number, contents: object, isOwn: IsOwn, has: Has): readonly string[] {
-    return this.#ids.filter(
-      (by) => isOwn(by) || has(this.keyOf({ schema, value: { ...contents, by } })),
-    );
+    // A spread with a further field would give each vote its own hidden class, which is slow.
+    const keyBy = (by: string) =>
+      this.keyOf({ schema, value: Object.assign({}, contents, { by }) });
+    if (this.#voteKeys.size === KEPT_CONTENTS) this.#voteKeys.clear();
+    const keys = getOrCreate(this.#voteKeys, keyBy(this.#ids[0]!), () => this.#ids.map(keyBy));
+    return this.#ids.filter((by, at) => isOwn(by) || has(keys[at]!));
   }
 
   /** The first signed value within a value that would have to be forged; null if there is none. */

@@ -103,8 +103,8 @@ export const gridTexts = (drawn: Grid) => {
     subject: `verdicts by ${listed(grid.axes)}`,
     /** The parameters that are not swept, and the bounds that all checks of the sweep share. */
     bounds: [...others.map((name) => parameterText(grid, name)), ...grid.bounds],
-    // Sum of the times of all checks, not wall-clock time: they may have run in parallel.
-    time: `${counted(cells.length, "cell")}, ${secondsText(seconds)} of work`,
+    // Not wall-clock time: searches may run in parallel, and counterexamples take time of their own.
+    time: `${counted(cells.length, "cell")}, ${secondsText(seconds)} of search`,
     /** The resilience bound that the verdicts follow, such as n > 3m; null if there is none. */
     resilience: resilienceText(cells, grid.axes),
     cells,

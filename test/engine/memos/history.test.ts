@@ -1,4 +1,5 @@
 /** History variables: they are part of the state only if a property reads them. */
+import { inspect } from "node:util";
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import {
@@ -197,6 +198,22 @@ describe("a history recorder for a whole role", () => {
       ];
     });
     expect([...steps].toSorted()).toEqual(expected.map((step) => JSON.stringify(step)).toSorted());
+  });
+
+  type Past = { readonly beats: number; readonly who: ReadonlySet<NodeId> };
+  it.each<[string, (history: Past) => boolean]>([
+    ["a number", ({ beats }) => beats === 1],
+    ["a set", ({ who }) => who.size === 1],
+    ["a set that it prints", ({ who }) => inspect(who).includes("light")],
+  ])("is asked again for each history, if it has looked at %s", async (_, isSecond) => {
+    const light: Recorder = (history, _, { self, after }) => {
+      if ((after as { on: boolean }).on) return { beats: 1, who: new Set([self]) };
+      return isSecond(history as Past) ? { beats: 2, who: empty } : history;
+    };
+    const history = { initial: { beats: 0, who: empty }, record: { light } };
+    const properties = { few: always(beats, (seen) => seen.history < 2) };
+    const report = await check({ ...lamp({ properties }), history });
+    expect(stepsOf(report)).toEqual(["light request Flip", "light request Flip"]);
   });
 
   it("is equivalent to one recorder per event type, in search, replay and simulation", async () => {

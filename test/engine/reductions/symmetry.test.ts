@@ -61,7 +61,10 @@ const calling = model({
   },
   bugs: {},
 });
-type Change = { readonly self: string; readonly after: { readonly heard: ReadonlySet<string> } };
+type Change = { readonly self: string } & Record<
+  "before" | "after",
+  { readonly heard: ReadonlySet<string>; readonly called: boolean }
+>;
 const inSymmetric = { scenario: "alike" };
 
 describe("a symmetric scenario", () => {
@@ -109,13 +112,20 @@ describe("a symmetric scenario", () => {
     expect(states).toBe((await check(partial, { scenario: "plain" })).states);
   });
 
-  it.each([1, 2, 3])("detects a recorder that reads a field only at node%i", async (at) => {
-    const record = (history: object, _: unknown, { self, after }: Change) =>
-      self === `node${at}` && after.heard.size === 2 ? { first: self } : history;
-    const history = { initial: { first: null }, record: { node: record } };
-    const options = { ...inSymmetric, properties: ["somebody-is-first"], goOn: true };
-    const { fallbacks } = await check({ ...calling, history } as Model, options);
-    expect(fallbacks?.[0]?.reason).toMatch(/^history.node.\w+ distinguishes node/);
+  it.each<[string, (id: string, change: Change) => boolean]>([
+    ["reads a field only at", (id, { self, after }) => self === id && after.heard.size === 1],
+    ["records only at", (id, { self, before }) => self === id && !before.called],
+    ["looks in a state for", (id, { after }) => after.heard.has(id)],
+  ])("detects a recorder that %s one node, whichever it is", async (_, isRecorded) => {
+    const scenarios = { alike: { ...calling.scenarios["alike"]!, limits: { Begin: 1 } } };
+    for (const id of ["node1", "node2", "node3"]) {
+      const node = (history: object, _: unknown, change: Change) =>
+        isRecorded(id, change) ? { first: change.self } : history;
+      const history = { initial: { first: null }, record: { node } };
+      const options = { properties: ["somebody-is-first"], goOn: true };
+      const { fallbacks } = await check({ ...calling, scenarios, history } as Model, options);
+      expect(fallbacks?.[0]?.reason).toMatch(/^history.node.\w+ distinguishes node/);
+    }
   });
 
   it.each([1, 2, 3, 4])("detects a rule that names node%i of four", async (at) => {
