@@ -16,6 +16,7 @@ import { Mapping } from "./group.ts";
 export class Memos {
   readonly columns: readonly PairMap[];
   readonly locals: readonly PairMap[];
+  readonly inboxes: readonly PairMap[];
   readonly envelopes: PairMap = new PairMap();
   /**
    * For each node, whether its states and the payloads that it receives can contain node ids. If
@@ -28,6 +29,7 @@ export class Memos {
   constructor({ instance: { nodes }, coalitions }: MemoSources) {
     this.columns = Array.from({ length: nodes.length + 2 }, () => new PairMap());
     this.locals = nodes.map(() => new PairMap());
+    this.inboxes = nodes.map(() => new PairMap());
     this.namesNodes = nodes.map(({ shape, receives }) => ({
       state: holdsNode(shape),
       payloads: receives.map((message) => holdsNode(message.shape)),
@@ -76,7 +78,7 @@ export class Images extends Mapping {
     const coalition = this.#coalitionOf(from.coalition(id));
     if (to.isStateless(coalition)) return to.intern(0, 0, false, coalition);
     const local = this.localOf(column, from.local(id));
-    const inbox = to.inboxes.intern(this.#inboxOf(from.messagesOf(id)));
+    const inbox = this.#inboxOf(column, from.inbox(id));
     const image = to.intern(local, inbox, from.isUp(id), coalition);
     // A message that is obsolete only at the other node would make the image a different state.
     if (to.inbox(image) !== inbox)
@@ -109,8 +111,19 @@ export class Images extends Mapping {
     return image;
   }
 
+  #inboxOf(node: number, inbox: number): number {
+    const { cells } = this.#sources;
+    const memo = this.#memos.inboxes[node]!;
+    const known = memo.get(inbox, this.number);
+    if (known >= 0) return known;
+    const messages = this.#messagesOf(cells[node]!.inboxes.messages(inbox));
+    const image = cells[this.permutation[node]!]!.inboxes.intern(messages);
+    memo.set(inbox, this.number, image);
+    return image;
+  }
+
   /** Maps the messages of an inbox, and restores their canonical order by insertion sort. */
-  #inboxOf(inbox: Int32Array): readonly number[] {
+  #messagesOf(inbox: Int32Array): readonly number[] {
     const image: number[] = [];
     for (let at = 0; at < inbox.length; at++) {
       const envelope = this.envelopeOf(inbox[at]!);
