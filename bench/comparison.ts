@@ -1,5 +1,6 @@
 /** Runs the protocols of `protocols.ts` on the built program and on SPIN, and verifies all counts. */
 import { writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Context, medianOf, showProgress } from "./benchmark.ts";
@@ -62,8 +63,8 @@ export const verified = <Found extends Counts>(who: string, found: Found, size: 
   throw new Error(`${who}: expected ${text(size)}, actual ${text(found)}`);
 };
 
-const medianBy = <Key extends string>(runs: readonly Record<Key, number | null>[], key: Key) =>
-  medianOf(runs.map((one) => one[key] ?? NaN));
+const medianBy = <Key extends string>(runs: readonly Record<Key, number>[], key: Key) =>
+  medianOf(runs.map((one) => one[key]));
 
 const spinFor = async (
   folder: string,
@@ -136,7 +137,7 @@ const engineFor = (
   };
   const runs: Record<"one" | "two" | "verdict", Awaited<ReturnType<typeof search>>>[] = [];
   const median = (run: "one" | "two" | "verdict", key: "seconds" | "states" | keyof Usage) =>
-    medianOf(runs.map((all) => all[run][key] ?? NaN));
+    medianOf(runs.map((all) => all[run][key]));
   return {
     round: async () => {
       const { output: help } = await timeProgram(build, ["check", "--help"]);
@@ -147,16 +148,21 @@ const engineFor = (
       });
     },
     figures: async () => {
-      const args = [protocol.name, sizeName];
-      const delegated = (await runJsonScript(scriptOf(build, "delegated"), args)) as DelegatedRun;
+      // Code that is not bundled is a tenth slower, so both figures come from the same script.
+      const mainSeconds = async (threads: number): Promise<number> => {
+        const args = [protocol.name, sizeName, String(threads)];
+        const found = (await runJsonScript(scriptOf(build, "delegated"), args)) as DelegatedRun;
+        return verified(who, found, size).mainSeconds ?? NaN;
+      };
+      // Enough workers to stay ahead, so that they also look up the visited set.
+      const delegated = await mainSeconds(Math.max(3, availableParallelism()));
       return {
         build: build.name,
         cpuSeconds: median("one", "cpuSeconds"),
         bytes: median("one", "bytes"),
         oneThread: median("one", "seconds"),
         twoThreads: median("two", "seconds"),
-        serialShare:
-          (verified(who, delegated, size).mainSeconds ?? NaN) / median("one", "mainSeconds"),
+        serialShare: delegated / (await mainSeconds(1)),
         verdictSeconds: median("verdict", "seconds"),
         verdictStates: median("verdict", "states"),
       };

@@ -1,8 +1,7 @@
 /**
- * Measures the serial part of a search: `delegated.js PROTOCOL SIZE` prints JSON. The main thread
- * does only what no worker can, which takes a hook that the bundled program does not export.
+ * Measures the serial part of a search: `delegated.js PROTOCOL SIZE THREADS` prints JSON. The main
+ * thread does only what no worker can, which takes a hook that the bundled program does not export.
  */
-import { availableParallelism } from "node:os";
 import { check } from "../checks/analyses/check/check.ts";
 import { threadTuning } from "../checks/engine/parallel/coordinator.ts";
 import { catalogue } from "../models/index.ts";
@@ -16,7 +15,7 @@ export interface DelegatedRun {
   readonly mainSeconds: number | null;
 }
 
-const [name, size] = process.argv.slice(2) as [string, "full" | "tiny"];
+const [name, size, threads] = process.argv.slice(2) as [string, "full" | "tiny", string];
 const protocol = PROTOCOLS.find((one) => one.name === name)!;
 const model = unreduced(
   catalogue.find((one) => one.name === name)!,
@@ -26,8 +25,6 @@ const model = unreduced(
 
 threadTuning.lead = 0;
 const before = threadSeconds();
-// Enough workers to stay ahead, so that they also look up the visited set.
-const workers = Math.max(3, availableParallelism());
-const { states, generated } = await check(model, { workers, workersAfter: 0 });
+const { states, generated } = await check(model, { workers: Number(threads), workersAfter: 0 });
 const mainSeconds = before === null ? null : threadSeconds()! - before;
 console.log(JSON.stringify({ states, generated, mainSeconds } satisfies DelegatedRun));

@@ -1,11 +1,9 @@
 /** Loaded before a timed program: prints at its exit what the process has used. */
 import { isMainThread } from "node:worker_threads";
-import { cpuSeconds, peakMemory, threadSeconds } from "./usage.ts";
+import { cpuSeconds, peakMemory } from "./usage.ts";
 
 export interface Usage {
   readonly cpuSeconds: number;
-  /** The CPU time of the main thread; null where there is no `/proc`. */
-  readonly mainSeconds: number | null;
   /** Peak resident memory. */
   readonly bytes: number;
 }
@@ -15,7 +13,6 @@ if (isMainThread && process.send === undefined)
   process.on("exit", () => {
     const usage: Usage = {
       cpuSeconds: cpuSeconds(),
-      mainSeconds: threadSeconds(),
       bytes: peakMemory(),
     };
     process.stderr.write(`usage: ${JSON.stringify(usage)}\n`);

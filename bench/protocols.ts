@@ -1,6 +1,6 @@
 /**
  * The four protocols of the comparison with SPIN. Each has the smallest bounds that we found at
- * which SPIN takes 10 s, and tiny ones for tests. This file imports no model, so that it can vary
+ * which SPIN takes over 10 s, and tiny ones for tests. This file imports no model, so that it can vary
  * those of any revision.
  */
 import type { Model, Scenario } from "../models/language/protocol.ts";
