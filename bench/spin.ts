@@ -41,8 +41,8 @@ export const PARTIAL_ORDER: Variant = {
 
 export const PARALLEL_BFS: Variant = {
   name: "-DBFS_PAR",
-  // Without -DNO_HC it stores only hashes, and may miss states.
-  gcc: ["-DNOREDUCE", "-DBFS_PAR", "-DNO_HC"],
+  // Its default table stores only hashes, and may miss states; with -DNO_HC it needs 8 GiB.
+  gcc: ["-DNOREDUCE", "-DBFS_PAR", "-DNO_TDH"],
   verifier: [`-u${CORES}`],
 };
 
