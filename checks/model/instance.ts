@@ -108,6 +108,9 @@ const MESSAGE_FAULTS = faultKeys("checker", "message");
 export const mayBeDown = ({ startsDown, faults }: Node): boolean =>
   startsDown || CRASH_KEYS.some((fault) => faults[fault] >= 0);
 
+export const hasDetectors = ({ nodes }: Instance): boolean =>
+  nodes.some(({ inputs }) => inputs.some(({ detects }) => detects !== null));
+
 export interface Choice {
   readonly scenario?: string;
   readonly bug?: string;

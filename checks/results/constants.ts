@@ -5,8 +5,12 @@ import { FAULT_ACTIONS, type FaultAction, type FaultKey, faultKeys, strikes } fr
 export const REDUCTIONS = ["symmetric", "countsVotes", "lossy"] as const;
 export type Reduction = (typeof REDUCTIONS)[number];
 
+/** The partial-order reductions that take urgent steps. */
+export const URGENT = ["deadMessages", "commutingDeliveries", "eagerSends"] as const;
+export type Urgent = (typeof URGENT)[number];
+
 /** The partial-order reductions that `reduce` enables. Traces do not depend on them. */
-export const PARTIAL_ORDER = ["deadMessages", "commutingDeliveries", "eagerSends"] as const;
+export const PARTIAL_ORDER = [...URGENT, "deferredSteps"] as const;
 export type PartialOrder = (typeof PARTIAL_ORDER)[number];
 
 /**

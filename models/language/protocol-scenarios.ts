@@ -201,7 +201,7 @@ export interface Scenario<
    */
   readonly countsVotes?: true;
   /**
-   * Enables partial-order reduction, like `check --reduce`: messages that can have no effect are
+   * Enables partial-order reduction, with counts that can be pinned: messages that can have no effect are
    * dropped, and steps whose order cannot matter are taken at once. It gives the same verdict with
    * fewer states, or says why it is not used. A counterexample may not be minimal.
    */

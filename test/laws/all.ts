@@ -1,5 +1,6 @@
 import type { Law } from "./law.ts";
 import { OF_CLIENTS } from "./of-clients.ts";
+import { OF_DEFERRAL } from "./of-deferral.ts";
 import { OF_LANGUAGE } from "./of-language.ts";
 import { OF_LIVENESS } from "./of-liveness.ts";
 import { OF_PROOFS } from "./of-proofs.ts";
@@ -13,6 +14,7 @@ import { OF_TRAITORS } from "./of-traitors.ts";
 
 export const LAWS: readonly Law[] = [
   ...OF_REDUCTIONS,
+  ...OF_DEFERRAL,
   ...OF_RUNS,
   ...OF_LIVENESS,
   ...OF_LANGUAGE,

@@ -36,6 +36,8 @@ export interface MessageSpec {
   readonly rules: Readonly<Record<string, RuleSpec>>;
   /** The rule whose steps the history variable records, and what it keeps of them. */
   readonly recorded: readonly [tag: string, side: "before" | "after", Field] | null;
+  /** Whether it keeps the latest value, rather than the largest. */
+  readonly overwrites?: boolean;
   readonly durable: readonly Field[];
   readonly terminal: "atQuiescence" | "noDeadlock" | null;
   readonly readsInbox: boolean;
@@ -123,8 +125,11 @@ const ruleOf =
     return become(update === null ? state : updated(state, update), ...sends);
   };
 
-/** The model has a property for each observable state and step, to expose any that is missed. */
-export const messageModelOf = (spec: MessageSpec): Model => {
+/** By default there is a property for each observable state and step, to expose any that is missed. */
+export const messageModelOf = (
+  spec: MessageSpec,
+  propertiesOf = (observe: Any) => censusOf(spec, observe),
+): Model => {
   const digit = int(0, 2);
   const losesPower = spec.scenario.faults?.powerLoss !== undefined;
   const { model, observe, to }: Any = language.vocabulary({
@@ -142,7 +147,7 @@ export const messageModelOf = (spec: MessageSpec): Model => {
   } as Any);
   const [tag, side, field] = spec.recorded ?? [];
   const record = ({ last }: Any, _: Any, step: Any) => ({
-    last: Math.max(last, step[side!][field!]),
+    last: Math.max(spec.overwrites ? 0 : last, step[side!][field!]),
   });
   const hidden = observe({ node: ({ y }: Any) => y });
   const within = language.within(hidden, ({ node }: Any) => node.every((y: number) => y < 2));
@@ -158,7 +163,7 @@ export const messageModelOf = (spec: MessageSpec): Model => {
       ),
     },
     history: { initial: { last: 0 }, record: { node: tag === undefined ? {} : { [tag]: record } } },
-    properties: censusOf(spec, observe),
+    properties: propertiesOf(observe),
     scenarios: {
       one: {
         parameters: { traitors: spec.traitors },

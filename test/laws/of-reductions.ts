@@ -8,6 +8,7 @@ import { KINDS, modelOf, randomSpec, type Spec } from "./table-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
 import { randomMessages, messageModelOf } from "./message-models.ts";
 import { PARTIAL_ORDER } from "../../checks/results/constants.ts";
+import type { CheckReport } from "../../checks/index.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { KINDS as PROPERTY_KINDS } from "../../checks/model/kinds.ts";
 
@@ -25,7 +26,7 @@ const FAVOURED = [
  * Generates a model in which a rule, history variable update, initial state, `obsolete` predicate
  * or property often breaks symmetry.
  */
-const nearlySymmetric = (prng: Prng, kinds = KINDS): Spec => {
+export const nearlySymmetric = (prng: Prng, kinds = KINDS): Spec => {
   const spec = randomSpec(prng, kinds);
   const nodes = prng.pick([2, 3, 3]);
   const favours = { part: prng.pick(FAVOURED), rank: prng.below(nodes), x: prng.below(4) };
@@ -155,6 +156,12 @@ const obsolete = law({
 export const comparedWithReduce = async (model: Model): Promise<readonly string[] | null> => {
   const plain = await checked(model);
   if (plain.stopped !== null) return null;
+  // The scenario's field takes urgent steps, and the option also defers steps.
+  const labels = await comparedWith(plain, varied(model, { reduce: true }));
+  return [...new Set([...labels, ...(await comparedWith(plain, model))])];
+};
+
+const comparedWith = async (plain: CheckReport, model: Model): Promise<readonly string[]> => {
   const reduced = await checked(model, { maxStates: 4 * MAX_STATES, reduce: true });
   assert.equal(reduced.verdict, plain.verdict);
   if (plain.problem !== null) return [plain.verdict];

@@ -80,10 +80,10 @@ export const PARTIAL_ORDER: readonly Mutant[] = [
     ),
     file: "checks/model/faults/soundness.ts",
   },
-  mutant("state-constraint-is-invisible", "reduced-search", "(within ? [within] : [])", "[]"),
+  mutant("state-constraint-is-invisible", "inferred", "(within ? [within] : [])", "[]"),
   mutant(
     "inbox-is-invisible",
-    "reduced-search",
+    "inferred",
     "tables.observed.dependsOnInbox || probe.tables.observed.dependsOnInbox",
     "false",
   ),

@@ -3,6 +3,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { InvalidModel, OutsideSchema, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { compose } from "../../engine/composition/compose.ts";
+import { SteppedAside } from "../../engine/reductions/partial-order/attempts.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { instanceOf, instanceWithout, type Instance } from "../../model/instance.ts";
 import { propertiesOf, type CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -83,7 +84,10 @@ const checkWithFallbacks = async (question: CheckQuestion): Promise<PartialRepor
       reduction === "reduce"
         ? { options: { ...options, reduce: false } }
         : { options, instance: instanceWithout(instance, [...instance.without, reduction]) };
-    const retried = await checkWithFallbacks({ ...question, ...change });
+    // A checkpoint holds the memos from the start of its search on.
+    const isWarm = refusal instanceof SteppedAside && options.checkpoints === undefined;
+    const warm = isWarm ? refusal.tables : undefined;
+    const retried = await checkWithFallbacks({ ...question, ...change, warm });
     const result = qualifyPasses(instance.model, refusal, retried);
     return afterFallback({ reduction, property: null, reason }, seconds, result);
   };

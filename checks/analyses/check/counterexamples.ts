@@ -6,6 +6,7 @@ import { unlessInterrupted } from "../../base/errors.ts";
 import { isAtStart } from "../../engine/evaluation/property-monitor.ts";
 import { shrinkPath } from "../../engine/reductions/partial-order/plain-path.ts";
 import { cheapest, cheapestOf, type Cheapest } from "../../engine/search/cheapest.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { SearchRunOptions } from "../../engine/search/search.ts";
 import { minimalPaths } from "../../engine/shortest/minimal.ts";
@@ -65,8 +66,8 @@ export const findCounterexamples = async (
   };
   if (isAtStart(property, settled)) return along([states.pathTo(settled.row)], true);
   // Partial-order reduction loses shortest paths, so the path is only shrunk until it is 1-minimal.
-  if (tables.urgent !== null) {
-    const path = search.pathTo(settled.row);
+  if (search instanceof ReducedSearch) {
+    const path = search.pathSettling(property);
     return along([shrinkPath(tables, path, states.starts[path.initial]!, property)], false);
   }
   const depth = states.depthOf(settled);

@@ -1,4 +1,5 @@
 /** The phase of `check` that verifies the reductions, and gives each property its status. */
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { type LivenessOutcome, livenessReport, vacuousLiveness } from "./liveness.ts";
 import type { FinishedSearch } from "./search.ts";
@@ -41,7 +42,7 @@ export const decideStatuses = async (
       const depth = settled === undefined ? null : search.found.depthOf(settled);
       const entry = propertyReport(property, depth, search.isComplete);
       // A level of a search with partial-order reduction spans any number of actions.
-      return search.tables.urgent === null ? entry : { ...entry, depth: null };
+      return search instanceof ReducedSearch ? { ...entry, depth: null } : entry;
     }),
     ...statistics,
     seconds: search.seconds,

@@ -3,6 +3,7 @@ import { distinctBy } from "../../base/collections.ts";
 import { checkLivenessProperty } from "../../engine/liveness/check.ts";
 import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
 import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { PropertyReport } from "../../results/report.ts";
@@ -38,8 +39,13 @@ export const checkLiveness = async (
   };
   const outcomes: LivenessOutcome[] = [];
   if (first.monitor.hasSeenEnough && !first.isComplete) return outcomes;
-  for (const property of properties)
-    if (propertyScope(property) === "run") outcomes.push(await checkOne(property, []));
+  const ofRuns = properties.filter((property) => propertyScope(property) === "run");
+  // It has stepped aside unless they hold.
+  if (first instanceof ReducedSearch) {
+    const result = first.isComplete ? { status: "holds" as const } : null;
+    return ofRuns.map((property) => ({ property, search: first, result, fallbacks: [] }));
+  }
+  for (const property of ofRuns) outcomes.push(await checkOne(property, []));
   await lookout.lookLast(outcomes.filter(({ result }) => result === null));
   return outcomes.map((outcome) => withSighting(outcome, lookout.sightings.get(outcome.property)));
 };

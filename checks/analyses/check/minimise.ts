@@ -1,4 +1,5 @@
 /** The phase of `check` that finds the traces to show: a minimal counterexample, or sample runs. */
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Search } from "../../engine/search/search.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
@@ -33,7 +34,8 @@ export const minimise = async (
   const small = await smallFullSearch(task, search);
   if (small !== null) return minimise(small.task, small.explored, decision);
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
-  const plain = hasComparablePaths(search, options) ? search : await searchWithout(["symmetric"]);
+  const isComparable = search instanceof ReducedSearch || hasComparablePaths(search, options);
+  const plain = isComparable ? search : await searchWithout(["symmetric"]);
   // The search without symmetry reduction may exhaust its budget before it finds the violation.
   const traceSearch = plain.monitor.hasSeenEnough ? plain : search;
   const violation =
@@ -51,7 +53,7 @@ const MAX_FULL_STATES = 50_000;
  * null if that does not apply, or finds none within a few states.
  */
 const smallFullSearch = async (of: CheckTask, reduced: CheckingSearch) => {
-  if (reduced.tables.urgent === null || !reduced.monitor.hasSeenEnough) return null;
+  if (!(reduced instanceof ReducedSearch) || !reduced.monitor.hasSeenEnough) return null;
   const { limits, options } = of;
   const maxStates = Math.min(limits.maxStates, MAX_FULL_STATES);
   const task = {
@@ -70,11 +72,10 @@ const smallFullSearch = async (of: CheckTask, reduced: CheckingSearch) => {
  * one of these is needed and the search is small, it is repeated without symmetry.
  */
 const hasComparablePaths = (
-  { monitor, generated, tables: { instance, symmetry, urgent } }: CheckingSearch,
+  { monitor, generated, tables: { instance, symmetry } }: CheckingSearch,
   { counterexamples = 1, from }: CheckOptions,
 ): boolean =>
   symmetry === null ||
-  urgent !== null ||
   !monitor.hasSeenEnough ||
   (counterexamples === 1 && from === undefined && !hasCountedLies(instance)) ||
   generated * symmetry.order > MAX_COMPARED;
@@ -113,7 +114,7 @@ const samplesOf = (
     left = others;
   }
   const replayer = replayerOf(search.tables, properties);
-  const isShortest = !search.continuesTrace && search.tables.urgent === null;
+  const isShortest = !search.continuesTrace && !(search instanceof ReducedSearch);
   return chosen.map(({ path }) => {
     const trace = replayer.traceOf(replayer.withFewestLies?.(path) ?? path);
     return { ...trace, minimal: trace.minimal && isShortest };

@@ -6,7 +6,7 @@ import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { UNSTOPPED, PARTIAL_ORDER } from "../../results/constants.ts";
+import { UNSTOPPED, URGENT } from "../../results/constants.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { counterexampleOfStrategy } from "../../semantics/traces/round-counterexample.ts";
 import { caveatsOf } from "./caveats.ts";
@@ -35,8 +35,9 @@ export const report = (
 /** Says which partial-order reductions a search used, and why not the others. */
 const reductionsOf = (search: CheckingSearch): Pick<CheckReport, "reduced" | "fallbacks"> => {
   if (!(search instanceof ReducedSearch)) return {};
-  const { messages, fallbacks } = search.applicability;
-  const reduced = PARTIAL_ORDER.filter((reduction) => messages[reduction].size > 0);
+  const { messages, defers, fallbacks } = search.applicability;
+  const urgent = URGENT.filter((reduction) => messages[reduction].size > 0);
+  const reduced = defers ? [...urgent, "deferredSteps" as const] : urgent;
   return { reduced, ...(fallbacks.length > 0 && { fallbacks }) };
 };
 

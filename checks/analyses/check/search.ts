@@ -3,7 +3,8 @@ import { getOrCreate } from "../../base/collections.ts";
 import { OutsideSchema, unlessThrows } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
-import { searchReduced } from "../../engine/reductions/partial-order/reduced-search.ts";
+import { searchReduced } from "../../engine/reductions/partial-order/attempts.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Saver, SearchRunOptions } from "../../engine/search/search.ts";
 import { distinctStarts } from "../../engine/states/starts.ts";
@@ -51,12 +52,15 @@ const statisticsOf = (task: CheckTask, search: CheckingSearch) => {
 /**
  * A reduced search can leave a budget unused that the full one spends, such as a loss of a dead
  * message. Keeps only the reasons for vacuity that the full search has too: unreachable witnesses.
+ * Deferred steps alone hide nothing.
  * @throws NotReducible if the verdict would depend on another reason.
  */
 const confirmedVacuity = (task: CheckTask, search: CheckingSearch): readonly string[] => {
-  const { tables, monitor } = search;
+  const { monitor } = search;
   const reasons = vacuityReasonsOf(task, search);
-  if (tables.urgent === null || reasons.length === 0) return reasons;
+  if (!(search instanceof ReducedSearch) || reasons.length === 0) return reasons;
+  const { defers, messages } = search.applicability;
+  if (defers && messages.deadMessages.size === 0) return reasons;
   const missed = missedWitnesses(task.properties, (property) => monitor.settled.has(property));
   if (missed.length > 0 || monitor.hasSeenEnough || task.options.seek !== undefined) return missed;
   throw new NotReducible("reduce", `in the reduced search, ${reasons[0]}`);
@@ -68,13 +72,14 @@ const UNSAVED_REDUCTION =
 
 const watchedSearch = async (task: CheckTask, without: readonly Reduction[], lookout: Lookout) => {
   const { properties, options } = task;
-  const tables = tablesWithout(task, without);
+  const tables = (without.length === 0 && task.warm) || tablesWithout(task, without);
   const limits = without.length === 0 ? task.limits : lookout.limitsLeft;
   const run = (search: CheckingSearch, saver?: Saver): Promise<void> =>
     search.run(withChannelWarning(search, options), startAtEndOf(task, search.tables), saver);
   if (wantsReduction(tables.instance, options)) {
     options.checkpoints?.note(UNSAVED_REDUCTION);
-    return searchReduced(tables, properties, { limits, host }, run);
+    const mayChoose = isReductionOptional(tables.instance, options);
+    return searchReduced(tables, properties, { limits, host, watching: options, mayChoose }, run);
   }
   const search = new CheckingSearch(tables.instance, properties, limits, host, [], tables);
   lookout.watch(search);
@@ -90,11 +95,15 @@ const watchedSearch = async (task: CheckTask, without: readonly Reduction[], loo
 const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
   reduce ?? scenario.reduce === true;
 
+/** A scenario that sets `reduce` may pin its counts, so it gets urgent steps, whatever they cost. */
+const isReductionOptional = ({ scenario }: Instance, { fastest }: CheckOptions): boolean =>
+  scenario.reduce !== true || fastest === true;
+
 /** @throws NotReducible if partial-order or symmetry reduction is requested but does not apply. */
 export const assertReducible = ({ instance, properties, options }: CheckQuestion): void => {
   if (wantsReduction(instance, options)) {
     const reason =
-      whyNotReducible(instance, properties) ??
+      whyNotReducible(instance, properties, isReductionOptional(instance, options)) ??
       (options.from && "the search continues a trace") ??
       (options.onGraph && "the state graph is drawn in full");
     if (reason !== undefined) throw new NotReducible("reduce", reason);

@@ -109,10 +109,10 @@ const verified = async (findings: Findings): Promise<readonly string[]> => {
  * model whose rules cannot take them. @throws NotReducible if it fails for any other.
  */
 const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
-  const { tables, found, monitor } = search;
+  const { tables, monitor } = search;
   try {
-    for (const [property, { row, after }] of monitor.settled)
-      confirmPath(tables, property, found.pathTo(row, after));
+    for (const property of monitor.settled.keys())
+      confirmPath(tables, property, search.pathSettling(property));
     for (const { property, search: other, result } of liveness) {
       if (result?.status !== "violated") continue;
       const { path, loop } = runOf(other, result);

@@ -103,9 +103,9 @@ const idleMapping = ({ name, decides, outOfReach, refinement }: CheckedProperty)
  */
 const inactivityReasons = (
   { instance, properties }: CheckQuestion,
-  { states, generated, found: { starts, outside } }: CheckingSearch,
+  { states, fullTransitions, found: { starts, outside } }: CheckingSearch,
 ): readonly string[] => {
-  if (generated > starts.length) {
+  if (fullTransitions > starts.length) {
     const startsOutside = lowerBound(outside, starts.length);
     const staysInside = states > starts.length - startsOutside || outside.length === startsOutside;
     return staysInside ? [] : ["every action leads outside the bounds"];

@@ -14,6 +14,8 @@ export interface CheckQuestion {
   readonly instance: Instance;
   readonly properties: readonly CheckedProperty[];
   readonly options: CheckOptions;
+  /** The memos of a reduced search that has stepped aside, for the full one to go on with. */
+  readonly warm?: Tables | undefined;
 }
 
 /** The inputs of every phase of a check. */

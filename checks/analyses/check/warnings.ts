@@ -69,6 +69,8 @@ export const warnOfTrivialGoals = (liveness: readonly LivenessOutcome[]): void =
     const isResponse = definition.kind === "leadsTo";
     if (result?.status !== "holds" || !isComplete || continuesTrace) continue;
     if (!isResponse && definition.kind !== "eventually") continue;
+    // A search that defers steps has met a state in which it is pending, but may not have stored it.
+    if (isResponse && tables.deferred !== null) continue;
     const isPending = (...seen: readonly object[]): boolean =>
       !definition.holds(...seen) && (!isResponse || definition.due(...seen));
     const view = new View(tables, definition.observation, [

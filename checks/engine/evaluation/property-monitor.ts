@@ -217,7 +217,7 @@ const groupsOf = <V>(
     })),
   );
 
-const predicateOf = ({ name, definition }: CheckedProperty): Predicate => ({
+export const predicateOf = ({ name, definition }: CheckedProperty): Predicate => ({
   name: `property ${name}`,
   holds: (...seen) => definition.holds(...seen),
 });

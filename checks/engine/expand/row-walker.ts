@@ -13,6 +13,7 @@ import { RowCounts } from "./row-counts.ts";
 import { RowStepper } from "./row-stepper.ts";
 import { WalkAny } from "./walk-any.ts";
 import { WalkTwo } from "./walk-two.ts";
+import { walkVectors } from "./walk-vectors.ts";
 import type { Pace, Walk, WalkSources } from "./walk.ts";
 
 export class RowWalker implements Walk {
@@ -50,8 +51,9 @@ export class RowWalker implements Walk {
       stepper: this.stepper,
       pace,
     };
-    this.#two = new WalkTwo(sources);
-    this.#any = new WalkAny(sources);
+    const vectors = tables.deferred && walkVectors(tables.deferred, this.#columns, sources);
+    this.#two = vectors ?? new WalkTwo(sources);
+    this.#any = vectors ?? new WalkAny(sources);
     this.adopt();
   }
 

@@ -138,11 +138,11 @@ export class CoverageCounts implements Observer {
         if (times === 0) continue;
         const step = words[at + 2]!;
         const action = words[at + 3]!;
-        this.#count(node, action, step < 0 ? this.#jointRule(action) : ruleOf(step), times);
+        this.count(node, action, step < 0 ? this.#jointRule(action) : ruleOf(step), times);
       }
       if (uses === 0) continue;
       for (let at = end; at < words[start + 3]!; at += 2)
-        this.#count(node, words[at]!, words[at + 1]!, uses);
+        this.count(node, words[at]!, words[at + 1]!, uses);
     }
   }
 
@@ -150,7 +150,8 @@ export class CoverageCounts implements Observer {
     return kindOf(action) === "joint" ? this.#joint[subjectOf(action)]! : -1;
   }
 
-  #count(node: number, action: number, rule: number, times: number): void {
+  /** @param action and `rule` may be -1, for none. */
+  count(node: number, action: number, rule: number, times: number): void {
     if (rule >= 0) this.#times[rule]! += times;
     if (action >= 0) this.#taken[node]![kindIndexOf(action)]! += times;
   }

@@ -274,6 +274,7 @@ const isDivisible = ({ tables, observers }: DividedSearch): boolean =>
   !tables.instance.inRounds &&
   !tables.lists.hasForgeryLists &&
   tables.urgent === null &&
+  tables.deferred === null &&
   observers.every((one) => !one.stepping || one.shareSteps !== undefined);
 
 /** Decides when a search starts and releases its worker threads. */

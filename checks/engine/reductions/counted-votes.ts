@@ -37,7 +37,7 @@ const TRANSITIONS_EACH = 16;
  * @throws Interrupted if `isOver` returns true.
  */
 export const verifyCountedVotes = async (
-  { tables, found, generated }: Search,
+  { tables, found, fullTransitions }: Search,
   properties: readonly CheckedProperty[],
   { needsProgress, isExhaustive }: Readonly<Record<"needsProgress" | "isExhaustive", boolean>>,
   isOver: IsOver,
@@ -75,7 +75,7 @@ export const verifyCountedVotes = async (
       if (table.isLoyal(cell))
         add(at, { coalition: table.coalition(cell), counted: local, single: local, received: [] });
     }
-  const maxWork = isExhaustive ? Infinity : Math.max(MIN_WORK, generated / TRANSITIONS_EACH);
+  const maxWork = isExhaustive ? Infinity : Math.max(MIN_WORK, fullTransitions / TRANSITIONS_EACH);
   for (;;) {
     const votes = buckets.findIndex((bucket) => bucket?.length > 0);
     if (votes < 0) return true;

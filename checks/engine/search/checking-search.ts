@@ -1,6 +1,7 @@
 /** A breadth-first search that checks properties on every state it finds. */
 import type { Platform } from "../../base/host/host.ts";
 import type { Observer } from "../memos/observer.ts";
+import type { Path } from "../states/path.ts";
 import { tablesOf } from "../states/tables.ts";
 import { PropertyMonitor } from "../evaluation/property-monitor.ts";
 import type { Instance } from "../../model/instance.ts";
@@ -22,9 +23,15 @@ export class CheckingSearch extends Search {
     host: Platform,
     others: readonly Observer[] = [],
     tables = tablesOf(instance, readsHistory(instance, properties)),
+    monitor = new PropertyMonitor(tables, properties),
   ) {
-    const monitor = new PropertyMonitor(tables, properties);
     super(tables, [monitor, ...others], limits, host);
     this.monitor = monitor;
+  }
+
+  /** Returns a path to the state, or through the step, that has settled a property. */
+  pathSettling(property: CheckedProperty): Path {
+    const { row, after } = this.monitor.settled.get(property)!;
+    return this.found.pathTo(row, after);
   }
 }

@@ -100,6 +100,11 @@ export class Search {
     return this.found.starts.length + this.#expander.generated;
   }
 
+  /** An upper bound on what `generated` would be without deferred steps. */
+  get fullTransitions(): number {
+    return this.generated;
+  }
+
   /** Whether every state within the bounds has been expanded. */
   get isComplete(): boolean {
     const { outside, expanded, size } = this.found;

@@ -42,6 +42,11 @@ export interface Tables extends MemoSources {
      */
     settle(columns: Int32Array, parent: Int32Array, row: number): boolean;
   } | null;
+  /** Replaces the transition lists as the source of successors; null unless steps are deferred. */
+  readonly deferred: {
+    /** Returns state vectors, one after the other. It may intern ids and throw, like a rule. */
+    successors(columns: Int32Array, row: number): readonly number[];
+  } | null;
   /** The symmetry reduction; null if it is off. */
   readonly symmetry: Symmetry | null;
 }
@@ -127,6 +132,7 @@ const tablesOver = (
     time: new TimeMemo(sources),
     observed: { dependsOnInbox: false },
     urgent: null,
+    deferred: null,
     symmetry: null,
   };
 };

@@ -122,15 +122,17 @@ export class ListPool {
   growOrEvict(row: number): void {
     const areUsed = row - this.#since >= USED_AGAIN * this.#derived;
     if (areUsed && this.softLimit < MAX_WORDS) this.softLimit *= 2;
-    else {
-      this.onEvict();
-      this.top = 0;
-      this.complete = 0;
-      this.counters = 0;
-      this.#completeCounters = 0;
-      this.starts.fill(-1);
-    }
+    else this.evict();
     this.#since = row;
     this.#derived = 0;
+  }
+
+  evict(): void {
+    this.onEvict();
+    this.top = 0;
+    this.complete = 0;
+    this.counters = 0;
+    this.#completeCounters = 0;
+    this.starts.fill(-1);
   }
 }

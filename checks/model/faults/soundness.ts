@@ -32,6 +32,7 @@ const canCrash: Reason = (role) => `a ${role} can crash`;
 const canGoAstray: Reason = () => "messages can be lost or duplicated";
 const canSuspect: Reason = () => "failure detectors wait for the messages in flight";
 const canBreak: Reason = () => "a connection that breaks loses the messages in flight";
+const canCut: Reason = () => "a partition can prevent a delivery";
 const needsTime: Reason = () => "time waits for the messages and timers that are due";
 const takeNoTime = { refusal: "countsVotes: votes that are counted take no time; leave it out" };
 const ofSingleVotes = (fault: Fault): Refusal => ({
@@ -144,6 +145,21 @@ const SOUNDNESS: { readonly [R in Declared | Optional]: Readonly<Record<Fault, S
     suspect: canSuspect,
     partition: "sound",
     oneWay: "sound",
+    disconnect: canBreak,
+    drift: needsTime,
+    pause: needsTime,
+  },
+  // No action but a node's own may disable its local step. `LocalSteps` knows which steps can wait.
+  deferredSteps: {
+    drop: "sound",
+    duplicate: "sound",
+    crash: "sound",
+    crashMidStep: "sound",
+    powerLoss: "sound",
+    restart: "sound",
+    suspect: "sound",
+    partition: canCut,
+    oneWay: canCut,
     disconnect: canBreak,
     drift: needsTime,
     pause: needsTime,

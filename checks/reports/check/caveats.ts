@@ -59,6 +59,7 @@ const REDUCED = {
   deadMessages: "dead messages",
   commutingDeliveries: "commuting deliveries",
   eagerSends: "eager sends",
+  deferredSteps: "deferred steps",
 };
 
 const NOT_USED = {
@@ -66,6 +67,7 @@ const NOT_USED = {
   deadMessages: "reduce does not infer all dead messages",
   commutingDeliveries: "reduce does not infer all commuting deliveries",
   eagerSends: "reduce takes no eager sends",
+  deferredSteps: "reduce defers no steps",
   symmetric: "symmetric is not used",
   countsVotes: "countsVotes is not used",
   lossy: "lossy is replaced by explicit drops",

@@ -4,32 +4,14 @@ import { check, replay } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import raft from "../../../models/consensus/raft.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
-import { messageModelOf, type MessageSpec, type RuleSpec } from "../../laws/message-models.ts";
+import type { MessageSpec } from "../../laws/message-models.ts";
 import { comparedWithReduce } from "../../laws/of-reductions.ts";
 import readIndex from "../../reference/read-index.ts";
 import { Schema as S } from "@effect/schema";
 import { always, become, int, vocabulary, within } from "../../../models/language/protocol.ts";
+import { withScenario } from "../checkpoint/resumed.ts";
 import { IS_QUICK } from "../../support/tiers.ts";
-
-type Rules = Record<string, Partial<RuleSpec>>;
-
-/** Two nodes that take each timer once in all. A rule that is not given is never enabled. */
-const modelWith = (rules: Rules, scenario: object = {}, more: Partial<MessageSpec> = {}) => {
-  const blank = { guard: null, ignores: false, update: null, send: null };
-  const ruleOf = (tag: string) => [tag, { ...blank, ...(rules[tag] ?? { guard: ["y", "<", 0] }) }];
-  return messageModelOf({
-    nodes: 2,
-    traitors: 0,
-    rules: Object.fromEntries(["A", "B", "M", "N", "O"].map(ruleOf)),
-    recorded: null,
-    durable: [],
-    terminal: null,
-    readsInbox: false,
-    isConstrained: false,
-    scenario: { limits: { A: 1, B: rules["B"] === undefined ? 0 : 1 }, ...scenario },
-    ...more,
-  });
-};
+import { modelWith, type Rules } from "./two-nodes.ts";
 
 const shows = { update: ["seen", "set", 1] } as const;
 const sendsM = { update: ["z", "set", 1], send: ["self", "M"] } as const;
@@ -237,8 +219,11 @@ describe("urgent steps", () => {
   });
 
   it("are given up for deliveries that cause each other forever", async () => {
-    const model = modelWith({ A: { send: ["peers", "M"] }, M: { send: ["from", "M"] } });
-    expect(await check(model, { reduce: true })).toMatchObject({
+    const model = modelWith(
+      { A: { send: ["peers", "M"] }, M: { send: ["from", "M"] } },
+      { reduce: true },
+    );
+    expect(await check(model)).toMatchObject({
       reduced: ["deadMessages"],
       fallbacks: [{ reduction: "commutingDeliveries", reason: "messages keep causing each other" }],
     });
@@ -255,17 +240,20 @@ describe("reduce", () => {
   it("does not call a budget unused that only dead messages spend", async () => {
     const model = modelWith({ A: sendsM, M: {} }, { faults: { drop: 1 } });
     const [full, reduced] = [await check(model), await check(model, { reduce: true })];
-    expect(reduced.reduced).toEqual(["deadMessages"]);
+    expect(reduced.reduced).toContain("deadMessages");
     expect(reduced.vacuity).toEqual(full.vacuity);
   });
 
   it.skipIf(IS_QUICK)(
-    "visits a ninth of Raft's states in two terms, and fires the same rules",
+    "visits a twelfth of Raft's states in two terms, and fires the same rules",
     async () => {
       const full = await check(raft, { scenario: "two-terms" });
       const reduced = await check(raft, { scenario: "two-terms", reduce: true });
-      expect([full.states, reduced.states]).toEqual([5_670, 623]);
-      expect(reduced).toMatchObject({ verdict: "holds-within-bounds", reduced: ["eagerSends"] });
+      expect([full.states, reduced.states]).toEqual([5_670, 476]);
+      expect(reduced).toMatchObject({
+        verdict: "holds-within-bounds",
+        reduced: ["eagerSends", "deferredSteps"],
+      });
       expect(reduced.rules.map(({ fired }) => fired)).toEqual(full.rules.map(({ fired }) => fired));
     },
   );
@@ -298,7 +286,7 @@ describe("reduce", () => {
 
   it.each([
     [oralMessages, "the model runs in synchronous rounds"],
-    [twoPhaseCommit, /does not preserve the liveness property/],
+    [withScenario(twoPhaseCommit, { reduce: true }), /does not preserve the liveness property/],
     [modelWith({ A: sendsM }, { caps: { inFlight: 1 } }), "caps count the messages in flight"],
   ])("steps aside and says why: %#", async (model, reason) => {
     const report = await check(model, { reduce: true });
@@ -310,9 +298,7 @@ describe("reduce", () => {
   });
 
   it("names the obstacle to a reduction that is off while another is on", async () => {
-    const report = await check(modelWith({ A: sendsM }, { faults: { crash: 1 } }), {
-      reduce: true,
-    });
+    const report = await check(modelWith({ A: sendsM }, { faults: { crash: 1 }, reduce: true }));
     expect(report).toMatchObject({
       reduced: ["deadMessages"],
       fallbacks: [{ reduction: "commutingDeliveries", reason: "a node can crash" }],

@@ -5,7 +5,14 @@
  */
 import { isInterruptible } from "../../../model/faults/file-crashes.ts";
 import { messageFaultObstacle, nodeFaultObstacle } from "../../../model/faults/soundness.ts";
-import { type Instance, mayBeDown, type MessageType, type Node } from "../../../model/instance.ts";
+import {
+  hasDetectors,
+  type Instance,
+  mayBeDown,
+  type MessageType,
+  type Node,
+} from "../../../model/instance.ts";
+import { singlesOutNode } from "../../../model/instance/for-each.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import {
   isTerminal,
@@ -13,46 +20,87 @@ import {
   type CheckedProperty,
 } from "../../../model/properties/checked-property.ts";
 import type { Fallback } from "../../../results/report.ts";
-import { PARTIAL_ORDER, type PartialOrder } from "../../../results/constants.ts";
+import { URGENT, type Urgent } from "../../../results/constants.ts";
 
 export interface Applicability {
   /** For each reduction, the message types that it may handle. */
-  readonly messages: Readonly<Record<PartialOrder, ReadonlySet<MessageType>>>;
+  readonly messages: Readonly<Record<Urgent, ReadonlySet<MessageType>>>;
+  /** Whether local steps are deferred. */
+  readonly defers: boolean;
   /** The reductions that concern some message type but would be unsound for it, with the reason. */
   readonly fallbacks: readonly Fallback[];
 }
 
-/** Explains why no partial-order reduction applies to a check; null if one does. */
+/**
+ * Explains why no partial-order reduction applies to a check; null if one does.
+ * @param mayDefer false if the counts must be those of urgent steps alone, which scenarios pin.
+ */
 export const whyNotReducible = (
   instance: Instance,
   properties: readonly CheckedProperty[],
+  mayDefer: boolean,
 ): string | null => {
   const { inRounds, scenario, nodes } = instance;
-  const liveness = properties.find((property) => propertyScope(property) === "run");
   if (inRounds) return "the model runs in synchronous rounds";
   if (nodes.every(({ receives }) => receives.length === 0)) return "the model has no messages";
-  if (scenario.countsVotes === true) return "the scenario uses countsVotes";
   if (instance.time !== null) return "time waits for the messages and timers that are due";
   if (instance.connections.length > 0)
     return "a connection that breaks loses the messages in flight";
   if (scenario.caps !== undefined) return "caps count the messages in flight";
-  if (nodes.some(({ inputs }) => inputs.some(({ detects }) => detects !== null)))
-    return "failure detectors wait for the messages in flight";
-  if (liveness !== undefined)
-    return `it does not preserve the liveness property ${liveness.name} (--property selects others)`;
-  const { messages, fallbacks } = applicabilityOf(instance, properties);
-  if (PARTIAL_ORDER.some((reduction) => messages[reduction].size > 0)) return null;
-  return [...new Set(fallbacks.map(({ reason }) => reason))].join("; ");
+  const { messages, defers, fallbacks } = applicabilityOf(instance, properties, mayDefer);
+  if (defers || URGENT.some((reduction) => messages[reduction].size > 0)) return null;
+  const reasons = [...fallbacks.map(({ reason }) => reason), whyNotUrgent(instance, properties)];
+  return [...new Set(reasons.filter((reason) => reason !== null))].join("; ");
+};
+
+const whyNotUrgent = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+): string | null => {
+  const liveness = properties.find((property) => propertyScope(property) === "run");
+  if (instance.scenario.countsVotes === true) return "the scenario uses countsVotes";
+  if (hasDetectors(instance)) return "failure detectors wait for the messages in flight";
+  if (liveness === undefined) return null;
+  return `it does not preserve the liveness property ${liveness.name} (--property selects others)`;
+};
+
+const whyNotDeferrable = (
+  { model, scenario, nodes, joint, partitions, budgets }: Instance,
+  properties: readonly CheckedProperty[],
+): string | null => {
+  if (scenario.within !== undefined) return "a local step may leave the bounds";
+  if (joint[0] !== undefined) return `${joint[0].name} reads the states of several nodes`;
+  if (partitions.length > 0) return "a partition can prevent a delivery";
+  for (const property of properties) {
+    const { name, definition } = property;
+    const isLiveness = propertyScope(property) === "run";
+    if (scenario.lossy === true && (isLiveness || isTerminal(property)))
+      return `${name} depends on which messages are lost`;
+    if (scenario.countsVotes === true && definition.kind === "alwaysPossible")
+      return `${name} depends on which votes are still in flight`;
+    if (scenario.symmetric === true && isLiveness && singlesOutNode(model, definition))
+      return `${name} is about one node`;
+  }
+  const ofFaults = nodes.map((node) => nodeFaultObstacle("deferredSteps", budgets, node));
+  return ofFaults.find((reason) => reason !== null) ?? null;
 };
 
 /** Call it only for a check that `whyNotReducible` has no general objection to. */
 export const applicabilityOf = (
   instance: Instance,
   properties: readonly CheckedProperty[],
+  mayDefer: boolean,
 ): Applicability => {
   const terminal = properties.find(isTerminal)?.name ?? null;
+  const undeferred = mayDefer ? whyNotDeferrable(instance, properties) : null;
+  const defers = mayDefer && undeferred === null;
   const fallbacks: Fallback[] = [];
-  const allowedBy = (reduction: PartialOrder): ReadonlySet<MessageType> => {
+  if (undeferred !== null)
+    fallbacks.push({ reduction: "deferredSteps", property: null, reason: undeferred });
+  const mayUrge = whyNotUrgent(instance, properties) === null;
+  const allowedBy = (reduction: Urgent): ReadonlySet<MessageType> => {
+    // A delivery is either taken at once or deferred.
+    if (!mayUrge || (defers && reduction === "commutingDeliveries")) return new Set();
     const { concerns, obstacle } = CONDITIONS[reduction];
     const cases = instance.nodes.flatMap((node) =>
       node.receives.filter(concerns).map((message) => {
@@ -75,7 +123,21 @@ export const applicabilityOf = (
     commutingDeliveries: allowedBy("commutingDeliveries"),
     eagerSends: allowedBy("eagerSends"),
   };
-  return { messages, fallbacks };
+  return { messages, defers, fallbacks };
+};
+
+/** Gives up some of the reductions that are on. */
+export const withoutUrgent = (
+  { messages, defers, fallbacks }: Applicability,
+  reductions: readonly Urgent[],
+  reason: string,
+): Applicability => {
+  const used = reductions.filter((reduction) => messages[reduction].size > 0);
+  return {
+    messages: { ...messages, ...Object.fromEntries(used.map((one) => [one, new Set()])) },
+    defers,
+    fallbacks: [...fallbacks, ...used.map((reduction) => ({ reduction, property: null, reason }))],
+  };
 };
 
 interface Case {
@@ -95,7 +157,7 @@ interface Conditions {
   readonly obstacle: (one: Case) => string | null;
 }
 
-const CONDITIONS: Readonly<Record<PartialOrder, Conditions>> = {
+const CONDITIONS: Readonly<Record<Urgent, Conditions>> = {
   deadMessages: {
     concerns: ({ obsolete }) => obsolete === null,
     obstacle: ({ instance, node, message: { network }, terminal, ofNode }) => {

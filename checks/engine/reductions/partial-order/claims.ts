@@ -10,6 +10,9 @@ import type { Delivery } from "./fixpoint.ts";
  */
 const MAX_WASTE = { times: 2, states: 20_000 } as const;
 
+/** Thrown to abandon a search that relied on a refuted claim. */
+export class RefutedClaim extends Error {}
+
 export class Claims {
   readonly #tables: Tables;
   readonly #inference: Inference;

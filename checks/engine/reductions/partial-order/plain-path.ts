@@ -2,12 +2,9 @@
 import { areEqual } from "../../../base/collections.ts";
 import { ddmin } from "../../../base/ddmin.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
-import {
-  isTerminal,
-  propertyScope,
-  type CheckedProperty,
-} from "../../../model/properties/checked-property.ts";
+import { isTerminal, type CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { isOptionalAction, isSameAction, type Action } from "../../../semantics/actions.ts";
+import { PropertyChecker } from "../../evaluation/property-checker.ts";
 import { StateChecker } from "../../evaluation/state-checker.ts";
 import {
   firstStep,
@@ -32,10 +29,27 @@ export const playActions = (
 ) => pathFrom(start, initial, [...movesAlong(tables, start.columns, actions)]);
 
 /**
- * Returns a 1-minimal counterexample.
- * @param path leads to a state that the reduced search found to violate the property; for an action
- * property, to the source of the violating step.
+ * Appends what the full model still needs to settle a property: the step that violates it, or the
+ * deliveries of dead messages.
  */
+export const withLastSteps = (
+  tables: Tables,
+  path: Path,
+  start: Start,
+  property: CheckedProperty,
+): Path => {
+  const checker = new PropertyChecker({ ...tables, symmetry: null }, property);
+  const end = [...movesAlong(tables, start.columns, path.actions)].at(-1)?.columns ?? start.columns;
+  const isViolating = ({ before, columns }: NumberedStep) => checker.byStep(before, columns);
+  const last = checker.isActionProperty
+    ? [firstStep(tables, end, isViolating)!.action]
+    : isTerminal(property)
+      ? deadDeliveries(tables, end)
+      : [];
+  return playActions(tables, start, path.initial, [...path.actions, ...last]);
+};
+
+/** Returns a 1-minimal counterexample. @param path violates the property. */
 export const shrinkPath = (
   tables: Tables,
   path: Path,
@@ -59,17 +73,7 @@ export const shrinkPath = (
     }
     return null;
   };
-  const end = [...movesAlong(tables, start.columns, path.actions)].at(-1)?.columns ?? start.columns;
-  const isViolating = ({ before, columns }: NumberedStep) =>
-    checker.violatedByStep(before, columns) !== null;
-  const last =
-    propertyScope(property) === "step"
-      ? [firstStep(tables, end, isViolating)!.action]
-      : isTerminal(property)
-        ? deadDeliveries(tables, end)
-        : [];
-  const all = [...path.actions, ...last];
-  const fewest = ddmin(violatingPrefix(all) ?? all, (actions) => {
+  const fewest = ddmin(violatingPrefix(path.actions) ?? path.actions, (actions) => {
     const prefix = attempt(() => violatingPrefix(actions));
     return prefix instanceof InvalidModel ? null : prefix;
   });

@@ -1,119 +1,25 @@
-/**
- * The search with partial-order reduction. It infers optimistically which messages are dead or
- * confluent, verifies those claims as it learns more, and starts again if one is refuted. A search
- * that ends with all claims verified has the results of the full one.
- */
+/** One attempt at a search with urgent or deferred steps, and its paths in the unreduced model. */
 import type { Platform } from "../../../base/host/host.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
+import { URGENT } from "../../../results/constants.ts";
 import type { Action } from "../../../semantics/actions.ts";
-import type { Observer } from "../../memos/observer.ts";
 import { CheckingSearch } from "../../search/checking-search.ts";
 import type { SearchLimits } from "../../search/limits.ts";
+import type { SearchRunOptions } from "../../search/search.ts";
 import { successors, type Path } from "../../states/path.ts";
-import type { Tables } from "../../states/tables.ts";
-import { applicabilityOf, type Applicability } from "./applicability.ts";
-import { Claims } from "./claims.ts";
-import { CommutingDeliveries } from "./commuting-deliveries.ts";
-import { deadMessagesIn } from "./dead-messages.ts";
-import { playActions } from "./plain-path.ts";
-import { Probe } from "./probe.ts";
-import { Divergent, UrgentSteps, type UrgentSources } from "./urgent-steps.ts";
-
-/** Claims are verified at this many states, whenever their number has doubled, and at the end. */
-const FIRST_VERIFIED = 2 ** 8;
-
-/** Thrown to abandon a search that relied on a refuted claim. */
-class Refuted extends Error {}
-
-/** What all attempts at a search share. */
-interface Inferred extends UrgentSources {
-  readonly applicability: Applicability;
-  readonly probe: Probe;
-}
-
-/**
- * Searches with the reductions that `applicabilityOf` allows.
- * @param run runs one attempt at the search.
- * @throws NotReducible if an observation turns out to depend on `inboxEmpty`.
- */
-export const searchReduced = async (
-  tables: Tables,
-  properties: readonly CheckedProperty[],
-  { limits, host }: { readonly limits: SearchLimits; readonly host: Platform },
-  run: (search: CheckingSearch) => Promise<void>,
-): Promise<ReducedSearch> => {
-  let inferred = inferredFor(tables, properties, applicabilityOf(tables.instance, properties));
-  const since = host.now();
-  // Each attempt but the last withdraws a claim for good, and `Claims` bounds their total cost.
-  for (;;) {
-    const search = new ReducedSearch(inferred, properties, limits, host, host.now() - since);
-    try {
-      await run(search);
-      if (search.stopped === null || search.monitor.hasSeenEnough) verify(inferred, search.states);
-      assertInboxUnread(inferred);
-      return search;
-    } catch (error) {
-      if (error instanceof Divergent)
-        inferred = inferredFor(tables, properties, convergent(inferred.applicability));
-      else if (!(error instanceof Refuted)) throw error;
-    }
-  }
-};
-
-/** Gives up commuting deliveries, the usual cause of divergence. @throws NotReducible if it was not. */
-const convergent = ({ messages, fallbacks }: Applicability): Applicability => {
-  const reason = "messages keep causing each other";
-  if (messages.commutingDeliveries.size === 0) throw new NotReducible("reduce", reason);
-  return {
-    messages: { ...messages, commutingDeliveries: new Set() },
-    fallbacks: [...fallbacks, { reduction: "commutingDeliveries", property: null, reason }],
-  };
-};
-
-const inferredFor = (
-  tables: Tables,
-  properties: readonly CheckedProperty[],
-  applicability: Applicability,
-): Inferred => {
-  const { deadMessages, commutingDeliveries, eagerSends: eager } = applicability.messages;
-  const { within } = tables.instance.scenario;
-  const observers = [
-    ...properties.map(({ definition }) => definition),
-    ...(within ? [within] : []),
-  ];
-  const probe = new Probe(tables, observers);
-  const dead = new Claims(tables, deadMessagesIn(tables, probe), deadMessages);
-  const confluent = new Claims(tables, new CommutingDeliveries(tables, probe), commutingDeliveries);
-  return { tables, applicability, probe, dead, confluent, eager };
-};
-
-/** @throws Refuted or NotReducible unless the search so far is sound. */
-const verify = (inferred: Inferred, states: number): void => {
-  const verified = [inferred.dead, inferred.confluent].map((claims) => claims.verify(states));
-  assertInboxUnread(inferred);
-  if (verified.includes(false)) throw new Refuted();
-};
-
-const assertInboxUnread = ({ tables, probe }: Inferred): void => {
-  if (tables.observed.dependsOnInbox || probe.tables.observed.dependsOnInbox)
-    throw new NotReducible("reduce", "an observation reads inboxEmpty");
-};
-
-const verifierOf = (inferred: Inferred): Observer => {
-  let next = FIRST_VERIFIED;
-  return {
-    found: ({ size }) => {
-      if (size < next) return;
-      next = 2 * size;
-      verify(inferred, size);
-    },
-  };
-};
+import { DeferredSteps } from "../deferral/deferred-steps.ts";
+import { ProductMonitor } from "../deferral/product-monitor.ts";
+import { verifyTermination } from "../deferral/termination.ts";
+import type { Applicability } from "./applicability.ts";
+import { type Inferred, verifierOf } from "./inferred.ts";
+import { playActions, withLastSteps } from "./plain-path.ts";
+import { UrgentSteps } from "./urgent-steps.ts";
 
 export class ReducedSearch extends CheckingSearch {
   readonly applicability: Applicability;
-  readonly #urgent: UrgentSteps;
+  readonly #urgent: UrgentSteps | null;
+  readonly deferred: DeferredSteps | null;
   readonly #earlier: number;
 
   /** @param earlier the seconds that abandoned attempts have taken. */
@@ -124,13 +30,19 @@ export class ReducedSearch extends CheckingSearch {
     host: Platform,
     earlier: number,
   ) {
-    const { tables, dead, confluent } = inferred;
-    const urgent = new UrgentSteps(inferred);
-    for (const each of [dead, confluent, tables.steps.coverage]) each.clear();
+    const { dead, confluent, applicability, recorded } = inferred;
+    const { instance, steps } = inferred.tables;
+    const hasUrgent = URGENT.some((reduction) => applicability.messages[reduction].size > 0);
+    const urgent = hasUrgent ? new UrgentSteps(inferred) : null;
+    const deferred = applicability.defers ? new DeferredSteps(inferred.tables, recorded) : null;
+    const tables = { ...inferred.tables, urgent, deferred };
+    const monitor = deferred ? new ProductMonitor(tables, properties, deferred.local) : undefined;
+    for (const each of [dead, confluent, steps.coverage]) each.clear();
     const rest = { ...limits, timeout: limits.timeout - earlier };
-    super(tables.instance, properties, rest, host, [verifierOf(inferred)], { ...tables, urgent });
-    this.applicability = inferred.applicability;
+    super(instance, properties, rest, host, [verifierOf(inferred)], tables, monitor);
+    this.applicability = applicability;
     this.#urgent = urgent;
+    this.deferred = deferred;
     this.#earlier = earlier;
   }
 
@@ -138,8 +50,41 @@ export class ReducedSearch extends CheckingSearch {
     return this.#earlier + super.seconds;
   }
 
-  /** Returns a path of the unreduced model, with the urgent steps; dead messages stay in flight. */
+  override get fullTransitions(): number {
+    return this.found.starts.length + (this.deferred?.work.transitions ?? this.generated);
+  }
+
+  /**
+   * If the search is complete afterwards, its liveness properties hold.
+   * @throws NotReducible if only the full search can decide them.
+   */
+  async verifyLiveness(watching: SearchRunOptions): Promise<void> {
+    const { monitor } = this;
+    if (!(monitor instanceof ProductMonitor) || monitor.liveness === undefined) return;
+    const [local, liveness] = [this.deferred!.local, monitor.liveness];
+    const [idle] = this.isComplete ? monitor.untriggered : [];
+    if (idle !== undefined) throw new NotReducible("reduce", `${idle.name} is never pending`);
+    await this.finish(watching, (isOver) => verifyTermination(this, local, liveness, isOver));
+  }
+
+  /** Returns a path of the unreduced model, with all its steps; dead messages stay in flight. */
   override pathTo(row: number): Path {
+    return this.#pathOf(row, () => []);
+  }
+
+  override pathSettling(property: CheckedProperty): Path {
+    const { row } = this.monitor.settled.get(property)!;
+    const path = this.#pathOf(row, (here) => {
+      if (this.deferred === null) return [];
+      const monitor = new ProductMonitor(this.tables, [property], this.deferred.local);
+      monitor.check(here, Infinity);
+      return monitor.endings.get(property)!;
+    });
+    return withLastSteps(this.tables, path, this.found.starts[path.initial]!, property);
+  }
+
+  /** @param ending returns further actions, given a state in the orbit of the stored one. */
+  #pathOf(row: number, ending: (here: readonly number[]) => readonly Action[]): Path {
     const { found, tables } = this;
     const [initial = row, ...rest] = found.rowsTo(row);
     const start = found.starts[initial]!;
@@ -150,17 +95,19 @@ export class ReducedSearch extends CheckingSearch {
       actions.push(...step.actions);
       here = step.columns;
     }
-    return playActions(tables, start, initial, actions);
+    return playActions(tables, start, initial, [...actions, ...ending(here)]);
   }
 
   /** Finds a transition that leads, with its urgent steps, to the orbit of a stored state. */
   #stepTo(from: readonly number[], row: number) {
-    for (const { action, columns } of successors(this.tables, from)) {
-      const [actions, settled] = [[action], Int32Array.from(columns)];
-      this.#urgent.onAction = (urgent) => actions.push(urgent);
-      this.#urgent.settle(settled, Int32Array.from(from), Infinity);
-      this.#urgent.onAction = null;
-      if (this.found.rowOf([...settled]) === row) return { actions, columns: [...settled] };
+    const transitions =
+      this.deferred?.transitions(from) ??
+      Array.from(successors(this.tables, from), (one) => ({ ...one, actions: [one.action] }));
+    for (const transition of transitions) {
+      const settled = Int32Array.from(transition.columns);
+      const urgent = this.#urgent?.actionsIn(settled, Int32Array.from(from)) ?? [];
+      if (this.found.rowOf([...settled]) === row)
+        return { actions: [...transition.actions, ...urgent], columns: [...settled] };
     }
     // Under symmetry, claims that were left unverified at a limit may differ within an orbit.
     throw new NotReducible("reduce", "a path of the reduced search could not be reconstructed");

@@ -38,13 +38,15 @@ export interface UrgentSources {
   readonly confluent: Claims;
   /** The message types that may be sent eagerly. */
   readonly eager: ReadonlySet<MessageType>;
+  /** Counts all successors, and those that urgent steps have changed. */
+  readonly effect: { successors: number; changed: number };
 }
 
 const NO_STEPS: readonly UrgentStep[] = [];
 
 export class UrgentSteps {
-  /** Called with each urgent action that is taken, while a path is reconstructed. */
-  onAction: ((action: Action) => void) | null = null;
+  /** Collects the urgent actions that are taken, while a path is reconstructed. */
+  #actions: Action[] | null = null;
   readonly #sources: UrgentSources;
   /** Memo, by node and cell: the cell without its dead unordered messages. */
   readonly #pruned: readonly number[][];
@@ -95,7 +97,17 @@ export class UrgentSteps {
       node = 0;
       if (++rounds > MAX_ROUNDS) throw new Divergent();
     }
+    this.#sources.effect.successors++;
+    if (hasChanged) this.#sources.effect.changed++;
     return hasChanged;
+  }
+
+  /** Like `settle`, but returns the actions taken. */
+  actionsIn(columns: Int32Array, parent: Int32Array): readonly Action[] {
+    const actions: Action[] = (this.#actions = []);
+    this.settle(columns, parent, Infinity);
+    this.#actions = null;
+    return actions;
   }
 
   /** Takes a node's eager sends, and then one urgent delivery. Returns whether any had an effect. */
@@ -113,7 +125,7 @@ export class UrgentSteps {
       if (next >= 0) [columns[node], this.#settled[node]] = [next, -1];
       this.#send(urgent, columns);
       if (step !== NONE) steps.coverage.took(steps.rule(step), row);
-      this.onAction?.(urgent.action);
+      this.#actions?.push(urgent.action);
       hasActed = true;
     }
     return hasActed;

@@ -1,0 +1,43 @@
+/** The loop for a search whose successors come from `Tables.deferred`, as unpacked vectors. */
+import { hashRow } from "../../base/memory/hash.ts";
+import type { Columns } from "../states/columns.ts";
+import type { Tables } from "../states/tables.ts";
+import { BATCH } from "../store/batch.ts";
+import { packInto, unpackInto } from "../store/layout.ts";
+import type { Walk, WalkSources } from "./walk.ts";
+
+export const walkVectors = (
+  source: NonNullable<Tables["deferred"]>,
+  columns: Columns,
+  { store, batch, stepper, pace }: WalkSources,
+): Walk => {
+  const vector = new Int32Array(store.layout.word.length);
+  /** Returns false if the state has to be abandoned. */
+  const expand = (row: number): boolean => {
+    const { layout } = store;
+    const { words } = layout;
+    unpackInto(vector, store.rows, row * words, layout);
+    const successors = source.successors(vector, row);
+    if (columns.overflow(layout)) return !(stepper.hasOverflowed = true);
+    for (let at = 0; at < successors.length;) {
+      for (let column = 0; column < vector.length; column++) vector[column] = successors[at++]!;
+      const base = batch.pending * (words + 2);
+      packInto(batch.items, vector, layout, base);
+      batch.items[base + words] = hashRow(batch.items, base, words);
+      batch.items[base + words + 1] = row;
+      batch.save(batch.pending + 1, 1);
+      if (batch.pending === BATCH && !pace.flush(row)) return false;
+    }
+    return true;
+  };
+  return {
+    rows: (from, to) => {
+      for (let row = from; row < to; row++) {
+        stepper.begin(row);
+        if (!expand(row)) return stepper.abandon(row, 0);
+        if (pace.shouldPause) return row + 1;
+      }
+      return to;
+    },
+  };
+};

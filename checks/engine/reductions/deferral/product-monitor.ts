@@ -1,0 +1,204 @@
+/**
+ * Evaluates properties on the products of stored states. A liveness property holds if all runs end,
+ * which `termination.ts` verifies, and its goal holds wherever a fair run may end.
+ */
+import { chunks, groupedBy } from "../../../base/collections.ts";
+import { KINDS, type PropertyScope } from "../../../model/kinds.ts";
+import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
+import { NotReducible } from "../../../model/reductions.ts";
+import type { Action } from "../../../semantics/actions.ts";
+import { observedIn } from "../../evaluation/orbits.ts";
+import { PropertyChecker } from "../../evaluation/property-checker.ts";
+import { predicateOf, PropertyMonitor } from "../../evaluation/property-monitor.ts";
+import { MAX_PREDICATES } from "../../evaluation/view.ts";
+import { LimitBlockedActions } from "../../liveness/limit-blocked.ts";
+import { charge } from "../../memos/work-meter.ts";
+import { isDeadlock } from "../../states/quiescence.ts";
+import type { Tables } from "../../states/tables.ts";
+import { FAULT, GATED, UNFAIR } from "../../store/entries.ts";
+import type { Store } from "../../store/store.ts";
+import type { LocalSteps, OwnMove, Position } from "./local-steps.ts";
+import { ObservedProducts } from "./products.ts";
+import { endless } from "./termination.ts";
+
+/** Properties with one observation. Bit i of a mask stands for the i-th, while it has no verdict. */
+interface Group {
+  readonly products: ObservedProducts;
+  readonly properties: readonly CheckedProperty[];
+  readonly open: Record<PropertyScope, number>;
+  readonly witnesses: number;
+}
+
+export class ProductMonitor extends PropertyMonitor {
+  /** For each settled property, the local steps to the state that settles it, or to its step. */
+  readonly endings = new Map<CheckedProperty, readonly Action[]>();
+  /** For each liveness property whose premise has not been met yet, a witness of that premise. */
+  readonly untriggered: Set<CheckedProperty>;
+  /** The first liveness property. */
+  readonly liveness: CheckedProperty | undefined;
+  readonly #tables: Tables;
+  readonly #local: LocalSteps;
+  readonly #groups: readonly Group[];
+  /** The flags of the actions that a run may end without; null if no property is about its end. */
+  readonly #optional: number | null;
+  readonly #blocked: LimitBlockedActions;
+  #row = 0;
+  #roots: readonly Position[] = [];
+
+  constructor(tables: Tables, properties: readonly CheckedProperty[], local: LocalSteps) {
+    super(tables, []);
+    const scopes = new Set(properties.map(propertyScope));
+    const ofSteps = properties.filter((one) => propertyScope(one) === "step");
+    this.untriggered = new Set(properties.flatMap(premiseOf));
+    const ofStates = [...properties.filter((one) => !ofSteps.includes(one)), ...this.untriggered];
+    this.liveness = properties.find((one) => propertyScope(one) === "run");
+    this.#tables = tables;
+    this.#local = local;
+    this.#groups = [ofStates, ofSteps]
+      .flatMap((some) => [...groupedBy(some, ({ definition }) => definition.observation).values()])
+      .flatMap((sharing) => chunks(sharing, MAX_PREDICATES))
+      .map((some) => groupOf(tables, local, some));
+    const hasEnds = scopes.has("final") || scopes.has("deadlock");
+    this.#optional = scopes.has("run") ? FAULT | UNFAIR : hasEnds ? FAULT : null;
+    this.#blocked = new LimitBlockedActions(tables, true);
+  }
+
+  override started(store: Store): void {
+    for (const group of this.#groups)
+      for (const [bit, property] of group.properties.entries()) {
+        if (property.refinement === undefined) continue;
+        const checker = new PropertyChecker(this.#tables, property);
+        let row = 0;
+        while (row < store.size && !checker.byStart(store.columns(row))) row++;
+        if (row === store.size) continue;
+        group.open.step &= ~(1 << bit);
+        this.settled.set(property, { row, after: null });
+      }
+  }
+
+  override found(store: Store, first: number): void {
+    for (let row = first; row < store.size; row++) this.check(store.columns(row), row);
+  }
+
+  /** @throws NotReducible if a liveness property may be violated. */
+  check(columns: readonly number[], row: number): void {
+    const local = this.#local;
+    local.begin(row);
+    const roots = this.#tables.cells.map((_, node) => local.positionIn(columns, node));
+    [this.#row, this.#roots] = [row, roots];
+    for (const group of this.#groups) {
+      const { products, open, witnesses } = group;
+      if ((open.state | open.run) !== 0)
+        products.eachState(roots, (holding, members) =>
+          this.#settle(group, ~(holding ^ witnesses) & open.state, members, null),
+        );
+      if (open.step !== 0)
+        products.eachStep(roots, (holding, members, move) =>
+          this.#settle(group, ~holding & open.step, members, move),
+        );
+    }
+    if (this.#optional !== null) this.#findEnds([], roots[0]!.environment);
+    if (this.liveness !== undefined && !roots.every((root) => local.endsLocally(root)))
+      throw endless(this.liveness);
+  }
+
+  /** Extends a choice of positions in all ways in which the other nodes may come to rest. */
+  #findEnds(members: Position[], environment: number): void {
+    const root = this.#roots[members.length];
+    if (root === undefined) return this.#checkEnd(members, environment);
+    // An action with a gate may be disabled by what later nodes spend.
+    const mustMove = ({ from, to, flags }: OwnMove): boolean =>
+      to !== from && (flags & (this.#optional! | GATED)) === 0;
+    for (const member of this.#local.closureOf(this.#local.within(root, environment))) {
+      if (this.#local.movesOf(member).some(mustMove)) continue;
+      members.push(member);
+      this.#findEnds(members, member.environment);
+      members.pop();
+    }
+  }
+
+  #checkEnd(members: readonly Position[], environment: number): void {
+    const { envelopes, sending } = this.#tables;
+    charge(1);
+    const isNew = (envelope: number): boolean => {
+      const { cell } = members[envelopes.receiver(envelope)]!;
+      return sending.send(envelope, cell) !== cell;
+    };
+    let isQuiescent = true;
+    for (const member of members)
+      for (const move of this.#local.movesOf(this.#local.within(member, environment))) {
+        if ((move.flags & FAULT) !== 0 || (move.to === move.from && !move.sends.some(isNew)))
+          continue;
+        if ((move.flags & this.#optional!) === 0) return;
+        isQuiescent = false;
+      }
+    this.sawQuiescence ||= isQuiescent;
+    const columns = [...members.map(({ cell }) => cell), environment, members[0]!.history];
+    for (const group of this.#groups) {
+      const { final, deadlock, run } = group.open;
+      if ((run | (isQuiescent ? final | deadlock : 0)) === 0) continue;
+      const failing = ~group.products.holding(members);
+      for (const property of among(group, run)) {
+        // A limit that ends a run leaves open whether the goal would last.
+        const isCut =
+          property.definition.kind === "eventuallyAlways" &&
+          this.#blocked.actions(columns).length > 0;
+        if (isCut || among(group, failing).includes(property))
+          throw new NotReducible("reduce", `a run may end without the goal of ${property.name}`);
+      }
+      if (!isQuiescent) continue;
+      const isStuck = (failing & deadlock) !== 0 && isDeadlock(this.#tables, columns);
+      this.#settle(group, failing & (isStuck ? final | deadlock : final), members, null);
+    }
+  }
+
+  #settle(group: Group, bits: number, members: readonly Position[], move: OwnMove | null): void {
+    if (bits === 0) return;
+    const others = members.filter(({ node }) => node !== move?.from.node);
+    let { environment } = this.#roots[0]!;
+    const actions = (move === null ? others : [...others, move.from]).flatMap((member) => {
+      const root = this.#local.within(this.#roots[member.node]!, environment);
+      environment = member.environment;
+      return this.#local.stepsTo(root, member);
+    });
+    // `after` only marks the violation of a step, which `ReducedSearch` finds again.
+    for (const property of among(group, bits)) {
+      group.open[propertyScope(property)] &= ~bits;
+      if (this.untriggered.delete(property)) continue;
+      this.settled.set(property, { row: this.#row, after: move === null ? null : [] });
+      this.endings.set(property, actions);
+    }
+  }
+}
+
+const among = ({ properties }: Group, bits: number): readonly CheckedProperty[] =>
+  properties.filter((_, at) => (bits & (1 << at)) !== 0);
+
+const groupOf = (
+  tables: Tables,
+  local: LocalSteps,
+  properties: readonly CheckedProperty[],
+): Group => {
+  const predicates = properties.map(predicateOf);
+  const observed = observedIn(tables, properties[0]!.definition.observation, predicates);
+  const open = { state: 0, final: 0, deadlock: 0, step: 0, run: 0 };
+  let witnesses = 0;
+  for (const [at, { definition }] of properties.entries()) {
+    const { scope, isWitness } = KINDS[definition.kind];
+    open[scope] |= 1 << at;
+    if (isWitness) witnesses |= 1 << at;
+  }
+  const products = new ObservedProducts(local, observed, tables.cells.length);
+  return { products, properties, open, witnesses };
+};
+
+/** The premise of `leadsTo` counts only where its goal is false: otherwise it holds trivially. */
+const premiseOf = (property: CheckedProperty): readonly CheckedProperty[] => {
+  const { definition } = property;
+  if (!("due" in definition)) return [];
+  const holds = (...seen: readonly object[]): boolean =>
+    definition.due(...seen) && (definition.kind !== "leadsTo" || !definition.holds(...seen));
+  return [
+    { ...property, definition: { kind: "sometimes", observation: definition.observation, holds } },
+  ];
+};

@@ -1,0 +1,124 @@
+/**
+ * Runs a search with partial-order reduction. It infers optimistically which steps it may skip,
+ * verifies those claims as it learns more, and starts again if one is refuted. A search that ends
+ * with all claims verified has the results of the full one.
+ */
+import { InvalidModel } from "../../../base/errors.ts";
+import type { Platform } from "../../../base/host/host.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { NotReducible } from "../../../model/reductions.ts";
+import type { SearchLimits } from "../../search/limits.ts";
+import type { SearchRunOptions } from "../../search/search.ts";
+import type { Tables } from "../../states/tables.ts";
+import { applicabilityOf, withoutUrgent } from "./applicability.ts";
+import { RefutedClaim } from "./claims.ts";
+import { assertInboxUnread, type Inferred, inferredFor, verifyClaims } from "./inferred.ts";
+import { isInferenceTooCostly, isInVain } from "./payoff.ts";
+import { ReducedSearch } from "./reduced-search.ts";
+import { Divergent } from "./urgent-steps.ts";
+
+interface Setting {
+  readonly limits: SearchLimits;
+  readonly host: Platform;
+  readonly watching: SearchRunOptions;
+  /** Whether the search may choose the reductions that pay. Otherwise it takes all urgent steps. */
+  readonly mayChoose: boolean;
+}
+
+/** Thrown if the full search has to take over, and may go on with the same memos. */
+export class SteppedAside extends NotReducible {
+  readonly tables: Tables;
+
+  constructor(tables: Tables, reason: string) {
+    super("reduce", reason);
+    this.tables = tables;
+  }
+}
+
+/** Thrown to start again without the reductions that need an inference. */
+class TooCostly extends Error {}
+
+/**
+ * Searches with the reductions that `applicabilityOf` allows.
+ * @param run runs one attempt at the search.
+ * @throws NotReducible if they turn out to be unsound, or not to pay.
+ */
+export const searchReduced = async (
+  tables: Tables,
+  properties: readonly CheckedProperty[],
+  setting: Setting,
+  run: (search: ReducedSearch) => Promise<void>,
+): Promise<ReducedSearch> => {
+  const applicability = applicabilityOf(tables.instance, properties, setting.mayChoose);
+  try {
+    return await attempts(inferredFor(tables, properties, applicability), properties, setting, run);
+  } catch (error) {
+    // Deferred steps run ahead of the search, so only the full one can tell what comes first.
+    if (error instanceof InvalidModel && applicability.defers)
+      throw new NotReducible("reduce", `the reduced search met an error of ${error.rule}`);
+    if (!(error instanceof NotReducible) || error.reduction !== "reduce") throw error;
+    // Coverage notes the first firing of a rule when it enters a transition list.
+    tables.lists.pool.evict();
+    tables.steps.coverage.clear();
+    tables.steps.coverage.retracted(0);
+    throw new SteppedAside(tables, error.message);
+  }
+};
+
+const attempts = async (
+  first: Inferred,
+  properties: readonly CheckedProperty[],
+  { limits, host, watching, mayChoose }: Setting,
+  run: (search: ReducedSearch) => Promise<void>,
+): Promise<ReducedSearch> => {
+  const since = host.now();
+  // Each attempt but the last withdraws a claim for good, and `Claims` bounds their total cost.
+  for (let inferred = first, abandoned = 0; ;) {
+    const search = new ReducedSearch(inferred, properties, limits, host, host.now() - since);
+    const isTooCostly = (): boolean =>
+      mayChoose && isInferenceTooCostly(inferred, search, abandoned);
+    if (mayChoose)
+      search.atDoubling = async () => {
+        if (isInVain(inferred, search))
+          throw new NotReducible("reduce", "it saves too few states to pay");
+        if (isTooCostly()) throw new TooCostly();
+        // Together, these looks cost a seventh of the last one.
+        if (Math.log2(search.found.expanded) % 3 === 0) await search.verifyLiveness(watching);
+        return false;
+      };
+    try {
+      await run(search);
+      const { stopped, monitor, states } = search;
+      if (stopped === null || monitor.hasSeenEnough) verifyClaims(inferred, states);
+      assertInboxUnread(inferred);
+      await search.verifyLiveness(watching);
+      return search;
+    } catch (error) {
+      if (![RefutedClaim, Divergent, TooCostly].some((kind) => error instanceof kind)) throw error;
+      abandoned += search.generated;
+      const left =
+        error instanceof Divergent
+          ? convergent(inferred)
+          : isTooCostly()
+            ? uninferred(inferred)
+            : null;
+      if (left !== null) inferred = inferredFor(inferred.tables, properties, left);
+    }
+  }
+};
+
+/** Gives up commuting deliveries, the usual cause of divergence. @throws NotReducible if it was not. */
+const convergent = ({ applicability }: Inferred) => {
+  const reason = "messages keep causing each other";
+  if (applicability.messages.commutingDeliveries.size === 0)
+    throw new NotReducible("reduce", reason);
+  return withoutUrgent(applicability, ["commutingDeliveries"], reason);
+};
+
+/** @throws NotReducible if no other reduction is left. */
+const uninferred = ({ applicability }: Inferred) => {
+  const reason = "the inference costs more than it saves";
+  if (!applicability.defers && applicability.messages.eagerSends.size === 0)
+    throw new NotReducible("reduce", reason);
+  return withoutUrgent(applicability, ["deadMessages", "commutingDeliveries"], reason);
+};

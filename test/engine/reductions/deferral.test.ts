@@ -1,0 +1,151 @@
+/** Deferred steps, on models that are each built to break one of their conditions. */
+import { describe, expect, it } from "vitest";
+import { check, replay } from "../../../checks/index.ts";
+import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
+import multiPaxos from "../../../models/consensus/multi-paxos.ts";
+import zab from "../../../models/consensus/zab.ts";
+import pbft from "../../../models/traitors/pbft.ts";
+import type { MessageSpec } from "../../laws/message-models.ts";
+import { comparedGoals, comparedProducts } from "../../laws/of-deferral.ts";
+import readIndex from "../../reference/read-index.ts";
+import { IS_SHORT_RUN } from "../../support/tiers.ts";
+import { modelWith, type Rules, specWith } from "./two-nodes.ts";
+
+const counts = { update: ["seen", "increment", 0] } as const;
+const countsAndSends = { update: ["z", "increment", 0], send: ["peers", "M"] } as const;
+const twice = { limits: { A: 2, B: 0 } };
+
+describe("with deferred steps, properties see what they see in the full search", () => {
+  it.each<[string, Rules, object?, Partial<MessageSpec>?]>([
+    ["if two nodes compete for one budget", { A: countsAndSends, B: counts, M: counts }],
+    [
+      "if a message can replace one that is not delivered yet",
+      { A: countsAndSends, M: counts },
+      { ...twice, network: "latest" },
+    ],
+    [
+      "if a message that a set has lost is sent again",
+      { A: countsAndSends, M: { guard: ["seen", "<", 1], ...counts } },
+      { ...twice, network: "set", faults: { drop: 1 } },
+    ],
+    [
+      "if a node loses the messages that are sent before it restarts",
+      { A: countsAndSends, M: counts },
+      { resetsLinks: true, down: ["node1"], faults: { restart: 1 } },
+    ],
+    [
+      "if a step changes the history only after another node's step",
+      { B: { update: ["y", "set", 1] }, A: { update: ["z", "set", 1] } },
+      { limits: { A: 1, B: 2 } },
+      { recorded: ["B", "after", "z"], overwrites: true },
+    ],
+    [
+      "if a run ends only because another node has spent the budget",
+      { A: { guard: ["seen", "<", 1], ...counts }, B: countsAndSends, M: {} },
+    ],
+    [
+      "if a node resends a message that is in flight",
+      { A: counts, B: { guard: ["seen", "=", 1], send: ["peers", "M"] }, M: counts },
+      { network: "set", limits: { A: 1 } },
+    ],
+  ])("%s", async (_, rules, scenario, more) => {
+    expect(await comparedProducts(modelWith(rules, scenario, more), true)).toMatchObject({
+      0: expect.stringMatching(/smaller|equal/),
+    });
+  });
+});
+
+describe("a liveness property that holds with deferred steps holds in the full search", () => {
+  const [raises, lowers] = [
+    { guard: ["y", "=", 0], update: ["y", "set", 1] },
+    { guard: ["y", "=", 1], update: ["y", "set", 0] },
+  ] as const;
+  const sends = { send: ["peers", "M"] } as const;
+  it.each<[string, Rules, object]>([
+    ["if local steps form a cycle", { A: raises, B: lowers }, { limits: {} }],
+    [
+      "if a cycle goes through a step that resends, like another that changes nothing",
+      { A: raises, B: { ...lowers, ...sends }, M: { guard: ["y", "=", 0], ...sends } },
+      { limits: {}, network: "set" },
+    ],
+    [
+      "if a message goes round forever",
+      { A: { ...counts, ...sends }, M: { send: ["from", "M"] } },
+      {},
+    ],
+    ["if a step is not fair", { A: counts, B: raises }, { unfair: ["B"] }],
+    ["if a limit ends the runs", { A: counts }, {}],
+  ])("%s", async (_, rules, scenario) => {
+    expect(await comparedGoals(specWith(rules, scenario))).not.toBeNull();
+  });
+});
+
+describe("reduce", () => {
+  it("decides liveness if all runs end, in a fifth of the states of two-phase commit", async () => {
+    expect(await check(twoPhaseCommit, { reduce: true })).toMatchObject({
+      verdict: "holds-within-bounds",
+      reduced: ["deferredSteps"],
+      states: 1_243,
+    });
+  });
+
+  it("leaves a liveness property that may fail to the full search, with all its counts", async () => {
+    const options = { scenario: "coordinator-crashes", properties: ["learns-the-decision"] };
+    const full = await check(twoPhaseCommit, options);
+    const { fallbacks, ...reduced } = await check(twoPhaseCommit, { ...options, reduce: true });
+    expect(fallbacks).toMatchObject([{ reduction: "reduce", reason: /without the goal/ }]);
+    const { verdict, states, generated, counterexample, coverage } = full;
+    expect(reduced).toMatchObject({ verdict, states, generated, counterexample });
+    expect(reduced.coverage!.actions).toEqual(coverage!.actions);
+    expect(reduced.rules).toMatchObject(full.rules.map(({ times, depth }) => ({ times, depth })));
+  });
+
+  it.skipIf(IS_SHORT_RUN)(
+    "visits a fifth of the states of Multi-Paxos, and fires every rule",
+    async () => {
+      const report = await check(multiPaxos, { scenario: "told", reduce: true });
+      expect(report).toMatchObject({ verdict: "holds-within-bounds", states: 8_751 });
+      expect(report.rules.filter(({ fired }) => !fired)).toEqual([]);
+    },
+  );
+
+  it.skipIf(IS_SHORT_RUN)(
+    "gives up an inference that costs more than it saves, and no other",
+    async () => {
+      expect(await check(zab, { scenario: "broken-link", reduce: true })).toMatchObject({
+        reduced: ["eagerSends", "deferredSteps"],
+        fallbacks: [
+          { reduction: "deadMessages", reason: "the inference costs more than it saves" },
+        ],
+      });
+      expect(await check(readIndex, { scenario: "three", reduce: true })).toMatchObject({
+        reduced: ["deadMessages", "deferredSteps"],
+        states: 24_722,
+      });
+    },
+  );
+
+  it.skipIf(IS_SHORT_RUN)("steps aside if it saves too few states", async () => {
+    expect(await check(pbft, { reduce: true })).toMatchObject({
+      states: 55_230,
+      fallbacks: [{ reduction: "reduce", reason: "it saves too few states to pay" }],
+    });
+  });
+});
+
+describe("fastest", () => {
+  it("uses symmetry and deferred steps where the scenario asks for neither", async () => {
+    const report = await check(twoPhaseCommit, { fastest: true });
+    expect(report).toMatchObject({
+      verdict: "holds-within-bounds",
+      fastest: ["symmetric", "reduce"],
+    });
+    expect(report.states).toBeLessThan(1_243 / 4);
+  });
+
+  it("finds a counterexample that replays in the model as it is written", async () => {
+    const report = await check(twoPhaseCommit, { bug: "decides-by-majority", fastest: true });
+    expect(report.counterexample!.length).toBe(twoPhaseCommit.bugs["decides-by-majority"]!.length);
+    expect(replay(twoPhaseCommit, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
+  });
+});
