@@ -4,14 +4,14 @@ import { collectGarbage } from "../base/host/machine.ts";
 import { restoreLengths } from "../base/memory/sharing.ts";
 import { Word } from "../engine/parallel/board.ts";
 import { serve, type WorkerSetup } from "../engine/parallel/serve.ts";
-import type { SharedArrays } from "../engine/parallel/snapshot.ts";
+import type { MemoSnapshot } from "../engine/chunks/snapshot.ts";
 
 const port = parentPort!;
 
-const receive = (): SharedArrays =>
-  restoreLengths(receiveMessageOnPort(port)!.message as SharedArrays);
+const receive = (): MemoSnapshot =>
+  restoreLengths(receiveMessageOnPort(port)!.message as MemoSnapshot);
 
-port.on("message", (message: WorkerSetup | SharedArrays) => {
+port.on("message", (message: WorkerSetup | MemoSnapshot) => {
   // A snapshot here is left over from a search that has ended.
   if (!("board" in message)) return;
   try {

@@ -1,9 +1,9 @@
 /** Tests array growth: the capacities requested, their memory cost, and out-of-memory errors. */
 import { describe, expect, it } from "vitest";
 import { OutOfMemory } from "../../checks/base/errors.ts";
-import { hashTwo } from "../../checks/base/memory/hash.ts";
 import { layoutFor } from "../../checks/engine/store/layout.ts";
 import { withCapacity } from "../../checks/base/memory/capacity.ts";
+import { hashPacked } from "../../checks/engine/store/packed.ts";
 import { Store } from "../../checks/engine/store/store.ts";
 import { tablesOf } from "../../checks/engine/states/tables.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
@@ -44,7 +44,12 @@ describe("a store of two-word packed states", () => {
   const layout = layoutFor([2 ** 12, 2 ** 12], [], 2);
   const storeOf = (size: number): Store => {
     const store = new Store(layout);
-    const rows = Array.from({ length: size }, (_, at) => [at, 0, hashTwo(at, 0), -1]);
+    const rows = Array.from({ length: size }, (_, at) => [
+      at,
+      0,
+      hashPacked(Int32Array.of(at, 0), 0, 2),
+      -1,
+    ]);
     store.insert({ items: Int32Array.from(rows.flat()), pending: size }, Infinity);
     return store;
   };

@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { shared } from "../../checks/base/memory/sharing.ts";
 import { SparseTable } from "../../checks/base/memory/sparse-table.ts";
 
 const index = fc.oneof(fc.nat(40), fc.nat(100_000));
@@ -18,7 +19,7 @@ it("a sparse table agrees with a Map, and an old reader sees only values that we
         }
       };
       add(early);
-      const reader = new SparseTable(table.share());
+      const reader = new SparseTable(table.share(shared));
       add(late);
       for (const [row, at] of early) expect(reader.get(row, at)).toBe(expected.get(`${row} ${at}`));
       for (const [row, at] of late) {

@@ -1,4 +1,4 @@
-/** Metamorphic laws: worker threads change nothing in a report. */
+/** Metamorphic laws: chunks, worker threads and split cells change nothing in a report. */
 import type { Model } from "../../models/language/protocol.ts";
 import { modelOf as fuzzedModelOf } from "../fuzz/interpret.ts";
 import { randomByzantineRecipe, randomRecipe } from "../fuzz/models.ts";
@@ -22,12 +22,16 @@ const lawOf = <Spec>(
     draw: (prng) => ({
       spec: draw(prng),
       options: {
-        workers: prng.pick([2, 3]),
+        workers: prng.pick([1, 2, 2, 3]),
         maxStates: prng.pick([200, 1_500, 3_000]),
         goOn: prng.chance(0.6),
         ...(prng.chance(0.15) && { maxDepth: 3 + prng.below(5) }),
       },
-      tuned: { chunkBits: prng.pick([0, 1, 2, 4]), lead: prng.pick([0, 0, 0, 1]) },
+      tuned: {
+        chunkBits: prng.pick([0, 1, 2, 4]),
+        lead: prng.pick([0, 0, 0, 1]),
+        splitAt: prng.pick([0, 0, 20, Infinity]),
+      },
     }),
     test: async ({ spec, options, tuned }) => {
       const { report, expanded } = await expectSameOnThreads(build(spec), options, tuned);

@@ -120,10 +120,10 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "step-properties-skip-visited-successors",
     class: "outcome dropped",
-    file: "checks/engine/expand/expander.ts",
-    find: "this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);",
+    file: "checks/engine/chunks/chunk-expander.ts",
+    find: "sieve.markSteps(walk, steps);",
     replace: "",
-    tests: ["test/analyses/check/step-properties.test.ts"],
+    tests: ["test/engine/chunks.full.test.ts"],
   },
   {
     name: "self-loop-is-a-deadlock",
@@ -200,9 +200,9 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "abandoned-row-counts-for-coverage",
     class: "limit not enforced",
-    file: "checks/engine/expand/row-counts.ts",
-    find: "this.rows[lists.pool.words[lists.listAt(place, columns) + COUNTER]!]!--;",
-    replace: "continue;",
+    file: "checks/engine/expand/row-stepper.ts",
+    find: "this.#counts.discard();",
+    replace: "this.#counts.commit();",
     tests: ["test/analyses/check/coverage.test.ts"],
   },
 ];

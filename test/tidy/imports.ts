@@ -46,7 +46,7 @@ const LAYERS = `
   semantics/network semantics semantics/time semantics/adversary semantics/rounds semantics/interpreter
   semantics/explanation semantics/traces
   engine/store engine/memos engine/rounds engine/transitions engine/states engine/evaluation
-  engine/expand engine/parallel engine/search engine/checkpoint
+  engine/chunks engine/expand engine/parallel engine/search engine/checkpoint
   engine/composition engine/abstraction engine/shortest engine/liveness engine/reductions
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/servers sim/postgres
   sim/redis-server sim/world sim/redis sim/trace sim/search sim/library.ts

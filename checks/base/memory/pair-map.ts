@@ -1,5 +1,5 @@
 import { allocated } from "./byte-table.ts";
-import { allocateLike, shared } from "./sharing.ts";
+import { allocateLike, type Sharing } from "./sharing.ts";
 
 /**
  * A hash map from pairs of non-negative integers to an integer, in one typed array. Other threads may
@@ -37,14 +37,20 @@ export class PairMap {
     return fresh;
   }
 
+  /** No other thread may read the map meanwhile. */
+  clear(): void {
+    this.#slots.fill(0);
+    this.#size = 0;
+  }
+
   *keys(): Generator<readonly [number, number]> {
     const slots = this.#slots;
     for (let at = 0; at < slots.length; at += 3)
       if (slots[at] !== 0) yield [slots[at]! - 1, slots[at + 1]! - 1];
   }
 
-  share(): Int32Array {
-    return (this.#slots = shared(this.#slots));
+  share(sharing: Sharing): Int32Array {
+    return (this.#slots = sharing(this.#slots));
   }
 
   /** Returns the offset of a pair's entry, or else the bitwise complement of a free one's. */

@@ -25,6 +25,11 @@ export const shared = <T extends Numbers>(numbers: T, used: number = numbers.len
   return copy;
 };
 
+/** Makes an array fit for its readers: `shared` for other threads, and `unshared` for this one. */
+export type Sharing = typeof shared;
+
+export const unshared: Sharing = (numbers) => numbers;
+
 /**
  * Repairs the shared arrays in a message from another thread, in place. Structured cloning keeps only
  * 32 bits of an array's length in bytes, so one of 4 GiB or more arrives truncated.

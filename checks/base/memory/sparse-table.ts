@@ -1,5 +1,5 @@
 import { grown } from "./byte-table.ts";
-import { shared } from "./sharing.ts";
+import type { Sharing } from "./sharing.ts";
 
 /** A page has 16 values: one cache line. */
 const PAGE_BITS = 4;
@@ -41,8 +41,8 @@ export class SparseTable {
     this.#words[page + (index & (PAGE - 1))] = value + 1;
   }
 
-  share(): Int32Array {
-    return (this.#words = shared(this.#words, this.size));
+  share(sharing: Sharing): Int32Array {
+    return (this.#words = sharing(this.#words, this.size));
   }
 
   /** Returns the offset of an entry in the directory that a word points to, which grows to hold it. */

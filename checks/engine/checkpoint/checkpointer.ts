@@ -171,7 +171,7 @@ class Checkpointer implements Saver {
       else if (block.part !== "rows") this.#restoreEntries(block);
     });
     const head = JSON.parse(text) as Head;
-    search.restore({ ...head, layout: layoutFrom(head.layout) });
+    search.restore({ ...head, layout: layoutFrom(head.layout, search.store) });
     restoreFindings(search, this.#setting.properties, head);
   }
 

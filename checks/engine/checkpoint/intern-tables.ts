@@ -1,6 +1,7 @@
 /** The append-only tables of a search, as lists of integers. States refer to their entries by id. */
 import { bits, membersOf, type Environment } from "../memos/environment.ts";
 import type { CellTable } from "../memos/cells.ts";
+import type { Channels } from "../memos/channels.ts";
 import type { Search } from "../search/search.ts";
 
 export interface InternTable {
@@ -13,7 +14,7 @@ export interface InternTable {
 
 /** Returns the tables by their names in a checkpoint. Each refers only to those before it. */
 export const internTablesOf = ({ tables, found }: Search): ReadonlyMap<string, InternTable> => {
-  const { envelopes, steps, cells, environment, history, symmetry } = tables;
+  const { envelopes, steps, cells, channels, environment, history, symmetry } = tables;
   const messages: InternTable = {
     size: () => envelopes.size,
     reader: () => (id) => envelopes.key(id),
@@ -41,6 +42,7 @@ export const internTablesOf = ({ tables, found }: Search): ReadonlyMap<string, I
       [`inboxes ${node}`, inboxesOf(table)] as const,
       [`cells ${node}`, cellsOf(table)] as const,
     ]),
+    ["channels", partsOf(channels)],
     ["environments", environmentsOf(environment)],
     ["histories", histories],
     ...(symmetry?.ranks ?? []).map((ranks, at) => [`ranks ${at}`, ranksOf(ranks)] as const),
@@ -58,6 +60,18 @@ const cellsOf = (cells: CellTable): InternTable => ({
   size: () => cells.size,
   reader: () => (id) => [cells.packedState(id), cells.inbox(id)],
   intern: (record) => cells.internAsIs(record[0]!, record[1]!),
+});
+
+const partsOf = (channels: Channels): InternTable => ({
+  size: () => channels.parts.length,
+  reader: () => (id) => {
+    const { field, value } = channels.parts[id]!;
+    return [field.node, field.sender, value];
+  },
+  intern: ([node, sender, value]) => {
+    channels.idOf(channels.fieldOf(node!, sender!), value!);
+    return channels.parts.length - 1;
+  },
 });
 
 const environmentsOf = (environment: Environment): InternTable => ({

@@ -2,9 +2,9 @@
  * Saves and restores the stored states, piece by piece. Each piece has the bit layout of its time,
  * so repacking rewrites nothing on disk. The visited set is not saved, but filled again.
  */
-import { hashRow } from "../../base/memory/hash.ts";
 import { BATCH } from "../store/batch.ts";
 import { repackRows, type Layout } from "../store/layout.ts";
+import { hashPacked } from "../store/packed.ts";
 import type { Store } from "../store/store.ts";
 import { readRecords, RecordWriter } from "./records.ts";
 
@@ -15,8 +15,12 @@ const PIECE = 2 ** 17;
 export const listsOf = ({ words, word, shift, mask }: Layout): readonly (readonly number[])[] =>
   [[words], word, shift, mask].map((list) => Array.from(list));
 
-export const layoutFrom = ([words, word, shift, mask]: readonly (readonly number[])[]): Layout => ({
+export const layoutFrom = (
+  [words, word, shift, mask]: readonly (readonly number[])[],
+  { layout: { columns } }: Store,
+): Layout => ({
   words: words![0]!,
+  columns,
   word: Int32Array.from(word!),
   shift: Int32Array.from(shift!),
   mask: Int32Array.from(mask!),
@@ -56,12 +60,11 @@ export const rowRestorer = (store: Store, size: number): ((block: Uint8Array) =>
   return (block) => {
     if (store.size === 0) store.visited = store.visited.grownFor(size);
     if (lists.length === 0) return readRecords(block, (list) => lists.push(list));
-    const [steps, layout] = [lists.pop()!, layoutFrom(lists.splice(0))];
-    const saved = new Int32Array(steps.length * layout.words);
-    new Uint8Array(saved.buffer).set(block);
-    if (listsOf(layout).join() === listsOf(store.layout).join()) return insert(store, saved, steps);
+    const [steps, layout] = [lists.pop()!, layoutFrom(lists.splice(0), store)];
     const rows = new Int32Array(steps.length * store.layout.words);
-    repackRows(saved, layout, rows, store.layout, steps.length);
+    new Uint8Array(rows.buffer).set(block);
+    if (listsOf(layout).join() !== listsOf(store.layout).join())
+      repackRows(rows, steps.length, layout, store.layout, store.splitter);
     insert(store, rows, steps);
   };
 };
@@ -73,7 +76,7 @@ const insert = (store: Store, rows: Int32Array, steps: readonly number[]): void 
     const pending = Math.min(BATCH, steps.length - row);
     for (let at = 0; at < pending * (words + 2); row++) {
       for (let word = 0; word < words; word++) items[at++] = rows[row * words + word]!;
-      items[at++] = hashRow(rows, row * words, words);
+      items[at++] = hashPacked(rows, row * words, words);
       items[at++] = parent += steps[row]!;
     }
     store.insert({ items, pending }, Infinity);

@@ -27,7 +27,6 @@ export class StateConstraint {
 
   /** Evaluates the state constraint on the new states, from `first` to the end of the store. */
   found(store: Store, first: number): void {
-    // phase: judging
     if (this.#within === null && this.#caps === null) return;
     const recalled = this.#within?.recall(store, first, store.size);
     for (let row = first; row < store.size; row++)

@@ -1,5 +1,6 @@
 /** Evaluates properties during the search, and records the first violation or witness of each. */
 import { chunks, groupedBy } from "../../base/collections.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 import { KINDS, type PropertyScope } from "../../model/kinds.ts";
 import {
   propertyScope,
@@ -9,8 +10,8 @@ import {
 import type { Observer, SharedProjection } from "../memos/observer.ts";
 import { isDeadlock } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
-import { BATCH } from "../store/batch.ts";
-import { columnsAt } from "../store/layout.ts";
+import { BATCH, SuccessorMark } from "../store/batch.ts";
+import type { Layout } from "../store/layout.ts";
 import type { CandidateStates, Store } from "../store/store.ts";
 import type { Predicate } from "./projections.ts";
 import { PropertyChecker } from "./property-checker.ts";
@@ -54,8 +55,9 @@ export class PropertyMonitor implements Observer {
   readonly #tables: Tables;
   readonly #groups: readonly Group<View>[];
   readonly #steps: readonly Group<StepView>[];
-  /** Scratch buffer with a number for each state or transition of a batch. */
+  /** Scratch buffers with a number for each new state, and for each transition of a batch. */
   readonly #marks = new Int32Array(BATCH);
+  readonly #changes = new Uint8Array(BATCH);
   readonly stepping: ((store: Store, arrivals: CandidateStates) => void) | null;
 
   constructor(tables: Tables, properties: readonly CheckedProperty[]) {
@@ -73,8 +75,8 @@ export class PropertyMonitor implements Observer {
     return [...this.settled.keys()].some((property) => property.decides && isViolation(property));
   }
 
-  shareSteps(): readonly (readonly SharedProjection[])[] {
-    return this.#steps.map(({ view }) => view.share());
+  shareSteps(layout: Layout, sharing: Sharing): readonly (readonly SharedProjection[])[] {
+    return this.#steps.map(({ view }) => view.share(layout, sharing));
   }
 
   /** Checks the initial states against refinements. */
@@ -94,7 +96,6 @@ export class PropertyMonitor implements Observer {
    * count as reaching a `sometimes` goal.
    */
   found(store: Store, first: number, outside: readonly number[]): void {
-    // phase: judging
     const due = this.#findDue(store, first);
     let next = outside.length;
     while (next > 0 && outside[next - 1]! >= first) next--;
@@ -131,11 +132,10 @@ export class PropertyMonitor implements Observer {
 
   /** Checks action properties on a batch of transitions, before their targets are stored. */
   #checkSteps(store: Store, arrivals: CandidateStates): void {
-    // phase: judging
     const { items, pending } = arrivals;
     const { layout, rows } = store;
     const { words } = layout;
-    const changes = this.#marks;
+    const changes = this.#changes;
     // An initial state has no parent, and a batch to itself.
     if (pending === 0 || items[words + 1]! < 0) return;
     for (const group of this.#steps) {
@@ -143,23 +143,22 @@ export class PropertyMonitor implements Observer {
       let seenRow = -1;
       let before = -1;
       for (let at = 0; at < pending && group.violable !== 0; at++) {
-        if (changes[at] === 0) continue;
+        if (changes[at] !== SuccessorMark.unchecked) continue;
         const base = at * (words + 2);
         const row = items[base + words + 1]!;
         // A state's successors are adjacent in the batch, so project the source state only once.
-        if (row !== seenRow) before = group.view.seen(rows, row * words, layout);
+        if (row !== seenRow) before = group.view.seen(store, rows, row * words);
         seenRow = row;
-        const after = group.view.seen(items, base, layout);
+        const after = group.view.seen(store, items, base);
         if (after === before) continue;
         const violated = ~group.view.holding(before, after) & group.violable;
-        if (violated !== 0) this.#settle(group, violated, row, columnsAt(items, base, layout));
+        if (violated !== 0) this.#settle(group, violated, row, store.columnsAt(items, base));
       }
     }
   }
 
   /** Checks the `atQuiescence` and `noDeadlock` properties on a quiescent state. */
   quiescent(store: Store, row: number): void {
-    // phase: other
     this.sawQuiescence = true;
     for (const group of this.#groups) {
       if ((group.quiescent | group.deadlock) === 0) continue;

@@ -4,14 +4,16 @@
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import { shared } from "../../base/memory/sharing.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 import type { SharedProjection } from "../memos/observer.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH } from "../store/batch.ts";
 import type { Layout } from "../store/layout.ts";
 import type { CandidateStates, Store } from "../store/store.ts";
+import { ObservedField } from "./observed-field.ts";
 import { observedIn } from "./orbits.ts";
 import type { Predicate, ProjectedObservation } from "./projections.ts";
+import { StepFilter } from "./step-filter.ts";
 
 /**
  * The most predicates evaluated together: their result bits share 16 bits with the flag `KNOWN`.
@@ -21,8 +23,11 @@ const KNOWN = 1 << MAX_PREDICATES;
 /** The maximum key width, in bits, for which results are memoised in a direct-indexed table. */
 const DIRECT_BITS = 22;
 
+/** The result of `recall`: a constant of the module, whose checks V8 compiles away. */
+const results = new Int32Array(BATCH);
+
 export class View {
-  readonly #projections: ProjectedObservation["projections"];
+  readonly #fields: readonly ObservedField[];
   readonly #evaluate: ProjectedObservation["holding"];
   /**
    * The bit offset of each observed value's id in a memo key; null if keys exceed `DIRECT_BITS`.
@@ -37,19 +42,17 @@ export class View {
   readonly #folds: PairMap[] = [];
   readonly #folded: number[] = [];
   #partial = 0;
-  readonly #recalled = new Int32Array(BATCH);
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
     const { projections, holding } = observedIn(tables, observation, predicates);
-    this.#projections = projections;
+    this.#fields = projections.map((projection) => new ObservedField(projection, tables));
     this.#evaluate = holding;
-    this.#widths = this.#projections.map(() => 1);
+    this.#widths = projections.map(() => 1);
     this.#resizeKeys();
   }
 
   /** Evaluates the predicates on a stored state; returns a bit mask of those that hold. */
   holding(store: Store, row: number): number {
-    // phase: judging
     return this.#shifts === null ? this.#fold(store, row) : this.#lookUp(store, row);
   }
 
@@ -57,7 +60,7 @@ export class View {
   each(store: Store, first: number, end: number, take: (row: number, bits: number) => void): void {
     for (let from = first; from < end; from += BATCH) {
       const to = Math.min(end, from + BATCH);
-      const recalled = this.recall(store, from, to);
+      const recalled = this.recall(store, from, to).slice(0, to - from);
       for (let row = from; row < to; row++) {
         const known = recalled[row - from]!;
         take(row, known >= 0 ? known : this.holding(store, row));
@@ -68,16 +71,16 @@ export class View {
   /**
    * Returns the memoised results of `holding` for the states `first..end - 1`, at most `BATCH`, with
    * a negative number where there is none. Runs no code of the model. It goes column by column,
-   * which is several times faster than state by state. The array is valid until the next call.
+   * which is several times faster than state by state. The array is valid until any view is asked again.
    */
   recall({ rows, layout }: Store, first: number, end: number): Int32Array {
     const count = end - first;
-    const results = this.#recalled;
     const shifts = this.#shifts;
     results.fill(shifts === null ? -1 : 0, 0, count);
     if (shifts === null) return results;
     for (let at = 0; at < shifts.length; at++) {
-      const { column, ids } = this.#projections[at]!;
+      const { column } = this.#fields[at]!;
+      const ids = this.#fields[at]!.idsIn(layout);
       const { words } = layout;
       const shift = layout.shift[column]!;
       const mask = layout.mask[column]!;
@@ -99,12 +102,10 @@ export class View {
   }
 
   #lookUp(store: Store, row: number): number {
-    const projections = this.#projections;
     const shifts = this.#shifts!;
     let key = 0;
     for (let at = 0; at < shifts.length; at++) {
-      const projection = projections[at]!;
-      const id = projection.idOf(store.read(row, projection.column));
+      const id = this.#fields[at]!.idAt(store, store.rows, row * store.layout.words);
       if (id >> this.#widths[at]! !== 0) return this.#widen(store, row);
       key |= id << shifts[at]!;
     }
@@ -131,11 +132,10 @@ export class View {
   }
 
   #fold(store: Store, row: number): number {
-    const last = this.#projections.length - 1;
+    const last = this.#fields.length - 1;
     let combination = 0;
     for (let at = 0; at <= last; at++) {
-      const projection = this.#projections[at]!;
-      const id = projection.idOf(store.read(row, projection.column));
+      const id = this.#fields[at]!.idAt(store, store.rows, row * store.layout.words);
       const fold = (this.#folds[at] ??= new PairMap());
       let next = fold.get(combination, id);
       if (next < 0) {
@@ -151,9 +151,7 @@ export class View {
   }
 
   #idsOf(store: Store, row: number): readonly number[] {
-    return this.#projections.map((projection) =>
-      projection.idOf(store.read(row, projection.column)),
-    );
+    return this.#fields.map((field) => field.idAt(store, store.rows, row * store.layout.words));
   }
 }
 
@@ -162,7 +160,8 @@ export class View {
  * to one id; each predicate runs once for each pair of distinct ids.
  */
 export class StepView {
-  readonly #projections: ProjectedObservation["projections"];
+  readonly #fields: readonly ObservedField[];
+  readonly #filter: StepFilter;
   readonly #evaluate: ProjectedObservation["holding"];
   /** A trie that interns tuples, one level per element: (prefix id, value id) -> prefix id. */
   readonly #folds: readonly PairMap[];
@@ -175,53 +174,29 @@ export class StepView {
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
     const { projections, holding } = observedIn(tables, observation, predicates);
-    this.#projections = projections;
+    this.#fields = projections.map((projection) => new ObservedField(projection, tables));
+    this.#filter = new StepFilter(projections.length);
     this.#evaluate = holding;
     this.#folds = projections.map(() => new PairMap());
   }
 
-  /**
-   * Sets `changes[i]` to 0 if transition `i` of a batch changes no value that the predicates read.
-   * Most change none, so this fast path goes column by column and interns no tuple.
-   */
-  findChanges(
-    { rows, layout }: Store,
-    { items, pending }: CandidateStates,
-    changes: Int32Array,
-  ): void {
-    const { words } = layout;
-    changes.fill(0, 0, pending);
-    for (const { column, ids } of this.#projections) {
-      const word = layout.word[column]!;
-      const shift = layout.shift[column]!;
-      const mask = layout.mask[column]!;
-      for (let at = 0, base = 0; at < pending; at++, base += words + 2) {
-        const before = (rows[items[base + words + 1]! * words + word]! >>> shift) & mask;
-        const after = (items[base + word]! >>> shift) & mask;
-        const one = before < ids.length ? ids[before]! : -1;
-        const other = after < ids.length ? ids[after]! : -1;
-        // A value that has not been observed yet has the id -1, and counts as a change.
-        changes[at]! |= (one ^ other) | (one >> 31);
-      }
-    }
+  /** Sets `marks[i]` to `unchecked` if transition `i` may change the values as none before has. */
+  findChanges(store: Store, { items, pending }: CandidateStates, marks: Uint8Array): void {
+    const memos = this.#fields.map((one) => ({ column: one.column, ids: one.idsIn(store.layout) }));
+    this.#filter.mark(memos, store, { items, pending, marks: marks.fill(0, 0, pending) });
   }
 
-  share(): readonly SharedProjection[] {
-    return this.#projections.map((one) => ({
-      column: one.column,
-      ids: (one.ids = shared(one.ids)),
-    }));
+  share(layout: Layout, sharing: Sharing): readonly SharedProjection[] {
+    return this.#fields.map((field) => field.share(layout, sharing));
   }
 
   /** Interns the tuple of values that the predicates read in the packed state at offset `base`. */
-  seen(rows: Int32Array, base: number, { word, shift, mask }: Layout): number {
-    const projections = this.#projections;
+  seen(store: Store, words: Int32Array, base: number): number {
+    const fields = this.#fields;
     const ids = this.#ids;
     let combination = 0;
-    for (let at = 0; at < projections.length; at++) {
-      const { column } = projections[at]!;
-      const number = (rows[base + word[column]!]! >>> shift[column]!) & mask[column]!;
-      ids[at] = projections[at]!.idOf(number);
+    for (let at = 0; at < fields.length; at++) {
+      ids[at] = fields[at]!.idAt(store, words, base);
       const next = this.#folds[at]!.intern(combination, ids[at]!, this.#combinations);
       if (next === this.#combinations) this.#combinations++;
       combination = next;

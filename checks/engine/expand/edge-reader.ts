@@ -56,7 +56,6 @@ export class EdgeReader {
     this.#store = store;
     this.#widen = widen;
     this.#walker = new RowWalker(tables, store, this.#pace);
-    this.#walker.batch.isFiltering = false;
   }
 
   /**

@@ -2,7 +2,7 @@
  * Expands stored states in BFS order, and inserts their successors in batches. Repacks all states
  * when a state component outgrows its bit width, and stops at limits.
  */
-import { hashRow } from "../../base/memory/hash.ts";
+import { ChunkSupply } from "../chunks/chunk-supply.ts";
 import type { StateConstraint } from "../evaluation/bounds.ts";
 import type { Observer } from "../memos/observer.ts";
 import { Columns } from "../states/columns.ts";
@@ -10,13 +10,13 @@ import type { Tables } from "../states/tables.ts";
 import { BATCH, type Batch } from "../store/batch.ts";
 import { packInto, type Layout } from "../store/layout.ts";
 import { Store } from "../store/store.ts";
+import { Lookahead } from "./lookahead.ts";
 import type { RowCounts } from "./row-counts.ts";
 import type { RowStepper } from "./row-stepper.ts";
 import { RowWalker } from "./row-walker.ts";
-import type { Lookahead } from "./walk.ts";
 
 /** The maximum number of states expanded between two clock checks. */
-const ROWS_APART = 1 << 12;
+const ROWS_APART = 1 << 10;
 
 /** Callbacks that decide when state expansion stops, and when it yields to the event loop. */
 export interface Pacing {
@@ -39,7 +39,8 @@ export class Expander {
   continuesAtLimit = false;
   /** Whether the state limit has rejected a new state. */
   refused = false;
-  lookahead: Lookahead | null = null;
+  readonly supply: ChunkSupply;
+  readonly lookahead: Lookahead;
 
   readonly #columns: Columns;
   readonly #observers: readonly Observer[];
@@ -77,12 +78,18 @@ export class Expander {
     this.#pacing = pacing;
     this.#columns = new Columns(tables);
     this.store = new Store(this.#columns.firstLayout());
+    this.store.splitter = tables.channels;
     this.#walker = new RowWalker(tables, this.store, this.#pace);
     this.#batch = this.#walker.batch;
-    this.#batch.isFiltering = observers.every(({ stepping }) => !stepping);
     this.#batch.dropsLoops = true;
     this.stepper = this.#walker.stepper;
     this.counts = this.#walker.counts;
+    this.supply = new ChunkSupply({ tables, store: this.store, observers }, () => {
+      this.stepper.reserve();
+      this.counts.reserve();
+      return this.#walker.needsWiderRows ? null : this.counts.rows;
+    });
+    this.lookahead = new Lookahead(this.supply, this.stepper, bounds.outside);
     tables.lists.pool.onEvict = () => this.addToCoverage();
   }
 
@@ -101,13 +108,8 @@ export class Expander {
   /** Stores an initial state, which has no parent. */
   addInitial(columns: readonly number[]): void {
     this.widen();
-    const { layout } = this.store;
-    const batch = this.#batch;
-    const { items } = batch;
-    packInto(items, columns, layout);
-    items[layout.words] = hashRow(items, 0, layout.words);
-    items[layout.words + 1] = -1;
-    batch.pending = 1;
+    packInto(this.#batch.items, columns, this.store.layout);
+    this.#batch.add(-1, 0);
     this.#flush(0);
   }
 
@@ -132,16 +134,16 @@ export class Expander {
     return { row: this.#row, stop: this.#stop };
   }
 
-  /** Expands some states below `to`, or takes their successors from a worker thread. */
+  /** Expands some states below `to`, or takes their successors from a chunk. */
   #advance(to: number): void {
     const from = this.#row;
-    const own = this.lookahead?.ownUntil(from) ?? (from | (ROWS_APART - 1)) + 1;
+    const own = this.lookahead.ownUntil(from);
     const row =
       own > from
         ? this.#walker.rows(from, Math.min(to, own))
-        : this.lookahead!.take(from, to, this.#batch, this.#pace);
+        : this.lookahead.take(from, to, this.#batch, this.#pace);
     if (this.#stop !== "limit") this.#row = row;
-    if (own === row && row === from) this.#flush(row);
+    if (own === from && (row === from || this.#batch.pending === BATCH)) this.#flush(row);
     else if ((this.stepper.hasOverflowed || this.#mustRetry) && this.#stop === null) this.#retry();
     else if (row % ROWS_APART === 0) this.#isInterrupted();
   }
@@ -161,7 +163,7 @@ export class Expander {
 
   /** Adds the action counts since the last call to the coverage statistics. */
   addToCoverage(): void {
-    this.lookahead?.recall();
+    this.lookahead.recall();
     this.counts.addToCoverage();
   }
 
@@ -181,9 +183,8 @@ export class Expander {
    */
   #flush(walked: number): boolean {
     const first = this.store.size;
-    for (const observer of this.#observers) observer.stepping?.(this.store, this.#batch);
-    // Duplicates that were kept only for the observers can go now.
-    if (!this.#batch.isFiltering) this.#batch.dropRecent();
+    for (const observer of this.#observers)
+      observer.stepping?.(this.store, this.#batch.unchecked());
     const { rewriter } = this.#walker;
     if (rewriter !== null) {
       rewriter.rewrite(this.#batch);
@@ -234,10 +235,19 @@ export class Expander {
     this.#repack();
   }
 
+  /** Splits the cells of all states, if that pays by now. Call it only between two BFS levels. */
+  splitIfDue(): void {
+    const layout = this.#columns.splitLayout(this.store.layout, this.store.size);
+    if (layout !== null) this.#adopt(layout);
+  }
+
   #repack(): void {
-    if (!this.#walker.needsWiderRows) return;
-    this.lookahead?.recall();
-    this.store.repack(this.#columns.widerLayout(this.store.layout));
+    if (this.#walker.needsWiderRows) this.#adopt(this.#columns.widerLayout(this.store.layout));
+  }
+
+  #adopt(layout: Layout): void {
+    this.lookahead.recall();
+    this.store.repack(layout);
     this.#walker.adopt();
   }
 }

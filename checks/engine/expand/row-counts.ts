@@ -7,31 +7,41 @@ import { grown } from "../../base/memory/byte-table.ts";
 import { isEnabled } from "../states/path.ts";
 import type { Tables } from "../states/tables.ts";
 import { COUNTER, listEntries, GATE_COUNTER } from "../store/entries.ts";
-import { Counters } from "./counters.ts";
 
-export class RowCounts extends Counters {
+export class RowCounts {
+  /** The number of states that used each transition list, or passed each gate in one. */
+  rows: Int32Array = new Int32Array(64);
+  /** The counters that the current state has used, and their number. */
+  #used = new Int32Array(64);
+  #count = 0;
   readonly #tables: Tables;
 
   constructor(tables: Tables) {
-    super();
     this.#tables = tables;
+  }
+
+  /** Notes a counter, to be incremented once the current state is fully expanded. */
+  use(counter: number): void {
+    if (this.#count === this.#used.length) this.#used = grown(this.#used, this.#count + 1);
+    this.#used[this.#count++] = counter;
+  }
+
+  commit(): void {
+    const { rows } = this;
+    const used = this.#used;
+    for (let at = 0; at < this.#count; at++) rows[used[at]!]!++;
+    this.#count = 0;
+  }
+
+  /** Forgets the counters of a state whose expansion was abandoned. */
+  discard(): void {
+    this.#count = 0;
   }
 
   /** Grows the array of coverage counters: each memoised list of transitions needs one. */
   reserve(): void {
     const { counters } = this.#tables.lists.pool;
     if (counters > this.rows.length) this.rows = grown(this.rows, counters);
-  }
-
-  /**
-   * Rolls back the action coverage counts of a state whose expansion was abandoned.
-   * @param places how many of the state's memoised lists of transitions were already counted.
-   */
-  abandon(columns: readonly number[], places: number): void {
-    const { lists } = this.#tables;
-    for (let place = 0; place < places; place++)
-      this.rows[lists.pool.words[lists.listAt(place, columns) + COUNTER]!]!--;
-    this.passed = 0;
   }
 
   /** Rolls back the coverage counts of an expanded state that a limit discards. */

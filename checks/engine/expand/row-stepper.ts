@@ -1,5 +1,6 @@
 /**
- * The main thread's `Stepper`: it derives what is not memoised yet, and takes joint and global steps.
+ * Applies an action's effects outside the acting node to a packed successor: on the environment, the
+ * history variable and other inboxes. It derives what is not memoised yet.
  */
 import { FORBIDDEN } from "../memos/gate-memo.ts";
 import type { Batch } from "../store/batch.ts";
@@ -8,19 +9,45 @@ import type { RowCounts } from "./row-counts.ts";
 import type { Store } from "../store/store.ts";
 import { isGlobalStepEnabled, takeGlobalStep } from "../states/global-steps.ts";
 import type { Tables } from "../states/tables.ts";
-import { GATE, JOINT } from "../store/entries.ts";
+import {
+  entryLength,
+  GATE,
+  GATE_COUNTER,
+  GATED,
+  GLOBAL,
+  JOINT,
+  PASSED,
+  RECORDED,
+  SENDS_SHIFT,
+} from "../store/entries.ts";
+import { isSplit } from "../store/layout.ts";
+import type { DerivedPlace } from "../transitions/places.ts";
 import { subjectOf } from "../../semantics/actions.ts";
-import { Change, OVERFLOW, Stepper, type WalkerParts } from "./stepper.ts";
+import type { SendMemo } from "../memos/send-memo.ts";
+
+/** Sentinel returned instead of an id that does not fit its bit field in the packed state. */
+export const OVERFLOW = -1;
+
+/**
+ * The result of applying an action: done, disabled by its guard, or an id outgrew its bit field.
+ */
+export const Change = { done: 0, forbidden: 1, overflow: 2 } as const;
+export type Change = (typeof Change)[keyof typeof Change];
 
 /** The most transition lists that are derived between two polls of the limits. */
 const LISTS_APART = 64;
 
-export class RowStepper extends Stepper {
+export class RowStepper {
+  /** Whether an id has outgrown its bit field in the packed states since they were last repacked. */
+  hasOverflowed = false;
+  places: readonly DerivedPlace[] = [];
   readonly #tables: Tables;
   readonly #columns: Columns;
   readonly #store: Store;
   readonly #batch: Batch;
   readonly #counts: RowCounts;
+  /** The memo of sends to cells, or to channels. */
+  #sending: SendMemo;
   /** Cache of the nodes' local states in the state `#unpacked`, for multi-node atomic steps. */
   readonly #locals: Int32Array;
   #unpacked = -1;
@@ -32,9 +59,8 @@ export class RowStepper extends Stepper {
   #runsAtPoll = 0;
   #listsSincePoll = 0;
 
-  constructor(tables: Tables, columns: Columns, parts: WalkerParts<RowCounts>) {
-    super(tables, parts);
-    const { store, batch, counts } = parts;
+  constructor(tables: Tables, columns: Columns, store: Store, batch: Batch, counts: RowCounts) {
+    this.#sending = tables.sending;
     this.#tables = tables;
     this.#columns = columns;
     this.#store = store;
@@ -43,17 +69,27 @@ export class RowStepper extends Stepper {
     this.#locals = new Int32Array(tables.cells.length);
   }
 
-  /** Returns the offset of a memoised list of transitions, computed on a miss, or `OVERFLOW`. */
-  list(place: number, number: number, row: number): number {
-    const { lists } = this.#tables;
+  /** Switches to the store's current layout. */
+  adopt(): void {
+    const { layout } = this.#store;
+    const { sending, channels, places } = this.#tables;
+    this.places = places.of(layout);
+    this.#sending = isSplit(layout) ? channels.sending : sending;
+    this.hasOverflowed = false;
+  }
+
+  /** Returns the offset of a transition list that is not in the index of its place, or `OVERFLOW`. */
+  list(place: number, id: number, other: number, row: number): number {
     try {
-      const at = lists.list(place, number, row);
+      const at = this.places[place]!.list(id, other, row);
       this.#counts.reserve();
-      if (!this.#columns.overflows(lists.columnOf(place), this.#store.layout)) return at;
+      if (!this.#columns.overflow(this.#store.layout)) return at;
       this.hasOverflowed = true;
       return OVERFLOW;
     } catch (error) {
-      throw this.#rolledBack(error, place, row);
+      this.abandon(row);
+      this.retract(row);
+      throw error;
     }
   }
 
@@ -69,74 +105,97 @@ export class RowStepper extends Stepper {
     return true;
   }
 
-  forgeryListNumber(place: number, row: number): number {
-    const { lists } = this.#tables;
-    const node = lists.columnOf(place);
-    const cell = this.#store.read(row, node);
-    const environmentId = this.#store.read(row, this.#columns.environment);
-    try {
-      const number = lists.forgeryListNumber(node, cell, environmentId);
-      lists.pool.reserve(place, number + 1);
-      return number;
-    } catch (error) {
-      throw this.#rolledBack(error, place, row);
+  /**
+   * Completes the successor state at offset `to` of the batch, in which only the acting node has
+   * changed so far: applies the guarded update of shared state, the history update and the sends.
+   */
+  follow(pool: Int32Array, entry: number, to: number, row: number): Change {
+    const flags = pool[entry]!;
+    if ((flags & JOINT) !== 0) return this.#followJoint(pool, entry, to, row);
+    if ((flags & GLOBAL) !== 0) return this.#followGlobal(pool, entry, to, row);
+    const { environment, history, steps } = this.#tables;
+    const step = pool[entry + 2]!;
+    if ((flags & GATED) !== 0) {
+      const column = this.#columns.environment;
+      const next = environment.pass(this.#read(to, column), pool[entry + GATE]!);
+      if (next === FORBIDDEN) return Change.forbidden;
+      if (!this.#write(to, column, next)) return Change.overflow;
+      this.#countPass(pool, entry);
+      if (step >= 0) steps.coverage.fires(steps.rule(step), row);
+      pool[entry] = flags | PASSED;
     }
+    if ((flags & RECORDED) !== 0) {
+      const column = this.#columns.history;
+      const next = history.after(this.#read(to, column), step);
+      if (!this.#write(to, column, next)) return Change.overflow;
+    }
+    const end = entry + entryLength(flags);
+    for (let at = end - 2 * (flags >>> SENDS_SHIFT); at < end; at += 2) {
+      const receiver = pool[at]!;
+      const envelope = pool[at + 1]!;
+      const next =
+        envelope < 0 ? ~envelope : this.#sending.send(envelope, this.#read(to, receiver));
+      if (!this.#write(to, receiver, next)) return Change.overflow;
+    }
+    return Change.done;
   }
 
-  /** Rolls back the counts of the state being expanded after an error such as `Interrupted`. */
-  #rolledBack(error: unknown, place: number, row: number): unknown {
-    this.abandon(row, place);
-    this.retract(row);
-    return error;
+  #countPass(pool: Int32Array, entry: number): void {
+    this.#batch.generated++;
+    this.#counts.use(pool[entry + GATE_COUNTER]!);
   }
 
-  protected fires(step: number, row: number): boolean {
-    const { steps } = this.#tables;
-    steps.coverage.fires(steps.rule(step), row);
+  #read(to: number, column: number): number {
+    const { word, shift, mask } = this.#store.layout;
+    return (this.#batch.items[to + word[column]!]! >>> shift[column]!) & mask[column]!;
+  }
+
+  /** Sets one bit field of a packed successor state; returns false on overflow. */
+  #write(to: number, column: number, id: number): boolean {
+    const { word, shift, mask } = this.#store.layout;
+    if (id >= mask[column]!) {
+      this.hasOverflowed = true;
+      return false;
+    }
+    const { items } = this.#batch;
+    const place = to + word[column]!;
+    items[place] = (items[place]! & ~(mask[column]! << shift[column]!)) | (id << shift[column]!);
     return true;
-  }
-
-  protected followShared(pool: Int32Array, entry: number, to: number, row: number): Change {
-    return (pool[entry]! & JOINT) === 0
-      ? this.#followGlobal(pool, entry, to, row)
-      : this.#followJoint(pool, entry, to, row);
   }
 
   /** Applies a joint (multi-node atomic) step to its nodes and to the receivers of its messages. */
   #followJoint(pool: Int32Array, entry: number, to: number, row: number): Change {
-    // phase: other
     const { cells, environment, history, steps, learning, coalitions, sending } = this.#tables;
     const { environment: shared, history: past } = this.#columns;
     // A multi-node atomic step consumes its budget only if all its nodes can take the step.
     const effect = this.#tables.joint.take(subjectOf(pool[entry + 3]!), this.#localsOf(row));
     if (effect === null) return Change.forbidden;
-    const passed = environment.pass(this.read(to, shared), pool[entry + GATE]!);
+    const passed = environment.pass(this.#read(to, shared), pool[entry + GATE]!);
     if (passed === FORBIDDEN) return Change.forbidden;
-    const traitors = coalitions[cells[0]!.coalition(this.read(to, 0))]!;
+    const traitors = coalitions[cells[0]!.coalition(this.#read(to, 0))]!;
     const { nodes } = effect.step;
     for (let at = 0; at < nodes.length; at++) {
       const table = cells[nodes[at]!]!;
-      const cell = this.read(to, nodes[at]!);
+      const cell = this.#read(to, nodes[at]!);
       const next = table.next(cell, effect.after[at]!, table.inbox(cell));
-      if (!this.write(to, nodes[at]!, next)) return Change.overflow;
+      if (!this.#write(to, nodes[at]!, next)) return Change.overflow;
     }
     const learnt = environment.learn(passed, learning.from(traitors, effect.sends));
-    if (!this.write(to, shared, learnt)) return Change.overflow;
+    if (!this.#write(to, shared, learnt)) return Change.overflow;
     for (const envelope of effect.sends) {
       const receiver = this.#tables.envelopes.receiver(envelope);
-      const next = sending.send(envelope, this.read(to, receiver));
-      if (!this.write(to, receiver, next)) return Change.overflow;
+      const next = sending.send(envelope, this.#read(to, receiver));
+      if (!this.#write(to, receiver, next)) return Change.overflow;
     }
-    const recorded = history.afterJoint(this.read(to, past), effect);
-    if (!this.write(to, past, recorded)) return Change.overflow;
-    this.countPass(pool, entry);
+    const recorded = history.afterJoint(this.#read(to, past), effect);
+    if (!this.#write(to, past, recorded)) return Change.overflow;
+    this.#countPass(pool, entry);
     steps.coverage.firesJointly(subjectOf(pool[entry + 3]!), row);
     return Change.done;
   }
 
   /** Applies an action that changes several nodes but runs no rule. */
   #followGlobal(pool: Int32Array, entry: number, to: number, row: number): Change {
-    // phase: other
     const tables = this.#tables;
     const [action, gate] = [pool[entry + 3]!, pool[entry + GATE]!];
     const shared = this.#columns.environment;
@@ -145,8 +204,8 @@ export class RowStepper extends Stepper {
     if (!isGlobalStepEnabled(tables, from, action)) return Change.forbidden;
     const next = from.with(shared, tables.environment.pass(from[shared]!, gate));
     takeGlobalStep(tables, next, action);
-    if (!next.every((id, column) => this.write(to, column, id))) return Change.overflow;
-    this.countPass(pool, entry);
+    if (!next.every((id, column) => this.#write(to, column, id))) return Change.overflow;
+    this.#countPass(pool, entry);
     return Change.done;
   }
 
@@ -162,16 +221,16 @@ export class RowStepper extends Stepper {
 
   /** Transition lists may be evicted only at this point. */
   begin(row: number): void {
-    // phase: successors
     this.#batch.begin();
     this.hasAbandonedRow = false;
     const { pool } = this.#tables.lists;
     if (pool.top > pool.softLimit) pool.growOrEvict(row);
   }
 
-  abandon(row: number, places: number): number {
+  /** Forgets the coverage counts of a half-expanded state, and returns its index. */
+  abandon(row: number): number {
     this.hasAbandonedRow = true;
-    this.#counts.abandon(this.#store.columns(row), places);
+    this.#counts.discard();
     return row;
   }
 

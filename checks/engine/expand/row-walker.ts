@@ -2,17 +2,16 @@
  * A successor generator with its buffers and counters. The search has one, and so does the code
  * that recomputes edges of the state graph; they share the memo tables and the stored states.
  */
-import { hashRow } from "../../base/memory/hash.ts";
 import { Columns } from "../states/columns.ts";
 import type { Tables } from "../states/tables.ts";
-import { Batch, BATCH } from "../store/batch.ts";
+import { Batch, BATCH, SuccessorMark, type Successors } from "../store/batch.ts";
 import { type Layout, packInto, unpackInto } from "../store/layout.ts";
+import { hashPacked } from "../store/packed.ts";
 import type { ListPool } from "../store/list-pool.ts";
-import type { CandidateStates, Store } from "../store/store.ts";
+import type { Store } from "../store/store.ts";
+import { ListWalk } from "./list-walk.ts";
 import { RowCounts } from "./row-counts.ts";
 import { RowStepper } from "./row-stepper.ts";
-import { WalkAny } from "./walk-any.ts";
-import { WalkTwo } from "./walk-two.ts";
 import { walkVectors } from "./walk-vectors.ts";
 import type { Pace, Walk, WalkSources } from "./walk.ts";
 
@@ -27,9 +26,8 @@ export class RowWalker implements Walk {
   /** What the inner loop read when it began, and keeps in local variables. */
   #cached: readonly object[] = [];
   readonly #store: Store;
-  readonly #two: Walk;
-  readonly #any: Walk;
-  readonly #hasForgeryLists: boolean;
+  readonly #sources: WalkSources;
+  #walk!: Walk;
   #layout: Layout | null = null;
 
   constructor(tables: Tables, store: Store, pace: Pace) {
@@ -39,29 +37,16 @@ export class RowWalker implements Walk {
     this.#pool = tables.lists.pool;
     const isRewritten = tables.urgent !== null || tables.symmetry !== null;
     this.rewriter = isRewritten ? new Rewriter(tables, store) : null;
-    this.#hasForgeryLists = tables.lists.hasForgeryLists;
     this.counts = new RowCounts(tables);
-    this.stepper = new RowStepper(tables, this.#columns, { store, batch, counts: this.counts });
-    const sources: WalkSources = {
-      lists: tables.lists,
-      gates: tables.environment.passes,
-      store,
-      batch,
-      counts: this.counts,
-      stepper: this.stepper,
-      pace,
-    };
-    const vectors = tables.deferred && walkVectors(tables.deferred, this.#columns, sources);
-    this.#two = vectors ?? new WalkTwo(sources);
-    this.#any = vectors ?? new WalkAny(sources);
+    this.stepper = new RowStepper(tables, this.#columns, store, batch, this.counts);
+    this.#sources = { tables, store, batch, counts: this.counts, stepper: this.stepper, pace };
     this.adopt();
   }
 
   rows(from: number, to: number): number {
-    const walk = this.#store.layout.words === 2 && !this.#hasForgeryLists ? this.#two : this.#any;
     this.counts.reserve();
     this.#cached = this.#cacheable();
-    return walk.rows(from, to);
+    return this.#walk.rows(from, to);
   }
 
   /**
@@ -88,7 +73,12 @@ export class RowWalker implements Walk {
     if (this.#layout === this.#store.layout) return;
     this.#layout = this.#store.layout;
     this.batch.adopt(this.#layout);
-    this.stepper.hasOverflowed = false;
+    this.stepper.adopt();
+    const { deferred } = this.#sources.tables;
+    this.#walk =
+      deferred === null
+        ? new ListWalk(this.#sources)
+        : walkVectors(deferred, this.#columns, this.#sources);
   }
 }
 
@@ -116,8 +106,7 @@ class Rewriter {
   }
 
   /** Computes the replacements. The batch is not changed, so it stays valid if this throws. */
-  rewrite({ items, pending }: CandidateStates): void {
-    // phase: symmetry
+  rewrite({ items, marks, pending }: Successors): void {
     const { urgent, symmetry } = this.#tables;
     const { layout, rows } = this.#store;
     const { words } = layout;
@@ -133,22 +122,22 @@ class Rewriter {
         if (at === 0 || row !== this.#rows[at - 1]) unpackInto(parent, rows, row * words, layout);
         hasChanged = urgent.settle(columns, parent, row);
       }
-      if (symmetry !== null && symmetry.canonicalise(columns)) hasChanged = true;
+      if (marks[at] !== SuccessorMark.canonical && symmetry?.canonicalise(columns) === true)
+        hasChanged = true;
       this.#rows[at] = row;
       this.#hasChanged[at] = hasChanged ? 1 : 0;
     }
   }
 
   /** Writes the replacements to the batch, in the store's current bit layout. */
-  pack({ items, pending }: CandidateStates): void {
-    // phase: symmetry
+  pack({ items, pending }: Successors): void {
     const { layout } = this.#store;
     const { words } = layout;
     for (let at = 0; at < pending; at++) {
       if (this.#hasChanged[at] === 0 && layout === this.#layout) continue;
       const base = at * (words + 2);
       packInto(items, this.#vectors[at]!, layout, base);
-      items[base + words] = hashRow(items, base, words);
+      items[base + words] = hashPacked(items, base, words);
       items[base + words + 1] = this.#rows[at]!;
     }
   }

@@ -1,5 +1,4 @@
 /** The loop for a search whose successors come from `Tables.deferred`, as unpacked vectors. */
-import { hashRow } from "../../base/memory/hash.ts";
 import type { Columns } from "../states/columns.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH } from "../store/batch.ts";
@@ -21,11 +20,9 @@ export const walkVectors = (
     if (columns.overflow(layout)) return !(stepper.hasOverflowed = true);
     for (let at = 0; at < successors.length;) {
       for (let column = 0; column < vector.length; column++) vector[column] = successors[at++]!;
-      const base = batch.pending * (words + 2);
-      packInto(batch.items, vector, layout, base);
-      batch.items[base + words] = hashRow(batch.items, base, words);
-      batch.items[base + words + 1] = row;
-      batch.save(batch.pending + 1, 1);
+      packInto(batch.items, vector, layout, batch.pending * (words + 2));
+      batch.add(row, 0);
+      batch.generated++;
       if (batch.pending === BATCH && !pace.flush(row)) return false;
     }
     return true;
@@ -34,7 +31,7 @@ export const walkVectors = (
     rows: (from, to) => {
       for (let row = from; row < to; row++) {
         stepper.begin(row);
-        if (!expand(row)) return stepper.abandon(row, 0);
+        if (!expand(row)) return stepper.abandon(row);
         if (pace.shouldPause) return row + 1;
       }
       return to;

@@ -1,19 +1,9 @@
-/**
- * The inner loop of successor generation: iterates over a state's memoised transition lists, and
- * appends the successors to the batch. It runs no protocol code and allocates nothing; a `Stepper`
- * handles memo misses.
- *
- * Comments such as `phase: hashing` assign lines to phases for the profile of `npm run bench`.
- *
- * There are two equivalent implementations: `walk-two.ts` for states of two 32-bit words, which
- * nearly all models have, and `walk-any.ts` for any width, and for traitors with signatures.
- */
-import type { GateMemo } from "../memos/gate-memo.ts";
+/** The interface of the loops that expand states one by one, and derive what the memos lack. */
+import type { Tables } from "../states/tables.ts";
 import type { Batch } from "../store/batch.ts";
-import type { ListPool } from "../store/list-pool.ts";
 import type { Store } from "../store/store.ts";
-import type { Counters } from "./counters.ts";
-import type { Stepper } from "./stepper.ts";
+import type { RowCounts } from "./row-counts.ts";
+import type { RowStepper } from "./row-stepper.ts";
 
 export interface Walk {
   /**
@@ -24,19 +14,15 @@ export interface Walk {
 }
 
 export interface WalkSources {
-  readonly lists: {
-    readonly pool: Pick<ListPool, "words" | "starts" | "firsts">;
-    readonly firstForgeryPlace: number;
-  };
-  readonly gates: GateMemo;
+  readonly tables: Tables;
   readonly store: Store;
   readonly batch: Batch;
-  readonly counts: Counters;
-  readonly stepper: Stepper;
+  readonly counts: RowCounts;
+  readonly stepper: RowStepper;
   readonly pace: Pace;
 }
 
-/** Callbacks from the inner loop of successor generation. */
+/** Callbacks from a `Walk`. */
 export interface Pace {
   /** Called for a quiescent state, which only faults can change. */
   readonly quiescent: (row: number) => void;
@@ -48,23 +34,4 @@ export interface Pace {
   readonly isInterrupted: () => boolean;
   /** Whether to pause after the current state. Set by `flush` and `isInterrupted`. */
   readonly shouldPause: boolean;
-}
-
-/** What an `Expander` needs of the threads that expand states ahead of it. */
-export interface Lookahead {
-  /**
-   * Returns the end of the states from `row` on that the caller has to expand; `row` itself if it can
-   * `take` that one. Calls ascend, and come between the expansions of two states.
-   */
-  ownUntil(row: number): number;
-  /**
-   * Appends to the batch the successors of some states from `row` on and below `to`, but for those
-   * known to have no effect. Returns the next state; `row` itself if the batch is too full.
-   */
-  take(row: number, to: number, batch: Batch, pace: Pace): number;
-  /**
-   * Stops the threads, drops what was not taken, and adds their coverage counts to the caller's. Call
-   * it before stored states or transition lists change in place.
-   */
-  recall(): void;
 }

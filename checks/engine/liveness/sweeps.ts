@@ -1,5 +1,7 @@
 /** Fixpoint iteration over the states and edges of the state graph. */
 import { Interrupted } from "../../base/errors.ts";
+import { type ChunkPlan, chunkTuning } from "../chunks/chunk-supply.ts";
+import { assign, type Chunk, RowOutcome } from "../chunks/chunk.ts";
 import { AHEAD, type Edges } from "../expand/edge-reader.ts";
 import type { FoundStates } from "../search/found.ts";
 import type { IsOver } from "../search/search.ts";
@@ -19,6 +21,7 @@ interface SweepVisitor {
 /**
  * Sweeps over all states, alternating between BFS order and its reverse, until a pass changes
  * nothing. Most edges lead to the next BFS level, so one pass propagates most marks completely.
+ * Worker threads find the edges ahead; the visits stay in order.
  */
 export const sweep = async (
   found: FoundStates,
@@ -26,36 +29,76 @@ export const sweep = async (
   isOver: IsOver,
   visitor: SweepVisitor,
 ): Promise<void> => {
-  const blocks = Math.ceil(found.expanded / AHEAD);
   let isDown = first === "down";
   for (let hasChanged = true; hasChanged; isDown = !isDown) {
     hasChanged = false;
-    for (let at = 0; at < blocks; at++) {
-      const block = isDown ? blocks - 1 - at : at;
-      if (visitBlock(found, block * AHEAD, isDown, visitor)) hasChanged = true;
-      if (await isOver()) throw new Interrupted("checking liveness");
+    const pass = new Pass(found, isDown, visitor);
+    for (let index = 0; index < pass.count(); index++) {
+      const chunk = found.chunkOfEdges(pass, index);
+      for (const [from, to] of pass.blocksOf(index)) {
+        if (pass.visitBlock(from, to, chunk)) hasChanged = true;
+        if (await isOver()) throw new Interrupted("checking liveness");
+      }
     }
   }
 };
 
-const visitBlock = (
-  found: FoundStates,
-  from: number,
-  isDown: boolean,
-  { shouldVisit, visit }: SweepVisitor,
-): boolean => {
-  const rows: number[] = [];
-  const to = Math.min(from + AHEAD, found.expanded);
-  for (let row = from; row < to; row++) if (shouldVisit(row)) rows.push(row);
-  const [lowest, highest] = [rows[0], rows.at(-1)];
-  if (lowest === undefined || highest === undefined) return false;
-  // Computing the edges of a whole range of states pays off only if most of them are visited.
-  const isDense = 2 * rows.length > highest - lowest;
-  if (isDown) rows.reverse();
-  let hasChanged = false;
-  for (const row of rows) {
-    const edges = isDense ? found.edgesAmong(row, lowest, highest + 1) : found.edges(row);
-    if (visit(row, edges)) hasChanged = true;
+/** One pass over the expanded states, chunk by chunk. */
+class Pass implements ChunkPlan {
+  readonly #found: FoundStates;
+  readonly #isDown: boolean;
+  readonly #visitor: SweepVisitor;
+
+  constructor(found: FoundStates, isDown: boolean, visitor: SweepVisitor) {
+    this.#found = found;
+    this.#isDown = isDown;
+    this.#visitor = visitor;
   }
-  return hasChanged;
-};
+
+  count(): number {
+    return Math.ceil(this.#found.expanded / 2 ** chunkTuning.bits);
+  }
+
+  assign(index: number, chunk: Chunk): void {
+    const [first, end] = this.#rangeOf(index);
+    assign(chunk, first, end, true);
+    for (let row = first; row < end; row++)
+      if (!this.#visitor.shouldVisit(row) || this.#found.knowsEdges(row))
+        chunk.outcomes[row - first] = RowOutcome.skipped;
+  }
+
+  /** Finding edges changes nothing that would have to be undone. */
+  discard(): void {}
+
+  /** Returns the parts of a chunk in the order of the pass, each few enough states to read at once. */
+  blocksOf(index: number): readonly (readonly [number, number])[] {
+    const [first, end] = this.#rangeOf(index);
+    const blocks: (readonly [number, number])[] = [];
+    for (let from = first; from < end; from += AHEAD)
+      blocks.push([from, Math.min(end, from + AHEAD)]);
+    return this.#isDown ? blocks.toReversed() : blocks;
+  }
+
+  visitBlock(from: number, to: number, chunk: Chunk | null): boolean {
+    const found = this.#found;
+    const { shouldVisit, visit } = this.#visitor;
+    const rows: number[] = [];
+    for (let row = from; row < to; row++) if (shouldVisit(row)) rows.push(row);
+    const [lowest, highest] = [rows[0], rows.at(-1)];
+    if (lowest === undefined || highest === undefined) return false;
+    // Computing the edges of a whole range of states pays off only if most of them are visited.
+    const isDense = chunk === null && 2 * rows.length > highest - lowest;
+    if (this.#isDown) rows.reverse();
+    let hasChanged = false;
+    for (const row of rows) {
+      const edges = isDense ? found.edgesAmong(row, lowest, highest + 1) : found.edges(row, chunk);
+      if (visit(row, edges)) hasChanged = true;
+    }
+    return hasChanged;
+  }
+
+  #rangeOf(index: number): readonly [number, number] {
+    const first = (this.#isDown ? this.count() - 1 - index : index) << chunkTuning.bits;
+    return [first, Math.min(this.#found.expanded, first + (1 << chunkTuning.bits))];
+  }
+}

@@ -1,5 +1,6 @@
 /** The memo of gates: (environment, gate) -> the id of the next environment, or a sentinel. */
 import { SparseTable } from "../../base/memory/sparse-table.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 
 /** The guard is false. */
 export const FORBIDDEN = -1;
@@ -24,7 +25,7 @@ export class GateMemo {
     this.#table.set(environment, gate, next - OPEN);
   }
 
-  share(): Int32Array {
-    return this.#table.share();
+  share(sharing: Sharing): Int32Array {
+    return this.#table.share(sharing);
   }
 }

@@ -9,6 +9,7 @@ import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
 import { type ReadThrough, trackingReads } from "../../base/memory/field-reads.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 import { callModel, insideSchema } from "../../model/apply.ts";
 import { sharingFields } from "../../model/fields.ts";
 import { deepFreeze } from "../../model/freeze.ts";
@@ -152,8 +153,8 @@ export class HistoryMemo implements Journalled {
   }
 
   /** Returns the memo of `after` for other threads. */
-  share(): Int32Array {
-    return this.#next.share();
+  share(sharing: Sharing): Int32Array {
+    return this.#next.share(sharing);
   }
 
   #memoise(history: number, step: number): number {

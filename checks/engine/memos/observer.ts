@@ -1,4 +1,6 @@
 /** Callbacks of a search. An observer can end the search, but never affects what is explored. */
+import type { Sharing } from "../../base/memory/sharing.ts";
+import type { Layout } from "../store/layout.ts";
 import type { CandidateStates, Store } from "../store/store.ts";
 
 /** A memo that another thread can read: id of a state component -> id of what is observed of it. */
@@ -9,15 +11,15 @@ export interface SharedProjection {
 
 export interface Observer {
   /**
-   * Called with each batch of successors before it is stored, including visited states; self-loops
-   * may be left out. If null, recent duplicates can be dropped early.
+   * Called with transitions before their targets are stored, also into visited states. It gets at
+   * least those that `shareSteps` asks for.
    */
   readonly stepping?: ((store: Store, arrivals: CandidateStates) => void) | null;
   /**
-   * Lets worker threads withhold transitions from `stepping`. For each list of projections, it needs
-   * only the first transition between any two different tuples of their values.
+   * Says which transitions `stepping` needs: for each list of projections, the first between any two
+   * different tuples of their values.
    */
-  shareSteps?(): readonly (readonly SharedProjection[])[];
+  shareSteps?(layout: Layout, sharing: Sharing): readonly (readonly SharedProjection[])[];
   /**
    * Called after new states are stored, from `first` to the end of the store.
    * @param outside all states that violate the scenario's bounds, ascending.

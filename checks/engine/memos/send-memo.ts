@@ -1,7 +1,6 @@
-/** Memo of sends: (message, receiver's state and inbox) -> receiver's next state and inbox. */
+/** Memo of sends: (message, id of the receiver's cell or of the channel) -> next id. */
 import { SparseTable } from "../../base/memory/sparse-table.ts";
-import type { CellTable } from "./cells.ts";
-import type { MemoSources } from "./sources.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 
 /** A node with more cells than this uses most of them only once, so that a cache serves as well. */
 const TABLE_CELLS = 2 ** 17;
@@ -18,10 +17,13 @@ export class SendMemo {
    * message id + 1, then the receiver's (state, inbox) id before and after.
    */
   #cache: Int32Array | null = null;
-  readonly #sources: MemoSources;
+  readonly #derive: (envelope: number, cell: number) => number;
+  readonly #isKept: boolean;
 
-  constructor(sources: MemoSources) {
-    this.#sources = sources;
+  /** @param isKept false if there are so many short-lived messages that a table would be too sparse. */
+  constructor(derive: (envelope: number, cell: number) => number, isKept = true) {
+    this.#derive = derive;
+    this.#isKept = isKept;
   }
 
   /** Returns the id of the receiver's state and inbox after a message is sent to it. */
@@ -30,30 +32,27 @@ export class SendMemo {
     return known >= 0 ? known : this.#memoise(envelope, cell);
   }
 
-  /** Other threads cannot read the cache, so from now on the table takes the sends to all cells. */
-  share(): Int32Array {
+  /** Chunks are expanded without the cache, so from now on the table takes the sends to all cells. */
+  share(sharing: Sharing): Int32Array {
     this.#tableCells = Infinity;
-    return this.#table.share();
+    return this.#table.share(sharing);
   }
 
   #memoise(envelope: number, cell: number): number {
-    const { instance, envelopes } = this.#sources;
-    const cells = this.#sources.cells[envelopes.receiver(envelope)]!;
-    // Skip the memo in synchronous rounds: with many short-lived messages it would be too sparse.
-    if (instance.inRounds) return cells.send(cell, envelope);
+    if (!this.#isKept) return this.#derive(envelope, cell);
     if (cell >= this.#tableCells || this.#table.size > TABLE_WORDS)
-      return this.#cachedSend(cells, envelope, cell);
-    const next = cells.send(cell, envelope);
+      return this.#cachedSend(envelope, cell);
+    const next = this.#derive(envelope, cell);
     this.#table.set(envelope, cell, next);
     return next;
   }
 
-  #cachedSend(cells: CellTable, envelope: number, cell: number): number {
+  #cachedSend(envelope: number, cell: number): number {
     const cache = (this.#cache ??= new Int32Array(3 << CACHE_BITS));
     const hash = Math.imul(Math.imul(cell, 0x9e3779b1) ^ envelope, 0x85ebca77);
     const at = 3 * (hash >>> (32 - CACHE_BITS));
     if (cache[at] === envelope + 1 && cache[at + 1] === cell) return cache[at + 2]!;
-    const next = cells.send(cell, envelope);
+    const next = this.#derive(envelope, cell);
     cache[at] = envelope + 1;
     cache[at + 1] = cell;
     cache[at + 2] = next;

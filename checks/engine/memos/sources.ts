@@ -4,6 +4,7 @@ import type { Forwarding } from "../../semantics/adversary/forwarding.ts";
 import type { AdversaryMenus } from "../../semantics/adversary/menus.ts";
 import type { Fairness } from "../../semantics/fairness.ts";
 import type { VoteGroups } from "../../semantics/network/votes.ts";
+import type { Channels } from "./channels.ts";
 import type { Environment } from "./environment.ts";
 import type { HistoryMemo } from "./ghost-state.ts";
 import type { JointSources } from "./joint-memo.ts";
@@ -12,6 +13,7 @@ import type { Learning } from "./learning.ts";
 export interface MemoSources extends JointSources {
   /** Every possible set of Byzantine nodes. States refer to one by its index in this list. */
   readonly coalitions: readonly ReadonlySet<number>[];
+  readonly channels: Channels;
   readonly environment: Environment;
   readonly history: HistoryMemo;
   readonly voteGroups: VoteGroups;

@@ -1,9 +1,6 @@
-/**
- * The shared memory through which the main thread hands out work: control words, and a ring of chunks.
- * A chunk is a range of stored states with, once a worker has expanded them, the remaining successors.
- */
+/** The shared memory through which the main thread hands out work: control words, and a ring of chunks. */
 import { sharedIntegers } from "../../base/memory/sharing.ts";
-import { BATCH } from "../store/batch.ts";
+import { type Chunk, chunkOf } from "../chunks/chunk.ts";
 
 /** The indices of the control words, which are accessed atomically. */
 export const Word = {
@@ -31,47 +28,31 @@ export const Word = {
 /** The status of a chunk, unless it is on offer: then it is the chunk's number + 1. */
 export const Status = { free: 0, claimed: -1, done: -2 } as const;
 
-/** What a worker did with a state. `skipped` is set beforehand, for a state outside the bounds. */
-export const RowOutcome = { expanded: 0, quiescent: 1, handedBack: 2, skipped: 3 } as const;
-
-export interface Chunk {
+export interface Offer {
   /** One word; see `Status`. */
   readonly status: Int32Array;
-  /** For each state: its `RowOutcome`, its transitions, and how many of its successors remain. */
-  readonly outcomes: Int32Array;
-  readonly generated: Int32Array;
-  readonly remaining: Int32Array;
-  /** The remaining successors of all states, as the items of a batch. */
-  readonly items: Int32Array;
+  readonly chunk: Chunk;
 }
 
 export interface Board {
   readonly control: Int32Array;
-  /** Chunk `k` begins at state `k << chunkBits`, and is at `k % chunks.length`. */
-  readonly chunks: readonly Chunk[];
-  readonly chunkBits: number;
+  /** Chunk `k` of a plan is at `k % offers.length`. */
+  readonly offers: readonly Offer[];
   /** Including the main one. The visited set is rehashed in as many parts. */
   readonly threads: number;
 }
 
-/** The room for the successors of one state, on average. States that do not fit are handed back. */
-const WORDS_A_STATE = 64;
-
-export const boardOf = (chunks: number, chunkBits: number, threads: number): Board => ({
-  chunkBits,
+export const boardOf = (chunks: number, states: number, threads: number): Board => ({
   threads,
   control: sharedIntegers(Object.keys(Word).length),
-  chunks: Array.from({ length: chunks }, () => ({
+  offers: Array.from({ length: chunks }, () => ({
     status: sharedIntegers(1),
-    outcomes: sharedIntegers(1 << chunkBits),
-    generated: sharedIntegers(1 << chunkBits),
-    remaining: sharedIntegers(1 << chunkBits),
-    items: sharedIntegers(WORDS_A_STATE * Math.max(BATCH, 1 << chunkBits)),
+    chunk: chunkOf(states, SharedArrayBuffer),
   })),
 });
 
 /** Takes a chunk that is on offer. Returns false if it is not, or another thread was faster. */
-export const claim = ({ status }: Chunk, number: number, as: number): boolean =>
+export const claim = ({ status }: Offer, number: number, as: number): boolean =>
   Atomics.compareExchange(status, 0, number + 1, as) === number + 1;
 
 /** Rehashes parts of the visited set until none is left. */

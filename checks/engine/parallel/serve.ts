@@ -1,7 +1,7 @@
 /** The loop of a worker thread: claims chunks and parts of a rehash until the search ends. */
 import { claim, rehashParts, Status, Word, type Board } from "./board.ts";
-import { ChunkExpander } from "./chunk-expander.ts";
-import type { SharedArrays } from "./snapshot.ts";
+import { ChunkExpander } from "../chunks/chunk-expander.ts";
+import type { MemoSnapshot } from "../chunks/snapshot.ts";
 
 /** The first message of a search to a worker. All further ones are snapshots. */
 export interface WorkerSetup {
@@ -13,10 +13,10 @@ export interface WorkerSetup {
 /** @param receive returns the next snapshot, which has been posted already. */
 export const serve = (
   { board, counts }: WorkerSetup,
-  receive: () => SharedArrays,
+  receive: () => MemoSnapshot,
   collectGarbage: () => void,
 ): void => {
-  const { control, chunks, chunkBits, threads } = board;
+  const { control, offers, threads } = board;
   const load = (word: number): number => Atomics.load(control, word);
   let [received, recalls, next, collections] = [0, -1, 0, 0];
   let expander: ChunkExpander | undefined;
@@ -26,11 +26,11 @@ export const serve = (
     for (;;) {
       const [states, lists, arcs] = [load(Word.states), load(Word.lists), load(Word.arcs)];
       const posted = load(Word.snapshots);
-      if (received === posted) return expander?.admit(states, lists, arcs);
+      if (received === posted) return expander?.admit({ states, lists, arcs });
       let snapshot = receive();
       while (++received < posted) snapshot = receive();
       if (snapshot.recalls === recalls) expander!.adopt(snapshot);
-      else [expander, recalls, next] = [new ChunkExpander(snapshot, counts), snapshot.recalls, 0];
+      else [expander, recalls, next] = [new ChunkExpander(snapshot), snapshot.recalls, 0];
     }
   };
 
@@ -51,16 +51,13 @@ export const serve = (
   const expandNext = (): boolean => {
     catchUp();
     for (let number = Math.max(next, load(Word.first)); number < load(Word.end); number++) {
-      const chunk = chunks[number % chunks.length]!;
-      if (!claim(chunk, number, Status.claimed)) continue;
+      const offer = offers[number % offers.length]!;
+      if (!claim(offer, number, Status.claimed)) continue;
       catchUp();
       next = number + 1;
-      // A lookup in the visited set relieves the main thread, but costs each new state a second
-      // cache miss. Only a worker that is well ahead has time for that.
-      const looksUp = number - load(Word.first) >= 2 * threads;
-      expander!.expand(chunk, number << chunkBits, looksUp);
-      Atomics.store(chunk.status, 0, Status.done);
-      Atomics.notify(chunk.status, 0);
+      expander!.expand(offer.chunk, counts, true);
+      Atomics.store(offer.status, 0, Status.done);
+      Atomics.notify(offer.status, 0);
       return true;
     }
     return false;

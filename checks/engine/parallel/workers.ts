@@ -4,7 +4,7 @@ import { collectGarbage, host, type Thread } from "../../base/host/host.ts";
 import { sharedIntegers } from "../../base/memory/sharing.ts";
 import { Word, type Board } from "./board.ts";
 import type { WorkerSetup } from "./serve.ts";
-import type { Snapshots } from "./snapshot.ts";
+import type { Snapshots } from "../chunks/snapshot.ts";
 
 /** More coverage counters than the largest pool of transition lists has. */
 export const MAX_COUNTERS: number = 2 ** 23;

@@ -5,6 +5,8 @@
  */
 import { areEqual, lowerBound } from "../../base/collections.ts";
 import { grown } from "../../base/memory/byte-table.ts";
+import type { ChunkPlan } from "../chunks/chunk-supply.ts";
+import { type Chunk, isExpandedIn, ChunkTask } from "../chunks/chunk.ts";
 import type { Settlement } from "../evaluation/property-monitor.ts";
 import type { View } from "../evaluation/view.ts";
 import { EdgeReader, type Edges } from "../expand/edge-reader.ts";
@@ -26,9 +28,13 @@ class EdgeCache {
   /** For each state, the offsets at which its edges begin and end. */
   #bounds = new Int32Array(0);
 
+  has(row: number): boolean {
+    return 2 * row < this.#bounds.length && this.#bounds[2 * row] !== 0;
+  }
+
   /** Returns a state's edges; null if they are not kept. */
   get(row: number): Edges | null {
-    if (2 * row >= this.#bounds.length || this.#bounds[2 * row] === 0) return null;
+    if (!this.has(row)) return null;
     const begin = this.#bounds[2 * row]!;
     return { to: this.#to, flags: this.#flags, begin, end: this.#bounds[2 * row + 1]! };
   }
@@ -54,6 +60,11 @@ class EdgeCache {
 }
 
 const NO_EDGES: Edges = { to: new Int32Array(0), flags: new Uint8Array(0), begin: 0, end: 0 };
+
+const edgesIn = ({ task, begins, items, marks }: Chunk, row: number): Edges => {
+  const at = row - task[ChunkTask.first]!;
+  return { to: items, flags: marks, begin: begins[at]!, end: begins[at + 1]! };
+};
 
 export class FoundStates {
   /** The initial states, which are the first stored states, in this order. */
@@ -145,12 +156,30 @@ export class FoundStates {
   /**
    * Returns a state's outgoing edges in the fixed order of actions, omitting no-op actions. A state
    * outside the bounds has none. Valid until the next call; fastest for sequential access.
+   * @param chunk a result of `chunkOfEdges` that may have them.
    */
-  edges(row: number): Edges {
+  edges(row: number, chunk: Chunk | null = null): Edges {
     const kept = this.#kept.get(row);
     if (kept !== null) return kept;
     if (this.outside.length > 0 && this.isOutside(row)) return NO_EDGES;
-    return this.#keep(row, this.#edgesRead.of(row, this.#readableTo));
+    const isInChunk = chunk !== null && isExpandedIn(chunk, row);
+    return this.#keep(
+      row,
+      isInChunk ? edgesIn(chunk, row) : this.#edgesRead.of(row, this.#readableTo),
+    );
+  }
+
+  /** Whether `edges` returns a state's edges without computing them. */
+  knowsEdges(row: number): boolean {
+    return this.#kept.has(row) || (this.outside.length > 0 && this.isOutside(row));
+  }
+
+  /** Returns a chunk of a plan that finds edges, valid until the next call; null if none pays. */
+  chunkOfEdges(plan: ChunkPlan, index: number): Chunk | null {
+    // Urgent steps change the targets, and run code of the model.
+    if (this.#tables.urgent !== null) return null;
+    if (index === 0) this.#expander.lookahead.recall();
+    return this.#expander.supply.chunk(plan, index);
   }
 
   /**

@@ -83,7 +83,7 @@ export class Search {
     });
     this.#expander.limit = Math.min(limits.maxStates, MAX_STORED);
     const [expander, { outside }] = [this.#expander, bounds];
-    this.#threading = new Threading({ tables, expander, observers: this.#observers, outside });
+    this.#threading = new Threading(expander, () => this.seconds);
     this.found = new FoundStates(tables, expander, outside);
   }
 
@@ -242,13 +242,11 @@ export class Search {
   async #expandLevel(yieldNow: Yield, to = this.found.size): Promise<void> {
     this.#levelEnd = to;
     if (this.found.levels.length >= this.#limits.maxDepth) this.#closeFrontier(to);
+    this.#withinLimits(() => this.#expander.splitIfDue());
     while (this.found.expanded < to && this.#canContinue) {
       const pause = this.atDoubling === null ? to : this.#nextDoubling;
       if (pause === this.found.expanded) await this.#pauseAtDoubling();
-      else {
-        this.#withinLimits(() => this.#threading.startIfDue(this.seconds));
-        this.#withinLimits(() => this.#expandSlice(Math.min(to, pause)));
-      }
+      else this.#withinLimits(() => this.#expandSlice(Math.min(to, pause)));
       if (this.#pacer.wasSliceOver) await this.#nextSlice(yieldNow);
       if (this.stopped !== null || this.#saver?.isDue === true) this.#save();
     }
@@ -298,7 +296,9 @@ export class Search {
   ): Promise<T | null> {
     this.#pacer.begin();
     this.#overBy = null;
-    const done = await unlessExhausted(() => work(() => this.isOver(watching)));
+    const done = await unlessExhausted(() =>
+      this.#threading.during(watching, () => work(() => this.isOver(watching))),
+    );
     if (done !== null) return done;
     if (watching.signal?.aborted === true) this.stopped ??= "interrupt";
     this.stopped ??= this.#overBy ?? this.#pacer.exhausted(true) ?? "memory";

@@ -1,13 +1,26 @@
 /**
- * The components (columns) of a state vector: one intern id for each node, one for the shared state
- * (budgets, links, crashes), and one for the history variable.
+ * Chooses the fields of the packed states, and their widths. A state vector has one component
+ * (column) for each node, one for the environment (budgets, links, crashes), and one for the history
+ * variable. Each is a field, unless the cells of nodes are split into `Channels`.
  */
-import { layoutFor, type Layout } from "../store/layout.ts";
+import { isInterruptible } from "../../model/faults/file-crashes.ts";
+import type { Node } from "../../model/instance.ts";
+import { isSplit, layoutFor, type Layout } from "../store/layout.ts";
 import type { Tables } from "./tables.ts";
+
+/** When cells are split. Tests change these, so that tiny searches are split too. */
+export const splitTuning = {
+  /** With fewer cells, all memos fit the processor's caches. */
+  cells: 2 ** 15,
+  /** With more states for each cell, deriving its list once costs less than reading its sections. */
+  statesPerCell: 10,
+  /** With fewer cells for each local state, the heads would be nearly as many. */
+  cellsPerLocal: 4,
+};
 
 export class Columns {
   readonly #tables: Tables;
-  /** The state-vector indices of the shared state (budgets, links) and the history variable. */
+  /** The state-vector indices of the environment and the history variable. */
   readonly environment: number;
   readonly history: number;
 
@@ -17,36 +30,89 @@ export class Columns {
     this.history = this.environment + 1;
   }
 
-  /** Whether a component of the packed state has more ids than its bit width can hold. */
-  overflows(column: number, { mask }: Layout): boolean {
-    return this.#sizeOf(column) > mask[column]!;
-  }
-
-  /** Whether any component of the packed state has more ids than its bit width can hold. */
+  /** Whether any field has more ids than its bit width can hold, or is missing. */
   overflow(layout: Layout): boolean {
-    for (let column = 0; column <= this.history; column++)
-      if (this.overflows(column, layout)) return true;
+    const { cells, channels, environment, history } = this.#tables;
+    const { mask } = layout;
+    if (environment.size > mask[this.environment]! || history.size > mask[this.history]!)
+      return true;
+    if (isSplit(layout) && channels.count > mask.length) return true;
+    for (let node = 0; node < cells.length; node++)
+      if (isSplit(layout)) {
+        for (const { index, values } of channels.fieldsOf(node))
+          if (values.length > mask[index]!) return true;
+      } else if (cells[node]!.size > mask[node]!) return true;
     return false;
   }
 
   firstLayout(): Layout {
-    return layoutFor(this.#sizes(), []);
+    return layoutFor(this.#sizes(false), []);
   }
 
-  /** Returns a layout of packed states with more bits for the components that overflow. */
-  widerLayout(layout: Layout): Layout {
-    const full = this.#sizes().map((_, column) => this.overflows(column, layout));
-    return layoutFor(this.#sizes(), full, layout.words);
+  /** Returns a layout with more bits for the fields that overflow. */
+  widerLayout(layout: Layout, splits = isSplit(layout)): Layout {
+    const sizes = this.#sizes(splits);
+    const full = sizes.map(
+      (size, at) => splits !== isSplit(layout) || size > (layout.mask[at] ?? 0),
+    );
+    return { ...layoutFor(sizes, full, layout.words), columns: layout.columns };
   }
 
-  #sizes(): readonly number[] {
-    return Array.from({ length: this.history + 1 }, (_, column) => this.#sizeOf(column));
+  /** Returns a layout with split cells, if a search of so many states gains by it; else null. */
+  splitLayout(layout: Layout, states: number): Layout | null {
+    const { cells, steps, channels } = this.#tables;
+    const all = cells.reduce((sum, { size }) => sum + size, 0);
+    const locals = cells.reduce((sum, _, node) => sum + steps.locals(node), 0);
+    const least = Math.max(
+      splitTuning.cells,
+      states / splitTuning.statesPerCell,
+      locals * splitTuning.cellsPerLocal,
+    );
+    if (isSplit(layout) || all < least || !isSeparable(this.#tables)) return null;
+    channels.splitAll();
+    return channels.count > layout.columns ? this.widerLayout(layout, true) : null;
   }
 
-  /** The number of ids interned so far for a component of the state vector. */
-  #sizeOf(column: number): number {
-    const { cells, environment, history } = this.#tables;
-    if (column === this.environment) return environment.size;
-    return column === this.history ? history.size : cells[column]!.size;
+  /** The number of ids of each field. */
+  #sizes(splits: boolean): readonly number[] {
+    const { cells, channels, environment, history } = this.#tables;
+    const sizes = [...cells, environment, history].map(({ size }) => size);
+    for (const node of splits ? cells.keys() : [])
+      for (const { index, values } of channels.fieldsOf(node)) sizes[index] = values.length;
+    return sizes;
   }
 }
+
+/**
+ * Whether each action reads only its node's head and one channel, and a send only its channel. The
+ * reductions that rewrite successors, `caps`, and `inboxEmpty` read whole cells.
+ */
+const isSeparable = ({
+  instance,
+  symmetry,
+  urgent,
+  deferred,
+  obsolete,
+  observed,
+}: Tables): boolean => {
+  const { inRounds, traitors, joint, connections, time, scenario, nodes } = instance;
+  return (
+    !inRounds &&
+    time === null &&
+    traitors + joint.length + connections.length === 0 &&
+    scenario.resetsLinks !== true &&
+    nodes.every(isSeparableNode) &&
+    obsolete.filters.every((filter) => filter === null) &&
+    symmetry === null &&
+    urgent === null &&
+    deferred === null &&
+    scenario.caps === undefined &&
+    !observed.dependsOnInbox
+  );
+};
+
+const isSeparableNode = (node: Node): boolean =>
+  node.faults.crashMidStep < 0 &&
+  !isInterruptible(node) &&
+  node.inputs.every(({ detects }) => detects === null) &&
+  node.receives.every(({ votes }) => votes === null);

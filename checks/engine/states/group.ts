@@ -1,7 +1,7 @@
 /** The permutations of the nodes that have been used so far, as memoised mappings on interned ids. */
 import { grown } from "../../base/memory/byte-table.ts";
 import type { PairMap } from "../../base/memory/pair-map.ts";
-import { shared } from "../../base/memory/sharing.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 import type { Permutation } from "../../model/instance/permutations.ts";
 
 /** One permutation, applied to state vectors. */
@@ -23,14 +23,12 @@ export abstract class Mapping {
 
   /** Writes the image of a state vector into another vector. */
   apply(columns: Int32Array, image: Int32Array): void {
-    // phase: symmetry
     for (let column = 0; column < columns.length; column++)
       image[this.#targets[column]!] = this.of(column, columns[column]!);
   }
 
   /** Whether a state is its own image. */
   fixes(columns: Int32Array): boolean {
-    // phase: symmetry
     for (let column = 0; column < columns.length; column++)
       if (columns[this.#targets[column]!] !== this.of(column, columns[column]!)) return false;
     return true;
@@ -74,7 +72,6 @@ export class PermutationGroup<M extends Mapping> {
 
   /** Returns the permutation that moves the nodes into the given order. */
   sorting(order: Int32Array): M {
-    // phase: symmetry
     let entry = 0;
     for (let at = 0; at < order.length; at++) {
       const slot = entry + order[at]!;
@@ -93,8 +90,8 @@ export class PermutationGroup<M extends Mapping> {
   }
 
   /** Returns the trie for other threads; see `numberIn`. */
-  share(): Int32Array {
-    return (this.#trie = shared(this.#trie));
+  share(sharing: Sharing): Int32Array {
+    return (this.#trie = sharing(this.#trie));
   }
 
   /** Fills a slot of the trie with a new level or, given a complete order, with its permutation. */

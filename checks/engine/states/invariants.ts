@@ -4,7 +4,7 @@
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import { mix } from "../../base/memory/hash.ts";
-import { shared } from "../../base/memory/sharing.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { colouringOf } from "../../model/instance/permutations.ts";
 import { valueOutlineOf } from "../../model/schema/outline.ts";
@@ -78,10 +78,10 @@ export class NodeInvariants {
     addArcs(this.#arcs, start, colours, sums);
   }
 
-  share(): SharedInvariants {
+  share(sharing: Sharing): SharedInvariants {
     for (const arrays of [this.#keys, this.#starts])
-      for (const [at, array] of arrays.entries()) arrays[at] = shared(array);
-    this.#arcs = shared(this.#arcs);
+      for (const [at, array] of arrays.entries()) arrays[at] = sharing(array);
+    this.#arcs = sharing(this.#arcs);
     return { keys: [...this.#keys], starts: [...this.#starts], arcs: this.#arcs };
   }
 

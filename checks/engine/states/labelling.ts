@@ -62,7 +62,6 @@ export class Labelling {
 
   /** Returns a permutation that maps a state to the representative of its orbit, see `image`. */
   of(columns: Int32Array): Mapping {
-    // phase: symmetry
     const tied = this.firstTie(columns);
     if (tied < 0) return this.#sorting;
     const search: TieBreak = { leaves: new Map(), best: null };
@@ -76,7 +75,6 @@ export class Labelling {
    * tried; -1 if there is none, and `image` is the representative.
    */
   firstTie(columns: Int32Array): number {
-    // phase: symmetry
     const partition = this.#partition;
     const movable = this.#movable;
     for (let at = 0; at < movable.length; at++) {
@@ -93,7 +91,6 @@ export class Labelling {
    * Returns the position of the first block in which it does; -1 if there is none.
    */
   #refine(columns: Int32Array): number {
-    // phase: symmetry
     const partition = this.#partition;
     const keys = this.#keys;
     if (partition.isDiscrete) return this.#sort(columns);
@@ -232,7 +229,6 @@ class Partition {
    * was split. Insertion sort suits it, since a successor of a sorted state is almost sorted.
    */
   split(keys: Int32Array): boolean {
-    // phase: symmetry
     const { order, colours, size } = this;
     for (let at = 1; at < order.length; at++) {
       const node = order[at]!;

@@ -2,6 +2,7 @@
  * Symmetry reduction: states that differ only by a permutation of interchangeable nodes form an
  * orbit, of which the search stores one representative. The group is never enumerated.
  */
+import type { Sharing } from "../../base/memory/sharing.ts";
 import {
   colouringOf,
   countPermutations,
@@ -55,10 +56,10 @@ export class Symmetry {
     this.#labelling = new Labelling(this.#colours, this.invariants, this.#group);
   }
 
-  share(): SharedSymmetry {
-    const images = this.#memos.columns.map((memo) => memo.share());
-    const trie = this.#group.share();
-    return { ...this.invariants.share(), colours: this.#colours, trie, images };
+  share(sharing: Sharing): SharedSymmetry {
+    const images = this.#memos.columns.map((memo) => memo.share(sharing));
+    const trie = this.#group.share(sharing);
+    return { ...this.invariants.share(sharing), colours: this.#colours, trie, images };
   }
 
   /** All numberings in order of first appearance on which the representatives depend. */
@@ -71,7 +72,6 @@ export class Symmetry {
    * state is unchanged.
    */
   canonicalise(columns: Int32Array): boolean {
-    // phase: symmetry
     if (this.#labelling.of(columns) === this.#group.identity) return false;
     const { image } = this.#labelling;
     for (let column = 0; column < image.length; column++) columns[column] = image[column]!;

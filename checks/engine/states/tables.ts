@@ -9,6 +9,7 @@ import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
 import { SignatureLearner } from "../../semantics/network/known-signatures.ts";
 import { VoteGroups } from "../../semantics/network/votes.ts";
 import { CellTable, type Loyalty } from "../memos/cells.ts";
+import { Channels } from "../memos/channels.ts";
 import { bits, Environment } from "../memos/environment.ts";
 import { HistoryMemo } from "../memos/ghost-state.ts";
 import { JointMemo } from "../memos/joint-memo.ts";
@@ -20,12 +21,14 @@ import { StepMemo } from "../memos/steps.ts";
 import { TimeMemo } from "../memos/time-memo.ts";
 import { MenuEffects } from "../rounds/memos.ts";
 import { Turns } from "../rounds/turns.ts";
+import { Places } from "../transitions/places.ts";
 import { TransitionMemo } from "../transitions/transitions.ts";
 import { verifyEquivariance } from "./equivariance.ts";
 import { Symmetry } from "./symmetry.ts";
 
 export interface Tables extends MemoSources {
   readonly lists: TransitionMemo;
+  readonly places: Places;
   readonly sending: SendMemo;
   readonly effects: MenuEffects;
   readonly turns: Turns;
@@ -113,6 +116,7 @@ const tablesOver = (
     coalitions,
     obsolete,
     cells,
+    channels: new Channels(cells, envelopes),
     environment: new Environment({ left, down, paused: 0n, cut, known: [] }, learn),
     history: new HistoryMemo(instance, steps, keepsHistory),
     voteGroups: new VoteGroups(instance, envelopes),
@@ -122,12 +126,16 @@ const tablesOver = (
     fairness: new Fairness(instance, envelopes),
   };
   const turns = new Turns({ ...sources, effects, counting });
+  const lists = new TransitionMemo(sources, turns);
+  const send = (envelope: number, cell: number): number =>
+    cells[envelopes.receiver(envelope)]!.send(cell, envelope);
   return {
     ...sources,
     effects,
     turns,
-    lists: new TransitionMemo(sources, turns),
-    sending: new SendMemo(sources),
+    lists,
+    places: new Places(sources, lists),
+    sending: new SendMemo(send, !instance.inRounds),
     joint: new JointMemo(sources),
     time: new TimeMemo(sources),
     observed: { dependsOnInbox: false },

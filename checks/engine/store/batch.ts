@@ -3,47 +3,51 @@
  * misses of their hash slots overlap.
  */
 import type { Layout } from "./layout.ts";
+import { copyPacked, hashPacked } from "./packed.ts";
+import type { CandidateStates } from "./visited.ts";
 
 /** The capacity of a batch of successors, in states. */
 export const BATCH = 1024;
 
-export class Batch {
+/** What is known of a successor. Without a mark, only action properties are done with it. */
+export const SuccessorMark = {
+  /** Action properties have yet to see the transition. */
+  unchecked: 1,
+  /** It is the representative of its orbit. */
+  canonical: 2,
+  dropped: 3,
+} as const;
+
+export interface Successors extends CandidateStates {
+  readonly marks: Uint8Array;
+}
+
+/** With fewer words, a loop copies faster than `set` does. */
+const MIN_COPIED = 48;
+
+export class Batch implements Successors {
   /** The buffered successors. Each item holds a packed state, its hash, and its parent's index. */
   items = new Int32Array(0);
-  /** A direct-mapped cache of recently generated states, for dropping duplicates early. */
-  filter = new Int32Array(0);
-  /** The action flags of each buffered successor. Valid only when duplicate filtering is off. */
-  readonly flags = new Uint8Array(BATCH);
-  /** While filtering is off: 1 for each buffered successor that `filter` would have dropped. */
-  readonly isRecent = new Uint8Array(BATCH);
+  readonly marks: Uint8Array = new Uint8Array(BATCH);
+  /** The action flags of each successor that `add` has buffered. */
+  readonly flags: Uint8Array = new Uint8Array(BATCH);
   pending = 0;
-  /** Whether recently seen successors are dropped early. Off if every transition is needed. */
-  isFiltering = true;
   /** Whether a successor that equals its parent is dropped. */
   dropsLoops = false;
-  #stride = 0;
   /** The number of transitions generated from expanded states. */
   generated = 0;
+  #stride = 0;
   /** The index in the batch of the current state's first successor. */
   #rowBegins = 0;
   /** The number of transitions before those of the current state. */
   #generatedBefore = 0;
+  /** Scratch buffer for the result of `unchecked`. */
+  #unchecked = new Int32Array(0);
 
-  /** The filter has 2^filterBits entries. */
-  readonly filterBits: number;
-
-  constructor(filterBits = 12) {
-    this.filterBits = filterBits;
-  }
-
-  /**
-   * Resets the successor buffer for a new bit layout of states. The duplicate filter starts with
-   * all-ones states, which cannot occur, since no bit field ever holds its maximum value.
-   */
+  /** Resets the buffer for a new bit layout of states. */
   adopt({ words }: Layout): void {
     this.#stride = words + 2;
     this.items = new Int32Array(BATCH * this.#stride);
-    this.filter = new Int32Array(words << this.filterBits).fill(-1);
   }
 
   /** Marks the start of a state's successors in the batch. Call it before expanding the state. */
@@ -52,32 +56,48 @@ export class Batch {
     this.#generatedBefore = this.generated;
   }
 
-  /** Writes back the counters that the inner loop keeps in local variables. */
-  save(pending: number, counted: number): void {
-    this.pending = pending;
-    this.generated += counted;
+  /** Buffers the packed state that has been written behind the last item. */
+  add(parent: number, flags: number): void {
+    const words = this.#stride - 2;
+    const base = this.pending * this.#stride;
+    this.items[base + words] = hashPacked(this.items, base, words);
+    this.items[base + words + 1] = parent;
+    this.flags[this.pending] = flags;
+    this.marks[this.pending++] = SuccessorMark.unchecked;
+  }
+
+  /** Buffers the items `from..to - 1` of another array, which must fit. */
+  append(source: Int32Array, marks: Uint8Array, from: number, to: number): void {
+    const { items, pending } = this;
+    const [first, end, target] = [from * this.#stride, to * this.#stride, pending * this.#stride];
+    if (end - first >= MIN_COPIED) {
+      items.set(source.subarray(first, end), target);
+      this.marks.set(marks.subarray(from, to), pending);
+    } else {
+      for (let at = first; at < end; at++) items[target + at - first] = source[at]!;
+      for (let at = from; at < to; at++) this.marks[pending + at - from] = marks[at]!;
+    }
+    this.pending += to - from;
+  }
+
+  /** Returns the transitions that action properties have yet to see, until the next call. */
+  unchecked(): CandidateStates {
+    const { items, marks } = this;
+    const stride = this.#stride;
+    if (this.#unchecked.length !== items.length) this.#unchecked = new Int32Array(items.length);
+    const copy = this.#unchecked;
+    let pending = 0;
+    for (let at = 0; at < this.pending; at++) {
+      if (marks[at] !== SuccessorMark.unchecked) continue;
+      copyPacked(items, at * stride, copy, pending++ * stride, stride);
+    }
+    return { items: copy, pending };
   }
 
   /** Drops the current state's successors from the batch, and rolls back their count. */
   rollBackRow(): void {
     this.pending = this.#rowBegins;
     this.generated = this.#generatedBefore;
-  }
-
-  /**
-   * Drops the recent duplicates that were kept because filtering is off, once their transitions have
-   * been checked.
-   */
-  dropRecent(): void {
-    const { items, isRecent, pending } = this;
-    const stride = this.#stride;
-    let kept = 0;
-    for (let at = 0; at < pending; at++) {
-      for (let w = 0; w < stride; w++) items[kept * stride + w] = items[at * stride + w]!;
-      kept += isRecent[at]! ^ 1;
-    }
-    isRecent.fill(0, 0, pending);
-    this.pending = kept;
   }
 
   /** Empties the batch after a flush, which may happen in the middle of a state's expansion. */

@@ -10,7 +10,10 @@
  *     [flags | sends << 8, next cell - cell, step, action, gate and counter (if GATED),
  *      (receiver, envelope)...]
  *
- * Entries are in the fixed order of actions. A complete list is read-only. Each `RowWalker` has its
+ * In a section of a split cell's list, the difference is that of the heads, and a receiver is the field
+ * of a channel. If the action takes a message from its channel, the first pair is (field, ~next id).
+ *
+ * Entries are in the fixed order of actions. A complete list is read-only, but for `PASSED`. Each `RowWalker` has its
  * own array of counts, which holds at index `counter` the number of states that used the list or
  * passed the gate.
  */
@@ -26,6 +29,8 @@ export const FAULT = 4;
 export const JOINT = 8;
 /** Flags a non-fault action without fairness: a lossy delivery, or one listed in `unfair`. */
 export const UNFAIR = 16;
+/** Flags a gated action of one node that has been taken, so that coverage knows of its rule. */
+export const PASSED = 32;
 /** Flags an action that changes several nodes but runs no rule, such as time passing. */
 export const GLOBAL = 128;
 export const SENDS_SHIFT = 8;

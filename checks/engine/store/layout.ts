@@ -1,12 +1,23 @@
-/** The bit layout that packs the components of a state vector into 32-bit words. */
+/** The bit layout that packs the fields of a state into 32-bit words. */
 
 export interface Layout {
   /** The number of 32-bit words in a packed state. */
   readonly words: number;
-  /** For each component of a packed state: its word's index, its shift there, and its bit mask. */
+  /** The number of components of a state vector. Any further fields are channels. */
+  readonly columns: number;
+  /** For each field: its word's index, its shift there, and its bit mask. */
   readonly word: Int32Array;
   readonly shift: Int32Array;
   readonly mask: Int32Array;
+}
+
+/** Whether the cells of nodes are split into several fields. */
+export const isSplit = ({ word, columns }: Layout): boolean => word.length > columns;
+
+/** Converts between a state vector and the fields of a layout with split cells. */
+export interface Splitter {
+  split(columns: ArrayLike<number>): number[];
+  join(fields: readonly number[]): number[];
 }
 
 /** Two words per state suffice for nearly all models, and have the fastest inner loop. */
@@ -84,6 +95,7 @@ const layoutOf = (widths: readonly number[], placed: readonly number[], words: n
   const mask = widths.map((width) => 2 ** width - 1);
   return {
     words,
+    columns: widths.length,
     word: Int32Array.from(placed),
     shift: Int32Array.from(shift),
     mask: Int32Array.from(mask),
@@ -113,35 +125,21 @@ export const unpackInto = (
     columns[column] = (rows[base + word[column]!]! >>> shift[column]!) & mask[column]!;
 };
 
-/** Unpacks the state vector at offset `base`. */
-export const columnsAt = (
-  rows: Int32Array,
-  base: number,
-  { word, shift, mask }: Layout,
-): readonly number[] =>
-  Array.from(word, (at, column) => (rows[base + at]! >>> shift[column]!) & mask[column]!);
-
-/** Converts packed states to another bit layout; works in place if the word counts are equal. */
+/**
+ * Converts packed states to a layout with at least as many words and fields, in place. It begins with
+ * the last state, so that none is overwritten before it is read.
+ */
 export const repackRows = (
-  source: Int32Array,
-  from: Layout,
-  target: Int32Array,
-  to: Layout,
+  rows: Int32Array,
   size: number,
+  from: Layout,
+  to: Layout,
+  splitter: Splitter | null,
 ): void => {
-  // phase: growing
-  const columns = from.word.length;
-  const next = new Int32Array(to.words);
-  for (let row = 0; row < size; row++) {
-    const base = row * from.words;
-    for (let column = 0; column < columns; column++) {
-      const word = source[base + from.word[column]!]!;
-      const number = (word >>> from.shift[column]!) & from.mask[column]!;
-      next[to.word[column]!]! |= number << to.shift[column]!;
-    }
-    for (let word = 0; word < to.words; word++) {
-      target[row * to.words + word] = next[word]!;
-      next[word] = 0;
-    }
+  const fields = new Int32Array(from.word.length);
+  const splits = isSplit(to) && !isSplit(from);
+  for (let row = size - 1; row >= 0; row--) {
+    unpackInto(fields, rows, row * from.words, from);
+    packInto(rows, splits ? splitter!.split(fields) : fields, to, row * to.words);
   }
 };

@@ -4,7 +4,8 @@
  * states. Complete lists are read-only, so several readers may share them.
  */
 import { grown } from "../../base/memory/byte-table.ts";
-import { allocateLike, shared } from "../../base/memory/sharing.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
+import { allocateLike, type Sharing } from "../../base/memory/sharing.ts";
 
 /**
  * The arena size in words at which all transition lists are evicted, to be recomputed on demand. If
@@ -48,6 +49,9 @@ export class ListPool {
    */
   #derived = 0;
   #since = 0;
+  readonly #pairIndices: PairMap[] = [];
+  /** The offset of a list without actions, which can stand for all such lists; -1 if there is none. */
+  empty = -1;
 
   constructor(nodes: number) {
     this.#cells = Array.from({ length: nodes }, () => FIRST_CELLS);
@@ -88,11 +92,17 @@ export class ListPool {
     return this.take(words);
   }
 
-  /** Marks the list of transitions being written as complete, and adds it to the memo's index. */
-  end(node: number, cell: number, start: number): void {
+  /** Returns a new map from pairs of ids to offsets of lists, which every eviction empties. */
+  pairIndex(): PairMap {
+    const index = new PairMap();
+    this.#pairIndices.push(index);
+    return index;
+  }
+
+  /** Marks the list of transitions being written as complete. */
+  end(): void {
     this.complete = this.top;
     this.#completeCounters = this.counters;
-    this.starts[this.firsts[node]! + cell] = start;
   }
 
   /** Allocates words for the list of transitions being memoised, and returns their offset. */
@@ -104,9 +114,9 @@ export class ListPool {
   }
 
   /** Returns the arrays for other threads, which may read the lists below `complete`. */
-  share(): Pick<ListPool, "words" | "starts" | "firsts"> {
-    this.words = shared(this.words, this.top);
-    this.starts = shared(this.starts);
+  share(sharing: Sharing): Pick<ListPool, "words" | "starts" | "firsts"> {
+    this.words = sharing(this.words, this.top);
+    this.starts = sharing(this.starts);
     return { words: this.words, starts: this.starts, firsts: this.firsts };
   }
 
@@ -134,5 +144,7 @@ export class ListPool {
     this.counters = 0;
     this.#completeCounters = 0;
     this.starts.fill(-1);
+    this.empty = -1;
+    for (const index of this.#pairIndices) index.clear();
   }
 }

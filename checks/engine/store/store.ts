@@ -3,10 +3,10 @@
  * that indexes them. Append-only, except that a change of bit layout rewrites all states.
  */
 import { resized, withCapacity } from "../../base/memory/capacity.ts";
-import { hashRow } from "../../base/memory/hash.ts";
-import { allocateLike, shared } from "../../base/memory/sharing.ts";
-import { packInto, repackRows, type Layout } from "./layout.ts";
-import { TABLE_BITS, VisitedSet, type CandidateStates, type Slots } from "./visited.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
+import { isSplit, packInto, repackRows, type Layout, type Splitter } from "./layout.ts";
+import { copyPacked, hashPacked, isSamePacked } from "./packed.ts";
+import { homeOf, TABLE_BITS, VisitedSet, type CandidateStates, type Slots } from "./visited.ts";
 
 /** Parent pointers form blocks of 64; the first of each block is stored in full, not as a delta. */
 const BLOCK_BITS = 6;
@@ -32,7 +32,6 @@ export class Parents {
 
   /** Appends the parent pointer of the next state. States must be set in ascending order. */
   set(row: number, parent: number): void {
-    // phase: appending
     const step = parent - this.#last;
     this.#last = parent;
     this.#steps[row] = step;
@@ -41,7 +40,6 @@ export class Parents {
   }
 
   of(row: number): number {
-    // phase: other
     let sum = 0;
     for (let at = row; (at & IN_BLOCK) !== 0; at--) {
       const step = this.#steps[at]!;
@@ -91,6 +89,8 @@ export class Store {
   /** The capacity of the arrays, in states. */
   #capacity = 0;
   visited: VisitedSet;
+  /** Needed only for layouts with split cells. */
+  splitter: Splitter | null = null;
   /** Rebuilds the visited set on several threads, or returns false. */
   rehashInParts: (() => boolean) | null = null;
 
@@ -102,9 +102,9 @@ export class Store {
     this.#reserve(FIRST_ROWS);
   }
 
-  share(): SharedStore {
-    this.rows = shared(this.rows, this.size * this.layout.words);
-    return { layout: this.layout, rows: this.rows, slots: this.visited.share() };
+  share(sharing: Sharing): SharedStore {
+    this.rows = sharing(this.rows, this.size * this.layout.words);
+    return { layout: this.layout, rows: this.rows, slots: this.visited.share(sharing) };
   }
 
   /** Returns the bytes needed to store `more` additional states, including temporary copies. */
@@ -118,116 +118,75 @@ export class Store {
    * Inserts the unvisited states of a batch, in order, while fewer than `limit` states are stored.
    * Returns the number of candidates processed: all, unless the limit was reached.
    */
-  insert(arrivals: CandidateStates, limit: number): number {
-    const { items, pending } = arrivals;
+  insert({ items, pending }: CandidateStates, limit: number): number {
     const { words } = this.layout;
     this.#ensureCapacity(pending);
     this.visited.prefetch(items, words, words + 2, pending);
-    return words === 2 ? this.#insertTwo(arrivals, limit) : this.#insertAny(arrivals, limit);
-  }
-
-  #insertTwo({ items, pending }: CandidateStates, limit: number): number {
-    // phase: probing
     const { rows, parents } = this;
-    const { tables, tableBits, inTable, inBlock, rowBits, rowMask } = this.visited;
-    const shift = 32 - this.visited.bits;
-    let size = this.size;
+    const { tables, tableBits, inTable, inBlock, rowBits, rowMask, scale } = this.visited;
+    let { size } = this;
     let done = 0;
-    next: for (; done < pending; done++) {
-      const item = 4 * done;
-      const first = items[item]!;
-      const second = items[item + 1]!;
-      const hash = items[item + 2]!;
-      const tag = hash << rowBits;
-      const slots = tables[(hash >>> shift) >>> tableBits]!;
-      let slot = (hash >>> shift) & inTable;
-      for (let entry = slots[slot]!; entry !== 0; entry = slots[slot]!) {
-        if ((entry ^ tag) >>> rowBits === 0) {
-          const row = 2 * ((entry & rowMask) - 1);
-          if (rows[row] === first && rows[row + 1] === second) continue next;
-        }
-        slot = (slot & ~inBlock) | ((slot + 1) & inBlock);
-      }
-      // phase: appending
-      if (size >= limit) break;
-      slots[slot] = tag | (size + 1);
-      rows[2 * size] = first;
-      rows[2 * size + 1] = second;
-      parents.set(size++, items[item + 3]!);
-    }
-    this.size = size;
-    // phase: probing
-    return done;
-  }
-
-  #insertAny({ items, pending }: CandidateStates, limit: number): number {
-    const { rows, parents } = this;
-    const { words } = this.layout;
-    const { tables, tableBits, inTable, inBlock, rowBits, rowMask } = this.visited;
-    const shift = 32 - this.visited.bits;
-    let done = 0;
-    next: for (; done < pending; done++) {
-      const item = done * (words + 2);
+    next: for (let item = 0; done < pending; done++, item += words + 2) {
       const hash = items[item + words]!;
       const tag = hash << rowBits;
-      const slots = tables[(hash >>> shift) >>> tableBits]!;
-      let slot = (hash >>> shift) & inTable;
+      const home = homeOf(hash, scale);
+      const slots = tables[home >>> tableBits]!;
+      let slot = home & inTable;
       for (let entry = slots[slot]!; entry !== 0; entry = slots[slot]!) {
-        if ((entry ^ tag) >>> rowBits === 0) {
-          const row = ((entry & rowMask) - 1) * words;
-          let word = 0;
-          while (word < words && rows[row + word] === items[item + word]) word++;
-          if (word === words) continue next;
-        }
+        const isLikely = (entry ^ tag) >>> rowBits === 0;
+        if (isLikely && isSamePacked(rows, ((entry & rowMask) - 1) * words, items, item, words))
+          continue next;
         slot = (slot & ~inBlock) | ((slot + 1) & inBlock);
       }
-      // phase: appending
-      if (this.size >= limit) break;
-      slots[slot] = tag | (this.size + 1);
-      const row = this.size * words;
-      for (let word = 0; word < words; word++) rows[row + word] = items[item + word]!;
-      parents.set(this.size++, items[item + words + 1]!);
+      if (size >= limit) break;
+      slots[slot] = tag | (size + 1);
+      copyPacked(items, item, rows, size * words, words);
+      parents.set(size++, items[item + words + 1]!);
     }
+    this.size = size;
     return done;
   }
 
   /** Returns the index of a state vector; -1 if it is not stored. */
   rowOf(columns: readonly number[]): number {
     const { words, mask } = this.layout;
-    if (columns.some((number, column) => number >= mask[column]!)) return -1;
+    const fields = isSplit(this.layout) ? this.splitter!.split(columns) : columns;
+    if (fields.some((id, field) => id >= (mask[field] ?? 1))) return -1;
     const items = new Int32Array(words + 2);
-    packInto(items, columns, this.layout);
-    items[words] = hashRow(items, 0, words);
+    packInto(items, fields.slice(0, mask.length), this.layout);
+    items[words] = hashPacked(items, 0, words);
     const found = new Int32Array(1);
     this.visited.find(this, { items, pending: 1 }, found, 0);
     return found[0]!;
   }
 
-  /** Unpacks one component of a stored state vector. */
+  /** Unpacks one field of a stored state. */
   read(row: number, column: number): number {
-    // phase: other
     const { words, word, shift, mask } = this.layout;
     return (this.rows[row * words + word[column]!]! >>> shift[column]!) & mask[column]!;
   }
 
-  /** Unpacks all components of a stored state vector. */
+  /** Returns the vector of a stored state. */
   columns(row: number): number[] {
-    const columns: number[] = [];
-    while (columns.length < this.layout.word.length) columns.push(this.read(row, columns.length));
-    return columns;
+    return this.columnsAt(this.rows, row * this.layout.words);
+  }
+
+  /** Returns the vector of the packed state at an offset. */
+  columnsAt(words: Int32Array, base: number): number[] {
+    const { word, shift, mask } = this.layout;
+    const fields: number[] = [];
+    for (let at = 0; at < word.length; at++)
+      fields.push((words[base + word[at]!]! >>> shift[at]!) & mask[at]!);
+    return isSplit(this.layout) ? this.splitter!.join(fields) : fields;
   }
 
   /** Rewrites all states in another bit layout, and rehashes the visited set. */
   repack(layout: Layout): void {
-    // phase: growing
-    const from = this.rows;
-    if (layout.words !== this.layout.words)
-      withCapacity(this.size >> 1, this.size, (wanted) => {
-        const capacity = Math.min(wanted, this.#capacity);
-        this.rows = allocateLike(from, capacity * layout.words);
-        this.#capacity = capacity;
-      });
-    repackRows(from, this.layout, this.rows, layout, this.size);
+    const { words } = layout;
+    if (this.size * words > this.rows.length)
+      withCapacity(this.size >> 1, this.size, (capacity) => this.#reserve(capacity, words));
+    this.#capacity = Math.min(this.#capacity, Math.floor(this.rows.length / words));
+    repackRows(this.rows, this.size, this.layout, layout, this.splitter);
     this.layout = layout;
     this.#rehash();
   }
@@ -251,9 +210,8 @@ export class Store {
     if (this.rehashInParts?.() !== true) this.visited.rehash(this, 0, 1);
   }
 
-  #reserve(rows: number): void {
-    const { words } = this.layout;
-    this.rows = resized(this.rows, this.size * words, rows * words);
+  #reserve(rows: number, words = this.layout.words): void {
+    this.rows = resized(this.rows, this.size * this.layout.words, rows * words);
     this.parents.reserve(rows);
     this.#capacity = rows;
   }

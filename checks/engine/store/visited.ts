@@ -8,10 +8,12 @@
  */
 import { allocated } from "../../base/memory/byte-table.ts";
 import { withCapacity } from "../../base/memory/capacity.ts";
-import { hashRow, hashTwo } from "../../base/memory/hash.ts";
-import { allocateLike, shared } from "../../base/memory/sharing.ts";
+import { allocateLike, type Sharing } from "../../base/memory/sharing.ts";
+import { hashPacked, isSamePacked } from "./packed.ts";
 
-const FIRST_BITS = 10;
+const FIRST = 2 ** 10;
+/** A hash has 32 bits, and can select no more slots. */
+const MAX_LENGTH = 2 ** 32;
 /** An array has at most 2^26 slots. */
 export const TABLE_BITS = 26;
 /** A block has at most 2^16 slots: so many that none fills up by chance. */
@@ -20,6 +22,9 @@ const BLOCK_BITS = 16;
 const MAX_LOAD = 0.65;
 /** The number of states per prefetch when the set is rehashed. */
 const CHUNK = 1024;
+
+/** Scratch array for a rehash: pairs of a hash and an index. */
+const due = new Int32Array(2 * CHUNK);
 
 /** Candidate states. Each item holds a packed state, its hash, and its parent. */
 export interface CandidateStates {
@@ -35,15 +40,18 @@ export interface Rows {
 }
 
 export interface Slots {
-  /** Only the first 2^bits slots are in use. */
   readonly tables: readonly Int32Array[];
-  readonly bits: number;
+  /** The number of slots in use: a power of two, or a multiple of the size of a block. */
+  readonly length: number;
   readonly tableBits: number;
 }
 
+/** Returns the first slot to probe for a hash. */
+export const homeOf = (hash: number, scale: number): number => ((hash >>> 0) * scale) >>> 0;
+
 export class VisitedSet implements Slots {
   tables: readonly Int32Array[];
-  readonly bits: number;
+  readonly length: number;
   readonly tableBits: number;
   /** The number of bits of a slot that hold an index, and their mask. */
   readonly rowBits: number;
@@ -53,33 +61,32 @@ export class VisitedSet implements Slots {
   readonly inBlock: number;
   /** The number of states at which the set has to grow. */
   readonly maxRows: number;
+  /** The number of slots for each value of a hash; see `homeOf`. */
+  readonly scale: number;
   /** The result of the last prefetch, kept so that the compiler cannot remove its reads. */
   prefetched = 0;
 
-  constructor({ tables, bits, tableBits }: Slots) {
+  constructor({ tables, length, tableBits }: Slots) {
     this.tables = tables;
-    this.bits = bits;
+    this.length = length;
     this.tableBits = tableBits;
-    this.rowBits = Math.min(bits, 31);
+    this.maxRows = Math.ceil(MAX_LOAD * length);
+    this.rowBits = Math.min(Math.ceil(Math.log2(this.maxRows + 1)), 31);
     this.rowMask = -1 >>> (32 - this.rowBits);
     this.inTable = (1 << tableBits) - 1;
-    this.inBlock = (1 << Math.min(bits, tableBits, BLOCK_BITS)) - 1;
-    this.maxRows = Math.ceil(MAX_LOAD * 2 ** bits);
+    this.inBlock = Math.min(length, 1 << Math.min(tableBits, BLOCK_BITS)) - 1;
+    this.scale = length / 2 ** 32;
   }
 
   static empty(tableBits: number): VisitedSet {
-    return new VisitedSet({
-      tables: [new Int32Array(1 << FIRST_BITS)],
-      bits: FIRST_BITS,
-      tableBits,
-    });
+    return new VisitedSet({ tables: [new Int32Array(FIRST)], length: FIRST, tableBits });
   }
 
   /** Returns the memory that growing to hold so many states takes, in bytes. */
   bytesFor(size: number): number {
-    const bits = this.#bitsFor(size);
-    const isInPlace = this.tables[0]!.length >= 2 ** Math.min(bits, this.tableBits);
-    return 4 * (2 ** bits - (isInPlace ? 2 ** this.bits : 0));
+    const length = this.#lengthFor(size);
+    const isInPlace = this.tables[0]!.length >= Math.min(length, 2 ** this.tableBits);
+    return 4 * (length - (isInPlace ? this.length : 0));
   }
 
   /**
@@ -88,44 +95,47 @@ export class VisitedSet implements Slots {
    */
   grownFor(size: number): VisitedSet {
     const { tableBits } = this;
-    const bits = this.#bitsFor(size);
+    const length = this.#lengthFor(size);
     const [first, ...rest] = this.tables as [Int32Array, ...Int32Array[]];
-    const length = 2 ** Math.min(bits, tableBits);
+    const each = Math.min(length, 2 ** tableBits);
     const make = (slots: number): Int32Array =>
       allocateLike(first, Math.min(slots, 2 ** tableBits));
-    const tables = [
-      first.length < length ? withCapacity(first.length, length, make) : first,
-      ...rest,
-    ];
-    while (tables.length * length < 2 ** bits) tables.push(allocated(() => make(length)));
-    return new VisitedSet({ tables, bits, tableBits });
+    const tables = [first.length < each ? withCapacity(first.length, each, make) : first, ...rest];
+    while (tables.length * each < length) tables.push(allocated(() => make(each)));
+    return new VisitedSet({ tables, length, tableBits });
   }
 
-  #bitsFor(size: number): number {
-    let { bits } = this;
-    while (size >= MAX_LOAD * 2 ** bits) bits++;
-    return bits;
+  /** While memory hardly matters, long steps save rehashing; later, short ones keep the set full. */
+  #lengthFor(size: number): number {
+    let { length } = this;
+    const table = 2 ** this.tableBits;
+    while (size >= MAX_LOAD * length && length < MAX_LENGTH) {
+      const block = Math.min(table, 2 ** BLOCK_BITS);
+      if (length >= table)
+        length = Math.min(MAX_LENGTH, block * Math.ceil((4 / 3) * (length / block)));
+      else length *= 16 * length <= table && length >= 4 * block ? 4 : 2;
+    }
+    return length;
   }
 
-  share(): Slots {
-    const { bits, tableBits } = this;
-    this.tables = this.tables.map((slots) => shared(slots, 2 ** bits));
-    return { tables: this.tables, bits, tableBits };
+  share(sharing: Sharing): Slots {
+    const { length, tableBits } = this;
+    this.tables = this.tables.map((slots) => sharing(slots, length));
+    return { tables: this.tables, length, tableBits };
   }
 
   /** Reads the first slots of many hashes, so that their cache misses overlap. */
   prefetch(numbers: Int32Array, first: number, stride: number, count: number): void {
-    // phase: probing
-    const { tables, tableBits, inTable } = this;
-    const shift = 32 - this.bits;
+    const { tables, tableBits, inTable, scale } = this;
     const end = first + count * stride;
     let prefetched = 0;
     if (tables.length === 1) {
       const slots = tables[0]!;
-      for (let at = first; at < end; at += stride) prefetched |= slots[numbers[at]! >>> shift]!;
+      for (let at = first; at < end; at += stride)
+        prefetched |= slots[homeOf(numbers[at]!, scale)]!;
     } else
       for (let at = first; at < end; at += stride) {
-        const home = numbers[at]! >>> shift;
+        const home = homeOf(numbers[at]!, scale);
         prefetched |= tables[home >>> tableBits]![home & inTable]!;
       }
     this.prefetched = prefetched;
@@ -135,78 +145,75 @@ export class VisitedSet implements Slots {
    * Looks up a batch of states, and writes their indices to `numbers`, starting at offset `place`; -1
    * for states that are not stored. A state is found only by comparing it with a row below `size`. So
    * while another thread inserts or rehashes, a stored state may be missed, but no other is found.
+   * @param marks if given, only the states with the `wanted` mark are looked up.
    */
   find(
     { rows, size, layout }: Rows,
     { items, pending }: CandidateStates,
     numbers: Int32Array,
     place: number,
+    marks: Uint8Array | null = null,
+    wanted = 0,
   ): void {
-    const { tables, tableBits, inTable, inBlock, rowBits, rowMask } = this;
+    const { tables, tableBits, inTable, inBlock, rowBits, rowMask, scale } = this;
     const { words } = layout;
-    const shift = 32 - this.bits;
     this.prefetch(items, words, words + 2, pending);
     for (let at = 0, item = 0; at < pending; at++, item += words + 2) {
+      numbers[place + at] = -1;
+      if (marks !== null && marks[at] !== wanted) continue;
       const hash = items[item + words]!;
       const tag = hash << rowBits;
-      const slots = tables[(hash >>> shift) >>> tableBits]!;
-      let slot = (hash >>> shift) & inTable;
-      let found = -1;
+      const home = homeOf(hash, scale);
+      const slots = tables[home >>> tableBits]!;
+      let slot = home & inTable;
       for (let entry = slots[slot]!; entry !== 0; entry = slots[slot]!) {
         const row = (entry & rowMask) - 1;
-        if ((entry ^ tag) >>> rowBits === 0 && row < size && row >= 0) {
-          let word = 0;
-          while (word < words && rows[row * words + word] === items[item + word]) word++;
-          if (word === words) {
-            found = row;
-            break;
-          }
+        const isLikely = (entry ^ tag) >>> rowBits === 0 && row < size && row >= 0;
+        if (isLikely && isSamePacked(rows, row * words, items, item, words)) {
+          numbers[place + at] = row;
+          break;
         }
         slot = (slot & ~inBlock) | ((slot + 1) & inBlock);
       }
-      numbers[place + at] = found;
     }
   }
 
   /** Rebuilds one of `parts` equal ranges of blocks from the stored states. */
   rehash({ rows, size, layout: { words } }: Rows, part: number, parts: number): void {
-    // phase: growing
     const blockBits = 32 - Math.clz32(this.inBlock);
-    const blocks = 2 ** (this.bits - blockBits);
+    const blocks = this.length / 2 ** blockBits;
     const first = Math.floor((blocks * part) / parts);
     const count = Math.floor((blocks * (part + 1)) / parts) - first;
     for (let block = first; block < first + count; block++) {
       const start = (block << blockBits) & this.inTable;
       this.tables[block >>> (this.tableBits - blockBits)]!.fill(0, start, start + this.inBlock + 1);
     }
-    const shift = 32 - this.bits;
-    const due = new Int32Array(2 * CHUNK);
+    const { scale } = this;
     for (let row = 0; row < size;) {
       let taken = 0;
       for (; row < size && taken < CHUNK; row++) {
-        const at = row * words;
-        const hash = words === 2 ? hashTwo(rows[at]!, rows[at + 1]!) : hashRow(rows, at, words);
-        const block = ((hash >>> shift) >>> blockBits) - first;
+        const hash = hashPacked(rows, row * words, words);
+        const block = (homeOf(hash, scale) >>> blockBits) - first;
         due[2 * taken] = hash;
         due[2 * taken + 1] = row;
         // Adds 1 if the block is in range. A branch would often be mispredicted.
         taken += (~block & (block - count)) >>> 31;
       }
-      this.#place(due, taken);
+      this.#place(taken);
     }
   }
 
-  /** Inserts pairs of a hash and an index. The states are distinct, so none are compared. */
-  #place(pairs: Int32Array, count: number): void {
-    const { tables, tableBits, inTable, inBlock, rowBits } = this;
-    const shift = 32 - this.bits;
-    this.prefetch(pairs, 0, 2, count);
+  /** Inserts the first pairs of `due`. The states are distinct, so none are compared. */
+  #place(count: number): void {
+    const { tables, tableBits, inTable, inBlock, rowBits, scale } = this;
+    this.prefetch(due, 0, 2, count);
     for (let at = 0; at < 2 * count; at += 2) {
-      const hash = pairs[at]!;
-      const slots = tables[(hash >>> shift) >>> tableBits]!;
-      let slot = (hash >>> shift) & inTable;
+      const hash = due[at]!;
+      const home = homeOf(hash, scale);
+      const slots = tables[home >>> tableBits]!;
+      let slot = home & inTable;
       while (slots[slot] !== 0) slot = (slot & ~inBlock) | ((slot + 1) & inBlock);
-      slots[slot] = (hash << rowBits) | (pairs[at + 1]! + 1);
+      slots[slot] = (hash << rowBits) | (due[at + 1]! + 1);
     }
   }
 }

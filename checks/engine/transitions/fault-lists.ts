@@ -76,8 +76,8 @@ export class NodeFaults {
   /** Writes the transitions for all faults, in their fixed order, after the node's other actions. */
   all(): void {
     const { length } = this.#writer.written;
-    this.#ofMessages("drop", this.#messageGates.drop);
-    this.#ofMessages("duplicate", this.#messageGates.duplicate);
+    this.ofMessages("drop");
+    this.ofMessages("duplicate");
     this.#suspicions();
     this.#crashes();
     if (this.#gates.pause !== NO_GATE)
@@ -96,7 +96,8 @@ export class NodeFaults {
     for (let at = 0; at < count; at++) this.#midStep(this.#writer.written[at]!);
   }
 
-  #ofMessages(kind: "drop" | "duplicate", gates: readonly number[]): void {
+  ofMessages(kind: "drop" | "duplicate"): void {
+    const gates = this.#messageGates[kind];
     if (gates.length === 0) return;
     const { envelopes } = this.#sources;
     const { table, list, cell, local, inbox, traitors, messages, messageCount } = this.#writer;

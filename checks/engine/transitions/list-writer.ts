@@ -1,6 +1,7 @@
 /** Encodes lists of transitions into the integer array that memoises them, one list at a time. */
 import { FAULT_KINDS, isOptional, kindOf, subjectOf } from "../../semantics/actions.ts";
 import { NONE } from "../../semantics/network/events.ts";
+import type { CellPart } from "../memos/channels.ts";
 import { NO_GATE } from "../memos/environment.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import {
@@ -19,27 +20,30 @@ import type { ListPool } from "../store/list-pool.ts";
 
 const NOTHING: readonly number[] = [];
 
-/** The memo key and the context of the list of transitions that is being memoised. */
+/** The context of the list of transitions that is being memoised. */
 export interface ListHead {
-  readonly place: number;
-  /**
-   * The key under which transitions are memoised: the id of a node's state and inbox, of the shared
-   * state, or of a node's forgeable messages.
-   */
-  readonly number: number;
   readonly node: number;
   readonly cell: number;
   /** The index of the state whose expansion caused this miss in the transition memo. */
   readonly row: number;
   /** Whether the node's steps update the history variable. */
   readonly isRecorded: boolean;
+  /** Null unless the list is a section of a split cell's. */
+  readonly part: ListPart | null;
+}
+
+export interface ListPart {
+  /** The channel that the section reads, or else the head. */
+  readonly field: CellPart;
+  /** The environment, if the section is for just one. It then omits the actions that this forbids. */
+  readonly now: number | null;
 }
 
 export class ListWriter {
   readonly #pool: ListPool;
   readonly #sources: MemoSources;
   #start = 0;
-  #list: ListHead = { place: 0, number: 0, node: 0, cell: 0, row: 0, isRecorded: true };
+  #list: ListHead = { node: 0, cell: 0, row: 0, isRecorded: true, part: null };
   #counted = 0;
   /** The no-op actions of the list and their rules: the first `#idleWords` items. */
   readonly #idle: number[] = [];
@@ -62,6 +66,11 @@ export class ListWriter {
     const pool = this.#pool;
     const start = this.#start;
     const end = pool.take(this.#idleWords);
+    // Most sections are empty. One list serves for them all, and stays in the processor's cache.
+    if (this.#list.part !== null && pool.top === start + HEADER) {
+      if (pool.empty >= 0) return pool.empty;
+      pool.empty = start;
+    }
     const { words } = pool;
     for (let at = 0; at < this.#idleWords; at++) words[end + at] = this.#idle[at]!;
     words[start] = this.#counted;
@@ -69,7 +78,7 @@ export class ListWriter {
     words[start + COUNTER] = pool.counter();
     words[start + 3] = pool.top;
     words[start + 4] = this.#list.node;
-    pool.end(this.#list.place, this.#list.number, start);
+    pool.end();
     return start;
   }
 
@@ -103,7 +112,8 @@ export class ListWriter {
     }
     const updates = isRecorded && (isIdle || history.mayChange(step));
     const flags = (gate < 0 ? 0 : GATED) | (updates ? RECORDED : 0) | this.#fairnessOf(action);
-    this.#put(flags, next - cell, step, action, gate, sends);
+    if (this.#list.part === null) this.#put(flags, next - cell, step, action, gate, sends);
+    else this.#putSplit(flags, next, step, action, gate, sends);
   }
 
   /** Encodes a multi-node atomic step, whose effect depends on the states of all its nodes. */
@@ -139,10 +149,47 @@ export class ListWriter {
     gate: number,
     sends: readonly number[],
   ): void {
-    const first = flags | (sends.length << SENDS_SHIFT);
-    let at = this.#pool.take(entryLength(first));
+    let at = this.#putHead(flags | (sends.length << SENDS_SHIFT), delta, step, action, gate);
     const { words } = this.#pool;
-    words[at++] = first;
+    for (const envelope of sends) {
+      words[at++] = this.#sources.envelopes.receiver(envelope);
+      words[at++] = envelope;
+    }
+  }
+
+  #putSplit(
+    flags: number,
+    next: number,
+    step: number,
+    action: number,
+    gate: number,
+    sends: readonly number[],
+  ): void {
+    const { cells, channels, environment } = this.#sources;
+    const { node, cell } = this.#list;
+    const { field, now } = this.#list.part!;
+    if (gate >= 0 && now !== null && !environment.isOpen(now, gate)) return;
+    const inbox = cells[node]!.inbox(next);
+    const takes = inbox === cells[node]!.inbox(cell) ? 0 : 1;
+    const delta = channels.headOf(node, next) - channels.headOf(node, cell);
+    const first = flags | ((takes + sends.length) << SENDS_SHIFT);
+    let at = this.#putHead(first, delta, step, action, gate);
+    const { words } = this.#pool;
+    if (takes === 1) {
+      words[at++] = field.index;
+      words[at++] = ~channels.idOf(field, inbox);
+    }
+    for (const envelope of sends) {
+      words[at++] = channels.channelOf(envelope).index;
+      words[at++] = envelope;
+    }
+  }
+
+  /** Allocates an entry, and writes all of it but the sends. Returns their offset. */
+  #putHead(flags: number, delta: number, step: number, action: number, gate: number): number {
+    let at = this.#pool.take(entryLength(flags));
+    const { words } = this.#pool;
+    words[at++] = flags;
     words[at++] = delta;
     words[at++] = step;
     words[at++] = action;
@@ -150,9 +197,6 @@ export class ListWriter {
       words[at++] = gate;
       words[at++] = this.#pool.counter();
     }
-    for (const envelope of sends) {
-      words[at++] = this.#sources.envelopes.receiver(envelope);
-      words[at++] = envelope;
-    }
+    return at;
   }
 }

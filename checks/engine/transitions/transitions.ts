@@ -17,7 +17,7 @@ import { CountedVotes } from "./counted-votes.ts";
 import { writeEnvironment } from "./environment-lists.ts";
 import { NodeFaults } from "./fault-lists.ts";
 import { ForgeryTable } from "./forgery-table.ts";
-import { ListWriter } from "./list-writer.ts";
+import { type ListPart, ListWriter } from "./list-writer.ts";
 import { NodeOffers } from "./node-offers.ts";
 import { OfferWriter } from "./offers.ts";
 
@@ -27,6 +27,9 @@ interface NodeWriters {
   readonly offers: NodeOffers;
   readonly faults: NodeFaults;
 }
+
+/** The sections of a node's list. Those of messages have one part for each sender. */
+export type Section = "deliveries" | "inputs" | "drop" | "duplicate" | "faults";
 
 export class TransitionMemo {
   readonly pool: ListPool;
@@ -102,14 +105,30 @@ export class TransitionMemo {
     this.pool.reserve(place, number + 1);
     const known = this.pool.starts[this.pool.firsts[place]! + number]!;
     if (known >= 0) return known;
-    if (place >= this.firstForgeryPlace) return this.#deriveForgeries(place, number, row);
-    return this.#derive(place, number, row);
+    const start =
+      place < this.firstForgeryPlace
+        ? this.#derive(place, number, row)
+        : this.#deriveForgeries(place, number, row);
+    return (this.pool.starts[this.pool.firsts[place]! + number] = start);
+  }
+
+  /** Derives a section of the list of a cell whose inbox holds only the messages of one channel. */
+  section(section: Section, part: ListPart, cell: number, row: number): number {
+    const node = this.#sources.instance.nodes[part.field.node]!;
+    this.#writer.begin({ node: node.index, cell, row, isRecorded: true, part });
+    const { offers, faults, writer } = this.#writersAt(node, cell);
+    if (!writer.table.isUp(cell)) {
+      if (section === "inputs") offers.restarts();
+    } else if (section === "deliveries" || section === "inputs") offers[section]();
+    else if (section === "faults") faults.all();
+    else faults.ofMessages(section);
+    return this.#writer.end();
   }
 
   #deriveForgeries(place: number, number: number, row: number): number {
     const node = this.#sources.instance.nodes[this.columnOf(place)]!;
     const cell = this.#forgeries.cellOf(node.index, number);
-    this.#writer.begin({ place, number, node: node.index, cell, row, isRecorded: true });
+    this.#writer.begin({ node: node.index, cell, row, isRecorded: true, part: null });
     const { offers, faults } = this.#writersAt(node, cell);
     offers.forgeries(this.#forgeries.forgeriesOf(node.index, number));
     faults.midSteps();
@@ -120,7 +139,7 @@ export class TransitionMemo {
   #derive(index: number, cell: number, row: number): number {
     const node = this.#sources.instance.nodes[index];
     const isRecorded = this.#sources.cells[index]?.isLoyal(cell) ?? true;
-    this.#writer.begin({ place: index, number: cell, node: index, cell, row, isRecorded });
+    this.#writer.begin({ node: index, cell, row, isRecorded, part: null });
     if (node === undefined) writeEnvironment(this.#sources, this.#writer, cell);
     else if (this.#sources.instance.inRounds) this.#writeTurns(node, cell);
     else if (this.#sources.cells[index]!.isUp(cell)) this.#writeAll(node, cell);

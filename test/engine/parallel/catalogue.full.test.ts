@@ -1,4 +1,4 @@
-/** Threads change nothing in the catalogue's reports: the small scenarios, and all checks at night. */
+/** Threads and split cells change nothing in the catalogue's reports: the small scenarios, and all checks at night. */
 import { expect, it } from "vitest";
 import { checksOfModel } from "../../../checks/analyses/suite/model-checks.ts";
 import { catalogue } from "../../../models/index.ts";
@@ -24,7 +24,7 @@ const checks = catalogue.flatMap((model) => {
 });
 
 it.each(sampled(checks, 9))("%s", async (_, model, options) => {
-  const { report } = await checkOnThreads(model, options, { chunkBits: 4 });
+  const { report } = await checkOnThreads(model, options, { chunkBits: 4, splitAt: 0 });
   const plain = await cachedCheck(model, options);
   expect({ ...JSON.parse(JSON.stringify(report)), seconds: 0 }).toEqual({ ...plain, seconds: 0 });
 });

@@ -1,6 +1,7 @@
 /** Searches on threads at the sizes where tables grow, states are repacked, and workers fail. */
 import type { Worker } from "node:worker_threads";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { chunkTuning } from "../../../checks/engine/chunks/chunk-supply.ts";
 import { threadTuning } from "../../../checks/engine/parallel/coordinator.ts";
 import type { Progress } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
@@ -10,7 +11,7 @@ import { checkOnThreads, expectSameOnThreads } from "../../support/threads.ts";
 import { IS_SHORT_RUN, sized } from "../../support/tiers.ts";
 
 const named = (name: string) => catalogue.find((model) => model.name === name)!;
-const REAL = { chunkBits: threadTuning.chunkBits, lead: threadTuning.lead };
+const REAL = { chunkBits: chunkTuning.bits, lead: threadTuning.lead };
 
 describe("threads change nothing in the report", () => {
   it.skipIf(IS_SHORT_RUN).each([2, 5])("of TwoPhase 7, with %i threads", async (workers) => {

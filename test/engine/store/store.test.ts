@@ -3,8 +3,8 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { hashRow, hashTwo } from "../../../checks/base/memory/hash.ts";
 import { layoutFor } from "../../../checks/engine/store/layout.ts";
+import { hashPacked } from "../../../checks/engine/store/packed.ts";
 import { Parents, Store } from "../../../checks/engine/store/store.ts";
 
 type Columns = readonly number[];
@@ -27,7 +27,7 @@ const insert = (
   store: Store,
   rows: readonly Columns[],
   origins: readonly number[],
-  { limit = Infinity, hash = hashRow }: { limit?: number; hash?: typeof hashRow } = {},
+  { limit = Infinity, hash = hashPacked }: { limit?: number; hash?: typeof hashPacked } = {},
 ): number => {
   const { words, word, shift } = store.layout;
   const stride = words + 2;
@@ -85,7 +85,7 @@ describe("the state store", () => {
           const origins = batch.map((_, i) => i);
           batch.forEach((columns, i) => expected.insert(columns, origins[i]!));
           insert(store, batch, origins);
-          store.repack(layout);
+          if (layout.words >= store.layout.words) store.repack(layout);
           insert(store, batch, origins);
         }
         expect(contentsOf(store)).toEqual(expected.rows);
@@ -171,16 +171,6 @@ describe("the state store", () => {
   });
 });
 
-describe("the hash", () => {
-  test("specialised for two words equals the general hash", () => {
-    fc.assert(
-      fc.property(fc.integer(), fc.integer(), (first, second) => {
-        expect(hashTwo(first, second)).toBe(hashRow(Int32Array.of(first, second), 0, 2));
-      }),
-    );
-  });
-});
-
 describe("delta-encoded parent pointers", () => {
   const steps = fc.array(fc.oneof(fc.nat(3), fc.nat(300), fc.nat(2 ** 20)), { maxLength: 300 });
 
@@ -258,7 +248,7 @@ const rowsOfEqualHash = (): readonly (readonly [Columns, Columns])[] => {
     const columns = [(i * 268_435_399) % 2 ** 30, (i * 179_424_673) % 2 ** 30];
     row.fill(0);
     columns.forEach((number, at) => (row[word[at]!]! |= number << shift[at]!));
-    const hash = hashRow(row, 0, 2);
+    const hash = hashPacked(row, 0, 2);
     const other = byHash.get(hash);
     if (other !== undefined) twins.push([other, columns]);
     byHash.set(hash, columns);

@@ -1,7 +1,7 @@
 /** Tests the visited set with arrays of 1,024 slots, so that a small one already needs many. */
 import { describe, expect, it } from "vitest";
-import { hashRow } from "../../../checks/base/memory/hash.ts";
 import { layoutFor } from "../../../checks/engine/store/layout.ts";
+import { hashPacked } from "../../../checks/engine/store/packed.ts";
 import { Store } from "../../../checks/engine/store/store.ts";
 import { VisitedSet } from "../../../checks/engine/store/visited.ts";
 
@@ -13,7 +13,7 @@ const batchOf = (first: number, words: number) => {
   for (let at = 0, base = 0; at < BATCH; at++, base += words + 2) {
     items[base] = (first + at) % 1_000;
     items[base + words - 1] = Math.floor((first + at) / 1_000);
-    items[base + words] = hashRow(items, base, words);
+    items[base + words] = hashPacked(items, base, words);
   }
   return { items, pending: BATCH };
 };
@@ -58,15 +58,20 @@ describe.each([2, 3])("a visited set of many arrays, with states of %i words", (
   });
 });
 
-it("grows by new arrays, and needs no memory for a copy", () => {
+it("grows by a third, in new arrays, and needs no memory for a copy", () => {
   const { visited } = filled(2);
-  expect(
-    visited
-      .grownFor(2 * STATES)
-      .tables.slice(0, 64)
-      .every((one, at) => one === visited.tables[at]),
-  ).toBe(true);
-  expect(visited.bytesFor(2 * STATES)).toBe(4 * 2 ** 16);
+  const grown = visited.grownFor(visited.maxRows);
+  expect(visited.tables.every((one, at) => one === grown.tables[at])).toBe(true);
+  expect([visited.length, grown.length]).toEqual([64 * 1024, 86 * 1024]);
+  expect(visited.bytesFor(visited.maxRows)).toBe(4 * 22 * 1024);
+});
+
+it("takes another word for each state in place", () => {
+  const store = filled(2);
+  const [{ rows }, last] = [store, store.columns(STATES - 1)];
+  store.repack(layoutFor([1_000, 1_000], [], 3));
+  expect(store.rows).toBe(rows);
+  expect(store.rowOf(last)).toBe(STATES - 1);
 });
 
 it.each([31, 32])("addresses all of 2^%i slots", (bits) => {
@@ -74,7 +79,7 @@ it.each([31, 32])("addresses all of 2^%i slots", (bits) => {
   const slots = new Int32Array(2 ** 22);
   const tables = Array.from({ length: 2 ** (bits - 22) }, () => slots);
   const store = new Store(layoutFor([1_000, 1_000], []));
-  store.visited = new VisitedSet({ tables, bits, tableBits: 22 });
+  store.visited = new VisitedSet({ tables, length: 2 ** bits, tableBits: 22 });
   for (const first of [0, 250, 500]) store.insert(batchOf(first, 2), Infinity);
   expect(found(store, 1_500)).toEqual(numbered(1_500, 1_000));
 });

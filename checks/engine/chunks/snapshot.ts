@@ -1,0 +1,99 @@
+/**
+ * The arrays of a search from which chunks are expanded. The main thread keeps filling them, and takes
+ * a new snapshot when it has replaced one by a larger copy. An old snapshot only has fewer entries.
+ */
+import type { Sharing } from "../../base/memory/sharing.ts";
+import type { Observer, SharedProjection } from "../memos/observer.ts";
+import type { SharedSymmetry } from "../states/symmetry.ts";
+import type { Tables } from "../states/tables.ts";
+import { isSplit } from "../store/layout.ts";
+import type { ListPool } from "../store/list-pool.ts";
+import type { SharedStore, Store } from "../store/store.ts";
+import type { Place } from "../transitions/places.ts";
+
+export interface MemoSnapshot {
+  /** The number of recalls so far. The results from before the latest may have been dropped. */
+  readonly recalls: number;
+  readonly store: SharedStore;
+  readonly pool: Pick<ListPool, "words" | "starts" | "firsts">;
+  readonly places: readonly (Omit<Place, "index"> & { readonly index: Int32Array | null })[];
+  readonly gates: Int32Array;
+  readonly history: Int32Array;
+  readonly sends: Int32Array;
+  readonly symmetry: SharedSymmetry | null;
+  readonly steps: readonly (readonly SharedProjection[])[];
+}
+
+/** How much of the arrays of a snapshot is complete. */
+export interface Extent {
+  readonly states: number;
+  /** In words: of the transition lists, and of the arcs by which symmetry breaks ties. */
+  readonly lists: number;
+  readonly arcs: number;
+}
+
+export interface SnapshotSources {
+  readonly tables: Tables;
+  readonly store: Store;
+  readonly observers: readonly Observer[];
+}
+
+export class Snapshots {
+  readonly #sources: SnapshotSources;
+  readonly #sharing: Sharing;
+  #leaves: readonly unknown[] = [];
+
+  constructor(sources: SnapshotSources, sharing: Sharing) {
+    this.#sources = sources;
+    this.#sharing = sharing;
+  }
+
+  get extent(): Extent {
+    const { store, tables } = this.#sources;
+    const arcs = tables.symmetry?.invariants.complete ?? 0;
+    return { states: store.size, lists: tables.lists.pool.complete, arcs };
+  }
+
+  /**
+   * Returns a snapshot, and the size in bytes of the arrays that it supersedes; null if the last one
+   * is up to date.
+   */
+  next(recalls: number): { readonly snapshot: MemoSnapshot; readonly superseded: number } | null {
+    const { tables, store, observers } = this.#sources;
+    const { lists, environment, history, sending, channels, places, symmetry } = tables;
+    const { layout } = store;
+    const sharing = this.#sharing;
+    const snapshot = {
+      recalls,
+      store: store.share(sharing),
+      pool: lists.pool.share(sharing),
+      places: places
+        .of(layout)
+        .map(({ field, other, index }) => ({ field, other, index: index?.share(sharing) ?? null })),
+      gates: environment.passes.share(sharing),
+      history: history.share(sharing),
+      sends: (isSplit(layout) ? channels.sending : sending).share(sharing),
+      symmetry: symmetry?.share(sharing) ?? null,
+      steps: observers.flatMap((observer) => observer.shareSteps?.(layout, sharing) ?? []),
+    };
+    const [before, leaves] = [this.#leaves, leavesOf(snapshot, [])];
+    if (leaves.every((leaf, at) => leaf === before[at])) return null;
+    this.#leaves = leaves;
+    return { snapshot, superseded: bytesIn(before.filter((leaf) => !leaves.includes(leaf))) };
+  }
+
+  /** The size in bytes of the arrays of the last snapshot. */
+  get bytes(): number {
+    return bytesIn(this.#leaves);
+  }
+}
+
+/** Appends the typed arrays and primitive values of a structure to a list. */
+const leavesOf = (value: unknown, leaves: unknown[]): unknown[] => {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) leaves.push(value);
+  else for (const part of Object.values(value)) leavesOf(part, leaves);
+  return leaves;
+};
+
+const bytesIn = (leaves: readonly unknown[]): number =>
+  leaves.reduce<number>((sum, leaf) => sum + (ArrayBuffer.isView(leaf) ? leaf.byteLength : 0), 0);

@@ -1,0 +1,50 @@
+/** Reads what properties observe of one node, or of the history variable, from packed states. */
+import { grown } from "../../base/memory/byte-table.ts";
+import type { Sharing } from "../../base/memory/sharing.ts";
+import type { SharedProjection } from "../memos/observer.ts";
+import type { Tables } from "../states/tables.ts";
+import { isSplit, type Layout } from "../store/layout.ts";
+import type { Store } from "../store/store.ts";
+import type { Projection } from "./projections.ts";
+
+export class ObservedField {
+  readonly column: number;
+  readonly #projection: Projection;
+  readonly #observed: Tables["observed"];
+  /** Like `Projection.ids`, by the head of a split cell. Unset where the inbox may matter. */
+  #byHead: Int32Array = new Int32Array(64).fill(-1);
+
+  constructor(projection: Projection, { observed }: Tables) {
+    this.column = projection.column;
+    this.#projection = projection;
+    this.#observed = observed;
+  }
+
+  /** Memo: id in the field -> id of the observed value; -1 if `idAt` has to be asked. */
+  idsIn(layout: Layout): Int32Array {
+    return this.#isHead(layout) ? this.#byHead : this.#projection.ids;
+  }
+
+  /** Returns the id of the observed value in the packed state at an offset. */
+  idAt(store: Store, words: Int32Array, base: number): number {
+    const { column } = this;
+    const { layout } = store;
+    const id = (words[base + layout.word[column]!]! >>> layout.shift[column]!) & layout.mask[column]!;
+    if (!this.#isHead(layout)) return this.#projection.idOf(id);
+    if (id >= this.#byHead.length) this.#byHead = grown(this.#byHead, id + 1, -1);
+    if (this.#byHead[id]! >= 0) return this.#byHead[id]!;
+    const seen = this.#projection.idOf(store.columnsAt(words, base)[column]!);
+    if (!this.#observed.dependsOnInbox) this.#byHead[id] = seen;
+    return seen;
+  }
+
+  share(layout: Layout, sharing: Sharing): SharedProjection {
+    this.#byHead = sharing(this.#byHead);
+    this.#projection.ids = sharing(this.#projection.ids);
+    return { column: this.column, ids: this.idsIn(layout) };
+  }
+
+  #isHead(layout: Layout): boolean {
+    return isSplit(layout) && this.column < layout.columns - 2;
+  }
+}

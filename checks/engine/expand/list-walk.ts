@@ -1,0 +1,85 @@
+/**
+ * Generates the successors of one state after the other from their transition lists, and derives what
+ * the memos lack. It expands the states that `chunks/memo-walk.ts` hands back, and finds the same.
+ */
+import { BATCH } from "../store/batch.ts";
+import { FORBIDDEN } from "../memos/gate-memo.ts";
+import { Change, OVERFLOW } from "./row-stepper.ts";
+import { COUNTER, entryLength, FAULT, GATE, GATED, HEADER } from "../store/entries.ts";
+import { unpackInto } from "../store/layout.ts";
+import { copyPacked, isSamePacked } from "../store/packed.ts";
+import type { Walk, WalkSources } from "./walk.ts";
+
+export class ListWalk implements Walk {
+  readonly #sources: WalkSources;
+  /** The fields of the state that is being expanded. */
+  readonly #ids: Int32Array;
+
+  constructor(sources: WalkSources) {
+    this.#sources = sources;
+    this.#ids = new Int32Array(sources.store.layout.word.length);
+  }
+
+  rows(from: number, to: number): number {
+    const { counts, stepper, pace } = this.#sources;
+    for (let row = from; row < to; row++) {
+      stepper.begin(row);
+      if (!this.#row(row)) return stepper.abandon(row);
+      counts.commit();
+      if (pace.shouldPause) return row + 1;
+    }
+    return to;
+  }
+
+  /** Generates a state's successors from its transition lists. Returns false if it cannot finish. */
+  #row(row: number): boolean {
+    const { tables, store, batch, counts, stepper, pace } = this.#sources;
+    const { pool: lists } = tables.lists;
+    const { passes: gates } = tables.environment;
+    const { places } = stepper;
+    const { layout } = store;
+    const { words, word, shift } = layout;
+    const { items, dropsLoops } = batch;
+    const ids = this.#ids;
+    const parent = row * words;
+    unpackInto(ids, store.rows, parent, layout);
+    const now = ids[layout.columns - 2]!;
+    let quiet = true;
+    for (let place = 0; place < places.length; place++) {
+      const { field, other, index } = places[place]!;
+      const id = ids[field]!;
+      let at =
+        index === null ? lists.starts[lists.firsts[field]! + id]! : index.get(id, ids[other]!);
+      if (at < 0) {
+        at = stepper.list(place, id, ids[other]!, row);
+        if (at === OVERFLOW || (stepper.isPollDue() && pace.isInterrupted())) return false;
+      }
+      const pool = lists.words;
+      counts.use(pool[at + COUNTER]!);
+      const end = pool[at + 1]!;
+      batch.generated += pool[at]!;
+      for (at += HEADER; at < end;) {
+        const entry = at;
+        const flags = pool[entry]!;
+        at += entryLength(flags);
+        if ((flags & GATED) !== 0 && gates.get(now, pool[entry + GATE]!) === FORBIDDEN) continue;
+        const { rows } = store;
+        const to = batch.pending * (words + 2);
+        copyPacked(rows, parent, items, to, words);
+        items[to + word[field]!]! += pool[entry + 1]! << shift[field]!;
+        if (flags !== 0) {
+          const change = stepper.follow(pool, entry, to, row);
+          if (change === Change.overflow) return false;
+          if (change === Change.forbidden) continue;
+        }
+        const isLoop = flags !== 0 && isSamePacked(rows, parent, items, to, words);
+        if (isLoop && dropsLoops) continue;
+        if (!isLoop && (flags & FAULT) === 0) quiet = false;
+        batch.add(row, flags);
+        if (batch.pending === BATCH && !pace.flush(row)) return false;
+      }
+    }
+    if (quiet) pace.quiescent(row);
+    return true;
+  }
+}

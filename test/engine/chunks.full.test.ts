@@ -1,0 +1,126 @@
+/** Chunks and split cells change nothing in a report, whatever reads the states. */
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import { host } from "../../checks/base/host/host.ts";
+import { CheckingSearch } from "../../checks/engine/search/checking-search.ts";
+import { isSplit } from "../../checks/engine/store/layout.ts";
+import { limitsOf } from "../../checks/engine/search/limits.ts";
+import { instanceOf } from "../../checks/model/instance.ts";
+import {
+  always,
+  alwaysPossible,
+  alwaysStep,
+  atQuiescence,
+  become,
+  eventually,
+  int,
+  type Model,
+  type Scenario,
+  vocabulary,
+} from "../../models/language/protocol.ts";
+import { prngOf } from "../fuzz/prng.ts";
+import { expectSameOnThreads, withTuning } from "../support/threads.ts";
+import { expectSameWhenResumed } from "./checkpoint/resumed.ts";
+
+const { model, observe, rules, to } = vocabulary({
+  parameters: S.Struct({}),
+  roles: {
+    peer: {
+      state: S.Struct({ sent: int(0, 2), last: int(0, 2) }),
+      receives: { Note: { value: int(1, 2) } },
+      requests: { Tell: {} },
+      durable: ["sent"],
+    },
+  },
+});
+
+const lasts = observe({ peer: ({ last }) => last });
+const sents = observe({ peer: ({ sent }) => sent });
+/** Reads the inbox only in local states that are first reached after the cells are split. */
+const waiting = observe({ peer: ({ last }, context) => last === 2 && !context.inboxEmpty });
+
+const PROPERTIES = {
+  none: {},
+  "an action property": {
+    rises: alwaysStep(lasts, (before, after) =>
+      before.peer.every((last, at) => last <= after.peer[at]! || after.peer.includes(0)),
+    ),
+  },
+  quiescence: { told: atQuiescence(lasts, ({ peer }) => peer.includes(2)) },
+  inboxEmpty: { waits: always(waiting, ({ peer }) => peer.includes(false)) },
+  liveness: {
+    heard: eventually(lasts, ({ peer }) => peer.some((last) => last > 0)),
+    told: alwaysPossible(sents, ({ peer }) => peer.some((sent) => sent === 2)),
+  },
+};
+
+/** Each of three peers tells the others 1 and then 2, as far as a limit allows. */
+const gossip = (properties: Model["properties"], scenario: Partial<Scenario>): Model => ({
+  ...model({
+    name: "gossip",
+    source: "a test",
+    population: () => ({ peer: 3 }),
+    initial: { peer: () => [become({ sent: 0, last: 0 })] },
+    rules: {
+      peer: rules.peer({
+        Tell: ({ sent, last }, _, { nodes, self }) => {
+          const others = nodes.peer.filter((peer) => peer !== self);
+          return sent === 2
+            ? null
+            : become({ sent: sent + 1, last }, to(others, "Note", { value: sent + 1 }));
+        },
+        Note: (peer, { value }) => become({ ...peer, last: value }),
+      }),
+    },
+    properties: {},
+    scenarios: { one: { parameters: {} } },
+  }),
+  properties,
+  scenarios: { one: { parameters: {}, limits: { Tell: 3 }, ...scenario } },
+});
+
+const SCENARIOS: Readonly<Record<string, Partial<Scenario>>> = {
+  "a bag": { network: "bag", limits: { Tell: 4 } },
+  "a set and crashes": { network: "set", faults: { crash: 1, restart: 1 } },
+  "queues that drop and duplicate": { network: "fifo", faults: { drop: 1, duplicate: 1 } },
+  partitions: { network: "latest", faults: { partition: 1 } },
+};
+
+const isSplitAfter = async (checked: Model): Promise<boolean> => {
+  const search = new CheckingSearch(instanceOf(checked, {}), [], limitsOf({}, host), host);
+  await search.run({});
+  return isSplit(search.store.layout);
+};
+
+describe.each(Object.entries(SCENARIOS))("with %s", (_, scenario) => {
+  const tuning = { chunkBits: 4, splitAt: 0 };
+
+  it("cells are split if they are many, and else stay whole", async () => {
+    const checked = gossip({}, scenario);
+    expect(await withTuning(tuning, () => isSplitAfter(checked))).toBe(true);
+    expect(await isSplitAfter(checked)).toBe(false);
+  });
+
+  it.each(Object.entries(PROPERTIES))("the report is the same for %s", async (__, properties) => {
+    const options = { goOn: true, workers: 1 };
+    const { report } = await expectSameOnThreads(gossip(properties, scenario), options, tuning);
+    expect(report.states).toBeGreaterThan(500);
+  });
+});
+
+it("workers find the edges of a liveness check", async () => {
+  const [live, safe] = [PROPERTIES.liveness, {}].map((some) => gossip(some, SCENARIOS["a bag"]!));
+  const counts = async (checked: Model) =>
+    (await expectSameOnThreads(checked, { workers: 2 }, { chunkBits: 4 })).expanded;
+  expect(await counts(live!)).toBeGreaterThan(await counts(safe!));
+});
+
+it("a search resumes from checkpoints of before and after its cells were split", async () => {
+  const checked = gossip(PROPERTIES["an action property"], SCENARIOS["a set and crashes"]!);
+  let resumes = 0;
+  for (let run = 1; run <= 4; run++) {
+    const resume = () => expectSameWhenResumed(checked, { goOn: true }, prngOf(1, run));
+    resumes += (await withTuning({ chunkBits: 4, splitAt: 60 }, resume)).resumes;
+  }
+  expect(resumes).toBeGreaterThanOrEqual(3);
+});
