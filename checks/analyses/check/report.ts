@@ -1,12 +1,13 @@
 /** The last phase of `check`: assembles the fields of the report. */
 import type { Composition } from "../../engine/composition/compose.ts";
 import { RECURSION } from "../../engine/reductions/assumptions.ts";
+import { reductionsIn } from "../../engine/reductions/partial-order/applicability.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { UNSTOPPED, URGENT } from "../../results/constants.ts";
+import { UNSTOPPED } from "../../results/constants.ts";
 import type { CheckOptions, CheckReport, Counterexample } from "../../results/report.ts";
 import { counterexampleOfStrategy } from "../../semantics/traces/round-counterexample.ts";
 import { caveatsOf } from "./caveats.ts";
@@ -35,10 +36,11 @@ export const report = (
 /** Says which partial-order reductions a search used, and why not the others. */
 const reductionsOf = (search: CheckingSearch): Pick<CheckReport, "reduced" | "fallbacks"> => {
   if (!(search instanceof ReducedSearch)) return {};
-  const { messages, defers, fallbacks } = search.applicability;
-  const urgent = URGENT.filter((reduction) => messages[reduction].size > 0);
-  const reduced = defers ? [...urgent, "deferredSteps" as const] : urgent;
-  return { reduced, ...(fallbacks.length > 0 && { fallbacks }) };
+  const { fallbacks } = search.applicability;
+  return {
+    reduced: reductionsIn(search.applicability),
+    ...(fallbacks.length > 0 && { fallbacks }),
+  };
 };
 
 /** The report fields to overwrite when a property is violated. */

@@ -273,7 +273,10 @@ describe("reduce", () => {
   });
 
   it.skipIf(IS_QUICK)("otherwise shrinks its own, which replays in the full model", async () => {
-    const report = await check(raft, { bug: "always-truncates", reduce: true, maxStates: 700 });
+    const report = await check(withScenario(raft, { reduce: true }), {
+      bug: "always-truncates",
+      maxStates: 700,
+    });
     expect(report.counterexample).toMatchObject({ length: 12, minimal: false });
     expect(replay(raft, JSON.parse(JSON.stringify(report))).outcome).toBe("violates");
   });

@@ -2,101 +2,108 @@
  * The successors of a search that defers local steps. A stored state stands for its product: all
  * states that local steps reach from it. The products of all stored states are the reachable states.
  */
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { Action } from "../../../semantics/actions.ts";
-import { NONE } from "../../../semantics/network/events.ts";
 import type { Tables } from "../../states/tables.ts";
+import { RECORDED } from "../../store/entries.ts";
 import { RefutedClaim } from "../partial-order/claims.ts";
-import { LocalSteps, type OwnMove } from "./local-steps.ts";
+import { LocalSteps, type OwnMove, type Position } from "./local-steps.ts";
+import { ProductMonitor } from "./product-monitor.ts";
 
 export class DeferredSteps {
   readonly local: LocalSteps;
+  readonly monitor: ProductMonitor;
   /** The expanded states, and upper bounds on the members and transitions of their products. */
   readonly work = { states: 0, members: 0, transitions: 0 };
+  /** The mean size of the products of the first 1, 2, 4, ... states. */
+  readonly meanProducts: number[] = [];
   readonly #tables: Tables;
   readonly #recorded: Set<number>;
-  readonly #successors: number[] = [];
+  readonly #next: Int32Array;
 
   /** @param recorded the rules that are not deferred; gets those that prove to be recorded late. */
-  constructor(tables: Tables, recorded: Set<number>) {
+  constructor(tables: Tables, properties: readonly CheckedProperty[], recorded: Set<number>) {
     this.local = new LocalSteps(tables, recorded);
+    this.monitor = new ProductMonitor(tables, properties, this.local);
     this.#tables = tables;
     this.#recorded = recorded;
+    this.#next = new Int32Array(tables.cells.length + 2);
   }
 
-  get meanProduct(): number {
-    return this.work.members / this.work.states;
-  }
-
-  /** @throws RefutedClaim if a deferred step would be recorded after one of these transitions. */
+  /** @throws RefutedClaim if a deferred step would be recorded after one of the transitions. */
   successors(columns: Int32Array, row: number): readonly number[] {
-    const all = this.#successors;
-    all.length = 0;
-    this.local.begin(row);
-    let [product, degree] = [1, 0];
-    for (let node = 0; node < columns.length - 2; node++) {
-      const position = this.local.positionIn(columns, node);
-      for (const move of this.local.sharedStepsOf(position)) {
-        if (move.to.history !== move.from.history) this.#verifyUnrecorded(columns, move);
-        this.#append(all, columns, move);
+    const all: number[] = [];
+    const roots = this.local.rootsOf(columns, row);
+    if (row === this.work.states) this.#visit(roots, row);
+    const next = this.#next;
+    for (const root of roots)
+      for (const move of this.local.sharedStepsOf(root)) {
+        if (move.to.history !== root.history) this.#verifyUnrecorded(roots, move);
+        if (!this.#apply(move, columns, next)) continue;
+        for (let column = 0; column < next.length; column++) all.push(next[column]!);
       }
-      const closure = this.local.closureOf(position);
-      product *= closure.length;
-      for (const { enabled } of closure) degree += enabled / closure.length;
-    }
-    if (row === this.work.states) {
-      this.work.states++;
-      this.work.members += product;
-      this.work.transitions += product * degree;
-    }
     return all;
   }
 
   /** Yields the successors of any state, each with all actions that lead to it. */
   *transitions(
     from: readonly number[],
-  ): Generator<{ readonly actions: readonly Action[]; readonly columns: readonly number[] }> {
+  ): Generator<{ readonly actions: readonly Action[]; readonly columns: Int32Array }> {
     const { local } = this;
-    for (let node = 0; node < from.length - 2; node++) {
-      const position = local.positionIn(from, node);
+    for (const root of local.rootsOf(from, Infinity))
       // Which steps `sharedStepsOf` keeps depends on their order, which a permutation changes.
-      for (const move of local.closureOf(position).flatMap((one) => local.movesOf(one))) {
-        const columns: number[] = [];
-        if (!move.isLocal) this.#append(columns, from, move);
-        if (columns.length === 0) continue;
-        yield { actions: [...local.stepsTo(position, move.from), local.actionOf(move)], columns };
+      for (const move of local.closureOf(root).flatMap((one) => local.movesOf(one))) {
+        const columns = new Int32Array(from.length);
+        if (move.isLocal || !this.#apply(move, from, columns)) continue;
+        yield { actions: [...local.stepsTo(root, move.from), local.actionOf(move)], columns };
       }
-    }
   }
 
-  /** Appends the state after a shared step to a list, unless it only resends what is in flight. */
-  #append(all: number[], columns: ArrayLike<number>, { from, to, sends }: OwnMove): void {
+  /** Evaluates the properties when a state is first expanded, while its positions are in the cache. */
+  #visit(roots: readonly Position[], row: number): void {
+    this.monitor.check(roots, row);
+    let product = 1;
+    let degree = 0;
+    for (const root of roots) {
+      const { length } = this.local.closureOf(root);
+      product *= length;
+      degree += root.actions / length;
+    }
+    this.work.states++;
+    this.work.members += product;
+    this.work.transitions += product * degree;
+    if (this.work.states === 2 ** this.meanProducts.length)
+      this.meanProducts.push(this.work.members / this.work.states);
+  }
+
+  /** Writes the state after a shared step. Returns false if it only resends what is in flight. */
+  #apply({ from, to, sends }: OwnMove, columns: ArrayLike<number>, next: Int32Array): boolean {
     const { envelopes, sending } = this.#tables;
-    const base = all.length;
-    for (let column = 0; column < columns.length - 2; column++) all.push(columns[column]!);
-    all.push(to.environment, to.history);
-    all[base + to.node] = to.cell;
+    const nodes = next.length - 2;
+    for (let node = 0; node < nodes; node++) next[node] = columns[node]!;
+    next[to.node] = to.cell;
+    next[nodes] = to.environment;
+    next[nodes + 1] = to.history;
     let hasEffect = to !== from;
     for (const envelope of sends) {
-      const at = base + envelopes.receiver(envelope);
-      const cell = sending.send(envelope, all[at]!);
-      hasEffect ||= cell !== all[at];
-      all[at] = cell;
+      const receiver = envelopes.receiver(envelope);
+      const cell = sending.send(envelope, next[receiver]!);
+      hasEffect ||= cell !== next[receiver];
+      next[receiver] = cell;
     }
-    if (!hasEffect) all.length = base;
+    return hasEffect;
   }
 
   /** The local steps of all other nodes must stay local with the history value after a move. */
-  #verifyUnrecorded(columns: Int32Array, { to }: OwnMove): void {
+  #verifyUnrecorded(roots: readonly Position[], { to }: OwnMove): void {
     const { history, steps } = this.#tables;
-    for (let node = 0; node < columns.length - 2; node++) {
-      if (node === to.node) continue;
-      for (const member of this.local.closureOf(this.local.positionIn(columns, node)))
-        for (const { step, isLocal } of this.local.movesOf(member)) {
-          if (!isLocal || step === NONE || !history.records(step)) continue;
+    for (const root of roots)
+      for (const member of root.node === to.node ? [] : this.local.closureOf(root))
+        for (const { step, flags, isLocal } of this.local.movesOf(member)) {
+          if (!isLocal || (flags & RECORDED) === 0) continue;
           if (history.after(to.history, step) === to.history) continue;
           this.#recorded.add(steps.rule(step));
           throw new RefutedClaim();
         }
-    }
   }
 }

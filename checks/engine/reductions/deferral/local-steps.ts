@@ -3,16 +3,16 @@
  * that other nodes do, so a search can defer them until the node's next shared step, which sends or
  * changes the history variable. `docs/decisions/24-partial-order-reduction.md` has the argument.
  */
-import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import { hasDetectors } from "../../../model/instance.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import { actsOnMessage } from "../../../results/constants.ts";
 import type { Action } from "../../../semantics/actions.ts";
 import { NONE } from "../../../semantics/network/events.ts";
+import { FORBIDDEN } from "../../memos/gate-memo.ts";
 import { charge } from "../../memos/work-meter.ts";
 import type { Tables } from "../../states/tables.ts";
-import { listEntries, type ReadEntry } from "../../store/entries.ts";
+import { entryLength, GATE, GATED, HEADER, RECORDED, SENDS_SHIFT } from "../../store/entries.ts";
 
 /** The most positions that local steps may reach from one. They may go on forever. */
 const MAX_CLOSURE = 2 ** 11;
@@ -29,9 +29,14 @@ export class Position {
   /** The number of its actions, with those that change nothing. Set with `moves`. */
   enabled = 0;
   closure: readonly Position[] | null = null;
+  /** The sum of `enabled` in the closure. */
+  actions = 0;
   shared: readonly OwnMove[] | null = null;
-  /** A memo for each of the `readers` of `LocalSteps`. */
-  seen: (object | undefined)[] | null = null;
+  /** The memos of `ObservedProducts`, and the one of them that has set each. */
+  looks: readonly Position[] | null = null;
+  lookedBy: object | null = null;
+  changes: readonly OwnMove[] | null = null;
+  changedBy: object | null = null;
   /** Whether local steps from it cannot go on forever; null until `endsLocally` is asked. */
   ends: boolean | null = null;
   /** The number of the latest traversal that has reached it. */
@@ -54,25 +59,43 @@ export interface OwnMove {
   readonly step: number;
   /** The flags of its entry in the transition list. */
   readonly flags: number;
-  /** The messages to other nodes. */
+  /** The messages to other nodes. Equal lists are identical. */
   readonly sends: readonly number[];
   readonly isLocal: boolean;
 }
 
-const NO_SENDS: readonly number[] = [];
+/** A trie that interns lists of messages. */
+class Sends {
+  readonly list: readonly number[];
+  readonly #longer = new Map<number, Sends>();
+
+  constructor(list: readonly number[]) {
+    this.list = list;
+  }
+
+  with(envelope: number): Sends {
+    const longer = this.#longer;
+    if (!longer.has(envelope)) longer.set(envelope, new Sends([...this.list, envelope]));
+    return longer.get(envelope)!;
+  }
+}
+
+/** A step that only resends is no edge if its messages are in flight, so it stands for no other. */
+const haveSameEffect = (one: OwnMove, other: OwnMove): boolean =>
+  one.sends === other.sends &&
+  one.to.history === other.to.history &&
+  (one.to === one.from) === (other.to === other.from);
 
 export class LocalSteps {
   /** The state that is being searched, for coverage. */
   #row = Infinity;
   /** Whether some action has left its node as it was. */
   hasLoops = false;
-  /** The number of those who keep a memo in each position. */
-  readers = 0;
   readonly #tables: Tables;
   readonly #recorded: ReadonlySet<number>;
   /** Whether others can tell when a node goes down or comes up. */
   readonly #isDownSeen: boolean;
-  readonly #labels = new ListInterner();
+  readonly #noSends = new Sends([]);
   /** Numbers the pairs of an environment and a history value, for each node. */
   #contexts = new PairMap();
   #numbers = new PairMap();
@@ -87,24 +110,16 @@ export class LocalSteps {
       tables.instance.scenario.resetsLinks === true || hasDetectors(tables.instance);
   }
 
-  /** Call it before working on a stored state. Positions from before must not be used after it. */
-  begin(row: number): void {
+  /** The position of each node in a stored state. Those from earlier calls must no longer be used. */
+  rootsOf(columns: ArrayLike<number>, row: number): readonly Position[] {
+    const nodes = columns.length - 2;
     this.#row = row;
-    if (this.#positions.length < MAX_POSITIONS) return;
-    [this.#contexts, this.#numbers, this.#positions] = [new PairMap(), new PairMap(), []];
-  }
-
-  position(node: number, cell: number, environment: number, history: number): Position {
-    const fresh = this.#positions.length;
-    const nodes = this.#tables.cells.length;
-    const context = this.#contexts.intern(environment * nodes + node, history, fresh);
-    const number = this.#numbers.intern(cell, context, fresh);
-    return (this.#positions[number] ??= new Position(node, cell, environment, history));
-  }
-
-  positionIn(columns: ArrayLike<number>, node: number): Position {
-    const { length } = columns;
-    return this.position(node, columns[node]!, columns[length - 2]!, columns[length - 1]!);
+    if (this.#positions.length >= MAX_POSITIONS)
+      [this.#contexts, this.#numbers, this.#positions] = [new PairMap(), new PairMap(), []];
+    const roots: Position[] = [];
+    for (let node = 0; node < nodes; node++)
+      roots.push(this.#position(node, columns[node]!, columns[nodes]!, columns[nodes + 1]!));
+    return roots;
   }
 
   /** The same position after other nodes have spent budgets. */
@@ -112,7 +127,7 @@ export class LocalSteps {
     const { node, cell, history } = position;
     return environment === position.environment
       ? position
-      : this.position(node, cell, environment, history);
+      : this.#position(node, cell, environment, history);
   }
 
   movesOf(position: Position): readonly OwnMove[] {
@@ -121,7 +136,10 @@ export class LocalSteps {
 
   /** The positions that local steps reach from one, breadth first. @throws NotReducible */
   closureOf(position: Position): readonly Position[] {
-    return (position.closure ??= this.#reach(position, ++this.#traversals));
+    if (position.closure !== null) return position.closure;
+    const closure = this.#reach(position, ++this.#traversals);
+    for (const { enabled } of closure) position.actions += enabled;
+    return (position.closure = closure.slice());
   }
 
   /**
@@ -160,6 +178,14 @@ export class LocalSteps {
     return this.#tables.midSteps.read(from.node, action);
   }
 
+  #position(node: number, cell: number, environment: number, history: number): Position {
+    const fresh = this.#positions.length;
+    const nodes = this.#tables.cells.length;
+    const context = this.#contexts.intern(environment * nodes + node, history, fresh);
+    const number = this.#numbers.intern(cell, context, fresh);
+    return (this.#positions[number] ??= new Position(node, cell, environment, history));
+  }
+
   /** Marks and returns the positions that local steps reach, and that a traversal has not yet. */
   #reach(from: Position, traversal: number): readonly Position[] {
     const reached = [from];
@@ -178,83 +204,88 @@ export class LocalSteps {
   }
 
   #earliest(position: Position): readonly OwnMove[] {
-    const byEffect = new Map<number, OwnMove[]>();
-    for (const member of this.closureOf(position))
-      for (const move of this.movesOf(member)) {
-        if (move.isLocal) continue;
-        // A step that only resends is no edge if its messages are in flight, so it stands for no other.
-        const effect = this.#labels.intern([move.to.history, +(move.to === member), ...move.sends]);
-        if (byEffect.get(effect)?.push(move) === undefined) byEffect.set(effect, [move]);
-      }
+    const closure = this.closureOf(position);
+    if (closure.length === 1) return this.movesOf(position);
+    let left: OwnMove[] = [];
+    for (const member of closure)
+      for (const move of this.movesOf(member)) if (!move.isLocal) left.push(move);
     const kept: OwnMove[] = [];
-    for (const moves of byEffect.values()) {
-      const traversal = ++this.#traversals;
-      for (const move of moves) {
-        if (move.to.mark === traversal) continue;
-        kept.push(move);
-        if (move !== moves.at(-1)) this.#reach(move.to, traversal);
+    while (left.length > 0) {
+      const [first, others, traversal] = [left[0]!, [] as OwnMove[], ++this.#traversals];
+      let latest: OwnMove | null = null;
+      for (const move of left) {
+        if (!haveSameEffect(first, move)) {
+          others.push(move);
+          continue;
+        }
+        if (latest !== null) this.#reach(latest.to, traversal);
+        latest = move.to.mark === traversal ? null : move;
+        if (latest !== null) kept.push(latest);
       }
+      left = others;
     }
     return kept;
   }
 
   #derive(from: Position): readonly OwnMove[] {
-    const { lists, environment, steps } = this.#tables;
-    const { node, cell } = from;
+    const { lists } = this.#tables;
+    const { node, cell, environment } = from;
     const moves: OwnMove[] = [];
-    const count = (action: number, rule: number): void => {
-      steps.coverage.count(node, action, rule, 1);
-      from.enabled++;
-    };
-    const read = (start: number): void => {
-      const { words } = lists.pool;
-      for (const entry of listEntries(words, start)) {
-        if (entry.gate !== null && !environment.isOpen(from.environment, entry.gate)) continue;
-        const rule = entry.step === NONE ? NONE : steps.rule(entry.step);
-        if (rule !== NONE) steps.coverage.fires(rule, this.#row);
-        count(entry.action, rule);
-        const move = this.#moveOf(from, entry, words[entry.at]!);
-        this.hasLoops ||= move.to === from;
-        if (move.to !== from || move.sends.length > 0) moves.push(move);
-      }
-      for (let at = words[start + 1]!; at < words[start + 3]!; at += 2)
-        count(words[at]!, words[at + 1]!);
-    };
-    read(lists.list(node, cell, this.#row));
+    this.#read(from, lists.list(node, cell, this.#row), moves);
     if (lists.hasForgeryLists) {
-      const number = lists.forgeryListNumber(node, cell, from.environment);
-      read(lists.list(lists.firstForgeryPlace + node, number, this.#row));
+      const number = lists.forgeryListNumber(node, cell, environment);
+      this.#read(from, lists.list(lists.firstForgeryPlace + node, number, this.#row), moves);
     }
-    return moves;
+    // A copy has no spare capacity.
+    return moves.slice();
   }
 
-  #moveOf(from: Position, entry: ReadEntry, flags: number): OwnMove {
-    const { environment, history, sending } = this.#tables;
-    const { delta, step, action, gate, isRecorded } = entry;
-    let cell = from.cell + delta;
-    const others: number[] = [];
-    for (const { receiver, envelope } of entry.sends)
-      if (receiver === from.node) cell = sending.send(envelope, cell);
-      else others.push(envelope);
-    const sends = others.length === 0 ? NO_SENDS : others;
-    const to = this.position(
-      from.node,
-      cell,
-      gate === null ? from.environment : environment.pass(from.environment, gate),
-      isRecorded ? history.after(from.history, step) : from.history,
-    );
-    const isLocal =
-      sends.length === 0 && to.history === from.history && this.#mayWait(entry, from, to);
-    return { from, to, action, step, flags, sends, isLocal };
+  /** Appends the enabled entries of a transition list, and counts its actions for coverage. */
+  #read(from: Position, start: number, moves: OwnMove[]): void {
+    const { lists, environment, steps } = this.#tables;
+    const { words } = lists.pool;
+    const end = words[start + 1]!;
+    for (let at = start + HEADER; at < end; at += entryLength(words[at]!)) {
+      const isGated = (words[at]! & GATED) !== 0;
+      const next = isGated
+        ? environment.pass(from.environment, words[at + GATE]!)
+        : from.environment;
+      if (next === FORBIDDEN) continue;
+      const move = this.#moveOf(from, words, at, next);
+      const rule = move.step === NONE ? NONE : steps.rule(move.step);
+      if (rule !== NONE) steps.coverage.fires(rule, this.#row);
+      steps.coverage.count(from.node, move.action, rule, 1);
+      from.enabled++;
+      this.hasLoops ||= move.to === from;
+      if (move.to !== from || move.sends.length > 0) moves.push(move);
+    }
+    for (let at = end; at < words[start + 3]!; at += 2, from.enabled++)
+      steps.coverage.count(from.node, words[at]!, words[at + 1]!, 1);
+  }
+
+  #moveOf(from: Position, words: Int32Array, at: number, environment: number): OwnMove {
+    const { history, sending } = this.#tables;
+    const [flags, step, action] = [words[at]!, words[at + 2]!, words[at + 3]!];
+    const end = at + entryLength(flags);
+    let cell = from.cell + words[at + 1]!;
+    let sends = this.#noSends;
+    for (let send = end - 2 * (flags >>> SENDS_SHIFT); send < end; send += 2)
+      if (words[send] === from.node) cell = sending.send(words[send + 1]!, cell);
+      else sends = sends.with(words[send + 1]!);
+    const past = (flags & RECORDED) === 0 ? from.history : history.after(from.history, step);
+    const to = this.#position(from.node, cell, environment, past);
+    const move = { from, to, action, step, flags, sends: sends.list, isLocal: false };
+    move.isLocal = sends.list.length === 0 && past === from.history && this.#mayWait(move);
+    return move;
   }
 
   /** Whether an action has the same effect after any further message has arrived. */
-  #mayWait({ action, step, sends }: ReadEntry, from: Position, to: Position): boolean {
+  #mayWait({ action, step, flags, from, to }: OwnMove): boolean {
     const { instance, cells, envelopes, midSteps, steps } = this.#tables;
     const table = cells[from.node]!;
     if (step !== NONE && this.#recorded.has(steps.rule(step))) return false;
     // Traitors may learn from a message that a node sends to itself.
-    if (sends.length > 0 && instance.traitors > 0) return false;
+    if (flags >>> SENDS_SHIFT > 0 && instance.traitors > 0) return false;
     if (this.#isDownSeen && !(table.isUp(from.cell) && table.isUp(to.cell))) return false;
     const { kind, subject } = midSteps.read(from.node, action);
     if (kind === "timer" || kind === "suspect")

@@ -3,13 +3,11 @@
  * which `termination.ts` verifies, and its goal holds wherever a fair run may end.
  */
 import { chunks, groupedBy } from "../../../base/collections.ts";
-import { KINDS, type PropertyScope } from "../../../model/kinds.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { Action } from "../../../semantics/actions.ts";
-import { observedIn } from "../../evaluation/orbits.ts";
 import { PropertyChecker } from "../../evaluation/property-checker.ts";
-import { predicateOf, PropertyMonitor } from "../../evaluation/property-monitor.ts";
+import { PropertyMonitor } from "../../evaluation/property-monitor.ts";
 import { MAX_PREDICATES } from "../../evaluation/view.ts";
 import { LimitBlockedActions } from "../../liveness/limit-blocked.ts";
 import { charge } from "../../memos/work-meter.ts";
@@ -19,15 +17,8 @@ import { FAULT, GATED, UNFAIR } from "../../store/entries.ts";
 import type { Store } from "../../store/store.ts";
 import type { LocalSteps, OwnMove, Position } from "./local-steps.ts";
 import { ObservedProducts } from "./products.ts";
+import { PropertyGroup } from "./property-group.ts";
 import { endless } from "./termination.ts";
-
-/** Properties with one observation. Bit i of a mask stands for the i-th, while it has no verdict. */
-interface Group {
-  readonly products: ObservedProducts;
-  readonly properties: readonly CheckedProperty[];
-  readonly open: Record<PropertyScope, number>;
-  readonly witnesses: number;
-}
 
 export class ProductMonitor extends PropertyMonitor {
   /** For each settled property, the local steps to the state that settles it, or to its step. */
@@ -38,10 +29,12 @@ export class ProductMonitor extends PropertyMonitor {
   readonly liveness: CheckedProperty | undefined;
   readonly #tables: Tables;
   readonly #local: LocalSteps;
-  readonly #groups: readonly Group[];
+  readonly #groups: readonly PropertyGroup[];
   /** The flags of the actions that a run may end without; null if no property is about its end. */
   readonly #optional: number | null;
   readonly #blocked: LimitBlockedActions;
+  /** Null after a verdict, since it may leave less to distinguish. */
+  #products: Record<"states" | "steps", ObservedProducts | null> | null = null;
   #row = 0;
   #roots: readonly Position[] = [];
 
@@ -57,7 +50,7 @@ export class ProductMonitor extends PropertyMonitor {
     this.#groups = [ofStates, ofSteps]
       .flatMap((some) => [...groupedBy(some, ({ definition }) => definition.observation).values()])
       .flatMap((sharing) => chunks(sharing, MAX_PREDICATES))
-      .map((some) => groupOf(tables, local, some));
+      .map((some) => new PropertyGroup(tables, some));
     const hasEnds = scopes.has("final") || scopes.has("deadlock");
     this.#optional = scopes.has("run") ? FAULT | UNFAIR : hasEnds ? FAULT : null;
     this.#blocked = new LimitBlockedActions(tables, true);
@@ -76,30 +69,34 @@ export class ProductMonitor extends PropertyMonitor {
       }
   }
 
-  override found(store: Store, first: number): void {
-    for (let row = first; row < store.size; row++) this.check(store.columns(row), row);
-  }
-
   /** @throws NotReducible if a liveness property may be violated. */
-  check(columns: readonly number[], row: number): void {
+  check(roots: readonly Position[], row: number): void {
     const local = this.#local;
-    local.begin(row);
-    const roots = this.#tables.cells.map((_, node) => local.positionIn(columns, node));
-    [this.#row, this.#roots] = [row, roots];
-    for (const group of this.#groups) {
-      const { products, open, witnesses } = group;
-      if ((open.state | open.run) !== 0)
-        products.eachState(roots, (holding, members) =>
-          this.#settle(group, ~(holding ^ witnesses) & open.state, members, null),
-        );
-      if (open.step !== 0)
-        products.eachStep(roots, (holding, members, move) =>
-          this.#settle(group, ~holding & open.step, members, move),
-        );
-    }
+    this.#row = row;
+    this.#roots = roots;
+    const { states, steps } = (this.#products ??= {
+      states: this.#productsOf(({ state, run }) => state | run),
+      steps: this.#productsOf(({ step }) => step),
+    });
+    states?.eachState(roots);
+    steps?.eachStep(roots);
     if (this.#optional !== null) this.#findEnds([], roots[0]!.environment);
     if (this.liveness !== undefined && !roots.every((root) => local.endsLocally(root)))
       throw endless(this.liveness);
+  }
+
+  /** Enumerates what the groups see that have an open property of some scopes; null if none has. */
+  #productsOf(openIn: (open: PropertyGroup["open"]) => number): ObservedProducts | null {
+    const groups = this.#groups.filter(({ open }) => openIn(open) !== 0);
+    const projections = groups.flatMap(({ observed }) => observed.projections);
+    if (groups.length === 0) return null;
+    return new ObservedProducts(this.#local, this.#roots.length, projections, (members, move) => {
+      for (const group of groups) {
+        const { state, step } = group.open;
+        const differing = ~(group.holding(members, move) ^ group.witnesses);
+        this.#settle(group, differing & (state | step), members, move);
+      }
+    });
   }
 
   /** Extends a choice of positions in all ways in which the other nodes may come to rest. */
@@ -137,13 +134,13 @@ export class ProductMonitor extends PropertyMonitor {
     for (const group of this.#groups) {
       const { final, deadlock, run } = group.open;
       if ((run | (isQuiescent ? final | deadlock : 0)) === 0) continue;
-      const failing = ~group.products.holding(members);
-      for (const property of among(group, run)) {
+      const failing = ~group.holding(members, null);
+      for (const property of group.among(run)) {
         // A limit that ends a run leaves open whether the goal would last.
         const isCut =
           property.definition.kind === "eventuallyAlways" &&
           this.#blocked.actions(columns).length > 0;
-        if (isCut || among(group, failing).includes(property))
+        if (isCut || group.among(failing).includes(property))
           throw new NotReducible("reduce", `a run may end without the goal of ${property.name}`);
       }
       if (!isQuiescent) continue;
@@ -152,8 +149,14 @@ export class ProductMonitor extends PropertyMonitor {
     }
   }
 
-  #settle(group: Group, bits: number, members: readonly Position[], move: OwnMove | null): void {
+  #settle(
+    group: PropertyGroup,
+    bits: number,
+    members: readonly Position[],
+    move: OwnMove | null,
+  ): void {
     if (bits === 0) return;
+    this.#products = null;
     const others = members.filter(({ node }) => node !== move?.from.node);
     let { environment } = this.#roots[0]!;
     const actions = (move === null ? others : [...others, move.from]).flatMap((member) => {
@@ -162,7 +165,7 @@ export class ProductMonitor extends PropertyMonitor {
       return this.#local.stepsTo(root, member);
     });
     // `after` only marks the violation of a step, which `ReducedSearch` finds again.
-    for (const property of among(group, bits)) {
+    for (const property of group.among(bits)) {
       group.open[propertyScope(property)] &= ~bits;
       if (this.untriggered.delete(property)) continue;
       this.settled.set(property, { row: this.#row, after: move === null ? null : [] });
@@ -170,27 +173,6 @@ export class ProductMonitor extends PropertyMonitor {
     }
   }
 }
-
-const among = ({ properties }: Group, bits: number): readonly CheckedProperty[] =>
-  properties.filter((_, at) => (bits & (1 << at)) !== 0);
-
-const groupOf = (
-  tables: Tables,
-  local: LocalSteps,
-  properties: readonly CheckedProperty[],
-): Group => {
-  const predicates = properties.map(predicateOf);
-  const observed = observedIn(tables, properties[0]!.definition.observation, predicates);
-  const open = { state: 0, final: 0, deadlock: 0, step: 0, run: 0 };
-  let witnesses = 0;
-  for (const [at, { definition }] of properties.entries()) {
-    const { scope, isWitness } = KINDS[definition.kind];
-    open[scope] |= 1 << at;
-    if (isWitness) witnesses |= 1 << at;
-  }
-  const products = new ObservedProducts(local, observed, tables.cells.length);
-  return { products, properties, open, witnesses };
-};
 
 /** The premise of `leadsTo` counts only where its goal is false: otherwise it holds trivially. */
 const premiseOf = (property: CheckedProperty): readonly CheckedProperty[] => {

@@ -1,155 +1,131 @@
 /**
- * Enumerates the product of a stored state, as far as one observation can distinguish its members.
- * Nodes take their local steps one after the other, each with the budgets that are left.
+ * Enumerates the products of stored states, as far as some observations can distinguish their
+ * members. Nodes take their local steps one after the other, each with the budgets that are left.
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
-import type { ProjectedObservation, Projection } from "../../evaluation/projections.ts";
+import { Projection } from "../../evaluation/projections.ts";
 import { charge } from "../../memos/work-meter.ts";
 import type { LocalSteps, OwnMove, Position } from "./local-steps.ts";
 
-/** What an observation distinguishes in the closure of a position. */
-interface Distinct {
-  readonly members: readonly Position[];
-  /** Moves that change what it sees. */
-  changes: readonly OwnMove[] | null;
-}
-
 /** @param members for each node, the position that its local steps have reached. */
-type Visitor = (holding: number, members: readonly Position[], move: OwnMove | null) => void;
+type Visitor = (members: readonly Position[], move: OwnMove | null) => void;
 
 export class ObservedProducts {
   readonly #local: LocalSteps;
-  readonly #observed: ProjectedObservation;
-  readonly #number: number;
-  /** By column: the index of its projection; -1 if it is not observed. */
-  readonly #places: readonly number[];
-  /** Tuples of observed values, in one state or in two, and the predicates that hold for each. */
-  readonly #tuples = new ListInterner();
-  readonly #results: number[] = [];
+  readonly #visit: Visitor;
+  /** By column, all that the observations see of it as one id: its look. */
+  readonly #looks: readonly Projection[];
+  /** The looks of all columns; then those of the acting node and the history after a step. */
   readonly #tuple: Int32Array;
+  readonly #visited = new ListInterner();
   readonly #members: Position[] = [];
   #roots: readonly Position[] = [];
-  #visit: Visitor = () => {};
 
-  constructor(local: LocalSteps, observed: ProjectedObservation, nodes: number) {
-    const { projections } = observed;
+  /** @param visit is called once for all states, or steps, that look the same. */
+  constructor(
+    local: LocalSteps,
+    nodes: number,
+    projections: readonly Projection[],
+    visit: Visitor,
+  ) {
+    const looks = new ListInterner();
     this.#local = local;
-    this.#observed = observed;
-    this.#number = local.readers++;
-    this.#places = Array.from({ length: nodes + 2 }, (_, column) =>
-      projections.findIndex((one) => one.column === column),
-    );
-    this.#tuple = new Int32Array(2 * projections.length);
+    this.#visit = visit;
+    this.#looks = Array.from({ length: nodes + 2 }, (_, column) => {
+      const own = projections.filter((one) => one.column === column);
+      return new Projection(column, (__, id) => looks.intern(own.map((one) => one.idOf(id))));
+    });
+    this.#tuple = new Int32Array(nodes + 4);
   }
 
-  /** Returns the bit mask of the predicates that hold in one member. */
-  holding(members: readonly Position[]): number {
-    for (const member of members) this.#note(member.node, member.cell, 0);
-    this.#note(members.length + 1, members[0]!.history, 0);
-    return this.#evaluate(1);
-  }
-
-  eachState(roots: readonly Position[], visit: Visitor): void {
-    this.#begin(roots, visit);
+  eachState(roots: readonly Position[]): void {
+    this.#begin(roots);
     this.#combine(0, roots[0]!.environment, -1);
   }
 
-  /** Visits the transitions from members that change what is observed. */
-  eachStep(roots: readonly Position[], visit: Visitor): void {
-    this.#begin(roots, visit);
+  /** Visits the transitions from members that change a look. */
+  eachStep(roots: readonly Position[]): void {
+    this.#begin(roots);
     for (const root of roots)
       if (this.#changesOf(root).length > 0) this.#combine(0, root.environment, root.node);
   }
 
-  #begin(roots: readonly Position[], visit: Visitor): void {
+  #begin(roots: readonly Position[]): void {
     this.#roots = roots;
-    this.#visit = visit;
-    this.#note(roots.length + 1, roots[0]!.history, 0);
+    this.#tuple[roots.length] = this.#lookOfHistory(roots[0]!);
   }
 
-  /** Chooses a position for each node from `node` on, but for the one that acts, if any. */
+  /** Chooses a position for each node from `node` on. One that acts is last, whatever its number. */
   #combine(node: number, environment: number, acting: number): void {
-    if (node === this.#roots.length) {
-      if (acting < 0) this.#visit(this.#evaluate(1), this.#members, null);
-      else this.#act(this.#local.within(this.#roots[acting]!, environment));
-    } else if (node === acting || this.#places[node]! < 0) {
-      this.#members[node] = this.#local.within(this.#roots[node]!, environment);
-      this.#combine(node + 1, environment, acting);
-    } else
-      for (const member of this.#distinctOf(this.#local.within(this.#roots[node]!, environment))
-        .members) {
-        this.#members[node] = member;
-        this.#note(node, member.cell, 0);
-        this.#combine(node + 1, member.environment, acting);
-      }
+    const { length } = this.#roots;
+    if (node === acting) return this.#combine(node + 1, environment, acting);
+    if (node === length && acting < 0) return this.#visitIfNew(length + 1, null);
+    const root = this.#local.within(this.#roots[node < length ? node : acting]!, environment);
+    if (node === length) return this.#act(root);
+    for (const member of this.#distinctOf(root)) {
+      this.#members[node] = member;
+      this.#tuple[node] = this.#lookOf(member);
+      this.#combine(node + 1, member.environment, acting);
+    }
   }
 
   #act(root: Position): void {
-    const { length } = this.#observed.projections;
-    this.#tuple.copyWithin(length, 0, length);
+    const [tuple, { length }] = [this.#tuple, this.#roots];
     for (const move of this.#changesOf(root)) {
-      this.#note(root.node, move.from.cell, 0);
-      this.#note(root.node, move.to.cell, length);
-      this.#note(this.#roots.length + 1, move.to.history, length);
-      this.#visit(this.#evaluate(2), this.#members, move);
+      this.#members[root.node] = move.from;
+      tuple[root.node] = this.#lookOf(move.from);
+      tuple[length + 1] = root.node;
+      tuple[length + 2] = this.#lookOf(move.to);
+      tuple[length + 3] = this.#lookOfHistory(move.to);
+      this.#visitIfNew(length + 4, move);
     }
   }
 
-  #note(column: number, id: number, offset: number): void {
-    const place = this.#places[column]!;
-    if (place >= 0) this.#tuple[offset + place] = this.#observed.projections[place]!.idOf(id);
-  }
-
-  #evaluate(states: 1 | 2): number {
-    const { length } = this.#observed.projections;
-    const tuple = this.#tuples.internPrefix(this.#tuple, states * length);
+  #visitIfNew(length: number, move: OwnMove | null): void {
+    const { size } = this.#visited;
+    if (this.#visited.internPrefix(this.#tuple, length) === size) this.#visit(this.#members, move);
     charge(1);
-    const known = this.#results[tuple];
-    if (known !== undefined) return known;
-    const ids = Array.from(this.#tuple);
-    const seen = states === 1 ? [ids.slice(0, length)] : [ids.slice(0, length), ids.slice(length)];
-    return (this.#results[tuple] = this.#observed.holding(...seen));
   }
 
-  #idOf(column: number, id: number): number {
-    const projection: Projection | undefined = this.#observed.projections[this.#places[column]!];
-    return projection?.idOf(id) ?? 0;
+  #lookOf({ node, cell }: Position): number {
+    return this.#looks[node]!.idOf(cell);
+  }
+
+  #lookOfHistory({ history }: Position): number {
+    return this.#looks[this.#looks.length - 1]!.idOf(history);
   }
 
   /** Of the members that look the same, one that spends no budget stands for all. */
-  #distinctOf(root: Position): Distinct {
-    const known = (root.seen ??= [])[this.#number];
-    if (known !== undefined) return known as Distinct;
+  #distinctOf(root: Position): readonly Position[] {
+    const closure = this.#local.closureOf(root);
+    if (closure.length === 1) return closure;
+    if (root.lookedBy === this) return root.looks!;
     const members: Position[] = [];
-    const ids: number[] = [];
-    for (const member of this.#local.closureOf(root)) {
-      const id = this.#idOf(root.node, member.cell);
-      const isCovered = members.some(
-        ({ environment }, at) =>
-          ids[at] === id &&
-          (environment === root.environment || environment === member.environment),
-      );
-      if (isCovered) continue;
-      members.push(member);
-      ids.push(id);
+    for (const member of closure) {
+      const look = this.#lookOf(member);
+      const covers = (other: Position): boolean =>
+        (other.environment === root.environment || other.environment === member.environment) &&
+        this.#lookOf(other) === look;
+      if (!members.some(covers)) members.push(member);
     }
-    return (root.seen[this.#number] = { members, changes: null });
+    root.lookedBy = this;
+    return (root.looks = members.length === closure.length ? closure : members.slice());
   }
 
   /** The acting node spends last, so it is enough to know each change once. */
   #changesOf(root: Position): readonly OwnMove[] {
-    const distinct = this.#distinctOf(root);
-    if (distinct.changes !== null) return distinct.changes;
-    const past = this.#roots.length + 1;
-    const changes = new Map<string, OwnMove>();
+    if (root.changedBy === this) return root.changes!;
+    const changes: OwnMove[] = [];
+    const isAlike = (one: Position, other: Position): boolean =>
+      this.#lookOf(one) === this.#lookOf(other) &&
+      this.#lookOfHistory(one) === this.#lookOfHistory(other);
     for (const member of this.#local.closureOf(root))
       for (const move of this.#local.movesOf(member)) {
-        const before = this.#idOf(root.node, member.cell);
-        const after = this.#idOf(root.node, move.to.cell);
-        const history = this.#idOf(past, move.to.history);
-        if (before !== after || history !== this.#idOf(past, root.history))
-          changes.set(`${before} ${after} ${history}`, move);
+        if (isAlike(member, move.to)) continue;
+        if (!changes.some(({ from, to }) => isAlike(from, member) && isAlike(to, move.to)))
+          changes.push(move);
       }
-    return (distinct.changes = [...changes.values()]);
+    root.changedBy = this;
+    return (root.changes = changes.slice());
   }
 }

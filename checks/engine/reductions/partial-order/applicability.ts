@@ -19,8 +19,14 @@ import {
   propertyScope,
   type CheckedProperty,
 } from "../../../model/properties/checked-property.ts";
+import { NotReducible } from "../../../model/reductions.ts";
 import type { Fallback } from "../../../results/report.ts";
-import { URGENT, type Urgent } from "../../../results/constants.ts";
+import {
+  PARTIAL_ORDER,
+  type PartialOrder,
+  URGENT,
+  type Urgent,
+} from "../../../results/constants.ts";
 
 export interface Applicability {
   /** For each reduction, the message types that it may handle. */
@@ -47,8 +53,9 @@ export const whyNotReducible = (
   if (instance.connections.length > 0)
     return "a connection that breaks loses the messages in flight";
   if (scenario.caps !== undefined) return "caps count the messages in flight";
-  const { messages, defers, fallbacks } = applicabilityOf(instance, properties, mayDefer);
-  if (defers || URGENT.some((reduction) => messages[reduction].size > 0)) return null;
+  const applicability = applicabilityOf(instance, properties, mayDefer);
+  if (reductionsIn(applicability).length > 0) return null;
+  const { fallbacks } = applicability;
   const reasons = [...fallbacks.map(({ reason }) => reason), whyNotUrgent(instance, properties)];
   return [...new Set(reasons.filter((reason) => reason !== null))].join("; ");
 };
@@ -126,17 +133,27 @@ export const applicabilityOf = (
   return { messages, defers, fallbacks };
 };
 
-/** Gives up some of the reductions that are on. */
-export const withoutUrgent = (
-  { messages, defers, fallbacks }: Applicability,
-  reductions: readonly Urgent[],
+export const reductionsIn = ({ messages, defers }: Applicability): readonly PartialOrder[] =>
+  PARTIAL_ORDER.filter((one) => (one === "deferredSteps" ? defers : messages[one].size > 0));
+
+/** Switches some reductions off. @throws NotReducible if none is left. */
+export const givingUp = (
+  applicability: Applicability,
+  reductions: readonly PartialOrder[],
   reason: string,
 ): Applicability => {
-  const used = reductions.filter((reduction) => messages[reduction].size > 0);
+  const { messages, defers, fallbacks } = applicability;
+  const used = reductionsIn(applicability);
+  const dropped = used.filter((one) => reductions.includes(one));
+  if (dropped.length === used.length) throw new NotReducible("reduce", reason);
+  const emptied = URGENT.filter((one) => dropped.includes(one)).map((one) => [one, new Set()]);
   return {
-    messages: { ...messages, ...Object.fromEntries(used.map((one) => [one, new Set()])) },
-    defers,
-    fallbacks: [...fallbacks, ...used.map((reduction) => ({ reduction, property: null, reason }))],
+    messages: { ...messages, ...Object.fromEntries(emptied) },
+    defers: defers && !dropped.includes("deferredSteps"),
+    fallbacks: [
+      ...fallbacks,
+      ...dropped.map((reduction) => ({ reduction, property: null, reason })),
+    ],
   };
 };
 

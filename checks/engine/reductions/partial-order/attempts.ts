@@ -10,10 +10,10 @@ import { NotReducible } from "../../../model/reductions.ts";
 import type { SearchLimits } from "../../search/limits.ts";
 import type { SearchRunOptions } from "../../search/search.ts";
 import type { Tables } from "../../states/tables.ts";
-import { applicabilityOf, withoutUrgent } from "./applicability.ts";
+import { type Applicability, applicabilityOf, givingUp } from "./applicability.ts";
 import { RefutedClaim } from "./claims.ts";
 import { assertInboxUnread, type Inferred, inferredFor, verifyClaims } from "./inferred.ts";
-import { isInferenceTooCostly, isInVain } from "./payoff.ts";
+import { reconsidered } from "./payoff.ts";
 import { ReducedSearch } from "./reduced-search.ts";
 import { Divergent } from "./urgent-steps.ts";
 
@@ -34,9 +34,6 @@ export class SteppedAside extends NotReducible {
     this.tables = tables;
   }
 }
-
-/** Thrown to start again without the reductions that need an inference. */
-class TooCostly extends Error {}
 
 /**
  * Searches with the reductions that `applicabilityOf` allows.
@@ -75,50 +72,39 @@ const attempts = async (
   // Each attempt but the last withdraws a claim for good, and `Claims` bounds their total cost.
   for (let inferred = first, abandoned = 0; ;) {
     const search = new ReducedSearch(inferred, properties, limits, host, host.now() - since);
-    const isTooCostly = (): boolean =>
-      mayChoose && isInferenceTooCostly(inferred, search, abandoned);
+    let fewer: Applicability | null = null;
     if (mayChoose)
       search.atDoubling = async () => {
-        if (isInVain(inferred, search))
-          throw new NotReducible("reduce", "it saves too few states to pay");
-        if (isTooCostly()) throw new TooCostly();
         // Together, these looks cost a seventh of the last one.
         if (Math.log2(search.found.expanded) % 3 === 0) await search.verifyLiveness(watching);
-        return false;
+        return (fewer = reconsidered(inferred, search, abandoned)) !== null;
       };
     try {
       await run(search);
-      const { stopped, monitor, states } = search;
-      if (stopped === null || monitor.hasSeenEnough) verifyClaims(inferred, states);
-      assertInboxUnread(inferred);
-      await search.verifyLiveness(watching);
-      return search;
+      if (fewer === null) return await verified(inferred, search, watching);
     } catch (error) {
-      if (![RefutedClaim, Divergent, TooCostly].some((kind) => error instanceof kind)) throw error;
-      abandoned += search.generated;
-      const left =
-        error instanceof Divergent
-          ? convergent(inferred)
-          : isTooCostly()
-            ? uninferred(inferred)
-            : null;
-      if (left !== null) inferred = inferredFor(inferred.tables, properties, left);
+      if (error instanceof Divergent) fewer = convergent(inferred.applicability);
+      else if (!(error instanceof RefutedClaim)) throw error;
+      else if (mayChoose) fewer = reconsidered(inferred, search, abandoned + search.generated);
     }
+    abandoned += search.generated;
+    if (fewer !== null) inferred = inferredFor(inferred.tables, properties, fewer);
   }
 };
 
+/** @throws RefutedClaim or NotReducible unless a search that has ended is sound. */
+const verified = async (inferred: Inferred, search: ReducedSearch, watching: SearchRunOptions) => {
+  const { stopped, monitor, states } = search;
+  if (stopped === null || monitor.hasSeenEnough) verifyClaims(inferred, states);
+  assertInboxUnread(inferred);
+  await search.verifyLiveness(watching);
+  return search;
+};
+
 /** Gives up commuting deliveries, the usual cause of divergence. @throws NotReducible if it was not. */
-const convergent = ({ applicability }: Inferred) => {
+const convergent = (applicability: Applicability): Applicability => {
   const reason = "messages keep causing each other";
   if (applicability.messages.commutingDeliveries.size === 0)
     throw new NotReducible("reduce", reason);
-  return withoutUrgent(applicability, ["commutingDeliveries"], reason);
-};
-
-/** @throws NotReducible if no other reduction is left. */
-const uninferred = ({ applicability }: Inferred) => {
-  const reason = "the inference costs more than it saves";
-  if (!applicability.defers && applicability.messages.eagerSends.size === 0)
-    throw new NotReducible("reduce", reason);
-  return withoutUrgent(applicability, ["deadMessages", "commutingDeliveries"], reason);
+  return givingUp(applicability, ["commutingDeliveries"], reason);
 };

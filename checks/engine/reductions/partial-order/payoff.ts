@@ -2,33 +2,63 @@
  * Decides whether reductions pay. It counts work instead of time, so that a search has the same
  * states on every machine. The thresholds separate the cases in the catalogue and the benchmark.
  */
+import { NotReducible } from "../../../model/reductions.ts";
+import type { DeferredSteps } from "../deferral/deferred-steps.ts";
+import { type Applicability, givingUp } from "./applicability.ts";
 import type { Inferred } from "./inferred.ts";
 import type { ReducedSearch } from "./reduced-search.ts";
 
 /**
- * The number of expanded states at which a search decides for good. Most time until then goes into
- * memos, which the full search takes over.
+ * A search is on trial whenever its expanded states have doubled, between these numbers. Most time
+ * until then goes into memos, which the next search takes over.
  */
-const TRIAL = 2 ** 14;
-/** Deferring pays if a state stands for so many on average; urgent steps, if they change this share. */
-const MIN_PRODUCT = 2;
+const TRIALS = { first: 2 ** 11, last: 2 ** 14 };
+/** Deferring pays if a state stands for so many on average. Before the last trial, growth will do. */
+const MIN_PRODUCT = 2.5;
+const MIN_GROWTH = 1.05;
+/** Urgent steps pay if they change this share of the successors. */
 const MIN_URGENT = 1 / 16;
 
 /** Inference is worth any cost if urgent steps change this share of the successors. */
 const DECISIVE = 1 / 3;
 /** Otherwise it may cost this many transitions, and this share of the search. */
-const MAX_INFERENCE = { transitions: 2 ** 14, share: 1 / 8 };
+const MAX_INFERENCE = { transitions: 2 ** 12, share: 1 / 8 };
 /** The cost of a rule call, in transitions. */
 const RULE_CALL = 8;
 
-/** Whether a search has finished its trial, and saves less than its slower steps and threads cost. */
-export const isInVain = ({ effect }: Inferred, { found, deferred }: ReducedSearch): boolean =>
-  found.expanded === TRIAL &&
-  effect.changed <= MIN_URGENT * effect.successors &&
-  (deferred?.meanProduct ?? 1) < MIN_PRODUCT;
+const TOO_FEW = "it saves too few states to pay";
 
-/** @param abandoned the transitions of the attempts that were refuted. */
-export const isInferenceTooCostly = (
+/**
+ * Returns the reductions to start again with; null if all pay.
+ * @param abandoned the transitions of the attempts that were given up.
+ * @throws NotReducible if none pays.
+ */
+export const reconsidered = (
+  inferred: Inferred,
+  search: ReducedSearch,
+  abandoned: number,
+): Applicability | null => {
+  const { applicability, effect } = inferred;
+  const { found, deferred } = search;
+  if (isInferenceTooCostly(inferred, search, abandoned)) {
+    const reason = "the inference costs more than it saves";
+    return givingUp(applicability, ["deadMessages", "commutingDeliveries"], reason);
+  }
+  const isUrgentWeak = effect.changed <= MIN_URGENT * effect.successors;
+  const isWeak =
+    deferred === null ? found.expanded === TRIALS.last && isUrgentWeak : isDeferralWeak(deferred);
+  if (isWeak && isUrgentWeak) throw new NotReducible("reduce", TOO_FEW);
+  return isWeak ? givingUp(applicability, ["deferredSteps"], TOO_FEW) : null;
+};
+
+const isDeferralWeak = ({ meanProducts }: DeferredSteps): boolean => {
+  const states = 2 ** (meanProducts.length - 1);
+  const [before = 0, now = 0] = meanProducts.slice(-2);
+  if (states < TRIALS.first || states > TRIALS.last || now >= MIN_PRODUCT) return false;
+  return states === TRIALS.last || now < MIN_GROWTH * before;
+};
+
+const isInferenceTooCostly = (
   { tables, probe, dead, confluent, effect }: Inferred,
   { generated }: ReducedSearch,
   abandoned: number,

@@ -34,12 +34,13 @@ export class ReducedSearch extends CheckingSearch {
     const { instance, steps } = inferred.tables;
     const hasUrgent = URGENT.some((reduction) => applicability.messages[reduction].size > 0);
     const urgent = hasUrgent ? new UrgentSteps(inferred) : null;
-    const deferred = applicability.defers ? new DeferredSteps(inferred.tables, recorded) : null;
+    const deferred = applicability.defers
+      ? new DeferredSteps(inferred.tables, properties, recorded)
+      : null;
     const tables = { ...inferred.tables, urgent, deferred };
-    const monitor = deferred ? new ProductMonitor(tables, properties, deferred.local) : undefined;
     for (const each of [dead, confluent, steps.coverage]) each.clear();
     const rest = { ...limits, timeout: limits.timeout - earlier };
-    super(instance, properties, rest, host, [verifierOf(inferred)], tables, monitor);
+    super(instance, properties, rest, host, [verifierOf(inferred)], tables, deferred?.monitor);
     this.applicability = applicability;
     this.#urgent = urgent;
     this.deferred = deferred;
@@ -51,7 +52,8 @@ export class ReducedSearch extends CheckingSearch {
   }
 
   override get fullTransitions(): number {
-    return this.found.starts.length + (this.deferred?.work.transitions ?? this.generated);
+    const { deferred, found, generated } = this;
+    return deferred === null ? generated : found.starts.length + deferred.work.transitions;
   }
 
   /**
@@ -59,9 +61,9 @@ export class ReducedSearch extends CheckingSearch {
    * @throws NotReducible if only the full search can decide them.
    */
   async verifyLiveness(watching: SearchRunOptions): Promise<void> {
-    const { monitor } = this;
-    if (!(monitor instanceof ProductMonitor) || monitor.liveness === undefined) return;
-    const [local, liveness] = [this.deferred!.local, monitor.liveness];
+    const liveness = this.deferred?.monitor.liveness;
+    if (liveness === undefined) return;
+    const { local, monitor } = this.deferred!;
     const [idle] = this.isComplete ? monitor.untriggered : [];
     if (idle !== undefined) throw new NotReducible("reduce", `${idle.name} is never pending`);
     await this.finish(watching, (isOver) => verifyTermination(this, local, liveness, isOver));
@@ -77,7 +79,7 @@ export class ReducedSearch extends CheckingSearch {
     const path = this.#pathOf(row, (here) => {
       if (this.deferred === null) return [];
       const monitor = new ProductMonitor(this.tables, [property], this.deferred.local);
-      monitor.check(here, Infinity);
+      monitor.check(this.deferred.local.rootsOf(here, Infinity), Infinity);
       return monitor.endings.get(property)!;
     });
     return withLastSteps(this.tables, path, this.found.starts[path.initial]!, property);

@@ -181,10 +181,12 @@ export class UrgentSteps {
   }
 
   #derive(index: number, cell: number): readonly UrgentStep[] {
-    const { instance, envelopes, cells } = this.#sources.tables;
+    const { tables, dead, confluent } = this.#sources;
+    const { instance, envelopes, cells } = tables;
     const [node, table] = [instance.nodes[index]!, cells[index]!];
     if (!table.isUp(cell)) return NO_STEPS;
     const inbox = Array.from(table.messagesOf(cell));
+    const mayDeliver = !dead.isOff || !confluent.isOff;
     const [eager, deliveries]: [UrgentStep[], UrgentStep[]] = [[], []];
     const addEager = (event: number): void => {
       const urgent = this.#eagerSend(node, cell, event);
@@ -195,7 +197,7 @@ export class UrgentSteps {
     for (const at of deliverable(inbox, envelopes))
       if (envelopes.kind(inbox[at]!) === "set") addEager(messageEvent(inbox[at]!));
       // In a lossy queue, delivering a message loses those ahead of it.
-      else if (earlierInQueue(inbox, at, envelopes).length === 0)
+      else if (mayDeliver && earlierInQueue(inbox, at, envelopes).length === 0)
         deliveries.push(...this.#urgentDelivery(node, cell, inbox[at]!, at));
     return eager.length + deliveries.length === 0 ? NO_STEPS : [...eager, ...deliveries];
   }
