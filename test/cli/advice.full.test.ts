@@ -124,8 +124,8 @@ describe("a check that runs out of budget", () => {
 
   it.each([
     ["it is used already", "raft --reduce"],
-    ["it does not preserve a property", "two-phase-commit"],
-    ["it skips nothing", "paxos"],
+    ["it does not apply", "raft-leases"],
+    ["it skips nothing", "fast-leader-election"],
   ])("does not offer --reduce if %s", async (_, words) => {
     expect((await adviceOf(...words.split(" "), "--max-states=200")).join()).not.toContain(
       "--reduce",

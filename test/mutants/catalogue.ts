@@ -14,6 +14,7 @@ import { ROUNDS } from "./of-rounds.ts";
 import { TABLES } from "./of-tables.ts";
 import { TIME } from "./of-time.ts";
 import { TRAITORS } from "./of-traitors.ts";
+import { DEFERRAL } from "./of-deferral.ts";
 import { PARTIAL_ORDER } from "./of-partial-order.ts";
 import { SOUNDNESS } from "./of-soundness.ts";
 
@@ -31,6 +32,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LIVENESS,
   ...SOUNDNESS,
   ...PARTIAL_ORDER,
+  ...DEFERRAL,
   ...REFINEMENT,
   ...PROOFS,
   ...REPORTS,

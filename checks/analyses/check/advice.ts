@@ -46,7 +46,8 @@ export const adviceFor = async (
     const { method } = fastestMethod(model, selectionOf(options));
     return { ...NO_ADVICE, canAbstract: method === "abstraction" && options.method === undefined };
   }
-  const trial = (change: Partial<Scenario>) => trialOf(instance, change, options, report);
+  const trial = (change: Partial<Scenario>, more: CheckOptions = {}) =>
+    trialOf(instance, change, { ...options, ...more }, report);
   const { scenario } = instance;
   const classes = symmetryClasses(instance).filter(({ length }) => length > 1);
   const isSymmetric =
@@ -56,7 +57,7 @@ export const adviceFor = async (
   return {
     canReduce:
       (options.reduce ?? scenario.reduce) === undefined &&
-      hasOtherLevels(await trial({ reduce: true }), coverage.levels),
+      hasOtherLevels(await trial({}, { reduce: true }), coverage.levels),
     interchangeable: isSymmetric
       ? classes.map((nodes) => ({ role: nodes[0]!.role, nodes: nodes.length }))
       : [],

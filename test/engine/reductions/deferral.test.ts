@@ -1,6 +1,6 @@
 /** Deferred steps, on models that are each built to break one of their conditions. */
 import { describe, expect, it } from "vitest";
-import { check, replay } from "../../../checks/index.ts";
+import { check, checkAll, replay } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
 import zab from "../../../models/consensus/zab.ts";
@@ -65,8 +65,18 @@ describe("a liveness property that holds with deferred steps holds in the full s
     ["if local steps form a cycle", { A: raises, B: lowers }, { limits: {} }],
     [
       "if a cycle goes through a step that resends, like another that changes nothing",
-      { A: raises, B: { ...lowers, ...sends }, M: { guard: ["y", "=", 0], ...sends } },
-      { limits: {}, network: "set" },
+      {
+        A: { send: ["self", "N"] },
+        N: { ...raises, send: ["self", "O"] },
+        B: { ...lowers, ...sends },
+        O: { guard: ["y", "=", 0], ...sends },
+      },
+      { limits: { A: 1 }, network: "set" },
+    ],
+    [
+      "if a set can lose a message whenever it is sent again",
+      { A: counts, B: { guard: ["seen", "=", 1], ...sends }, M: raises },
+      { limits: { A: 1 }, network: "set", faults: { drop: Infinity } },
     ],
     [
       "if a message goes round forever",
@@ -113,9 +123,10 @@ describe("reduce", () => {
     "gives up an inference that costs more than it saves, and no other",
     async () => {
       expect(await check(zab, { scenario: "broken-link", reduce: true })).toMatchObject({
-        reduced: ["eagerSends", "deferredSteps"],
+        reduced: ["deferredSteps"],
         fallbacks: [
           { reduction: "deadMessages", reason: "the inference costs more than it saves" },
+          { reduction: "eagerSends", reason: "it saves too few states to pay" },
         ],
       });
       expect(await check(readIndex, { scenario: "three", reduce: true })).toMatchObject({
@@ -134,6 +145,11 @@ describe("reduce", () => {
 });
 
 describe("fastest", () => {
+  it("compares verdicts and lengths with a model's expected results, but no counts", async () => {
+    const { results } = await checkAll(twoPhaseCommit, { fastest: true });
+    expect(results.filter(({ ok, fastest }) => !ok || fastest === undefined)).toEqual([]);
+  });
+
   it("uses symmetry and deferred steps where the scenario asks for neither", async () => {
     const report = await check(twoPhaseCommit, { fastest: true });
     expect(report).toMatchObject({

@@ -65,9 +65,8 @@ export class DeferredSteps {
     let product = 1;
     let degree = 0;
     for (const root of roots) {
-      const { length } = this.local.closureOf(root);
-      product *= length;
-      degree += root.actions / length;
+      product *= root.size || this.local.closureOf(root).length;
+      degree += root.actions / root.size;
     }
     this.work.states++;
     this.work.members += product;

@@ -29,7 +29,8 @@ export class Position {
   /** The number of its actions, with those that change nothing. Set with `moves`. */
   enabled = 0;
   closure: readonly Position[] | null = null;
-  /** The sum of `enabled` in the closure. */
+  /** The length of the closure, and the sum of `enabled` in it; 0 until it is known. */
+  size = 0;
   actions = 0;
   shared: readonly OwnMove[] | null = null;
   /** The memos of `ObservedProducts`, and the one of them that has set each. */
@@ -139,6 +140,7 @@ export class LocalSteps {
     if (position.closure !== null) return position.closure;
     const closure = this.#reach(position, ++this.#traversals);
     for (const { enabled } of closure) position.actions += enabled;
+    position.size = closure.length;
     return (position.closure = closure.slice());
   }
 

@@ -62,11 +62,14 @@ export class ObservedProducts {
     if (node === length && acting < 0) return this.#visitIfNew(length + 1, null);
     const root = this.#local.within(this.#roots[node < length ? node : acting]!, environment);
     if (node === length) return this.#act(root);
-    for (const member of this.#distinctOf(root)) {
-      this.#members[node] = member;
-      this.#tuple[node] = this.#lookOf(member);
-      this.#combine(node + 1, member.environment, acting);
-    }
+    if (root.size === 1) return this.#choose(root, acting);
+    for (const member of this.#distinctOf(root)) this.#choose(member, acting);
+  }
+
+  #choose(member: Position, acting: number): void {
+    this.#members[member.node] = member;
+    this.#tuple[member.node] = this.#lookOf(member);
+    this.#combine(member.node + 1, member.environment, acting);
   }
 
   #act(root: Position): void {
@@ -97,9 +100,8 @@ export class ObservedProducts {
 
   /** Of the members that look the same, one that spends no budget stands for all. */
   #distinctOf(root: Position): readonly Position[] {
-    const closure = this.#local.closureOf(root);
-    if (closure.length === 1) return closure;
     if (root.lookedBy === this) return root.looks!;
+    const closure = this.#local.closureOf(root);
     const members: Position[] = [];
     for (const member of closure) {
       const look = this.#lookOf(member);

@@ -3,6 +3,7 @@
  * states on every machine. The thresholds separate the cases in the catalogue and the benchmark.
  */
 import { NotReducible } from "../../../model/reductions.ts";
+import { URGENT } from "../../../results/constants.ts";
 import type { DeferredSteps } from "../deferral/deferred-steps.ts";
 import { type Applicability, givingUp } from "./applicability.ts";
 import type { Inferred } from "./inferred.ts";
@@ -48,7 +49,9 @@ export const reconsidered = (
   const isWeak =
     deferred === null ? found.expanded === TRIALS.last && isUrgentWeak : isDeferralWeak(deferred);
   if (isWeak && isUrgentWeak) throw new NotReducible("reduce", TOO_FEW);
-  return isWeak ? givingUp(applicability, ["deferredSteps"], TOO_FEW) : null;
+  if (isWeak) return givingUp(applicability, ["deferredSteps"], TOO_FEW);
+  const isIdle = found.expanded === TRIALS.first && effect.successors > 0 && effect.changed === 0;
+  return isIdle ? givingUp(applicability, URGENT, TOO_FEW) : null;
 };
 
 const isDeferralWeak = ({ meanProducts }: DeferredSteps): boolean => {
