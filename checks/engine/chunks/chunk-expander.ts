@@ -11,6 +11,12 @@ import { ReadingSymmetry } from "./reading-symmetry.ts";
 import { Sieve } from "./sieve.ts";
 import type { Extent, MemoSnapshot } from "./snapshot.ts";
 
+/**
+ * What a thread does for the one that stores the successors. Representatives save that one as much as
+ * they cost; lookups in the visited set cost each new state a second cache miss.
+ */
+export type Relief = "none" | "representatives" | "lookups";
+
 /** Serves one search from one recall to the next: chunks come in ascending order, and none is lost. */
 export class ChunkExpander {
   readonly store: Store;
@@ -58,12 +64,8 @@ export class ChunkExpander {
     this.#arcs = arcs;
   }
 
-  /**
-   * @param counts the coverage counters of this thread.
-   * @param isAhead whether to canonicalise and look up the successors. That relieves the thread that
-   * stores them, but is wasted on that thread itself.
-   */
-  expand(chunk: Chunk, counts: Int32Array, isAhead: boolean): void {
+  /** @param counts the coverage counters of this thread. */
+  expand(chunk: Chunk, counts: Int32Array, relief: Relief): void {
     const { task, outcomes, begins } = chunk;
     const count = task[ChunkTask.end]! - task[ChunkTask.first]!;
     const room = chunk.items.length / (this.store.layout.words + 2) - BATCH;
@@ -73,7 +75,7 @@ export class ChunkExpander {
       done =
         task[ChunkTask.findsEdges] === 1
           ? this.#addEdges(chunk, done, filled)
-          : this.#addSuccessors(chunk, done, filled, counts, isAhead);
+          : this.#addSuccessors(chunk, done, filled, counts, relief);
       this.#walk.countInto(chunk);
     }
     for (let at = done; at < count; at++) outcomes[at]! |= RowOutcome.handedBack;
@@ -86,19 +88,19 @@ export class ChunkExpander {
     from: number,
     filled: number,
     counts: Int32Array,
-    isAhead: boolean,
+    relief: Relief,
   ): number {
     const [walk, sieve, { steps }] = [this.#walk, this.#sieve, this.#snapshot];
     const duplicates = steps.length > 0 ? Duplicates.marked : Duplicates.dropped;
     const done = walk.rows(chunk, from, duplicates, counts);
     sieve.markSteps(walk, steps);
-    const symmetry = isAhead ? this.#readingSymmetry() : null;
+    const symmetry = relief === "none" ? null : this.#readingSymmetry();
     if (symmetry !== null) {
       sieve.canonicalise(walk, symmetry);
       sieve.dropRecentRepresentatives(walk);
     }
-    if (isAhead) sieve.dropStored(walk, symmetry === null ? 0 : SuccessorMark.canonical);
-    if (isAhead || steps.length > 0) walk.compact();
+    if (relief === "lookups") sieve.dropStored(walk, symmetry === null ? 0 : SuccessorMark.canonical);
+    if (relief === "lookups" || symmetry !== null || steps.length > 0) walk.compact();
     const stride = this.store.layout.words + 2;
     chunk.items.set(walk.items.subarray(0, walk.pending * stride), filled * stride);
     chunk.marks.set(walk.marks.subarray(0, walk.pending), filled);

@@ -106,7 +106,7 @@ export class ChunkSupply {
     if (this.#expander === null) this.#expander = new ChunkExpander(snapshot!);
     else if (snapshot !== undefined) this.#expander.adopt(snapshot);
     this.#expander.admit(this.#snapshots.extent);
-    this.#expander.expand(chunk, counts, false);
+    this.#expander.expand(chunk, counts, "none");
     return chunk;
   }
 

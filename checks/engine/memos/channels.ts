@@ -84,14 +84,18 @@ export class Channels implements Splitter {
       for (let cell = 0; cell < size; cell++) this.#splitCell(node, cell);
   }
 
-  split(columns: ArrayLike<number>): number[] {
-    const fields = Array.from(columns);
-    for (let node = 0; node < this.#cells.length; node++) {
-      const pairs = this.#splitCell(node, columns[node]!);
-      while (fields.length < this.#count) fields.push(0);
-      for (let at = 0; at < pairs.length; at += 2) fields[pairs[at]!] = pairs[at + 1]!;
+  split(columns: ArrayLike<number>, fields: Int32Array): boolean {
+    const nodes = this.#cells.length;
+    for (let field = nodes; field < fields.length; field++) 
+      fields[field] = field < columns.length ? columns[field]! : 0;
+    for (let node = 0; node < nodes; node++) {
+      const pairs = this.#splits[node]![columns[node]!] ?? this.#splitCell(node, columns[node]!);
+      for (let at = 0; at < pairs.length; at += 2) {
+        if (pairs[at]! >= fields.length) return false;
+        fields[pairs[at]!] = pairs[at + 1]!;
+      }
     }
-    return fields;
+    return true;
   }
 
   join(fields: readonly number[]): number[] {
@@ -111,8 +115,6 @@ export class Channels implements Splitter {
   }
 
   #splitCell(node: number, cell: number): readonly number[] {
-    const known = this.#splits[node]![cell];
-    if (known !== undefined) return known;
     const table = this.#cells[node]!;
     const { sender } = this.#envelopes;
     const messages = table.messagesOf(cell).slice();

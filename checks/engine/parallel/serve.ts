@@ -55,7 +55,9 @@ export const serve = (
       if (!claim(offer, number, Status.claimed)) continue;
       catchUp();
       next = number + 1;
-      expander!.expand(offer.chunk, counts, true);
+      // Only a worker that is well ahead has time for lookups.
+      const isAhead = number - load(Word.first) >= 2 * threads;
+      expander!.expand(offer.chunk, counts, isAhead ? "lookups" : "representatives");
       Atomics.store(offer.status, 0, Status.done);
       Atomics.notify(offer.status, 0);
       return true;

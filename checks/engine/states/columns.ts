@@ -55,7 +55,7 @@ export class Columns {
     const full = sizes.map(
       (size, at) => splits !== isSplit(layout) || size > (layout.mask[at] ?? 0),
     );
-    return { ...layoutFor(sizes, full, layout.words), columns: layout.columns };
+    return layoutFor(sizes, full, layout.words, layout.columns);
   }
 
   /** Returns a layout with split cells, if a search of so many states gains by it; else null. */

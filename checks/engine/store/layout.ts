@@ -16,7 +16,8 @@ export const isSplit = ({ word, columns }: Layout): boolean => word.length > col
 
 /** Converts between a state vector and the fields of a layout with split cells. */
 export interface Splitter {
-  split(columns: ArrayLike<number>): number[];
+  /** Returns false if the state uses a channel for which `fields` has no room. */
+  split(columns: ArrayLike<number>, fields: Int32Array): boolean;
   join(fields: readonly number[]): number[];
 }
 
@@ -38,14 +39,15 @@ export const layoutFor = (
   counts: readonly number[],
   full: readonly boolean[],
   minWords = MIN_WORDS,
+  columns = counts.length,
 ): Layout => {
   const padded = counts.map(bitsWithHeadroom);
   const placed = place(padded, minWords);
-  if (placed !== null) return layoutOf(withSpareBits(padded, placed), placed, minWords);
+  if (placed !== null) return layoutOf(withSpareBits(padded, placed), placed, minWords, columns);
   const tight = counts.map((count, at) => (full[at] === true ? padded[at]! : bitsFor(count)));
   for (let words = minWords; ; words++) {
     const fitting = place(tight, words);
-    if (fitting !== null) return layoutOf(withSpareBits(tight, fitting), fitting, words);
+    if (fitting !== null) return layoutOf(withSpareBits(tight, fitting), fitting, words, columns);
   }
 };
 
@@ -85,7 +87,7 @@ const withSpareBits = (widths: readonly number[], placed: readonly number[]): re
   return wider;
 };
 
-const layoutOf = (widths: readonly number[], placed: readonly number[], words: number): Layout => {
+const layoutOf = (widths: readonly number[], placed: readonly number[], words: number, columns: number): Layout => {
   const used = Array.from({ length: words }, () => 0);
   const shift = widths.map((width, column) => {
     const at = used[placed[column]!]!;
@@ -95,7 +97,7 @@ const layoutOf = (widths: readonly number[], placed: readonly number[], words: n
   const mask = widths.map((width) => 2 ** width - 1);
   return {
     words,
-    columns: widths.length,
+    columns,
     word: Int32Array.from(placed),
     shift: Int32Array.from(shift),
     mask: Int32Array.from(mask),
@@ -125,6 +127,9 @@ export const unpackInto = (
     columns[column] = (rows[base + word[column]!]! >>> shift[column]!) & mask[column]!;
 };
 
+/** States are repacked field by field, so many at a time. */
+const BLOCK = 256;
+
 /**
  * Converts packed states to a layout with at least as many words and fields, in place. It begins with
  * the last state, so that none is overwritten before it is read.
@@ -136,10 +141,33 @@ export const repackRows = (
   to: Layout,
   splitter: Splitter | null,
 ): void => {
-  const fields = new Int32Array(from.word.length);
-  const splits = isSplit(to) && !isSplit(from);
+  if (isSplit(to) && !isSplit(from)) return splitRows(rows, size, from, to, splitter!);
+  const block = new Int32Array(BLOCK * to.words);
+  for (let end = size; end > 0; end -= BLOCK) {
+    const first = Math.max(0, end - BLOCK);
+    block.fill(0);
+    for (let field = 0; field < from.word.length; field++) {
+      const [shift, mask, target] = [from.shift[field]!, from.mask[field]!, to.shift[field]!];
+      const [step, next] = [from.words, to.words];
+      let at = to.word[field]!;
+      for (let source = first * step + from.word[field]!; source < end * step; source += step, at += next)
+        block[at]! |= ((rows[source]! >>> shift) & mask) << target;
+    }
+    rows.set(block.subarray(0, (end - first) * to.words), first * to.words);
+  }
+};
+
+const splitRows = (
+  rows: Int32Array,
+  size: number,
+  from: Layout,
+  to: Layout,
+  splitter: Splitter,
+): void => {
+  const [columns, fields] = [new Int32Array(from.columns), new Int32Array(to.word.length)];
   for (let row = size - 1; row >= 0; row--) {
-    unpackInto(fields, rows, row * from.words, from);
-    packInto(rows, splits ? splitter!.split(fields) : fields, to, row * to.words);
+    unpackInto(columns, rows, row * from.words, from);
+    splitter.split(columns, fields);
+    packInto(rows, fields, to, row * to.words);
   }
 };

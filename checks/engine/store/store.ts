@@ -150,10 +150,12 @@ export class Store {
   /** Returns the index of a state vector; -1 if it is not stored. */
   rowOf(columns: readonly number[]): number {
     const { words, mask } = this.layout;
-    const fields = isSplit(this.layout) ? this.splitter!.split(columns) : columns;
-    if (fields.some((id, field) => id >= (mask[field] ?? 1))) return -1;
+    const fields = new Int32Array(mask.length);
+    if (!isSplit(this.layout)) fields.set(columns);
+    else if (!this.splitter!.split(columns, fields)) return -1;
+    if (fields.some((id, field) => id >= mask[field]!)) return -1;
     const items = new Int32Array(words + 2);
-    packInto(items, fields.slice(0, mask.length), this.layout);
+    packInto(items, fields, this.layout);
     items[words] = hashPacked(items, 0, words);
     const found = new Int32Array(1);
     this.visited.find(this, { items, pending: 1 }, found, 0);
