@@ -108,6 +108,14 @@ describe.each(Object.entries(SCENARIOS))("with %s", (_, scenario) => {
   });
 });
 
+it.each([2, 3])("%i threads find the first state that violates an invariant", async (workers) => {
+  const rare = always(lasts, ({ peer }) => peer.join() !== "2,1,2");
+  const checked = gossip({ rare }, SCENARIOS["a set and crashes"]!);
+  const bigger = { ...checked, scenarios: { one: { ...checked.scenarios["one"]!, limits: {} } } };
+  const { report } = await expectSameOnThreads(bigger, { workers }, { chunkBits: 4, splitAt: 0 });
+  expect(report.verdict).toBe("violated");
+});
+
 it("workers find the edges of a liveness check", async () => {
   const [live, safe] = [PROPERTIES.liveness, {}].map((some) => gossip(some, SCENARIOS["a bag"]!));
   const counts = async (checked: Model) =>

@@ -38,8 +38,8 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "batch-shares-its-first-parent",
     class: "wrong parent link",
     file: "checks/engine/store/store.ts",
-    find: "parents.set(size++, items[item + words + 1]!);",
-    replace: "parents.set(size++, items[words + 1]!);",
+    find: "size * words, words);\n      parents.set(size++, items[item + words + 1]!);",
+    replace: "size * words, words);\n      parents.set(size++, items[words + 1]!);",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
@@ -54,8 +54,8 @@ export const EXPLORATION: readonly Mutant[] = [
     name: "one-row-more-than-the-limit",
     class: "limit not enforced",
     file: "checks/engine/store/store.ts",
-    find: "if (size >= limit) break;",
-    replace: "if (size > limit) break;",
+    find: "if (size >= limit) break;\n      slots",
+    replace: "if (size > limit) break;\n      slots",
     tests: ["test/engine/store/store.test.ts"],
   },
   {
@@ -241,5 +241,21 @@ export const EXPLORATION: readonly Mutant[] = [
     find: "[...starts].toSorted((a, b) => compareLists(a.key, b.key, compareBytes));",
     replace: "[...starts];",
     tests: ["test/semantics/order.test.ts"],
+  },
+  {
+    name: "young-states-end-at-the-latest-horizon",
+    class: "deduplication dropped",
+    file: "checks/engine/store/store.ts",
+    find: "trustsMarks ? batch.horizon : first",
+    replace: "first",
+    tests: ["test/engine/parallel/threads.full.test.ts"],
+  },
+  {
+    name: "every-state-of-a-worker-is-familiar",
+    class: "outcome dropped",
+    file: "checks/engine/evaluation/observation-filter.ts",
+    find: "marks[item]! &= ~SuccessorMark.familiar;",
+    replace: "continue;",
+    tests: ["test/engine/chunks.full.test.ts"],
   },
 ];

@@ -12,10 +12,12 @@ import { Sieve } from "./sieve.ts";
 import type { Extent, MemoSnapshot } from "./snapshot.ts";
 
 /**
- * What a thread does for the one that stores the successors. Representatives save that one as much as
- * they cost; lookups in the visited set cost each new state a second cache miss.
+ * How much a thread does for the one that stores the successors; each level includes the one before.
+ * Representatives save that thread what they cost. Lookups in the visited set and marks for state
+ * properties save it less, so they pay only where cores are to spare.
  */
-export type Relief = "none" | "representatives" | "lookups";
+export const Relief = { none: 0, representatives: 1, lookups: 2, all: 3 } as const;
+export type Relief = (typeof Relief)[keyof typeof Relief];
 
 /** Serves one search from one recall to the next: chunks come in ascending order, and none is lost. */
 export class ChunkExpander {
@@ -79,7 +81,13 @@ export class ChunkExpander {
       this.#walk.countInto(chunk);
     }
     for (let at = done; at < count; at++) outcomes[at]! |= RowOutcome.handedBack;
-    for (let at = 0; at < count; at++) begins[at + 1]! += begins[at]!;
+    let [expanded, handedBack] = [0, 0];
+    for (let at = 0; at < count; at++) {
+      begins[at + 1]! += begins[at]!;
+      expanded += Number(outcomes[at]! < RowOutcome.handedBack);
+      handedBack += Number(outcomes[at] === RowOutcome.handedBack);
+    }
+    task.set([expanded, handedBack], ChunkTask.expanded);
   }
 
   /** Expands the next states of a chunk that has `filled` successors. Returns the index after them. */
@@ -94,13 +102,15 @@ export class ChunkExpander {
     const duplicates = steps.length > 0 ? Duplicates.marked : Duplicates.dropped;
     const done = walk.rows(chunk, from, duplicates, counts);
     sieve.markSteps(walk, steps);
-    const symmetry = relief === "none" ? null : this.#readingSymmetry();
+    const symmetry = relief === Relief.none ? null : this.#readingSymmetry();
     if (symmetry !== null) {
       sieve.canonicalise(walk, symmetry);
       sieve.dropRecentRepresentatives(walk);
     }
-    if (relief === "lookups") sieve.dropStored(walk, symmetry === null ? 0 : SuccessorMark.canonical);
-    if (relief === "lookups" || symmetry !== null || steps.length > 0) walk.compact();
+    if (relief >= Relief.lookups)
+      sieve.dropStored(walk, symmetry === null ? 0 : SuccessorMark.canonical);
+    if (relief >= Relief.lookups || symmetry !== null || steps.length > 0) walk.compact();
+    if (relief === Relief.all) sieve.markFamiliar(walk, this.#snapshot.states);
     const stride = this.store.layout.words + 2;
     chunk.items.set(walk.items.subarray(0, walk.pending * stride), filled * stride);
     chunk.marks.set(walk.marks.subarray(0, walk.pending), filled);

@@ -3,8 +3,8 @@
  * Where most states are handed back, as with joint steps or time, it rests for a while.
  */
 import { unshared } from "../../base/memory/sharing.ts";
-import { ChunkExpander } from "./chunk-expander.ts";
-import { type Chunk, chunkOf, RowOutcome, ChunkTask } from "./chunk.ts";
+import { ChunkExpander, Relief } from "./chunk-expander.ts";
+import { type Chunk, chunkOf, ChunkTask } from "./chunk.ts";
 import { type SnapshotSources, Snapshots } from "./snapshot.ts";
 
 /** Tests change these, so that tiny searches are expanded in chunks. */
@@ -106,15 +106,12 @@ export class ChunkSupply {
     if (this.#expander === null) this.#expander = new ChunkExpander(snapshot!);
     else if (snapshot !== undefined) this.#expander.adopt(snapshot);
     this.#expander.admit(this.#snapshots.extent);
-    this.#expander.expand(chunk, counts, "none");
+    this.#expander.expand(chunk, counts, Relief.none);
     return chunk;
   }
 
-  #rate({ task, outcomes }: Chunk, index: number): void {
-    let [expanded, handedBack] = [0, 0];
-    for (let at = task[ChunkTask.end]! - task[ChunkTask.first]! - 1; at >= 0; at--)
-      if (outcomes[at]! < RowOutcome.handedBack) expanded++;
-      else if (outcomes[at] === RowOutcome.handedBack) handedBack++;
+  #rate({ task }: Chunk, index: number): void {
+    const [expanded, handedBack] = [task[ChunkTask.expanded]!, task[ChunkTask.handedBack]!];
     const isFutile = expanded < chunkTuning.yield * (expanded + handedBack);
     this.#futile = isFutile ? this.#futile + 1 : 0;
     if (!isFutile) this.#rest = MIN_REST;

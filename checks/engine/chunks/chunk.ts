@@ -1,16 +1,21 @@
 /** A range of stored states, and their successors as far as the memos alone determine them. */
-import { BATCH } from "../store/batch.ts";
+import { BATCH, NO_HORIZON } from "../store/batch.ts";
 
 /** What became of a state. `skipped` is set beforehand, for a state that is not to be expanded. */
 export const RowOutcome = { expanded: 0, quiescent: 1, handedBack: 2, skipped: 3 } as const;
 
-/** The indices of the words that say what is to be done with a chunk. */
+/** The indices of the words that say what is to be done with a chunk, and how that went. */
 export const ChunkTask = {
   /** The first state, and the one after the last. */
   first: 0,
   end: 1,
   /** 1 to find the edges of expanded states; 0 to find the successors that a search has to see. */
   findsEdges: 2,
+  /** Set with the result: the number of states among which its absent successors were looked up. */
+  horizon: 3,
+  /** The numbers of its states that were expanded, and handed back. */
+  expanded: 4,
+  handedBack: 5,
 } as const;
 
 export interface Chunk {
@@ -43,7 +48,7 @@ export const chunkOf = (states: number, Memory: new (bytes: number) => ArrayBuff
 
 /** Sets the task of a chunk. Its states are to be expanded, until they are marked as skipped. */
 export const assign = (chunk: Chunk, first: number, end: number, findsEdges: boolean): void => {
-  chunk.task.set([first, end, findsEdges ? 1 : 0]);
+  chunk.task.set([first, end, findsEdges ? 1 : 0, NO_HORIZON]);
   chunk.outcomes.fill(RowOutcome.expanded);
 };
 

@@ -2,7 +2,7 @@
  * Drops the successors that would have no effect on a search: those that are stored or already passed
  * on, and whose transition no action property needs. When in doubt it keeps a successor.
  */
-import { StepFilter } from "../evaluation/step-filter.ts";
+import { ObservationFilter } from "../evaluation/observation-filter.ts";
 import { BATCH, SuccessorMark, type Successors } from "../store/batch.ts";
 import { packInto, unpackInto } from "../store/layout.ts";
 import { copyPacked, hashPacked, isSamePacked } from "../store/packed.ts";
@@ -18,20 +18,23 @@ export class Sieve {
   /** After `lookUp`: the index of each successor; -1 if it is not stored. */
   readonly found: Int32Array = new Int32Array(BATCH);
   readonly #store: Store;
-  readonly #steps: readonly StepFilter[];
+  readonly #steps: readonly ObservationFilter[];
+  readonly #states: readonly ObservationFilter[];
   /** A direct-mapped cache of the representatives that were passed on; at first of no state. */
   #recent: Int32Array | null = null;
   readonly #columns: Int32Array;
 
-  constructor(store: Store, { steps }: MemoSnapshot) {
+  constructor(store: Store, { steps, states }: MemoSnapshot) {
     this.#store = store;
-    this.#steps = steps.map(({ length }) => new StepFilter(length));
+    this.#steps = steps.map(({ length }) => new ObservationFilter(length));
+    this.#states = states.map(({ length }) => new ObservationFilter(length));
     this.#columns = new Int32Array(store.layout.columns);
   }
 
   /** Marks the transitions that action properties have to see, dropped ones too. */
   markSteps(batch: Successors, steps: MemoSnapshot["steps"]): void {
-    for (const [at, filter] of this.#steps.entries()) filter.mark(steps[at]!, this.#store, batch);
+    for (const [at, filter] of this.#steps.entries())
+      filter.markChanges(steps[at]!, this.#store, batch);
   }
 
   /** Replaces the unmarked successors by their representatives, as far as the memos allow. */
@@ -62,15 +65,26 @@ export class Sieve {
 
   /** Fills `found` for the successors that have just this mark. */
   lookUp(batch: Successors, mark: number): void {
-    this.#store.visited.find(this.#store, batch, this.found, 0, batch.marks, mark);
+    this.#store.visited.find(this.#store, batch, this.found, 0, -1, mark);
   }
 
+  /** Of the successors that have just this mark, drops the stored ones, and marks the others. */
   dropStored(batch: Successors, mark: number): void {
     const { marks, pending } = batch;
     const { found } = this;
     this.lookUp(batch, mark);
     for (let item = 0; item < pending; item++)
       if (found[item]! >= 0) marks[item] = SuccessorMark.dropped;
+      else if (marks[item] === mark) marks[item] = mark | SuccessorMark.absent;
+  }
+
+  /** Marks the absent successors that state properties need not see. */
+  markFamiliar(batch: Successors, states: MemoSnapshot["states"]): void {
+    const { marks, pending } = batch;
+    for (let item = 0; item < pending; item++)
+      if ((marks[item]! & SuccessorMark.absent) !== 0) marks[item]! |= SuccessorMark.familiar;
+    for (const [at, filter] of this.#states.entries())
+      filter.unmarkNovel(states[at]!, this.#store, batch);
   }
 }
 

@@ -3,7 +3,7 @@
  * a new snapshot when it has replaced one by a larger copy. An old snapshot only has fewer entries.
  */
 import type { Sharing } from "../../base/memory/sharing.ts";
-import type { Observer, SharedProjection } from "../memos/observer.ts";
+import type { ObservedMemos, Observer } from "../memos/observer.ts";
 import type { SharedSymmetry } from "../states/symmetry.ts";
 import type { Tables } from "../states/tables.ts";
 import { isSplit } from "../store/layout.ts";
@@ -11,7 +11,7 @@ import type { ListPool } from "../store/list-pool.ts";
 import type { SharedStore, Store } from "../store/store.ts";
 import type { Place } from "../transitions/places.ts";
 
-export interface MemoSnapshot {
+export interface MemoSnapshot extends ObservedMemos {
   /** The number of recalls so far. The results from before the latest may have been dropped. */
   readonly recalls: number;
   readonly store: SharedStore;
@@ -21,7 +21,6 @@ export interface MemoSnapshot {
   readonly history: Int32Array;
   readonly sends: Int32Array;
   readonly symmetry: SharedSymmetry | null;
-  readonly steps: readonly (readonly SharedProjection[])[];
 }
 
 /** How much of the arrays of a snapshot is complete. */
@@ -63,6 +62,7 @@ export class Snapshots {
     const { lists, environment, history, sending, channels, places, symmetry } = tables;
     const { layout } = store;
     const sharing = this.#sharing;
+    const observed = observers.flatMap((observer) => observer.share?.(layout, sharing) ?? []);
     const snapshot = {
       recalls,
       store: store.share(sharing),
@@ -74,10 +74,12 @@ export class Snapshots {
       history: history.share(sharing),
       sends: (isSplit(layout) ? channels.sending : sending).share(sharing),
       symmetry: symmetry?.share(sharing) ?? null,
-      steps: observers.flatMap((observer) => observer.shareSteps?.(layout, sharing) ?? []),
+      steps: observed.flatMap(({ steps }) => steps),
+      states: observed.flatMap(({ states }) => states),
     };
     const [before, leaves] = [this.#leaves, leavesOf(snapshot, [])];
-    if (leaves.every((leaf, at) => leaf === before[at])) return null;
+    if (leaves.length === before.length && leaves.every((leaf, at) => leaf === before[at]))
+      return null;
     this.#leaves = leaves;
     return { snapshot, superseded: bytesIn(before.filter((leaf) => !leaves.includes(leaf))) };
   }

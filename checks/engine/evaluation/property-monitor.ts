@@ -7,7 +7,7 @@ import {
   isViolation,
   type CheckedProperty,
 } from "../../model/properties/checked-property.ts";
-import type { Observer, SharedProjection } from "../memos/observer.ts";
+import type { ObservedMemos, Observer, SharedProjection } from "../memos/observer.ts";
 import { isDeadlock } from "../states/quiescence.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH, SuccessorMark } from "../store/batch.ts";
@@ -75,8 +75,10 @@ export class PropertyMonitor implements Observer {
     return [...this.settled.keys()].some((property) => property.decides && isViolation(property));
   }
 
-  shareSteps(layout: Layout, sharing: Sharing): readonly (readonly SharedProjection[])[] {
-    return this.#steps.map(({ view }) => view.share(layout, sharing));
+  share(layout: Layout, sharing: Sharing): ObservedMemos {
+    const memosOf = ({ view, violable, meetable }: Group): readonly SharedProjection[] =>
+      (violable | meetable) === 0 ? [] : view.fields.map((field) => field.share(layout, sharing));
+    return { steps: this.#steps.map(memosOf), states: this.#groups.map(memosOf) };
   }
 
   /** Checks the initial states against refinements. */
@@ -96,7 +98,8 @@ export class PropertyMonitor implements Observer {
    * count as reaching a `sometimes` goal.
    */
   found(store: Store, first: number, outside: readonly number[]): void {
-    const due = this.#findDue(store, first);
+    // The earlier state that makes one familiar may be outside the bounds, and have met no goal.
+    const due = (outside.length === 0 ? fewOf(store, first) : null) ?? this.#findDue(store, first);
     let next = outside.length;
     while (next > 0 && outside[next - 1]! >= first) next--;
     for (let row = first; row < store.size; row++) {
@@ -199,6 +202,14 @@ export class PropertyMonitor implements Observer {
     group.deadlock &= ~bits;
   }
 }
+
+/** Returns 1 for each new state that is not familiar; null unless these are few. */
+const fewOf = ({ unfamiliar, size }: Store, first: number): Uint8Array | null => {
+  if (unfamiliar === null) return null;
+  let count = 0;
+  for (let at = 0; at < size - first; at++) count += unfamiliar[at]!;
+  return 4 * count < size - first ? unfamiliar : null;
+};
 
 const groupsOf = <V>(
   tables: Tables,

@@ -4,16 +4,13 @@
  */
 import type { Observation } from "../../../models/language/protocol.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import type { Sharing } from "../../base/memory/sharing.ts";
-import type { SharedProjection } from "../memos/observer.ts";
 import type { Tables } from "../states/tables.ts";
 import { BATCH } from "../store/batch.ts";
-import type { Layout } from "../store/layout.ts";
 import type { CandidateStates, Store } from "../store/store.ts";
 import { ObservedField } from "./observed-field.ts";
 import { observedIn } from "./orbits.ts";
 import type { Predicate, ProjectedObservation } from "./projections.ts";
-import { StepFilter } from "./step-filter.ts";
+import { ObservationFilter } from "./observation-filter.ts";
 
 /**
  * The most predicates evaluated together: their result bits share 16 bits with the flag `KNOWN`.
@@ -27,7 +24,7 @@ const DIRECT_BITS = 22;
 const results = new Int32Array(BATCH);
 
 export class View {
-  readonly #fields: readonly ObservedField[];
+  readonly fields: readonly ObservedField[];
   readonly #evaluate: ProjectedObservation["holding"];
   /**
    * The bit offset of each observed value's id in a memo key; null if keys exceed `DIRECT_BITS`.
@@ -45,7 +42,7 @@ export class View {
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
     const { projections, holding } = observedIn(tables, observation, predicates);
-    this.#fields = projections.map((projection) => new ObservedField(projection, tables));
+    this.fields = projections.map((projection) => new ObservedField(projection, tables));
     this.#evaluate = holding;
     this.#widths = projections.map(() => 1);
     this.#resizeKeys();
@@ -79,8 +76,8 @@ export class View {
     results.fill(shifts === null ? -1 : 0, 0, count);
     if (shifts === null) return results;
     for (let at = 0; at < shifts.length; at++) {
-      const { column } = this.#fields[at]!;
-      const ids = this.#fields[at]!.idsIn(layout);
+      const { column } = this.fields[at]!;
+      const ids = this.fields[at]!.idsIn(layout);
       const { words } = layout;
       const shift = layout.shift[column]!;
       const mask = layout.mask[column]!;
@@ -105,7 +102,7 @@ export class View {
     const shifts = this.#shifts!;
     let key = 0;
     for (let at = 0; at < shifts.length; at++) {
-      const id = this.#fields[at]!.idAt(store, store.rows, row * store.layout.words);
+      const id = this.fields[at]!.idAt(store, store.rows, row * store.layout.words);
       if (id >> this.#widths[at]! !== 0) return this.#widen(store, row);
       key |= id << shifts[at]!;
     }
@@ -132,10 +129,10 @@ export class View {
   }
 
   #fold(store: Store, row: number): number {
-    const last = this.#fields.length - 1;
+    const last = this.fields.length - 1;
     let combination = 0;
     for (let at = 0; at <= last; at++) {
-      const id = this.#fields[at]!.idAt(store, store.rows, row * store.layout.words);
+      const id = this.fields[at]!.idAt(store, store.rows, row * store.layout.words);
       const fold = (this.#folds[at] ??= new PairMap());
       let next = fold.get(combination, id);
       if (next < 0) {
@@ -151,7 +148,7 @@ export class View {
   }
 
   #idsOf(store: Store, row: number): readonly number[] {
-    return this.#fields.map((field) => field.idAt(store, store.rows, row * store.layout.words));
+    return this.fields.map((field) => field.idAt(store, store.rows, row * store.layout.words));
   }
 }
 
@@ -160,8 +157,8 @@ export class View {
  * to one id; each predicate runs once for each pair of distinct ids.
  */
 export class StepView {
-  readonly #fields: readonly ObservedField[];
-  readonly #filter: StepFilter;
+  readonly fields: readonly ObservedField[];
+  readonly #filter: ObservationFilter;
   readonly #evaluate: ProjectedObservation["holding"];
   /** A trie that interns tuples, one level per element: (prefix id, value id) -> prefix id. */
   readonly #folds: readonly PairMap[];
@@ -174,25 +171,21 @@ export class StepView {
 
   constructor(tables: Tables, observation: Observation, predicates: readonly Predicate[]) {
     const { projections, holding } = observedIn(tables, observation, predicates);
-    this.#fields = projections.map((projection) => new ObservedField(projection, tables));
-    this.#filter = new StepFilter(projections.length);
+    this.fields = projections.map((projection) => new ObservedField(projection, tables));
+    this.#filter = new ObservationFilter(projections.length);
     this.#evaluate = holding;
     this.#folds = projections.map(() => new PairMap());
   }
 
   /** Sets `marks[i]` to `unchecked` if transition `i` may change the values as none before has. */
   findChanges(store: Store, { items, pending }: CandidateStates, marks: Uint8Array): void {
-    const memos = this.#fields.map((one) => ({ column: one.column, ids: one.idsIn(store.layout) }));
-    this.#filter.mark(memos, store, { items, pending, marks: marks.fill(0, 0, pending) });
-  }
-
-  share(layout: Layout, sharing: Sharing): readonly SharedProjection[] {
-    return this.#fields.map((field) => field.share(layout, sharing));
+    const memos = this.fields.map((one) => ({ column: one.column, ids: one.idsIn(store.layout) }));
+    this.#filter.markChanges(memos, store, { items, pending, marks: marks.fill(0, 0, pending) });
   }
 
   /** Interns the tuple of values that the predicates read in the packed state at offset `base`. */
   seen(store: Store, words: Int32Array, base: number): number {
-    const fields = this.#fields;
+    const fields = this.fields;
     const ids = this.#ids;
     let combination = 0;
     for (let at = 0; at < fields.length; at++) {

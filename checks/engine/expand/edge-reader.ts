@@ -115,7 +115,7 @@ export class EdgeReader {
       this.#edges.flags = grown(this.#edges.flags, size);
     }
     this.#edges.flags.set(batch.flags.subarray(0, pending), this.#size);
-    this.#store.visited.find(this.#store, batch, this.#edges.to, this.#size);
+    this.#store.find(batch, this.#edges.to, this.#size);
     for (let at = 0; at < pending; at++) {
       const place = batch.origin(at) - this.#first;
       while (this.#begun <= place) this.#begins[this.#begun++] = this.#size + at;

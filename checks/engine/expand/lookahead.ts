@@ -86,6 +86,7 @@ export class Lookahead implements ChunkPlan {
     batch.begin();
     batch.append(items, marks, begin, begins[at]!);
     batch.generated += counted;
+    batch.horizon = Math.min(batch.horizon, task[ChunkTask.horizon]!);
     this.#row = first + at;
     if (isQuiescent) pace.quiescent(this.#row - 1);
     return this.#row;

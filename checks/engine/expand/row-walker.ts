@@ -122,7 +122,7 @@ class Rewriter {
         if (at === 0 || row !== this.#rows[at - 1]) unpackInto(parent, rows, row * words, layout);
         hasChanged = urgent.settle(columns, parent, row);
       }
-      if (marks[at] !== SuccessorMark.canonical && symmetry?.canonicalise(columns) === true)
+      if ((marks[at]! & SuccessorMark.canonical) === 0 && symmetry?.canonicalise(columns) === true)
         hasChanged = true;
       this.#rows[at] = row;
       this.#hasChanged[at] = hasChanged ? 1 : 0;

@@ -9,17 +9,21 @@ export interface SharedProjection {
   readonly ids: Int32Array;
 }
 
+/** What an observer reads, as lists of projections. A list becomes empty once it is no longer read. */
+export interface ObservedMemos {
+  /** `stepping` needs the first transition between any two different tuples of a list's values. */
+  readonly steps: readonly (readonly SharedProjection[])[];
+  /** A state is familiar if, for each list, an earlier one has the same tuple. */
+  readonly states: readonly (readonly SharedProjection[])[];
+}
+
 export interface Observer {
   /**
    * Called with transitions before their targets are stored, also into visited states. It gets at
-   * least those that `shareSteps` asks for.
+   * least those that `share` asks for.
    */
   readonly stepping?: ((store: Store, arrivals: CandidateStates) => void) | null;
-  /**
-   * Says which transitions `stepping` needs: for each list of projections, the first between any two
-   * different tuples of their values.
-   */
-  shareSteps?(layout: Layout, sharing: Sharing): readonly (readonly SharedProjection[])[];
+  share?(layout: Layout, sharing: Sharing): ObservedMemos;
   /**
    * Called after new states are stored, from `first` to the end of the store.
    * @param outside all states that violate the scenario's bounds, ascending.

@@ -6,10 +6,13 @@ import { borrowThread, onTermination, type Thread } from "../../base/host/host.t
 import { shared } from "../../base/memory/sharing.ts";
 import type { CheckOptions, WorkerUsage } from "../../results/report.ts";
 import { type ChunkPlan, chunkTuning, type ChunkWorkers } from "../chunks/chunk-supply.ts";
-import { type Chunk, RowOutcome } from "../chunks/chunk.ts";
+import { type Chunk, ChunkTask } from "../chunks/chunk.ts";
 import { Snapshots } from "../chunks/snapshot.ts";
 import type { Expander } from "../expand/expander.ts";
-import { boardOf, claim, rehashParts, Status, Word, type Board, type Offer } from "./board.ts";
+import { NO_HORIZON } from "../store/batch.ts";
+import type { Indexer } from "../store/store.ts";
+import { boardOf, claim, Status, Word, type Board, type Offer } from "./board.ts";
+import { horizonOf, indexPart, insertsOnAll } from "./indexing.ts";
 import { MAX_COUNTERS, Workers } from "./workers.ts";
 
 /** Tests change these, so that the workers take part in tiny searches. */
@@ -25,10 +28,11 @@ export const threadTuning = {
 
 /** How long the main thread leaves a chunk to the workers if `lead` is 0. */
 const MAX_UNCLAIMED_MS = 10_000;
-/** The least number of states for which rehashing is shared out, and a generous time for each. */
-const [MIN_REHASHED, REHASH_SECONDS] = [2 ** 15, 1e-6];
+/** A generous time for inserting one state into the visited set. */
+const INDEX_SECONDS = 1e-6;
 
-class Coordinator implements ChunkWorkers {
+class Coordinator implements ChunkWorkers, Indexer {
+  readonly lags: boolean;
   readonly #expander: Expander;
   readonly #snapshots: Snapshots;
   readonly #board: Board;
@@ -40,15 +44,19 @@ class Coordinator implements ChunkWorkers {
   /** The index of the chunk that the main thread is in, and of the next one to offer. */
   #index = -1;
   #offered = 0;
+  /** The first chunk that was offered after the latest rehash, during which lookups may miss. */
+  #trusted = 0;
 
   constructor(expander: Expander, threads: readonly Thread[]) {
     const all = threads.length + 1;
     this.#expander = expander;
     this.#snapshots = new Snapshots(expander.supply.sources, shared);
     this.#board = boardOf(threadTuning.lead + 4 * all, 1 << chunkTuning.bits, all);
+    this.lags = insertsOnAll(this.#board);
+    this.#board.indexed.fill(this.lags ? expander.store.size : NO_HORIZON);
     this.#workers = new Workers(threads, this.#board, this.#snapshots);
     expander.supply.workers = this;
-    expander.store.rehashInParts = () => this.#rehash();
+    expander.store.indexBy(this);
   }
 
   get usage(): WorkerUsage {
@@ -57,9 +65,13 @@ class Coordinator implements ChunkWorkers {
 
   /** Releases the workers. Their coverage counts are lost, unless `recall` came first. */
   close(): void {
-    this.#expander.supply.workers = null;
-    this.#expander.store.rehashInParts = null;
-    this.#workers.close();
+    try {
+      if (Atomics.load(this.#board.control, Word.hasFailed) === 0) this.complete();
+    } finally {
+      this.#expander.supply.workers = null;
+      this.#expander.store.indexBy(null);
+      this.#workers.close();
+    }
   }
 
   enter(plan: ChunkPlan, index: number, offeredFrom: number): Chunk | null {
@@ -75,7 +87,8 @@ class Coordinator implements ChunkWorkers {
       Atomics.wait(this.#at(index).status, 0, index + 1, MAX_UNCLAIMED_MS);
     if (this.#withdraw(index)) return null;
     const chunk = this.#await(index);
-    for (const outcome of chunk.outcomes) if (outcome < RowOutcome.handedBack) this.#expanded++;
+    if (index < this.#trusted) chunk.task[ChunkTask.horizon] = 0;
+    this.#expanded += chunk.task[ChunkTask.expanded]!;
     return chunk;
   }
 
@@ -88,7 +101,8 @@ class Coordinator implements ChunkWorkers {
     for (const { status } of this.#board.offers) Atomics.store(status, 0, Status.free);
     counts.reserve();
     this.#workers.moveCounts(counts.rows, supply.sources.tables.lists.pool.counters);
-    [this.#index, this.#offered] = [-1, 0];
+    [this.#index, this.#offered, this.#trusted] = [-1, 0, 0];
+    this.complete();
     Atomics.store(this.#board.control, Word.end, 0);
     this.#recalls++;
     for (const chunk of chunks) this.#plan!.discard(chunk);
@@ -142,20 +156,30 @@ class Coordinator implements ChunkWorkers {
     Atomics.store(this.#at(index).status, 0, Status.free);
   }
 
-  /** Rehashes the visited set on all threads; returns false if it is too small for that to pay. */
-  #rehash(): boolean {
-    const { control, threads: parts } = this.#board;
+  horizon(): number {
+    return horizonOf(this.#board);
+  }
+
+  complete(): void {
     const { store } = this.#expander;
-    if (store.size < MIN_REHASHED && threadTuning.lead > 0) return false;
-    this.#workers.inform(this.#recalls);
-    Atomics.store(control, Word.states, store.size);
-    Atomics.store(control, Word.partsUnfinished, parts);
-    Atomics.store(control, Word.partsLeft, parts);
+    const { indexed, locks } = this.#board;
+    const patience = threadTuning.patience + store.size * INDEX_SECONDS;
+    while (this.horizon() < store.size) {
+      for (const part of indexed.keys()) indexPart(this.#board, part, () => store);
+      for (const part of locks.keys())
+        if (Atomics.load(indexed, part) < store.size)
+          this.#workers.waitFor(locks, part, 0, patience);
+    }
+  }
+
+  rehash(): void {
+    const { indexed } = this.#board;
+    this.#publish();
+    this.#trusted = this.#offered;
+    for (const part of indexed.keys()) Atomics.store(indexed, part, 0);
     this.#workers.wake();
-    rehashParts(this.#board, (part) => store.visited.rehash(store, part, parts));
-    const patience = threadTuning.patience + store.size * REHASH_SECONDS;
-    this.#workers.waitFor(control, Word.partsUnfinished, 0, patience);
-    return true;
+    this.complete();
+    if (!this.lags) indexed.fill(NO_HORIZON);
   }
 }
 

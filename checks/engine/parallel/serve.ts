@@ -1,6 +1,9 @@
-/** The loop of a worker thread: claims chunks and parts of a rehash until the search ends. */
-import { claim, rehashParts, Status, Word, type Board } from "./board.ts";
-import { ChunkExpander } from "../chunks/chunk-expander.ts";
+/** The loop of a worker thread: claims chunks, and parts of the visited set to insert into, until the search ends. */
+import { claim, Status, Word, type Board } from "./board.ts";
+import { horizonOf, indexPart, insertsOnAll } from "./indexing.ts";
+import type { Store } from "../store/store.ts";
+import { ChunkTask } from "../chunks/chunk.ts";
+import { ChunkExpander, Relief } from "../chunks/chunk-expander.ts";
 import type { MemoSnapshot } from "../chunks/snapshot.ts";
 
 /** The first message of a search to a worker. All further ones are snapshots. */
@@ -19,6 +22,8 @@ export const serve = (
   const { control, offers, threads } = board;
   const load = (word: number): number => Atomics.load(control, word);
   let [received, recalls, next, collections] = [0, -1, 0, 0];
+  // Fewer states are not worth a pass: all parts read them, and each takes a few.
+  const least = 2 * offers[0]!.chunk.outcomes.length;
   let expander: ChunkExpander | undefined;
 
   /** The sizes are read first: a snapshot is posted before any size that needs it. */
@@ -42,10 +47,16 @@ export const serve = (
     collectGarbage();
   };
 
-  const rehash = (part: number): void => {
+  const current = (): Store => {
     catchUp();
-    const { store } = expander!;
-    store.visited.rehash(store, part, threads);
+    return expander!.store;
+  };
+
+  const indexIfDue = (): void => {
+    for (let part = 0; part < threads; part++) {
+      const indexed = Atomics.load(board.indexed, part);
+      if (indexed === 0 || load(Word.states) - indexed >= least) indexPart(board, part, current);
+    }
   };
 
   const expandNext = (): boolean => {
@@ -55,9 +66,11 @@ export const serve = (
       if (!claim(offer, number, Status.claimed)) continue;
       catchUp();
       next = number + 1;
-      // Only a worker that is well ahead has time for lookups.
+      const horizon = Math.min(horizonOf(board), expander!.store.size);
+      offer.chunk.task[ChunkTask.horizon] = horizon;
       const isAhead = number - load(Word.first) >= 2 * threads;
-      expander!.expand(offer.chunk, counts, isAhead ? "lookups" : "representatives");
+      const relief = isAhead ? Relief.lookups : Relief.representatives;
+      expander!.expand(offer.chunk, counts, insertsOnAll(board) ? Relief.all : relief);
       Atomics.store(offer.status, 0, Status.done);
       Atomics.notify(offer.status, 0);
       return true;
@@ -66,7 +79,7 @@ export const serve = (
   };
 
   for (let bell = load(Word.bell); load(Word.isClosed) === 0; bell = load(Word.bell)) {
-    rehashParts(board, rehash);
+    indexIfDue();
     collectIfDue();
     if (!expandNext()) Atomics.wait(control, Word.bell, bell);
   }

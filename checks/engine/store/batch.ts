@@ -9,18 +9,25 @@ import type { CandidateStates } from "./visited.ts";
 /** The capacity of a batch of successors, in states. */
 export const BATCH = 1024;
 
-/** What is known of a successor. Without a mark, only action properties are done with it. */
+/** Bit flags for what is known of a successor. */
 export const SuccessorMark = {
-  /** Action properties have yet to see the transition. */
+  /** Action properties have yet to see the transition. It then has no other mark. */
   unchecked: 1,
   /** It is the representative of its orbit. */
   canonical: 2,
-  dropped: 3,
+  dropped: 4,
+  /** It equals none of the states below the `horizon`. */
+  absent: 8,
+  /** State properties observe in it what they observe in an earlier successor. */
+  familiar: 16,
 } as const;
 
 export interface Successors extends CandidateStates {
   readonly marks: Uint8Array;
 }
+
+/** More than any number of states. */
+export const NO_HORIZON: number = 2 ** 31 - 1;
 
 /** With fewer words, a loop copies faster than `set` does. */
 const MIN_COPIED = 48;
@@ -32,6 +39,8 @@ export class Batch implements Successors {
   /** The action flags of each successor that `add` has buffered. */
   readonly flags: Uint8Array = new Uint8Array(BATCH);
   pending = 0;
+  /** Successors marked as absent were looked up among at least so many states. */
+  horizon: number = NO_HORIZON;
   /** Whether a successor that equals its parent is dropped. */
   dropsLoops = false;
   /** The number of transitions generated from expanded states. */
@@ -104,6 +113,7 @@ export class Batch implements Successors {
   clear(): void {
     this.#rowBegins = 0;
     this.pending = 0;
+    this.horizon = NO_HORIZON;
   }
 
   /** Returns the parent of the buffered successor at index `place`. */

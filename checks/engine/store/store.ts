@@ -4,9 +4,11 @@
  */
 import { resized, withCapacity } from "../../base/memory/capacity.ts";
 import type { Sharing } from "../../base/memory/sharing.ts";
+import { type Batch, BATCH, SuccessorMark } from "./batch.ts";
 import { isSplit, packInto, repackRows, type Layout, type Splitter } from "./layout.ts";
 import { copyPacked, hashPacked, isSamePacked } from "./packed.ts";
 import { homeOf, TABLE_BITS, VisitedSet, type CandidateStates, type Slots } from "./visited.ts";
+import { MAX_YOUNG, YoungStates } from "./young-states.ts";
 
 /** Parent pointers form blocks of 64; the first of each block is stored in full, not as a delta. */
 const BLOCK_BITS = 6;
@@ -81,6 +83,22 @@ export interface SharedStore {
   readonly slots: Slots;
 }
 
+/** Puts stored states into the visited set after they are appended, on any threads. */
+export interface Indexer {
+  /** False if it only rehashes, and the store inserts each state at once. */
+  readonly lags: boolean;
+  /** All states below this index are in the set. */
+  horizon(): number;
+  /** Returns once all states are in the set. */
+  complete(): void;
+  /** Rebuilds the set, which was complete. */
+  rehash(): void;
+}
+
+/** Scratch arrays, by candidate and by added state. */
+const found = new Int32Array(BATCH);
+const unfamiliar = new Uint8Array(BATCH);
+
 export class Store {
   layout: Layout;
   rows: Int32Array;
@@ -91,8 +109,11 @@ export class Store {
   visited: VisitedSet;
   /** Needed only for layouts with split cells. */
   splitter: Splitter | null = null;
-  /** Rebuilds the visited set on several threads, or returns false. */
-  rehashInParts: (() => boolean) | null = null;
+  /** For each state that the latest `insert` has added: 0 if it is familiar. Null if none can be. */
+  unfamiliar: Uint8Array | null = null;
+  #indexer: Indexer | null = null;
+  /** Null unless the visited set lags behind. */
+  #young: YoungStates | null = null;
 
   /** @param tableBits the size of one array of the visited set; at least 10. */
   constructor(layout: Layout, tableBits: number = TABLE_BITS) {
@@ -107,6 +128,13 @@ export class Store {
     return { layout: this.layout, rows: this.rows, slots: this.visited.share(sharing) };
   }
 
+  /** Sets or removes the indexer. Call it while the visited set is complete. */
+  indexBy(indexer: Indexer | null): void {
+    this.#indexer = indexer;
+    this.#young = indexer?.lags === true ? new YoungStates(this.size) : null;
+    this.unfamiliar = this.#young && unfamiliar;
+  }
+
   /** Returns the bytes needed to store `more` additional states, including temporary copies. */
   bytesFor(more: number): number {
     const size = this.size + more;
@@ -118,9 +146,13 @@ export class Store {
    * Inserts the unvisited states of a batch, in order, while fewer than `limit` states are stored.
    * Returns the number of candidates processed: all, unless the limit was reached.
    */
-  insert({ items, pending }: CandidateStates, limit: number): number {
+  insert(batch: CandidateStates | Batch, limit: number): number {
+    this.#ensureCapacity(batch.pending);
+    return this.#young === null ? this.#insert(batch, limit) : this.#append(batch as Batch, limit);
+  }
+
+  #insert({ items, pending }: CandidateStates, limit: number): number {
     const { words } = this.layout;
-    this.#ensureCapacity(pending);
     this.visited.prefetch(items, words, words + 2, pending);
     const { rows, parents } = this;
     const { tables, tableBits, inTable, inBlock, rowBits, rowMask, scale } = this.visited;
@@ -147,6 +179,40 @@ export class Store {
     return done;
   }
 
+  /**
+   * Like `#insert`, but only reads the visited set, and not even that for a successor that is marked as
+   * absent. What the set may lack is among the young states.
+   */
+  #append(batch: Batch, limit: number): number {
+    const [indexer, young] = [this.#indexer!, this.#young!];
+    const { items, marks, pending } = batch;
+    const { rows, parents, size: first } = this;
+    const { words } = this.layout;
+    const oldest = Math.max(young.first, first + pending - MAX_YOUNG);
+    if (indexer.horizon() < oldest) indexer.complete();
+    const trustsMarks = batch.horizon >= oldest;
+    const horizon = Math.min(indexer.horizon(), trustsMarks ? batch.horizon : first);
+    this.visited.find(this, batch, found, 0, trustsMarks ? SuccessorMark.absent : 0, 0);
+    let size = first;
+    let done = 0;
+    for (let item = 0; done < pending; done++, item += words + 2) {
+      if (found[done]! >= 0) continue;
+      if (!young.isNew(rows, size < limit ? size : -1, horizon, items, item, words)) continue;
+      if (size >= limit) break;
+      copyPacked(items, item, rows, size * words, words);
+      unfamiliar[size - first] = Number((marks[done]! & SuccessorMark.familiar) === 0);
+      parents.set(size++, items[item + words + 1]!);
+    }
+    this.size = size;
+    return done;
+  }
+
+  /** Writes the indices of some states to `numbers`, from `place` on; -1 for those not stored. */
+  find(states: CandidateStates, numbers: Int32Array, place: number): void {
+    this.#indexer?.complete();
+    this.visited.find(this, states, numbers, place);
+  }
+
   /** Returns the index of a state vector; -1 if it is not stored. */
   rowOf(columns: readonly number[]): number {
     const { words, mask } = this.layout;
@@ -157,8 +223,7 @@ export class Store {
     const items = new Int32Array(words + 2);
     packInto(items, fields, this.layout);
     items[words] = hashPacked(items, 0, words);
-    const found = new Int32Array(1);
-    this.visited.find(this, { items, pending: 1 }, found, 0);
+    this.find({ items, pending: 1 }, found, 0);
     return found[0]!;
   }
 
@@ -185,11 +250,13 @@ export class Store {
   /** Rewrites all states in another bit layout, and rehashes the visited set. */
   repack(layout: Layout): void {
     const { words } = layout;
+    this.#indexer?.complete();
     if (this.size * words > this.rows.length)
       withCapacity(this.size >> 1, this.size, (capacity) => this.#reserve(capacity, words));
     this.#capacity = Math.min(this.#capacity, Math.floor(this.rows.length / words));
     repackRows(this.rows, this.size, this.layout, layout, this.splitter);
     this.layout = layout;
+    if (this.#young !== null) this.#young.first = this.size;
     this.#rehash();
   }
 
@@ -204,12 +271,14 @@ export class Store {
         this.#reserve(Math.min(capacity, Math.max(needed, MAX_STORED)));
       });
     if (needed < this.visited.maxRows) return;
+    this.#indexer?.complete();
     this.visited = this.visited.grownFor(needed);
     this.#rehash();
   }
 
   #rehash(): void {
-    if (this.rehashInParts?.() !== true) this.visited.rehash(this, 0, 1);
+    if (this.#indexer === null) this.visited.index(this, 0, 0, 1);
+    else this.#indexer.rehash();
   }
 
   #reserve(rows: number, words = this.layout.words): void {

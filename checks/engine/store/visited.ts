@@ -4,7 +4,7 @@
  * the low bits of the state's hash. The high bits of the hash select the first slot to probe.
  *
  * The slots are kept in several arrays, so that the set grows in place and beyond the length of one.
- * Probing wraps around within a block of slots, so that threads can rehash different blocks.
+ * Probing wraps around within a block of slots, so that threads can fill different blocks.
  */
 import { allocated } from "../../base/memory/byte-table.ts";
 import { withCapacity } from "../../base/memory/capacity.ts";
@@ -20,16 +20,18 @@ export const TABLE_BITS = 26;
 const BLOCK_BITS = 16;
 /** The maximum load factor, which keeps probe sequences short. */
 const MAX_LOAD = 0.65;
-/** The number of states per prefetch when the set is rehashed. */
+/** The number of states per prefetch, and the most that `find` takes. */
 const CHUNK = 1024;
 
-/** Scratch array for a rehash: pairs of a hash and an index. */
+/** Scratch array: pairs of a hash and an index. */
 const due = new Int32Array(2 * CHUNK);
 
 /** Candidate states. Each item holds a packed state, its hash, and its parent. */
 export interface CandidateStates {
   readonly items: Int32Array;
   readonly pending: number;
+  /** See `SuccessorMark`. */
+  readonly marks?: Uint8Array;
 }
 
 /** The first `size` packed states of an array. */
@@ -145,23 +147,30 @@ export class VisitedSet implements Slots {
    * Looks up a batch of states, and writes their indices to `numbers`, starting at offset `place`; -1
    * for states that are not stored. A state is found only by comparing it with a row below `size`. So
    * while another thread inserts or rehashes, a stored state may be missed, but no other is found.
-   * @param marks if given, only the states with the `wanted` mark are looked up.
+   * @param mask and `wanted` select the states to look up by their marks. The others get -1.
    */
   find(
     { rows, size, layout }: Rows,
-    { items, pending }: CandidateStates,
+    { items, pending, marks }: CandidateStates,
     numbers: Int32Array,
     place: number,
-    marks: Uint8Array | null = null,
+    mask = 0,
     wanted = 0,
   ): void {
     const { tables, tableBits, inTable, inBlock, rowBits, rowMask, scale } = this;
     const { words } = layout;
-    this.prefetch(items, words, words + 2, pending);
-    for (let at = 0, item = 0; at < pending; at++, item += words + 2) {
-      numbers[place + at] = -1;
-      if (marks !== null && marks[at] !== wanted) continue;
-      const hash = items[item + words]!;
+    let count = 0;
+    numbers.fill(-1, place, place + pending);
+    for (let at = 0; at < pending; at++) {
+      due[2 * count] = items[at * (words + 2) + words]!;
+      due[2 * count + 1] = at;
+      count += Number(mask === 0 || (marks![at]! & mask) === wanted);
+    }
+    this.prefetch(due, 0, 2, count);
+    for (let pair = 0; pair < 2 * count; pair += 2) {
+      const hash = due[pair]!;
+      const at = due[pair + 1]!;
+      const item = at * (words + 2);
       const tag = hash << rowBits;
       const home = homeOf(hash, scale);
       const slots = tables[home >>> tableBits]!;
@@ -178,18 +187,21 @@ export class VisitedSet implements Slots {
     }
   }
 
-  /** Rebuilds one of `parts` equal ranges of blocks from the stored states. */
-  rehash({ rows, size, layout: { words } }: Rows, part: number, parts: number): void {
+  /**
+   * Inserts the stored states from index `from` on that belong to one of `parts` equal ranges of
+   * blocks. From 0, it rebuilds that range.
+   */
+  index({ rows, size, layout: { words } }: Rows, from: number, part: number, parts: number): void {
     const blockBits = 32 - Math.clz32(this.inBlock);
     const blocks = this.length / 2 ** blockBits;
     const first = Math.floor((blocks * part) / parts);
     const count = Math.floor((blocks * (part + 1)) / parts) - first;
-    for (let block = first; block < first + count; block++) {
+    for (let block = first; from === 0 && block < first + count; block++) {
       const start = (block << blockBits) & this.inTable;
       this.tables[block >>> (this.tableBits - blockBits)]!.fill(0, start, start + this.inBlock + 1);
     }
     const { scale } = this;
-    for (let row = 0; row < size;) {
+    for (let row = from; row < size;) {
       let taken = 0;
       for (; row < size && taken < CHUNK; row++) {
         const hash = hashPacked(rows, row * words, words);

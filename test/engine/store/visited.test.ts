@@ -47,7 +47,7 @@ describe.each([2, 3])("a visited set of many arrays, with states of %i words", (
   it("is rebuilt by parts, in any order", () => {
     const store = filled(words);
     for (const table of store.visited.tables) table.fill(-1);
-    for (const part of [2, 0, 4, 3, 1]) store.visited.rehash(store, part, 5);
+    for (const part of [2, 0, 4, 3, 1]) store.visited.index(store, 0, part, 5);
     expect(found(store, STATES + 5_000)).toEqual(numbered(STATES + 5_000));
   });
 

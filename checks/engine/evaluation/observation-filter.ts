@@ -1,6 +1,6 @@
 /**
- * Finds the transitions that action properties have to see: those that change the observed values in
- * a way that none before has. It reads only memos, so any thread can use it.
+ * Finds what properties have to see: the transitions that change the observed values in a way that none
+ * before has, or the states in which these values are new. It reads only memos, so any thread can use it.
  */
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { SharedProjection } from "../memos/observer.ts";
@@ -23,13 +23,13 @@ const prefixes = new Int32Array(2 * BATCH);
 /** For each target, the index of its source. */
 const sourceOf = new Int32Array(BATCH);
 
-export class StepFilter {
+export class ObservationFilter {
   /** By projection, the bits that its id takes in a key. */
   readonly #widths: number[];
   /** Numbers pairs of a prefix and a key. */
   #prefixes = new PairMap();
-  /** The pairs of keys that were reported. */
-  #changes = new PairMap();
+  /** The keys that were reported: pairs for transitions, and paired with 0 for states. */
+  #reported = new PairMap();
   #entries = 0;
 
   constructor(projections: number) {
@@ -37,7 +37,7 @@ export class StepFilter {
   }
 
   /** Marks as `unchecked` each transition that may make a change that none before has made. */
-  mark(projections: readonly SharedProjection[], store: Store, batch: Successors): void {
+  markChanges(projections: readonly SharedProjection[], store: Store, batch: Successors): void {
     const { items, marks, pending } = batch;
     const { words } = store.layout;
     let count = pending;
@@ -47,22 +47,44 @@ export class StepFilter {
       offsets[item] = item * (words + 2);
       sourceOf[item] = count - 1;
     }
-    if (this.#entries > MAX_ENTRIES) this.#forget();
-    while (!this.#findKeys(projections, store, batch, count)) this.#forget();
+    this.#findKeys(projections, store, batch, count);
     for (let item = 0; item < pending; item++) {
       const before = keys[sourceOf[item]!]!;
       const after = keys[item]!;
       if (before === after && before >= 0) continue;
-      if ((before | after) >= 0) {
-        if (this.#changes.intern(before, after, this.#entries) < this.#entries) continue;
-        this.#entries++;
-      }
-      marks[item] = SuccessorMark.unchecked;
+      if (this.#isNovel(before, after)) marks[item] = SuccessorMark.unchecked;
     }
   }
 
-  /** Fills `keys`. Returns false if an id needed more bits, which changes what keys mean. */
+  /** Takes the mark `familiar` off each state whose observed values no such state before has had. */
+  unmarkNovel(projections: readonly SharedProjection[], store: Store, batch: Successors): void {
+    const { marks, pending } = batch;
+    for (let item = 0; item < pending; item++) offsets[item] = item * (store.layout.words + 2);
+    this.#findKeys(projections, store, batch, pending);
+    for (let item = 0; item < pending; item++)
+      if ((marks[item]! & SuccessorMark.absent) !== 0 && this.#isNovel(keys[item]!, 0))
+        marks[item]! &= ~SuccessorMark.familiar;
+  }
+
+  #isNovel(key: number, other: number): boolean {
+    if ((key | other) < 0) return true;
+    if (this.#reported.intern(key, other, this.#entries) < this.#entries) return false;
+    this.#entries++;
+    return true;
+  }
+
   #findKeys(
+    projections: readonly SharedProjection[],
+    store: Store,
+    batch: Successors,
+    count: number,
+  ): void {
+    if (this.#entries > MAX_ENTRIES) this.#forget();
+    while (!this.#tryKeys(projections, store, batch, count)) this.#forget();
+  }
+
+  /** Fills `keys`. Returns false if an id needed more bits, which changes what keys mean. */
+  #tryKeys(
     projections: readonly SharedProjection[],
     { rows, layout }: Store,
     { items, pending }: Successors,
@@ -99,7 +121,7 @@ export class StepFilter {
   }
 
   #forget(): void {
-    [this.#prefixes, this.#changes, this.#entries] = [new PairMap(), new PairMap(), 0];
+    [this.#prefixes, this.#reported, this.#entries] = [new PairMap(), new PairMap(), 0];
   }
 }
 
