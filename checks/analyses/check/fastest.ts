@@ -6,6 +6,7 @@ import { unlessThrows, UsageError } from "../../base/errors.ts";
 import { isSymmetryAssumed } from "../../engine/reductions/assumptions.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { expectSymmetric, generatorsOf } from "../../model/instance/permutations.ts";
+import { validateScenario } from "../../model/validation/validate.ts";
 import { fasterThanDefault } from "./plan.ts";
 import { afterFallback, withTimeSpent } from "./second-search.ts";
 import type { CheckQuestion, PartialReport } from "./task.ts";
@@ -39,11 +40,15 @@ export const checkFastest = async (
 
 /** Composition is not among them: it assumes that the rules follow the declared recursion. */
 const meansFor = ({ instance, options }: CheckQuestion) => {
-  if (!instance.inRounds) return options.checkpoints === undefined ? { reduce: true } : {};
-  return fasterThanDefault(instance) === "abstraction" ? { method: "abstraction" as const } : {};
+  const { inRounds, bug, scenario } = instance;
+  if (inRounds)
+    return fasterThanDefault(instance) === "abstraction" ? { method: "abstraction" as const } : {};
+  // A scenario expects the shallowest violation, and a reduced search may meet another first.
+  const expectsViolation = bug === null && scenario.expect?.verdict === "violated";
+  return expectsViolation || options.checkpoints !== undefined ? {} : { reduce: true };
 };
 
-/** The instance with `symmetric: true`; null if it has that already, or no interchangeable nodes. */
+/** The instance with `symmetric: true`; null if it has that already, or would be refused. */
 const withSymmetry = (instance: Instance): Instance | null => {
   const { model, scenarioName } = instance;
   const written = model.scenarios[scenarioName]!;
@@ -53,6 +58,7 @@ const withSymmetry = (instance: Instance): Instance | null => {
     [scenarioName]: { ...written, symmetric: true as const },
   };
   return unlessThrows(UsageError, () => {
+    validateScenario({ ...model, scenarios }, scenarioName);
     expectSymmetric(instance);
     return instanceWithout({ ...instance, model: { ...model, scenarios } }, instance.without);
   });

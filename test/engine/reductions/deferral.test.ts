@@ -4,6 +4,7 @@ import { check, checkAll, replay } from "../../../checks/index.ts";
 import twoPhaseCommit from "../../../models/commit/two-phase-commit.ts";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
 import zab from "../../../models/consensus/zab.ts";
+import oralMessages from "../../../models/traitors/oral-messages.ts";
 import pbft from "../../../models/traitors/pbft.ts";
 import type { MessageSpec } from "../../laws/message-models.ts";
 import { comparedGoals, comparedProducts } from "../../laws/of-deferral.ts";
@@ -157,6 +158,14 @@ describe("fastest", () => {
       fastest: ["symmetric", "reduce"],
     });
     expect(report.states).toBeLessThan(1_243 / 4);
+  });
+
+  it("adds no symmetry to a model in rounds, which cannot have it", async () => {
+    const options = { scenario: "four-generals-one-traitor", fastest: true };
+    expect(await check(oralMessages, options)).toMatchObject({
+      verdict: "holds-within-bounds",
+      fastest: [],
+    });
   });
 
   it("finds a counterexample that replays in the model as it is written", async () => {
