@@ -21,7 +21,7 @@ export class IgnoredSteps {
   /** By node: (local state before, after) -> whether its recorder ignores the step; null if never. */
   readonly #memos: (FieldMemo<boolean> | null)[] = [];
   readonly #known: (boolean | undefined)[] = [];
-  /** Whether the running recorder has read something that it must not. */
+  /** Whether the running recorder has read something that it must not. It may catch the error. */
   #hasLooked = false;
 
   /** @param stateBefore decodes a local state that shares no object with those of `steps`. */
@@ -83,8 +83,10 @@ export class IgnoredSteps {
     };
   }
 
-  readonly #look = (): void => {
+  /** Ends the recorder's run: on a made-up value it might never return. */
+  readonly #look = (): never => {
     this.#hasLooked = true;
+    throw UNKNOWN;
   };
 
   /** A record of which only some fields may be read. */
@@ -106,11 +108,7 @@ export class IgnoredSteps {
 
   /** An object that throws on any use. */
   #opaque(isList: boolean): object {
-    const refuse = (): never => {
-      this.#look();
-      throw UNKNOWN;
-    };
-    const traps = new Proxy({}, { get: refuse });
+    const traps = new Proxy({}, { get: this.#look });
     // Node's `inspect` reads a Proxy's target without its traps, and meets those of the prototype.
     return new Proxy(Object.setPrototypeOf(isList ? [] : {}, traps) as object, traps);
   }

@@ -216,6 +216,16 @@ describe("a history recorder for a whole role", () => {
     expect(stepsOf(report)).toEqual(["light request Flip", "light request Flip"]);
   });
 
+  it("never runs on a value outside the schema", async () => {
+    const seen = new Set<unknown>();
+    const light: Recorder = (history) => {
+      seen.add((history as Past).beats);
+      return history;
+    };
+    await check(recording({ light }).model);
+    expect([...seen]).toEqual([0]);
+  });
+
   it("is equivalent to one recorder per event type, in search, replay and simulation", async () => {
     const counting: Recorder = (history, _, { self }) => ({
       ...history,
