@@ -123,6 +123,31 @@ it("workers find the edges of a liveness check", async () => {
   expect(await counts(live!)).toBeGreaterThan(await counts(safe!));
 });
 
+it("workers expand states in which a recorder ignores a step that has no effect", async () => {
+  const counts = async (history: Model["history"]) => {
+    const kept = always({ history: () => 0 }, () => true);
+    const base = gossip({ kept }, { network: "set" });
+    const vocabulary = { ...base.vocabulary, history: S.Struct({}) };
+    const checked = { ...base, vocabulary, history } as Model;
+    return (await expectSameOnThreads(checked, { workers: 2 }, { chunkBits: 4 })).expanded;
+  };
+  const unrecorded = await counts({ initial: {}, record: {} });
+  const ignored = await counts({ initial: {}, record: { peer: (history) => history } });
+  expect(ignored).toBeGreaterThan(unrecorded / 2);
+});
+
+it("urgent steps count as firings in every successor, also in a duplicate", async () => {
+  const peer = rules.peer({
+    Tell: (state, _, { peers }) =>
+      become(state, to(peers, "Note", { value: Math.min(2, state.last + 1) })),
+    Note: (state, { value }) => become({ ...state, last: value }),
+  });
+  const scenario = { network: "set", limits: {}, reduce: true } as const;
+  const checked = { ...gossip({}, scenario), rules: { peer } } as Model;
+  const { report } = await expectSameOnThreads(checked, { workers: 1 }, { chunkBits: 4 });
+  expect(report.fallbacks ?? []).toEqual([]);
+});
+
 it("a search resumes from checkpoints of before and after its cells were split", async () => {
   const checked = gossip(PROPERTIES["an action property"], SCENARIOS["a set and crashes"]!);
   let resumes = 0;

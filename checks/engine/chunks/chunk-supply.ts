@@ -77,9 +77,10 @@ export class ChunkSupply {
       this.recall();
       [this.#plan, this.#futile, this.#rest, this.#restsUntil] = [plan, 0, MIN_REST, 0];
     }
-    // Synchronous rounds have no memo of sends, and deferred steps no transition lists.
+    // Synchronous rounds have no memo of sends, and deferred steps no transition lists. Urgent steps
+    // run code of the model on every successor, and count as firings even in a duplicate.
     const { store, tables } = this.sources;
-    if (tables.instance.inRounds || tables.deferred !== null) return null;
+    if (tables.instance.inRounds || tables.deferred !== null || tables.urgent !== null) return null;
     if (store.size < chunkTuning.states) return null;
     this.beforeChunk();
     const counts = this.#prepare();

@@ -179,7 +179,6 @@ class Coordinator implements ChunkWorkers, Indexer {
     for (const part of indexed.keys()) Atomics.store(indexed, part, 0);
     this.#workers.wake();
     this.complete();
-    if (!this.lags) indexed.fill(NO_HORIZON);
   }
 }
 
@@ -212,8 +211,7 @@ export class Threading {
   ): Promise<T> {
     if (this.#isActive) return work();
     const { store, supply, lookahead } = this.#expander;
-    // Urgent steps are taken by code that reads the model, before a successor can be looked up.
-    this.#wanted = supply.sources.tables.urgent === null ? workers - 1 : 0;
+    this.#wanted = workers - 1;
     this.#after = workersAfter;
     this.#isActive = true;
     // The largest arrays move to shared memory while they are small.

@@ -2,6 +2,7 @@
  * Lets all threads insert stored states into the visited set. It is partitioned by hash, and one thread
  * at a time brings a part up to date, so that no slot has two writers.
  */
+import { NO_HORIZON } from "../store/batch.ts";
 import type { Store } from "../store/store.ts";
 import type { Board } from "./board.ts";
 
@@ -24,13 +25,15 @@ export const horizonOf = ({ indexed }: Board): number => {
  * cleared first.
  * @param current returns the store as it is after the part's progress was read.
  */
-export const indexPart = ({ indexed, locks }: Board, part: number, current: () => Store): void => {
+export const indexPart = (board: Board, part: number, current: () => Store): void => {
+  const { indexed, locks } = board;
   if (Atomics.compareExchange(locks, part, 0, 1) !== 0) return;
   const from = Atomics.load(indexed, part);
   const store = current();
   if (from < store.size) {
     store.visited.index(store, from, part, indexed.length);
-    Atomics.store(indexed, part, store.size);
+    // If the main thread inserts the later states itself, no other may ever find one missing.
+    Atomics.store(indexed, part, insertsOnAll(board) ? store.size : NO_HORIZON);
   }
   Atomics.store(locks, part, 0);
   Atomics.notify(locks, part);

@@ -176,8 +176,6 @@ export class FoundStates {
 
   /** Returns a chunk of a plan that finds edges, valid until the next call; null if none pays. */
   chunkOfEdges(plan: ChunkPlan, index: number): Chunk | null {
-    // Urgent steps change the targets, and run code of the model.
-    if (this.#tables.urgent !== null) return null;
     if (index === 0) this.#expander.lookahead.recall();
     return this.#expander.supply.chunk(plan, index);
   }

@@ -13,9 +13,9 @@
  * In a section of a split cell's list, the difference is that of the heads, and a receiver is the field
  * of a channel. If the action takes a message from its channel, the first pair is (field, ~next id).
  *
- * Entries are in the fixed order of actions. A complete list is read-only, but for `PASSED`. Each `RowWalker` has its
- * own array of counts, which holds at index `counter` the number of states that used the list or
- * passed the gate.
+ * Entries are in the fixed order of actions. A complete list is read-only, but for `PASSED`. Each
+ * `RowWalker` has its own array of counts, which holds at index `counter` the number of states that
+ * used the list or passed the gate.
  */
 /** The header length of a memoised list of transitions, and the offset of its coverage counter. */
 export const HEADER = 5;
@@ -31,6 +31,8 @@ export const JOINT = 8;
 export const UNFAIR = 16;
 /** Flags a gated action of one node that has been taken, so that coverage knows of its rule. */
 export const PASSED = 32;
+/** Flags an action that leaves the cells as they are: an entry without flags must change the state. */
+export const IDLE = 64;
 /** Flags an action that changes several nodes but runs no rule, such as time passing. */
 export const GLOBAL = 128;
 export const SENDS_SHIFT = 8;

@@ -11,6 +11,7 @@ import {
   GATED,
   GLOBAL,
   HEADER,
+  IDLE,
   JOINT,
   RECORDED,
   SENDS_SHIFT,
@@ -110,8 +111,8 @@ export class ListWriter {
       this.#addIdle(action, rule);
       return;
     }
-    const updates = isRecorded && (isIdle || history.mayChange(step));
-    const flags = (gate < 0 ? 0 : GATED) | (updates ? RECORDED : 0) | this.#fairnessOf(action);
+    const effect = (isIdle ? IDLE : 0) | (isRecorded && history.mayChange(step) ? RECORDED : 0);
+    const flags = (gate < 0 ? 0 : GATED) | effect | this.#fairnessOf(action);
     if (this.#list.part === null) this.#put(flags, next - cell, step, action, gate, sends);
     else this.#putSplit(flags, next, step, action, gate, sends);
   }

@@ -1,5 +1,7 @@
 /** Tests the visited set with arrays of 1,024 slots, so that a small one already needs many. */
 import { describe, expect, it } from "vitest";
+import { boardOf } from "../../../checks/engine/parallel/board.ts";
+import { indexPart } from "../../../checks/engine/parallel/indexing.ts";
 import { layoutFor } from "../../../checks/engine/store/layout.ts";
 import { hashPacked } from "../../../checks/engine/store/packed.ts";
 import { Store } from "../../../checks/engine/store/store.ts";
@@ -82,4 +84,13 @@ it.each([31, 32])("addresses all of 2^%i slots", (bits) => {
   store.visited = new VisitedSet({ tables, length: 2 ** bits, tableBits: 22 });
   for (const first of [0, 250, 500]) store.insert(batchOf(first, 2), Infinity);
   expect(found(store, 1_500)).toEqual(numbered(1_500, 1_000));
+});
+
+it("of two threads, one that is late for a rehash does not insert what the other has since", () => {
+  const [store, board] = [filled(2), boardOf(1, 1, 2)];
+  for (const part of [0, 1]) indexPart(board, part, () => store);
+  store.insert(batchOf(STATES, 2), Infinity);
+  indexPart(board, 0, () => store);
+  const taken = store.visited.tables.flatMap((slots) => [...slots].filter((slot) => slot !== 0));
+  expect(taken).toHaveLength(store.size);
 });
