@@ -29,7 +29,8 @@ export class ObservedField {
   idAt(store: Store, words: Int32Array, base: number): number {
     const { column } = this;
     const { layout } = store;
-    const id = (words[base + layout.word[column]!]! >>> layout.shift[column]!) & layout.mask[column]!;
+    const id =
+      (words[base + layout.word[column]!]! >>> layout.shift[column]!) & layout.mask[column]!;
     if (!this.#isHead(layout)) return this.#projection.idOf(id);
     if (id >= this.#byHead.length) this.#byHead = grown(this.#byHead, id + 1, -1);
     if (this.#byHead[id]! >= 0) return this.#byHead[id]!;

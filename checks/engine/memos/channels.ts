@@ -86,7 +86,7 @@ export class Channels implements Splitter {
 
   split(columns: ArrayLike<number>, fields: Int32Array): boolean {
     const nodes = this.#cells.length;
-    for (let field = nodes; field < fields.length; field++) 
+    for (let field = nodes; field < fields.length; field++)
       fields[field] = field < columns.length ? columns[field]! : 0;
     for (let node = 0; node < nodes; node++) {
       const pairs = this.#splits[node]![columns[node]!] ?? this.#splitCell(node, columns[node]!);

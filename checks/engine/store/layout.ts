@@ -21,7 +21,7 @@ export interface Splitter {
   join(fields: readonly number[]): number[];
 }
 
-/** Two words per state suffice for nearly all models, and have the fastest inner loop. */
+/** The operations of `packed.ts` rely on this. */
 const MIN_WORDS = 2;
 
 /** The bit width for ids below `count`, plus one spare value, so that no id is all ones. */
@@ -87,7 +87,12 @@ const withSpareBits = (widths: readonly number[], placed: readonly number[]): re
   return wider;
 };
 
-const layoutOf = (widths: readonly number[], placed: readonly number[], words: number, columns: number): Layout => {
+const layoutOf = (
+  widths: readonly number[],
+  placed: readonly number[],
+  words: number,
+  columns: number,
+): Layout => {
   const used = Array.from({ length: words }, () => 0);
   const shift = widths.map((width, column) => {
     const at = used[placed[column]!]!;
@@ -150,7 +155,11 @@ export const repackRows = (
       const [shift, mask, target] = [from.shift[field]!, from.mask[field]!, to.shift[field]!];
       const [step, next] = [from.words, to.words];
       let at = to.word[field]!;
-      for (let source = first * step + from.word[field]!; source < end * step; source += step, at += next)
+      for (
+        let source = first * step + from.word[field]!;
+        source < end * step;
+        source += step, at += next
+      )
         block[at]! |= ((rows[source]! >>> shift) & mask) << target;
     }
     rows.set(block.subarray(0, (end - first) * to.words), first * to.words);

@@ -1,7 +1,7 @@
 /**
- * The arena of memoised transition lists, one for each (state, inbox) pair of a node. Its size is
- * bounded, since a node that talks to all others may have as many such pairs as there are global
- * states. Complete lists are read-only, so several readers may share them.
+ * The arena of memoised transition lists: one for each cell of a node, or section of a split cell.
+ * Its size is bounded, since a node that talks to all others may have as many cells as there are
+ * global states. Several threads may read the complete lists.
  */
 import { grown } from "../../base/memory/byte-table.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
