@@ -1,7 +1,11 @@
 /** Mutants that each drop one soundness condition of deferred steps. */
 import type { Mutant } from "./mutant.ts";
 
-const tests = ["test/engine/reductions/deferral.test.ts", "test/laws/deferral.full.test.ts"];
+const tests = [
+  "test/engine/reductions/deferral-edges.test.ts",
+  "test/engine/reductions/deferral.test.ts",
+  "test/laws/deferral.full.test.ts",
+];
 
 const mutant = (name: string, file: string, find: string, replace: string): Mutant => ({
   name,
@@ -45,7 +49,13 @@ export const DEFERRAL: readonly Mutant[] = [
     "this.#optional! | GATED",
     "this.#optional!",
   ),
-  mutant("ends-ignore-resends", "product-monitor", "!move.sends.some(isNew)", "true"),
+  mutant(
+    "ends-ignore-resends",
+    "product-monitor",
+    "this.#local.send(move, columns, Int32Array.from(columns))",
+    "false",
+  ),
+  mutant("idle-nodes-go-unobserved", "products", "this.#lookOf(root);", ""),
   mutant("unfair-steps-must-happen", "product-monitor", "? FAULT | UNFAIR :", "? FAULT :"),
   mutant("limits-end-runs-for-good", "product-monitor", "if (isCut || ", "if ("),
   mutant("local-cycles-end", "product-monitor", "local.endsLocally(root)", "true"),

@@ -8,6 +8,7 @@ import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { expectSymmetric, generatorsOf } from "../../model/instance/permutations.ts";
 import { validateScenario } from "../../model/validation/validate.ts";
 import { fasterThanDefault } from "./plan.ts";
+import { expectsViolation } from "./search.ts";
 import { afterFallback, withTimeSpent } from "./second-search.ts";
 import type { CheckQuestion, PartialReport } from "./task.ts";
 
@@ -40,12 +41,9 @@ export const checkFastest = async (
 
 /** Composition is not among them: it assumes that the rules follow the declared recursion. */
 const meansFor = ({ instance, options }: CheckQuestion) => {
-  const { inRounds, bug, scenario } = instance;
-  if (inRounds)
+  if (instance.inRounds)
     return fasterThanDefault(instance) === "abstraction" ? { method: "abstraction" as const } : {};
-  // A scenario expects the shallowest violation, and a reduced search may meet another first.
-  const expectsViolation = bug === null && scenario.expect?.verdict === "violated";
-  return expectsViolation || options.checkpoints !== undefined ? {} : { reduce: true };
+  return expectsViolation(instance) || options.checkpoints !== undefined ? {} : { reduce: true };
 };
 
 /** The instance with `symmetric: true`; null if it has that already, or would be refused. */

@@ -7,7 +7,7 @@ import { replayerOf } from "../../engine/states/path-replayer.ts";
 import type { Path } from "../../engine/states/path.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { MAX_DRAWN } from "../../results/constants.ts";
-import type { CheckOptions, Counterexample } from "../../results/report.ts";
+import type { CheckOptions, Counterexample, RuleReport } from "../../results/report.ts";
 import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
 import type { Decision } from "./decide.ts";
 import { graphOf } from "./graph.ts";
@@ -18,6 +18,8 @@ import type { CheckTask, FoundViolation } from "./task.ts";
 export interface Traces {
   readonly violation: FoundViolation | null;
   readonly samples: readonly Counterexample[];
+  /** Set if a second search has found the violation: it may fire rules that the first has not. */
+  readonly rules?: readonly RuleReport[];
 }
 
 /**
@@ -32,7 +34,13 @@ export const minimise = async (
   const { properties, options } = task;
   const { liveness, fields } = decision;
   const small = await smallFullSearch(task, search);
-  if (small !== null) return minimise(small.task, small.explored, decision);
+  if (small !== null) {
+    const fired = small.explored.fields.rules.filter((one) => one.fired);
+    const rules = fields.rules.map((own) =>
+      own.fired ? own : (fired.find(({ rule }) => rule === own.rule) ?? own),
+    );
+    return { ...(await minimise(small.task, small.explored, decision)), rules };
+  }
   if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
   const isComparable = search instanceof ReducedSearch || hasComparablePaths(search, options);
   const plain = isComparable ? search : await searchWithout(["symmetric"]);
@@ -129,7 +137,7 @@ const candidatesOf = (search: Search): readonly Candidate[] => {
   const spread = Array.from({ length: Math.ceil(found.size / step) }, (_, at) => at * step);
   const rows = [...new Set([deepest, ...spread])].filter((row) => !found.isOutside(row));
   return rows.map((row) => {
-    const path = search.pathTo(row);
+    const path = search instanceof ReducedSearch ? search.pathBeyond(row) : search.pathTo(row);
     const actions = path.actions.map(({ kind, node, subject, leaving, fileCrash }) =>
       [kind, node, subject, leaving, fileCrash].join(" "),
     );

@@ -22,13 +22,13 @@ export const report = (
   { properties, limits, options }: CheckTask,
   search: CheckingSearch,
   decision: Decision,
-  { violation, samples }: Traces,
+  { violation, ...others }: Traces,
 ): Partial<CheckReport> => ({
   ...decision.fields,
   ...(isPartial(options) && withoutVacuity(decision)),
   ...caveatsOf(search, properties, decision, violation?.property),
   ...reductionsOf(search),
-  samples,
+  ...others,
   ...(violation !== null && violationOf(violation, decision)),
   memoryLimit: memoryLimitOf(limits, decision.fields.stopped),
 });

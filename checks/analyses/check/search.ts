@@ -95,9 +95,16 @@ const watchedSearch = async (task: CheckTask, without: readonly Reduction[], loo
 const wantsReduction = ({ scenario }: Instance, { reduce }: CheckOptions): boolean =>
   reduce ?? scenario.reduce === true;
 
-/** A scenario that sets `reduce` may pin its counts, so it gets urgent steps, whatever they cost. */
-const isReductionOptional = ({ scenario }: Instance, { fastest }: CheckOptions): boolean =>
-  scenario.reduce !== true || fastest === true;
+/** Such a scenario names the shallowest violation, and a reduced search may meet another first. */
+export const expectsViolation = ({ bug, scenario }: Instance): boolean =>
+  bug === null && scenario.expect?.verdict === "violated";
+
+/**
+ * If not, a search takes urgent steps alone, whatever they cost: a scenario that sets `reduce` may
+ * pin its counts, and deferred steps run far ahead of the shallowest violation.
+ */
+const isReductionOptional = (instance: Instance, { fastest }: CheckOptions): boolean =>
+  !expectsViolation(instance) && (instance.scenario.reduce !== true || fastest === true);
 
 /** @throws NotReducible if partial-order or symmetry reduction is requested but does not apply. */
 export const assertReducible = ({ instance, properties, options }: CheckQuestion): void => {

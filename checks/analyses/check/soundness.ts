@@ -91,6 +91,8 @@ const verified = async (findings: Findings): Promise<readonly string[]> => {
   const depth = {
     needsProgress: guard === null && needProgress(properties),
     isExhaustive: options.verifyReductions === true,
+    // The symmetry that `fastest` adds must not shrink the work limit, and so add an assumption.
+    orbit: options.fastest === true ? (search.tables.symmetry?.order ?? 1) : 1,
   };
   const isVerified =
     !reliesOnCompleteness ||

@@ -28,18 +28,25 @@ import { type VotePair, VoteSimulation } from "./vote-simulation.ts";
 const MIN_WORK = 2 ** 17;
 const TRANSITIONS_EACH = 16;
 
+interface VerificationDepth {
+  /** Whether to verify also that no node can miss a quorum. */
+  readonly needsProgress: boolean;
+  /** Whether to ignore the work limit. */
+  readonly isExhaustive: boolean;
+  /** For the work limit, each transition of the search counts as so many. */
+  readonly orbit: number;
+}
+
 /**
  * Verifies the `countsVotes` reduction by comparing each node's states with and without it, in
  * ascending order of votes received. Returns whether all delivery orders were covered.
- * @param needsProgress whether to verify also that no node can miss a quorum.
- * @param isExhaustive whether to ignore the work limit.
  * @throws NotReducible if a node's behaviour depends on more than vote counts.
  * @throws Interrupted if `isOver` returns true.
  */
 export const verifyCountedVotes = async (
   { tables, found, fullTransitions }: Search,
   properties: readonly CheckedProperty[],
-  { needsProgress, isExhaustive }: Readonly<Record<"needsProgress" | "isExhaustive", boolean>>,
+  { needsProgress, isExhaustive, orbit }: VerificationDepth,
   isOver: IsOver,
 ): Promise<boolean> => {
   const { instance, cells } = tables;
@@ -75,7 +82,9 @@ export const verifyCountedVotes = async (
       if (table.isLoyal(cell))
         add(at, { coalition: table.coalition(cell), counted: local, single: local, received: [] });
     }
-  const maxWork = isExhaustive ? Infinity : Math.max(MIN_WORK, fullTransitions / TRANSITIONS_EACH);
+  const maxWork = isExhaustive
+    ? Infinity
+    : Math.max(MIN_WORK, (orbit * fullTransitions) / TRANSITIONS_EACH);
   for (;;) {
     const votes = buckets.findIndex((bucket) => bucket?.length > 0);
     if (votes < 0) return true;

@@ -112,9 +112,10 @@ const wordingOf = (report: CheckReport, options: CheckTextOptions): Wording => {
   }
 };
 
-const coveredText = ({ method, cut }: CheckReport, options: CheckTextOptions): string => {
+const coveredText = ({ method, cut, reduced }: CheckReport, options: CheckTextOptions): string => {
   if (method === "abstraction") return "A superset of the reachable states was checked.";
   if (method !== "search") return "Every outcome of every sub-instance was computed.";
+  if (cut === 0 && reduced !== undefined) return "The states visited stand for all reachable ones.";
   if (cut > 0) return "Every state within the scenario's bound was visited.";
   return options.continuesTrace
     ? "Every state that can be reached from there was visited."
@@ -328,19 +329,20 @@ const coverageLines = (report: CheckReport, options: CheckTextOptions): readonly
   ];
   const growth =
     verdict === "budget-exceeded" && coverage && growthText(coverage, states, options.pinnedStates);
-  const rows = { explored: counts.join(", "), rules: rulesText(rules), growth };
+  const rows = { explored: counts.join(", "), rules: rulesText(report), growth };
   return [
     ...rowLines(filledRows(Object.entries(rows))),
     ...(options.hasAllCoverage && coverage !== null ? allText(rules, coverage) : []),
   ];
 };
 
-const rulesText = (rules: readonly RuleReport[]): string => {
+const rulesText = ({ rules, reduced }: CheckReport): string => {
   const silent = rules.filter(({ fired }) => !fired).map(({ rule }) => rule);
   const rarest = rules.filter(({ times }) => times > 0).toSorted((a, b) => a.times - b.times)[0];
   const rarestText =
     rarest === undefined ? "" : `; rarest: ${rarest.rule}, ${timesText(rarest.times)}`;
-  return firedText(rules.length, silent, rarestText);
+  const mayHide = silent.length > 0 && reduced?.includes("deadMessages") === true;
+  return firedText(rules.length, silent, rarestText) + (mayHide ? " (dead messages aside)" : "");
 };
 
 const timesText = (times: number): string => (times === 1 ? "once" : `${grouped(times)} times`);

@@ -101,10 +101,13 @@ describe("reduce", () => {
   });
 
   it("leaves a liveness property that may fail to the full search, with all its counts", async () => {
-    const options = { scenario: "coordinator-crashes", properties: ["learns-the-decision"] };
-    const full = await check(twoPhaseCommit, options);
-    const { fallbacks, ...reduced } = await check(twoPhaseCommit, { ...options, reduce: true });
-    expect(fallbacks).toMatchObject([{ reduction: "reduce", reason: /without the goal/ }]);
+    const { expect: _, ...crashes } = twoPhaseCommit.scenarios["coordinator-crashes"]!;
+    const model = { ...twoPhaseCommit, scenarios: { crashes } };
+    const options = { scenario: "crashes", properties: ["learns-the-decision"] };
+    const full = await check(model, options);
+    const { fallbacks, ...reduced } = await check(model, { ...options, reduce: true });
+    const reason = expect.stringMatching(/without the goal/);
+    expect(fallbacks).toMatchObject([{ reduction: "reduce", reason }]);
     const { verdict, states, generated, counterexample, coverage } = full;
     expect(reduced).toMatchObject({ verdict, states, generated, counterexample });
     expect(reduced.coverage!.actions).toEqual(coverage!.actions);

@@ -195,8 +195,11 @@ it.skipIf(IS_SHORT_RUN)(
   async () => {
     const plain = await searched(reliableBroadcast, "counted-votes", false);
     const reduced = await searched(reliableBroadcast, "counted-votes", true);
-    await verifyCountedVotes(reduced, [], { needsProgress: false, isExhaustive: false }, () =>
-      Promise.resolve(false),
+    await verifyCountedVotes(
+      reduced,
+      [],
+      { needsProgress: false, isExhaustive: false, orbit: 1 },
+      () => Promise.resolve(false),
     );
     for (const [node, { size }] of plain.tables.cells.entries())
       expect(reduced.tables.cells[node]!.size).toBeGreaterThanOrEqual(size);

@@ -59,6 +59,17 @@ export class DeferredSteps {
       }
   }
 
+  /** Local steps that take each node in turn as far from a state as it can get. */
+  farthestFrom(from: readonly number[]): readonly Action[] {
+    const { local } = this;
+    let environment = from.at(-2)!;
+    return local.rootsOf(from, Infinity).flatMap((root) => {
+      const closure = local.closureOf(local.within(root, environment));
+      environment = closure.at(-1)!.environment;
+      return local.stepsTo(closure[0]!, closure.at(-1)!);
+    });
+  }
+
   /** Evaluates the properties when a state is first expanded, while its positions are in the cache. */
   #visit(roots: readonly Position[], row: number): void {
     this.monitor.check(roots, row);
@@ -76,21 +87,14 @@ export class DeferredSteps {
   }
 
   /** Writes the state after a shared step. Returns false if it only resends what is in flight. */
-  #apply({ from, to, sends }: OwnMove, columns: ArrayLike<number>, next: Int32Array): boolean {
-    const { envelopes, sending } = this.#tables;
+  #apply(move: OwnMove, columns: ArrayLike<number>, next: Int32Array): boolean {
+    const { to } = move;
     const nodes = next.length - 2;
     for (let node = 0; node < nodes; node++) next[node] = columns[node]!;
     next[to.node] = to.cell;
     next[nodes] = to.environment;
     next[nodes + 1] = to.history;
-    let hasEffect = to !== from;
-    for (const envelope of sends) {
-      const receiver = envelopes.receiver(envelope);
-      const cell = sending.send(envelope, next[receiver]!);
-      hasEffect ||= cell !== next[receiver];
-      next[receiver] = cell;
-    }
-    return hasEffect;
+    return this.local.send(move, columns, next);
   }
 
   /** The local steps of all other nodes must stay local with the history value after a move. */

@@ -19,6 +19,13 @@ const MAX_CLOSURE = 2 ** 11;
 /** The number of positions, of about 500 bytes each, at which all are forgotten. */
 const MAX_POSITIONS = 2 ** 19;
 
+/** Thrown if deferring is too much work. Urgent steps may still reduce the search. */
+export class TooManyLocalSteps extends NotReducible {
+  constructor(reason: string) {
+    super("reduce", reason);
+  }
+}
+
 /** All that the actions of a node depend on, with memos of what follows from it. */
 export class Position {
   readonly node: number;
@@ -135,7 +142,7 @@ export class LocalSteps {
     return (position.moves ??= this.#derive(position));
   }
 
-  /** The positions that local steps reach from one, breadth first. @throws NotReducible */
+  /** The positions that local steps reach from one, breadth first. @throws TooManyLocalSteps */
   closureOf(position: Position): readonly Position[] {
     if (position.closure !== null) return position.closure;
     const closure = this.#reach(position, ++this.#traversals);
@@ -176,6 +183,21 @@ export class LocalSteps {
     return actions;
   }
 
+  /**
+   * Adds the messages of a move to the cells of their receivers. Returns whether the move changes
+   * the state. Only the result of all sends tells: one may replace a message that the next restores.
+   * @param after a copy of `before`, at least in the cells of the other nodes.
+   */
+  send({ from, to, sends }: OwnMove, before: ArrayLike<number>, after: Int32Array): boolean {
+    const { envelopes, sending } = this.#tables;
+    for (const envelope of sends) {
+      const receiver = envelopes.receiver(envelope);
+      after[receiver] = sending.send(envelope, after[receiver]!);
+    }
+    if (to !== from) return true;
+    return sends.map((one) => envelopes.receiver(one)).some((at) => after[at] !== before[at]);
+  }
+
   actionOf({ from, action }: OwnMove): Action {
     return this.#tables.midSteps.read(from.node, action);
   }
@@ -199,7 +221,7 @@ export class LocalSteps {
         reached.push(to);
       }
       if (reached.length > MAX_CLOSURE)
-        throw new NotReducible("reduce", "a node has too many steps that concern no other");
+        throw new TooManyLocalSteps("a node has too many steps that concern no other");
     }
     charge(reached.length);
     return reached;

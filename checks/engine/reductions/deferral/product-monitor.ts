@@ -10,19 +10,17 @@ import { PropertyChecker } from "../../evaluation/property-checker.ts";
 import { PropertyMonitor } from "../../evaluation/property-monitor.ts";
 import { MAX_PREDICATES } from "../../evaluation/view.ts";
 import { LimitBlockedActions } from "../../liveness/limit-blocked.ts";
-import { charge } from "../../memos/work-meter.ts";
 import { isDeadlock } from "../../states/quiescence.ts";
 import type { Tables } from "../../states/tables.ts";
 import { FAULT, GATED, UNFAIR } from "../../store/entries.ts";
 import type { Store } from "../../store/store.ts";
 import type { LocalSteps, OwnMove, Position } from "./local-steps.ts";
-import { ObservedProducts } from "./products.ts";
+import { chargeVisit, ObservedProducts, type Visits } from "./products.ts";
 import { PropertyGroup } from "./property-group.ts";
 import { endless } from "./termination.ts";
 
 export class ProductMonitor extends PropertyMonitor {
-  /** For each settled property, the local steps to the state that settles it, or to its step. */
-  readonly endings = new Map<CheckedProperty, readonly Action[]>();
+  readonly visits: Visits = { all: 0, fresh: 0 };
   /** For each liveness property whose premise has not been met yet, a witness of that premise. */
   readonly untriggered: Set<CheckedProperty>;
   /** The first liveness property. */
@@ -37,6 +35,10 @@ export class ProductMonitor extends PropertyMonitor {
   #products: Record<"states" | "steps", ObservedProducts | null> | null = null;
   #row = 0;
   #roots: readonly Position[] = [];
+  /** The choices that the search for ends has completed or abandoned in this state. */
+  #tried = 0;
+  /** The members of the latest verdict, in the order in which their nodes spend budgets. */
+  #settling: readonly Position[] = [];
 
   constructor(tables: Tables, properties: readonly CheckedProperty[], local: LocalSteps) {
     super(tables, []);
@@ -80,9 +82,24 @@ export class ProductMonitor extends PropertyMonitor {
     });
     states?.eachState(roots);
     steps?.eachStep(roots);
-    if (this.#optional !== null) this.#findEnds([], roots[0]!.environment);
+    this.#tried = 0;
+    if (this.#seeksEnds) this.#findEnds([], roots[0]!.environment);
     if (this.liveness !== undefined && !roots.every((root) => local.endsLocally(root)))
       throw endless(this.liveness);
+  }
+
+  /** The local steps to the state, or the step, with which the last `check` has settled a property. */
+  stepsToVerdict(): readonly Action[] {
+    let { environment } = this.#roots[0]!;
+    return this.#settling.flatMap((member) => {
+      const root = this.#local.within(this.#roots[member.node]!, environment);
+      environment = member.environment;
+      return this.#local.stepsTo(root, member);
+    });
+  }
+
+  get #seeksEnds(): boolean {
+    return this.#groups.some(({ open }) => (open.final | open.deadlock | open.run) !== 0);
   }
 
   /** Enumerates what the groups see that have an open property of some scopes; null if none has. */
@@ -90,13 +107,15 @@ export class ProductMonitor extends PropertyMonitor {
     const groups = this.#groups.filter(({ open }) => openIn(open) !== 0);
     const projections = groups.flatMap(({ observed }) => observed.projections);
     if (groups.length === 0) return null;
-    return new ObservedProducts(this.#local, this.#roots.length, projections, (members, move) => {
+    const visit = (members: readonly Position[], move: OwnMove | null): boolean => {
       for (const group of groups) {
         const { state, step } = group.open;
         const differing = ~(group.holding(members, move) ^ group.witnesses);
         this.#settle(group, differing & (state | step), members, move);
       }
-    });
+      return groups.some(({ open }) => openIn(open) !== 0);
+    };
+    return new ObservedProducts(this.#local, this.#roots.length, projections, this.visits, visit);
   }
 
   /** Extends a choice of positions in all ways in which the other nodes may come to rest. */
@@ -106,31 +125,30 @@ export class ProductMonitor extends PropertyMonitor {
     // An action with a gate may be disabled by what later nodes spend.
     const mustMove = ({ from, to, flags }: OwnMove): boolean =>
       to !== from && (flags & (this.#optional! | GATED)) === 0;
+    const tried = this.#tried;
     for (const member of this.#local.closureOf(this.#local.within(root, environment))) {
       if (this.#local.movesOf(member).some(mustMove)) continue;
       members.push(member);
       this.#findEnds(members, member.environment);
       members.pop();
+      if (!this.#seeksEnds) return;
     }
+    if (this.#tried === tried) chargeVisit(++this.#tried);
   }
 
   #checkEnd(members: readonly Position[], environment: number): void {
-    const { envelopes, sending } = this.#tables;
-    charge(1);
-    const isNew = (envelope: number): boolean => {
-      const { cell } = members[envelopes.receiver(envelope)]!;
-      return sending.send(envelope, cell) !== cell;
-    };
+    chargeVisit(++this.#tried);
+    const columns = [...members.map(({ cell }) => cell), environment, members[0]!.history];
+    const hasEffect = (move: OwnMove): boolean =>
+      move.to !== move.from || this.#local.send(move, columns, Int32Array.from(columns));
     let isQuiescent = true;
     for (const member of members)
       for (const move of this.#local.movesOf(this.#local.within(member, environment))) {
-        if ((move.flags & FAULT) !== 0 || (move.to === move.from && !move.sends.some(isNew)))
-          continue;
+        if ((move.flags & FAULT) !== 0 || !hasEffect(move)) continue;
         if ((move.flags & this.#optional!) === 0) return;
         isQuiescent = false;
       }
     this.sawQuiescence ||= isQuiescent;
-    const columns = [...members.map(({ cell }) => cell), environment, members[0]!.history];
     for (const group of this.#groups) {
       const { final, deadlock, run } = group.open;
       if ((run | (isQuiescent ? final | deadlock : 0)) === 0) continue;
@@ -158,18 +176,12 @@ export class ProductMonitor extends PropertyMonitor {
     if (bits === 0) return;
     this.#products = null;
     const others = members.filter(({ node }) => node !== move?.from.node);
-    let { environment } = this.#roots[0]!;
-    const actions = (move === null ? others : [...others, move.from]).flatMap((member) => {
-      const root = this.#local.within(this.#roots[member.node]!, environment);
-      environment = member.environment;
-      return this.#local.stepsTo(root, member);
-    });
+    this.#settling = move === null ? others : [...others, move.from];
     // `after` only marks the violation of a step, which `ReducedSearch` finds again.
     for (const property of group.among(bits)) {
       group.open[propertyScope(property)] &= ~bits;
       if (this.untriggered.delete(property)) continue;
       this.settled.set(property, { row: this.#row, after: move === null ? null : [] });
-      this.endings.set(property, actions);
     }
   }
 }

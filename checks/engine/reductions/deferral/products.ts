@@ -5,10 +5,28 @@
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { Projection } from "../../evaluation/projections.ts";
 import { charge } from "../../memos/work-meter.ts";
-import type { LocalSteps, OwnMove, Position } from "./local-steps.ts";
+import { type LocalSteps, type OwnMove, type Position, TooManyLocalSteps } from "./local-steps.ts";
 
-/** @param members for each node, the position that its local steps have reached. */
-type Visitor = (members: readonly Position[], move: OwnMove | null) => void;
+/** The most visits of one enumeration. No limit of the search bounds it, since it stores nothing. */
+const MAX_VISITS = 2 ** 16;
+
+/** @param visits those of this enumeration so far. @throws TooManyLocalSteps */
+export const chargeVisit = (visits: number): void => {
+  if (visits > MAX_VISITS) throw new TooManyLocalSteps("local steps combine in too many ways");
+  charge(1);
+};
+
+/** The visits to members of products, and how many of them saw something new. */
+export interface Visits {
+  all: number;
+  fresh: number;
+}
+
+/**
+ * Returns whether to go on; if not, nothing more is ever visited.
+ * @param members for each node, the position that its local steps have reached.
+ */
+type Visitor = (members: readonly Position[], move: OwnMove | null) => boolean;
 
 export class ObservedProducts {
   readonly #local: LocalSteps;
@@ -19,18 +37,24 @@ export class ObservedProducts {
   readonly #tuple: Int32Array;
   readonly #visited = new ListInterner();
   readonly #members: Position[] = [];
+  readonly #visits: Visits;
   #roots: readonly Position[] = [];
+  /** `#visits.all` at the start of this enumeration. */
+  #earlier = 0;
+  #isDone = false;
 
   /** @param visit is called once for all states, or steps, that look the same. */
   constructor(
     local: LocalSteps,
     nodes: number,
     projections: readonly Projection[],
+    visits: Visits,
     visit: Visitor,
   ) {
     const looks = new ListInterner();
     this.#local = local;
     this.#visit = visit;
+    this.#visits = visits;
     this.#looks = Array.from({ length: nodes + 2 }, (_, column) => {
       const own = projections.filter((one) => one.column === column);
       return new Projection(column, (__, id) => looks.intern(own.map((one) => one.idOf(id))));
@@ -46,18 +70,23 @@ export class ObservedProducts {
   /** Visits the transitions from members that change a look. */
   eachStep(roots: readonly Position[]): void {
     this.#begin(roots);
-    for (const root of roots)
+    for (const root of roots) {
+      // A send changes the look of its receiver if that reads `inboxEmpty`, which only looking shows.
+      this.#lookOf(root);
       if (this.#changesOf(root).length > 0) this.#combine(0, root.environment, root.node);
+    }
   }
 
   #begin(roots: readonly Position[]): void {
     this.#roots = roots;
+    this.#earlier = this.#visits.all;
     this.#tuple[roots.length] = this.#lookOfHistory(roots[0]!);
   }
 
   /** Chooses a position for each node from `node` on. One that acts is last, whatever its number. */
   #combine(node: number, environment: number, acting: number): void {
     const { length } = this.#roots;
+    if (this.#isDone) return;
     if (node === acting) return this.#combine(node + 1, environment, acting);
     if (node === length && acting < 0) return this.#visitIfNew(length + 1, null);
     const root = this.#local.within(this.#roots[node < length ? node : acting]!, environment);
@@ -74,7 +103,9 @@ export class ObservedProducts {
 
   #act(root: Position): void {
     const [tuple, { length }] = [this.#tuple, this.#roots];
-    for (const move of this.#changesOf(root)) {
+    const changes = this.#changesOf(root);
+    if (changes.length === 0) this.#count();
+    for (const move of changes) {
       this.#members[root.node] = move.from;
       tuple[root.node] = this.#lookOf(move.from);
       tuple[length + 1] = root.node;
@@ -86,8 +117,14 @@ export class ObservedProducts {
 
   #visitIfNew(length: number, move: OwnMove | null): void {
     const { size } = this.#visited;
-    if (this.#visited.internPrefix(this.#tuple, length) === size) this.#visit(this.#members, move);
-    charge(1);
+    this.#count();
+    if (this.#visited.internPrefix(this.#tuple, length) < size) return;
+    this.#visits.fresh++;
+    this.#isDone ||= !this.#visit(this.#members, move);
+  }
+
+  #count(): void {
+    chargeVisit(++this.#visits.all - this.#earlier);
   }
 
   #lookOf({ node, cell }: Position): number {

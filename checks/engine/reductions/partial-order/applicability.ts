@@ -136,6 +136,16 @@ export const applicabilityOf = (
 export const reductionsIn = ({ messages, defers }: Applicability): readonly PartialOrder[] =>
   PARTIAL_ORDER.filter((one) => (one === "deferredSteps" ? defers : messages[one].size > 0));
 
+/** Urgent steps alone, with the deliveries that deferring excludes. @throws NotReducible if none applies. */
+export const withoutDeferral = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+  reason: string,
+): Applicability => {
+  const urgent = applicabilityOf(instance, properties, false);
+  return givingUp({ ...urgent, defers: true }, ["deferredSteps"], reason);
+};
+
 /** Switches some reductions off. @throws NotReducible if none is left. */
 export const givingUp = (
   applicability: Applicability,

@@ -10,7 +10,8 @@ import { NotReducible } from "../../../model/reductions.ts";
 import type { SearchLimits } from "../../search/limits.ts";
 import type { SearchRunOptions } from "../../search/search.ts";
 import type { Tables } from "../../states/tables.ts";
-import { type Applicability, applicabilityOf, givingUp } from "./applicability.ts";
+import { TooManyLocalSteps } from "../deferral/local-steps.ts";
+import { type Applicability, applicabilityOf, givingUp, withoutDeferral } from "./applicability.ts";
 import { RefutedClaim } from "./claims.ts";
 import { assertInboxUnread, type Inferred, inferredFor, verifyClaims } from "./inferred.ts";
 import { reconsidered } from "./payoff.ts";
@@ -84,6 +85,8 @@ const attempts = async (
       if (fewer === null) return await verified(inferred, search, watching);
     } catch (error) {
       if (error instanceof Divergent) fewer = convergent(inferred.applicability);
+      else if (error instanceof TooManyLocalSteps)
+        fewer = withoutDeferral(inferred.tables.instance, properties, error.message);
       else if (!(error instanceof RefutedClaim)) throw error;
       else if (mayChoose) fewer = reconsidered(inferred, search, abandoned + search.generated);
     }

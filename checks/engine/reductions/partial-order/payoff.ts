@@ -17,6 +17,8 @@ const TRIALS = { first: 2 ** 11, last: 2 ** 14 };
 /** Deferring pays if a state stands for so many on average. Before the last trial, growth will do. */
 const MIN_PRODUCT = 2.5;
 const MIN_GROWTH = 1.05;
+/** Products overlap. They may take so many visits, and so many for each new view or transition. */
+const MAX_OVERLAP = { visits: 2 ** 16, each: 16 };
 /** Urgent steps pay if they change this share of the successors. */
 const MIN_URGENT = 1 / 16;
 
@@ -47,7 +49,9 @@ export const reconsidered = (
   }
   const isUrgentWeak = effect.changed <= MIN_URGENT * effect.successors;
   const isWeak =
-    deferred === null ? found.expanded === TRIALS.last && isUrgentWeak : isDeferralWeak(deferred);
+    deferred === null
+      ? found.expanded === TRIALS.last && isUrgentWeak
+      : isDeferralWeak(deferred) || overlapsTooMuch(deferred, search);
   if (isWeak && isUrgentWeak) throw new NotReducible("reduce", TOO_FEW);
   if (isWeak) return givingUp(applicability, ["deferredSteps"], TOO_FEW);
   const isIdle = found.expanded === TRIALS.first && effect.successors > 0 && effect.changed === 0;
@@ -60,6 +64,13 @@ const isDeferralWeak = ({ meanProducts }: DeferredSteps): boolean => {
   if (states < TRIALS.first || states > TRIALS.last || now >= MIN_PRODUCT) return false;
   return states === TRIALS.last || now < MIN_GROWTH * before;
 };
+
+const overlapsTooMuch = (
+  { monitor: { visits } }: DeferredSteps,
+  { found, generated }: ReducedSearch,
+): boolean =>
+  found.expanded <= TRIALS.last &&
+  visits.all > MAX_OVERLAP.visits + MAX_OVERLAP.each * (visits.fresh + generated);
 
 const isInferenceTooCostly = (
   { tables, probe, dead, confluent, effect }: Inferred,

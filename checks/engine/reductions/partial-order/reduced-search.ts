@@ -4,6 +4,7 @@ import type { CheckedProperty } from "../../../model/properties/checked-property
 import { NotReducible } from "../../../model/reductions.ts";
 import { URGENT } from "../../../results/constants.ts";
 import type { Action } from "../../../semantics/actions.ts";
+import { isAtStart } from "../../evaluation/property-monitor.ts";
 import { CheckingSearch } from "../../search/checking-search.ts";
 import type { SearchLimits } from "../../search/limits.ts";
 import type { SearchRunOptions } from "../../search/search.ts";
@@ -74,13 +75,20 @@ export class ReducedSearch extends CheckingSearch {
     return this.#pathOf(row, () => []);
   }
 
+  /** Returns a path to a stored state, and on through the local steps that are deferred there. */
+  pathBeyond(row: number): Path {
+    return this.#pathOf(row, (here) => this.deferred?.farthestFrom(here) ?? []);
+  }
+
   override pathSettling(property: CheckedProperty): Path {
-    const { row } = this.monitor.settled.get(property)!;
+    const settlement = this.monitor.settled.get(property)!;
+    const { row } = settlement;
+    if (isAtStart(property, settlement)) return this.pathTo(row);
     const path = this.#pathOf(row, (here) => {
       if (this.deferred === null) return [];
       const monitor = new ProductMonitor(this.tables, [property], this.deferred.local);
       monitor.check(this.deferred.local.rootsOf(here, Infinity), Infinity);
-      return monitor.endings.get(property)!;
+      return monitor.stepsToVerdict();
     });
     return withLastSteps(this.tables, path, this.found.starts[path.initial]!, property);
   }
