@@ -78,7 +78,7 @@ describe("the page of a grid", () => {
         "holds: no violation at this size; larger sizes are not covered",
         "n/a: fewer than two loyal nodes, so agreement is trivial",
       ],
-      summary: ["4 cells, 0.75 s of work", "all 4 verdicts are those that theory predicts"],
+      summary: ["4 cells, 0.75 s of search", "all 4 verdicts are those that theory predicts"],
       metrics: [],
       excerpts: {},
     });

@@ -66,7 +66,7 @@ describe("the text of a grid", () => {
       "holds: no violation at this size; larger sizes are not covered",
       "n/a: fewer than two loyal nodes, so agreement is trivial",
       "",
-      "4 cells, 0.75 s of work",
+      "4 cells, 0.75 s of search",
       "all 4 verdicts are those that theory predicts",
       "",
       "counterexamples",
@@ -104,7 +104,9 @@ describe("the text of a grid", () => {
   it("uses the singular for a single cell", () => {
     const text = gridText(gridOf([cell(4, 1, { method: "composition" })]));
     expect(text).toContain("* by composition of sub-instances, 10 outcome vectors in all\n");
-    expect(text).toContain("1 cell, 0.25 s of work\nthe verdict is the one that theory predicts\n");
+    expect(text).toContain(
+      "1 cell, 0.25 s of search\nthe verdict is the one that theory predicts\n",
+    );
   });
 
   it("makes no comparison if the model predicts nothing", () => {
@@ -198,7 +200,7 @@ describe("the Markdown of a grid", () => {
       "- holds: no violation at this size; larger sizes are not covered",
       "- n/a: fewer than two loyal nodes, so agreement is trivial",
       "",
-      "4 cells, 0.75 s of work; all 4 verdicts are those that theory predicts",
+      "4 cells, 0.75 s of search; all 4 verdicts are those that theory predicts",
       "",
       "Counterexamples:",
       "",

@@ -73,12 +73,13 @@ export class ChunkExpander {
     const room = chunk.items.length / (this.store.layout.words + 2) - BATCH;
     let [done, filled] = [0, 0];
     begins.fill(0);
-    for (; done < count && filled <= room && this.#canWalk; filled += this.#walk.pending) {
+    while (this.#canWalk && done < count && filled <= room) {
       done =
         task[ChunkTask.findsEdges] === 1
           ? this.#addEdges(chunk, done, filled)
           : this.#addSuccessors(chunk, done, filled, counts, relief);
       this.#walk.countInto(chunk);
+      filled += this.#walk.pending;
     }
     for (let at = done; at < count; at++) outcomes[at]! |= RowOutcome.handedBack;
     let [expanded, handedBack] = [0, 0];
@@ -125,8 +126,9 @@ export class ChunkExpander {
     sieve.lookUp(walk, symmetry === null ? 0 : SuccessorMark.canonical);
     chunk.items.set(sieve.found.subarray(0, walk.pending), filled);
     chunk.marks.set(walk.flags.subarray(0, walk.pending), filled);
+    if (symmetry === null) return done;
     const stride = this.store.layout.words + 2;
-    for (let item = 0; symmetry !== null && item < walk.pending; item++) {
+    for (let item = 0; item < walk.pending; item++) {
       if (walk.marks[item] === SuccessorMark.canonical) continue;
       const parent = walk.items[(item + 1) * stride - 1]!;
       chunk.outcomes[parent - chunk.task[ChunkTask.first]!] = RowOutcome.handedBack;

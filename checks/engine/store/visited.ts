@@ -196,7 +196,8 @@ export class VisitedSet implements Slots {
     const blocks = this.length / 2 ** blockBits;
     const first = Math.floor((blocks * part) / parts);
     const count = Math.floor((blocks * (part + 1)) / parts) - first;
-    for (let block = first; from === 0 && block < first + count; block++) {
+    const cleared = from === 0 ? count : 0;
+    for (let block = first; block < first + cleared; block++) {
       const start = (block << blockBits) & this.inTable;
       this.tables[block >>> (this.tableBits - blockBits)]!.fill(0, start, start + this.inBlock + 1);
     }
