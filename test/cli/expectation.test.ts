@@ -172,6 +172,8 @@ describe("a rule that fires in no scenario", () => {
     expect(findDeadRules([go, result(null, "violated", "a.Stop")])).toEqual([]);
     expect(findDeadRules([go, result("late", "violated", "a.Stop")])).toEqual([]);
     expect(findDeadRules([go, result(null, "budget-exceeded")])).toEqual([]);
+    expect(findDeadRules([go])).not.toEqual([]);
+    expect(findDeadRules([{ ...go, fastest: [], reduced: ["deadMessages"] }])).toEqual([]);
     expect(findDeadRules([go, result("late", "budget-exceeded")])).toEqual([]);
     expect(markVacuous([go], [])).toEqual([go]);
   });

@@ -10,11 +10,13 @@ export const deadRulesText = (rules: string): string => `vacuous: no scenario fi
 
 /**
  * Returns the rules that fire in no check. Empty if any search was incomplete, since they might
- * fire in an unexplored state.
+ * fire in an unexplored state, or if `fastest` has dropped dead messages, which may fire them.
  */
 export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);
   if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
+    return [];
+  if (results.some(({ fastest, reduced }) => fastest && reduced?.includes("deadMessages")))
     return [];
   // Unexpected violations stop searches early, so rule coverage is meaningless until they are
   // fixed.

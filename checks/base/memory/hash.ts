@@ -1,9 +1,6 @@
-/**
- * Hash functions for rows (bit-packed states). Words are mixed in one at a time: if they were
- * combined first, fields in different words could cancel out.
- */
+/** Hash functions for lists of integers. */
 
-/** Hashes a packed state of any number of 32-bit words. */
+/** Hashes some words, mixing them in one at a time. */
 export const hashRow = (words: Int32Array, at: number, length: number): number => {
   let hash = 0;
   for (let word = 0; word < length; word++) {

@@ -1,4 +1,4 @@
-/** The loop of a worker thread: claims chunks, and parts of the visited set to insert into, until the search ends. */
+/** The loop of a worker thread: expands chunks and fills the visited set, until it is released. */
 import { claim, Status, Word, type Board } from "./board.ts";
 import { horizonOf, indexPart, insertsOnAll } from "./indexing.ts";
 import type { Store } from "../store/store.ts";
