@@ -55,7 +55,7 @@ export const OF_ONE_CHECK = underHeading("Options for one check:", {
   reduce: toggle(
     "--reduce",
     "skip interleavings that cannot change the verdict (partial-order reduction)",
-    "search in full, even if the scenario sets reduce",
+    "no partial-order reduction, whatever else asks for it",
   ),
   verifyReductions: flag(
     "--verify-reductions",

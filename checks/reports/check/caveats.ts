@@ -82,9 +82,7 @@ export const caveatNotes = ({
   fallbacks = [],
   sampled = [],
 }: Caveats): readonly string[] => [
-  ...(fastest
-    ? [`fastest uses ${fastest.length === 0 ? "no further means" : listed(fastest)}`]
-    : []),
+  ...(fastest ? [`--fastest uses ${fastest.length === 0 ? "no reduction" : listed(fastest)}`] : []),
   ...(reduced
     ? [`partial-order reduction is on: ${listed(reduced.map((it) => REDUCED[it]))}`]
     : []),
