@@ -37,7 +37,11 @@ const { model, observe, rules, to } = vocabulary({
 const lasts = observe({ peer: ({ last }) => last });
 const sents = observe({ peer: ({ sent }) => sent });
 /** Reads the inbox only in local states that are first reached after the cells are split. */
-const waiting = observe({ peer: ({ last }, context) => last === 2 && !context.inboxEmpty });
+const waiting = observe({
+  peer: ({ last }, context) => (last < 2 ? "early" : context.inboxEmpty ? "idle" : "busy"),
+});
+const never = (...some: readonly string[]) =>
+  always(waiting, ({ peer }) => peer.toSorted().join() !== some.join());
 
 const PROPERTIES = {
   none: {},
@@ -47,7 +51,12 @@ const PROPERTIES = {
     ),
   },
   quiescence: { told: atQuiescence(lasts, ({ peer }) => peer.includes(2)) },
-  inboxEmpty: { waits: always(waiting, ({ peer }) => peer.includes(false)) },
+  inboxEmpty: {
+    idle: never("early", "early", "idle"),
+    busy: never("busy", "early", "early"),
+    "both-idle": never("early", "idle", "idle"),
+    mixed: never("busy", "early", "idle"),
+  },
   liveness: {
     heard: eventually(lasts, ({ peer }) => peer.some((last) => last > 0)),
     told: alwaysPossible(sents, ({ peer }) => peer.some((sent) => sent === 2)),
@@ -108,11 +117,16 @@ describe.each(Object.entries(SCENARIOS))("with %s", (_, scenario) => {
   });
 });
 
-it.each([2, 3])("%i threads find the first state that violates an invariant", async (workers) => {
-  const rare = always(lasts, ({ peer }) => peer.join() !== "2,1,2");
-  const checked = gossip({ rare }, SCENARIOS["a set and crashes"]!);
-  const bigger = { ...checked, scenarios: { one: { ...checked.scenarios["one"]!, limits: {} } } };
-  const { report } = await expectSameOnThreads(bigger, { workers }, { chunkBits: 4, splitAt: 0 });
+it.each([2, 3])("%i threads find the first state that violates each invariant", async (workers) => {
+  const both = observe({ peer: ({ sent, last }) => 3 * sent + last });
+  // All peers have sent twice, so these states come late, when few memos are missing.
+  const invariants = Array.from({ length: 27 }, (_, at) => {
+    const values = [6 + (at % 3), 6 + (Math.floor(at / 3) % 3), 6 + Math.floor(at / 9)].join();
+    return [`never-${at}`, always(both, ({ peer }) => peer.join() !== values)];
+  });
+  const checked = gossip(Object.fromEntries(invariants), { network: "fifo", limits: {} });
+  const options = { workers, goOn: true };
+  const { report } = await expectSameOnThreads(checked, options, { chunkBits: 4, splitAt: 0 });
   expect(report.verdict).toBe("violated");
 });
 

@@ -59,11 +59,11 @@ export const EXPLORATION: readonly Mutant[] = [
     tests: ["test/engine/store/store.test.ts"],
   },
   {
-    name: "re-packing-overwrites-unread-rows",
+    name: "re-packing-skips-the-first-rows",
     class: "re-packing loses bits",
     file: "checks/engine/store/layout.ts",
-    find: "for (let row = size - 1; row >= 0; row--)",
-    replace: "for (let row = 0; row < size; row++)",
+    find: "end > 0; end -= BLOCK",
+    replace: "end > BLOCK; end -= BLOCK",
     tests: ["test/engine/store/store.test.ts"],
   },
   {

@@ -206,7 +206,9 @@ describe("states with colliding hashes", () => {
   test.each(layouts)(
     "are distinguished with $words words per state if one column differs",
     (layout) => {
-      const some = sizes.map((_, at) => sizes.map((__, column) => (column === at ? 1 : 0)));
+      const some = [...sizes.keys(), -1].map((at) =>
+        sizes.map((_, column) => (column === at ? 1 : 0)),
+      );
       const store = new Store(layout);
       insert(store, some, [...some.keys()], { hash: () => 7 });
       expect(contentsOf(store)).toEqual(some.map((columns, origin) => ({ columns, origin })));
