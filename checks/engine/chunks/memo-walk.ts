@@ -126,7 +126,7 @@ export class MemoWalk implements Successors {
     word.set(layout.word);
     shift.set(layout.shift);
     mask.set(layout.mask);
-    firsts.set(pool.firsts.subarray(0, MAX_FIELDS));
+    firsts.set(pool.firsts);
     for (const [place, { field, other }] of places.entries())
       [fields[place], others[place]] = [field, other];
     if (owner !== this.#token) recent.fill(-1, 0, layout.words << RECENT_BITS);

@@ -85,12 +85,17 @@ export class PropertyMonitor implements Observer {
   started(store: Store): void {
     for (const group of this.#steps)
       for (const [bit, property] of group.properties.entries()) {
-        if (property.refinement === undefined) continue;
-        const checker = new PropertyChecker(this.#tables, property);
-        let row = 0;
-        while (row < store.size && !checker.byStart(store.columns(row))) row++;
-        if (row < store.size) this.#settle(group, 1 << bit, row);
+        const row = this.violatingStart(property, store);
+        if (row >= 0) this.#settle(group, 1 << bit, row);
       }
+  }
+
+  /** Returns the first initial state that violates a refinement; -1 if there is none. */
+  protected violatingStart(property: CheckedProperty, store: Store): number {
+    if (property.refinement === undefined) return -1;
+    const checker = new PropertyChecker(this.#tables, property);
+    for (let row = 0; row < store.size; row++) if (checker.byStart(store.columns(row))) return row;
+    return -1;
   }
 
   /**

@@ -17,7 +17,10 @@ export const walkVectors = (
     const { words } = layout;
     unpackInto(vector, store.rows, row * words, layout);
     const successors = source.successors(vector, row);
-    if (columns.overflow(layout)) return !(stepper.hasOverflowed = true);
+    if (columns.overflow(layout)) {
+      stepper.hasOverflowed = true;
+      return false;
+    }
     for (let at = 0; at < successors.length;) {
       for (let column = 0; column < vector.length; column++) vector[column] = successors[at++]!;
       packInto(batch.items, vector, layout, batch.pending * (words + 2));

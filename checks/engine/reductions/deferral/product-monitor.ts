@@ -6,7 +6,6 @@ import { chunks, groupedBy } from "../../../base/collections.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { Action } from "../../../semantics/actions.ts";
-import { PropertyChecker } from "../../evaluation/property-checker.ts";
 import { PropertyMonitor } from "../../evaluation/property-monitor.ts";
 import { MAX_PREDICATES } from "../../evaluation/view.ts";
 import { LimitBlockedActions } from "../../liveness/limit-blocked.ts";
@@ -61,11 +60,8 @@ export class ProductMonitor extends PropertyMonitor {
   override started(store: Store): void {
     for (const group of this.#groups)
       for (const [bit, property] of group.properties.entries()) {
-        if (property.refinement === undefined) continue;
-        const checker = new PropertyChecker(this.#tables, property);
-        let row = 0;
-        while (row < store.size && !checker.byStart(store.columns(row))) row++;
-        if (row === store.size) continue;
+        const row = this.violatingStart(property, store);
+        if (row < 0) continue;
         group.open.step &= ~(1 << bit);
         this.settled.set(property, { row, after: null });
       }
