@@ -114,9 +114,9 @@ module.exports = ({ assertHolds, assertViolates, simulate, UsageError }, { redis
           assert.match(String(await new Promise((resolve) => socket.on("data", resolve))), /PONG/);
         },
         async function web(host) {
-          const { createServer } = /** @type {typeof import("node:http")} */ (
-            await host.import("node:http")
-          );
+          /** @type {typeof import("node:http")} */
+          const http = await host.import("node:http");
+          const { createServer } = http;
           createServer((_, response) => response.end("hello")).listen(80);
         },
         redis,
