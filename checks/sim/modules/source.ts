@@ -17,6 +17,7 @@ import { outsideSimulation } from "./outside.ts";
 import { createLineMapper, emitWithProjectCompiler } from "./project-compiler.ts";
 import { hintPrototypes } from "./prototypes.ts";
 import { type Condition, packageOf, readRealText, resolveFile } from "./resolve.ts";
+import { adaptPrismaRuntime, isPrismaRuntime } from "./prisma.ts";
 import { moduleSyntaxError, transform, TYPESCRIPT } from "./transform.ts";
 import {
   IMPORT_FUNCTION_NAME,
@@ -127,6 +128,15 @@ export class Source {
   }
 }
 
+const compilePrismaRuntime = (file: string, text: string): Compiled | Unloadable => {
+  // Prisma ships each runtime in both formats, so only the CommonJS one needs to be adapted.
+  if (file.endsWith(".mjs"))
+    return compileCommonJs(file, 'module.exports = require(__filename.replace(/mjs$/, "js"))');
+  const script = compileCommonJs(file, text);
+  if (script instanceof Unloadable || script.format !== "commonjs") return script;
+  return { ...script, factory: (...scope) => adaptPrismaRuntime(script.factory(...scope)) };
+};
+
 const compile = (file: string): Compiled | Unloadable => {
   const create = adaptedExportsOf(file);
   if (create !== null) return { format: "value", create };
@@ -139,6 +149,7 @@ const compile = (file: string): Compiled | Unloadable => {
     const text = readRealText(file);
     const { type } = packageOf(file);
     if (extension === ".json") return compileJson(file, text);
+    if (isPrismaRuntime(file, text)) return compilePrismaRuntime(file, text);
 
     const isModule = /\.m[jt]s$/.test(file) || (type === "module" && !/\.c[jt]s$/.test(file));
     if (TYPESCRIPT.test(file)) return compileTypeScript(file, text, !isModule);
