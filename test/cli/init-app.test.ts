@@ -80,6 +80,36 @@ it.for<Stack>([
     ],
   },
   {
+    name: "variables that only a schema or the start script names",
+    manifest: {
+      scripts: { start: "MODE='a b' npm run go", go: "TZ=UTC node --env-file=my.vars ." },
+    },
+    files: {
+      "my.vars": "GIVEN=1",
+      "prisma/schema.prisma": 'url = env("STORE")',
+      "zod.ts": `z.object({ GIVEN: z.string(), LEVEL: z.enum(["low", "high"]), PIN: z
+        .string().length(4), SPARE: z.string().default("a") }); config.get("SPARE");`,
+      "joi.ts": "Joi.object({ SITE: Joi.string().uri().required(), EXTRA: Joi.string() })",
+      "envalid.ts": "cleanEnv(process.env, { LIMIT: num(), COLOUR: str({ default: 'red' }) })",
+      "nest.ts": `configService.get<string>("BUCKET"); config.get("ZONE", "a"); config.getOrThrow("API_PORT");
+        class Env { @IsBoolean() AUDIT: boolean; @IsOptional() @IsString() NOTE: string; }`,
+      "plain.js": 'const { REGION, SIZE = 1 } = process.env; schema({ required: ["HOST"] })',
+    },
+    test: "test/races.test.mjs",
+    parts: [
+      'envFile: "my.vars"',
+      "STORE: db.url",
+      'MODE: "a b"',
+      'TZ: "UTC"',
+      'LEVEL: "low"',
+      'PIN: "0123"',
+      'SITE: "http://example.test"',
+      'AUDIT: "false"',
+      "The values of API_PORT, LIMIT, SITE, LEVEL, PIN, AUDIT, HOST are",
+      "No value was found for REGION, BUCKET:",
+    ],
+  },
+  {
     name: "an empty project",
     manifest: {},
     files: {},

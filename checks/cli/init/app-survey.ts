@@ -3,6 +3,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { parseEnv } from "node:util";
 import { readText } from "../../io/files/text.ts";
+import { guessValue, neededVariables, variablesSetBy } from "./app-variables.ts";
 import type { Project } from "./project.ts";
 import { modulesIn } from "./test-sources.ts";
 
@@ -13,7 +14,9 @@ export interface AppSurvey {
   readonly envFile: string | undefined;
   /** The variables without a value that `envFile` lists, or that the code reads without a default. */
   readonly blanks: readonly string[];
-  /** The variables that locate servers, each with the source text of its value in a world. */
+  /** Those of `variables` whose values are made up. */
+  readonly guessed: readonly string[];
+  /** The variables for `env`, each with the source text of its value in a world. */
   readonly variables: readonly (readonly [name: string, value: string])[];
 }
 
@@ -55,32 +58,59 @@ const VARIABLES = Object.entries({
   REDIS_PORT: '"6379"',
 });
 
-/** Matches the name in `process.env.NAME`, unless a default or a comparison follows. */
-const REQUIRED_VARIABLE = /(?<=\bprocess\.env\.)[A-Z][A-Z\d_]*\b(?!\)?\s*(?:[|?&=]|!=))/g;
+/** Matches the variable that holds the URL in a Prisma schema. */
+const PRISMA_URL = /(?<=[uU]rl\s*=\s*env\(")\w+/g;
+const ENV_FILE_OPTION =
+  /(?:--env-file(?:-if-exists)?|dotenv -e|env-cmd -f|dotenv_config_path)[ =](\S+)/;
 
-export const surveyApp = (project: Project): AppSurvey => {
+export const surveyApp = (project: Project): AppSurvey => ({
+  entry: findEntry(project),
+  migrate: findMigrations(project),
+  ...findVariables(project),
+});
+
+const findVariables = (project: Project): Omit<AppSurvey, "entry" | "migrate"> => {
   const { root } = project;
-  const names = readdirSync(root).filter((name) => isFile(join(root, name)));
-  const envFiles = ENV_FILES.flatMap((pattern) => names.filter((name) => pattern.test(name)));
-  const files = [...envFiles.map((file) => join(root, file)), ...modulesIn(root)];
-  const text = files.map((file) => readText(file)).join("\n");
-  const found = VARIABLES.flatMap(([pattern, value]) =>
-    [...new Set(text.match(new RegExp(`\\b(?:${pattern})\\b`, "g")))].map(
-      (name) => [name, value] as const,
-    ),
-  );
-  const variables = found.filter(([name], at) => found.findIndex(([one]) => one === name) === at);
+  const read = (file = ""): string => (isFile(join(root, file)) ? readText(join(root, file)) : "");
+  const start = startScriptOf(project);
+  const envFiles = [
+    ...ENV_FILES.flatMap((pattern) => readdirSync(root).filter((name) => pattern.test(name))),
+    ENV_FILE_OPTION.exec(start)?.[1] ?? "",
+  ].filter((name) => isFile(join(root, name)));
+  const sources = modulesIn(root).map((file) => readText(file));
+  const text = [...envFiles.map((file) => read(file)), start, ...sources].join("\n");
+
+  const variables = new Map<string, string>();
+  const offer = (name: string, value: string) => variables.set(name, variables.get(name) ?? value);
+  for (const name of read("prisma/schema.prisma").match(PRISMA_URL) ?? []) offer(name, "db.url");
+  for (const [pattern, value] of VARIABLES)
+    for (const name of text.match(new RegExp(`\\b(?:${pattern})\\b`, "g")) ?? [])
+      offer(name, value);
+  for (const [name, value] of variablesSetBy(start)) offer(name, JSON.stringify(value));
+
   const [envFile] = envFiles;
-  const given = envFile === undefined ? {} : parseEnv(readText(join(root, envFile)));
+  const given = parseEnv(read(envFile));
+  const needed = neededVariables(sources);
+  const unset = [...new Set([...Object.keys(given), ...needed.keys()])].filter(
+    (name) => !given[name] && !variables.has(name),
+  );
+  for (const name of unset) {
+    const value = guessValue(name, needed.get(name) ?? "");
+    if (value !== undefined) offer(name, JSON.stringify(value));
+  }
   return {
-    entry: findEntry(project),
-    migrate: findMigrations(project),
     envFile,
-    blanks: [...new Set([...Object.keys(given), ...(text.match(REQUIRED_VARIABLE) ?? [])])].filter(
-      (name) => !given[name] && !found.some(([one]) => one === name),
-    ),
-    variables,
+    blanks: unset.filter((name) => !variables.has(name)),
+    guessed: unset.filter((name) => variables.has(name)),
+    variables: [...variables],
   };
+};
+
+/** The script that starts the application, with the text of the scripts that it calls. */
+const startScriptOf = ({ scripts }: Project): string => {
+  const textOf = (name: string): string => (typeof scripts[name] === "string" ? scripts[name] : "");
+  const script = START_SCRIPTS.map(textOf).find(Boolean) ?? "";
+  return script.replaceAll(/\b(?:npm|pnpm|yarn)(?: run)? (\S+)/g, (_, name) => textOf(name));
 };
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();

@@ -34,6 +34,8 @@ export const appTestOf = (
     advice.push(
       "No migrations were found: add `migrate`, unless the application creates its tables.",
     );
+  if (survey.guessed.length > 0)
+    advice.push(`The values of ${survey.guessed.join(", ")} are made up: check them.`);
   if (survey.blanks.length > 0)
     advice.push(
       `No value was found for ${survey.blanks.join(", ")}: add those that the application needs to \`env\`.`,
