@@ -68,19 +68,12 @@ export class Application {
   constructor(stage: AppStage, entry: string, options: AppOptions<unknown>) {
     this.#stage = stage;
     this.#options = enforceOptionRules(options, "w.app", OPTION_RULES);
-    const { file, cwd, env } = locateApp(entry, stage.file, this.#options);
+    const project = locateApp(stage.run.search, entry, stage.file, this.#options);
+    const { file, cwd, env } = project;
     this.#setUp = setUpOf(stage.run);
-    const {
-      name = "app",
-
-      replace = {},
-      replicas = 1,
-      port,
-      prepare,
-      exploreSetUp,
-    } = this.#options;
+    const { name = "app", replace = {}, replicas = 1, port, prepare, exploreSetUp } = this.#options;
     if (exploreSetUp) stage.run.choices.isQuiet = false;
-    this.#addMigrations(name, cwd, env);
+    this.#addMigrations(name, project);
 
     this.replicas = Array.from({ length: replicas }, (_, index) =>
       stage.addHost(
@@ -131,9 +124,8 @@ export class Application {
     return createClient(incarnation, this.replicas[turn % this.replicas.length]!.name, this.#port);
   }
 
-  #addMigrations(name: string, cwd: string, env: Readonly<Record<string, string>>): void {
+  #addMigrations(name: string, { cwd, env, steps }: ReturnType<typeof locateApp>): void {
     const { run, databases } = this.#stage;
-    const steps = [this.#options.migrate ?? []].flat();
     if (steps.length === 0) return;
 
     const isNamed = (host: string): boolean =>

@@ -8,6 +8,7 @@ import type { Run } from "../kernel/interfaces.ts";
 import type { Migration, MigrationTarget } from "../postgres/migration.ts";
 import { type MigratorEvent, MigratorRelay, replayMigrator } from "./migrator-relay.ts";
 import { type MigratorContext, runMigrator, USE_SQL_FILES } from "./migrator.ts";
+import type { MigrationStep } from "./native-migrators.ts";
 
 /** What each migrator of a search has done, and what it was not allowed to do. */
 export type MigratorRecordings = Record<
@@ -36,10 +37,11 @@ const DOWN_PART = /^--\s*(?:migrate:down|\+goose down|down migration)\b[^]*/im;
 export const migrationOf = (
   run: Run,
   key: string,
-  step: string,
+  { step, replaces }: MigrationStep,
   context: MigratorContext,
 ): Migration => {
   const recordings = migratorRecordingsOf(run.search);
+  if (replaces !== undefined) run.assumptions.add(`running ${step} can stand for \`${replaces}\``);
   run.onEnd.push(() => {
     const failed = failedOutputs.get(run.search);
     if (failed?.key === key) run.log?.print("migrator", 0, failed.text);

@@ -1,17 +1,19 @@
 /**
  * Keeps an application's migrator, a real command, away from real servers. Each of its Node
  * processes first loads this guard, which redirects connections to the world's database, and refuses
- * all others. It also refuses native programs and add-ons, whose connections it would not see.
+ * all others. It also refuses native programs and add-ons, whose connections it would not see, and
+ * writes outside the temporary folder that holds the copy of the project.
  *
  * This guards against accidents, such as a production URL in `.env`. It is no sandbox for hostile
  * code.
  */
+import type { Socket } from "node:net";
 
 export interface GuardSettings {
   /** The host names that stand for the world's database, with PostgreSQL's port. */
   readonly hosts: readonly string[];
   readonly port: number;
-  /** The migrator's temporary folder. It may use the Unix sockets in there. */
+  /** The migrator's temporary folder. It may write files and use Unix sockets in there. */
   readonly folder: string;
   /** The Unix socket that leads to the world's database. */
   readonly socket: string;
@@ -19,6 +21,8 @@ export interface GuardSettings {
   readonly refusals: string;
   /** The value of `NODE_OPTIONS` that loads the guard. */
   readonly preload: string;
+  /** A file that grows by a byte every `interval` ms, as long as the database is idle. */
+  readonly heartbeat: { readonly file: string; readonly interval: number };
   /** The real ms after which a process ends itself. */
   readonly timeLimit: number;
 }
@@ -44,12 +48,90 @@ export const guardSource = (settings: GuardSettings): string => `
     refuse("run for more than " + settings.timeLimit / 1000 + " s");
     process.exit(1);
   }, settings.timeLimit).unref();
-  (${String(guardSockets)})(settings, refuse);
-  (${String(guardPrograms)})(settings, refuse, ${String(isGuardable)});
+  const sockets = [];
+  const isWritable = (${String(isScratchPath)}).bind(null, settings.folder);
+  (${String(guardSockets)})(settings, refuse, sockets);
+  (${String(exitWhenIdle)})(settings, refuse, sockets);
+  (${String(guardWrites)})(refuse, isWritable);
+  (${String(guardPrograms)})(settings, refuse, ${String(isGuardable)}, isWritable);
   (${String(guardThreads)})(settings);
   (${String(guardAddOns)})(refuse);`;
 
-function guardSockets({ hosts, port, folder, socket }: GuardSettings, refuse: Refuse): void {
+/**
+ * Ends a process that has finished its work, but is kept alive by an open pool. A pool's timer
+ * cannot be told from a pause between statements, so a process with a timer gets longer, and the
+ * ending counts as a refusal, which the verdict names.
+ */
+function exitWhenIdle({ heartbeat }: GuardSettings, refuse: Refuse, sockets: Socket[]): void {
+  const real = globalThis.process;
+  const fs = real.getBuiltinModule("node:fs");
+  const idleCpuMicroseconds = 10_000;
+  let previous = { bytes: 0, cpu: 0 };
+  let activeAt = 0;
+
+  setInterval(() => {
+    if (sockets.length === 0) return;
+    const now = fs.statSync(heartbeat.file).size * heartbeat.interval;
+    const bytes = sockets.reduce((sum, socket) => sum + socket.bytesRead, sockets.length);
+    const cpu = real.cpuUsage().user;
+    const resources = real.getActiveResourcesInfo();
+    const isWaiting = resources.some((type) => /^(?:ProcessWrap|FSReq)/.test(type));
+    if (isWaiting || bytes !== previous.bytes || cpu - previous.cpu > idleCpuMicroseconds)
+      activeAt = now;
+    previous = { bytes, cpu };
+
+    const seconds = resources.includes("Timeout") ? 6 : 2;
+    if (now - activeAt < seconds * 1000) return;
+    refuse(`continue after ${seconds} s of doing nothing`);
+    real.exit();
+  }, heartbeat.interval).unref();
+}
+
+/** Whether a path, which need not exist, leads into `folder` or to a standard stream. */
+function isScratchPath(folder: string, path: string): boolean {
+  const fs = globalThis.process.getBuiltinModule("node:fs");
+  const paths = globalThis.process.getBuiltinModule("node:path");
+  if (/^\/dev\/(?:null|tty|std\w+|fd\/\d+)$/.test(path)) return true;
+
+  let existing = path;
+  while (!fs.existsSync(existing) && existing !== ".") existing = paths.dirname(existing);
+  return `${fs.realpathSync.native(existing)}/`.startsWith(`${folder}/`);
+}
+
+function guardWrites(refuse: Refuse, isWritable: (path: string) => boolean): void {
+  const fs = globalThis.process.getBuiltinModule("node:fs");
+  const native = Reflect.get(globalThis.process, "binding")("fs");
+  const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
+  // The functions that change the path in their first argument, and those that change the second.
+  const writers = [
+    "open openFileHandle writeFileUtf8 mkdir mkdtemp rename link unlink rmdir rmSync chmod chown lchown utimes lutimes",
+    "rename link symlink copyFile cpSyncCopyDir cpSyncOverrideFile",
+  ];
+
+  for (const [at, names] of writers.entries())
+    for (const name of names.split(" ").filter((key) => key in native)) {
+      const write = native[name];
+      native[name] = function (this: unknown, ...args: unknown[]): unknown {
+        const path = String(args[at]);
+        const isHarmless =
+          typeof args[at] === "number" ||
+          (name.startsWith("open") &&
+            !(Number(args[1]) & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC))) ||
+          (name === "mkdir" && fs.existsSync(path));
+        // An impossible path makes the call fail in its own way: by exception, callback or promise.
+        if (!isHarmless && !isWritable(path))
+          args[at] = `/dev/null/${refuse(`write ${path}`).message}`;
+        return Reflect.apply(write, this, args);
+      };
+    }
+}
+
+/** @param sockets receives each socket that tries to connect to a server. */
+function guardSockets(
+  { hosts, port, folder, socket }: GuardSettings,
+  refuse: Refuse,
+  sockets: Socket[],
+): void {
   const { prototype } = globalThis.process.getBuiltinModule("node:net").Socket;
   const connect = Reflect.get(prototype, "connect");
 
@@ -64,6 +146,7 @@ function guardSockets({ hosts, port, folder, socket }: GuardSettings, refuse: Re
     const host = String(to.host || "localhost").toLowerCase();
 
     if (String(to.path).startsWith(`${folder}/`)) return Reflect.apply(connect, this, given);
+    sockets.push(this);
     if (!to.path && hosts.includes(host) && Number(to.port) === port)
       return Reflect.apply(connect, this, [socket, args.find((arg) => typeof arg === "function")]);
 
@@ -82,7 +165,29 @@ function guardPrograms(
   { preload }: GuardSettings,
   refuse: Refuse,
   allows: typeof isGuardable,
+  isWritable: (path: string) => boolean,
 ): void {
+  const paths = globalThis.process.getBuiltinModule("node:path");
+
+  /** Checks the paths that a shell's redirections and programs such as `rm` would change. */
+  const vetWrites = (commands: string[][], cwd: string): void => {
+    for (const [program = "", ...words] of commands) {
+      const name = paths.basename(program);
+      const operands = words.filter((word) => !/^-|>/.test(word));
+      const targets = words.flatMap((word, at) => {
+        const target = /^[^"']*>(?!&)(.*)/.exec(word)?.[1];
+        return target === undefined ? [] : [target || (words[at + 1] ?? "")];
+      });
+      if (/^(?:cp|mkdir|mv|rm)$/.test(name))
+        targets.push(...operands.slice(name === "cp" ? -1 : 0));
+
+      const locate = (word = "") => paths.resolve(cwd, word.replaceAll(/["']/g, ""));
+      const outside = targets.find((word) => word.includes("$") || !isWritable(locate(word)));
+      if (outside !== undefined) throw refuse(`write ${outside}`);
+      if (name === "cd") cwd = locate(operands[0]);
+    }
+  };
+
   const vet = (spawn: Spawn): void => {
     const valueOf = (name: string): string =>
       spawn.envPairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1) ?? "";
@@ -92,7 +197,7 @@ function guardPrograms(
       options,
     ];
 
-    let programs = [spawn.file];
+    let commands = [[spawn.file, ...spawn.args.slice(1).map((word) => `"${word}"`)]];
     if (/(?:^|\/)(?:ba|da|z)?sh$/.test(spawn.file) && spawn.args[1] === "-c") {
       const at = spawn.args[2] === "--" ? 3 : 2;
       const line = spawn.args[at] ?? "";
@@ -100,15 +205,14 @@ function guardPrograms(
       spawn.args[at] = line.replaceAll(/\bNODE_OPTIONS=/g, () => 'NODE_OPTIONS="$NODE_OPTIONS "');
 
       const words = line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|>&|[^\s;&|()])+|[;&|()\n]/g) ?? [];
-      programs = words
-        .filter((word) => !/^(?:\w+=|env$|exec$)/.test(word))
-        .filter(
-          (word, index, all) =>
-            !";&|()\n".includes(word) && ";&|()\n".includes(all[index - 1] ?? ";"),
-        )
-        .map((word) => word.replaceAll(/["']/g, ""));
+      commands = [[]];
+      for (const word of words)
+        if (";&|()\n".includes(word)) commands.push([]);
+        else if (!/^(?:\w+=|env$|exec$)/.test(word)) commands.at(-1)!.push(word);
     }
 
+    vetWrites(commands, spawn.cwd ?? "");
+    const programs = commands.flatMap(([program]) => program?.replaceAll(/["']/g, "") ?? []);
     const native = programs.find((program) => !allows(program, valueOf("PATH"), spawn.cwd ?? ""));
     if (native !== undefined) throw refuse(`run ${native}, which is no installed Node program`);
   };

@@ -38,12 +38,18 @@ export class MigratorRelay {
   /** Why the relay has broken a connection, such as a statement that it refuses. */
   failure: Error | null = null;
   readonly #target: MigrationTarget;
+  /** The connections that await an answer, or are in a transaction. */
+  readonly #busy = new Set<number>();
   #connections: number;
 
   /** @param first the number of the first connection, from which its random values derive. */
   constructor(target: MigrationTarget, first: number) {
     this.#connections = first;
     this.#target = target;
+  }
+
+  get isIdle(): boolean {
+    return this.#busy.size === 0;
   }
 
   /** Serves a connection until it closes. */
@@ -53,8 +59,10 @@ export class MigratorRelay {
     let backend: Backend | null = null;
     try {
       for await (const message of messagesFrom(socket)) {
+        this.#busy.add(connection);
         if (backend === null) {
           backend = await this.#greet(socket, connection, message);
+          this.#busy.delete(connection);
           if (backend)
             this.#answer(backend, socket, connection, unanswered).catch(() => socket.end());
           continue;
@@ -65,6 +73,7 @@ export class MigratorRelay {
     } catch (error) {
       if (!("syscall" in Object(error))) this.failure ??= error as Error;
     }
+    this.#busy.delete(connection);
     backend?.close();
     if (backend !== null) this.events.push({ connection, kind: "close" });
   }
@@ -99,6 +108,8 @@ export class MigratorRelay {
         const base64 = encodeMessages(request).toString("base64");
         this.events.push({ connection, kind: "request", base64, fails });
         fails = false;
+        const isInTransaction = String(new MessageFields(message).bytes()) !== "I";
+        if (unanswered.length === 0 && !isInTransaction) this.#busy.delete(connection);
       }
       if (socket.writable) socket.write(encodeMessages(messages.flatMap(hidePoints)));
     }

@@ -1,15 +1,24 @@
 /** Runs an application's migrator as a real command, which can reach only the scratch database. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:net";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { ancestorsOf } from "../../base/host/paths.ts";
 import { POSTGRES_PORT } from "../postgres/login.ts";
+import { quoteComplaint, suggestRemedies } from "./diagnosis.ts";
 import { guardSource, type GuardSettings } from "./migrator-guard.ts";
 import type { MigratorRelay } from "./migrator-relay.ts";
+import { copyProject } from "./project-copy.ts";
 
 /** Where an application's migrations run. */
 export interface MigratorContext {
@@ -20,9 +29,10 @@ export interface MigratorContext {
 }
 
 const TIME_LIMIT = 300_000;
+const HEARTBEAT_INTERVAL = 250;
 
 export const USE_SQL_FILES =
-  'name a file or folder of SQL instead, as in migrate: "prisma/migrations"';
+  'name a file or folder of SQL instead, as in migrate: "schema.sql", which `pg_dump` can write';
 
 /** Starts the command from a Node process, so that the guard vets the command itself too. */
 const LAUNCHER = `try {
@@ -46,31 +56,55 @@ export const runMigrator = async (
   const folder = realpathSync(mkdtempSync("/tmp/strategos-migrator-"));
   const sessions: Promise<void>[] = [];
   const server = createServer((socket) => void sessions.push(relay.serve(socket)));
+  const guard = writeGuard(folder, context.host);
+  const heartbeat = setInterval(() => {
+    if (relay.isIdle) appendFileSync(guard.heartbeat.file, ".");
+  }, HEARTBEAT_INTERVAL);
   try {
-    const guard = writeGuard(folder, context.host);
     await once(server.listen(guard.socket), "listening");
     const { code, output } = await runGuarded(command, context, guard);
     await Promise.all(sessions);
 
-    const refusals = [...new Set(readFileSync(guard.refusals, "utf8").match(/.+/g))];
+    const refusals = [
+      ...new Set(
+        readFileSync(guard.refusals, "utf8").replaceAll(join(folder, "copy"), "").match(/.+/g),
+      ),
+    ];
     const hasWorked = relay.events.some(({ kind }) => kind === "request");
     if (code === 0 && hasWorked && relay.failure === null) return refusals;
 
     const ending =
       code === 0 ? "it has sent no SQL to the world's database" : `it exits with ${code}`;
-    const advice = refusals.map((action) => `it may not ${action}: ${adviceOn(action, context)}`);
-    print(output.join(""));
-    throw new Error([relay.failure?.message ?? ending, ...advice].join("; "));
+    const advice = adviseOn(refusals, context, `${command} ${output}`);
+    print(output);
+    const causes = advice.length > 0 ? advice : suggestRemedies(output, context.env);
+    throw new Error(
+      [relay.failure?.message ?? ending + quoteComplaint(output), ...causes].join("; "),
+    );
   } finally {
+    clearInterval(heartbeat);
     server.close();
     rmSync(folder, { recursive: true, force: true });
   }
 };
 
-const adviceOn = (action: string, { host }: MigratorContext): string =>
-  action.startsWith("connect")
-    ? `if that is its database, set its variables in \`env\` to db.url, or to the host "${host}" and the port ${POSTGRES_PORT}`
-    : USE_SQL_FILES;
+const PRISMA_ADVICE =
+  'use migrate: "prisma/migrations", or else migrate: "schema.sql" after `npx prisma migrate diff --from-empty --to-schema-datamodel prisma/schema.prisma --script > schema.sql` (in Prisma 7, `--to-schema`), and create rows in `prepare`';
+
+/** @param transcript the command and its output. */
+const adviseOn = (refusals: string[], { host }: MigratorContext, transcript: string): string[] => {
+  if (/\bprisma (?:db push|migrate)/.test(transcript) || /prisma.*engine/.test(refusals.join()))
+    return [`it may not run Prisma's native engines: ${PRISMA_ADVICE}`];
+
+  const remedies: Record<string, string> = {
+    connect: `if that is its database, set its variables in \`env\` to db.url, or to the host "${host}" and the port ${POSTGRES_PORT}`,
+    write: "use a relative path within the application's folder",
+    continue: "shorten its pauses, unless it had finished",
+  };
+  return refusals.map(
+    (action) => `it may not ${action}: ${remedies[action.split(" ")[0]!] ?? USE_SQL_FILES}`,
+  );
+};
 
 const writeGuard = (folder: string, host: string): GuardSettings => {
   const file = join(folder, "guard.cjs");
@@ -81,20 +115,29 @@ const writeGuard = (folder: string, host: string): GuardSettings => {
     socket: join(folder, "database"),
     refusals: join(folder, "refusals"),
     preload: `--require=${file}`,
+    heartbeat: { file: join(folder, "heartbeat"), interval: HEARTBEAT_INTERVAL },
     timeLimit: TIME_LIMIT,
   };
   writeFileSync(file, guardSource(settings));
   writeFileSync(settings.refusals, "");
+  writeFileSync(settings.heartbeat.file, "");
   return settings;
 };
 
 const runGuarded = async (command: string, { cwd, env }: MigratorContext, guard: GuardSettings) => {
+  const root = join(guard.folder, "copy");
+  const copy = join(root, realpathSync(cwd));
+  copyProject(realpathSync(cwd), root);
+
   const programs = ancestorsOf(cwd).map((folder) => join(folder, "node_modules", ".bin"));
   const child = spawn(process.execPath, ["--eval", LAUNCHER, "--", command], {
-    cwd,
+    cwd: copy,
     // The variables of this process may name real servers, so the command does not inherit them.
     env: {
-      HOME: homedir(),
+      HOME: guard.folder,
+      COREPACK_HOME: process.env["COREPACK_HOME"] ?? join(homedir(), ".cache/node/corepack"),
+      // TypeORM would otherwise look for the project above the real `node_modules`.
+      APP_ROOT_PATH: copy,
       npm_config_update_notifier: "false",
       npm_config_offline: "true",
       CHECKPOINT_DISABLE: "1",
@@ -110,5 +153,8 @@ const runGuarded = async (command: string, { cwd, env }: MigratorContext, guard:
   for (const pipe of [child.stdout, child.stderr])
     pipe.setEncoding("utf8").on("data", (text: string) => output.push(text));
   const [code, signal] = await once(child, "close");
-  return { code: (code ?? signal) as number | string, output };
+  return {
+    code: (code ?? signal) as number | string,
+    output: output.join("").replaceAll(root, ""),
+  };
 };

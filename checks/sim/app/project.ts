@@ -1,18 +1,37 @@
 /** Finds an application's files on the real disk. */
 import { dirname, resolve } from "node:path";
 import { parseEnv } from "node:util";
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { orNull } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
 import { packageOf, readRealText, resolveFile } from "../modules/resolve.ts";
+import { translateMigrator } from "./native-migrators.ts";
 import type { AppOptions } from "./options.ts";
 
+const bySearch = new WeakMap<object, Map<string, ReturnType<typeof readProject>>>();
+
 /**
- * Returns an application's entry file, working directory and environment.
+ * Returns an application's entry file, working directory, environment and migrations. The disk is
+ * read once for each search, so editing `envFile` meanwhile does not make the runs differ.
  * @param from the world's file.
  * @throws UsageError if a file is missing.
  */
-export const locateApp = (entry: string, from: string, options: AppOptions<unknown>) =>
+export const locateApp = (
+  search: object,
+  entry: string,
+  from: string,
+  options: AppOptions<unknown>,
+) => {
+  const projects = getOrCreate(bySearch, search, () => new Map());
+  const key = JSON.stringify([entry, options.cwd, options.envFile, options.migrate]);
+  const project: ReturnType<typeof readProject> = getOrCreate(projects, key, () =>
+    readProject(entry, from, options),
+  );
+  return { ...project, env: { ...project.env, ...options.env } };
+};
+
+const readProject = (entry: string, from: string, options: AppOptions<unknown>) =>
   within(null, () => {
     if (typeof entry !== "string")
       throw new UsageError('w.app: expected the path of an entry file, such as "../src/main.ts"');
@@ -24,5 +43,6 @@ export const locateApp = (entry: string, from: string, options: AppOptions<unkno
     const { envFile } = options;
     const text = envFile === undefined ? "" : orNull(() => readRealText(resolve(cwd, envFile)));
     if (text === null) throw new UsageError(`envFile: there is no file ${envFile} in ${cwd}`);
-    return { file, cwd, env: { ...parseEnv(text), ...options.env } as Record<string, string> };
+    const steps = [options.migrate ?? []].flat().flatMap((step) => translateMigrator(step, cwd));
+    return { file, cwd, steps, env: parseEnv(text) as Record<string, string> };
   });

@@ -6,7 +6,9 @@
 import { grouped } from "../../base/text.ts";
 import type { Incarnation, Machine, Run, SimEvent } from "../kernel/interfaces.ts";
 import { boot, startLatency } from "../kernel/lifecycle.ts";
+import { processOf } from "../modules/process.ts";
 import type { RealHost } from "../servers/host.ts";
+import { quoteComplaint, suggestRemedies } from "./diagnosis.ts";
 
 /** The virtual ms that set-up may take. Applications often retry a connection for a minute. */
 const TIME_LIMIT = 120_000;
@@ -18,6 +20,9 @@ const IDLE_LIMIT = 5_000;
 
 const QUIET = "nothing goes wrong during set-up, which `exploreSetUp: true` would check";
 
+const CHECK_CONFIGURATION =
+  "check that the entry is the file that calls listen, and that `env` or `envFile` has its variables";
+
 export class SetUp {
   isOver = false;
   /** The hosts of `prepare` functions that are yet to start. They run one after another. */
@@ -25,6 +30,8 @@ export class SetUp {
   readonly clients: Machine[] = [];
   /** For each host that the set-up waits for, what to report if it waits in vain. */
   readonly #awaited = new Map<Machine, string>();
+  /** The latest process of each replica, by the name of its host. */
+  readonly #processes = new Map<string, Incarnation>();
   readonly #run: Run;
   #deadline: SimEvent;
 
@@ -70,6 +77,7 @@ export class SetUp {
 
   /** Makes the set-up fail if a process exits before its end. */
   watch(incarnation: Incarnation): void {
+    this.#processes.set(incarnation.machine.name, incarnation);
     incarnation.onDeath.add((death) => {
       const { name } = incarnation.machine;
       if (death === "exit" && !this.isOver) this.#fail(name, `${name} exits during set-up`);
@@ -108,7 +116,21 @@ export class SetUp {
   #fail(host: string, problem: string, stack: Error | null = null): void {
     const run = this.#run;
     if (run.choices.taken.length > 0) run.uncaught ??= { host, error: new Error(problem) };
-    else run.report([problem, ...run.warnings.keys()].join("; "), host, stack);
+    else run.report(this.#explain(host, problem), host, stack);
+  }
+
+  /** Adds the application's own message to a problem, and what to try. */
+  #explain(host: string, problem: string): string {
+    const { log, uncaught, warnings } = this.#run;
+    const output = (log?.output ?? []).map(({ text }) => text).join("\n");
+    const replica = this.#processes.get(host);
+    const [source] = replica ? [replica] : this.#processes.values();
+    const env = source ? Reflect.get(processOf(source), "env") : {};
+    const remedies = suggestRemedies(`${output}\n${problem}`, env);
+    if (replica !== undefined && remedies.length === 0) remedies.push(CHECK_CONFIGURATION);
+
+    const quote = uncaught === null ? quoteComplaint(output) : "";
+    return [problem + quote, ...warnings.keys(), ...remedies].join("; ");
   }
 }
 

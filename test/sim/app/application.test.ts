@@ -1,6 +1,8 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { within } from "../../../checks/sim/kernel/context.ts";
+import { hostOutputText } from "../../../checks/reports/world/output-text.ts";
 import { simulate, world } from "../../../checks/sim.ts";
 import { entryOf, project } from "../modules/project.ts";
 import { call, serving } from "./apps.ts";
@@ -208,3 +210,30 @@ test.for(["http", "https"])(
     expect((await simulate(fetching(5_000), { deviations: 1 })).verdict).toBe("violated");
   },
 );
+
+test("a failed start-up shows the application's message and what to try, with one stack frame", async () => {
+  const folder = project({
+    "main.cjs":
+      'try { require("check")() } catch (error) { console.error(error.stack); process.exit(1) }',
+    "node_modules/check/index.js":
+      'module.exports = () => { throw Error("API_KEY and DB_URL are required") }',
+  });
+  const report = await call(folder, () => ({ env: { DB_URL: "set" } }));
+  expect(report.result).toContain('after printing "Error: API_KEY and DB_URL are required"');
+  expect(report.result).toContain('env: { API_KEY: "…" }');
+  expect(hostOutputText(report).slice(2)).toEqual([expect.stringContaining("main.cjs:1")]);
+});
+
+test("each search reads `envFile` once", async () => {
+  const folder = project({ "main.cjs": serving("process.env.A"), vars: "A=1" });
+  const seen = new Set<string>();
+  const subject = world((w) => {
+    const app = w.app(join(folder, "main.cjs"), { envFile: "vars" });
+    app.client("ann", async (client) => seen.add((await client.get("/")).body));
+    within(null, () => writeFileSync(join(folder, "vars"), "A=2"));
+  });
+  await simulate(subject, { runs: 3 });
+  expect([...seen]).toEqual(["1"]);
+  await simulate(subject, { runs: 1 });
+  expect([...seen]).toEqual(["1", "2"]);
+});

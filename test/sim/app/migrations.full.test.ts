@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFileSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -35,7 +35,7 @@ test("a command runs once, and every run starts from its result, even after a ch
   );
   expect((await simulate(subject, { runs: 2 })).problem).toBeNull();
   expect([...seen]).toEqual([expect.stringContaining('"day":"2024-01-01"')]);
-  expect(readFileSync(join(folder, "count"), "utf8")).toBe("x");
+  expect(existsSync(join(folder, "count"))).toBe(false);
 });
 
 test("SQL files run in numeric order, without the parts that undo them", async () => {
@@ -107,4 +107,61 @@ test.for([
   [`node -e '${POOL} db.query("CREATE DATABASE d")'`, "reaches beyond the world's database"],
 ] as const)("the migrator `%s` is refused", async ([command, message]) => {
   expect(await migrated({ "engine.node": "" }, command)).toContain(message);
+});
+
+test("a migrator that leaves its connection open is ended, but not during a slow statement", async () => {
+  const folder = service({
+    "open.cjs": `${POOL} db.connect().then(async (client) => {
+      await client.query("DO $$ BEGIN EXECUTE 'SELECT pg_catalog.pg_' || 'sleep(3)'; END $$");
+      await client.query("CREATE TABLE t (n int)");
+    });`,
+    "seed.cjs": `${POOL} db.query("INSERT INTO t VALUES (1)").then(() => db.end());`,
+  });
+  const migrate = "node open.cjs && node seed.cjs";
+  const { result, assumptions } = await call(folder, (w) => ({
+    env: { DB: w.postgres().url },
+    migrate,
+  }));
+  expect(result).toEqual([{ n: 1 }]);
+  expect(assumptions.join()).toContain("does not need to continue after 2 s");
+});
+
+test("a migrator changes no real file", async () => {
+  const other = project({ kept: "old" });
+  const folder = service({
+    kept: "old",
+    "write.cjs": `const fs = require("fs"), { execSync } = require("child_process");
+      for (const to of [".", "link", ${JSON.stringify(other)}])
+        for (const write of [
+          () => fs.writeFileSync(to + "/kept", "new"),
+          () => fs.promises.appendFile(to + "/kept", "new"),
+          () => fs.mkdir(to + "/a/b", { recursive: true }, () => {}),
+          () => fs.copyFileSync("main.cjs", to + "/copied"),
+          () => execSync("echo 7 > " + to + "/built"),
+          () => execSync("cd " + to + " && rm kept"),
+        ]) (async () => write())().catch(() => {});
+      ${POOL} db.query("CREATE TABLE t AS SELECT " + fs.readFileSync("built") + " n").then(() => db.end());`,
+  });
+  symlinkSync(other, join(folder, "link"));
+  const contents = () =>
+    [folder, other].map((path) => [readdirSync(path), readFileSync(join(path, "kept"), "utf8")]);
+  const before = contents();
+
+  const { result, assumptions } = await call(folder, (w) => ({
+    env: { DB: w.postgres().url },
+    migrate: "node write.cjs",
+  }));
+  expect(result).toEqual([{ n: 7 }]);
+  expect(contents()).toEqual(before);
+  expect(assumptions.join()).toContain("does not need to write link/kept");
+});
+
+test("`prisma migrate deploy` and `psql -f` stand for their SQL files", async () => {
+  const files = {
+    "package.json": '{ "scripts": { "db": "prisma generate && npx prisma migrate deploy" } }',
+    "prisma/migrations/1/migration.sql": "CREATE TABLE t (n int)",
+    "seed.sql": "INSERT INTO t VALUES (2)",
+  };
+  expect(await migrated(files, ["npm run db", 'psql "$DB" -f seed.sql'])).toEqual([{ n: 2 }]);
+  expect(await migrated({}, "prisma db push")).toContain("prisma migrate diff --from-empty");
 });
