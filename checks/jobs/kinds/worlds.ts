@@ -25,7 +25,7 @@ export const worlds: JobKind<JobOf<"world">, readonly RunCounts[]> = {
     // this worker need the simulator, so the callback never returns.
     const searcher = await new Promise<WorldSearcher>((resolve, reject) => {
       const untilExit = async (): Promise<never> => {
-        resolve(await WorldSearcher.start(world, settings));
+        resolve((await WorldSearcher.start(world, settings)).searcher);
         return new Promise(() => {});
       };
       inSession(untilExit, settings.stepTimeout).catch(reject);
@@ -63,8 +63,8 @@ const runParts = async (
  * Identifies a simulated world by its fault-free run. A worker computes a different fingerprint
  * than its parent if the simulated code depends on the process that runs it.
  */
-const fingerprintOf = ({ baseline, singles, subject, totals }: WorldSearcher): string =>
-  JSON.stringify([baseline.run.digest, singles.length, subject.menus, totals.found === null]);
+const fingerprintOf = ({ digest, singles, subject, totals }: WorldSearcher): string =>
+  JSON.stringify([digest, singles.length, subject.menus, totals.found === null]);
 
 /** Returns the file-system timestamps of a module's sources, which change when a file is saved. */
 const stampsOf = (module: string): string => JSON.stringify([...stampSources(module)]);

@@ -2,7 +2,7 @@
  * Formats the caveats of a verdict: assumptions, disabled state-space reductions, and checks that
  * ran on a sample only.
  */
-import { listed, sanitize } from "../../base/text.ts";
+import { counted, listed, sanitize } from "../../base/text.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { wrapText } from "../render/terminal.ts";
@@ -62,10 +62,33 @@ const unfiredNotes = ({ rules, method, reduced }: CheckReport): readonly string[
   return isKnown && unfired.length > 0 ? [`never fired: ${unfired.join(", ")}`] : [];
 };
 
+/**
+ * Returns a suffix for a simulator's verdict, and the lines to print below it. Unless it finds a
+ * violation, `w.races` has too many assumptions for one sentence, so they become a list.
+ */
+export const worldCaveatsOf = (report: WorldReport) => {
+  const { races, verdict, assumptions, run, problem, search } = report;
+  if (races === undefined || verdict === "violated")
+    return { suffix: assumingText(report), lines: [] };
+
+  const token = JSON.stringify(`${search.seed}; ${races.trials[0]!.name}`);
+  const advice = `To see a run, pass a token such as ${token} to \`strategos simulate FILE --replay\`.`;
+  return {
+    suffix: `, under ${counted(assumptions.length, "assumption")}`,
+    lines: [
+      "  The verdict assumes that:",
+      ...assumptions.map((text) => wrapText("  - ", sanitize(text), 4)),
+      ...(run || problem ? [] : [`  ${sanitize(advice)}`]),
+    ],
+  };
+};
+
 /** Prints the assumptions and warnings of a simulator report, if any, to standard error. */
 export const warnOfWorld = (report: WorldReport): void => {
   const { world, verdict, assumptions, warnings } = report;
-  if (assumptions.length > 0) printSubjectWarning(world, verdict + assumingText(report));
+  const { suffix, lines } = worldCaveatsOf(report);
+  if (assumptions.length > 0) printSubjectWarning(world, verdict + suffix);
+  for (const line of lines) process.stderr.write(`${line}\n`);
   for (const warning of warnings) printSubjectWarning(world, `warning: ${warning}`);
 };
 

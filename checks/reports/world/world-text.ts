@@ -10,7 +10,7 @@ import {
   SHORT_WRITE,
 } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import { assumingText } from "../check/caveats.ts";
+import { worldCaveatsOf } from "../check/caveats.ts";
 import { secondsText } from "../render/numbers.ts";
 import { reproductionLines, summaryText } from "../render/summary-text.ts";
 import {
@@ -31,6 +31,7 @@ import { worldTraceText } from "./world-trace-text.ts";
 export const worldText = (report: WorldReport, again: readonly string[] = []): string =>
   summaryText(worldSummary(report), {
     labelWidth: 10,
+    details: worldCaveatsOf(report).lines,
     sections: [worldTraceText(report), reproductionLines(again)],
   });
 
@@ -42,7 +43,7 @@ export const worldSummary = (report: WorldReport): Summary => ({
     ["search", searchText(report)],
     ["choices", choicesText(report)],
   ]),
-  ...verdictSummary(report.verdict, wordingOf(report), assumingText(report)),
+  ...verdictSummary(report.verdict, wordingOf(report), worldCaveatsOf(report).suffix),
   rows: [...raceRows(report), ...coverageRows(report)],
 });
 

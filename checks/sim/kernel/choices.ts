@@ -11,6 +11,7 @@
 import { getOrCreate } from "../../base/collections.ts";
 import type { Random } from "../../base/random.ts";
 import type { TokenVersion } from "./compatibility.ts";
+import type { RaceTrial } from "./trial.ts";
 
 /** A choice at which a run does not take the default: an injected delay, reordering or fault. */
 export interface Deviation {
@@ -34,7 +35,7 @@ export interface RunSchedule {
   readonly deviations: readonly Deviation[];
   readonly version: TokenVersion;
   /** In a world with `w.races`, the requests that the run sends, such as `race pay+cancel`. */
-  readonly trial?: string;
+  readonly trial?: RaceTrial;
 }
 
 /**

@@ -8,15 +8,16 @@
  */
 import { UsageError } from "../../base/errors.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
-
-const TRIAL = /^(?:race [^#+]+\+|serial (?:[^#+]+\+)?|retry )[^#+]+$/;
+import { parseTrial } from "./trial.ts";
 
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
 export const tokenOf = ({ seed, deviations, version, trial }: RunSchedule): string => {
   const prefix = version > 1 && deviations.length > 0 ? [`v${version}`] : [];
-  return [...prefix, seed, ...(trial ? [trial] : []), ...deviations.map(deviationToken)].join("; ");
+  return [...prefix, seed, ...(trial ? [trial.key] : []), ...deviations.map(deviationToken)].join(
+    "; ",
+  );
 };
 
 /**
@@ -33,10 +34,11 @@ export const parseReplayToken = (token: string): RunSchedule => {
   if (!/^\d+$/.test(seed) || Number(seed) >= 2 ** 32)
     throw new UsageError(`replay: a token starts with its seed, as in "1; disk a #4=5"`);
 
-  const trial = TRIAL.test(parts[0] ?? "") && { trial: parts.shift()! };
+  const trial = parseTrial(parts[0] ?? "", Number(seed));
+  if (trial !== null) parts.shift();
   const deviations = parts.filter((part) => part !== "").map(parseDeviation);
   const version = prefix === "v2" || deviations.length === 0 ? 2 : 1;
-  return { seed: Number(seed), deviations, version, ...trial };
+  return { seed: Number(seed), deviations, version, ...(trial && { trial }) };
 };
 
 const parseDeviation = (part: string): Deviation => {

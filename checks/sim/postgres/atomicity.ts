@@ -12,6 +12,8 @@ export interface Atomicity {
   readonly isAtomic: boolean;
   /** Whether it is an `INSERT`, `UPDATE` or `DELETE` that may write several rows. */
   readonly writesManyRows: boolean;
+  /** Whether it is an `INSERT` into a table with a serial id, or another counter. */
+  readonly drawsId: boolean;
   readonly hasReturning: boolean;
   /** Whether it calls a procedure, or a function of the user that may use tables. */
   readonly callsRoutine: boolean;
@@ -35,14 +37,11 @@ export const atomicityOf = (sql: string, facts: SchemaFacts): Atomicity => {
   const nodes = parseSqlNodes(sql) ?? [];
   const [root, ...inner] = nodes.filter((node) => Object.keys(node)[0]?.endsWith("Stmt"));
   const calls = nodes.flatMap((node) => functionsCalledBy(node, facts));
-  const impure = calls.filter(
-    (name) =>
-      facts.routines.has(name) ||
-      COUNTER_FUNCTIONS.includes(name) ||
-      (facts.volatileFunctions.has(name) && !LOCAL_FUNCTIONS.has(name)),
-  );
+  const impure = impureCallsIn(nodes, facts);
   const sources = nodes.flatMap((node) => ("RangeVar" in node ? node.RangeVar : []));
   const write = root && writeOf(root, facts);
+  const targets =
+    root && "InsertStmt" in root ? facts.tables.get(root.InsertStmt.relation!.relname!) : [];
 
   const isAtomic = (): boolean => {
     if (!root || facts.hasImplicitCalls || inner.some((node) => !("SelectStmt" in node)))
@@ -64,11 +63,23 @@ export const atomicityOf = (sql: string, facts: SchemaFacts): Atomicity => {
   return {
     isAtomic: isAtomic(),
     writesManyRows: write?.isOneRow === false,
+    drawsId: targets?.some(({ counters }) => counters.length > 0) === true,
     hasReturning: Object.keys(write?.clauses ?? {}).some((key) => key.startsWith("returning")),
     callsRoutine:
       calls.some((name) => facts.routines.has(name)) || (root !== undefined && "CallStmt" in root),
   };
 };
+
+/** Names the functions that a statement calls, and that may share state with other sessions. */
+export const impureCallsIn = (nodes: readonly Node[], facts: SchemaFacts): readonly string[] =>
+  nodes
+    .flatMap((node) => functionsCalledBy(node, facts))
+    .filter(
+      (name) =>
+        facts.routines.has(name) ||
+        COUNTER_FUNCTIONS.includes(name) ||
+        (facts.volatileFunctions.has(name) && !LOCAL_FUNCTIONS.has(name)),
+    );
 
 /** PostgreSQL also reads `row.f` and `(row).f` as the call `f(row)`. */
 const functionsCalledBy = (node: Node, { routines }: SchemaFacts): readonly string[] => {
@@ -120,7 +131,8 @@ const writeOf = (node: Node, facts: SchemaFacts) => {
   return describe(insert, takesOneKey, insertsOneRow(insert, facts));
 };
 
-const keepsKeys = (table: TableFacts, assignments: readonly Node[] = []): boolean => {
+/** Whether assignments leave a table's unique keys, foreign keys and counters as they are. */
+export const keepsKeys = (table: TableFacts, assignments: readonly Node[] = []): boolean => {
   const shared = new Set([...table.keys.flat(), ...table.references, ...table.counters]);
   return assignments.every((node) => "ResTarget" in node && !shared.has(node.ResTarget.name!));
 };

@@ -237,6 +237,12 @@ export class ScratchDatabase {
     return [...this.#runStatements, ...this.#schemaCode].some((statement) => statement[trait]);
   }
 
+  /** Whether a client, a routine or a property may see which transaction has written a row. */
+  get revealsWriterIds(): boolean {
+    const all = [...this.#runStatements, ...this.#schemaCode, ...this.#propertyQueries.values()];
+    return all.some(({ readsWriterIds }) => readsWriterIds);
+  }
+
   /**
    * Returns a real connection for a client that logs in with the given startup parameters. Any user
    * that is not a role of the schema becomes the driver's own user.

@@ -8,6 +8,12 @@ import { interleavingAssumption } from "../servers/preemption.ts";
 import { atomicityOf } from "./atomicity.ts";
 import type { Backend } from "./backend.ts";
 import type { ScratchDatabase } from "./database.ts";
+import {
+  footprintListeners,
+  type SqlFootprint,
+  sqlFootprintOf,
+  UNKNOWN_FOOTPRINT,
+} from "./footprints.ts";
 import { sqlLabel } from "./labels.ts";
 import { ROW_POINT } from "./point-functions.ts";
 import { applyEdits } from "./rewrite.ts";
@@ -25,6 +31,9 @@ interface Plan {
   readonly planned: PlannedStatement;
   readonly isAtomic: boolean;
   readonly mayChangeSchema: boolean;
+  readonly drawsId?: boolean;
+  /** Computed when it is first needed. */
+  footprint?: SqlFootprint;
   /** The statement's text in the verdict, computed when it is first needed. */
   label?: string;
 }
@@ -54,6 +63,8 @@ export class StatementPlans {
   #hasSchemaChanged = false;
   /** An uncommitted `CREATE RULE` is not in `SchemaFacts`, but can already reject `RETURNING`. */
   #mayHaveNewRules = false;
+  /** Whether an insert that counts as atomic has taken a serial id. */
+  #hasDrawnId = false;
   #sessions = 0;
 
   constructor(database: ScratchDatabase, host: ServerHost) {
@@ -71,9 +82,17 @@ export class StatementPlans {
 
   /** Records that a session is about to execute a statement. */
   async recordExecution(statement: Statement, session: Backend): Promise<void> {
+    const listener = footprintListeners.get(this.#host);
+    if (statement.commits) listener?.("commit");
     if (this.#isExempt(statement)) return;
 
     const plan = await this.#plan(statement);
+    listener?.(this.#footprintOf(plan));
+
+    const isFirstDraw = !this.#hasDrawnId && plan.isAtomic && plan.drawsId && !this.#host.isQuiet;
+    if (isFirstDraw) this.#hasDrawnId = true;
+    if (isFirstDraw || statement.readsWriterIds) this.#nameIdOrder();
+
     if (plan.mayChangeSchema) {
       this.#migrating.add(session);
       this.#hasSchemaChanged = true;
@@ -88,6 +107,7 @@ export class StatementPlans {
 
   recordLogin(): void {
     this.#sessions++;
+    this.#nameIdOrder();
     this.#nameStatements();
   }
 
@@ -100,6 +120,21 @@ export class StatementPlans {
   /** On PGlite not even transactions overlap, which the verdict says. */
   #isExempt(statement: Statement): boolean {
     return usesNoTable(statement) || this.#database.server.kind === "embedded";
+  }
+
+  #footprintOf(plan: Plan): SqlFootprint {
+    if (plan.mayChangeSchema) return UNKNOWN_FOOTPRINT;
+    return (plan.footprint ??= sqlFootprintOf(plan.planned.text, this.#schema!.facts));
+  }
+
+  /**
+   * An insert takes its serial id before its transaction id, and no preemption point lies between.
+   * Only code that reads transaction ids could tell that another insert has overtaken it there.
+   */
+  #nameIdOrder(): void {
+    if (this.#sessions < 2 || !this.#hasDrawnId || !this.#database.revealsWriterIds) return;
+    const ids = "its serial id and its transaction id (xmin)";
+    this.#host.assume(`no insert in ${this.#host.name} is overtaken between taking ${ids}`, "pass");
   }
 
   #nameStatements(): void {
@@ -133,6 +168,7 @@ const planStatement = (statement: PlannedStatement, facts: SchemaFacts): Plan =>
   return {
     planned: needsPoint ? addRowPoint(statement, atomicity.hasReturning) : statement,
     isAtomic: atomicity.isAtomic,
+    drawsId: atomicity.drawsId,
     mayChangeSchema: atomicity.callsRoutine && facts.hasDdlRoutines,
   };
 };

@@ -35,6 +35,8 @@ export interface Statement {
   readonly listens: boolean;
   /** Whether the statement may read server state that differs between runs, such as OIDs. */
   readonly readsCatalog: boolean;
+  /** Whether the statement may read the id of the transaction that has written a row. */
+  readonly readsWriterIds: boolean;
   /** The lower-case names of the tables that the statement inserts into, updates or truncates. */
   readonly writes: readonly string[];
   /** Whether the statement may change a system catalog, not counting the routines that it calls. */
@@ -95,6 +97,7 @@ export const analyseStatement = (text: string, systemRelations: ReadonlySet<stri
     setsTimeouts,
     listens,
     readsCatalog,
+    readsWriterIds: WRITER_ID.test(text),
     writes: writes.filter(({ isDelete }) => !isDelete).map(({ table }) => table.toLowerCase()),
     mayChangeCatalogs:
       !VERBS_WITHOUT_DDL.has(verb) ||
@@ -114,6 +117,9 @@ export const analyseStatement = (text: string, systemRelations: ReadonlySet<stri
     uncontrolled,
   };
 };
+
+/** Matches in strings too, which may be dynamic SQL. */
+const WRITER_ID = /\b(?:xmin|(?:txid_current|pg_current_xact_id)(?:_if_assigned)?)\b/i;
 
 const CONTROL_VERBS = new Set([
   "",

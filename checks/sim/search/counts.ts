@@ -120,11 +120,11 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
 
 const addRace = (totals: RunCounts, { schedule: { trial }, race }: RunResult): void => {
   if (trial === undefined) return;
-  increase(totals.trials, trial);
-  if (race?.doubt) totals.doubts.set(trial, race.doubt);
+  increase(totals.trials, trial.key);
+  if (race?.doubt) totals.doubts.set(trial.key, race.doubt);
   if (!race?.orders) return;
 
-  totals.serialStatuses.set(trial, race.orders.statuses);
+  totals.serialStatuses.set(trial.key, race.orders.statuses);
   if (race.orders.hasEffect) totals.writing++;
   for (const name of race.doubt === null ? race.orders.refused : [])
     totals.assumptions.add(`${name} is meant to be refused, as it is in every serial order`);

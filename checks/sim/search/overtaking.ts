@@ -3,10 +3,10 @@
  * (Musuvathi and Qadeer, PLDI 2007): one request runs between two statements of the other.
  */
 import { range } from "../../base/collections.ts";
-import type { ChoiceStrategy } from "../kernel/choices.ts";
+import type { ChoiceStrategy, Deviation } from "../kernel/choices.ts";
 import type { Run } from "../kernel/interfaces.ts";
 import type { Branch } from "./branches.ts";
-import type { RunResult, Subject } from "./play.ts";
+import type { Subject } from "./play.ts";
 
 /** More pauses than this in one run could add up to a timeout of the application. */
 const MAX_PAUSES = 16;
@@ -15,15 +15,19 @@ const isPreemption = (site: string): boolean => site.startsWith("preempt ");
 
 const isHeadStart = ({ site }: Branch): boolean => site.startsWith("send ");
 
-const isToServer = (site: string, { stage }: RunResult): boolean =>
-  site.startsWith("net ") && stage.servers.some(({ name }) => site.endsWith(`>${name}`));
+const isToServer = (site: string, servers: readonly string[]): boolean =>
+  site.startsWith("net ") && servers.some((name) => site.endsWith(`>${name}`));
 
 const longestDelay = ({ menus }: Subject): string => `${Math.max(1, ...menus.delays)}`;
 
 /** Two groups of indices into `branches`: a statement is slow, or a request has a head start. */
-export const likelyRaces = (branches: readonly Branch[], subject: Subject, baseline: RunResult) => {
+export const likelyRaces = (
+  branches: readonly Branch[],
+  subject: Subject,
+  servers: readonly string[],
+) => {
   const isSlowStatement = ({ site, value }: Branch): boolean =>
-    value === longestDelay(subject) && isToServer(site, baseline);
+    value === longestDelay(subject) && isToServer(site, servers);
   return [isSlowStatement, isHeadStart].map((isInGroup) =>
     range(branches.length).filter((at) => isInGroup(branches[at]!)),
   );
@@ -45,7 +49,7 @@ export const overtakingStrategy = (
   index: number,
   branches: readonly Branch[],
   subject: Subject,
-  baseline: RunResult,
+  servers: readonly string[],
 ): ((run: () => Run) => ChoiceStrategy) | null => {
   if (subject.trial === undefined) return null;
   if (index === 2 && branches.some(({ site }) => isPreemption(site))) return alternatingStrategy;
@@ -54,8 +58,15 @@ export const overtakingStrategy = (
   const headStart = branches
     .filter(isHeadStart)
     .toSorted((a, b) => Number(b.value) - Number(a.value))[index - Math.floor(index / 3)];
-  if (headStart === undefined) return null;
+  return headStart === undefined ? null : overtakeAfter(headStart, subject, servers);
+};
 
+/** Returns the strategy for one run: it sends a request late, and delays the next statement. */
+export const overtakeAfter = (
+  headStart: Pick<Deviation, "site" | "value">,
+  subject: Subject,
+  servers: readonly string[],
+): ((run: () => Run) => ChoiceStrategy) => {
   let sentAt = Infinity;
   return (run) =>
     ({ name }) => {
@@ -63,7 +74,7 @@ export const overtakingStrategy = (
         sentAt = run().now + Number(headStart.value);
         return headStart.value;
       }
-      if (run().now < sentAt || !isToServer(name, baseline)) return null;
+      if (run().now < sentAt || !isToServer(name, servers)) return null;
       sentAt = Infinity;
       return longestDelay(subject);
     };

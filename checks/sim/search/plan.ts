@@ -8,19 +8,21 @@ import type { WorldReport } from "../../results/world-report.ts";
 import { likelyRaces } from "./overtaking.ts";
 import type { AfterRun, Job, WorldSearcher } from "./searcher.ts";
 
-/**
- * The number of runs in a job: enough to hide the latency of a worker, and few enough that little
- * work is wasted once a violation is found.
- */
-const JOB_SIZE = 25;
-/** The pairs and retries of `w.races` take turns after this many runs, since each run is slow. */
-const TRIAL_JOB_SIZE = 5;
+/** How the runs of a search are packed into jobs. */
+interface Batching {
+  /** The number of runs in a job. */
+  readonly size: number;
+  /** The search alternates between this many systematic jobs, and this many random ones. */
+  readonly inARow: number;
+}
 
-/**
- * A search alternates between this many jobs (batches of runs) with systematic schedules, and this
- * many with random schedules.
- */
-const JOBS_IN_A_ROW = 4;
+/** A job is long enough to hide a worker's latency, but wastes little once a violation is found. */
+const WORLD_BATCHING: Batching = { size: 25, inARow: 4 };
+/** The pairs and retries of `w.races` take turns often, since each run is slow. */
+const TRIAL_BATCHING: Batching = { size: 5, inARow: 1 };
+
+/** The most runs that a pair spends on its conflicts, before the next pair is started. */
+const MAX_DIRECTED = 8;
 
 /**
  * The share of a search's runs that may be systematic; the rest are random. It is `all` if 80% of
@@ -42,78 +44,116 @@ export interface Plan {
 export const planWorldSearch = async (
   searcher: WorldSearcher,
   stopped: AfterRun,
-  runs = searcher.subject.settings.runs,
 ): Promise<Plan> => {
-  const { singles, skipped, branches, subject } = searcher;
-  const { deviations } = subject.settings;
-  const isTrial = subject.trial !== undefined;
-  const jobSize = isTrial ? TRIAL_JOB_SIZE : JOB_SIZE;
+  const { runs, deviations } = searcher.subject.settings;
+  const spare = (runs - 1) * SHARE.other - searcher.singles.length;
+  const deeperSizes = deviations === null ? await searcher.countDeeper(spare, stopped) : [];
+  return planRuns(searcher, groupsOf(searcher), WORLD_BATCHING, { runs, deeperSizes });
+};
 
-  // Group the possible deviations by kind, since each group gets its own share of the runs. Those
-  // that split a TCP write at many offsets at once form an extra group, so that they are likely to
-  // be tried: one such run finds most of the bugs that one run per offset would find.
-  const hasManyCuts = (index: number) =>
-    singles[index] === "cuts" && branches[index]!.value.includes(",");
-  const indices = [...range(singles.length)];
+/**
+ * The overtakings that a pair of `w.races` tries right after its fault-free run. They replace its
+ * last random runs, and never a systematic one.
+ * @param trials the number of pairs and retries that share the search's runs.
+ */
+export const directedRunsOf = ({ conflicts, subject }: WorldSearcher, trials: number) => {
+  const runs = Math.max(0, Math.floor(subject.settings.runs / trials) - 1);
+  const spare = runs - Math.floor(runs * SHARE.all);
+  return conflicts?.overtakings.slice(0, Math.min(spare, MAX_DIRECTED)) ?? [];
+};
+
+/**
+ * Plans a search for each pair or retry of `w.races`. They share the runs equally, and take turns.
+ * The pairs whose statements do not conflict come last: they can still race through memory.
+ */
+export const planTrials = (
+  searchers: readonly WorldSearcher[],
+  runs: number,
+  trials: number,
+): Plan => {
+  if (searchers.length === 0) return { jobs: [], ends: [] };
+
+  const plans = searchers.map((searcher, at) => {
+    const { branches, singles, subject, servers, conflicts } = searcher;
+    const favoured = likelyRaces(branches.slice(0, singles.length), subject, servers);
+    const { jobs, ends } = planRuns(searcher, groupsOf(searcher, favoured), TRIAL_BATCHING, {
+      runs: Math.floor((runs + at) / searchers.length),
+      directed: directedRunsOf(searcher, trials).length,
+    });
+    return {
+      jobs: jobs.map((job) => ({ ...job, trial: subject.trial! })),
+      depth: ends.length,
+      isLast: conflicts?.isIndependent === true,
+    };
+  });
+
+  const jobs = [false, true].flatMap((isLast) =>
+    interleave(plans.map((plan) => (plan.isLast === isLast ? plan.jobs : []))),
+  );
+  return planUpTo(Math.min(...plans.map(({ depth }) => depth)), jobs);
+};
+
+/** Lists of indices into `WorldSearcher.branches`. */
+type Groups = readonly (readonly number[])[];
+
+/** Groups the possible deviations by kind, since each group gets its own share of the runs. */
+const groupsOf = ({ singles, branches, hasApps }: WorldSearcher, favoured: Groups = []): Groups => {
+  const isFavoured = new Set(favoured.flat());
+  const indices = range(singles.length).filter((at) => !isFavoured.has(at));
   // A run of an application is slow, and its races need requests that overlap. So the delays that
   // make two messages arrive together come before those of a fixed length.
   const rankOf = (index: number): number => (branches[index]!.value === "race" ? 0 : 1);
-  if (searcher.baseline.run.hasApps) indices.sort((left, right) => rankOf(left) - rankOf(right));
-  const favoured = isTrial
-    ? likelyRaces(branches.slice(0, singles.length), subject, searcher.baseline)
-    : [];
-  const isFavoured = new Set(favoured.flat());
-  const groups = [
+  if (hasApps) indices.sort((left, right) => rankOf(left) - rankOf(right));
+
+  // Splits of a TCP write at many offsets at once form an extra group, so that they are likely to
+  // be tried: one such run finds most of the bugs that one run per offset would find.
+  const hasManyCuts = (index: number) =>
+    singles[index] === "cuts" && branches[index]!.value.includes(",");
+  return [
     ...favoured,
     ...CHOICE_GROUPS.map((group) =>
-      indices.filter((at) => singles[at] === group && !hasManyCuts(at) && !isFavoured.has(at)),
+      indices.filter((at) => singles[at] === group && !hasManyCuts(at)),
     ),
     indices.filter(hasManyCuts),
   ];
+};
 
+interface RunAllowance {
+  readonly runs: number;
+  /** How many of them were already spent on `directedRunsOf`. */
+  readonly directed?: number;
+  /** The numbers of schedules with two deviations, with three, and so on, which are all run. */
+  readonly deeperSizes?: readonly number[];
+}
+
+const planRuns = (
+  { singles, skipped, subject }: WorldSearcher,
+  groups: Groups,
+  { size, inARow }: Batching,
+  { runs, directed = 0, deeperSizes = [] }: RunAllowance,
+): Plan => {
+  const { deviations } = subject.settings;
   if (deviations !== null) {
-    const jobs = range(deviations).flatMap((level) => systematicJobs(level + 1, groups, jobSize));
-    return planUpTo(deviations, [...jobs, ...randomJobs(runs, jobSize)]);
+    const jobs = range(deviations).flatMap((level) => systematicJobs(level + 1, groups, size));
+    return planUpTo(deviations, [...jobs, ...randomJobs(runs - directed, size)]);
   }
 
   const share = singles.length <= (runs - 1) * SHARE.all ? SHARE.all : SHARE.other;
   const samples = samplesOf(groups, Math.floor((runs - 1) * share));
   const sampled = samples.flat().length;
 
-  const deeperSizes = isTrial
-    ? []
-    : await searcher.countDeeper((runs - 1) * SHARE.other - singles.length, stopped);
   const firsts = [...groups, range(skipped).map((index) => singles.length + index)];
   // Schedules with fewer deviations run first, since their counterexamples are simpler.
   const levels = [
-    systematicJobs(1, samples, jobSize),
-    ...deeperSizes.map((_, at) => systematicJobs(at + 2, firsts, jobSize)),
+    systematicJobs(1, samples, size),
+    ...deeperSizes.map((_, at) => systematicJobs(at + 2, firsts, size)),
   ];
 
-  const randomRuns = deeperSizes.reduce((left, size) => left - size, runs - 1 - sampled);
-  const batches = [levels.flat(), randomJobs(randomRuns, jobSize)].map((list) =>
-    chunks(list, isTrial ? 1 : JOBS_IN_A_ROW),
+  const spent = deeperSizes.reduce((sum, count) => sum + count, 1 + directed + sampled);
+  const batches = [levels.flat(), randomJobs(runs - spent, size)].map((list) =>
+    chunks(list, inARow),
   );
-  const jobs = interleave(batches).flat();
-  return planUpTo(sampled === singles.length ? levels.length : 0, jobs);
-};
-
-/** Plans a search for each pair or retry of `w.races`. They share the runs, and take turns. */
-export const planTrials = async (
-  searchers: readonly WorldSearcher[],
-  runs: number,
-  stopped: AfterRun,
-): Promise<Plan> => {
-  const plans: Plan[] = [];
-  for (const [at, searcher] of searchers.entries()) {
-    const share = Math.floor((runs + at) / searchers.length);
-    const { jobs, ends } = await planWorldSearch(searcher, stopped, share);
-    plans.push({ jobs: jobs.map((job) => ({ ...job, trial: searcher.subject.trial! })), ends });
-  }
-  if (plans.length === 0) return { jobs: [], ends: [] };
-
-  const depth = Math.min(...plans.map(({ ends }) => ends.length));
-  return planUpTo(depth, interleave(plans.map(({ jobs }) => jobs)));
+  return planUpTo(sampled === singles.length ? levels.length : 0, interleave(batches).flat());
 };
 
 /** Makes a plan of jobs that together cover all schedules with up to `depth` deviations. */
@@ -128,7 +168,7 @@ const planUpTo = (depth: number, jobs: readonly Job[]): Plan => {
  * within each group. The groups get equal shares, so that a large group cannot crowd out the rest.
  * The share that a small group cannot use goes to the larger groups.
  */
-const samplesOf = (groups: readonly (readonly number[])[], runs: number): readonly number[][] => {
+const samplesOf = (groups: Groups, runs: number): readonly number[][] => {
   const shares = new Map<readonly number[], number>();
   let left = runs;
   for (const [at, group] of groups.toSorted((a, b) => a.length - b.length).entries()) {
@@ -147,11 +187,7 @@ const interleave = <T>(lists: readonly (readonly T[])[]): readonly T[] =>
     lists.flatMap((list) => list.slice(at, at + 1)),
   );
 
-const systematicJobs = (
-  deviations: number,
-  groups: readonly (readonly number[])[],
-  size: number,
-): readonly Job[] =>
+const systematicJobs = (deviations: number, groups: Groups, size: number): readonly Job[] =>
   interleave(groups.map((group) => chunks(group, deviations === 1 ? size : 1))).map((firsts) => ({
     kind: "systematic",
     deviations,
@@ -178,7 +214,7 @@ export const choicesCovered = (
   const singles = searchers.flatMap((searcher) => searcher.singles);
   const firsts = done.flatMap((job) => {
     if (job.kind !== "systematic" || job.deviations !== 1) return [];
-    const searcher = searchers.find(({ subject }) => subject.trial === job.trial)!;
+    const searcher = searchers.find(({ subject }) => subject.trial?.key === job.trial?.key)!;
     return job.firsts.map((index) => searcher.singles[index]);
   });
 

@@ -16,9 +16,10 @@ import { RunLog } from "../kernel/log.ts";
 import { KernelRun } from "../kernel/run.ts";
 import { type Monitor, Scheduler } from "../kernel/scheduler.ts";
 import { JITTER } from "../kernel/time.ts";
+import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { restoreBuiltIns } from "../modules/shared-objects.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
-import { parseTrial, RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
+import { RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
 import { Recording } from "../trace/recording.ts";
 import { Stage } from "../world/stage.ts";
 import type { World } from "../world/world.ts";
@@ -42,7 +43,7 @@ export interface Subject {
   /** The name of the violated property, if the run is replayed to record the violation's trace. */
   readonly explained?: string;
   /** The requests of `w.races` that a run sends, unless its schedule names others. */
-  readonly trial?: string | undefined;
+  readonly trial?: RaceTrial | undefined;
 }
 
 /**
@@ -190,7 +191,7 @@ const serialStrategy = (seed: number): ChoiceStrategy =>
 /** Compares a finished run with the serial orders of its requests. */
 const judgeRace = async (subject: Subject, result: RunResult): Promise<RunResult> => {
   const sender = result.stage.races!;
-  if (parseTrial(sender.trial).kind === "serial") return result;
+  if (isSerialTrial(sender.trial)) return result;
 
   let failedSerial: RunResult | undefined;
   const race = await serialOracleOf(subject.settings).judge(sender, async (trial, seed) => {

@@ -2,7 +2,8 @@
 import { groupedBy } from "../../base/collections.ts";
 import { grouped, listed, nonEmptyTexts } from "../../base/text.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import { parseTrial, trialText } from "../serial/trials.ts";
+import type { RaceTrial } from "../kernel/trial.ts";
+import { trialText } from "../serial/trials.ts";
 import type { RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
 
@@ -20,7 +21,7 @@ export const racesOf = (
   const { trial, trials, settings } = stage.races;
   const { nearest = null, differences = [] } = race?.violation ?? {};
   return {
-    trials: (isReplay ? [trial] : trials).map((name) => ({
+    trials: (isReplay ? [trial] : trials).map(({ key: name }) => ({
       name,
       runs: totals.trials.get(name) ?? 0,
       serial: totals.serialStatuses.get(name) ?? [],
@@ -54,26 +55,28 @@ export const raceAssumptions = (
   ]);
 };
 
-export const raceDoubts = ({ doubts }: RunCounts): readonly string[] =>
-  [...groupedBy([...doubts], ([, doubt]) => doubt)].map(
-    ([doubt, trials]) =>
-      `not checked: ${trials.map(([trial]) => trialText(trial)).join(", ")}; ${doubt}`,
+export const raceDoubts = (
+  { doubts }: RunCounts,
+  trials: readonly RaceTrial[],
+): readonly string[] =>
+  [...groupedBy(trials, ({ key }) => doubts.get(key))].flatMap(([doubt, group]) =>
+    doubt === undefined ? [] : `not checked: ${group.map(trialText).join(", ")}; ${doubt}`,
   );
 
 /** The reasons why a search of `w.races` is vacuous, although it has found no violation. */
 export const raceVacuity = (totals: RunCounts, { stage }: RunResult): readonly string[] => {
   if (stage.races === null || !stage.checksRaces) return [];
   const { trials } = stage.races;
-  const untried = trials.filter((trial) => !totals.trials.has(trial));
+  const untried = trials.filter((trial) => !totals.trials.has(trial.key));
   const reasons = nonEmptyTexts([
-    ...raceDoubts(totals),
+    ...raceDoubts(totals, trials),
     untried.length > 0 && `not tried: ${untried.map(trialText).join(", ")}; raise \`runs\``,
     totals.doubts.size === 0 &&
       totals.writing === 0 &&
       "no request changed a table of w.postgres()",
   ]);
-  const isTooShort = (trial: string): boolean =>
-    parseTrial(trial).kind === "race" && totals.trials.get(trial)! < MIN_RUNS;
+  const isTooShort = ({ kind, key }: RaceTrial): boolean =>
+    kind === "race" && totals.trials.get(key)! < MIN_RUNS;
   if (reasons.length > 0 || !trials.some(isTooShort)) return reasons;
 
   const advice = `raise \`runs\` to ${grouped(ADVISED_RUNS * trials.length)}`;

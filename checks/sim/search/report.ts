@@ -47,8 +47,6 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
   const vacuity = found === null ? result.vacuity : [];
   const traced = violation?.traced ?? null;
   const races = racesOf(totals, traced ?? baseline, search.replayed !== null);
-  if (traced === null)
-    for (const text of raceAssumptions(baseline, races)) totals.assumptions.add(text);
 
   const output = ((traced ?? shown)?.run.log?.output ?? []).map((line) => ({
     ...line,
@@ -104,7 +102,10 @@ export const reportOf = (result: SearchResult, seconds: number): WorldReport => 
     assumptions:
       traced === null
         ? [
-            ...joinInterleavingAssumptions(totals.assumptions),
+            ...joinInterleavingAssumptions([
+              ...totals.assumptions,
+              ...raceAssumptions(baseline, races),
+            ]),
             ...baseline.stage.servers.map(({ assumption }) => assumption),
           ]
         : [...new Set([...(result.sharedCode ?? []), ...assumptionsOfViolation(traced)])],

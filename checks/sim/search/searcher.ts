@@ -12,7 +12,10 @@ import { isSides } from "../kernel/budgets.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
 import { betweenRuns } from "../kernel/driver.ts";
 import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
+import type { RaceTrial } from "../kernel/trial.ts";
 import { changedBuiltInCount, restoreBuiltIns } from "../modules/shared-objects.ts";
+import type { Overtaking, PairConflicts } from "../serial/conflicts.ts";
+import { sendingSite } from "../serial/sender.ts";
 import type { World } from "../world/world.ts";
 import { type Branch, explore } from "./branches.ts";
 import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
@@ -21,17 +24,19 @@ import { play, type RunResult, RunStopped, type Subject, untilStopped } from "./
 import { type ChoiceCounts, NO_CHOICES, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, checkForLeakedState, diagnoseNondeterminism, rerun } from "./replay.ts";
 import { menusOf, raceMenusOf } from "./menus.ts";
-import { overtakingStrategy } from "./overtaking.ts";
+import { overtakeAfter, overtakingStrategy } from "./overtaking.ts";
 import { type Settings, validateNames } from "./settings.ts";
 import type { StopCheck } from "./stopping.ts";
 
 export type Job = {
   /** With `w.races`, the requests that the runs send. */
-  readonly trial?: string;
+  readonly trial?: RaceTrial;
 } &
   /** The random runs with the indices from `from` up to, but without, `to`. */
   (
     | { readonly kind: "random"; readonly from: number; readonly to: number }
+    /** A run for each overtaking. Reports count these among the random runs. */
+    | { readonly kind: "directed"; readonly overtakings: readonly Overtaking[] }
     /**
      * All schedules that differ from the fault-free run in exactly `deviations` choices, the first of
      * which is in `firsts`. The items of `firsts` are indices into `WorldSearcher.branches`.
@@ -66,7 +71,7 @@ export const calibrate = async (
   world: World,
   settings: Settings,
   stopped: StopCheck,
-  trial?: string,
+  trial?: RaceTrial,
 ): Promise<{ readonly subject: Subject; readonly first: RunResult }> => {
   const menus = { delays: [], outages: [] };
   const first = await play(
@@ -88,8 +93,13 @@ export const calibrate = async (
 
 export class WorldSearcher {
   readonly subject: Subject;
-  /** The fault-free run. To save memory, `w.races` keeps only that of its first pair or retry. */
-  baseline: RunResult;
+  /** The hash of the fault-free run. That run is not kept, since it holds a whole application. */
+  readonly digest: number;
+  readonly hasApps: boolean;
+  /** The names of the world's real servers. */
+  readonly servers: readonly string[];
+  /** Null unless the runs send a pair of `w.races`. */
+  readonly conflicts: PairConflicts | null;
   /**
    * The statistics of the fault-free run, and any violation or error that it found. The caller adds
    * the results of all further runs.
@@ -128,17 +138,18 @@ export class WorldSearcher {
 
   /**
    * Prepares a search: runs the fault-free schedule, lists its possible deviations, and checks that
-   * it is deterministic. It must be called within `inSession`.
+   * it is deterministic. Returns that run as `baseline`. It must be called within `inSession`.
    * @throws RunStopped if the timeout or an interrupt ends one of these runs.
    */
   static async start(
     world: World,
     settings: Settings,
     stopped: StopCheck = () => null,
-    trial?: string,
-  ): Promise<WorldSearcher> {
+    trial?: RaceTrial,
+  ): Promise<{ readonly searcher: WorldSearcher; readonly baseline: RunResult }> {
     const { subject, first } = await calibrate(world, settings, stopped, trial);
-    if (first.run.problem !== null) return new WorldSearcher(subject, first);
+    if (first.run.problem !== null)
+      return { searcher: new WorldSearcher(subject, first), baseline: first };
 
     const schedule = { ...first.schedule, seed: settings.seed, deviations: [] };
     const traced = settings.seed === 1 ? first : await rerun(subject, schedule, "traced");
@@ -157,13 +168,16 @@ export class WorldSearcher {
     else if (traced !== first) totals.found ??= await checkForLeakedState(subject, first);
 
     addRun(totals, baseline);
-    return searcher;
+    return { searcher, baseline };
   }
 
   constructor(subject: Subject, result: RunResult, { branches, skipped, counts } = UNEXPLORED) {
     this.subject = subject;
     this.#jobSubject = { ...subject, restores: "changed" };
-    this.baseline = result;
+    this.digest = result.run.digest;
+    this.hasApps = result.run.hasApps;
+    this.servers = result.stage.servers.map(({ name }) => name);
+    this.conflicts = result.race?.orders?.conflicts ?? null;
     this.singles = branches.map(({ group }) => group);
     this.skipped = skipped.length;
     this.branches = [...branches, ...skipped];
@@ -176,14 +190,14 @@ export class WorldSearcher {
    * Returns the searcher for a pair or retry of `w.races`, each of which has its own schedules.
    * @throws RunStopped as `start` does.
    */
-  async forTrial(trial: string | undefined): Promise<WorldSearcher> {
+  async forTrial(trial: RaceTrial | undefined): Promise<WorldSearcher> {
     const { world, settings, stopped } = this.subject;
-    if (trial === undefined || trial === this.subject.trial) return this;
+    if (trial === undefined || trial.key === this.subject.trial?.key) return this;
 
     const searcher =
-      this.#otherTrials.get(trial) ?? (await WorldSearcher.start(world, settings, stopped, trial));
-    searcher.baseline = this.baseline;
-    this.#otherTrials.set(trial, searcher);
+      this.#otherTrials.get(trial.key) ??
+      (await WorldSearcher.start(world, settings, stopped, trial)).searcher;
+    this.#otherTrials.set(trial.key, searcher);
     return searcher;
   }
 
@@ -250,7 +264,7 @@ export class WorldSearcher {
   async #addRuns(totals: RunCounts, job: Job, afterRun: AfterRun): Promise<void> {
     for await (const result of this.#runsOf(job, totals)) {
       addRun(totals, result);
-      if (job.kind === "random") totals.random++;
+      if (job.kind !== "systematic") totals.random++;
 
       const position = job.kind === "random" ? job.from + totals.runs - 1 : totals.runs;
       const isSampled = position % AUDIT_INTERVAL === 0;
@@ -276,8 +290,20 @@ export class WorldSearcher {
     }
 
     const { seed } = this.subject.settings;
+    if (job.kind === "directed") {
+      for (const { late, delay } of job.overtakings) {
+        const headStart = { site: sendingSite(late), value: `${delay}` };
+        yield play(
+          this.#jobSubject,
+          { seed },
+          overtakeAfter(headStart, this.subject, this.servers),
+        );
+      }
+      return;
+    }
+
     for (let index = job.from; index < job.to; index++) {
-      const overtaking = overtakingStrategy(index, this.branches, this.subject, this.baseline);
+      const overtaking = overtakingStrategy(index, this.branches, this.subject, this.servers);
       const strategy = randomStrategy(new Random(seed, index), index, this.#counts, this.#budgets);
       yield play(
         this.#jobSubject,

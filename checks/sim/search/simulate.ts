@@ -9,12 +9,13 @@ import { cancellationBy } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isEndlessStep, STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { deviationToken, parseReplayToken, tokenOf } from "../kernel/token.ts";
+import type { RaceTrial } from "../kernel/trial.ts";
 import { stopServers } from "../servers/running.ts";
 import { inSession } from "../session.ts";
 import { NO_VIOLATION } from "../trace/recording.ts";
 import { isWorld, type World } from "../world/world.ts";
 import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
-import { choicesCovered, planTrials, planWorldSearch } from "./plan.ts";
+import { choicesCovered, directedRunsOf, planTrials, planWorldSearch } from "./plan.ts";
 import { RunStopped, untilStopped } from "./play.ts";
 import { raceDoubts, raceVacuity } from "./race-report.ts";
 import {
@@ -97,14 +98,17 @@ const search = async (
   stopped: AfterRun,
   onProgress: (runs: number) => void,
 ): Promise<SearchResult> => {
-  const searcher = await WorldSearcher.start(world, settings, stopped);
-  const { baseline, totals, sharedCode } = searcher;
-  const started = await startTrials(searcher, onProgress);
-  const searchers = started.filter(({ subject }) => !totals.doubts.has(subject.trial ?? ""));
-  const runs = Math.max(0, settings.runs - started.length + searchers.length);
-  const { jobs, ends } = await (baseline.stage.races === null
-    ? planWorldSearch(searcher, stopped)
-    : planTrials(searchers, runs, stopped));
+  const { searcher, baseline } = await WorldSearcher.start(world, settings, stopped);
+  const { totals, sharedCode } = searcher;
+  const trials = baseline.stage.races?.trials ?? [];
+  const started = await startTrials(searcher, trials, onProgress);
+  const searchers = started.filter(({ subject }) => !totals.doubts.has(subject.trial?.key ?? ""));
+  const wasted = [...totals.doubts.keys()].reduce((sum, key) => sum + totals.trials.get(key)!, 0);
+  const runs = Math.max(0, settings.runs - wasted);
+  const { jobs, ends } =
+    trials.length === 0
+      ? await planWorldSearch(searcher, stopped)
+      : planTrials(searchers, runs, trials.length);
 
   let jobsDone = 0;
   let runsInJob = 0;
@@ -132,30 +136,41 @@ const search = async (
 
   const { found, doubts } = totals;
   const trial =
-    found !== null && "schedule" in found ? found.schedule.trial : [...doubts.keys()][0];
-  const { subject } = started.find((other) => other.subject.trial === trial) ?? searcher;
+    found !== null && "schedule" in found ? found.schedule.trial?.key : [...doubts.keys()][0];
+  const { subject } = started.find((other) => other.subject.trial?.key === trial) ?? searcher;
   return { subject, baseline, totals, search: extent, vacuity, sharedCode };
 };
 
 /**
- * Runs each further pair or retry of `w.races` without faults, up to the first finding, and adds
- * the run to the totals of `first`. Returns all searchers: without `w.races`, only `first`.
+ * Runs each pair or retry of `w.races` without faults, and then with its likeliest races: to start
+ * all pairs first would take up to six runs for each. Stops at a finding, and adds the runs to the
+ * totals of `first`. Returns all searchers: without `w.races`, only `first`.
  */
-const startTrials = async (first: WorldSearcher, onProgress: (runs: number) => void) => {
-  const { totals, baseline, subject } = first;
+const startTrials = async (
+  first: WorldSearcher,
+  trials: readonly RaceTrial[],
+  onProgress: (runs: number) => void,
+) => {
+  const { totals, subject } = first;
   const { runs, deviations } = subject.settings;
-  const trials = baseline.stage.races?.trials ?? [];
   const searchers = [first];
 
-  for (const trial of trials.slice(1, deviations === null ? runs : undefined)) {
+  for (const trial of trials.slice(0, deviations === null ? runs : undefined)) {
     if (totals.found !== null) break;
     onProgress(totals.runs);
     const searcher = await untilStopped(first.forTrial(trial));
-    if (searcher instanceof RunStopped) totals.found = { kind: "stop", stopped: searcher.reason };
-    else {
+    if (searcher instanceof RunStopped) {
+      totals.found = { kind: "stop", stopped: searcher.reason };
+      break;
+    }
+    if (searcher !== first) {
       addRunCounts(totals, searcher.totals);
       searchers.push(searcher);
     }
+
+    const overtakings = directedRunsOf(searcher, trials.length);
+    if (totals.found === null && !totals.doubts.has(trial.key))
+      addRunCounts(totals, await searcher.run({ kind: "directed", overtakings }, subject.stopped));
   }
   return searchers;
 };
@@ -229,7 +244,7 @@ const replayToken = async (
     .map(deviationToken)
     .filter((deviation) => !taken.has(deviation))
     .map((deviation) => `the deviation "${deviation}" does not occur in this world`)
-    .concat(raceDoubts(totals));
+    .concat(raceDoubts(totals, subject.trial ? [subject.trial] : []));
   const search = { seed: schedule.seed, complete: null, singles: 0, replayed: token };
   return { subject, baseline, totals, search, vacuity, shown: baseline };
 };

@@ -1,9 +1,10 @@
 /** Judges the runs of a search by their serial orders, each of which it runs when first needed. */
 import { getOrCreate, range } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
+import { createTrial, type RaceTrial } from "../kernel/trial.ts";
 import type { RaceSender, TrialOutcome } from "./sender.ts";
 import { type RaceViolation, SerialOrders, type SerialRuns } from "./serial-orders.ts";
-import { parseTrial, PATIENT_SEED, SERIAL_REPEATS } from "./trials.ts";
+import { SERIAL_REPEATS } from "./trials.ts";
 
 const UNREAD = "a run ended before its tables could be read";
 
@@ -15,7 +16,7 @@ export interface RaceJudgement {
 }
 
 /** Runs requests in a serial order, such as `serial a+b`. Returns null if that run fails. */
-type RunSerial = (trial: string, seed: number) => Promise<TrialOutcome | null>;
+type RunSerial = (trial: RaceTrial, seed: number) => Promise<TrialOutcome | null>;
 
 class Oracle {
   readonly #outcomes = new Map<string, TrialOutcome>();
@@ -48,9 +49,10 @@ class Oracle {
     const { tables } = violation!;
     if (tables.length === 0) return null;
 
+    const unusedSeed = SERIAL_REPEATS[1] + 1;
     const late: string[] = [];
-    for (const [at, name] of parseTrial(trial).names.entries()) {
-      const outcome = await this.#outcomeOf(`serial ${name}`, PATIENT_SEED, runSerial);
+    for (const [at, name] of trial.names.entries()) {
+      const outcome = await this.#outcomeOf(createTrial("patient", [name]), unusedSeed, runSerial);
       if (outcome === null) return UNREAD;
       late.push(...orders!.lateTablesIn(outcome, at));
     }
@@ -59,20 +61,23 @@ class Oracle {
       : null;
   }
 
-  async #outcomeOf(trial: string, seed: number, runSerial: RunSerial) {
-    const key = `${seed}; ${trial}`;
+  async #outcomeOf(trial: RaceTrial, seed: number, runSerial: RunSerial) {
+    const key = `${seed}; ${trial.key}`;
     const outcome = this.#outcomes.get(key) ?? (await runSerial(trial, seed));
     if (outcome !== null) this.#outcomes.set(key, outcome);
     return outcome;
   }
 
   async #ordersOf({ trial, settings }: RaceSender, repeats: number, runSerial: RunSerial) {
-    const { names } = parseTrial(trial);
+    const { names } = trial;
     const forward = range(names.length);
     const serial: SerialRuns[] = [];
 
     for (const order of [forward, forward.toReversed()].slice(0, names.length)) {
-      const serialTrial = `serial ${order.map((at) => names[at]).join("+")}`;
+      const serialTrial = createTrial(
+        "serial",
+        order.map((at) => names[at]!),
+      );
       const outcomes: TrialOutcome[] = [];
       for (let seed = 1; seed <= repeats; seed++) {
         const outcome = await this.#outcomeOf(serialTrial, seed, runSerial);
@@ -82,7 +87,7 @@ class Oracle {
       serial.push({ order, outcomes });
     }
     const create = () => new SerialOrders(trial, settings, serial);
-    return getOrCreate(this.#orders, `${repeats}; ${trial}`, create);
+    return getOrCreate(this.#orders, `${repeats}; ${trial.key}`, create);
   }
 }
 

@@ -5,19 +5,15 @@ import type { Application } from "../app/application.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { isDelay, LATENCY } from "../kernel/time.ts";
+import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
+import { footprintListeners } from "../postgres/footprints.ts";
 import type { RealHost } from "../servers/host.ts";
 import { type FlatRow, flattenRows, isPartOf } from "./cells.ts";
+import type { TimedStatement } from "./conflicts.ts";
 import type { RaceOptions, RaceRequest } from "./options.ts";
 import { mergeContents, type TableContents, TableReader } from "./tables.ts";
 import type { RunClock } from "./times.ts";
-import {
-  assertRequests,
-  parseTrial,
-  PATIENT_SEED,
-  type RaceSettings,
-  raceSettingsOf,
-  trialsOf,
-} from "./trials.ts";
+import { assertRequests, type RaceSettings, raceSettingsOf, trialsOf } from "./trials.ts";
 
 /** The virtual ms after which a request counts as unanswered, from the end of the last fault. */
 const PATIENCE = 60_000;
@@ -43,14 +39,19 @@ export interface TrialOutcome {
   /** The rows before the requests, and after them. A serial run also has those in between. */
   readonly states: readonly (readonly FlatRow[])[];
   readonly keys: TableContents["keys"];
+  /** In a serial run, the SQL that has followed each request. */
+  readonly statements: readonly (readonly TimedStatement[])[];
   readonly hadFault: boolean;
   readonly clock: RunClock;
 }
 
+/** The name of the choice of when to send the request with an index in its pair. */
+export const sendingSite = (turn: number): string => `send ${turn + 1}`;
+
 export class RaceSender {
   readonly settings: RaceSettings;
-  readonly trials: readonly string[];
-  readonly trial: string;
+  readonly trials: readonly RaceTrial[];
+  readonly trial: RaceTrial;
   /** Null until the requests are over, and if the tables could not be read. */
   outcome: TrialOutcome | null = null;
   isDone = false;
@@ -72,12 +73,12 @@ export class RaceSender {
     app: Application,
     requests: Readonly<Record<string, RaceRequest<unknown>>>,
     options: RaceOptions,
-    trial: string | undefined,
+    trial: RaceTrial | undefined,
   ) {
     this.settings = raceSettingsOf(requests, options);
     this.trials = trialsOf(this.settings);
     this.trial = trial ?? this.trials[0]!;
-    assertRequests(parseTrial(this.trial).names, Object.keys(requests));
+    assertRequests(this.trial.names, Object.keys(requests));
     this.#app = app;
     this.#requests = requests;
 
@@ -98,7 +99,7 @@ export class RaceSender {
   }
 
   get #clockShift(): number {
-    return parseTrial(this.trial).kind === "serial" ? (this.#run.seed - 1) * CLOCK_SHIFT : 0;
+    return isSerialTrial(this.trial) ? (this.#run.seed - 1) * CLOCK_SHIFT : 0;
   }
 
   get #hadFault(): boolean {
@@ -107,7 +108,7 @@ export class RaceSender {
 
   async #sendAll(): Promise<TrialOutcome | null> {
     const run = this.#run;
-    const { kind, names } = parseTrial(this.trial);
+    const { kind, names } = this.trial;
     run.choices.isQuiet = true;
     run.setUpUntil = Infinity;
     const states = [await this.#settle()];
@@ -115,21 +116,35 @@ export class RaceSender {
     run.setUpUntil = run.now;
 
     const replies: RaceReply[] = [];
+    const statements: (readonly TimedStatement[])[] = [];
     if (kind === "retry") replies.push(await this.#retry(names[0]!));
     else if (kind === "race") replies.push(...(await this.#race(names)));
     else
       for (const [turn, name] of names.entries()) {
         if (turn > 0) states.push(await this.#settle());
+        statements.push(this.#recordStatements());
         replies.push(await this.#send(name, turn));
       }
     this.span = run.now - run.setUpUntil;
-    if (kind === "serial" && run.seed === PATIENT_SEED)
+    if (kind === "patient")
       await this.#wait(LATE_WAITS * this.settings.quiet, "have waited for late work");
     states.push(await this.#settle());
 
     if (!states.every((rows) => rows !== null)) return null;
     const clock = { shift: this.#clockShift, length: this.#hadFault ? Infinity : run.now };
-    return { replies, states, clock, keys: this.#keys, hadFault: this.#hadFault };
+    return { replies, states, statements, clock, keys: this.#keys, hadFault: this.#hadFault };
+  }
+
+  /** Returns a list that collects the statements from now until the next call. */
+  #recordStatements(): readonly TimedStatement[] {
+    const run = this.#run;
+    const start = run.now;
+    const statements: TimedStatement[] = [];
+    for (const { host } of this.#readers)
+      footprintListeners.set(host, (footprint) => {
+        statements.push({ time: run.now - start, footprint });
+      });
+    return statements;
   }
 
   /** The search may send either request late, so that it meets each statement of the other. */
@@ -141,7 +156,7 @@ export class RaceSender {
       names.map(async (name, turn) => {
         const isMirrored = names[turn + 1] === name;
         const menu = () => (isMirrored ? [] : [delays]);
-        const point = run.choices.point(`send ${turn + 1}`, {
+        const point = run.choices.point(sendingSite(turn), {
           kind: "timing",
           menu,
           allows: isDelay,

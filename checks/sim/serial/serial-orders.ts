@@ -7,7 +7,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { range } from "../../base/collections.ts";
 import { counted, listed, truncated } from "../../base/text.ts";
+import type { RaceTrial } from "../kernel/trial.ts";
 import { columnValuesOf, type FlatRow, flattenRows } from "./cells.ts";
+import { findPairConflicts, type PairConflicts } from "./conflicts.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
 import {
   findGenerated,
@@ -19,7 +21,7 @@ import {
 import { canonicalRowKeys } from "./renaming.ts";
 import { isIndefinite, type RaceReply, type TrialOutcome } from "./sender.ts";
 import { clusterTimes, findUnsteadyColumns, type RunClock } from "./times.ts";
-import { parseTrial, type RaceSettings, trialText } from "./trials.ts";
+import { type RaceSettings, trialText } from "./trials.ts";
 
 const MAX_LINES = 8;
 
@@ -59,7 +61,9 @@ export class SerialOrders {
   readonly hasEffect: boolean;
   /** The requests that no serial order answers with a status below 400. */
   readonly refused: readonly string[];
-  readonly #trial: string;
+  /** Null for a retry, which has only one serial order. */
+  readonly conflicts: PairConflicts | null;
+  readonly #trial: RaceTrial;
   readonly #names: readonly string[];
   readonly #isRetry: boolean;
   readonly #settings: RaceSettings;
@@ -71,8 +75,8 @@ export class SerialOrders {
   /** The replies and rows after each serial order, and after each prefix of one. */
   readonly #endings: readonly Ending[];
 
-  constructor(trial: string, settings: RaceSettings, serial: readonly SerialRuns[]) {
-    const { kind, names } = parseTrial(trial);
+  constructor(trial: RaceTrial, settings: RaceSettings, serial: readonly SerialRuns[]) {
+    const { kind, names } = trial;
     this.#trial = trial;
     this.#names = names;
     this.#isRetry = kind === "retry";
@@ -94,6 +98,9 @@ export class SerialOrders {
       for (const { column, id, isIgnored } of cells)
         if (isIgnored) this.ignored.add(column);
         else if (id !== undefined) this.renamed.add(column);
+
+    const statements = serial.map(({ outcomes }) => outcomes[0]!.statements);
+    this.conflicts = serial.length > 1 ? findPairConflicts(names, statements) : null;
 
     const calls = serial.flatMap(callsOf);
     this.hasEffect = calls.some(({ hasEffect }) => hasEffect);

@@ -1,7 +1,4 @@
-/**
- * A *trial* says which requests of `w.races` a run sends, and how. It is written as in a replay
- * token: `race a+b` sends two at once, `serial a+b` one after the other, and `retry a` repeats one.
- */
+/** Validates the arguments of `w.races`, and lists the trials (pairs and retries) to search. */
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import {
@@ -16,6 +13,7 @@ import {
   whole,
 } from "../../base/options.ts";
 import { isRecord } from "../../base/values.ts";
+import { createTrial, type RaceTrial } from "../kernel/trial.ts";
 import type { RaceOptions } from "./options.ts";
 
 /** The name of the property that `w.races` declares. */
@@ -26,8 +24,6 @@ export const RACES_PROPERTY = "serializable";
  * runs expose random values that were equal by chance. The nth run has the seed n.
  */
 export const SERIAL_REPEATS = [2, 4] as const;
-/** The seed that makes a serial run wait beyond the option `quiet` for late background work. */
-export const PATIENT_SEED = 5;
 
 /** The name of a request must not contain the punctuation of replay tokens. */
 const NAME = /^[^\s;+#=]+(?: [^\s;+#=]+)*$/;
@@ -75,21 +71,14 @@ export const assertRequests = (used: readonly string[], names: readonly string[]
   if (unknown !== undefined) throw new UsageError(unknownName("request", unknown, names));
 };
 
-export const trialsOf = ({ pairs, retries }: RaceSettings): readonly string[] => [
-  ...new Set([
-    ...pairs.map((pair) => `race ${pair.join("+")}`),
-    ...retries.map((name) => `retry ${name}`),
-  ]),
-];
-
-export const parseTrial = (trial: string) => {
-  const [kind, ...words] = trial.split(" ");
-  return { kind: kind as "race" | "serial" | "retry", names: words.join(" ").split("+") };
+export const trialsOf = ({ pairs, retries }: RaceSettings): readonly RaceTrial[] => {
+  const trials = [
+    ...pairs.map((pair) => createTrial("race", pair)),
+    ...retries.map((name) => createTrial("retry", [name])),
+  ];
+  return [...new Map(trials.map((trial) => [trial.key, trial])).values()];
 };
 
-/** Describes a trial as the subject of a sentence. */
-export const trialText = (trial: string): string => {
-  const { kind, names } = parseTrial(trial);
-  if (kind === "serial") return names.join(", then ");
-  return kind === "race" ? `${names.join(" and ")} at once` : `${names[0]} and its retry`;
-};
+/** Describes a pair or a retry as the subject of a sentence. */
+export const trialText = ({ kind, names }: RaceTrial): string =>
+  kind === "race" ? `${names.join(" and ")} at once` : `${names[0]} and its retry`;

@@ -16,6 +16,7 @@ import { KernelIncarnation } from "../kernel/incarnation.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
 import { boot, startLatency } from "../kernel/lifecycle.ts";
 import { KernelMachine } from "../kernel/machine.ts";
+import type { RaceTrial } from "../kernel/trial.ts";
 import { declareReplacements } from "../modules/replacements.ts";
 import { postgresDriver } from "../postgres/driver.ts";
 import type { Migration } from "../postgres/migration.ts";
@@ -74,10 +75,10 @@ export class Stage {
   readonly #world: World;
   readonly #run: Run;
   readonly #databases = new Map<string, Migration[]>();
-  readonly #trial: string | undefined;
+  readonly #trial: RaceTrial | undefined;
   #isSetUp = false;
 
-  constructor(world: World, run: Run, only: readonly string[] | null, trial?: string) {
+  constructor(world: World, run: Run, only: readonly string[] | null, trial?: RaceTrial) {
     this.#trial = trial;
     this.#world = world;
     this.#run = run;
@@ -177,7 +178,7 @@ export class Stage {
   #attachRaces(): void {
     const trial = this.#trial;
     if (this.races === null && trial !== undefined)
-      this.observer.refuse(`the token names "${trial}", but this world does not call w.races`);
+      this.observer.refuse(`the token names "${trial.key}", but this world does not call w.races`);
     this.races?.attach(this.databases);
   }
 

@@ -228,6 +228,16 @@ describe("the assumption about interleaving", () => {
     expect(await namedOf(...statements)).toEqual([patterns.toSorted().join("; ")]);
   });
 
+  it.for([
+    ["INSERT INTO events DEFAULT VALUES", "SELECT id FROM events ORDER BY xmin::text", true],
+    ["INSERT INTO events DEFAULT VALUES", "SELECT id FROM events", false],
+    ["INSERT INTO t VALUES (7)", "SELECT xmin FROM t", false],
+  ] as const)("has the order of ids after %s and %s: %s", async ([write, read, isNamed]) => {
+    const hosts = { a: saying(write), b: saying(read) };
+    const { assumptions } = await search({ schema, hosts }, { replay: "1" });
+    expect(assumptions.some((text) => text.includes("its serial id"))).toBe(isNamed);
+  });
+
   it("follows a host's changes to the schema", async () => {
     const write = "DELETE FROM t WHERE id = 1";
     const named = await namedOf(write, "ALTER TABLE t DROP CONSTRAINT t_pkey", write);

@@ -65,6 +65,43 @@ describe("requests at once", () => {
   });
 });
 
+describe("statements that cannot conflict", () => {
+  test.each([
+    ["depositAmidReads", "add"],
+    ["add", "depositAmidReads"],
+  ])("do not delay the race of %s and %s", async (a, b) => {
+    const { reason, search } = await simulate(pair(a, b), { runs: 50 });
+    expect(reason).toMatch("left balance = 110");
+    expect(search.runs).toBe(2);
+  });
+
+  test("are still reordered, and show the same race in memory as all single deviations", async () => {
+    const pairs = [
+      ["orderAsAnn", "readAsBob"],
+      ["add", "add"],
+    ] as const;
+    const ordered = await simulate(shop(pairs.flat(), { pairs }), { runs: 40 });
+    const systematic = await simulate(pair(...pairs[0]), { deviations: 1 });
+
+    expect(ordered.reason).toMatch('left name = "bob" in orders');
+    expect(ordered.reason).toBe(systematic.reason);
+    // The pair that conflicts has had all its runs by then.
+    expect(ordered.races!.trials[1]!.runs).toBe(20);
+  });
+});
+
+test("a lock within one process passes, with a list of assumptions, until there are replicas", async () => {
+  const search = (replicas: number) =>
+    simulate(shop(["depositInTurn"], {}, "read", replicas), { runs: 10 });
+  const report = await search(1);
+  const text = worldText(report);
+
+  expect(text).toContain(`nothing found, under ${report.assumptions.length} assumptions`);
+  expect(text.match(/^ {2}- /gm)).toHaveLength(report.assumptions.length);
+  expect(text).toContain('such as "1; race depositInTurn+depositInTurn"');
+  expect((await search(2)).reason).toMatch("left balance = 110");
+});
+
 describe("a retry", () => {
   test("without a key has its effect twice", async () => {
     expect((await simulate(retry("add"))).reason).toBe(

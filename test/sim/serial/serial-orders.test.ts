@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { RaceOptions } from "../../../checks/sim.ts";
 import { parseReplayToken, tokenOf } from "../../../checks/sim/kernel/token.ts";
+import { createTrial } from "../../../checks/sim/kernel/trial.ts";
 import { flattenRows } from "../../../checks/sim/serial/cells.ts";
 import { SerialOrders } from "../../../checks/sim/serial/serial-orders.ts";
 import { raceSettingsOf } from "../../../checks/sim/serial/trials.ts";
@@ -12,12 +13,13 @@ const outcomeOf = (tables: Tables, body?: unknown) => ({
   replies: [{ status: 200, body }, { status: 200 }],
   states: [[], [], flattenRows(Object.entries(tables), [])],
   keys: new Map([["orders.id", { hasSequence: true, parent: null }]]),
+  statements: [],
   hadFault: false,
   clock: { shift: 0, length: 0 },
 });
 
 const ordersOf = (repeats: Tables[], options: RaceOptions = {}) =>
-  new SerialOrders("race a+b", raceSettingsOf(REQUESTS, options), [
+  new SerialOrders(createTrial("race", ["a", "b"]), raceSettingsOf(REQUESTS, options), [
     { order: [0, 1], outcomes: repeats.map((tables) => outcomeOf(tables)) },
   ]);
 
@@ -89,8 +91,9 @@ test("bodies are compared only on request", () => {
 });
 
 test("a token keeps its requests", () => {
-  for (const token of ["1; retry pay", "v2; 7; race sign up+pay; send 2 #1=4"])
+  for (const token of ["1; retry pay", "1; patient pay", "v2; 7; race sign up+pay; send 2 #1=4"])
     expect(tokenOf(parseReplayToken(token))).toBe(token);
+  expect(parseReplayToken("5; serial pay")).toEqual(parseReplayToken("5; patient pay"));
   expect(() => parseReplayToken("1; race pay")).toThrow("is no deviation");
 });
 

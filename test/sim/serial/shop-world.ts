@@ -17,11 +17,17 @@ const schema = `
     FOR EACH ROW EXECUTE FUNCTION one_seat();
   INSERT INTO accounts (balance) VALUES (100)`;
 
-export const shop = (names: readonly string[], options: RaceOptions = {}, first = "read") =>
+export const shop = (
+  names: readonly string[],
+  options: RaceOptions = {},
+  first = "read",
+  replicas = 1,
+) =>
   world((w) => {
     const db = w.postgres({ schema });
     const app = w.app("./shop.ts", {
       env: { DATABASE_URL: db.url },
+      replicas,
       prepare: (client) => client.post(`/${first}`).then(() => "/"),
     });
     const requestOf =

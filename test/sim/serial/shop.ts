@@ -19,8 +19,13 @@ const deposit = async () => {
 };
 const add = () => sql("UPDATE accounts SET balance = balance + 10");
 const order = (name: string) => sql("INSERT INTO orders (name) VALUES ($1) RETURNING *", name);
+const browse = async () => {
+  for (let page = 0; page < 8; page++) await sql("SELECT FROM items");
+};
 const carts: string[] = [];
 let latest: { id: number };
+let queue = Promise.resolve();
+let currentUser = "";
 let isBusy = false;
 let firstCall: number | undefined;
 
@@ -35,6 +40,22 @@ const handlers: Record<string, (name: string) => unknown> = {
   addLater: () => void sleep(500).then(add),
   addMuchLater: () => void sleep(5000).then(add),
   depositSlowly: () => sleep(70).then(deposit),
+  depositInTurn: () => (queue = queue.then(deposit)),
+  depositAmidReads: async () => {
+    await browse();
+    await deposit();
+    await browse();
+  },
+  // These two use different tables, and race only through `currentUser`.
+  orderAsAnn: async () => {
+    currentUser = "ann";
+    await sql("SELECT FROM orders");
+    await order(currentUser);
+  },
+  readAsBob: async () => {
+    await sql("SELECT FROM keys");
+    currentUser = "bob";
+  },
   order: async (name) => {
     const began = Date.now();
     const { id, uuid } = await order(name);

@@ -1,0 +1,72 @@
+/**
+ * Finds in the serial runs of a pair where one request should overtake the other: between two of
+ * its statements that conflict with the other's, as in race-directed testing (Sen, PLDI 2008).
+ * Overtaking anywhere else looks the same to the database as one of these, or as a serial order.
+ *
+ * It need not look the same to the application, whose requests may share memory. So the search
+ * only tries these schedules first, and does not rule out any other.
+ */
+import { LATENCY } from "../kernel/time.ts";
+import { footprintsConflict, type SqlFootprint } from "../postgres/footprints.ts";
+
+export interface TimedStatement {
+  /** The ms from the sending of its request to its execution. */
+  readonly time: number;
+  readonly footprint: SqlFootprint | "commit";
+}
+
+/** One request of a pair is sent late, and the other's next statement waits until it is done. */
+export interface Overtaking {
+  /** The index of the late request in its pair. */
+  readonly late: number;
+  readonly delay: number;
+}
+
+export interface PairConflicts {
+  /** Whether no statement of one request was seen to conflict with a statement of the other. */
+  readonly isIndependent: boolean;
+  /** The likeliest to show a race come first. */
+  readonly overtakings: readonly Overtaking[];
+}
+
+type Statements = readonly TimedStatement[];
+
+/** @param orders the statements of the first and the second request sent, in both serial orders. */
+export const findPairConflicts = (
+  names: readonly string[],
+  orders: readonly (readonly Statements[])[],
+): PairConflicts => {
+  const conflicting = orders
+    .slice(0, new Set(names).size)
+    .map(([own, next], at) => conflictingAmong(own!, [...next!, ...orders[1 - at]![0]!]));
+
+  const candidates = conflicting.flatMap((statements, at) =>
+    statements
+      .slice(1)
+      .toSorted((a, b) => Number(isWrite(b)) - Number(isWrite(a)))
+      .map(({ time }, rank) => ({ rank, late: 1 - at, delay: Math.floor(time - LATENCY) })),
+  );
+  return {
+    isIndependent: conflicting.every(({ length }) => length === 0),
+    overtakings: candidates.toSorted((a, b) => a.rank - b.rank),
+  };
+};
+
+const isWrite = ({ footprint }: TimedStatement): boolean =>
+  footprint !== "commit" && footprint.writes.length > 0;
+
+/** A commit counts as conflicting if it follows a conflicting write, which it makes visible. */
+const conflictingAmong = (own: Statements, others: Statements): Statements => {
+  const rivals = [...new Set(others.map(({ footprint }) => footprint))];
+  let hasWritten = false;
+
+  return own.filter((statement) => {
+    const { footprint } = statement;
+    const conflicts =
+      footprint === "commit"
+        ? hasWritten
+        : rivals.some((rival) => rival !== "commit" && footprintsConflict(footprint, rival));
+    if (conflicts) hasWritten = footprint !== "commit" && (hasWritten || isWrite(statement));
+    return conflicts;
+  });
+};
