@@ -110,6 +110,13 @@ it.for<Stack>([
     ],
   },
   {
+    name: "what the packages imply",
+    manifest: { scripts: { migrate: "node-pg-migrate -j ts" }, dependencies: { ioredis: "*" } },
+    files: { "node_modules/@prisma/client/package.json": '{ "version": "5.22.0" }' },
+    test: "test/races.test.mjs",
+    parts: ['"npm run migrate up"', "w.redis()", "@prisma/adapter-pg@5.22.0"],
+  },
+  {
     name: "an empty project",
     manifest: {},
     files: {},

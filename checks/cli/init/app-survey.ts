@@ -11,6 +11,9 @@ import { modulesIn } from "./test-sources.ts";
 export interface AppSurvey {
   readonly entry: string | undefined;
   readonly migrate: string | undefined;
+  /** The version of `@prisma/adapter-pg` to install, if it is needed. */
+  readonly prismaAdapter: string | undefined;
+  readonly usesRedis: boolean;
   readonly envFile: string | undefined;
   /** The variables without a value that `envFile` lists, or that the code reads without a default. */
   readonly blanks: readonly string[];
@@ -54,7 +57,7 @@ const VARIABLES = Object.entries({
   [`${DATABASE}CLIENT`]: '"pg"',
   [`${DATABASE}PORT`]: '"5432"',
   "REDIS_UR[LI]": "cache.url",
-  REDIS_HOST: '"redis"',
+  "REDIS_(?:HOST|HOSTNAME|SERVER)": '"redis"',
   REDIS_PORT: '"6379"',
 });
 
@@ -63,13 +66,22 @@ const PRISMA_URL = /(?<=[uU]rl\s*=\s*env\(")\w+/g;
 const ENV_FILE_OPTION =
   /(?:--env-file(?:-if-exists)?|dotenv -e|env-cmd -f|dotenv_config_path)[ =](\S+)/;
 
+/** The version of the adapter that Prisma 5 or 6 needs in a world, if the project lacks it. */
+const findPrismaAdapter = ({ root, declares }: Project): string | undefined => {
+  const file = join(root, "node_modules/@prisma/client/package.json");
+  if (declares("@prisma/adapter-pg") || !isFile(file)) return undefined;
+  return /"version": *"([56]\.[\d.]+)"/.exec(readText(file))?.[1];
+};
+
 export const surveyApp = (project: Project): AppSurvey => ({
   entry: findEntry(project),
   migrate: findMigrations(project),
+  prismaAdapter: findPrismaAdapter(project),
+  usesRedis: ["redis", "ioredis", "bull", "bullmq"].some((name) => project.declares(name)),
   ...findVariables(project),
 });
 
-const findVariables = (project: Project): Omit<AppSurvey, "entry" | "migrate"> => {
+const findVariables = (project: Project) => {
   const { root } = project;
   const read = (file = ""): string => (isFile(join(root, file)) ? readText(join(root, file)) : "");
   const start = startScriptOf(project);
@@ -153,8 +165,16 @@ const findMigrations = ({ root, scripts, declares }: Project): string | undefine
       );
     })
     .toSorted((left, right) => rankOf(right) - rankOf(left));
-  if (script !== undefined) return `npm run ${script}`;
+  if (script !== undefined) {
+    const lacksDirection =
+      /(?:node-pg-migrate|db-migrate)(?: +--?\S+(?: +(?!up\b)[^-\s]\S*)?)*$/.test(
+        String(scripts[script]),
+      );
+    return `npm run ${script}${lacksDirection ? " up" : ""}`;
+  }
 
+  if (isFile(join(root, "prisma/schema.prisma"))) return "prisma db push";
+  if (declares("node-pg-migrate")) return "node-pg-migrate up";
   if (declares("sequelize-cli")) return "sequelize-cli db:migrate";
   if (EXTENSIONS.some((extension) => isFile(join(root, `knexfile${extension}`))))
     return "knex migrate:latest";

@@ -34,6 +34,10 @@ export const appTestOf = (
     advice.push(
       "No migrations were found: add `migrate`, unless the application creates its tables.",
     );
+  if (survey.prismaAdapter !== undefined)
+    advice.push(
+      `Prisma's native engine is not simulated. For its WebAssembly build, run: npm install --save-dev @prisma/adapter-pg@${survey.prismaAdapter} pg`,
+    );
   if (survey.guessed.length > 0)
     advice.push(`The values of ${survey.guessed.join(", ")} are made up: check them.`);
   if (survey.blanks.length > 0)
@@ -67,9 +71,10 @@ const testText = (survey: AppSurvey, hasVitest: boolean): string => {
   const options = Object.entries({ envFile, migrate })
     .filter(([, value]) => value !== undefined)
     .map(([option, value]) => `\n    ${option}: ${JSON.stringify(value)},`);
-  const redis = mentions("REDIS")
-    ? `\n  ${mentions("cache.url") ? "const cache = " : ""}w.redis();`
-    : "";
+  const redis =
+    survey.usesRedis || mentions("REDIS")
+      ? `\n  ${mentions("cache.url") ? "const cache = " : ""}w.redis();`
+      : "";
 
   return `import { assertHolds, world } from "strategos/sim";
 import { test } from "${hasVitest ? "vitest" : "node:test"}";

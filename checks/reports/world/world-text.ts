@@ -168,6 +168,10 @@ export const worldStopText = ({ stopped, search }: WorldReport): string => {
 export const worldProblemText = ({ problem }: WorldReport): string => {
   if (problem === null) return "unknown reason";
   const { source, message, host } = problem;
-  const isNamed = host === null || message.startsWith(`${host} `) || host === "the world";
+  const isNamed =
+    host === null ||
+    message.startsWith(`${host} `) ||
+    message.startsWith("migrate: ") ||
+    host === "the world";
   return `${source === null ? "" : `${source}: `}${message}${isNamed ? "" : ` (in the host ${host})`}`;
 };

@@ -28,6 +28,7 @@ const OPTION_RULES: Readonly<Record<keyof AppOptions, Rule>> = {
   name: TEXT,
   env: TABLE,
   replace: TABLE,
+  addons: ["a list of packages", (value) => isListOf(value, isText)],
   envFile: TEXT,
   cwd: TEXT,
   migrate: ["a command or a path, or a list of them", (value) => isListOf([value].flat(), isText)],
@@ -48,7 +49,7 @@ export interface AppStage {
   /** Adds a host, but does not start it. */
   readonly addHost: (
     name: string,
-    options: Pick<AppOptions, "cwd" | "env" | "replace">,
+    options: Pick<AppOptions, "cwd" | "env" | "replace" | "addons">,
     main: (incarnation: Incarnation) => unknown,
   ) => Machine;
 }
@@ -71,14 +72,22 @@ export class Application {
     const project = locateApp(stage.run.search, entry, stage.file, this.#options);
     const { file, cwd, env } = project;
     this.#setUp = setUpOf(stage.run);
-    const { name = "app", replace = {}, replicas = 1, port, prepare, exploreSetUp } = this.#options;
+    const {
+      name = "app",
+      replace = {},
+      addons = [],
+      replicas = 1,
+      port,
+      prepare,
+      exploreSetUp,
+    } = this.#options;
     if (exploreSetUp) stage.run.choices.isQuiet = false;
     this.#addMigrations(name, project);
 
     this.replicas = Array.from({ length: replicas }, (_, index) =>
       stage.addHost(
         replicas === 1 ? name : `${name}${index + 1}`,
-        { cwd, env, replace },
+        { cwd, env, replace, addons },
         (incarnation) => {
           this.#setUp.watch(incarnation);
           this.#publish(incarnation);

@@ -14,6 +14,14 @@ const REMEDIES: readonly (readonly [symptom: RegExp, remedy: string])[] = [
     /No (?:metadata|repository) for/,
     "point TypeORM at the entities' .ts files, or build the project and name the entry in dist",
   ],
+  [
+    /Cannot find module '(?:[@~]|src)\//,
+    'if that is an alias of tsconfig.json, add env: { NODE_OPTIONS: "-r tsconfig-paths/register" }',
+  ],
+  [
+    /Cannot find (?:module|package) '(?!src\/)@?\w|determine transport target/,
+    "install the missing package",
+  ],
   [/did not initialize yet/, "run `npx prisma generate` first"],
 ];
 

@@ -41,6 +41,15 @@ const LAUNCHER = `try {
   process.exitCode = error.status || 1;
 }`;
 
+/** Stands in for pnpm and yarn where they are not installed. It runs a script or a program. */
+const SCRIPT_RUNNER = `#!/usr/bin/env node
+  const [name, ...args] = process.argv.slice(/^(?:run|exec)$/.test(process.argv[2]) ? 3 : 2);
+  const { scripts = {} } = require(process.cwd() + "/package.json");
+  if (args[0] === "--") args.shift();
+  const isScript = process.argv[2] !== "exec" && name in scripts;
+  const command = isScript ? ["npm", ["run", name, "--", ...args]] : [name, args];
+  process.exitCode = require("node:child_process").spawnSync(...command, { stdio: "inherit" }).status ?? 1;`;
+
 /**
  * Returns what the command has tried in vain, such as `connect to example.com:443`.
  * @param print receives the output of a command that has failed.
@@ -129,6 +138,8 @@ const runGuarded = async (command: string, { cwd, env }: MigratorContext, guard:
   const copy = join(root, realpathSync(cwd));
   copyProject(realpathSync(cwd), root);
 
+  for (const name of ["pnpm", "yarn"])
+    writeFileSync(join(guard.folder, name), SCRIPT_RUNNER, { mode: 0o755 });
   const programs = ancestorsOf(cwd).map((folder) => join(folder, "node_modules", ".bin"));
   const child = spawn(process.execPath, ["--eval", LAUNCHER, "--", command], {
     cwd: copy,
@@ -142,7 +153,9 @@ const runGuarded = async (command: string, { cwd, env }: MigratorContext, guard:
       npm_config_offline: "true",
       CHECKPOINT_DISABLE: "1",
       ...env,
-      PATH: [...programs, dirname(process.execPath), process.env["PATH"]].join(delimiter),
+      PATH: [...programs, dirname(process.execPath), process.env["PATH"], guard.folder].join(
+        delimiter,
+      ),
       TMPDIR: guard.folder,
       NODE_OPTIONS: `${guard.preload} ${env["NODE_OPTIONS"] ?? ""}`,
     },

@@ -20,6 +20,8 @@ export interface AppOptions<Prepared = undefined> {
   readonly migrate?: string | readonly string[];
   /** Modules to replace, as for a host: their exports, or the name of another module. */
   readonly replace?: Readonly<Record<string, object | string>>;
+  /** The packages whose native add-ons may run, because they only compute. The verdict names them. */
+  readonly addons?: readonly string[];
   /**
    * Makes the requests that every run begins with, such as a login, once the application listens.
    * Each client gets the result.

@@ -17,7 +17,7 @@ const isDirectDependency = (name: string, file: string): boolean => {
  * know `sharp`, but not its helpers, so this is the innermost package that the project depends on
  * directly, or else the outermost.
  */
-const callingPackage = (): string | null => {
+export const callingPackage = (): string | null => {
   let outermost: string | null = null;
   for (const file of (callersOf(60) ?? []).map(scriptPath)) {
     if (file.startsWith("node:") || isOurs(file)) continue;
@@ -42,6 +42,29 @@ export const replacementAdvice = (module: string, member?: string): string => {
 
   const option = `replace: { "${module}": { ${member}: function () {} } }`;
   return `${advice} ${option}${caller === null ? "" : `, or replace: { "${caller}": {} }`}`;
+};
+
+/** Matches the refusals of a feature, as opposed to those of a mistake in the world. */
+const UNSUPPORTED = /not simulated|cannot be replayed/;
+
+/**
+ * Adds the option `replace` for the calling package or file to the refusal of a feature, unless
+ * the message already names an option.
+ * @param isReplaceable whether the host has imported a file, other than as its entry.
+ */
+export const withReplacementAdvice = (
+  message: string,
+  isReplaceable: (file: string) => boolean,
+): string => {
+  if (!UNSUPPORTED.test(message) || /the option \w+:|host\.import|`npm |`npx /.test(message))
+    return message;
+
+  const caller = callingPackage() ?? callersOf(60)?.map(scriptPath).find(isReplaceable);
+  const advice =
+    caller === undefined
+      ? 'to do without the module that needs it, give the host the option replace: { "its name or path": {} }'
+      : replacementAdvice(caller);
+  return `${message}${message.includes(": ") ? "; or, " : ": "}${advice}`;
 };
 
 /**

@@ -22,6 +22,7 @@ export class KernelIncarnation extends Extensible implements Incarnation {
   isAlive = true;
   started = { monotonic: 0, wall: EPOCH };
   handleUncaught: Incarnation["handleUncaught"] = null;
+  addAdvice?: (message: string) => string;
   readonly onDeath = new Set<(death: Death) => void>();
   readonly run: Run;
   readonly machine: Machine;
@@ -76,7 +77,7 @@ export class KernelIncarnation extends Extensible implements Incarnation {
   }
 
   refuse(message: string): never {
-    this.report(message);
+    this.report(this.addAdvice?.(message) ?? message);
     throw new Refusal(message);
   }
 

@@ -285,6 +285,8 @@ export interface Incarnation extends Extensible {
    * error is handled and is no violation.
    */
   handleUncaught: ((error: unknown, isRejection: boolean) => boolean) | null;
+  /** Adds to the message of a refusal how to get past it. The module loader sets this. */
+  addAdvice?: (message: string) => string;
   /** Called once when the incarnation ends, outside of any host, but not at the end of a run. */
   readonly onDeath: Set<(death: Death) => void>;
   /**

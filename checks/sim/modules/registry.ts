@@ -9,9 +9,10 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { getOrCreate } from "../../base/collections.ts";
 import { shownPath } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
-import { replacementAdvice } from "../builtins/refusing.ts";
+import { withReplacementAdvice } from "../builtins/refusing.ts";
 import { readableFolders } from "../disk/real-files.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { compileAddon } from "./declared-addons.ts";
 import { builtinName, createBuiltin, namespaceOf } from "./builtins.ts";
 import { decorate, GUESSED_METADATA, guessDesignType } from "./class-plugin.ts";
 import { withScopedFunction } from "./dynamic-import.ts";
@@ -75,6 +76,8 @@ class Registry implements Loader {
   constructor(incarnation: Incarnation) {
     this.#incarnation = incarnation;
     incarnation.handleUncaught ??= (error: unknown) => tryReportLoadError(incarnation, error);
+    incarnation.addAdvice = (message) =>
+      withReplacementAdvice(message, (file) => this.has(file) && file !== this.main?.file);
     incarnation.run.onEnd.push(() => this.#deleteImplicitGlobals());
   }
 
@@ -183,10 +186,8 @@ class Registry implements Loader {
 
   #compile(source: Source): Compiled {
     let { compiled } = source;
-    if (compiled instanceof Unloadable && compiled.code === ADDON_ERROR_CODE) {
-      const advice = replacementAdvice(source.file);
-      compiled = new Unloadable(`${compiled.problem}: ${advice}`, compiled.code);
-    }
+    if (compiled instanceof Unloadable && compiled.code === ADDON_ERROR_CODE)
+      compiled = compileAddon(this.#incarnation, source.file, compiled);
     if (compiled instanceof Unloadable) throw createLoadError(this.#incarnation, compiled);
     this.#incarnation.extension(readableFolders).add(source.root);
     return compiled;

@@ -17,6 +17,7 @@ import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
 import { boot, startLatency } from "../kernel/lifecycle.ts";
 import { KernelMachine } from "../kernel/machine.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
+import { declareAddons } from "../modules/declared-addons.ts";
 import { declareReplacements } from "../modules/replacements.ts";
 import { postgresDriver } from "../postgres/driver.ts";
 import type { Migration } from "../postgres/migration.ts";
@@ -41,7 +42,7 @@ import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
  * properties. No host can have this name.
  */
 const OBSERVER = "the world";
-const HOST_OPTIONS = ["disk", "start", "env", "cwd", "replace"];
+const HOST_OPTIONS = ["disk", "start", "env", "cwd", "replace", "addons"];
 
 /** The hosts, real servers and properties that a world's setup function declares for one run. */
 export class Stage {
@@ -299,6 +300,8 @@ export class Stage {
       main,
     });
     this.hosts.push(machine);
+    if (options.addons !== undefined)
+      declareAddons(this.observer, machine, options.addons, this.#world.file);
     if (replace !== undefined)
       declareReplacements(this.observer, machine, replace, this.#world.file);
     return machine;

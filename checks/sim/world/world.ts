@@ -357,6 +357,8 @@ export interface HostOptions {
    * Paths are relative to the world's file. A built-in keeps the exports that the value leaves out.
    */
   readonly replace?: Readonly<Record<string, object | string>>;
+  /** The packages whose native add-ons may run, because they only compute. The verdict names them. */
+  readonly addons?: readonly string[];
 }
 
 /**

@@ -165,3 +165,11 @@ test("`prisma migrate deploy` and `psql -f` stand for their SQL files", async ()
   expect(await migrated(files, ["npm run db", 'psql "$DB" -f seed.sql'])).toEqual([{ n: 2 }]);
   expect(await migrated({}, "prisma db push")).toContain("prisma migrate diff --from-empty");
 });
+
+test("a script may call pnpm where it is not installed", async () => {
+  const files = {
+    "package.json": '{ "scripts": { "db": "node up.cjs" } }',
+    "up.cjs": `${POOL} db.query("CREATE TABLE t AS SELECT " + process.argv[2] + " n").then(() => db.end());`,
+  };
+  expect(await migrated(files, "pnpm db 4")).toEqual([{ n: 4 }]);
+});

@@ -1,0 +1,56 @@
+/** Implements a host's option `addons`, by which the user states that native add-ons only compute. */
+import { dirname, resolve } from "node:path";
+import { isListOf, isText } from "../../base/options.ts";
+import { callingPackage, replacementAdvice } from "../builtins/refusing.ts";
+import type { Incarnation, Machine } from "../kernel/interfaces.ts";
+import { createAddonExports } from "./addons.ts";
+import { Unloadable } from "./load-error.ts";
+import type { Compiled } from "./source.ts";
+
+const declared = new WeakMap<Machine, { readonly names: string[]; readonly folder: string }>();
+
+/**
+ * @param observer the process that sets up the world, which reports an invalid option.
+ * @param file the file against which paths are resolved.
+ */
+export const declareAddons = (
+  observer: Incarnation,
+  machine: Machine,
+  names: unknown,
+  file: string,
+): void => {
+  if (!isListOf(names, isText))
+    observer.refuse(`addons of the host ${machine.name}: expected a list like ["a-package"]`);
+  declared.set(machine, { names: names as string[], folder: dirname(file) });
+};
+
+/**
+ * Returns the module for a `.node` file that the host has declared, and otherwise `refusal` with
+ * advice. A binary is often in a package of its own, so the package that loads it counts too.
+ */
+export const compileAddon = (
+  incarnation: Incarnation,
+  file: string,
+  refusal: Unloadable,
+): Compiled | Unloadable => {
+  const { names = [], folder = "" } = declared.get(incarnation.machine) ?? {};
+  const caller = callingPackage();
+  const name = names.find(
+    (entry) =>
+      entry === caller ||
+      file.includes(`/node_modules/${entry}/`) ||
+      resolve(folder, entry) === file,
+  );
+  if (name === undefined) {
+    const allow = `if it only computes, give the host the option addons: ["${caller ?? file}"]`;
+    return new Unloadable(`${refusal.problem}: ${allow}; ${replacementAdvice(file)}`, refusal.code);
+  }
+
+  incarnation.run.assumptions.add(
+    `the native add-on of ${name} only computes, without state, I/O, a clock or randomness`,
+  );
+  return {
+    format: "value",
+    create: () => createAddonExports(incarnation, { name }, { root: file, file }),
+  };
+};
