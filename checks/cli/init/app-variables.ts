@@ -42,11 +42,12 @@ const KEY_LENGTH = 32;
 
 /**
  * Makes up a value that is likely to be accepted. Setting a variable may switch a feature on, so
- * one that no schema demands gets a value only if it is a port, or configures the login.
+ * one that no schema demands gets a value only if it is the address to listen on, or configures the login.
  */
 export const guessValue = (name: string, rule: string): string | undefined => {
-  const isForLogin = /^(?:SECRET|(?:JWT|SESSION|COOKIE|TOKEN|ACCESS|REFRESH)\w*(?:SECRET|EXPIR))/;
-  if (rule === "" && name !== "PORT" && !isForLogin.test(name)) return undefined;
+  const isForLogin =
+    /^(?:SECRET|(?:JWT|SESSION|COOKIE|TOKEN|ACCESS|REFRESH)\w*(?:SECRET|EXPIR|TOKEN_KEY|_AGE$))/;
+  if (rule === "" && !/^(?:PORT|HOST)$/.test(name) && !isForLogin.test(name)) return undefined;
 
   const choice = /(?:enum|valid|oneOf|picklist|literal|IsIn|choices:)[\s([]+["']([^"']+)/.exec(
     rule,
@@ -55,14 +56,15 @@ export const guessValue = (name: string, rule: string): string | undefined => {
   if (name === "NODE_ENV") return "development";
   if (/bool/i.test(rule)) return "false";
   if (/(?:^|_)PORT$/.test(name)) return "3000";
-  if (/EXPIR|TTL/.test(name))
+  if (/EXPIR|(?:TTL|_AGE)$/.test(name))
     // A plain number serves as seconds and as milliseconds.
     return "3600000";
 
   const minimum = /\b(?:min|length|minLength)\((\d{1,4})\b/i.exec(rule)?.[1];
   if (NUMERIC.test(rule) || name.endsWith("ROUNDS"))
     return String(Math.max(Number(minimum ?? 0), 10));
-  if (/ur[li]\(/i.test(rule) || /(?:UR[LI]|ORIGINS?)$/.test(name)) return "http://example.test";
+  if (/ur[li]\(/i.test(rule) || /(?:UR[LI]|ORIGINS?|ENDPOINT|_NODE)$/.test(name))
+    return "http://example.test";
   if (/email\(/i.test(rule)) return "test@example.com";
   if (name.endsWith("HOST")) return "localhost";
 

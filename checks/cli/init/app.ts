@@ -1,5 +1,6 @@
 /** `init --app`: generates a test that looks for races in the project's own application. */
 import { join, relative } from "node:path";
+import { INSTALL_SCHEMA_ENGINE } from "../../sim/app/prisma-schema.ts";
 import { type AppSurvey, surveyApp } from "./app-survey.ts";
 import type { ModuleExtension, Project, ProjectAddition } from "./project.ts";
 
@@ -38,6 +39,10 @@ export const appTestOf = (
     advice.push(
       `Prisma's native engine is not simulated. For its WebAssembly build, run: npm install --save-dev @prisma/adapter-pg@${survey.prismaAdapter} pg`,
     );
+  if (project.declares("@prisma/client"))
+    advice.push("Generate Prisma's client before the test: npx prisma generate");
+  if (survey.migrate === "prisma db push")
+    advice.push(`To create the tables from Prisma's schema, run: ${INSTALL_SCHEMA_ENGINE}`);
   if (survey.guessed.length > 0)
     advice.push(`The values of ${survey.guessed.join(", ")} are made up: check them.`);
   if (survey.blanks.length > 0)

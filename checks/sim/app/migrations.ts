@@ -9,6 +9,7 @@ import type { Migration, MigrationTarget } from "../postgres/migration.ts";
 import { type MigratorEvent, MigratorRelay, replayMigrator } from "./migrator-relay.ts";
 import { type MigratorContext, runMigrator, USE_SQL_FILES } from "./migrator.ts";
 import type { MigrationStep } from "./native-migrators.ts";
+import { sqlOfPrismaSchema } from "./prisma-schema.ts";
 
 /** What each migrator of a search has done, and what it was not allowed to do. */
 export type MigratorRecordings = Record<
@@ -72,7 +73,7 @@ export const migrationOf = (
     if (isFolder) return naming(`migrate: ${step}`, loadFolder(target, path));
     return naming(
       `migrate: ${step}`,
-      /^\S+\.sql$/i.test(step) ? loadFile(target, path) : runCommand(target),
+      /^\S+\.(?:sql|prisma)$/i.test(step) ? loadFile(target, path) : runCommand(target),
     );
   };
 };
@@ -83,7 +84,11 @@ const naming = (place: string, work: Promise<void>): Promise<void> =>
   });
 
 const loadFile = async (target: MigrationTarget, file: string): Promise<void> =>
-  target.load(readFileSync(file, "utf8").replace(DOWN_PART, ""));
+  target.load(
+    file.endsWith(".prisma")
+      ? await sqlOfPrismaSchema(file)
+      : readFileSync(file, "utf8").replace(DOWN_PART, ""),
+  );
 
 const loadFolder = async (target: MigrationTarget, folder: string): Promise<void> => {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" })

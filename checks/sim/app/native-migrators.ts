@@ -53,14 +53,17 @@ const translatePart = (part: string, cwd: string, depth: number): MigrationStep[
   const seed = setting("seed");
   if (line === "prisma db seed" && seed !== undefined) return [{ step: seed, replaces: line }];
 
-  const [prisma] = /^prisma migrate (?:deploy|dev|reset)\b/.exec(line) ?? [];
+  const [prisma] = /^prisma (?:db push|migrate (?:deploy|dev|reset))\b/.exec(line) ?? [];
   if (prisma !== undefined) {
-    const schema = /--schema[ =](\S+)/.exec(line)?.[1] ?? setting("schema") ?? "prisma/schema";
-    const step = [
+    const schema =
+      /--schema[ =](\S+)/.exec(line)?.[1] ?? setting("schema") ?? "prisma/schema.prisma";
+    const folders = [
       setting("path"),
       join(schema, "migrations"),
       join(dirname(schema), "migrations"),
-    ].find((folder) => folder !== undefined && existsSync(resolve(cwd, folder)));
+    ];
+    const paths = [...(prisma.endsWith("push") ? [] : folders), /.*\.prisma$/.exec(schema)?.[0]];
+    const step = paths.find((path) => path !== undefined && existsSync(resolve(cwd, path)));
     return step === undefined ? null : [{ step, replaces: prisma }];
   }
 

@@ -3,6 +3,7 @@
  * `prepare` functions run, and only then do the clients start. No delay or fault occurs meanwhile,
  * unless an application asks for that.
  */
+import { stripVTControlCharacters } from "node:util";
 import { grouped } from "../../base/text.ts";
 import type { Incarnation, Machine, Run, SimEvent } from "../kernel/interfaces.ts";
 import { boot, startLatency } from "../kernel/lifecycle.ts";
@@ -130,7 +131,8 @@ export class SetUp {
     if (replica !== undefined && remedies.length === 0) remedies.push(CHECK_CONFIGURATION);
 
     const quote = uncaught === null ? quoteComplaint(output) : "";
-    return [problem + quote, ...warnings.keys(), ...remedies].join("; ");
+    const line = stripVTControlCharacters(problem).replaceAll(/\s*\n\s*/g, " ");
+    return [line + quote, ...warnings.keys(), ...remedies].join("; ");
   }
 }
 

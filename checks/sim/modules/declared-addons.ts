@@ -1,5 +1,5 @@
 /** Implements a host's option `addons`, by which the user states that native add-ons only compute. */
-import { dirname, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { isListOf, isText } from "../../base/options.ts";
 import { callingPackage, replacementAdvice } from "../builtins/refusing.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
@@ -42,6 +42,9 @@ export const compileAddon = (
       resolve(folder, entry) === file,
   );
   if (name === undefined) {
+    incarnation.run.assumptions.add(
+      `the code works alike without its native add-ons (${caller ?? basename(file)})`,
+    );
     const allow = `if it only computes, give the host the option addons: ["${caller ?? file}"]`;
     return new Unloadable(`${refusal.problem}: ${allow}; ${replacementAdvice(file)}`, refusal.code);
   }

@@ -44,8 +44,6 @@ export const createLoadError = (
   if (frame) error.stack = String(error.stack).replace(/\n {4}at |$/, (next) => frame + next);
 
   incarnation.extension(createLoadErrorList).push(error);
-  if (code === ADDON_ERROR_CODE)
-    incarnation.run.assumptions.add("the code works alike without its native add-ons");
   return error;
 };
 
@@ -61,14 +59,18 @@ export const tryReportLoadError = (
   error: unknown,
   since = Infinity,
 ): boolean => {
-  const culprit = incarnation
-    .extension(createLoadErrorList)
-    .findLast(
-      (candidate, index) =>
-        wraps(error, candidate) || (index >= since && candidate.code === ADDON_ERROR_CODE),
-    );
+  const errors = incarnation.extension(createLoadErrorList);
+  // After a refused add-on, a package often looks for its binary in other places.
+  const isProbe = ({ message }: Error): boolean =>
+    /^Cannot find module '[^']*\.node'/.test(message);
+  const suspects = errors.filter(
+    (candidate, index) =>
+      wraps(error, candidate) || (index >= since && candidate.code === ADDON_ERROR_CODE),
+  );
+  const culprit = suspects.findLast((suspect) => !isProbe(suspect)) ?? suspects.at(-1);
+  const advice = culprit && isProbe(culprit) ? ": build the add-on with `npm rebuild`" : "";
   if (culprit !== undefined)
-    incarnation.run.report(culprit.message, incarnation.machine.name, culprit);
+    incarnation.run.report(culprit.message + advice, incarnation.machine.name, culprit);
   return culprit !== undefined;
 };
 

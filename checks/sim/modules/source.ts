@@ -17,6 +17,7 @@ import { outsideSimulation } from "./outside.ts";
 import { createLineMapper, emitWithProjectCompiler } from "./project-compiler.ts";
 import { hintPrototypes } from "./prototypes.ts";
 import { type Condition, packageOf, readRealText, resolveFile } from "./resolve.ts";
+import { expandKey, rewriteBcryptjs } from "./bcryptjs.ts";
 import { adaptPrismaRuntime, isPrismaRuntime } from "./prisma.ts";
 import { moduleSyntaxError, transform, TYPESCRIPT } from "./transform.ts";
 import {
@@ -137,6 +138,14 @@ const compilePrismaRuntime = (file: string, text: string): Compiled | Unloadable
   return { ...script, factory: (...scope) => adaptPrismaRuntime(script.factory(...scope)) };
 };
 
+const compileBcryptjs = (file: string, text: string, isModule: boolean): Compiled | Unloadable => {
+  const compiled = isModule ? compileModule(file, text, false) : compileCommonJs(file, text);
+  if (compiled instanceof Unloadable || compiled.format === "value") return compiled;
+  const factory: Factory = (process, global, _, ...rest) =>
+    compiled.factory(process, global, { __proto__: global, expandKey }, ...rest);
+  return { ...compiled, factory };
+};
+
 const compile = (file: string): Compiled | Unloadable => {
   const create = adaptedExportsOf(file);
   if (create !== null) return { format: "value", create };
@@ -152,6 +161,8 @@ const compile = (file: string): Compiled | Unloadable => {
     if (isPrismaRuntime(file, text)) return compilePrismaRuntime(file, text);
 
     const isModule = /\.m[jt]s$/.test(file) || (type === "module" && !/\.c[jt]s$/.test(file));
+    const bcryptjs = rewriteBcryptjs(file, text);
+    if (bcryptjs !== null) return compileBcryptjs(file, bcryptjs, isModule);
     if (TYPESCRIPT.test(file)) return compileTypeScript(file, text, !isModule);
     if (isModule && SCRIPT.test(extension)) return compileModule(file, text, false);
 

@@ -104,6 +104,7 @@ test("watchers never fire, which the verdict says", async () => {
 test.for([
   ["process.exit(1)", "app exits during set-up"],
   ["throw new Error('no')", "app throws during set-up: Error: no"],
+  ["throw new Error('a\\n  b')", "app throws during set-up: Error: a b"],
   ["setInterval(() => {}, 1000)", "app does not listen for HTTP"],
   ["require('net').connect(6379).on('error', () => {})", "app finds nothing at localhost:6379"],
 ] as const)("a start-up that ends in %s is reported with its output", async ([code, message]) => {

@@ -10,9 +10,9 @@ import { call, serving } from "./apps.ts";
 const POOL = 'const db = new (require("pg").Pool)({ connectionString: process.env.DB });';
 const ROWS = serving('(await db.query("SELECT * FROM t")).rows');
 
-const service = (files: Files): string => {
+const service = (files: Files, packages = "node_modules"): string => {
   const folder = project({ "main.cjs": POOL + ROWS, ...files });
-  symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
+  symlinkSync(resolve(packages), join(folder, "node_modules"));
   return folder;
 };
 
@@ -163,6 +163,9 @@ test("`prisma migrate deploy` and `psql -f` stand for their SQL files", async ()
     "seed.sql": "INSERT INTO t VALUES (2)",
   };
   expect(await migrated(files, ["npm run db", 'psql "$DB" -f seed.sql'])).toEqual([{ n: 2 }]);
+  expect(await migrated({ "prisma/schema.prisma": "" }, "prisma db push")).toContain(
+    "--save-exact @prisma/schema-engine-wasm@",
+  );
   expect(await migrated({}, "prisma db push")).toContain("prisma migrate diff --from-empty");
 });
 
@@ -173,3 +176,18 @@ test("a script may call pnpm where it is not installed", async () => {
   };
   expect(await migrated(files, "pnpm db 4")).toEqual([{ n: 4 }]);
 });
+
+test.for(['url = env("DB")', ""])(
+  "`prisma db push` creates the tables of a schema (%s)",
+  async (url) => {
+    const files = {
+      "prisma/schema.prisma": `datasource db {\n provider = "postgresql"\n ${url}\n}\nmodel t {\n n Int @id @default(5)\n}`,
+      "seed.sql": "INSERT INTO t DEFAULT VALUES",
+    };
+    const { result } = await call(service(files, "examples/node_modules"), (w) => ({
+      env: { DB: w.postgres().url },
+      migrate: ["prisma db push", "seed.sql"],
+    }));
+    expect(result).toEqual([{ n: 5 }]);
+  },
+);

@@ -1,7 +1,9 @@
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { type Host, simulate, world } from "../../../checks/sim.ts";
+import { rewriteBcryptjs } from "../../../checks/sim/modules/bcryptjs.ts";
 import { faultFreeReport, inHost } from "../../support/worlds.ts";
 
 const EXAMPLES = resolve("examples/package.json");
@@ -69,4 +71,25 @@ test("the lines for a transport of pino are the host's output, which the verdict
   expect(report.reason).toContain("flushed");
   expect(JSON.stringify(report)).toContain("42 orders");
   expect(report.assumptions.join()).toContain("pino's transports");
+});
+
+test("bcryptjs gives its real hashes, also when they are memoised", async () => {
+  const real = requireReal("bcryptjs");
+  const salt: string = real.genSaltSync(4);
+  const inputs = [
+    ["a", salt],
+    ["a", salt],
+    ["b", salt],
+    ["a", salt.replace("$04", "$05")],
+    ["a", real.genSaltSync(4)],
+  ];
+  const file = requireReal.resolve("bcryptjs");
+  for (const path of [file, resolve(file, "../../index.js")]) {
+    expect(rewriteBcryptjs(path, readFileSync(path, "utf8"))).not.toBeNull();
+    const hashes = await inHost(async (host) => {
+      const { hash } = await host.import(path);
+      return Promise.all(inputs.map((input) => hash(...input)));
+    });
+    expect(hashes).toEqual(inputs.map((input) => real.hashSync(...input)));
+  }
 });
