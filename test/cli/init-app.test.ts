@@ -111,7 +111,11 @@ it.for<Stack>([
   },
   {
     name: "what the packages imply",
-    manifest: { scripts: { migrate: "node-pg-migrate -j ts" }, dependencies: { ioredis: "*" } },
+    manifest: {
+      type: "module",
+      scripts: { migrate: "node-pg-migrate -j ts" },
+      dependencies: { ioredis: "*" },
+    },
     files: { "node_modules/@prisma/client/package.json": '{ "version": "5.22.0" }' },
     test: "test/races.test.mjs",
     parts: ['"npm run migrate up"', "w.redis()", "@prisma/adapter-pg@5.22.0"],
@@ -131,6 +135,7 @@ it.for<Stack>([
   const { out } = await strategosHere(["init", "--app", "--js"], { cwd: project.folder });
   const written = out + project.read(test);
   for (const part of parts) expect(written).toContain(part);
+  expect(out.includes('lacks "type"')).toBe(!("type" in manifest));
   expect(written).not.toContain("secret");
   expect(project.read("package.json")).toContain(test);
 });

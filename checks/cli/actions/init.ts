@@ -70,9 +70,10 @@ const applyAddition = (addition: ProjectAddition, project: Project): CommandOutc
     dependencies: dependencies.filter(isPackageMissing),
     devDependencies: devDependencies.filter(isPackageMissing),
   };
-  const { manifest, folder } = project;
+  const { manifest, folder, isModule } = project;
   return {
     document: { version: 1, files, scripts },
-    text: () => initText({ files, script, isNew, missing, next, advice, manifest, folder }),
+    text: () =>
+      initText({ files, script, isNew, missing, next, advice, manifest, folder, isModule }),
   };
 };

@@ -56,7 +56,7 @@ export const appTestOf = (
   return {
     files: [{ file, text: testText(survey, hasVitest) }],
     script,
-    devDependencies: ["strategos"],
+    devDependencies: ["strategos", ...(hasVitest ? ["vitest"] : [])],
     next: [`npm run ${script.name}`],
     advice,
   };

@@ -19,6 +19,8 @@ interface InitResult {
   readonly advice: readonly string[];
   /** Path of package.json, relative to the working directory. */
   readonly manifest: string;
+  /** Whether package.json has `"type": "module"`. */
+  readonly isModule: boolean;
   /** The working directory relative to the folder of package.json; empty if they are the same. */
   readonly folder: string;
 }
@@ -29,7 +31,8 @@ export const initText = (result: InitResult): string => {
     folder !== "" &&
       !files[0]!.startsWith("..") &&
       `the files are in ${folder}, a folder of the project`,
-    /\.m[jt]s$/.test(files[0]!) &&
+    !result.isModule &&
+      /\.m[jt]s$/.test(files[0]!) &&
       wrapText("", `${manifest} lacks "type": "module", so the file names end in mjs or mts`),
     scriptNote(result),
   ]);

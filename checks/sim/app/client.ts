@@ -9,7 +9,10 @@ import { PUBLISHED_PORT } from "../net/published.ts";
 import { encodeBody, readHttpMessage } from "./messages.ts";
 import type { AppClient, AppRequestOptions, AppResponse } from "./options.ts";
 
-/** In ms. Node's server answers 408 to a request whose headers take a minute. */
+/**
+ * The longest delay, in ms, that the search may give a client's message. It stays below the minute
+ * after which Node's server would answer 408 to an incomplete request.
+ */
 const LONGEST_DELAY = 20_000;
 
 /**

@@ -11,7 +11,7 @@ import { type MigratorContext, runMigrator, USE_SQL_FILES } from "./migrator.ts"
 import type { MigrationStep } from "./native-migrators.ts";
 import { sqlOfPrismaSchema } from "./prisma-schema.ts";
 
-/** What each migrator of a search has done, and what it was not allowed to do. */
+/** For each migration command of a search: its traffic to the database, and its refused actions. */
 export type MigratorRecordings = Record<
   string,
   { readonly events: readonly MigratorEvent[]; readonly refusals: readonly string[] }
@@ -78,6 +78,7 @@ export const migrationOf = (
   };
 };
 
+/** Prefixes the message of a failure with the step or file in which it occurred. */
 const naming = (place: string, work: Promise<void>): Promise<void> =>
   work.catch((error: unknown) => {
     throw new Error(`${place}: ${(error as Error).message}`, { cause: error });

@@ -51,7 +51,7 @@ const SCRIPT_RUNNER = `#!/usr/bin/env node
   process.exitCode = require("node:child_process").spawnSync(...command, { stdio: "inherit" }).status ?? 1;`;
 
 /**
- * Returns what the command has tried in vain, such as `connect to example.com:443`.
+ * Runs a migration command, and returns its refused actions, such as `connect to example.com:443`.
  * @param print receives the output of a command that has failed.
  * @throws if the command fails, or never uses the database.
  */

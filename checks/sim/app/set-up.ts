@@ -113,7 +113,10 @@ export class SetUp {
     this.#fail(host, `${host} throws during set-up: ${String(error)}`, stack);
   }
 
-  /** A failure after a delay or fault is a violation. Any other makes the world invalid. */
+  /**
+   * Ends a failed set-up. If the search has injected a delay or fault, it has found a bug, which is
+   * a violation. Otherwise the application is misconfigured, and the world is reported as invalid.
+   */
   #fail(host: string, problem: string, stack: Error | null = null): void {
     const run = this.#run;
     if (run.choices.taken.length > 0) run.uncaught ??= { host, error: new Error(problem) };
