@@ -19,7 +19,7 @@ export class ProjectVolume extends Volume {
   override readonly cwd: string;
   /** The real folder that is copied, with a final slash. */
   readonly #top: string;
-  /** The real paths of the inodes that are still empty. */
+  /** Maps each file or directory whose contents are not yet copied to its real path. */
   readonly #uncopied = new Map<Inode, string>();
 
   /** @throws UsageError if `cwd` is no folder. */

@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import { dirname, posix } from "node:path";
 import { within } from "../kernel/context.ts";
+import type { Incarnation } from "../kernel/interfaces.ts";
 import { EPOCH } from "../kernel/time.ts";
 import { Directory } from "./directory.ts";
 import { File } from "./file.ts";
@@ -12,6 +13,17 @@ import type { Inode } from "./inode.ts";
  * folder of each package from which the process loads a module.
  */
 export const readableFolders = (): Set<string> => new Set();
+
+/**
+ * Finds the folder of a project from which a process has loaded code, and which has the file that
+ * the process has looked for below `/`. Installed packages do not count as projects.
+ */
+export const projectWith = (incarnation: Incarnation, path: string): string | undefined =>
+  [...incarnation.extension(readableFolders)].find(
+    (folder) =>
+      !folder.includes("/node_modules/") &&
+      within(null, () => fs.existsSync(folder + posix.resolve("/", path))),
+  );
 
 /** The first inode number for copies of real files, far above the numbers of a simulated disk. */
 const FIRST_INO = 2 ** 31;

@@ -9,7 +9,7 @@ import { Directory } from "./directory.ts";
 import { Errno, throwErrno } from "./errno.ts";
 import { File } from "./file.ts";
 import { type Inode, Symlink } from "./inode.ts";
-import { readableFolders, RealFiles } from "./real-files.ts";
+import { projectWith, readableFolders, RealFiles } from "./real-files.ts";
 import { type PathPlace, Volume } from "./volume.ts";
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_SYNC, O_TRUNC } =
@@ -297,14 +297,12 @@ export class System {
     return file;
   }
 
-  /** A host without the option `cwd` runs in `/`, where code misses files such as `.env`. */
+  /** Warns if a host that runs in `/` misses a file that its project has, such as `.env`. */
   #warnIfInProject(path: string): void {
     const { run, machine } = this.incarnation;
     if (this.volume.cwd !== "/") return;
-    const hasFile = (folder: string): boolean =>
-      !folder.includes("/node_modules/") && this.#realFiles.find(posix.join(folder, path)) !== null;
     const advice = "to run it in the project's folder, give it the option `cwd`, or use w.app";
-    if ([...this.incarnation.extension(readableFolders)].some(hasFile))
+    if (projectWith(this.incarnation, path) !== undefined)
       run.warnings.set(`${machine.name} does not find ${path}: ${advice}`, null);
   }
 

@@ -7,9 +7,9 @@
  * built-in reads from `run.compatibility`. Searches always use the latest version.
  */
 
-export type TokenVersion = 1 | 2;
+export type TokenVersion = 1 | 2 | 3;
 
-export const LATEST_TOKEN_VERSION: TokenVersion = 2;
+export const LATEST_TOKEN_VERSION: TokenVersion = 3;
 
 /** The behaviours of the simulator that depend on the version of the replay token. */
 export interface Compatibility {
@@ -55,6 +55,11 @@ export interface Compatibility {
   readonly defersSocketShutdown: boolean;
   /** Whether the body stream of `fetch` joins the HTTP chunks that arrive in one read. */
   readonly mergesFetchChunks: boolean;
+
+  /** Whether an uncaught connect timeout of `fetch` is no violation, if default delays cause it. */
+  readonly ignoresConnectTimeouts: boolean;
+  /** Whether a real server's clock gives a later time at each reading within a statement. */
+  readonly advancesClockReadings: boolean;
 }
 
 export const compatibilityOf = (version: TokenVersion): Compatibility => ({
@@ -71,4 +76,6 @@ export const compatibilityOf = (version: TokenVersion): Compatibility => ({
   separatesSocketReads: version >= 2,
   defersSocketShutdown: version >= 2,
   mergesFetchChunks: version >= 2,
+  ignoresConnectTimeouts: version >= 3,
+  advancesClockReadings: version >= 3,
 });

@@ -3,12 +3,19 @@
  *
  * A token is a seed followed by the deviations, as in `1; disk a #4=5; before b #2=pause 110`: with
  * seed 1, the fourth disk call of host `a` takes 5 ms, and `b` pauses for 110 ms before its second
- * event. A token of version 2 starts with `v2; `. A seed alone stands for the fault-free run of the
+ * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of the
  * latest version. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
  */
 import { UsageError } from "../../base/errors.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
+import { LATEST_TOKEN_VERSION, type TokenVersion } from "./compatibility.ts";
 import { parseTrial } from "./trial.ts";
+
+const VERSIONS = new Map<string, TokenVersion>([
+  ["v1", 1],
+  ["v2", 2],
+  ["v3", 3],
+]);
 
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
@@ -27,7 +34,7 @@ export const tokenOf = ({ seed, deviations, version, trial }: RunSchedule): stri
 export const parseReplayToken = (token: string): RunSchedule => {
   const words = token.split(";").map((part) => part.trim().replaceAll(/\s+/g, " "));
   const prefix = /^v\d+$/i.test(words[0]!) ? words.shift()!.toLowerCase() : null;
-  if (prefix !== null && prefix !== "v1" && prefix !== "v2")
+  if (prefix !== null && !VERSIONS.has(prefix))
     throw new UsageError(`replay: a token that starts with ${prefix} needs a later Strategos`);
 
   const [seed = "", ...parts] = words;
@@ -37,7 +44,7 @@ export const parseReplayToken = (token: string): RunSchedule => {
   const trial = parseTrial(parts[0] ?? "", Number(seed));
   if (trial !== null) parts.shift();
   const deviations = parts.filter((part) => part !== "").map(parseDeviation);
-  const version = prefix === "v2" || deviations.length === 0 ? 2 : 1;
+  const version = deviations.length === 0 ? LATEST_TOKEN_VERSION : VERSIONS.get(prefix ?? "v1")!;
   return { seed: Number(seed), deviations, version, ...(trial && { trial }) };
 };
 

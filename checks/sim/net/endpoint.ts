@@ -95,7 +95,7 @@ export class Endpoint extends AsyncResource {
   peer: Endpoint | null = null;
   /** The link that carries segments from this endpoint to its peer. */
   link: Link | null = null;
-  /** On a client, the longest delay in ms that the search tries for the connection's messages. */
+  /** With `w.app`, the longest delay in ms that the search tries on this client's connection. */
   delayLimit = Infinity;
   /**
    * Labels this endpoint's writes for the trace. It is set only if the peer is a real server, such

@@ -11,13 +11,14 @@ import { Body } from "./fetch-body.ts";
 import { openSocket } from "./net-module.ts";
 import type { Socket } from "./socket.ts";
 import { openTlsSocket } from "./tls-socket.ts";
+import { recordConnectTimeout } from "./connect-timeouts.ts";
 import type { FetchRequest } from "./fetch-request.ts";
 
 /** The default timeouts of undici (Node's `fetch`) for each stage of a request, in ms. */
 const TIMEOUTS = { Connect: 10_000, Headers: 300_000, Body: 300_000 };
 /**
- * The longest delay that the search tries for each of the up to five messages that open a
- * connection. Any code fails if it cannot connect, so that should need a fault.
+ * In a world with `w.app`, the longest delay that the search tries for a message of a handshake.
+ * The five messages of TCP and TLS then arrive within the connect timeout.
  */
 const HANDSHAKE_DELAY_MS = 1_900;
 const IDLE_TIMEOUT_MS = 4000;
@@ -65,7 +66,10 @@ const createPool = (createConnection: (options: object) => Socket): Pool =>
     createConnection,
   });
 
-/** A request with a signal is exempt: its caller has a timeout of its own, which is to be tested. */
+/**
+ * Limits the delays on a new socket until it emits `lastEvent`, which ends its handshake. A request
+ * with an abort signal gets no limit, so that the search can test the caller's own timeout.
+ */
 const limitHandshake = (socket: Socket, lastEvent: string, options: object): Socket => {
   if ("hasSignal" in options) return socket;
   const endpoint = socket._handle!;
@@ -194,8 +198,12 @@ export class Exchange {
 
     const code = `UND_ERR_${stage.toUpperCase()}_TIMEOUT`;
     const label = (): string => `fetch times out after ${TIMEOUTS[stage]} ms`;
-    const error = (): Error => undiciError(`${stage}TimeoutError`, code, `${stage} Timeout Error`);
-    this.#timer = this.#incarnation.setTimer(TIMEOUTS[stage], label, () => this.#fail(error()));
+    this.#timer = this.#incarnation.setTimer(TIMEOUTS[stage], label, () => {
+      const error = undiciError(`${stage}TimeoutError`, code, `${stage} Timeout Error`);
+      if (stage === "Connect" && this.#signal === null)
+        recordConnectTimeout(this.#incarnation.run, error, TIMEOUTS.Connect);
+      this.#fail(error);
+    });
   }
 
   readonly #onAbort = (): void => this.#abort(this.#signal!.reason);

@@ -23,8 +23,8 @@ const EPHEMERAL = { first: 32_768, count: 28_232 };
 /** The ms after which Linux gives up connecting, having retransmitted its SYN six times. */
 const SYN_TIMEOUT = 127_000;
 /**
- * The longest delay, in ms, of each message of a handshake in a world with applications. Their
- * pools time out after a second or more, and such a failure should need a fault.
+ * The longest delay, in ms, of each message of a handshake in a world with `w.app`. Connection
+ * pools give up connecting after a second or more, which only a fault should cause.
  */
 const APP_HANDSHAKE_DELAY = 400;
 
@@ -150,8 +150,8 @@ export const connect = (
   const link = new Link(machine, target, medium);
   client.link = link;
   const isConnecting = (): boolean => client.retransmit !== null;
-  const { hasApps } = incarnation.run;
-  link.delayLimit = () => (hasApps && isConnecting() ? APP_HANDSHAKE_DELAY : client.delayLimit);
+  if (incarnation.run.hasApps)
+    link.delayLimit = () => (isConnecting() ? APP_HANDSHAKE_DELAY : client.delayLimit);
   const source = isLoopback(address) ? address : addressOf(machine);
   client.remote = { address, port: to.port };
   client.local = isPath ? to : { address: source, port: takeEphemeralPort(incarnation) };

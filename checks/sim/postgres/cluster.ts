@@ -24,9 +24,10 @@ export interface DatabaseServer {
   readonly kind: "temporary" | "named" | "embedded";
   /**
    * Creates an empty scratch database, after dropping the previous one.
+   * @param prefersUtf8 whether the temporary server defaults to a UTF-8 locale, rather than to C.
    * @returns what the verdict must assume about its locale.
    */
-  createDatabase(locale?: string): Promise<readonly string[]>;
+  createDatabase(locale?: string, prefersUtf8?: boolean): Promise<readonly string[]>;
   /** Runs a `COPY … FROM STDIN` of the schema in a backend's session. */
   copyIn(backend: Backend, sql: string, rows: string): Promise<void>;
   connect(parameters: SessionParameters, role?: string): Promise<Backend>;
@@ -136,7 +137,7 @@ export class Cluster implements DatabaseServer {
     this.kind = restoreSql === null ? "named" : "temporary";
   }
 
-  async createDatabase(locale?: string): Promise<readonly string[]> {
+  async createDatabase(locale?: string, prefersUtf8 = false): Promise<readonly string[]> {
     const admin = this.#admin;
     const { database } = this.scratch;
     const version = Number((await admin.run("SHOW server_version_num"))[0]![0]);
@@ -146,7 +147,7 @@ export class Cluster implements DatabaseServer {
     await this.#dropDatabase();
     const create = `CREATE DATABASE ${database} TEMPLATE template0`;
     let assumptions: readonly string[] = [];
-    if (this.kind === "named" && locale === undefined) await admin.run(create);
+    if (locale === undefined && (this.kind === "named" || !prefersUtf8)) await admin.run(create);
     else assumptions = await createInLocale(admin, create, locale);
 
     // The simulator detects deadlocks in virtual time, so postpone the server's own detection,

@@ -195,6 +195,7 @@ export class PostgresConnection {
     const { database, host } = this.#sessions;
     const values = given.map((value) => value?.toString("latin1", 0, MAX_NAME_BYTES));
     database.nameTimeParameters(values, text);
+    database.nameLocale(given);
     if (sql.includes("set_config") && values.some((value) => value?.endsWith("_timeout")))
       host.assume(`no timeout expires that is set by: ${sqlLabel(text)}`);
   }

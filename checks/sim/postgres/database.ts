@@ -10,8 +10,9 @@ import { BackendPool, connectDriver } from "./backend-pool.ts";
 import { Baseline } from "./baseline.ts";
 import type { DatabaseServer, SessionParameters } from "./cluster.ts";
 import { oneSessionAssumption } from "./embedded.ts";
-import { CREATE_FUNCTIONS, createSequencesSql, SET_TIMES } from "./functions.ts";
+import { CREATE_FUNCTIONS, createSequencesSql, SET_ADVANCING, SET_TIMES } from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
+import { C_LOCALE_ASSUMPTION, hasNonAsciiLetter } from "./locale.ts";
 import type { Migration } from "./migration.ts";
 import { analyseWithIds, type SimulatedIds } from "./rewrite-ids.ts";
 import { CREATE_POINT_FUNCTIONS } from "./point-functions.ts";
@@ -51,6 +52,8 @@ export interface DatabaseSetup {
   readonly locale: string | undefined;
   /** The time at which the scripts run, and each run starts, in ms since 1970. */
   readonly epoch: number;
+  /** Whether the world calls `w.app`. */
+  readonly hasApps: boolean;
 }
 
 export class ScratchDatabase {
@@ -73,6 +76,8 @@ export class ScratchDatabase {
   /** What every verdict must assume about the database's locale and roles. */
   #setupAssumptions: string[] = [];
   #simulatedIds!: SimulatedIds;
+  /** Whether `clock_timestamp()` currently advances within a statement. */
+  #isAdvancing = false;
   /** Caches the division of clients' simple queries into statements, by their text. */
   readonly #splits = new Map<string, readonly string[]>();
   /** Caches the analysis of statements, by their text. */
@@ -114,8 +119,9 @@ export class ScratchDatabase {
   /** Drops the database if it exists, creates it from the schema, and saves its initial state. */
   async create(): Promise<void> {
     this.disconnect();
-    const { scripts, migrations, locale, epoch } = this.#setup;
-    this.#setupAssumptions = [...(await this.server.createDatabase(locale))];
+    const { scripts, migrations, locale, epoch, hasApps } = this.#setup;
+    this.#setupAssumptions = [...(await this.server.createDatabase(locale, hasApps))];
+    if (this.#dependsOnLocale(scripts)) this.#setupAssumptions.push(C_LOCALE_ASSUMPTION);
     this.control = await connectDriver(this.server);
     this.#backends = new BackendPool(this.server, this.control);
     this.#systemRelations = new Set(
@@ -130,6 +136,8 @@ export class ScratchDatabase {
       ].join(";"),
     );
     await this.#setUpIds();
+    // Replay tokens of all versions share the initial rows, so these keep the times of version 1.
+    await this.#setAdvancing(hasApps);
 
     const loader = await connectDriver(this.server);
     try {
@@ -168,6 +176,8 @@ export class ScratchDatabase {
 
     await this.#undoRun();
     if (this.#simulatedIds.transactions) await this.command(RESTART_IDS, [ID_ORIGINS.run]);
+    if (this.#isAdvancing !== host.advancesClockReadings)
+      await this.#setAdvancing(host.advancesClockReadings);
     this.#runStatements.clear();
     this.#mayHaveChangedCatalogs = false;
 
@@ -297,6 +307,7 @@ export class ScratchDatabase {
   ) {
     this.#nameAssumptions(statement);
     this.nameTimeParameters(parameters, statement.text);
+    this.nameLocale(parameters);
 
     if (this.usesClock) await this.setTimes(this.control, now);
     return this.#queryJson(statement.sql, parameters);
@@ -334,7 +345,12 @@ export class ScratchDatabase {
     }
   }
 
-  /** Decides which ids can follow the simulation on this server, and creates their functions. */
+  async #setAdvancing(isAdvancing: boolean): Promise<void> {
+    await this.command(SET_ADVANCING, [Number(isAdvancing)]);
+    this.#isAdvancing = isAdvancing;
+  }
+
+  /** Decides whether this server can simulate transaction ids and `uuidv7()`, and prepares that. */
   async #setUpIds(): Promise<void> {
     const version = Number((await this.control.run("SHOW server_version_num"))[0]![0]) / 10_000;
     const transactions = this.server.kind !== "named" && version >= 15;
@@ -380,7 +396,19 @@ export class ScratchDatabase {
     this.#nameAssumptions({ uncontrolled, text });
   }
 
+  /** Names the default locale C in the verdict, if SQL or a parameter has a letter beyond ASCII. */
+  nameLocale(texts: readonly (string | Buffer | null)[]): void {
+    if (this.#dependsOnLocale(texts)) this.#host?.assume(C_LOCALE_ASSUMPTION);
+  }
+
+  #dependsOnLocale(texts: readonly (string | Buffer | null)[]): boolean {
+    const { locale, hasApps } = this.#setup;
+    const defaultsToC = this.server.kind === "temporary" && locale === undefined && !hasApps;
+    return defaultsToC && texts.some((text) => hasNonAsciiLetter(String(text)));
+  }
+
   #nameAssumptions({ uncontrolled, text }: Pick<Statement, "uncontrolled" | "text">): void {
+    this.nameLocale([text]);
     for (const name of uncontrolled)
       this.#host?.assume(`${name} needs no simulation in: ${sqlLabel(text)}`);
   }

@@ -38,6 +38,7 @@ import { types } from "node:util";
 import { UsageError } from "../../base/errors.ts";
 import { BOOLEAN, isListOf, isText, type Rule, enforceOptionRules } from "../../base/options.ts";
 import { mapNumbers } from "../../base/text.ts";
+import type { Run } from "../kernel/interfaces.ts";
 import type { RealServer } from "../servers/driver.ts";
 import type { AnyDriver } from "../servers/running.ts";
 import { Cluster, type DatabaseServer, postgresFolder } from "./cluster.ts";
@@ -64,10 +65,9 @@ const OPTION_RULES: Readonly<Record<keyof PostgresOptions, Rule>> = {
  * Returns the driver for a call of `w.postgres`, with its host's name and the URL for clients.
  * Nothing starts before the first run.
  * @param file the path of the world's source file, from which PGlite is resolved.
- * @param epoch the time at which each run starts, in ms since 1970.
  * @throws UsageError for an invalid option.
  */
-export const postgresDriver = (options: PostgresOptions, file: string, epoch: number) => {
+export const postgresDriver = (options: PostgresOptions, file: string, run: Run) => {
   const {
     schema = [],
     name = "postgres",
@@ -84,7 +84,14 @@ export const postgresDriver = (options: PostgresOptions, file: string, epoch: nu
   const migrations: Migration[] = [];
   const start = async () => {
     await loadSqlParser();
-    return startPostgres(await openServer(options, file), { scripts, migrations, locale, epoch });
+    const { epoch, hasApps } = run;
+    return startPostgres(await openServer(options, file), {
+      scripts,
+      migrations,
+      locale,
+      epoch,
+      hasApps,
+    });
   };
   return {
     name,

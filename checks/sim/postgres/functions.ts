@@ -53,7 +53,12 @@ export const sqlFunction = (returns: string, body: string, volatility = "VOLATIL
 export const backendSequence = (sequence: string): string =>
   `('strategos.${sequence}_' || current_setting('strategos.slot'))::regclass`;
 const timeIn = (sequence: string): string => `strategos.time(${backendSequence(sequence)})`;
-const CLOCK = "strategos.time_reading()";
+
+/** Sets whether `clock_timestamp()` advances within a statement ($1 is 1) or stands still (0). */
+export const SET_ADVANCING = "SELECT setval('strategos.advancing', $1)";
+const IS_ADVANCING = "pg_sequence_last_value('strategos.advancing') = 1";
+const READING = "strategos.time_reading()";
+const CLOCK = `CASE WHEN ${IS_ADVANCING} THEN ${READING} ELSE strategos.time('strategos.clock') END`;
 const NOW = `() ${sqlFunction("timestamptz", timeIn("began"), "STABLE")}`;
 const HEX = "md5(random()::text || random())";
 const UUID = `() ${sqlFunction("uuid", `overlay(overlay(${HEX} PLACING '4' FROM 13) PLACING 'a' FROM 17)::uuid`)}`;
@@ -66,7 +71,8 @@ export const READING_SEQUENCES = ["reading", "read_at"];
 
 /**
  * Reads the clock. Virtual time stands still within a statement, so each reading is at least 1 µs
- * after the last, unless the clock was set back. A read-only transaction cannot store its reading.
+ * after the last, unless the clock was set back. A read-only transaction cannot set sequences, so
+ * its readings may be equal.
  */
 const TIME_READING = `() RETURNS timestamptz LANGUAGE plpgsql AS $$
   DECLARE clock bigint := pg_sequence_last_value('strategos.clock'); reading bigint := clock;
@@ -82,22 +88,32 @@ const TIME_READING = `() RETURNS timestamptz LANGUAGE plpgsql AS $$
 
 const microseconds = (time: string): string => `(extract(epoch FROM ${time}) * 1000000)::bigint`;
 
-/** A UUID of version 1 counts 100 ns since 1582, low bits first. Its node is a multicast address. */
+/**
+ * The random digits of a UUID with the time `t`. Replay tokens of versions 1 and 2, whose clock
+ * stands still, expect that such a UUID does not use up values of `random()`.
+ */
+const UUID_HEX = `CASE WHEN ${IS_ADVANCING} THEN ${HEX} ELSE md5(t::text) END`;
+
+/**
+ * A UUID of version 1 starts with the time since 1582 in units of 100 ns, low bits first. It ends
+ * with a MAC address, here a random one with the multicast bit set.
+ */
 const UUID_V1 = `() ${sqlFunction(
   "uuid",
   `(substr(t, 8) || substr(t, 4, 4) || '1' || left(t, 3) || 'a' ||
-      overlay(left(${HEX}, 15) PLACING '3' FROM 5))::uuid
-    FROM to_hex(${microseconds(CLOCK)} * 10 + 122192928000000000) t`,
+      overlay(left(${UUID_HEX}, 15) PLACING '3' FROM 5))::uuid
+    FROM to_hex(${microseconds(READING)} * 10 + 122192928000000000) t`,
 )}`;
 
 /** A UUID of version 7 starts with the ms since 1970. PostgreSQL adds 12 bits of their fraction. */
 const UUID_V7 = `(shift interval = '0') ${sqlFunction(
   "uuid",
   `(lpad(to_hex(t / 1000), 12, '0') || '7' || lpad(to_hex(t % 1000 * 4096 / 1000), 3, '0') ||
-      'a' || left(${HEX}, 15))::uuid
-    FROM (SELECT ${microseconds(`${CLOCK} + shift`)}) reading (t)`,
+      'a' || left(${UUID_HEX}, 15))::uuid
+    FROM (SELECT ${microseconds(`${READING} + shift`)}) reading (t)`,
 )}`;
 
+/** Replaces the trigger of the extension `moddatetime`, which sets a column to `now()`. */
 const MODDATETIME = `() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
   IF NOT to_jsonb(NEW) ? TG_ARGV[0] THEN
     RAISE triggered_action_exception
@@ -159,7 +175,7 @@ const ROUNDED = `timestamptz 'epoch' + interval '1 microsecond' *
 
 export const CREATE_FUNCTIONS = [
   "CREATE SCHEMA strategos",
-  ...["clock", ...READING_SEQUENCES].map(createSequenceSql),
+  ...["clock", "advancing", ...READING_SEQUENCES].map(createSequenceSql),
   "GRANT USAGE ON SCHEMA strategos TO PUBLIC",
   `CREATE FUNCTION strategos.time_reading ${TIME_READING}`,
   `CREATE FUNCTION strategos.uuidv7 ${UUID_V7}`,

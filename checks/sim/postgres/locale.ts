@@ -9,14 +9,20 @@ interface LocaleChoice {
 }
 
 /**
- * The defaults of the temporary server, best first. They sort by code point, which is the same on
- * every machine, but know the case of all letters.
+ * The default locales in a world with `w.app`, best first. They sort by code point, which is the
+ * same on every machine. All but the last know the case of letters beyond ASCII.
  */
 const DEFAULTS: readonly LocaleChoice[] = [
   { clauses: "LC_CTYPE 'C.UTF-8'" },
   { clauses: "LC_CTYPE 'en_US.UTF-8'" },
   { clauses: "", assumption: "only ASCII letters have a case, as in the locale C" },
 ];
+
+export const C_LOCALE_ASSUMPTION =
+  'PostgreSQL knows only ASCII letters, as in the locale C: for others, set locale: "C.UTF-8"';
+
+/** Whether text has a letter that the locale C does not know as one. */
+export const hasNonAsciiLetter = (text: string): boolean => /[^\P{L}\p{ASCII}]/u.test(text);
 
 /** The SQLSTATE with which `CREATE DATABASE` rejects the name of a locale. */
 const UNKNOWN_LOCALE = "42809";
@@ -43,7 +49,7 @@ const choicesFor = async (admin: Backend, locale: string): Promise<LocaleChoice[
 };
 
 /**
- * Runs a `CREATE DATABASE` in the given locale, or else in the default of the temporary server.
+ * Runs a `CREATE DATABASE` in the given locale, or else in the first of `DEFAULTS` that exists.
  * @returns what the verdict must assume.
  */
 export const createInLocale = async (

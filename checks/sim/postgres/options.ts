@@ -12,7 +12,8 @@ export interface PostgresOptions {
   readonly schema?: string | readonly string[];
   /**
    * The database's locale, which decides how text is sorted: a name of the system such as
-   * `en_US.UTF-8`, or of ICU such as `en-US`. By default, the temporary server sorts by code point.
+   * `en_US.UTF-8`, or of ICU such as `en-US`. By default, the temporary server sorts by code point,
+   * and knows the case of letters beyond ASCII only in a world with `w.app`.
    */
   readonly locale?: string;
   /** The name of the server's host in the simulated network. Default: `postgres`. */

@@ -18,6 +18,7 @@ import { type Monitor, Scheduler } from "../kernel/scheduler.ts";
 import { JITTER } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { restoreBuiltIns } from "../modules/shared-objects.ts";
+import { endsInUnwantedTimeout, NO_CONNECT_TIMEOUT } from "../net/connect-timeouts.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
 import { RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
 import { Recording } from "../trace/recording.ts";
@@ -158,6 +159,10 @@ export const play = async (
     if (stage.history.result?.verdict === "unknown") cancellation = stopped();
   }
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
+  if (endsInUnwantedTimeout(run)) {
+    run.passAssumptions.add(NO_CONNECT_TIMEOUT);
+    violated = null;
+  }
 
   const sent = stage.races?.trial ?? trial;
   const schedule = {

@@ -96,17 +96,26 @@ const entryText = (entry: RunLogEntry | undefined): string => {
 
 /**
  * Returns a run's schedule with the oldest version of the replay-token format that reproduces the
- * run. That is version 1 if it can express all of the run's delays and faults, and a replay under
- * its rules runs the same events in the same order.
+ * run. That version must express all of the run's delays and faults, and a replay under its rules
+ * must run the same events in the same order.
  */
 export const lowerTokenVersion = async (subject: Subject, result: RunResult) => {
-  const { run, schedule } = result;
-  if (schedule.trial !== undefined) return schedule;
-  if (schedule.deviations.some((deviation) => traitsOf(deviation).version > 1)) return schedule;
+  const { run, stage, schedule } = result;
+  const [inVersion1, inVersion2] = [
+    { ...schedule, version: 1 as const },
+    { ...schedule, version: 2 as const },
+  ];
+  const reproduces = async (older: RunSchedule): Promise<boolean> => {
+    const replayed = await rerun(subject, older);
+    return isSameRun(result, replayed) && run.sequence === replayed.run.sequence;
+  };
 
-  const inVersion1 = { ...schedule, version: 1 as const };
-  const replayed = await rerun(subject, inVersion1);
-  return isSameRun(result, replayed) && run.sequence === replayed.run.sequence
-    ? inVersion1
-    : schedule;
+  const fitsVersion1 =
+    schedule.trial === undefined &&
+    schedule.deviations.every((deviation) => traitsOf(deviation).version === 1);
+  if (fitsVersion1 && (await reproduces(inVersion1))) return inVersion1;
+
+  // A violation can depend on version 3 only through a server's clock, in a world without `w.app`.
+  const mayNeedVersion3 = stage.servers.length > 0 && !run.hasApps;
+  return mayNeedVersion3 && !(await reproduces(inVersion2)) ? schedule : inVersion2;
 };

@@ -16,6 +16,7 @@ import type { RaceTrial } from "../kernel/trial.ts";
 import { changedBuiltInCount, restoreBuiltIns } from "../modules/shared-objects.ts";
 import type { Overtaking, PairConflicts } from "../serial/conflicts.ts";
 import { sendingSite } from "../serial/sender.ts";
+import { playInProjectFolders } from "../world/project-folders.ts";
 import type { World } from "../world/world.ts";
 import { type Branch, explore } from "./branches.ts";
 import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
@@ -74,11 +75,8 @@ export const calibrate = async (
   trial?: RaceTrial,
 ): Promise<{ readonly subject: Subject; readonly first: RunResult }> => {
   const menus = { delays: [], outages: [] };
-  const first = await play(
-    { world, settings, menus, stopped, trial },
-    { seed: 1 },
-    () => FAULT_FREE,
-    "traced",
+  const first = await playInProjectFolders(() =>
+    play({ world, settings, menus, stopped, trial }, { seed: 1 }, () => FAULT_FREE, "traced"),
   );
 
   const { run, stage } = first;

@@ -117,6 +117,11 @@ export interface ServerHost {
   /** Whether an application is being set up, during which the search varies nothing. */
   readonly isQuiet: boolean;
   /**
+   * Whether each reading of the clock within a statement should be later than the last. It is false
+   * for replay tokens of versions 1 and 2, unless the world calls `w.app`.
+   */
+  readonly advancesClockReadings: boolean;
+  /**
    * Reads the host's simulated wall clock, in ms since 1970, with a fraction.
    *
    * @example

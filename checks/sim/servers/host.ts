@@ -99,6 +99,11 @@ export class RealHost implements ServerHost, Suspender {
     return this.machine.run.choices.isQuiet;
   }
 
+  get advancesClockReadings(): boolean {
+    const { compatibility, hasApps } = this.machine.run;
+    return compatibility.advancesClockReadings || hasApps;
+  }
+
   now(): number {
     return this.machine.run.epoch + this.machine.clockOffset + this.machine.monotonic();
   }

@@ -2,7 +2,7 @@
  * Instantiates a world (a system of simulated hosts) for one run. It implements the builder `w`,
  * with which the world's setup function declares hosts, servers and properties.
  */
-import { resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { unknownName } from "../../base/names.ts";
 import { isFunction, isWhole } from "../../base/options.ts";
 import { Application, type AppStage } from "../app/application.ts";
@@ -34,6 +34,7 @@ import type { AnyDriver } from "../servers/running.ts";
 import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
+import { projectFoldersOf } from "./project-folders.ts";
 import { Properties, type Property } from "./properties.ts";
 import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 
@@ -59,10 +60,11 @@ export class Stage {
   /** The main functions that the world has passed to `w.host`. */
   readonly mains = new Set<HostMain>();
   readonly servers: RealHost[] = [];
-  /** Those of the servers that `w.postgres` has added. */
+  /** The PostgreSQL servers among `servers`. */
   readonly databases: RealHost[] = [];
-  /** The client of `w.races`. It sends its requests even if its property is not checked. */
+  /** Sends the requests of `w.races`; null if the world does not call that. */
   races: RaceSender | null = null;
+  /** Whether the property of `w.races` is checked. The requests are sent either way. */
   checksRaces = false;
   /** The applications, by the objects that `w.app` has returned. */
   readonly apps = new Map<object, Application>();
@@ -75,7 +77,9 @@ export class Stage {
   explained: string | null = null;
   readonly #world: World;
   readonly #run: Run;
+  /** The migrations that applications have declared, by the name of their PostgreSQL host. */
   readonly #databases = new Map<string, Migration[]>();
+  /** The requests of `w.races` that this run sends, such as `race pay+cancel`. */
   readonly #trial: RaceTrial | undefined;
   #isSetUp = false;
 
@@ -132,7 +136,7 @@ export class Stage {
         const { name, url, driver, identity, migrations } = postgresDriver(
           options,
           this.#world.file,
-          run.epoch,
+          run,
         );
         this.#databases.set(name, migrations);
         const handle = this.#addServer(name, driver, identity);
@@ -280,13 +284,27 @@ export class Stage {
     boot(machine, start + startLatency(machine));
   }
 
+  /** Returns the folder to which the search has moved a host, if any, and names it in the verdict. */
+  #adoptProjectFolder(name: string): string | undefined {
+    const folder = projectFoldersOf(this.#run).get(name);
+    if (folder === undefined) return undefined;
+
+    const cwd = JSON.stringify(relative(dirname(this.#world.file), folder) || ".");
+    this.#run.assumptions.add(
+      `${name} runs in its project's folder, as with { cwd: ${cwd} }, since it needs a file there`,
+    );
+    return folder;
+  }
+
   /** Adds a host that runs the user's code, but does not start it. */
   #addMachine(name: string, options: HostOptions, run: (incarnation: Incarnation) => unknown) {
     const main = (incarnation: Incarnation): unknown => {
       this.logs.watch(incarnation);
       return run(incarnation);
     };
-    const { cwd, env, replace } = options;
+    const { env, replace } = options;
+    const cwd =
+      options.cwd ?? (options.disk === undefined ? this.#adoptProjectFolder(name) : undefined);
     if (cwd !== undefined && options.disk !== undefined)
       this.observer.refuse(`the host ${name} has a disk, so it cannot have a cwd`);
     const disk =

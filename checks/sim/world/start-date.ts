@@ -5,10 +5,13 @@ import { UsageError } from "../../base/errors.ts";
 /** A date of ISO 8601. A time needs its zone, or else the run would depend on the machine's. */
 const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/;
 
-/** The driver of Redis stores a stream's times 32 years early, which must be from 1970 until today. */
+/**
+ * The range of start dates. The driver of Redis subtracts 32 years from the times in a stream, and
+ * the result must lie between 1970 and the real date.
+ */
 const [EARLIEST, LIMIT] = [Date.UTC(2002, 0), Date.UTC(2056, 0)];
 
-/** Returns the date in ms since 1970. @throws UsageError if it is no such date. */
+/** Returns the date in ms since 1970. @throws UsageError if it is malformed or out of range. */
 export const parseStartDate = (date: string): number => {
   const day = ISO_DATE.exec(date)?.[1];
   const time = Date.parse(date);

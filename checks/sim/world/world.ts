@@ -344,7 +344,8 @@ export interface HostOptions {
   readonly disk?: Disk;
   /**
    * A real folder, relative to the world's file, in which the host runs. Its disk then starts as a
-   * copy of that project. Default: `/`, on an empty disk.
+   * copy of that project. Default: `/`, on an empty disk, unless the fault-free run then ends with
+   * an uncaught `ENOENT` for a file of the host's project.
    */
   readonly cwd?: string;
   /** When the host first starts, in ms. Default: 0. */

@@ -74,20 +74,6 @@ test("an application reads its folder, and changes only a copy", async () => {
   expect(readFileSync(join(folder, "data/log"), "utf8")).toBe("old");
 });
 
-test("a plain host runs in a real folder only with `cwd`", async () => {
-  const folder = project({
-    "main.cjs": 'require("node:fs").readFileSync("settings")',
-    settings: "",
-  });
-  const run = (options: object) =>
-    simulate(
-      world((w) => w.host("a", options, (host) => host.import(`${folder}/main.cjs`))),
-      { replay: "1" },
-    );
-  expect((await run({})).warnings.join()).toContain("the option `cwd`");
-  expect((await run({ cwd: folder })).reason).toBeNull();
-});
-
 test("watchers never fire, which the verdict says", async () => {
   const main = `const fs = require("node:fs");
     fs.watch(".", () => {}).unref().close();
@@ -205,8 +191,14 @@ test.for(["http", "https"])(
           fetch(`${scheme}://api`, timeout ? { signal: AbortSignal.timeout(timeout) } : {}),
         );
       });
-    expect((await simulate(fetching(null), { deviations: 1 })).verdict).toBe("holds-within-bounds");
-    for (const options of [{ delays: [11_000] }, { replay: "v2; 1; net ann>api #1=11000" }])
+    const { verdict, assumptions } = await simulate(fetching(null), { deviations: 1 });
+    expect(verdict).toBe("holds-within-bounds");
+    expect(assumptions.join()).toContain("uncaught connect timeout");
+    for (const options of [
+      { delays: [11_000] },
+      { faults: { partition: 1 } },
+      { replay: "v2; 1; net ann>api #1=11000" },
+    ])
       expect((await simulate(fetching(null), options)).verdict).toBe("violated");
     expect((await simulate(fetching(5_000), { deviations: 1 })).verdict).toBe("violated");
   },

@@ -38,6 +38,12 @@ test("a command runs once, and every run starts from its result, even after a ch
   expect(existsSync(join(folder, "count"))).toBe(false);
 });
 
+test("an application's database knows all letters, and its clock advances in migrations", async () => {
+  const sql = `CREATE TABLE t AS
+    SELECT lower('É'), count(DISTINCT clock_timestamp()) FROM generate_series(1, 3)`;
+  expect(await migrated({ "t.sql": sql }, "t.sql")).toEqual([{ lower: "é", count: "3" }]);
+});
+
 test("SQL files run in numeric order, without the parts that undo them", async () => {
   const files = {
     "db/9_a/migration.sql": "CREATE TABLE t (n int);\n-- migrate:down\nDROP TABLE t",

@@ -112,7 +112,8 @@ describe("the locale", () => {
   const SORT = "SELECT string_agg(lower(x), '' ORDER BY x) FROM unnest('{a,É,Z}'::text[]) x";
 
   it.for([
-    [{}, "zaé"],
+    [{}, "zaÉ"],
+    [{ locale: "C.UTF-8" }, "zaé"],
     [{ locale: "C" }, "zaÉ"],
     [{ locale: "en_US.UTF-8" }, "aéz"],
   ] as const)("%o gives %s", async ([scene, text]) => {
