@@ -85,11 +85,12 @@ it.for<Stack>([
       scripts: { start: "MODE='a b' npm run go", go: "TZ=UTC node --env-file=my.vars ." },
     },
     files: {
-      "my.vars": "GIVEN=1",
+      "my.vars": "GIVEN=1\nTRIES=",
       "prisma/schema.prisma": 'url = env("STORE")',
       "zod.ts": `z.object({ GIVEN: z.string(), LEVEL: z.enum(["low", "high"]), PIN: z
         .string().length(4), SPARE: z.string().default("a") }); config.get("SPARE");`,
-      "joi.ts": "Joi.object({ SITE: Joi.string().uri().required(), EXTRA: Joi.string() })",
+      "joi.ts":
+        "Joi.object({ SITE: Joi.string().uri().required(), TRIES: Joi.number(), EXTRA: Joi.string() })",
       "envalid.ts": "cleanEnv(process.env, { LIMIT: num(), COLOUR: str({ default: 'red' }) })",
       "nest.ts": `configService.get<string>("BUCKET"); config.get("ZONE", "a"); config.getOrThrow("API_PORT");
         class Env { @IsBoolean() AUDIT: boolean; @IsOptional() @IsString() NOTE: string; }`,
@@ -105,7 +106,7 @@ it.for<Stack>([
       'PIN: "0123"',
       'SITE: "http://example.test"',
       'AUDIT: "false"',
-      "The values of API_PORT, LIMIT, SITE, LEVEL, PIN, AUDIT, HOST are",
+      "The values of TRIES, API_PORT, LIMIT, SITE, LEVEL, PIN, AUDIT, HOST are",
       "No value was found for REGION, BUCKET:",
     ],
   },

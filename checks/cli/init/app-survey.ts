@@ -102,7 +102,7 @@ const findVariables = (project: Project) => {
 
   const [envFile] = envFiles;
   const given = parseEnv(read(envFile));
-  const needed = neededVariables(sources);
+  const needed = neededVariables(sources, given);
   const unset = [...new Set([...Object.keys(given), ...needed.keys()])].filter(
     (name) => !given[name] && !variables.has(name),
   );

@@ -26,15 +26,22 @@ const isOptional = (rule: string): boolean =>
   /\bdefault\b|[Oo]ptional|nullish|\.catch\(/.test(rule) ||
   (/^(?:joi|yup)\b/i.test(rule) && !rule.includes("required"));
 
-/** Maps each variable without a default to its rule in a schema, or to "" if it has none. */
-export const neededVariables = (texts: readonly string[]): Map<string, string> => {
+/**
+ * Maps each variable that needs a value to its rule in a schema, or to "" if it has none.
+ * @param listed the variables of `envFile`. Even an optional number is invalid if it is empty there.
+ */
+export const neededVariables = (texts: readonly string[], listed: object): Map<string, string> => {
   const rules = new Map<string, string>();
   for (const pattern of MENTIONS)
     for (const { groups } of texts.flatMap((text) => [...text.matchAll(pattern)])) {
       const { name = "", rule = "" } = groups!;
       rules.set(name, rule);
     }
-  return new Map([...rules].filter(([, rule]) => !isOptional(rule)));
+  return new Map(
+    [...rules].filter(
+      ([name, rule]) => !isOptional(rule) || (name in listed && NUMERIC.test(rule)),
+    ),
+  );
 };
 
 const NUMERIC = /number|\bnum\(|IsInt|integer/i;
@@ -56,6 +63,7 @@ export const guessValue = (name: string, rule: string): string | undefined => {
   if (name === "NODE_ENV") return "development";
   if (/bool/i.test(rule)) return "false";
   if (/(?:^|_)PORT$/.test(name)) return "3000";
+  if (/TIMEOUT|_MS$/.test(name)) return "5000";
   if (/EXPIR|(?:TTL|_AGE)$/.test(name))
     // A plain number serves as seconds and as milliseconds.
     return "3600000";

@@ -175,7 +175,9 @@ test("`prisma migrate deploy` and `psql -f` stand for their SQL files", async ()
   expect(await migrated({}, "prisma db push")).toContain("prisma migrate diff --from-empty");
 });
 
-test("a script may call pnpm where it is not installed", async () => {
+const hasPnpm = process.env["PATH"]!.split(":").some((folder) => existsSync(join(folder, "pnpm")));
+
+test.skipIf(hasPnpm)("a script may call pnpm where it is not installed", async () => {
   const files = {
     "package.json": '{ "scripts": { "db": "node up.cjs" } }',
     "up.cjs": `${POOL} db.query("CREATE TABLE t AS SELECT " + process.argv[2] + " n").then(() => db.end());`,
