@@ -26,6 +26,9 @@ export interface OpaqueVotes {
   readonly add: (vote: unknown) => ReadonlySet<unknown>;
   readonly atLeast: (threshold: unknown, value: unknown) => boolean;
   readonly hasVoted: (node: unknown, value: unknown) => boolean;
+  readonly dropVotes?: () => ReadonlySet<unknown>;
+  readonly contentsOf?: () => ReadonlySet<unknown>;
+  readonly highest?: () => unknown;
 }
 
 // While a rule runs, `new Set(members)` compares every member with all before it. The members of a

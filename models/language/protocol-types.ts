@@ -113,6 +113,10 @@ export interface Model<State = unknown, Types = unknown> {
   readonly defaults?: Readonly<Record<string, (given: object) => unknown>>;
   readonly thresholds?: Readonly<Record<string, string>>;
   readonly resilience?: string;
+  readonly proof?: {
+    readonly rounds?: Readonly<Record<string, number>>;
+    readonly properties?: readonly string[];
+  };
   readonly quorums?: Quorums;
   readonly traitors?: string | Readonly<Record<string, string>>;
   readonly predicts?: (parameters: unknown) => Prediction;
@@ -366,6 +370,13 @@ export interface Definition<
   readonly thresholds?: { readonly [K in T]: string };
   /** The sizes for which `strategos prove` proves the properties, such as `"n > 3t"`. */
   readonly resilience?: string;
+  /** What `strategos prove` decides, unless its options say otherwise. */
+  readonly proof?: {
+    /** The parameter that bounds the rounds, views or ballots, with its value: `{ views: 4 }`. */
+    readonly rounds?: { readonly [K in keyof ParametersOf<V>]?: number };
+    /** The properties to prove. The verdict names the others. Default: all. */
+    readonly properties?: readonly string[];
+  };
   /** The quorums that must intersect, for `strategos prove --quorums`. No search reads it. */
   readonly quorums?: Quorums<keyof ParametersOf<V> & string>;
   /**

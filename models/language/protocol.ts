@@ -17,7 +17,7 @@ import {
   isRecord,
   refuse,
 } from "./arguments.ts";
-import { add, equal } from "./collections.ts";
+import { add, equal, put, remove } from "./collections.ts";
 import { built, withListening } from "./built.ts";
 import type { Intended, VocabularyArgument } from "./protocol-mistakes.ts";
 import type { SignatureFlaw } from "./protocol-scenarios.ts";
@@ -48,7 +48,8 @@ import { storeOperations } from "./store-operations.ts";
 import { withStores } from "./store.ts";
 import { declareModel, declareObservation, declareProperty } from "./unlisted.ts";
 import { expectVocabulary } from "./vocabulary-checks.ts";
-import { atLeast, hasVoted } from "./votes.ts";
+import { oneOf } from "./one-of.ts";
+import { atLeast, contentsOf, dropVotes, hasVoted, highest, leaderOf } from "./votes.ts";
 
 export type {
   Context,
@@ -107,7 +108,7 @@ export * from "./refinement.ts";
 export * from "./sessions.ts";
 export { StoreVersion } from "./store-version.ts";
 export { temporal } from "./temporal.ts";
-export { atLeast, hasVoted } from "./votes.ts";
+export { atLeast, contentsOf, dropVotes, hasVoted, highest, leaderOf } from "./votes.ts";
 export { NodeId };
 
 export {
@@ -790,8 +791,23 @@ const to = (
   return built({ to: isOne ? [receivers] : receivers, tag, payload });
 };
 
+const BUILT_INS = {
+  put,
+  remove,
+  add,
+  become,
+  equal,
+  oneOf,
+  to,
+  atLeast,
+  contentsOf,
+  dropVotes,
+  hasVoted,
+  highest,
+  leaderOf,
+};
 // `prove` knows these functions by this mark, since a model may have loaded another copy of them.
-for (const [name, builtIn] of Object.entries({ add, atLeast, become, equal, hasVoted, to }))
+for (const [name, builtIn] of Object.entries(BUILT_INS))
   Object.defineProperty(builtIn, Symbol.for("strategos/built-in"), { value: name });
 
 /**

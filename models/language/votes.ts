@@ -1,75 +1,223 @@
 /** Counting votes against thresholds, in the form that `strategos prove` can follow for all sizes. */
-import { refuse } from "./arguments.ts";
-import { equal, type OpaqueVotes, OpaqueVotesId } from "./collections.ts";
+import { isRecord, refuse } from "./arguments.ts";
+import { add, empty, equal, type OpaqueVotes, OpaqueVotesId } from "./collections.ts";
 import type { NodeId } from "./protocol-values.ts";
 
 /** The senders of a message without fields, or each sender with the `value` that it sent. */
 type Votes<Value> = ReadonlySet<NodeId | { readonly by: NodeId; readonly value?: Value }>;
+
+/** What a vote says: its fields without the voter. */
+type Contents<Vote> = Omit<Vote, "by">;
+
+/** Selects votes by some of their fields, as in `{ round, value }`, or by a test of their fields. */
+type Pattern<Vote> =
+  | (Partial<Contents<Vote>> & { readonly by?: never })
+  | ((vote: Contents<Vote>) => boolean);
+
+type Fields = Readonly<Record<string, unknown>>;
 
 const opaque = (votes: unknown, call: string): OpaqueVotes | undefined => {
   if (!(votes instanceof Set)) refuse("a set of votes", call);
   return Reflect.get(votes as object, OpaqueVotesId) as OpaqueVotes | undefined;
 };
 
-const sendersOf = (votes: Votes<unknown>, value: unknown): readonly NodeId[] => {
-  const senders: NodeId[] = [];
-  for (const vote of votes) {
-    if (value !== undefined && (typeof vote === "string" || !("value" in vote)))
-      refuse("votes with a field value", "atLeast(threshold, votes), for votes without one");
-    if (typeof vote === "string") senders.push(vote);
-    else if (value === undefined || vote.value === value || equal(vote.value, value))
-      senders.push(vote.by);
-  }
-  return senders;
+const withoutVoter = <Vote>(vote: Vote): Contents<Vote> => {
+  const { by: _, ...contents } = typeof vote === "string" ? { by: vote } : (vote as Fields);
+  return contents as Contents<Vote>;
 };
 
 /**
- * Whether a set has at least `threshold` votes, counting only those for `value` if it is given.
- * Unlike a comparison of `size`, `strategos prove` can follow it for any number of nodes.
+ * Whether a record lists fields of a vote, as `{ round: 1 }` does. The vote's `value` may be a
+ * record too, and a record with the fields of that value is compared with the value instead.
+ */
+const listsFieldsOf = (vote: Fields, record: object): boolean => {
+  const { value } = vote;
+  const names = Object.keys(record);
+  return (
+    names.some((name) => name !== "by") &&
+    names.every((name) => name === "by" || name in vote) &&
+    !(isRecord(value) && names.every((name) => name in value))
+  );
+};
+
+/** Whether the last argument of `atLeast`, `hasVoted` or `dropVotes` selects a vote. */
+export const selectsVote = (selector: unknown, member: unknown): boolean => {
+  if (selector === undefined) return true;
+  if (typeof selector === "function") return Boolean(selector(withoutVoter(member)));
+
+  const vote = (typeof member === "string" ? {} : member) as Fields;
+  if (isRecord(selector) && listsFieldsOf(vote, selector)) {
+    if ("by" in selector)
+      refuse("fields other than by", "atLeast(quorum, votes, { round, value })");
+    return Object.entries(selector).every(([name, field]) => equal(vote[name], field));
+  }
+  if ("value" in vote) return vote["value"] === selector || equal(vote["value"], selector);
+  return isRecord(selector)
+    ? refuse("fields that the votes have", "atLeast(quorum, votes, { round, value })")
+    : refuse("votes with a field value", "atLeast(threshold, votes), for votes without one");
+};
+
+/**
+ * Whether a set has at least `threshold` votes. A third argument selects the votes to count: a
+ * `value`, some fields such as `{ round, value }`, or a function that tests the fields. Unlike a
+ * comparison of `size`, `strategos prove` can follow it for any number of nodes.
  *
  * @example
  * ```ts
  * import { add, atLeast, empty, NodeId } from "strategos/model";
  *
  * declare const from: NodeId;
- * const votes = add(empty, { by: from, value: "commit" });
+ * const votes = add(empty, { by: from, round: 2, value: "commit" });
  * atLeast(1, votes, "commit"); // => true
- * atLeast(1, votes, "abort"); // => false
+ * atLeast(1, votes, { round: 1, value: "commit" }); // => false
+ * atLeast(1, votes, ({ round }) => round > 1); // => true
  * ```
  * @category Sets, maps and votes
  */
-export const atLeast = <Value>(
+export function atLeast<Vote extends object>(
+  threshold: number,
+  votes: ReadonlySet<Vote>,
+  pattern: NoInfer<Pattern<Vote>>,
+): boolean;
+export function atLeast<Value>(
   threshold: number,
   votes: Votes<Value>,
   value?: NoInfer<Value>,
-): boolean => {
+): boolean;
+export function atLeast(threshold: number, votes: ReadonlySet<unknown>, selector?: unknown) {
   const call = "atLeast(threshold, votes), or atLeast(threshold, votes, value)";
   const symbolic = opaque(votes, call);
-  if (symbolic !== undefined) return symbolic.atLeast(threshold, value);
+  if (symbolic !== undefined) return symbolic.atLeast(threshold, selector);
   if (typeof threshold !== "number") refuse("a number first", call);
-  return sendersOf(votes, value).length >= threshold;
-};
+
+  let count = 0;
+  for (const vote of votes) if (selectsVote(selector, vote)) count++;
+  return count >= threshold;
+}
 
 /**
- * Whether a set has a vote of the node, counting only votes for `value` if it is given.
+ * Whether a set has a vote of the node. A third argument selects the votes to look at, as for
+ * `atLeast`.
  *
  * @example
  * ```ts
  * import { add, empty, hasVoted, NodeId } from "strategos/model";
  *
  * declare const from: NodeId;
- * const votes = add(empty, { by: from, value: "commit" });
+ * const votes = add(empty, { by: from, round: 2, value: "commit" });
  * hasVoted(votes, from); // => true
  * hasVoted(votes, from, "abort"); // => false
+ * hasVoted(votes, from, { round: 2 }); // => true
  * ```
  * @category Sets, maps and votes
  */
-export const hasVoted = <Value>(
-  votes: Votes<Value>,
+export function hasVoted<Vote extends { readonly by: NodeId }>(
+  votes: ReadonlySet<Vote>,
   node: NodeId,
-  value?: NoInfer<Value>,
-): boolean => {
+  pattern: NoInfer<Pattern<Vote>>,
+): boolean;
+export function hasVoted<Value>(votes: Votes<Value>, node: NodeId, value?: NoInfer<Value>): boolean;
+export function hasVoted(votes: Votes<unknown>, node: NodeId, selector?: unknown) {
   const symbolic = opaque(votes, "hasVoted(votes, from)");
   if (typeof node !== "string") refuse("a node", "hasVoted(votes, from)");
-  return symbolic?.hasVoted(node, value) ?? sendersOf(votes, value).includes(node);
+  if (symbolic !== undefined) return symbolic.hasVoted(node, selector);
+
+  for (const vote of votes)
+    if (selectsVote(selector, vote) && (typeof vote === "string" ? vote : vote.by) === node)
+      return true;
+  return false;
+}
+
+/**
+ * Returns a set without the votes that match a pattern, such as the votes of past rounds.
+ *
+ * @example
+ * ```ts
+ * import { add, dropVotes, empty, NodeId } from "strategos/model";
+ *
+ * declare const from: NodeId;
+ * const votes = add(empty, { by: from, round: 2, value: "commit" });
+ * dropVotes(votes, ({ round }) => round < 3).size; // => 0
+ * ```
+ * @category Sets, maps and votes
+ */
+export const dropVotes = <Vote extends object>(
+  votes: ReadonlySet<Vote>,
+  pattern: NoInfer<Pattern<Vote>>,
+): ReadonlySet<Vote> =>
+  (opaque(votes, "dropVotes(votes, { round })")?.dropVotes?.() as typeof votes | undefined) ??
+  new Set([...votes].filter((vote) => !selectsVote(pattern, vote)));
+
+/**
+ * Returns the highest-ranking item that the votes report, such as the latest accepted proposal in
+ * the promises of Paxos; null if no vote reports any. Of items with equal ranks, it returns the
+ * first in the set, and `strategos prove` allows for each of them.
+ *
+ * @param report returns the item that a vote reports, or null or undefined.
+ * @example
+ * ```ts
+ * import { add, empty, highest, NodeId } from "strategos/model";
+ *
+ * declare const from: NodeId;
+ * const promises = add(empty, { by: from, accepted: { ballot: 2, value: "a" } });
+ * highest(promises, ({ accepted }) => accepted, ({ ballot }) => ballot)?.value; // => "a"
+ * ```
+ * @category Sets, maps and votes
+ */
+export const highest = <Vote extends object, Item>(
+  votes: ReadonlySet<Vote>,
+  report: (vote: Contents<Vote>) => Item | null | undefined,
+  rank: (item: Item) => number,
+): Item | null => {
+  const call = "highest(promises, ({ accepted }) => accepted, ({ ballot }) => ballot)";
+  const symbolic = opaque(votes, call);
+  if (typeof report !== "function" || typeof rank !== "function") refuse("two functions", call);
+  if (symbolic?.highest !== undefined) return symbolic.highest() as Item | null;
+
+  let best: Item | null = null;
+  for (const vote of votes) {
+    const item = report(withoutVoter(vote)) ?? null;
+    if (item !== null && (best === null || rank(item) > rank(best))) best = item;
+  }
+  return best;
 };
+
+/**
+ * Returns what the votes of a set say, without their voters. Given enough signed votes, the result
+ * is a `mixedCertificate`.
+ *
+ * @example
+ * ```ts
+ * import { add, contentsOf, empty, NodeId } from "strategos/model";
+ *
+ * declare const from: NodeId;
+ * contentsOf(add(empty, { by: from, view: 1 })); // a set with the member { view: 1 }
+ * ```
+ * @category Sets, maps and votes
+ */
+export const contentsOf = <Vote extends object>(
+  votes: ReadonlySet<Vote>,
+): ReadonlySet<Contents<Vote>> =>
+  (opaque(votes, "contentsOf(votes)")?.contentsOf?.() as typeof votes | undefined) ??
+  [...votes].reduce<ReadonlySet<Contents<Vote>>>(
+    (set, vote) => add(set, withoutVoter(vote)),
+    empty,
+  );
+
+/**
+ * Returns the leader of a round or view, if the nodes lead in turn from round 0 on.
+ * `strategos prove` allows any of the nodes to lead each round, so a proof covers every schedule.
+ *
+ * @example
+ * ```ts
+ * import { leaderOf, NodeId } from "strategos/model";
+ *
+ * declare const from: NodeId;
+ * declare const replicas: readonly NodeId[];
+ * const isFromLeader = from === leaderOf(2, replicas);
+ * ```
+ * @category Sets, maps and votes
+ */
+export const leaderOf = (round: number, nodes: readonly NodeId[]): NodeId =>
+  (Array.isArray(nodes) ? (nodes[round % nodes.length] as NodeId | undefined) : undefined) ??
+  refuse("a round from 0 on, and a list of nodes", "leaderOf(round, nodes.replica)");

@@ -274,6 +274,9 @@ const model = record<Omit<Model, "~state" | "~types">>({
   defaults: maybe(each(FUNCTION)),
   thresholds: maybe(each(TEXT)),
   resilience: maybe(TEXT),
+  proof: maybe(
+    record<NonNullable<Model["proof"]>>({ rounds: maybe(TABLE), properties: maybe(NAME_LIST) }),
+  ),
   quorums: maybe(record<Quorums>({ any: quorumLists, loyal: quorumLists, assume: maybe(TEXT) })),
   traitors: maybe(traitors),
   predicts: maybe(FUNCTION),
