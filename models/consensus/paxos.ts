@@ -14,9 +14,11 @@ import {
   add,
   always,
   alwaysStep,
+  atLeast,
   become,
   cite,
   empty,
+  highest,
   int,
   NodeId,
   sometimes,
@@ -24,7 +26,7 @@ import {
 } from "../language/protocol.ts";
 import { restateThresholds } from "../language/restated-defaults.ts";
 import { holds } from "./shared/expected.ts";
-import { chosenBy, isSame, latest, Proposal, rank, Vote } from "./shared/proposals.ts";
+import { chosenBy, isSame, Proposal, rank, Vote } from "./shared/proposals.ts";
 
 const Ballot = int(1, "ballots");
 /** A proposed value: the 1-based index of its client or, without clients, of its proposer. */
@@ -47,7 +49,7 @@ const { model, observe, rules, to } = vocabulary({
     /** The number of clients. With none, each proposer starts with a distinct value. */
     clients: int(0, 3),
     proposers: int(1, 3),
-    nodes: int(1, 5),
+    nodes: int(1, 32),
     /** The highest ballot. Proposer i uses ballots i, i + proposers, and so on. */
     ballots: int(1, 9),
     /** The size of a phase 1 quorum: the promises needed before a proposal. */
@@ -102,6 +104,8 @@ const propose = (node: Proposer, value: number, acceptors: readonly NodeId[]) =>
     to(acceptors, "Accept", { ballot: node.ballot, value }),
   );
 
+const acceptedIn = ({ accepted }: Omit<typeof Promised.Type, "by">) => accepted;
+
 const client = rules.client({
   Ask: cite("2.1", (node, _, { self, nodes }) =>
     node.answer === null
@@ -129,12 +133,9 @@ const proposer = rules.proposer({
   Promise: cite("2.2, phase 2 (a)", (node, { from, ballot, accepted }, { nodes, parameters }) => {
     if (node.phase !== "preparing" || ballot !== node.ballot) return null;
     const promises = add(node.promises, { by: from, accepted });
-    if (promises.size < parameters.prepare) return become({ ...node, promises });
-    return propose(
-      node,
-      latest([...promises].map(({ accepted }) => accepted))?.value ?? node.value,
-      nodes.acceptor,
-    );
+    if (!atLeast(parameters.prepare, promises)) return become({ ...node, promises });
+    const latest = highest(promises, acceptedIn, (proposal) => proposal.ballot);
+    return propose(node, latest?.value ?? node.value, nodes.acceptor);
   }),
 });
 
@@ -161,8 +162,7 @@ const learner = rules.learner({
   Accepted: cite("2.3", (node, { from, ballot, value }, { nodes, parameters }) => {
     if (node.learned !== null) return null;
     const votes = add(node.votes, { by: from, ballot, value });
-    const agreeing = [...votes].filter((vote) => vote.ballot === ballot);
-    if (agreeing.length < parameters.accept) return become({ ...node, votes });
+    if (!atLeast(parameters.accept, votes, { ballot })) return become({ ...node, votes });
     const others = [...nodes.learner.slice(parameters.distinguished), ...nodes.client];
     return become({ votes: empty, learned: value }, to(others, "Learned", { value }));
   }),
@@ -199,9 +199,9 @@ const ignoresAccepted: Proposing["Promise"] = (node, event, context) =>
   proposer.Promise(node, { ...event, accepted: null }, context);
 const takesEarliest: Proposing["Promise"] = (node, event, context) => {
   const outcome = proposer.Promise(node, event, context);
-  const reported = [...node.promises, event].flatMap(({ accepted }) => accepted ?? []);
-  const [earliest] = reported.toSorted((one, other) => one.ballot - other.ballot);
-  return outcome?.state.phase === "proposing" && earliest !== undefined
+  const promises = add(node.promises, { by: event.from, accepted: event.accepted });
+  const earliest = highest(promises, acceptedIn, ({ ballot }) => -ballot);
+  return outcome?.state.phase === "proposing" && earliest !== null
     ? propose(node, earliest.value, context.nodes.acceptor)
     : outcome;
 };
@@ -260,6 +260,7 @@ export default model({
   },
   thresholds: { prepare: "> n / 2", accept: "> n / 2" },
   quorums: { any: [["prepare", "accept"]], assume: "n > 2t" },
+  proof: { rounds: { ballots: 5 }, properties: ["agreement", "chooses-the-first"] },
   initial: {
     client: () => [become({ answer: null })],
     proposer: ({ self, nodes }) => {

@@ -14,11 +14,15 @@ import { Schema as S } from "@effect/schema";
 import {
   add,
   always,
+  atLeast,
   become,
   certificate,
   cite,
   empty,
+  hasVoted,
+  highest,
   int,
+  leaderOf,
   NodeId,
   passesFor,
   signed,
@@ -26,7 +30,7 @@ import {
   vocabulary,
 } from "../language/protocol.ts";
 import { restateThresholds } from "../language/restated-defaults.ts";
-import { agree, allDecide, BYZANTINE_QUORUM, leaderOf, quorumOf, valueOf } from "./shared/views.ts";
+import { agree, allDecide, BYZANTINE_QUORUM, quorumOf, valueOf } from "./shared/views.ts";
 
 const View = int(0, "views - 1");
 const Value = S.Literal("a", "b");
@@ -52,9 +56,9 @@ type Replica = typeof Replica.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    nodes: int(3, 7),
+    nodes: int(2, 32),
     traitors: int(0, "nodes"),
-    views: int(1, 3),
+    views: int(1, 16),
     quorum: int(1, "nodes"),
   }),
   roles: {
@@ -100,13 +104,11 @@ const replica = rules.replica({
   Begin: cite("4, propose", (node, _, { self, peers, nodes, parameters }) => {
     const { view, reports, hasProposed } = node;
     if (self !== leaderOf(view, nodes.replica) || hasProposed) return null;
-    if (view > 0 && reports.size < parameters.quorum) return null;
-    const highest = [...reports]
-      .map(({ locked }) => locked)
-      .reduce<Lock>((best, one) => (rank(one) > rank(best) ? one : best), null);
-    const value = highest?.value ?? valueOf(view);
+    if (view > 0 && !atLeast(parameters.quorum, reports)) return null;
+    const justify = highest(reports, ({ locked }) => locked, rank);
+    const value = justify?.value ?? valueOf(view);
     const vote = { view, value, by: self };
-    const mayVote = node.phase === "new" && rank(highest) >= rank(node.locked);
+    const mayVote = node.phase === "new" && rank(justify) >= rank(node.locked);
     return become(
       {
         ...node,
@@ -115,18 +117,17 @@ const replica = rules.replica({
         phase: mayVote ? "voted" : node.phase,
         votes: mayVote ? add(node.votes, vote) : node.votes,
       },
-      to(peers, "Propose", { view, value, justify: highest }),
+      to(peers, "Propose", { view, value, justify }),
     );
   }),
   Propose: propose(({ locked }, justify) => rank(justify) >= rank(locked)),
   Vote: cite("4, certify", (node, { vote }, { self, peers, nodes, parameters }) => {
     const { view, value, by } = vote;
     if (view !== node.view || self !== leaderOf(view, nodes.replica)) return null;
-    if (node.phase === "committed" || [...node.votes].some((one) => one.by === by)) return null;
+    if (node.phase === "committed" || hasVoted(node.votes, by)) return null;
     const votes = add(node.votes, vote);
     const proof = { view, value };
-    if ([...votes].filter((one) => one.value === value).length < parameters.quorum)
-      return become({ ...node, votes });
+    if (!atLeast(parameters.quorum, votes, proof)) return become({ ...node, votes });
     const commit = { view, value, by: self };
     return become(
       {
@@ -150,10 +151,9 @@ const replica = rules.replica({
     const { view, value, by } = vote;
     if (view !== node.view || self !== leaderOf(view, nodes.replica)) return null;
     if (node.decided !== null) return null;
-    if ([...node.commits].some((one) => one.by === by)) return null;
+    if (hasVoted(node.commits, by)) return null;
     const commits = add(node.commits, vote);
-    if ([...commits].filter((one) => one.value === value).length < parameters.quorum)
-      return become({ ...node, commits });
+    if (!atLeast(parameters.quorum, commits, { view, value })) return become({ ...node, commits });
     return become(
       { ...node, commits: empty, decided: value },
       to(peers, "Decide", { proof: { view, value } }),
@@ -180,7 +180,7 @@ const replica = rules.replica({
       : become(next, to(leader, "NewView", { view, locked: node.locked }));
   }),
   NewView: cite("4, new view", (node, { from, view, locked }) =>
-    view === node.view && !node.hasProposed && ![...node.reports].some(({ by }) => by === from)
+    view === node.view && !node.hasProposed && !hasVoted(node.reports, from)
       ? become({ ...node, reports: add(node.reports, { by: from, locked }) })
       : null,
   ),
@@ -202,6 +202,8 @@ export default model({
   defaults: restateThresholds({ quorum: quorumOf }),
   thresholds: { quorum: BYZANTINE_QUORUM },
   quorums: { loyal: [["quorum", "quorum"]], assume: "n > 3t" },
+  resilience: "n > 3t",
+  proof: { rounds: { views: 4 } },
   votes: { replica: { Vote: "votes", Commit: "commits" } },
   obsolete: {
     replica: {

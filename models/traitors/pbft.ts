@@ -15,11 +15,15 @@
 import {
   add,
   always,
+  atLeast,
   atQuiescence,
   become,
   cite,
+  dropVotes,
   empty,
   eventually,
+  hasVoted,
+  type NodeId,
   type Outcome,
   put,
   type Send,
@@ -28,8 +32,6 @@ import {
 import { restateThresholds } from "../language/restated-defaults.ts";
 import {
   accept,
-  countOf,
-  hasVoted,
   isInWindow,
   isStable,
   model,
@@ -42,23 +44,15 @@ import {
   rules,
   start,
   to,
-  type Vote,
-  without,
 } from "./shared/replica.ts";
-import {
-  type Choose,
-  type Restore,
-  restored,
-  forgetting,
-  settle,
-  viewChange,
-} from "./shared/view-changes.ts";
+import { type Restore, restored, forgetting, settle, viewChange } from "./shared/view-changes.ts";
 import { BYZANTINE_QUORUM, quorumOf } from "./shared/views.ts";
 
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
 /** Whether a vote is signed by a replica. A Byzantine client can sign too, but has no vote. */
-const mayVote = ({ by }: Vote, { nodes }: Place): boolean => nodes.replica.includes(by);
+const mayVote = ({ by }: { readonly by: NodeId }, { nodes }: Place): boolean =>
+  nodes.replica.includes(by);
 
 /** Marks a checkpoint as stable once a quorum of replicas has signed it. */
 const settleIfSigned = (
@@ -67,9 +61,7 @@ const settleIfSigned = (
   context: Place,
   restore: Restore,
 ): Outcome<Replica> => {
-  const matches = ({ slot, state }: typeof stable): boolean =>
-    slot === stable.slot && state.join() === stable.state.join();
-  const isEnough = [...node.checkpoints].filter(matches).length >= context.parameters.quorum;
+  const isEnough = atLeast(context.parameters.quorum, node.checkpoints, stable);
   return isEnough ? settle(node, stable, context, restore) : become(node);
 };
 
@@ -79,10 +71,10 @@ const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Repli
   const slot = node.executed.length + 1;
   const request = node.accepted.get(slot);
   const isCommitted = request !== undefined && node.committed.has(slot);
-  if (!isCommitted || countOf(node.commits, { slot, request }) < parameters.commit)
+  if (!isCommitted || !atLeast(parameters.commit, node.commits, { slot, request }))
     return become(node, ...sends);
   const state = [...node.executed, request];
-  const done = { ...node, executed: state, commits: without(node.commits, slot) };
+  const done = { ...node, executed: state, commits: dropVotes(node.commits, { slot }) };
   // The null request has no client, so it gets no reply.
   const replies = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
   if (slot % parameters.interval > 0) return execute(done, context, ...sends, ...replies);
@@ -106,14 +98,14 @@ const commitIfPrepared = (node: Replica, slot: number, context: Place, ...sends:
   const { view, accepted, prepares } = node;
   const request = accepted.get(slot);
   const isPrepared =
-    request !== undefined && countOf(prepares, { slot, request }) >= context.parameters.prepare;
+    request !== undefined && atLeast(context.parameters.prepare, prepares, { view, slot, request });
   if (!isPrepared) return become(node, ...sends);
   const order = { view, slot, request };
   const prepared: Replica = {
     ...node,
     committed: add(node.committed, slot),
     prepared: put(node.prepared, slot, order),
-    prepares: without(prepares, slot),
+    prepares: dropVotes(prepares, { slot }),
     commits: add(node.commits, { ...order, by: context.self }),
   };
   return execute(prepared, context, ...sends, to(context.peers, "Commit", order));
@@ -133,7 +125,7 @@ const Prepared: Rules["Prepare"] = cite("4.2", (node, { vote }, context) => {
   const { view, slot } = vote;
   if (view !== node.view || node.phase !== "normal" || isObsolete(node, vote)) return null;
   if (!mayVote(vote, context)) return null;
-  if (node.committed.has(slot) || hasVoted(node.prepares, vote)) return null;
+  if (node.committed.has(slot) || hasVoted(node.prepares, vote.by, { slot })) return null;
   return commitIfPrepared({ ...node, prepares: add(node.prepares, vote) }, slot, context);
 });
 
@@ -142,7 +134,7 @@ const Committed: Rules["Commit"] = cite("4.2", (node, { from, ...order }, contex
   const vote = { ...order, by: from };
   if (view !== node.view || node.phase !== "normal" || isObsolete(node, order)) return null;
   if (slot <= node.executed.length || !mayVote(vote, context)) return null;
-  if (hasVoted(node.commits, vote)) return null;
+  if (hasVoted(node.commits, from, { slot })) return null;
   return execute({ ...node, commits: add(node.commits, vote) }, context);
 });
 
@@ -150,7 +142,7 @@ const checkpoint = (restore: Restore): Rules["Checkpoint"] =>
   cite("4.3", (node, { vote }, context) => {
     const { by: _, ...stable } = vote;
     if (isStable(node, vote.slot) || !mayVote(vote, context)) return null;
-    if (hasVoted(node.checkpoints, vote)) return null;
+    if (hasVoted(node.checkpoints, vote.by, { slot: vote.slot })) return null;
     const noted = { ...node, checkpoints: add(node.checkpoints, vote) };
     const next = settleIfSigned(noted, stable, context, restore);
     return execute(next.state, context, ...next.sends);
@@ -181,10 +173,11 @@ const replica = rules.replica({
 const client = rules.client({
   Reply: cite("4.1", (node, { from, slot, request }, { parameters }) => {
     const reply = { by: from, slot, request };
-    if (node.told.has(slot) || hasVoted(node.replies, reply)) return null;
+    if (node.told.has(slot) || hasVoted(node.replies, from, { slot })) return null;
     const replies = add(node.replies, reply);
-    if (countOf(replies, reply) < parameters.replies) return become({ ...node, replies });
-    return become({ told: put(node.told, slot, request), replies: without(replies, slot) });
+    if (!atLeast(parameters.replies, replies, { slot, request }))
+      return become({ ...node, replies });
+    return become({ told: put(node.told, slot, request), replies: dropVotes(replies, { slot }) });
   }),
 });
 
@@ -224,7 +217,6 @@ const makesProgress: typeof haveAll = (seen) =>
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
 
-const earliest: Choose = (one, other) => (one.view < other.view ? one : other);
 /** Faulty state transfer: fills every slot that the replica has missed with the null request. */
 const skip: Restore = ({ executed }, { slot }) =>
   Array.from({ length: slot }, (_, at) => executed[at] ?? "null");
@@ -274,6 +266,8 @@ export default model({
     ],
     assume: "n > 3t",
   },
+  resilience: "n > 3t",
+  proof: { rounds: { views: 4 }, properties: ["agreement", "window", "all-execute"] },
   votes: {
     replica: { Prepare: "prepares", Commit: "commits", Checkpoint: "checkpoints" },
     client: { Reply: "replies" },
@@ -400,7 +394,7 @@ export default model({
       in: "three-views",
       length: 19,
       nightly: true,
-      rules: { replica: viewChange({ choose: earliest }) },
+      rules: { replica: viewChange({ rank: ({ view }) => -view }) },
     },
     "forgets-what-is-executed": {
       ...disagreeing,

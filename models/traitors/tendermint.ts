@@ -16,17 +16,20 @@ import { match } from "ts-pattern";
 import {
   add,
   always,
+  atLeast,
   become,
   certificate,
   cite,
   empty,
+  hasVoted,
   int,
+  leaderOf,
   signed,
   sometimes,
   vocabulary,
 } from "../language/protocol.ts";
 import { restateThresholds } from "../language/restated-defaults.ts";
-import { agree, allDecide, BYZANTINE_QUORUM, leaderOf, quorumOf, valueOf } from "./shared/views.ts";
+import { agree, allDecide, BYZANTINE_QUORUM, quorumOf, valueOf } from "./shared/views.ts";
 
 const Round = int(0, "rounds - 1");
 const Value = S.Literal("a", "b");
@@ -50,9 +53,9 @@ type Validator = typeof Validator.Type;
 
 const { model, observe, rules, to } = vocabulary({
   parameters: S.Struct({
-    nodes: int(3, 7),
+    nodes: int(2, 32),
     traitors: int(0, "nodes"),
-    rounds: int(1, 3),
+    rounds: int(1, 16),
     quorum: int(1, "nodes"),
   }),
   roles: {
@@ -73,13 +76,7 @@ const { model, observe, rules, to } = vocabulary({
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
 type Rules = ReturnType<typeof rules.replica>;
-interface RoundValue {
-  readonly round: number;
-  readonly value: string;
-}
 const roundOf = (polka: Polka): number => polka?.round ?? -1;
-const countOf = (votes: ReadonlySet<RoundValue>, { round, value }: RoundValue): number =>
-  [...votes].filter((one) => one.round === round && one.value === value).length;
 
 /** The locking rule: whether a validator prevotes for a value proposed with this polka. */
 type LockingRule = (node: Validator, value: string, valid: Polka) => boolean;
@@ -104,9 +101,10 @@ const proposal = (mayPrevote: LockingRule): Rules["Proposal"] =>
 const count = (node: Validator, vote: typeof Precommit.Type, quorum: number): Validator => {
   if (node.decided !== null) return node;
   const precommits = add(node.precommits, vote);
-  return countOf(precommits, vote) < quorum
-    ? { ...node, precommits }
-    : { ...node, precommits: empty, decided: vote.value };
+  const { round, value } = vote;
+  return atLeast(quorum, precommits, { round, value })
+    ? { ...node, precommits: empty, decided: value }
+    : { ...node, precommits };
 };
 
 const replica = rules.replica({
@@ -126,10 +124,10 @@ const replica = rules.replica({
   Prevote: cite("line 36", (node, { vote }, { self, peers, parameters }) => {
     const { round, value, by } = vote;
     if (round !== node.round || roundOf(node.valid) === round) return null;
-    if ([...node.prevotes].some((one) => one.by === by)) return null;
+    if (hasVoted(node.prevotes, by)) return null;
     const prevotes = add(node.prevotes, vote);
     const polka = { round, value };
-    const isPolka = countOf(prevotes, polka) >= parameters.quorum;
+    const isPolka = atLeast(parameters.quorum, prevotes, polka);
     const next: Validator = isPolka
       ? { ...node, valid: polka, prevotes: empty }
       : { ...node, prevotes };
@@ -147,12 +145,11 @@ const replica = rules.replica({
       .with("precommit", () => become(next))
       .exhaustive();
   }),
-  Precommit: cite("line 49", (node, { vote }, { parameters }) => {
-    const hasVoted = [...node.precommits].some(
-      ({ by, round }) => by === vote.by && round === vote.round,
-    );
-    return node.decided !== null || hasVoted ? null : become(count(node, vote, parameters.quorum));
-  }),
+  Precommit: cite("line 49", (node, { vote }, { parameters }) =>
+    node.decided !== null || hasVoted(node.precommits, vote.by, { round: vote.round })
+      ? null
+      : become(count(node, vote, parameters.quorum)),
+  ),
   ProposeTimeout: cite("line 57", (node) =>
     node.step === "propose" ? become({ ...node, step: "prevote" }) : null,
   ),
@@ -171,7 +168,9 @@ const replica = rules.replica({
 const decided = observe({ replica: ({ decided }) => decided });
 const unused = observe({
   replica: ({ precommits }, { parameters }) =>
-    [...precommits].some((vote) => countOf(precommits, vote) >= parameters.quorum),
+    [...precommits].some(({ round, value }) =>
+      atLeast(parameters.quorum, precommits, { round, value }),
+    ),
 });
 
 export default model({
@@ -182,6 +181,8 @@ export default model({
   defaults: restateThresholds({ quorum: quorumOf }),
   thresholds: { quorum: BYZANTINE_QUORUM },
   quorums: { loyal: [["quorum", "quorum"]], assume: "n > 3t" },
+  resilience: "n > 3t",
+  proof: { rounds: { rounds: 4 }, properties: ["agreement", "all-decide"] },
   votes: { replica: { Prevote: "prevotes", Precommit: "precommits" } },
   obsolete: {
     replica: {

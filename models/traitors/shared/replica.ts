@@ -1,10 +1,12 @@
 /** State, messages and votes of a PBFT replica. */
 import { Schema as S } from "@effect/schema";
 import {
+  add,
   become,
   certificate,
   empty,
   int,
+  leaderOf,
   list,
   mixedCertificate,
   NodeId,
@@ -12,7 +14,6 @@ import {
   signed,
   vocabulary,
 } from "../../language/protocol.ts";
-import { leaderOf } from "./views.ts";
 
 const View = int(0, "views - 1");
 const Slot = int(1, "slots");
@@ -92,7 +93,7 @@ const Client = S.Struct({
 const Count = int(1, 1_000_000_000);
 
 const Parameters = S.Struct({
-  nodes: int(3, 32),
+  nodes: int(2, 32),
   traitors: int(0, "nodes"),
   clients: int(0, 1),
   /** The number of distinct requests that loyal primaries can propose. */
@@ -157,22 +158,6 @@ export const isInWindow = (
 
 // ── Votes ───────────────────────────────────────────────────────────────────────────────────────
 
-export interface Vote {
-  readonly by: NodeId;
-  readonly slot: number;
-}
-type Result = Omit<Order, "view">;
-
-export const hasVoted = (votes: ReadonlySet<Vote>, { by, slot }: Vote): boolean =>
-  [...votes].some((vote) => vote.by === by && vote.slot === slot);
-
-export const countOf = (votes: ReadonlySet<Result>, { slot, request }: Result): number =>
-  [...votes].filter((vote) => vote.slot === slot && vote.request === request).length;
-
-/** Removes the votes for the given slot. */
-export const without = <T extends Vote>(votes: ReadonlySet<T>, slot: number): ReadonlySet<T> =>
-  new Set([...votes].filter((vote) => vote.slot !== slot));
-
 /** Accepts the primary's assignments of requests to slots, and broadcasts a prepare for each. */
 export const accept = (
   node: Replica,
@@ -186,7 +171,7 @@ export const accept = (
     {
       ...node,
       accepted: new Map([...node.accepted, ...accepted]),
-      prepares: new Set([...node.prepares, ...votes]),
+      prepares: votes.reduce((all, vote) => add(all, vote), node.prepares),
     },
     ...sends,
     ...votes.map((vote) => to(context.peers, "Prepare", { vote })),

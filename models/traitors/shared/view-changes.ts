@@ -1,5 +1,16 @@
 /** PBFT's rules for stable checkpoints and view changes. */
-import { add, become, cite, empty, type Send } from "../../language/protocol.ts";
+import {
+  add,
+  atLeast,
+  become,
+  cite,
+  contentsOf,
+  dropVotes,
+  empty,
+  hasVoted,
+  highest,
+  type Send,
+} from "../../language/protocol.ts";
 import {
   accept,
   type Change,
@@ -13,11 +24,7 @@ import {
   type Rules,
   type Stable,
   to,
-  type Vote,
 } from "./replica.ts";
-
-const votesAfter = <T extends Vote>(slot: number, votes: ReadonlySet<T>): ReadonlySet<T> =>
-  new Set([...votes].filter((vote) => vote.slot > slot));
 
 const after = <T>(slot: number, all: ReadonlyMap<number, T>): ReadonlyMap<number, T> =>
   new Map([...all].filter(([one]) => one > slot));
@@ -28,12 +35,10 @@ export const forgetting = (node: Replica, slot: number): Replica => ({
   accepted: after(slot, node.accepted),
   committed: new Set([...node.committed].filter((one) => one > slot)),
   prepared: after(slot, node.prepared),
-  prepares: votesAfter(slot, node.prepares),
-  commits: votesAfter(slot, node.commits),
-  checkpoints: votesAfter(slot, node.checkpoints),
+  prepares: dropVotes(node.prepares, (vote) => vote.slot <= slot),
+  commits: dropVotes(node.commits, (vote) => vote.slot <= slot),
+  checkpoints: dropVotes(node.checkpoints, (vote) => vote.slot <= slot),
 });
-
-const unsigned = ({ view, stable, prepared }: Change): Change => ({ view, stable, prepared });
 
 /** State transfer: returns the state of a checkpoint that the replica has not reached yet. */
 export type Restore = (node: Replica, stable: NonNullable<Stable>) => Replica["executed"];
@@ -52,23 +57,25 @@ export const settle = (node: Replica, stable: Stable, { peers }: Place, restore:
 };
 
 /** The latest stable checkpoint among the given view-change messages. */
-const latestOf = (changes: readonly Change[]): Stable =>
-  changes
-    .map(({ stable }) => stable)
-    .reduce((best, one) => ((one?.slot ?? 0) > (best?.slot ?? 0) ? one : best), null);
+const latestOf = (changes: ReadonlySet<Change>): Stable =>
+  highest(
+    changes,
+    ({ stable }) => stable,
+    ({ slot }) => slot,
+  );
 
-/** Chooses between two prepared certificates for the same slot. */
-export type Choose = (one: Order, other: Order) => Order;
+/** Ranks the prepared certificates for a slot. A new view adopts the highest. */
+type Rank = (order: Order) => number;
 
-/** The pre-prepares of a new view: one per slot from the stable checkpoint to the last prepared. */
-const ordersOf = (view: number, changes: readonly Change[], choose: Choose): readonly Order[] => {
-  const low = latestOf(changes)?.slot ?? 0;
-  const prepared = changes.flatMap((change) => [...change.prepared.values()]);
-  const high = Math.max(low, ...prepared.map(({ slot }) => slot));
-  return Array.from({ length: high - low }, (_, at) => {
+const lastSlotOf = ({ prepared }: Change): number => Math.max(0, ...prepared.keys());
+
+/** The pre-prepares of a new view: one for each slot after `low`, up to the last prepared slot. */
+const ordersOf = (view: number, low: number, changes: ReadonlySet<Change>, rank: Rank) => {
+  const high = Math.max(low, highest(changes, lastSlotOf, (slot) => slot) ?? 0);
+  return Array.from({ length: high - low }, (_, at): Order => {
     const slot = low + 1 + at;
-    const known = prepared.filter((one) => one.slot === slot);
-    return { view, slot, request: known.length === 0 ? "null" : known.reduce(choose).request };
+    const best = highest(changes, ({ prepared }) => prepared.get(slot), rank);
+    return { view, slot, request: best?.request ?? "null" };
   });
 };
 
@@ -85,33 +92,37 @@ const isValid = (change: Change, context: Place): boolean =>
 interface Policy {
   /** The prepared certificates that a replica includes in its view-change message. */
   readonly shows?: (node: Replica) => Replica["prepared"];
-  readonly choose?: Choose;
+  readonly rank?: Rank;
   readonly restore?: Restore;
 }
-const latest: Choose = (one, other) => (one.view > other.view ? one : other);
 
 export const viewChange = (
   policy: Policy = {},
 ): Pick<Rules, "Timeout" | "ViewChange" | "NewView"> => {
-  const { shows = ({ prepared }) => prepared, choose = latest, restore = restored } = policy;
+  const {
+    shows = ({ prepared }) => prepared,
+    rank = ({ view }) => view,
+    restore = restored,
+  } = policy;
   /** Enters a new view, given a quorum of view-change messages. */
   const enter = (
     node: Replica,
     view: number,
-    changes: readonly Change[],
+    changes: ReadonlySet<Change>,
     context: Place,
     ...sends: Send[]
   ) => {
-    const entered = settle(inView(node, view, "normal"), latestOf(changes), context, restore);
-    const all = ordersOf(view, changes, choose);
+    const stable = latestOf(changes);
+    const entered = settle(inView(node, view, "normal"), stable, context, restore);
+    const all = ordersOf(view, stable?.slot ?? 0, changes, rank);
     const orders = all.filter(({ slot }) => !isStable(entered.state, slot));
     return accept(entered.state, orders, context, ...sends, ...entered.sends);
   };
   const lead = (node: Replica, context: Place) => {
     const { view } = node;
-    if (node.changes.size < context.parameters.change) return become(node);
-    const changes = [...node.changes].map(unsigned);
-    const newView = to(context.peers, "NewView", { view, changes: new Set(changes) });
+    if (!atLeast(context.parameters.change, node.changes)) return become(node);
+    const changes = contentsOf(node.changes);
+    const newView = to(context.peers, "NewView", { view, changes });
     return enter(node, view, changes, context, newView);
   };
   return {
@@ -129,15 +140,14 @@ export const viewChange = (
       const { view, by } = vote;
       if (view !== node.view || node.phase !== "changing" || !isValid(vote, context)) return null;
       if (primaryOf(view, context) !== context.self) return null;
-      if ([...node.changes].some((change) => change.by === by)) return null;
+      if (hasVoted(node.changes, by)) return null;
       return lead({ ...node, changes: add(node.changes, vote) }, context);
     }),
     NewView: cite("4.4", (node, { from, view, changes }, context) => {
       const isNew = view > node.view || (view === node.view && node.phase === "changing");
       if (!isNew || from !== primaryOf(view, context)) return null;
-      const areValid = [...changes].every((one) => one.view === view && isValid(one, context));
-      if (!areValid) return null;
-      return enter(node, view, [...changes], context);
+      const isInvalid = (change: Change) => change.view !== view || !isValid(change, context);
+      return atLeast(1, changes, isInvalid) ? null : enter(node, view, changes, context);
     }),
   };
 };

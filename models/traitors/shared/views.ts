@@ -1,8 +1,4 @@
-/** Helpers shared by the BFT models: round-robin leaders, Byzantine quorums and agreement. */
-import type { NodeId } from "../../language/protocol.ts";
-
-export const leaderOf = (view: number, replicas: readonly NodeId[]): NodeId =>
-  replicas[view % replicas.length]!;
+/** Helpers shared by the BFT models: Byzantine quorums and agreement. */
 
 /**
  * The Byzantine quorum size: 2f + 1 of 3f + 1 replicas. For any number of replicas, two quorums of
