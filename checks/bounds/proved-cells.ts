@@ -14,9 +14,10 @@ import type { FaultSize, ProveOptions } from "../results/prove-report.ts";
 import type { CheckReport } from "../results/report.ts";
 import { FALSE, type Formula } from "../proofs/solver/formula.ts";
 import { checkReportOf, reportAt } from "../proofs/prove/check-report.ts";
+import { openConfigurationAbstraction } from "../proofs/prove/configuration-abstraction.ts";
 import { refuteAt } from "../proofs/prove/decide.ts";
 import { decideWitnessAt } from "../proofs/prove/witnesses.ts";
-import type { Goal } from "../proofs/prove/encoding/goals.ts";
+import type { PropertyGoal } from "../proofs/prove/abstraction.ts";
 import { isSize } from "../proofs/prove/encoding/terms.ts";
 import { Family } from "../proofs/prove/family.ts";
 import { ProofSession } from "../proofs/prove/proof-session.ts";
@@ -93,7 +94,7 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
 const startSession = async (model: Model, options: ProveOptions) => {
   try {
     const session = new ProofSession(model, options);
-    await session.extractAutomaton();
+    await session.extractAutomaton(openConfigurationAbstraction);
     const { prover, family } = session;
     if (prover === null) return STOPPED;
     const unsupported = [...prover.goals.values()].find((goal) => goal instanceof Error);
@@ -130,7 +131,7 @@ const decideSize = async (
   provedSizes: Formula,
 ): Promise<ProvedCell | null> => {
   const { family, witnesses } = prover;
-  const isPossible = async (goals: readonly Goal[]): Promise<boolean> =>
+  const isPossible = async (goals: readonly PropertyGoal[]): Promise<boolean> =>
     (await prover.findCandidateSize(goals, isSize(size), faultSizeText(size))) !== null;
   if (!Family.satisfies(size, provedSizes)) {
     // Try a short search first, since its counterexample is minimal.

@@ -3,7 +3,7 @@
  * proves a model's properties, and `strategos bounds --for-all` derives a bound such as n > 3t.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import type { Automaton } from "../../proofs/prove/automaton.ts";
+import type { Abstraction } from "../../proofs/prove/abstraction.ts";
 import { OutsideFragment } from "../../proofs/prove/fragment.ts";
 import { proveWith } from "../../proofs/prove/prove.ts";
 import type { ProverOptions } from "../../proofs/prove/prover.ts";
@@ -114,7 +114,7 @@ const runProver = async <Report>(
   const line = progress(model.name);
   const startTime = host.now();
   const scripts: string[] = [];
-  let automaton: Automaton | undefined;
+  let automaton: Abstraction["automaton"] | undefined;
   const options: ProverOptions = {
     ...(await configurationFromFlags(model, flags)),
     ...withoutUndefined({ assume: flags.assume?.join(", "), timeout: limits.timeout }),
@@ -127,7 +127,10 @@ const runProver = async <Report>(
 
   try {
     const report = await analyse(model, options);
-    const exported = flags.out !== undefined && automaton ? automatonJson(automaton) : null;
+    const exported =
+      flags.out !== undefined && automaton && "channels" in automaton
+        ? automatonJson(automaton)
+        : null;
     return { report, texts: { "automaton.json": exported, smt2: scripts.join("(reset)\n") } };
   } catch (error) {
     if (!(error instanceof OutsideFragment)) throw error;

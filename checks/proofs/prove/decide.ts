@@ -13,14 +13,14 @@ import type { FaultSize, PropertyProof } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { and, type Formula, not } from "../solver/formula.ts";
 import type { ConfirmedRun } from "./concrete-run.ts";
-import type { Goal } from "./encoding/goals.ts";
+import type { PropertyGoal } from "./abstraction.ts";
 import { isSize } from "./encoding/terms.ts";
 import type { Prover } from "./prover.ts";
 import { faultSizeText } from "./sizes.ts";
 
 /** A run that violates a property, with the numbers of nodes and faults at which it does. */
 export interface Refutation extends ConfirmedRun {
-  readonly goal: Goal;
+  readonly goal: PropertyGoal;
   readonly size: FaultSize;
   /** The report of `check`, if the explicit-state search found the run rather than the solver. */
   readonly report?: CheckReport;
@@ -55,7 +55,7 @@ const MAX_SPURIOUS = 6;
  */
 export const decideProperty = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   condition: Formula,
   text: string,
 ): Promise<PropertyDecision> => {
@@ -84,7 +84,7 @@ export const decideProperty = async (
  */
 const refuteAtAnySize = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   condition: Formula,
   text: string,
   undecided: FaultSize,
@@ -94,7 +94,7 @@ const refuteAtAnySize = async (
     "nor find its run; check that size";
 
   const run = await prover.findRun(goal, condition, text);
-  const confirmed = await prover.confirm(goal, run);
+  const confirmed = await prover.confirm(run);
   if (confirmed === null) return unknownFor(reason);
 
   const { size } = run!;
@@ -108,7 +108,7 @@ const refuteAtAnySize = async (
  */
 export const refuteAt = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   size: FaultSize,
 ): Promise<Refutation | "holds" | "unknown"> => {
   if (size.n <= SMALL_NODES) {
@@ -123,13 +123,13 @@ export const refuteAt = async (
   return outcome === "unknown" && prover.isRefined ? refuteBySearch(prover, goal, size) : outcome;
 };
 
-const refuteBySolver = async (prover: Prover, goal: Goal, size: FaultSize) => {
+const refuteBySolver = async (prover: Prover, goal: PropertyGoal, size: FaultSize) => {
   const run = await prover.findRun(goal, isSize(size), faultSizeText(size));
-  const confirmed = await prover.confirm(goal, run);
+  const confirmed = await prover.confirm(run);
   return confirmed === null ? "unknown" : { ...confirmed, goal, size };
 };
 
-const refuteBySearch = async (prover: Prover, goal: Goal, size: FaultSize) => {
+const refuteBySearch = async (prover: Prover, goal: PropertyGoal, size: FaultSize) => {
   const report = await prover.search(size, { properties: [goal.name] });
   const trace = report?.counterexample;
   if (trace)

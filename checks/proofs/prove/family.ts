@@ -4,7 +4,7 @@
  * in n and t, finds the sizes for which it is defined (its *domain*), and rejects declarations that
  * no proof supports.
  */
-import type { Model, Scenario } from "../../../models/language/protocol.ts";
+import type { Model } from "../../../models/language/protocol.ts";
 import {
   parseComparisons,
   parseQuantity,
@@ -56,15 +56,6 @@ export const hasOneNode = ({ size }: FamilyRole): boolean =>
   variablesOf(size).length === 0 && size[""] === 1;
 
 /**
- * The options that a scenario may have if it is used for a proof. Some do not change the model's
- * runs, such as `expect`. The prover handles the others itself, such as `faults`.
- */
-const SUPPORTED_OPTIONS: readonly string[] = [
-  ...(["parameters", "expect", "nightly", "outOfReach", "unused", "reduce"] as const),
-  ...(["symmetric", "countsVotes", "unfair", "stronglyFair", "faults"] as const),
-] satisfies (keyof Scenario)[];
-
-/**
  * The size around which each role's node count is fitted to a linear function of n and t. It is
  * large, so that a model's special cases for small systems do not distort the fit.
  */
@@ -97,7 +88,8 @@ export class Family {
   readonly #given: Fields;
 
   /** @throws UsageError, OutsideFragment, InvalidModel */
-  constructor(model: Model, options: FamilyOptions) {
+  constructor(model: Model, given: FamilyOptions) {
+    const options = withProofDefaults(model, given);
     this.model = model;
     this.#options = options;
     this.instance = instanceOf(model, { ...options, without: REDUCTIONS });
@@ -118,7 +110,7 @@ export class Family {
     this.thresholds = new Map(parsed);
 
     this.sized = this.#sizedParameters(t === undefined ? [n] : [n, t]);
-    this.roles = Object.keys(model.vocabulary.roles).map((name, roleIndex) =>
+    this.roles = Object.keys(model.vocabulary.roles).flatMap((name, roleIndex) =>
       this.#fitRole(name, roleIndex),
     );
     this.minimum = { n: leastValueOf(model, n), t: leastValueOf(model, t) };
@@ -145,6 +137,12 @@ export class Family {
     return Object.fromEntries(
       Object.entries(this.instance.parameters).filter(([name]) => !this.sized.has(name)),
     );
+  }
+
+  /** The faults for which the scenario has a budget, such as `crash`. */
+  get faultNames(): readonly string[] {
+    const { faults = {} } = this.model.scenarios[this.instance.scenarioName]!;
+    return Object.entries(faults).flatMap(([name, budget]) => ((budget ?? 0) === 0 ? [] : [name]));
   }
 
   get mayCrash(): boolean {
@@ -283,11 +281,8 @@ export class Family {
     return written;
   }
 
-  #fitRole(name: string, roleIndex: number): FamilyRole {
-    const node = this.instance.nodes.find(({ role }) => role === name);
-    if (node === undefined)
-      throw new OutsideFragment({ name: `role ${name}` }, "the scenario has no such node");
-
+  /** Returns a role with its number of nodes, or nothing if it has no node at any size. */
+  #fitRole(name: string, roleIndex: number): readonly FamilyRole[] {
     const count = (n: number, t: number): number =>
       populationOf(this.model, this.parametersAt({ n, t, f: t }), [name]);
     const { n, t } = FITTING_SIZE;
@@ -296,9 +291,14 @@ export class Family {
     const constant = count(n, t) - perNode * n - perFault * t;
     const size = plus(times(perNode, "n"), times(perFault, "t"), constant);
 
+    const node = this.instance.nodes.find(({ role }) => role === name);
+    if (node === undefined && Object.keys(size).length === 0) return [];
+    if (node === undefined)
+      throw new OutsideFragment({ name: `role ${name}` }, "the scenario has no such node");
+
     const mayBetray =
       this.faults === "byzantine" && (traitorRolesOf(this.model)?.includes(name) ?? true);
-    return { name, size, node, traitors: plus(mayBetray ? `traitors_${roleIndex}` : 0) };
+    return [{ name, size, node, traitors: plus(mayBetray ? `traitors_${roleIndex}` : 0) }];
   }
 
   #faultClause(written: readonly Comparison[]): ListedClause {
@@ -330,7 +330,23 @@ const atLeastClause = (larger: Term, smaller: Term): ListedClause => ({
   isListed: true,
 });
 
-const refuseDeclarations = ({ model, scenarioName }: Instance, n: string): void => {
+/**
+ * Completes the options with the model's `proof`. A scenario or a bug that the user chooses keeps its
+ * own number of rounds, and a bug is always tested against the property that it breaks.
+ */
+const withProofDefaults = ({ proof, bugs }: Model, options: FamilyOptions): FamilyOptions => {
+  if (proof === undefined) return options;
+  const { scenario, bug, parameters } = options;
+  const breaks = bugs[bug ?? ""]?.breaks;
+  const properties = options.properties ?? (breaks === undefined ? proof.properties : [breaks]);
+  return {
+    ...options,
+    ...(properties && { properties }),
+    parameters: { ...((scenario ?? bug) === undefined && proof.rounds), ...parameters },
+  };
+};
+
+const refuseDeclarations = ({ model }: Instance, n: string): void => {
   const refuse = (name: string, reason: string, rule?: object): never => {
     throw new OutsideFragment({ name, ...(rule && { rule }) }, reason);
   };
@@ -341,29 +357,13 @@ const refuseDeclarations = ({ model, scenarioName }: Instance, n: string): void 
   if (model.initially) refuse("initially", "initial states depend on each other");
   for (const [name, { rule }] of Object.entries(model.joint ?? {}))
     refuse(`joint.${name}`, "it changes several nodes at once", rule);
-  for (const [name, { ordered }] of Object.entries(model.vocabulary.roles)) {
-    const [[tag, rule] = ["", undefined]] = Object.entries(model.rules[name] ?? {});
-    const reason = `nodes of the role ${name} are not interchangeable: ${ordered}`;
-    if (ordered !== undefined) refuse(rule ? `${name}.${tag}` : `role ${name}`, reason, rule);
-  }
-  for (const [name, value] of Object.entries(model.scenarios[scenarioName]!))
-    if (!SUPPORTED_OPTIONS.includes(name) && value !== undefined && value !== "bag")
-      refuse(`scenario ${scenarioName}`, `it sets ${name}, which a proof does not support`);
 };
 
+/** Returns the kind of fault that f counts. A scenario may have further faults. */
 const faultsOf = ({ model, scenarioName }: Instance, t: string | undefined): Family["faults"] => {
-  const budgets = Object.entries(model.scenarios[scenarioName]!.faults ?? {}).filter(
-    ([, budget]) => budget !== 0 && budget !== undefined,
-  );
-  const [[fault, budget] = []] = budgets;
-  if (fault === undefined) return model.traitors === undefined ? "none" : "byzantine";
-
-  const isCrash = fault === "crash" || fault === "crashMidStep";
-  if (isCrash && budget === t && budgets.length === 1 && model.traitors === undefined)
-    return fault === "crash" ? "crash" : "crash-mid-step";
-  throw new OutsideFragment(
-    { name: `scenario ${scenarioName}` },
-    `it has faults.${budgets.map(([name]) => name).join(", faults.")}; a proof takes either ` +
-      "traitors, or one budget of crash or crashMidStep that is a parameter's name, not a number",
-  );
+  if (model.traitors !== undefined) return "byzantine";
+  const { crash, crashMidStep } = model.scenarios[scenarioName]!.faults ?? {};
+  if (t === undefined) return "none";
+  if (crash === t) return "crash";
+  return crashMidStep === t ? "crash-mid-step" : "none";
 };

@@ -2,8 +2,10 @@
  * The error for a model outside the *fragment*: the subset of the modelling language that can be
  * translated to a threshold automaton, and hence proved for all sizes.
  */
+import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError } from "../../base/errors.ts";
-import { locateRules } from "../../base/host/host.ts";
+import { locateProperty, locateRules } from "../../base/host/host.ts";
+import type { Instance } from "../../model/instance.ts";
 import type { Sampled } from "../../results/prove-report.ts";
 
 /**
@@ -31,3 +33,33 @@ export class OutsideFragment extends UsageError {
     super(`${partText({ part: name, place })}: ${reason}`);
   }
 }
+
+export const refuseProperty = (model: Model, name: string, reason: string): never => {
+  throw new OutsideFragment({ name: `property ${name}` }, reason, locateProperty(model, name));
+};
+
+/**
+ * The options that a scenario may have if it is used for a proof. Some do not change the model's
+ * runs, such as `expect`. The prover handles the others itself, such as `faults`.
+ */
+const SUPPORTED_OPTIONS: readonly string[] = [
+  ...(["parameters", "expect", "nightly", "outOfReach", "unused", "reduce"] as const),
+  ...(["symmetric", "countsVotes", "unfair", "stronglyFair", "faults"] as const),
+] satisfies (keyof Scenario)[];
+
+/** Rejects a scenario with an option that neither every proof supports, nor is in `supported`. */
+export const refuseScenarioOptions = (
+  { model, scenarioName }: Instance,
+  supported: readonly (keyof Scenario)[],
+): void => {
+  for (const [name, value] of Object.entries(model.scenarios[scenarioName]!))
+    if (
+      ![...SUPPORTED_OPTIONS, ...supported].includes(name) &&
+      value !== undefined &&
+      value !== "bag"
+    )
+      throw new OutsideFragment(
+        { name: `scenario ${scenarioName}` },
+        `it sets ${name}, which a proof does not support`,
+      );
+};

@@ -10,6 +10,7 @@ import { sizeNamesOf } from "../../model/instance/thresholds.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { lookUpModelPart } from "../../model/validation/named.ts";
+import { validateParts } from "../../model/validation/parts.ts";
 import type { CrossCheck, FamilyReport, PropertyProof } from "../../results/prove-report.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
@@ -19,9 +20,9 @@ import { reportIdentityOf } from "../../analyses/check/identity.ts";
 import { crossCheck } from "./cross-check.ts";
 import { type PropertyDecision, decideProperty, unknownFor } from "./decide.ts";
 import { decideWitness } from "./witnesses.ts";
-import type { Goal } from "./encoding/goals.ts";
+import type { PropertyGoal } from "./abstraction.ts";
 import { Family } from "./family.ts";
-import { Prover, type ProverOptions } from "./prover.ts";
+import { Prover, type ProofMethod, type ProverOptions } from "./prover.ts";
 
 /** The default time limit of a proof, in seconds. Without it the solver might run indefinitely. */
 const PROOF_TIMEOUT = 300;
@@ -50,18 +51,22 @@ export class ProofSession {
       },
     };
 
+    validateParts(model);
     const family = catchError(InvalidModel, () => new Family(model, options));
     if (family instanceof InvalidModel) throw invalidModelError(model, family);
     this.family = family;
-    for (const name of options.properties ?? [])
+    for (const name of family.properties)
       lookUpModelPart("property", model.properties, name, model);
   }
 
-  /** Translates the model to a threshold automaton, and starts the solver. Call this first. */
-  async extractAutomaton(): Promise<void> {
+  /**
+   * Translates the model to a threshold automaton, and starts the solver. Call this first.
+   * @param scope the sizes about which the proof will ask.
+   */
+  async extractAutomaton(method: ProofMethod, scope = this.family.domain): Promise<void> {
     this.prover = await this.#runWithinLimits(
-      () => Prover.open(this.family, this.#options, this.#secondsLeft),
-      () => null,
+      () => Prover.open(this.family, method, scope, this.#options, this.#secondsLeft),
+      () => this.prover,
     );
   }
 
@@ -161,7 +166,7 @@ export class ProofSession {
    */
   attemptProperty<T>(
     name: string,
-    work: (prover: Prover, goal: Goal) => Promise<T>,
+    work: (prover: Prover, goal: PropertyGoal) => Promise<T>,
     fallback: (reason: string) => T,
   ): Promise<T> {
     return this.attempt(async (prover) => {
@@ -200,7 +205,7 @@ export class ProofSession {
 
   get report(): FamilyReport {
     const { model, faults, thresholdTexts: written, instance, domainText } = this.family;
-    const { locations, moves } = this.prover?.automaton ?? {};
+    const { automaton, moves = 0 } = this.prover?.abstraction ?? {};
     const stopped = this.#stop?.stopped ?? null;
     return {
       ...reportIdentityOf(model, this.#options),
@@ -208,10 +213,9 @@ export class ProofSession {
       faults,
       domain: domainText,
       thresholds: written,
-      automaton:
-        locations && moves
-          ? { locations: locations.length, moves: moves.length, synchronous: instance.inRounds }
-          : null,
+      automaton: automaton
+        ? { locations: automaton.locations.length, moves, synchronous: instance.inRounds }
+        : null,
       assumptions: [...(this.prover?.assumptions ?? [])],
       ...(this.prover?.sampled.length ? { sampled: this.prover.sampled } : {}),
       crossChecks: this.#crossChecks ?? [],

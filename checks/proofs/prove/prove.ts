@@ -41,6 +41,7 @@ import { decideReadings, type ReadingResult } from "../solver/readings.ts";
 import { checkReportOf, minimiseRefutation } from "./check-report.ts";
 import { type PropertyDecision, PROVED, type Refutation, unknownFor } from "./decide.ts";
 import type { Family } from "./family.ts";
+import { decideByAnyMethod } from "./methods.ts";
 import { ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
 
@@ -81,8 +82,15 @@ type ProofResult = Pick<ProveReport, "condition" | "verdict" | "properties">;
 const proveAsWritten = async (model: Model, options: ProverOptions) => {
   const session = new ProofSession(model, options);
   const condition = parseResilience(session.family, options.assume);
+  return decideByAnyMethod(
+    session,
+    condition.formula,
+    () => proveExtracted(session, condition),
+    ({ result }) => result.properties.every(({ reason }) => reason === null),
+  );
+};
 
-  await session.extractAutomaton();
+const proveExtracted = async (session: ProofSession, condition: ResilienceCondition) => {
   const { narrowing, ambiguity } = await inspectCondition(session, condition);
 
   const decisions = await decideProperties(session, condition);

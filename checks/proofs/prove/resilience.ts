@@ -18,7 +18,8 @@ import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, FALSE, type Formula, not } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
 import { decideProperty } from "./decide.ts";
-import type { Goal } from "./encoding/goals.ts";
+import type { PropertyGoal } from "./abstraction.ts";
+import { decideByAnyMethod } from "./methods.ts";
 import { ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { Prover, ProverOptions } from "./prover.ts";
 import { type DerivedBound, showUnbounded, unknownBound, showTightness } from "./tightness.ts";
@@ -87,8 +88,22 @@ const deriveAsWritten = async (model: Model, options: ProverOptions) => {
     () => family.condition(model.resilience),
     (message) => `${model.name}: resilience ${message}`,
   );
+  return decideByAnyMethod(
+    session,
+    given,
+    () => deriveExtracted(session, options, given, declared),
+    ({ result }) =>
+      result.verdict !== "unknown" && result.properties.every(({ reason }) => reason === null),
+  );
+};
 
-  await session.extractAutomaton();
+const deriveExtracted = async (
+  session: ProofSession,
+  options: ProveOptions,
+  given: Formula,
+  declared: Formula,
+) => {
+  const { model } = session.family;
   await session.requireSize(given, options.assume ?? "any size");
   if (model.resilience !== undefined) await session.requireSize(declared, model.resilience);
   const ambiguity = await session.findAmbiguity(options.assume);
@@ -234,7 +249,7 @@ const checkSufficiency = async (
  */
 const deriveBound = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   given: Formula,
   hint?: LinearBound,
 ): Promise<DerivedBound> => {

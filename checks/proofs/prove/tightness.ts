@@ -13,7 +13,7 @@ import { gcd } from "../../base/values.ts";
 import type { FaultSize, PropertyResilience } from "../../results/prove-report.ts";
 import { alongRay, and, eq, type Formula, ge, gt, not, slopeOf } from "../solver/formula.ts";
 import { smallestSizeAt, faultSizeText } from "./sizes.ts";
-import type { Goal } from "./encoding/goals.ts";
+import type { PropertyGoal } from "./abstraction.ts";
 import type { Prover } from "./prover.ts";
 import {
   type LinearBound,
@@ -46,14 +46,14 @@ export const unknownBound = (reason: string): DerivedBound => ({
  */
 export const showUnbounded = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   given: Formula,
 ): Promise<DerivedBound> => {
   const beyond = gt("n", times(MAX_SLOPE, plus("t", 1)));
   const run =
     (await prover.findRun(goal, and(given, beyond, ge(1, "t")), "many nodes, t <= 1")) ??
     (await prover.findRun(goal, and(given, beyond), "many nodes"));
-  const confirmed = await prover.confirm(goal, run);
+  const confirmed = await prover.confirm(run);
   if (confirmed === null)
     return unknownBound("no bound was proved, and no run was found with many nodes");
 
@@ -76,7 +76,7 @@ export const showUnbounded = async (
  */
 export const showTightness = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   given: Formula,
   bound: LinearBound,
 ): Promise<DerivedBound> => {
@@ -117,7 +117,7 @@ export const showTightness = async (
       if (t > start + 4 * period) return notShown(`runs at ${edge} were found for some t only`);
       ray = await rayFrom(t);
       const run = ray ?? (await runAt(t));
-      const confirmed = await prover.confirm(goal, run);
+      const confirmed = await prover.confirm(run);
       if (confirmed?.notReplayed !== undefined)
         return notShown(`at ${faultSizeText(run!.size)}, ${confirmed.notReplayed}`);
       const isConfirmed = confirmed !== null;

@@ -8,7 +8,7 @@
 import { range } from "../../base/collections.ts";
 import { plus, termText, times } from "../../base/linear.ts";
 import { and, eq, type Formula, ge, gt } from "../solver/formula.ts";
-import type { Goal } from "./encoding/goals.ts";
+import type { PropertyGoal } from "./abstraction.ts";
 import type { Prover } from "./prover.ts";
 
 /** The resilience condition `scale × n > slope × t + offset`, for n nodes and t faults. */
@@ -46,7 +46,7 @@ export const boundText = (bound: LinearBound, relation = ">"): string =>
  */
 export const findWeakestBound = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   given: Formula,
   hint?: LinearBound,
 ) => {

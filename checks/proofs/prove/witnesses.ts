@@ -4,7 +4,7 @@
  */
 import type { FaultSize } from "../../results/prove-report.ts";
 import type { Formula } from "../solver/formula.ts";
-import type { Goal } from "./encoding/goals.ts";
+import type { PropertyGoal } from "./abstraction.ts";
 import { isSize } from "./encoding/terms.ts";
 import type { PropertyDecision } from "./decide.ts";
 import { smallestFaultySize, smallestSizeAt, faultSizeText } from "./sizes.ts";
@@ -22,7 +22,7 @@ const LARGE_T = 20;
  */
 export const decideWitness = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   condition: Formula,
   text: string,
 ): Promise<PropertyDecision> => {
@@ -48,7 +48,7 @@ export const decideWitness = async (
  */
 export const decideWitnessAt = async (
   prover: Prover,
-  goal: Goal,
+  goal: PropertyGoal,
   size: FaultSize,
   isReplayed: boolean,
 ) => {
@@ -59,7 +59,7 @@ export const decideWitnessAt = async (
 
   do {
     const run = await prover.findRun(goal, condition, text);
-    if (isReplayed ? await prover.confirm(goal, run) : run) return "met";
+    if (isReplayed ? await prover.confirm(run) : run) return "met";
   } while (prover.refine());
 
   if ((await prover.findCandidateSize([goal], condition, text)) === null) return "not-met";

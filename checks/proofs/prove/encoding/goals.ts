@@ -9,14 +9,13 @@
  */
 import type { Property } from "../../../../models/language/protocol.ts";
 import { distinctBy, groupedBy } from "../../../base/collections.ts";
-import { locateProperty } from "../../../base/host/host.ts";
 import type { Term } from "../../../base/linear.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import type { Formula } from "../../solver/formula.ts";
 import { type Automaton, depthOf, type Location } from "../automaton.ts";
 import type { SymbolicModel } from "../extraction/paths.ts";
-import { OutsideFragment } from "../fragment.ts";
+import { refuseProperty } from "../fragment.ts";
 import type { SamplingCause } from "../symbolic/sampling.ts";
 import { type ObservationPredicate, tabulatePredicate } from "./predicate-table.ts";
 import {
@@ -93,13 +92,7 @@ export const goalOf = (
   const { family, locations } = automaton;
   const property = family.model.properties[name]!;
   const { kind, observation } = property;
-  const refuse = (reason: string): never => {
-    throw new OutsideFragment(
-      { name: `property ${name}` },
-      reason,
-      locateProperty(family.model, name),
-    );
-  };
+  const refuse = (reason: string): never => refuseProperty(family.model, name, reason);
   const obstacle = whyUnsupported(automaton, property);
   if (obstacle !== null) refuse(obstacle);
 

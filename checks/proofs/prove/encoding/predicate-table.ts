@@ -55,7 +55,7 @@ interface TableRequest {
  * @throws OutsideFragment if both symbolic execution and sampling fail.
  */
 export const tabulatePredicate = (
-  { sources, family }: SymbolicModel,
+  { sources, family }: Pick<SymbolicModel, "sources" | "family">,
   columns: readonly ValueColumn[],
   { name, roles, predicate, hit }: TableRequest,
   secondsLeft: () => number,

@@ -50,8 +50,8 @@ export const concreteMessagesOf = (family: Family): readonly ConcreteMessage[] =
  * Rejects a role whose schemas depend on the system's size, as `int(0, "nodes")` does. It detects
  * this by adding 1 to each size-dependent parameter, and comparing the resolved schemas.
  */
-const refuseSizedSchemas = (
-  { model, instance, sized }: Family,
+export const refuseSizedSchemas = (
+  { model, instance, sized, thresholds }: Family,
   { name, node }: FamilyRole,
 ): void => {
   const { state, receives, timers, requests } = model.vocabulary.roles[name]!;
@@ -74,11 +74,13 @@ const refuseSizedSchemas = (
       ...instance.parameters,
       [parameter]: Number(instance.parameters[parameter]) + 1,
     };
+    // The number of signers that a certificate needs may be a threshold.
+    const textOf = (shape: Shape | null): string =>
+      JSON.stringify(shape, (key, value: unknown) =>
+        key === "needed" && thresholds.has(parameter) ? 0 : value,
+      );
     for (const { part, what, shapeWith } of schemas)
-      if (
-        JSON.stringify(orNull(() => shapeWith(incremented))) !==
-        JSON.stringify(shapeWith(instance.parameters))
-      )
+      if (textOf(orNull(() => shapeWith(incremented))) !== textOf(shapeWith(instance.parameters)))
         throw new OutsideFragment(part, `${what} schema grows with the parameter ${parameter}`);
   }
 };

@@ -5,11 +5,11 @@
  * votes.
  */
 import {
-  equal,
   type NodeId,
   type OpaqueVotes,
   OpaqueVotesId,
 } from "../../../../models/language/protocol.ts";
+import { selectsVote } from "../../../../models/language/votes.ts";
 import type { ConcreteMessage } from "../automaton.ts";
 import { isVote } from "./messages.ts";
 
@@ -93,8 +93,9 @@ export const opaqueVotes = (known: KnownVotes, call: OpaqueCall): ReadonlySet<un
     value: unknown,
   ): readonly ConcreteMessage[] => {
     if (value === undefined) return votes;
+    if (typeof value === "function") refuse("it selects votes with a function");
     if (!("value" in messages[0]!.payload)) refuse(`the votes in ${field} have no value`);
-    return votes.filter(({ payload }) => equal(payload, { value }));
+    return votes.filter(({ payload }) => selectsVote(value, payload));
   };
 
   const methods: OpaqueVotes = {

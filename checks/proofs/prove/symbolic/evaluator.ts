@@ -31,12 +31,13 @@ import {
   Opaque,
   OpaqueItems,
   OpaqueList,
+  OpaqueSet,
   requirePlain,
   UnsupportedOperation,
 } from "./opaque.ts";
 import { applyBinary, applyUnary } from "./operators.ts";
 import { type ScopeOrigin, Scope } from "./scope.ts";
-import { builtInOf, type Sources } from "./sources.ts";
+import { type BuiltIn, builtInOf, type Sources } from "./sources.ts";
 import { type Expressions, giveUpAt, Statements, withSite } from "./statements.ts";
 import type { CallNode, Expression, FunctionNode, Member, Spread } from "./syntax.ts";
 
@@ -232,13 +233,15 @@ class Evaluator implements Expressions {
   }
 
   #itemsOf(nodes: readonly (Expression | Spread)[], scope: Scope): readonly unknown[] {
-    return nodes.flatMap((node) => {
-      if (node.type !== "SpreadElement") return [this.evaluate(node, scope)];
-      const source = this.evaluate(node.argument, scope);
-      return source instanceof OpaqueList
-        ? [new OpaqueItems(source.entries)]
-        : [...itemsOf(source)];
-    });
+    const items: unknown[] = [];
+    for (const node of nodes) {
+      const isSpread = node.type === "SpreadElement";
+      const value = this.evaluate(isSpread ? node.argument : node, scope);
+      if (!isSpread) items.push(value);
+      else if (value instanceof OpaqueList) items.push(new OpaqueItems(value.entries));
+      else for (const item of itemsOf(value)) items.push(item);
+    }
+    return items;
   }
 
   #recordOf({ properties }: Of<"ObjectExpression">, scope: Scope): object {
@@ -278,8 +281,11 @@ class Evaluator implements Expressions {
     const key = this.keyOf(written.property, written.computed, scope);
     if (receiver instanceof OpaqueList)
       return callListMethod(this.execution, this.apply, receiver, String(key), given());
-    if (key === "has" && knownVotesOf(receiver))
-      return this.execution.oracle.callBuiltIn("hasVoted", [receiver, ...given().slice(0, 1)]);
+    if (
+      key === "has" &&
+      (knownVotesOf(receiver) || (receiver instanceof OpaqueSet && receiver.holdsIds))
+    )
+      return this.#callBuiltIn("hasVoted", [receiver, ...given().slice(0, 1)]);
     return invoke(this.readField(receiver, key), receiver, key);
   }
 
@@ -293,15 +299,24 @@ class Evaluator implements Expressions {
     const { execution, apply } = this;
     const builtIn = builtInOf(callee);
     if (builtIn === "equal") return this.#areEqual(requireNoSpread(given));
-    if (builtIn !== undefined) return execution.oracle.callBuiltIn(builtIn, given);
+    if (builtIn === "put" || builtIn === "remove")
+      return Reflect.apply(callee, undefined, requirePlain(given, `calls ${builtIn} with`));
+    if (builtIn !== undefined) return this.#callBuiltIn(builtIn, given);
 
     const result = callNative({ execution, apply, callee, receiver, given }, key);
     return result === NOT_NATIVE ? this.#run(callee, receiver, given) : result;
   }
 
+  #callBuiltIn(name: BuiltIn, given: readonly unknown[]): unknown {
+    const { execution, apply } = this;
+    return execution.oracle.callBuiltIn(name, given, (...call) =>
+      execution.visitEntry(() => apply(...call)),
+    );
+  }
+
   #areEqual([left, right]: readonly unknown[]): boolean {
     const isScalar = (value: unknown): boolean =>
-      value instanceof Opaque && !(value instanceof OpaqueList);
+      value instanceof Opaque && !(value instanceof OpaqueList || value instanceof OpaqueSet);
     if (isScalar(left) || isScalar(right)) return this.execution.isSame(left, right);
     requirePlain([left, right], "compares");
     return equal(left, right);

@@ -13,6 +13,7 @@ import {
   type OpaqueList,
   OpaqueNode,
   OpaqueNumber,
+  OpaqueSet,
   OPAQUE_INDEX,
 } from "./opaque.ts";
 
@@ -23,8 +24,15 @@ export interface Oracle {
    * signs of the coefficients already decide that, as in `n + 1`.
    */
   readonly ask: (term: Linear) => boolean;
-  /** Evaluates a function of the modelling language, such as `atLeast`, on symbolic arguments. */
-  readonly callBuiltIn: (name: BuiltIn, given: readonly unknown[]) => unknown;
+  /**
+   * Evaluates a function of the modelling language, such as `atLeast`, on symbolic arguments.
+   * @param apply calls a function among the arguments, which may then mutate nothing outside itself.
+   */
+  readonly callBuiltIn: (
+    name: BuiltIn,
+    given: readonly unknown[],
+    apply: (callee: unknown, given: readonly unknown[]) => unknown,
+  ) => unknown;
 }
 
 /**
@@ -127,6 +135,8 @@ export class Execution {
   /** Evaluates `left === right`, where either side may be symbolic. */
   isSame(left: unknown, right: unknown): boolean {
     if (left === OPAQUE_INDEX || right === OPAQUE_INDEX) OPAQUE_INDEX.refuse("compares");
+    if (left instanceof OpaqueSet && isObject(right)) left.refuse("compares");
+    if (right instanceof OpaqueSet && isObject(left)) right.refuse("compares");
     if (left instanceof OpaqueNode) return isSameNode(left, right);
     if (right instanceof OpaqueNode) return isSameNode(right, left);
 

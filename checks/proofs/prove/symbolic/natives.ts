@@ -248,8 +248,9 @@ export const itemsOf = (value: unknown): readonly unknown[] => {
 export const requireFields = (value: unknown): object => {
   if (value instanceof Opaque) value.refuse("lists the fields of");
   const fields = Object(value) as object;
-  if (Object.values(Object.getOwnPropertyDescriptors(fields)).some((field) => !("value" in field)))
-    giveUp("it copies an object with a getter or a setter");
+  for (const name of Object.getOwnPropertyNames(fields))
+    if (!("value" in Reflect.getOwnPropertyDescriptor(fields, name)!))
+      giveUp("it copies an object with a getter or a setter");
   return fields;
 };
 

@@ -122,6 +122,12 @@ export class OpaqueList extends Opaque {
  */
 export class OpaqueItems extends OpaqueList {}
 
+/** A set whose members only the oracle knows, such as a set of votes. */
+export abstract class OpaqueSet extends Opaque {
+  /** Whether the members are node ids, so that `has` asks the same as `hasVoted`. */
+  abstract readonly holdsIds: boolean;
+}
+
 /** The index that a callback over a symbolic list receives. Using it aborts symbolic execution. */
 class OpaqueIndex extends Opaque {
   refuse(): never {
@@ -169,13 +175,19 @@ const hiddenPartOf = (
   const isData = Array.isArray(value) || prototype === Object.prototype || prototype === null;
   if (!isCollection && !isData) return value;
 
-  const parts: readonly unknown[] = isCollection
-    ? [...value]
-    : Object.values(Object.getOwnPropertyDescriptors(value)).map((field) =>
-        "value" in field ? field.value : Reflect.get(field, "get"),
-      );
-  return parts.map((part) => hiddenPartOf(part, isAllowed)).find((part) => part !== undefined);
+  const parts: Iterable<unknown> = isCollection ? value : fieldsOrGettersOf(value);
+  for (const part of parts) {
+    const hidden = hiddenPartOf(part, isAllowed);
+    if (hidden !== undefined) return hidden;
+  }
+  return undefined;
 };
+
+const fieldsOrGettersOf = (value: object): readonly unknown[] =>
+  Object.getOwnPropertyNames(value).map((name): unknown => {
+    const field = Reflect.getOwnPropertyDescriptor(value, name)!;
+    return "value" in field ? field.value : Reflect.get(field, "get");
+  });
 
 /**
  * Checks that a value is plain data, without symbolic values or functions, and returns it.

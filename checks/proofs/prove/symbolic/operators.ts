@@ -12,6 +12,7 @@ import {
   OpaqueList,
   OpaqueNode,
   OpaqueNumber,
+  OpaqueSet,
   requirePlain,
 } from "./opaque.ts";
 
@@ -71,7 +72,7 @@ export const applyBinary = (
     if (result !== undefined) return result;
   }
 
-  requirePlain([left, right], `applies ${operator} to`);
+  if (isObject(left) || isObject(right)) requirePlain([left, right], `applies ${operator} to`);
   return (
     computeConstant(operator, left as number, right as number) ??
     giveUp(`it uses the operator ${operator}`)
@@ -120,6 +121,7 @@ export const applyUnary = (execution: Execution, operator: string, value: unknow
 
 const typeOf = (value: unknown): string => {
   if (value instanceof OpaqueNode) return "string";
+  if (value instanceof OpaqueSet) return "object";
   return value instanceof Opaque && !(value instanceof OpaqueList) ? "number" : typeof value;
 };
 
@@ -132,6 +134,7 @@ const containerOf = (value: unknown): object =>
 const isInstance = (value: unknown, kind: unknown): boolean => {
   if (kind !== Set && kind !== Map && kind !== Array)
     return giveUp("it uses instanceof with a class other than Array, Set or Map");
+  if (value instanceof OpaqueSet) return kind === Set;
   if (value instanceof OpaqueList) return kind === (value.isSet ? Set : Array);
   return isObject(value) && value instanceof (kind as typeof Object);
 };

@@ -32,7 +32,8 @@ export const verifyPopulation = (sources: Sources, family: Family): void => {
   };
 
   const counts = executeSymbolically(sources, ORACLE, model.population, [parameters]) as Fields;
-  for (const { name, size } of roles) {
+  for (const name of Object.keys(model.vocabulary.roles)) {
+    const size = roles.find((role) => role.name === name)?.size ?? 0;
     const difference: Linear = minus(termOf(counts[name]) ?? refuse(), size);
     if (Object.keys(difference).length > 0) refuse();
   }

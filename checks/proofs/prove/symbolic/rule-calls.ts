@@ -11,7 +11,7 @@ import {
   type NodeId,
   type Context,
 } from "../../../../models/language/protocol.ts";
-import { minus, plus, valueOfTerm, variablesOf } from "../../../base/linear.ts";
+import { type Linear, minus, plus, valueOfTerm, variablesOf } from "../../../base/linear.ts";
 import type { Fields } from "../../../base/values.ts";
 import type { OpaqueRunner } from "../extraction/opaque-runner.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
@@ -103,9 +103,9 @@ export class RuleCalls implements Oracle {
 
     return {
       state: votes.length === 0 ? requirePlain(state, "stores") : Object.fromEntries(fields),
-      sends: valuesOf(sends).map((send) => {
+      sends: valuesOfList(sends).map((send) => {
         const { to, ...message } = send as Fields;
-        const ids = valuesOf(to).map((node) =>
+        const ids = valuesOfList(to).map((node) =>
           node instanceof OpaqueNode ? node.id : this.#reveal(node),
         );
         return { ...requirePlain(message, "sends"), to: ids };
@@ -120,25 +120,16 @@ export class RuleCalls implements Oracle {
    */
   revealOutcomes(outcomes: unknown): unknown {
     if (outcomes instanceof OpaqueList) outcomes.refuse("has an outcome for each item of");
-    return valuesOf(outcomes).map((outcome) => this.revealOutcome(outcome));
+    return valuesOfList(outcomes).map((outcome) => this.revealOutcome(outcome));
   }
 
   ask(term: Readonly<Record<string, number>>): never {
-    return giveUp(
-      variablesOf(term).some((name) => this.#family.sized.has(name))
-        ? "it compares a threshold; pass it only to atLeast, or declare it with min or max"
-        : "it depends on the number of nodes in a list; count votes with atLeast",
-    );
+    return refuseSizeTest(this.#family, term);
   }
 
   callBuiltIn(name: BuiltIn, given: readonly unknown[]): unknown {
-    const [first, second, third] = given;
-    if (name === "become")
-      return { state: requireNoSpread([first])[0], sends: listOfItems(given.slice(1)) };
-
-    requireNoSpread(given);
-    if (name === "to")
-      return { to: isAnyList(first) ? first : [first], tag: second, payload: third ?? {} };
+    if (name === "become" || name === "to") return buildOutcomePart(name, given);
+    const [first, second, third] = requireNoSpread(given);
     if (name === "hasVoted")
       return Reflect.apply(hasVoted, undefined, this.#reveal(given) as unknown[]);
     if (name === "atLeast") {
@@ -146,6 +137,8 @@ export class RuleCalls implements Oracle {
       requirePlain([threshold, third], "tests a set that is not the state's against");
       return Reflect.apply(atLeast, undefined, [threshold, this.#reveal(second), third]);
     }
+
+    if (name !== "add") return giveUp(`it calls ${name}, with which only invariants can be proved`);
 
     // The call is `add(set, item)`, and the item may contain symbolic node ids. A set of votes gets
     // the item with real ids, which is safe since rules cannot read the members of such a set. Any
@@ -221,18 +214,39 @@ export class RuleCalls implements Oracle {
    */
   #revealThreshold(threshold: unknown): unknown {
     if (!(threshold instanceof OpaqueNumber)) return threshold;
-    for (const name of this.#family.thresholds.keys()) {
-      const shift = plus(minus(threshold.term, name), `-${name}`);
-      if (variablesOf(shift).length === 0)
-        return Number(this.#runner.parameters[name]) + valueOfTerm(shift, () => 0);
-    }
-    return threshold.refuse("computes a threshold from");
+    const { name, shift } = shiftedThresholdOf(this.#family, threshold);
+    return Number(this.#runner.parameters[name]) + shift;
   }
 }
+
+/** Reads a symbolic number as a declared threshold plus a constant. @throws UnsupportedOperation */
+export const shiftedThresholdOf = ({ thresholds }: Family, value: OpaqueNumber) => {
+  for (const name of thresholds.keys()) {
+    const shift = plus(minus(value.term, name), `-${name}`);
+    if (variablesOf(shift).length === 0) return { name, shift: valueOfTerm(shift, () => 0) };
+  }
+  return value.refuse("computes a threshold from");
+};
+
+/** Ends the execution of a rule that compares a number which depends on the size. */
+export const refuseSizeTest = ({ sized }: Family, term: Linear): never =>
+  giveUp(
+    variablesOf(term).some((name) => sized.has(name))
+      ? "it compares a threshold; pass it only to atLeast, or declare it with min or max"
+      : "it depends on the number of nodes in a list; count votes with atLeast",
+  );
+
+/** Evaluates `become` or `to`, whose arguments may be symbolic. */
+export const buildOutcomePart = (name: "become" | "to", given: readonly unknown[]): object => {
+  if (name === "become")
+    return { state: requireNoSpread(given.slice(0, 1))[0], sends: listOfItems(given.slice(1)) };
+  const [nodes, tag, payload] = requireNoSpread(given);
+  return { to: isAnyList(nodes) ? nodes : [nodes], tag, payload: payload ?? {} };
+};
 
 /**
  * Returns the items of an array or of a symbolic list. An entry of a symbolic list may stand for
  * many equal items, but is returned once.
  */
-const valuesOf = (list: unknown): readonly unknown[] =>
+export const valuesOfList = (list: unknown): readonly unknown[] =>
   isAnyList(list) ? entriesOf(list).map(({ value }) => value) : giveUp("it returns no outcome");

@@ -21,7 +21,20 @@ const NAME = /[$\p{ID_Continue}]+/gu;
  * The functions of the modelling language that the symbolic interpreter implements itself, instead
  * of interpreting their source.
  */
-export type BuiltIn = "add" | "atLeast" | "become" | "equal" | "hasVoted" | "to";
+export type BuiltIn =
+  | "add"
+  | "atLeast"
+  | "become"
+  | "equal"
+  | "hasVoted"
+  | "to"
+  | "contentsOf"
+  | "dropVotes"
+  | "highest"
+  | "leaderOf"
+  | "oneOf"
+  | "put"
+  | "remove";
 
 export const builtInOf = (callee: object): BuiltIn | undefined =>
   Reflect.get(callee, Symbol.for("strategos/built-in")) as BuiltIn | undefined;

@@ -3,6 +3,7 @@
  * `evaluator.ts` evaluates expressions. The semantics are JavaScript's, except that an exception
  * aborts the execution, and a loop over a symbolic list must not depend on the list's order.
  */
+import { getOrCreate } from "../../../base/collections.ts";
 import type { Execution } from "./execution.ts";
 import { itemsOf, requireFields, requireNoSpread } from "./natives.ts";
 import {
@@ -83,6 +84,9 @@ const namesDeclaredBy = (nodes: readonly SyntaxNode[], isVar: boolean): readonly
 
 /** The names that each function's body declares with `var`. */
 const HOISTED = new WeakMap<BlockNode, readonly string[]>();
+
+/** The names that each block declares with `let` and `const`. */
+const BLOCK_SCOPED = new WeakMap<readonly StatementNode[], readonly string[]>();
 
 export class Statements {
   readonly #expressions: Expressions;
@@ -249,7 +253,8 @@ export class Statements {
   /** The scope of a block, with its declarations hoisted. */
   #enter(body: readonly StatementNode[], outer: Scope): Scope {
     const scope = outer.child();
-    for (const name of namesDeclaredBy(body, false)) scope.declare(name, UNINITIALISED);
+    const names = getOrCreate(BLOCK_SCOPED, body, () => namesDeclaredBy(body, false));
+    for (const name of names) scope.declare(name, UNINITIALISED);
     for (const node of body)
       if (node.type === "FunctionDeclaration")
         scope.declare(node.id!.name, this.#expressions.closureOf(node, scope));

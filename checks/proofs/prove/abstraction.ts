@@ -1,0 +1,74 @@
+/**
+ * What a proof needs from a description of a model's runs at all sizes. There are two:
+ *
+ * - *Flows* (`flows/`) count messages on the moves of an automaton. They decide invariants, also of
+ *   protocols with many rounds, leaders and certificates.
+ * - *Configurations* (`configuration-abstraction.ts`) keep what a node has sent in its location. That
+ *   takes far more locations, but also decides liveness, synchronous rounds, and relays that must not
+ *   support themselves.
+ */
+import type { Property } from "../../../models/language/protocol.ts";
+import type { FaultSize } from "../../results/prove-report.ts";
+import type { Formula, Solution } from "../solver/formula.ts";
+import type { Solver } from "../solver/solver.ts";
+import type { Automaton } from "./automaton.ts";
+import type { ConfirmedRun } from "./concrete-run.ts";
+import type { FlowAutomaton } from "./flows/automaton.ts";
+import type { OutsideFragment } from "./fragment.ts";
+import type { SamplingCause } from "./symbolic/sampling.ts";
+
+/** The states that violate a property or, for a witness (`sometimes`), that satisfy it. */
+export interface PropertyGoal {
+  readonly name: string;
+  readonly kind: Property["kind"];
+  /** The property's functions that were only tested on samples, each with the reason. */
+  readonly samplingCauses?: readonly SamplingCause[];
+}
+
+/** A run to a goal that the solver has found. */
+export interface SolverRun {
+  readonly size: FaultSize;
+  /** The same run at other sizes: each solution of `formula` is a run, which `runOf` returns. */
+  readonly variants: {
+    readonly formula: Formula;
+    readonly runOf: (values: Solution) => SolverRun;
+  };
+  /**
+   * Replays the run through the model's rules. Returns null if they reject it, or it misses the goal.
+   * @throws InvalidModel, Undecided
+   */
+  readonly confirm: () => Promise<ConfirmedRun | null>;
+}
+
+export interface Abstraction {
+  readonly automaton: Automaton | FlowAutomaton;
+  readonly moves: number;
+  /** The goal of each selected property, or the error that says why it is unsupported. */
+  readonly goals: ReadonlyMap<string, PropertyGoal | OutsideFragment>;
+  /** The model's rules that were only tested at sample sizes. */
+  readonly samplingCauses: readonly SamplingCause[];
+  /** Precisions count from 0. A higher one has fewer spurious solutions, and is slower to solve. */
+  readonly maxPrecision: number;
+  /** Builds a formula that has a solution at each size at which a run reaches one of the goals. */
+  readonly reaching: (goals: readonly PropertyGoal[], precision: number) => Formula;
+  /**
+   * Looks for a run to a goal at a size that satisfies the condition. Null does not prove that there
+   * is none.
+   * @param title describes the solver's queries.
+   */
+  readonly findRun: (
+    goal: PropertyGoal,
+    condition: Formula,
+    title: string,
+    precision: number,
+  ) => Promise<SolverRun | null>;
+}
+
+export interface AbstractionTools {
+  readonly solver: Solver;
+  /** The sizes about which the proof will ask. Elsewhere, `reaching` may allow anything. */
+  readonly scope: Formula;
+  /** Is awaited between steps of long work, and throws `Undecided` on a timeout or an interrupt. */
+  readonly pause: () => Promise<void>;
+  readonly secondsLeft: () => number;
+}

@@ -1,0 +1,81 @@
+/** Turns an invariant or a witness into a condition on the flows through the automaton. */
+import { groupedBy } from "../../../../base/collections.ts";
+import type { Term } from "../../../../base/linear.ts";
+import type { ObserveFunction } from "../../../../model/observed.ts";
+import type { Formula } from "../../../solver/formula.ts";
+import type { PropertyGoal } from "../../abstraction.ts";
+import { type ObservationPredicate, tabulatePredicate } from "../../encoding/predicate-table.ts";
+import { capsOf, decisionDiagramOf, MAX_ROWS, rowCountOf } from "../../encoding/tables.ts";
+import { refuseProperty } from "../../fragment.ts";
+import type { Sources } from "../../symbolic/sources.ts";
+import type { FlowAutomaton, FlowLocation, FlowStep } from "../automaton.ts";
+import type { StepFinder } from "../extraction/step-finder.ts";
+
+/** The solver's terms for what the loyal nodes have done in a run. */
+export interface RunCounts {
+  /** The number of nodes that end in one of the locations. */
+  readonly nodesIn: (locations: readonly FlowLocation[]) => Term;
+  /** The number of nodes that take one of the steps. A goal may only require it to be large. */
+  readonly takersOf: (steps: readonly FlowStep[]) => Term;
+}
+
+export interface FlowGoal extends PropertyGoal {
+  /** Builds the formula that a run violates the invariant, or satisfies the witness. */
+  readonly target: (counts: RunCounts) => Formula;
+}
+
+interface GoalTools {
+  readonly automaton: FlowAutomaton;
+  readonly finder: StepFinder;
+  readonly sources: Sources;
+  readonly secondsLeft: () => number;
+}
+
+/** @throws OutsideFragment if flows cannot express the property. */
+export const flowGoalOf = (
+  { automaton, finder, sources, secondsLeft }: GoalTools,
+  name: string,
+): FlowGoal => {
+  const { family, locations } = automaton;
+  const property = family.model.properties[name]!;
+  const { kind, observation, forEach } = property;
+  const refuse = (reason: string): never => refuseProperty(family.model, name, reason);
+  if (kind !== "always" && kind !== "sometimes")
+    refuse(`${kind} is not supported for this model, of which only invariants can be proved`);
+  if (forEach !== undefined) refuse("forEach singles out a node");
+  if (observation["history"] !== undefined) refuse("it reads the history variable");
+
+  const mayBeDown = Object.keys(family.instance.scenario.faults ?? {}).length > 0;
+  const seen = locations.flatMap((location) => {
+    const { role } = location.party;
+    const observer = observation[role.name] as ObserveFunction | undefined;
+    if (observer === undefined) return [];
+    const running = finder.observe(location, true, observer);
+    if (mayBeDown && finder.observe(location, false, observer).text !== running.text)
+      refuse("it depends on which nodes have crashed");
+    return [{ location, role, ...running }];
+  });
+  const classes = [...groupedBy(seen, ({ role, text }) => `${role.name} ${text}`).values()];
+  const columns = classes.map(([first]) => first!);
+  if (rowCountOf(capsOf(columns, 1)) > MAX_ROWS)
+    refuse(`it observes ${columns.length} different values; observe less`);
+
+  const { holds: predicate } = property as { readonly holds: ObservationPredicate };
+  const request = { name, roles: Object.keys(observation), predicate, hit: kind === "sometimes" };
+  const { table, samplingCause } = tabulatePredicate(
+    { sources, family },
+    columns,
+    request,
+    secondsLeft,
+  );
+  return {
+    name,
+    kind,
+    samplingCauses: samplingCause ? [samplingCause] : [],
+    target: ({ nodesIn }) =>
+      decisionDiagramOf(
+        table,
+        classes.map((members) => nodesIn(members.map(({ location }) => location))),
+      ),
+  };
+};

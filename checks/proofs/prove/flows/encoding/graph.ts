@@ -1,0 +1,118 @@
+/**
+ * Reduces the automaton to a small graph for the solver. An edge keeps only a step's guard and the
+ * counters that it raises, and locations with the same future become one vertex (bisimulation).
+ * Every path of a node through the automaton remains a path through the graph.
+ */
+import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import { FALSE, type Formula } from "../../../solver/formula.ts";
+import type { FlowLocation, FlowStep } from "../automaton.ts";
+
+export interface FlowEdge {
+  /** Null for an edge by which nodes start. A vertex is represented by one of its locations. */
+  readonly from: FlowLocation | null;
+  readonly to: FlowLocation;
+  /** A bit for each sum of flows that includes this edge. */
+  readonly label: bigint;
+  /** A node can take the edge only if all conditions of one of these lists hold. */
+  readonly guards: readonly (readonly Formula[])[];
+}
+
+/**
+ * For each step, returns the bits of the groups of steps from which it may be, or surely is, a
+ * node's first. A node that sends a message again is thus not counted as a second sender.
+ */
+export const firstStepsOf = (
+  steps: readonly FlowStep[],
+  groups: readonly (readonly FlowStep[])[],
+  certainty: "maybe" | "surely",
+): ((step: FlowStep) => bigint) => {
+  const masks = new Map<FlowStep, bigint>();
+  for (const [at, group] of groups.entries())
+    for (const step of group) masks.set(step, (masks.get(step) ?? 0n) | (1n << BigInt(at)));
+
+  // The groups of which a node in a location has taken a step: on every path, or on some path.
+  const taken = new Map<FlowLocation | null, bigint>([[null, 0n]]);
+  for (let hasChanged = true; hasChanged;) {
+    hasChanged = false;
+    for (const step of steps) {
+      if (!taken.has(step.from)) continue;
+      const after = taken.get(step.from)! | (masks.get(step) ?? 0n);
+      const known = taken.get(step.to) ?? after;
+      const merged = certainty === "maybe" ? known & after : known | after;
+      hasChanged ||= merged !== taken.get(step.to);
+      taken.set(step.to, merged);
+    }
+  }
+  return (step) => (masks.get(step) ?? 0n) & ~taken.get(step.from)!;
+};
+
+/**
+ * Merges bisimilar locations, and returns the edges between the remaining ones.
+ * @param colourOf distinguishes the locations that must stay apart.
+ */
+export const minimiseGraph = (
+  all: readonly FlowEdge[],
+  colourOf: (location: FlowLocation) => string,
+): readonly FlowEdge[] => {
+  const ids = new Map<Formula, number>();
+  const textOf = ({ to, label, guards }: FlowEdge): string => {
+    const texts = guards.map((guard) =>
+      guard
+        .map((condition) => getOrCreate(ids, condition, () => ids.size))
+        .toSorted((a, b) => a - b)
+        .join(),
+    );
+    return `${to.index} ${label} ${texts.toSorted().join("|")}`;
+  };
+
+  // Each pass merges the locations that have equal edges, which can make their predecessors equal.
+  for (let edges = mergeParallel(reachableEdges(all)); ;) {
+    const outgoing = groupedBy(edges, ({ from }) => from);
+    const vertices = new Set(edges.map(({ to }) => to));
+    const classes = groupedBy(vertices, (vertex) =>
+      [colourOf(vertex), ...(outgoing.get(vertex) ?? []).map(textOf).toSorted()].join("\n"),
+    );
+    if (classes.size === vertices.size) return edges;
+
+    const first = new Map(
+      [...classes.values()].flatMap((members) => members.map((one) => [one, members[0]!])),
+    );
+    edges = mergeParallel(
+      edges.map((edge) => ({
+        ...edge,
+        from: edge.from && first.get(edge.from)!,
+        to: first.get(edge.to)!,
+      })),
+    );
+  }
+};
+
+const reachableEdges = (edges: readonly FlowEdge[]): readonly FlowEdge[] => {
+  const possible = edges.filter(({ guards }) => guards.some((guard) => !guard.includes(FALSE)));
+  const outgoing = groupedBy(possible, ({ from }) => from);
+  const reached = new Set<FlowLocation | null>([null]);
+  for (const vertex of reached) for (const { to } of outgoing.get(vertex) ?? []) reached.add(to);
+  return possible.filter(({ from }) => reached.has(from));
+};
+
+/** Joins the edges that differ only in their guards, and drops loops without an effect. */
+const mergeParallel = (edges: readonly FlowEdge[]): readonly FlowEdge[] => {
+  const effective = edges.filter(({ from, to, label }) => from !== to || label !== 0n);
+  const parallel = groupedBy(
+    effective,
+    ({ from, to, label }) => `${from?.index} ${to.index} ${label}`,
+  );
+  return [...parallel.values()].map((group) => ({
+    ...group[0]!,
+    guards: weakestOf(group.flatMap(({ guards }) => guards)),
+  }));
+};
+
+/** Removes each list of conditions that contains another. */
+const weakestOf = (guards: FlowEdge["guards"]): FlowEdge["guards"] => {
+  const kept: (readonly Formula[])[] = [];
+  for (const guard of guards.toSorted((one, other) => one.length - other.length))
+    if (!kept.some((weaker) => weaker.every((condition) => guard.includes(condition))))
+      kept.push(guard);
+  return kept;
+};

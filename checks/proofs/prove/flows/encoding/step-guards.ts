@@ -1,0 +1,167 @@
+/**
+ * States what must have been sent by the end of a run in which some node takes a step. For example,
+ * if the step needs a quorum of prevotes for (1, a), then that many nodes have signed this prevote
+ * or are traitors. The conditions are necessary but not sufficient: they ignore the order of steps,
+ * and to whom a message was sent.
+ */
+import { equal } from "../../../../../models/language/protocol.ts";
+import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { plus, type Term, times } from "../../../../base/linear.ts";
+import { and, type Formula, ge, not, or, TRUE } from "../../../solver/formula.ts";
+import {
+  type CertifiedStatement,
+  type CountTest,
+  type FlowAutomaton,
+  type FlowStep,
+  isOneVote,
+  type MessageEvent,
+  type Output,
+  type Party,
+  type Statement,
+  type VoteValue,
+} from "../automaton.ts";
+import { mayBetray, meetsThreshold, traitorsIn } from "../parties.ts";
+import { CertificateOrder } from "./certificate-order.ts";
+import type { Counters } from "./counters.ts";
+
+/** The nodes whose votes for a value a test can count. */
+interface Supply {
+  readonly value: VoteValue;
+  readonly loyal: Term;
+  readonly parties: readonly Party[];
+}
+
+export class StepGuards {
+  readonly certificates = new CertificateOrder();
+  readonly #automaton: FlowAutomaton;
+  readonly #counters: Counters;
+  readonly #checksSenders: boolean;
+  readonly #shared = new Map<string, Formula>();
+
+  /**
+   * @param checksSenders if false, a message that a traitor could send arrives even in a run
+   * without traitors. That makes many steps equal, and a Byzantine protocol rarely depends on it.
+   */
+  constructor(automaton: FlowAutomaton, counters: Counters, checksSenders: boolean) {
+    this.#automaton = automaton;
+    this.#counters = counters;
+    this.#checksSenders = checksSenders;
+  }
+
+  /** Returns the conditions of a step. Equal conditions are the same object. */
+  of(step: FlowStep): readonly Formula[] {
+    const { event, tests } = step;
+    const conditions = [
+      ...(event.kind === "message" ? this.#arrival(event) : []),
+      ...tests.filter(({ isMet }) => isMet).map((test) => this.#met(step, test)),
+    ];
+    return [...new Set(conditions)].filter((condition) => condition !== TRUE);
+  }
+
+  readonly #arrival = cached(({ message, from, by }: MessageEvent): readonly Formula[] => {
+    const { outputOf } = this.#automaton;
+    const isEmitted = ({ node, party }: typeof from, output: Output): Formula =>
+      mayBetray(party) && !this.#checksSenders
+        ? TRUE
+        : this.#someNode(
+            plus(this.#counters.emittersOf([output]), node === "self" ? 0 : party.traitors),
+          );
+    return [
+      isEmitted(from, outputOf(from.party, message)),
+      by ? isEmitted(by, outputOf(by.party, message.signed!.statement)) : TRUE,
+      ...message.certificates.map(this.#certified),
+    ];
+  });
+
+  #someNode(count: Term): Formula {
+    return this.#share(() => ge(count, 1));
+  }
+
+  readonly #certified = cached(({ statement, needed }: CertifiedStatement): Formula => {
+    const { family, parties } = this.#automaton;
+    const loyal = this.#counters.emittersOf(this.#signaturesOn(statement));
+    const isEnough = (signers: Term) =>
+      meetsThreshold(family, plus(signers, traitorsIn(parties)), needed);
+    return this.#share(() => this.certificates.exists(loyal, isEnough));
+  });
+
+  #signaturesOn(statement: Statement): readonly Output[] {
+    const { parties, outputOf } = this.#automaton;
+    return parties.map((party) => outputOf(party, statement));
+  }
+
+  #met(step: FlowStep, test: CountTest): Formula {
+    const { family, areExclusive } = this.#automaton;
+    // A bug may accept a certificate without signers, whose members nobody needs to have signed.
+    if (equal(test.set?.needed, { name: null, shift: 0 })) return TRUE;
+
+    const supplies = this.#suppliesOf(step, test);
+    if (isOneVote(test.threshold)) return this.#share(() => or(supplies.map(this.#someVote)));
+
+    const hasSupply = (contents: object) =>
+      supplies.some(({ value }) => equal(value.contents, contents));
+    const known = test.known.filter(({ contents }) => !hasSupply(contents)).length;
+    const traitors = traitorsIn(supplies.flatMap(({ parties }) => parties));
+    const lies = times(
+      areExclusive(supplies.map(({ value }) => value)) ? 1 : supplies.length,
+      traitors,
+    );
+    const misses = step.tests.filter(
+      ({ view, isMet, threshold }) => view === test.view && !isMet && !isOneVote(threshold),
+    );
+    if (supplies.length < 2 || misses.length === 0) {
+      const count = plus(known, lies, ...supplies.map(({ loyal }) => loyal));
+      return this.#share(() => meetsThreshold(family, count, test.threshold));
+    }
+
+    // As in "n - t votes, but fewer than t + 1 for either value", the tests that fail limit what
+    // each value can contribute. So the formula needs the number of votes for each value.
+    return this.#share((prefix) => {
+      const countOf = ({ values }: CountTest): Term =>
+        plus(
+          ...supplies.map(({ value }, at) => (values.includes(value) ? `${prefix}has_${at}` : 0)),
+        );
+      return and(
+        supplies.map(({ loyal }, at) =>
+          ge(plus(loyal, `${prefix}lies_${at}`), `${prefix}has_${at}`),
+        ),
+        ge(lies, plus(...supplies.map((_, at) => `${prefix}lies_${at}`))),
+        meetsThreshold(family, plus(known, countOf(test)), test.threshold),
+        misses.map((miss) => not(meetsThreshold(family, countOf(miss), miss.threshold))),
+      );
+    });
+  }
+
+  readonly #someVote = ({ value, loyal, parties }: Supply): Formula =>
+    and(
+      value.certificates.map(this.#certified),
+      parties.some(mayBetray) && !this.#checksSenders
+        ? []
+        : this.#someNode(plus(loyal, traitorsIn(parties))),
+    );
+
+  #suppliesOf({ from, added }: FlowStep, { set, values }: CountTest): readonly Supply[] {
+    return values.flatMap((value) => {
+      const sources = set!.needed
+        ? this.#signaturesOn(value.statement!)
+        : [
+            ...this.#automaton.sourcesAt(from!, value),
+            ...added.filter((vote) => vote.value === value).map(({ source }) => source),
+          ];
+      const parties = sources.map(({ party }) => party);
+      return sources.length === 0
+        ? []
+        : [{ value, loyal: this.#counters.emittersOf(sources), parties }];
+    });
+  }
+
+  /**
+   * Calls `build` with a new prefix for its own solver variables, unless an earlier formula differs
+   * only in that prefix.
+   */
+  #share(build: (prefix: string) => Formula): Formula {
+    return getOrCreate(this.#shared, JSON.stringify(build("")), () =>
+      build(`g${this.#shared.size}_`),
+    );
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * Checks that a step forges nothing. A proof takes a certificate as evidence that enough nodes have
+ * signed, so a rule may only pass on a certificate that it has, or build one from counted votes.
+ */
+import { equal } from "../../../../../models/language/protocol.ts";
+import { print } from "../../../../model/schema/print.ts";
+import { giveUp } from "../../symbolic/opaque.ts";
+import {
+  type CertifiedStatement,
+  type CountTest,
+  type FlowEvent,
+  type FlowLocation,
+  isOneVote,
+  type NamedNode,
+  type Statement,
+  type Threshold,
+  type VoteSet,
+} from "../automaton.ts";
+import type { Alphabet } from "./alphabet.ts";
+import type { PathOracle } from "./path-oracle.ts";
+import { SymbolicVotes } from "./symbolic-votes.ts";
+
+/** The claim that reaching all of the `met` thresholds implies reaching the `needed` threshold. */
+export interface ThresholdClaim {
+  readonly met: readonly Threshold[];
+  readonly needed: Threshold;
+  /** The certificate that is forged if the claim is false. */
+  readonly subject: string;
+}
+
+interface Inputs {
+  readonly from: FlowLocation | null;
+  readonly event: FlowEvent;
+  readonly alphabet: Alphabet;
+  readonly oracle: PathOracle;
+}
+
+export class Evidence {
+  /** The statements that the step signs. */
+  readonly signed = new Set<Statement>();
+  /** What the solver must confirm for the step's certificates to be genuine. */
+  readonly claims: ThresholdClaim[] = [];
+  readonly certifying: CountTest[] = [];
+  readonly #inputs: Inputs;
+  #held: readonly CertifiedStatement[] | undefined;
+
+  constructor(inputs: Inputs) {
+    this.#inputs = inputs;
+  }
+
+  /** @throws UnsupportedOperation unless the signature has just arrived, or is the node's own. */
+  requireSignature(statement: Statement, by: NamedNode): void {
+    const { event, alphabet } = this.#inputs;
+    const arrived = event.kind === "message" && event.by?.node === by && event.message.signed;
+    if (arrived && alphabet.lookalikesOf(arrived.statement).includes(statement)) return;
+    if (by !== "self") giveUp(`it forges ${statement.name}`);
+    for (const signed of alphabet.lookalikesOf(statement)) {
+      this.signed.add(signed);
+      alphabet.signedKinds.add(signed.kind);
+    }
+  }
+
+  requireCertificates(certificates: readonly CertifiedStatement[]): void {
+    for (const { statement, needed } of certificates) {
+      this.#held ??= this.#heldCertificates();
+      const held = this.#held.filter((known) => known.statement === statement);
+      if (held.some((known) => equal(known.needed, needed))) continue;
+
+      const tests = this.#metTests().filter(
+        ({ set, values, known }) =>
+          (set === null || set.kind === statement.kind) &&
+          values.every((value) => value.statement === statement) &&
+          known.every(({ contents }) => equal(contents, statement.contents)),
+      );
+      this.#claim(tests, statement.kind, needed, print(statement.contents));
+    }
+  }
+
+  requireMixedCertificate({ kind, needed, field }: VoteSet, votes: unknown): void {
+    if (!(votes instanceof SymbolicVotes) || !votes.isAnonymous)
+      return giveUp(`it builds the certificate ${field} without contentsOf`);
+
+    const kept = this.#inputs.oracle.possibleIn(votes.kept);
+    const tests = this.#metTests().filter(
+      ({ set, values, known }) =>
+        set === votes.set &&
+        (set === null || set.kind === kind) &&
+        values.length === kept.length &&
+        values.every((value) => kept.includes(value)) &&
+        equal(known, votes.known),
+    );
+    this.certifying.push(...tests);
+    this.#claim(tests, kind!, needed!, field);
+  }
+
+  #claim(tests: readonly CountTest[], kind: symbol, needed: Threshold, subject: string): void {
+    // No schema says that the members of a set that was built from `empty` are signed.
+    for (const { by, contents } of tests.flatMap(({ set, known }) => (set === null ? known : [])))
+      this.requireSignature(this.#inputs.alphabet.statementOf(kind, contents), by);
+    this.claims.push({ met: tests.map(({ threshold }) => threshold), needed, subject });
+  }
+
+  #metTests(): readonly CountTest[] {
+    return this.#inputs.oracle.tests.filter(({ isMet }) => isMet);
+  }
+
+  /** The certificates in the node's state, in the message, and in the votes that it surely has. */
+  #heldCertificates(): readonly CertifiedStatement[] {
+    const { from, event, alphabet } = this.#inputs;
+    const inVotes = this.#metTests()
+      .filter(({ threshold }) => isOneVote(threshold))
+      .flatMap(({ values }) =>
+        (values[0]?.certificates ?? []).filter(({ statement, needed }) =>
+          values.every(({ certificates }) =>
+            certificates.some(
+              (other) => other.statement === statement && equal(other.needed, needed),
+            ),
+          ),
+        ),
+      );
+    return [
+      ...(from ? alphabet.certificatesIn(alphabet.stateShapeOf(from.party.role), from.state) : []),
+      ...[...(from?.ownVotes.values() ?? [])].flat().flatMap(({ certificates }) => certificates),
+      ...(event.kind === "message" ? event.message.certificates : []),
+      ...inVotes,
+    ];
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Guards against bugs in the symbolic interpreter: JavaScript itself repeats each path of a rule,
+ * with real ids and the recorded answers, and must arrive at the same state and messages.
+ */
+import { alternativesOf } from "../../../../../models/language/one-of.ts";
+import {
+  type Context,
+  equal,
+  type NodeId,
+  type OpaqueVotes,
+  OpaqueVotesId,
+  type Outcome,
+} from "../../../../../models/language/protocol.ts";
+import { range } from "../../../../base/collections.ts";
+import type { Fields } from "../../../../base/values.ts";
+import type { NamedNode, Party } from "../automaton.ts";
+import type { DraftStep, FinishedPath } from "./outcomes.ts";
+
+/** The concrete counterparts of the symbolic values of a path. */
+export const nativeValuesOf = ({ cast, oracle }: FinishedPath) => {
+  const { family, parties, named } = cast;
+  const nodeOf = (name: NamedNode): NodeId => named.get(name)!.id ?? (name as NodeId);
+  // The leader of round r must be at index r, so a node that leads several rounds is listed as often.
+  const idsOf = (party: Party): readonly NodeId[] => {
+    if (party.id !== null) return [party.id];
+    const leaders = oracle.leaders.filter((lookup) => lookup.party === party);
+    const ids = range(Math.max(0, ...leaders.map(({ round }) => round)) + 2).map(
+      (at) => (leaders.find(({ round }) => round === at)?.leader ?? `${party.name}${at}`) as NodeId,
+    );
+    const members = [...named.keys()].filter((name) => named.get(name) === party).map(nodeOf);
+    return [...ids, ...members.filter((id) => !ids.includes(id))];
+  };
+  const nodes = Object.fromEntries(
+    Object.keys(family.model.vocabulary.roles).map((name) => [
+      name,
+      parties.filter(({ role }) => role.name === name).flatMap(idsOf),
+    ]),
+  );
+
+  // JavaScript really counts a set that was built from `empty`, so its thresholds must fit the path.
+  const parameters: Record<string, unknown> = { ...family.constants };
+  for (const name of family.sized) parameters[name] = Number.MAX_SAFE_INTEGER;
+  for (const {
+    set,
+    known,
+    threshold: { name, shift },
+    isMet,
+  } of oracle.tests)
+    if (set === null && isMet && name !== null)
+      parameters[name] = Math.min(Number(parameters[name]), known.length - shift);
+
+  const self = nodeOf("self");
+  const peers = nodes[named.get("self")!.role.name]!.filter((id) => id !== self);
+  const everyone = Object.values(nodes).flat();
+  const context = { self, peers, nodes, everyone, parameters } as unknown as Context;
+  return { nodeOf, context, votes: replayingVotes(oracle.answers) };
+};
+
+/** Returns a stand-in for every set of votes, which gives the recorded answers in order. */
+const replayingVotes = (answers: readonly unknown[]): ReadonlySet<unknown> => {
+  let next = 0;
+  const answer = () => answers[next++] as boolean;
+  const same = () => votes;
+  const methods: OpaqueVotes = {
+    add: same,
+    dropVotes: same,
+    contentsOf: same,
+    atLeast: answer,
+    hasVoted: answer,
+    highest: answer,
+  };
+  const votes: ReadonlySet<unknown> = Object.assign(new Set(), {
+    [OpaqueVotesId]: methods,
+    has: answer,
+  });
+  return votes;
+};
+
+/** Whether the result of a native call has the states and messages of a path's steps. */
+export const agreesWith = (
+  result: Outcome<object> | null,
+  steps: readonly DraftStep[],
+): boolean => {
+  const outcomes = alternativesOf(result);
+  return (
+    outcomes.length === steps.length &&
+    outcomes.every(({ outcome }, at) => isStep(outcome, steps[at]!))
+  );
+};
+
+const isStep = ({ state, sends }: Outcome<object>, step: DraftStep): boolean => {
+  const votes = [...step.ownVotes.keys()].map(({ field }) => field);
+  const isSent = ({ to, tag, payload }: (typeof sends)[number]): boolean =>
+    to.length === 0 ||
+    step.sends.some(({ message: { type, payload: expected, signed, mixed } }) => {
+      const isSigned =
+        !signed || hasFields((payload as Fields)[signed.field], signed.statement.contents, []);
+      return (
+        type.tag === tag && isSigned && hasFields(payload, expected, [signed?.field, mixed?.field])
+      );
+    });
+  return hasFields(state, step.state, votes) && sends.every(isSent);
+};
+
+const hasFields = (actual: unknown, expected: object, except: readonly unknown[]): boolean =>
+  Object.entries(expected).every(
+    ([name, value]) =>
+      except.includes(name) || equal((actual as Fields | undefined)?.[name], value),
+  );

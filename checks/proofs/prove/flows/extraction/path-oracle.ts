@@ -1,0 +1,276 @@
+/**
+ * Answers what a rule asks about votes and leaders on one execution path, and records the answers.
+ * Where the answer depends on the run, another path gets each other answer.
+ *
+ * The oracle runs within a rule, where sets and maps compare records by value. So it keeps the
+ * records that it compares by identity in weak collections and lists.
+ */
+import { add, equal, leaderOf, type NodeId } from "../../../../../models/language/protocol.ts";
+import { selectsVote } from "../../../../../models/language/votes.ts";
+import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import type { Linear } from "../../../../base/linear.ts";
+import type { Oracle } from "../../symbolic/execution.ts";
+import type { Apply } from "../../symbolic/lists.ts";
+import { requireFields, requireNoSpread } from "../../symbolic/natives.ts";
+import { giveUp, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
+import { buildOutcomePart, refuseSizeTest, shiftedThresholdOf } from "../../symbolic/rule-calls.ts";
+import type { BuiltIn } from "../../symbolic/sources.ts";
+import {
+  type CountTest,
+  isOneVote,
+  type KnownVote,
+  type LeaderLookup,
+  ONE_VOTE,
+  type Threshold,
+  type VoterLookup,
+  type VoteSet,
+  type VoteValue,
+} from "../automaton.ts";
+import { type Alphabet, contentKey } from "./alphabet.ts";
+import { type Cast, UnnamedLeader } from "./cast.ts";
+import type { Chooser } from "./choices.ts";
+import { knownVoteOf, SymbolicVotes, symbolicVotesOf } from "./symbolic-votes.ts";
+
+/** The result of `oneOf` in a symbolic call. */
+export class SymbolicChoice {
+  readonly outcomes: readonly (readonly [label: string, outcome: unknown])[];
+
+  constructor(table: object) {
+    this.outcomes = Object.entries(table);
+  }
+}
+
+interface Selection {
+  readonly values: readonly VoteValue[];
+  readonly known: readonly KnownVote[];
+}
+
+export class PathOracle implements Oracle {
+  readonly lookups: VoterLookup[] = [];
+  readonly leaders: LeaderLookup[] = [];
+  /** The votes that the rule has added to sets of its state, each with the set as it was before. */
+  readonly additions: { readonly vote: KnownVote; readonly before: SymbolicVotes }[] = [];
+  /** The results of the calls on sets of unknown size, in order, with which the path is replayed. */
+  readonly answers: unknown[] = [];
+  readonly #tests: CountTest[] = [];
+  /** The values for which the answers so far rule out a vote from before the call. */
+  readonly #absent = new WeakSet<VoteValue>();
+  readonly #views = new Map<SymbolicVotes, number>();
+  readonly #cast: Cast;
+  readonly #alphabet: Alphabet;
+  readonly #chooser: Chooser;
+  readonly #ownVotes: readonly VoteSet[];
+  #isInCallback = false;
+
+  /** @param ownVotes has the sets of which all of the node's own votes are known. */
+  constructor(cast: Cast, alphabet: Alphabet, chooser: Chooser, ownVotes: readonly VoteSet[]) {
+    this.#cast = cast;
+    this.#alphabet = alphabet;
+    this.#chooser = chooser;
+    this.#ownVotes = ownVotes;
+  }
+
+  /** The path's tests. A test that is met counts no value that another test has ruled out. */
+  get tests(): readonly CountTest[] {
+    return this.#tests.map((test) =>
+      test.isMet ? { ...test, values: this.possibleIn(test.values) } : test,
+    );
+  }
+
+  possibleIn(values: readonly VoteValue[]): readonly VoteValue[] {
+    return values.filter((value) => !this.#absent.has(value));
+  }
+
+  /** Returns the stand-in for an arriving `mixedCertificate`, which has enough signers. */
+  receiveCertificate(set: VoteSet): SymbolicVotes {
+    const votes = new SymbolicVotes(set, set.values, [], true);
+    this.#record(votes, { values: set.values, known: [] }, set.needed!, true);
+    return votes;
+  }
+
+  ask(term: Linear): never {
+    return refuseSizeTest(this.#cast.family, term);
+  }
+
+  callBuiltIn(name: BuiltIn, given: readonly unknown[], apply: Apply): unknown {
+    if (name === "become" || name === "to") return buildOutcomePart(name, given);
+    if (this.#isInCallback) giveUp(`it calls ${name} for each vote of a set`);
+
+    const [first, second, third] = requireNoSpread(given);
+    if (name === "oneOf") return new SymbolicChoice(requireFields(first));
+    if (name === "leaderOf") return this.#leaderOf(first, second);
+    if (name === "add") return this.#add(first, second);
+
+    const call: Apply = (callee, values) => {
+      this.#isInCallback = true;
+      const result = apply(callee, values);
+      this.#isInCallback = false;
+      return requirePlain(result, "selects votes by");
+    };
+    const votes = symbolicVotesOf(this.#cast, name === "atLeast" ? second : first);
+    if (name === "contentsOf") return new SymbolicVotes(votes.set, votes.kept, votes.known, true);
+    if (name === "dropVotes") return this.#drop(first, votes, this.#select(votes, second, call));
+
+    const answer =
+      name === "highest"
+        ? this.#highest(votes, second, third, call)
+        : name === "atLeast"
+          ? this.#atLeast(votes, this.#select(votes, third, call), this.#thresholdOf(first))
+          : this.#hasVoted(votes, this.#select(votes, third, call), second);
+    if (votes.set !== null) this.answers.push(answer);
+    return answer;
+  }
+
+  #leaderOf(round: unknown, nodes: unknown): unknown {
+    if (!Number.isInteger(round) || (round as number) < 0)
+      return giveUp("it asks for the leader of a round that is no natural number");
+    if (Array.isArray(nodes)) return leaderOf(round as number, nodes as readonly NodeId[]);
+
+    const cast = this.#cast;
+    const party =
+      cast.partyOfList(nodes) ?? giveUp("it passes leaderOf a list other than nodes.ROLE");
+    let lookup = this.leaders.find((known) => known.party === party && known.round === round);
+    if (lookup === undefined) {
+      const named = [...cast.named.keys()].filter((name) => cast.named.get(name) === party);
+      lookup = { party, round: round as number, leader: this.#chooser.choose([null, ...named]) };
+      this.leaders.push(lookup);
+    }
+    return lookup.leader ? cast.nodeOf(lookup.leader) : new UnnamedLeader(party, lookup.round);
+  }
+
+  #add(target: unknown, member: unknown): unknown {
+    if (!(target instanceof SymbolicVotes)) {
+      const isNamed = (part: object): boolean => part instanceof OpaqueNode && part.isNamed;
+      requirePlain([target, member], "makes a set of", isNamed);
+      return add(target as ReadonlySet<unknown>, member);
+    }
+
+    if (target.isAnonymous) giveUp("it adds to a certificate");
+    const vote = knownVoteOf(this.#cast, member);
+    if (target.known.some((known) => equal(known, vote))) return target;
+    this.additions.push({ vote, before: target });
+    return new SymbolicVotes(target.set, target.kept, [...target.known, vote]);
+  }
+
+  #select({ kept, known }: SymbolicVotes, selector: unknown, call: Apply): Selection {
+    if (typeof selector !== "function") requirePlain(selector, "selects votes by");
+    const selects = ({ contents }: Pick<VoteValue, "contents">): boolean =>
+      typeof selector === "function"
+        ? Boolean(call(selector, [contents]))
+        : selectsVote(selector, contents);
+    const values = this.#chooser.share(() => this.possibleIn(kept).filter(selects));
+    return { values, known: known.filter(selects) };
+  }
+
+  #drop(target: unknown, votes: SymbolicVotes, { values, known }: Selection): unknown {
+    if (target instanceof Set)
+      return new Set([...target].filter((_, at) => !known.includes(votes.known[at]!)));
+    return new SymbolicVotes(
+      votes.set,
+      votes.kept.filter((value) => !values.includes(value)),
+      votes.known.filter((vote) => !known.includes(vote)),
+      votes.isAnonymous,
+    );
+  }
+
+  #thresholdOf(value: unknown): Threshold {
+    if (value instanceof OpaqueNumber) return shiftedThresholdOf(this.#cast.family, value);
+    if (Number.isSafeInteger(value)) return { name: null, shift: value as number };
+    return giveUp("the first argument of atLeast is not one of the model's `thresholds`");
+  }
+
+  #atLeast(votes: SymbolicVotes, selection: Selection, threshold: Threshold): boolean {
+    const { values, known } = selection;
+    if (votes.isAnonymous && !isOneVote(threshold))
+      giveUp("it counts the members of a certificate; only atLeast(1, ...) can test them");
+    if (threshold.name === null && (known.length >= threshold.shift || values.length === 0))
+      return known.length >= threshold.shift;
+
+    const { kind = null } = votes.set ?? {};
+    const isOutOfReach =
+      kind !== null &&
+      this.#alphabet.isUnobtainable(kind, threshold) &&
+      values.length === 1 &&
+      known.every(({ by, contents }) => by !== "self" && equal(contents, values[0]!.contents));
+    if (isOutOfReach) return false;
+
+    const implied = this.#impliedAnswer(votes, selection, threshold);
+    const isMet = implied ?? this.#chooser.choose([false, true]);
+    this.#record(votes, selection, threshold, isMet);
+    return isMet;
+  }
+
+  /** Returns the result of a test if an earlier test of the path decides it. */
+  #impliedAnswer({ set }: SymbolicVotes, selection: Selection, threshold: Threshold) {
+    const surplus = selection.known.length - threshold.shift;
+    return this.#tests.find((test) => {
+      if (test.set !== set || test.threshold.name !== threshold.name) return false;
+      if (set === null)
+        return (
+          test.isMet === surplus + Number(test.isMet) > test.known.length - test.threshold.shift
+        );
+      const isSame = (one: readonly unknown[], other: readonly unknown[]): boolean =>
+        one.length === other.length && one.every((item, at) => item === other[at]);
+      return (
+        test.threshold.shift === threshold.shift &&
+        isSame(test.values, selection.values) &&
+        isSame(test.known, selection.known)
+      );
+    })?.isMet;
+  }
+
+  #record(votes: SymbolicVotes, selection: Selection, threshold: Threshold, isMet: boolean): void {
+    const view = getOrCreate(this.#views, votes, () => this.#views.size);
+    this.#tests.push({ set: votes.set, view, ...selection, threshold, isMet });
+    if (!isMet && isOneVote(threshold))
+      for (const value of selection.values) this.#absent.add(value);
+  }
+
+  #hasVoted({ set, isAnonymous }: SymbolicVotes, { values, known }: Selection, node: unknown) {
+    if (isAnonymous) giveUp("it looks for a voter in a certificate");
+    const by =
+      this.#cast.nameOf(node) ??
+      giveUp("it looks for the vote of a node other than itself or the sender");
+    if (known.some((vote) => vote.by === by)) return true;
+    if (set === null || values.length === 0 || (by === "self" && this.#ownVotes.includes(set)))
+      return false;
+
+    const isMet = this.#chooser.choose([false, true]);
+    this.lookups.push({ set, by, values, isMet });
+    return isMet;
+  }
+
+  /** Chooses an item as the highest, which means that a vote reports it and none reports a higher. */
+  #highest(votes: SymbolicVotes, report: unknown, rank: unknown, call: Apply): unknown {
+    const rate = <Vote extends Pick<VoteValue, "contents">>(vote: Vote) => {
+      const item = call(report, [vote.contents]) ?? null;
+      if (item === null) return [];
+      const height = call(rank, [item]);
+      if (!Number.isFinite(height)) giveUp("it ranks votes by a value that is no finite number");
+      return [{ vote, item, key: contentKey(item), height: height as number }];
+    };
+    const known = votes.known.flatMap(rate);
+    const floor = Math.max(...known.map(({ height }) => height));
+    if (votes.set === null) return known.find(({ height }) => height === floor)?.item ?? null;
+
+    const unknown = this.#chooser.share(() => this.possibleIn(votes.kept).flatMap(rate));
+    const candidates = [...known, ...unknown].filter(({ height }) => height >= floor);
+    const items = [...groupedBy(candidates, ({ key }) => key).values()].map(([first]) => first!);
+    const best = this.#chooser.choose(known.length > 0 ? items : [null, ...items]);
+
+    const note = (rated: typeof unknown, isMet: boolean): void => {
+      const values = rated.map(({ vote }) => vote);
+      if (values.length > 0) this.#record(votes, { values, known: [] }, ONE_VOTE, isMet);
+    };
+    note(
+      unknown.filter(({ height }) => height > (best?.height ?? -Infinity)),
+      false,
+    );
+    if (!known.some(({ key }) => key === best?.key))
+      note(
+        unknown.filter(({ key }) => key === best?.key),
+        true,
+      );
+    return best?.item ?? null;
+  }
+}

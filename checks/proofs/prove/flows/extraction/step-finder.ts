@@ -1,0 +1,230 @@
+/**
+ * Finds the steps that a node can take for an event, by executing its rule symbolically along every
+ * path. A function that the interpreter cannot follow is refused; nothing is sampled.
+ */
+import { LABEL_SEPARATOR } from "../../../../../models/language/one-of.ts";
+import { become } from "../../../../../models/language/protocol.ts";
+import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { catchError, InvalidModel } from "../../../../base/errors.ts";
+import type { Fields } from "../../../../base/values.ts";
+import { type AnyRule, callModel, callRule } from "../../../../model/apply.ts";
+import { uncheckedOf } from "../../../../model/byzantine/forgery.ts";
+import { withDurable } from "../../../../model/faults/restarts.ts";
+import {
+  type ObserveFunction,
+  runObservationWithKey,
+  type Seen,
+} from "../../../../model/observed.ts";
+import type { Family } from "../../family.ts";
+import { type ModelPart, OutsideFragment } from "../../fragment.ts";
+import { executeSymbolically } from "../../symbolic/evaluator.ts";
+import { giveUp, Opaque, requirePlain, UnsupportedOperation } from "../../symbolic/opaque.ts";
+import { samplingCauseOf } from "../../symbolic/sampling.ts";
+import type { Sources } from "../../symbolic/sources.ts";
+import type { FlowEvent, FlowLocation, NamedNode, Party, VoteSet } from "../automaton.ts";
+import type { Alphabet } from "./alphabet.ts";
+import { Cast } from "./cast.ts";
+import { type Chooser, mapPaths } from "./choices.ts";
+import { DeclinedEvents } from "./declined-events.ts";
+import { agreesWith, nativeValuesOf } from "./native-replay.ts";
+import { type DraftStep, draftStep, type FinishedPath } from "./outcomes.ts";
+import { PathOracle, SymbolicChoice } from "./path-oracle.ts";
+import { SymbolicVotes } from "./symbolic-votes.ts";
+
+export type RuleEvent = Exclude<FlowEvent, { kind: "start" }>;
+
+/** Returns the rule that handles an event, as the model has written it. */
+export const handlerOf = (event: RuleEvent): { readonly name: string; readonly rule: AnyRule } => {
+  const { name, rule } = event.kind === "input" ? event.input : event.message.type;
+  if (event.kind === "message" || event.input.kind !== "restart")
+    return { name, rule: uncheckedOf(rule) };
+  return { name, rule: event.input.written ?? keepState };
+};
+
+const keepState: AnyRule = (state) => become(state);
+
+/** Calls the model's code symbolically. @throws OutsideFragment if that fails. */
+export const interpretOrRefuse = <T>(part: ModelPart, call: () => T): T => {
+  const result = catchError(InvalidModel, () => catchError(UnsupportedOperation, call));
+  // The prover tries votes and messages that may never occur, so an error is no defect of the model.
+  if (result instanceof InvalidModel)
+    throw new OutsideFragment(part, `for some counts of votes, ${result.message}`);
+  if (!(result instanceof UnsupportedOperation)) return result;
+  const { reason, place } = samplingCauseOf(part, result);
+  throw new OutsideFragment(part, reason, place);
+};
+
+export class StepFinder {
+  readonly #family: Family;
+  readonly #parties: readonly Party[];
+  readonly #alphabet: Alphabet;
+  readonly #sources: Sources;
+  readonly #casts = new Map<string, Cast>();
+  readonly #declined = new DeclinedEvents();
+
+  constructor(family: Family, parties: readonly Party[], alphabet: Alphabet, sources: Sources) {
+    this.#family = family;
+    this.#parties = parties;
+    this.#alphabet = alphabet;
+    this.#sources = sources;
+  }
+
+  /** @throws OutsideFragment */
+  readonly startsOf = cached((party: Party): readonly DraftStep[] => {
+    const { name: role } = party.role;
+    const part = { name: `initial.${role}`, rule: this.#family.model.initial[role]! };
+    const follow = (chooser: Chooser): readonly DraftStep[] => {
+      const path = this.#begin(part.name, party, null, { kind: "start", index: 0 }, chooser);
+      const outcomes = this.#execute(path, part.rule, [path.cast.context]);
+      if (!Array.isArray(outcomes)) return giveUp("it returns no fixed list of outcomes");
+      const { context } = nativeValuesOf(path);
+      const native = callModel(() => part.rule(context), { rule: part.name });
+      return outcomes.map((outcome, index) => {
+        const step = draftStep({ ...path, event: { kind: "start", index } }, outcome);
+        return native.length === outcomes.length && agreesWith(native[index]!, [step])
+          ? step
+          : giveUp(MISMATCH);
+      });
+    };
+    return interpretOrRefuse(part, () => mapPaths(follow).flat());
+  });
+
+  /** @throws OutsideFragment */
+  stepsFrom(from: FlowLocation, event: RuleEvent): readonly DraftStep[] {
+    const handler = handlerOf(event);
+    const { party } = from;
+    const restarts =
+      event.kind === "input" && event.input.kind === "restart" ? this.startsOf(party) : [null];
+
+    return this.#declined.unlessKnown(from, event, (watch) => {
+      const follow = (chooser: Chooser): readonly DraftStep[] => {
+        const path = this.#begin(handler.name, party, from, event, chooser);
+        const { cast, oracle } = path;
+        const start = chooser.choose<DraftStep | null>(restarts);
+        if (start?.added.length) giveUp("a node that restarts has votes in its initial state");
+        const resume = (state: object): object =>
+          start ? withDurable(start.state as Fields, state as Fields, party.node.durable) : state;
+
+        const result = this.#execute(path, handler.rule, [
+          resume(watch(this.#symbolicStateOf(from))),
+          eventFieldsOf(
+            event,
+            (name) => cast.nodeOf(name),
+            (set) => oracle.receiveCertificate(set),
+          ),
+          cast.context,
+        ]);
+        const steps = draftsOf(path, result);
+
+        const { nodeOf, votes, context } = nativeValuesOf(path);
+        const state = resume(this.#stateOf(from, () => votes));
+        const fields = eventFieldsOf(event, nodeOf, () => votes);
+        const native = callRule(handler.rule, state, fields, context, { rule: handler.name });
+        return agreesWith(native, steps) ? steps : giveUp(MISMATCH);
+      };
+      return interpretOrRefuse(handler, () => mapPaths(follow).flat());
+    });
+  }
+
+  /** Returns what a property observes of a node in a location. @throws OutsideFragment */
+  observe(location: FlowLocation, up: boolean, observer: ObserveFunction): Seen {
+    const part = { name: `observation of ${location.party.role.name}`, rule: observer };
+    const choose = () =>
+      giveUp("it asks about votes or leaders; let a rule keep the result in the state");
+    const chooser: Chooser = { choose, share: (compute) => compute() };
+    return interpretOrRefuse(part, () => {
+      const path = this.#begin(
+        part.name,
+        location.party,
+        location,
+        { kind: "start", index: 0 },
+        chooser,
+      );
+      const given = [this.#symbolicStateOf(location), { ...path.cast.context, up }];
+      const result = this.#execute(path, observer, given);
+      requirePlain(result, "observes");
+      const seen = runObservationWithKey(() => result, { rule: part.name });
+
+      const { votes, context } = nativeValuesOf(path);
+      const standing = {
+        ...context,
+        up,
+        get inboxEmpty(): boolean {
+          return giveUp("it reads inboxEmpty");
+        },
+      };
+      const state = this.#stateOf(location, () => votes);
+      const native = runObservationWithKey(() => observer(state, standing), { rule: part.name });
+      return native.text === seen.text ? seen : giveUp(MISMATCH);
+    });
+  }
+
+  #execute({ oracle, rule }: FinishedPath, callee: unknown, given: readonly unknown[]): unknown {
+    const execute = () => executeSymbolically(this.#sources, oracle, callee, given);
+    const result = callModel(() => catchError(UnsupportedOperation, execute), { rule });
+    if (result instanceof UnsupportedOperation) throw result;
+    return result;
+  }
+
+  #begin(
+    rule: string,
+    party: Party,
+    from: FlowLocation | null,
+    event: FlowEvent,
+    chooser: Chooser,
+  ): FinishedPath {
+    const others = event.kind === "message" ? [event.from, event.by ?? event.from] : [];
+    const nodes = [{ node: "self", party } as const, ...others];
+    const key = nodes.map((named) => `${named.node} ${named.party.name}`).join();
+    const cast = getOrCreate(this.#casts, key, () => {
+      const named = new Map(nodes.map((one) => [one.node, one.party]));
+      return new Cast(this.#family, this.#parties, named);
+    });
+    const oracle = new PathOracle(cast, this.#alphabet, chooser, [
+      ...(from?.ownVotes.keys() ?? []),
+    ]);
+    return { rule, from, event, cast, oracle, alphabet: this.#alphabet };
+  }
+
+  readonly #symbolicStateOf = cached((location: FlowLocation): object =>
+    this.#stateOf(location, (set) => {
+      const own = location.ownVotes.get(set) ?? [];
+      return new SymbolicVotes(
+        set,
+        set.values,
+        own.map(({ contents }) => ({ by: "self", contents })),
+      );
+    }),
+  );
+
+  #stateOf({ party, state }: FlowLocation, votesOf: (set: VoteSet) => unknown): object {
+    const sets = this.#alphabet.voteSetsOf(party).map((set) => [set.field, votesOf(set)]);
+    return sets.length === 0 ? state : { ...state, ...Object.fromEntries(sets) };
+  }
+}
+
+const MISMATCH = "it acts otherwise on opaque values";
+
+const eventFieldsOf = (
+  event: RuleEvent,
+  nodeOf: (name: NamedNode) => unknown,
+  votesOf: (set: VoteSet) => unknown,
+): object => {
+  if (event.kind === "input") return event.input.payload;
+  const { payload, signed, mixed } = event.message;
+  return {
+    from: nodeOf(event.from.node),
+    ...payload,
+    ...(signed && { [signed.field]: { ...signed.statement.contents, by: nodeOf(event.by!.node) } }),
+    ...(mixed && { [mixed.field]: votesOf(mixed) }),
+  };
+};
+
+const draftsOf = (path: FinishedPath, result: unknown, label?: string): readonly DraftStep[] => {
+  if (result === null) return [];
+  if (result === undefined || result instanceof Opaque) return giveUp("it returns no outcome");
+  if (!(result instanceof SymbolicChoice)) return [draftStep(path, result, label)];
+  return result.outcomes.flatMap(([inner, outcome]) =>
+    draftsOf(path, outcome, label === undefined ? inner : label + LABEL_SEPARATOR + inner),
+  );
+};

@@ -1,0 +1,60 @@
+/** The value that stands for a set of votes, of any size, while a rule is executed symbolically. */
+import type { Fields } from "../../../../base/values.ts";
+import { giveUp, isObject, Opaque, OpaqueSet, requirePlain } from "../../symbolic/opaque.ts";
+import { requireFields } from "../../symbolic/natives.ts";
+import type { KnownVote, VoteSet, VoteValue } from "../automaton.ts";
+import type { Cast } from "./cast.ts";
+
+/** The unknown votes for `kept` that `set` held before the call, together with the `known` votes. */
+export class SymbolicVotes extends OpaqueSet {
+  /** Null for a set that the rule has built from `empty`. */
+  readonly set: VoteSet | null;
+  readonly kept: readonly VoteValue[];
+  readonly known: readonly KnownVote[];
+  /** Whether the voters are left out, as in a `mixedCertificate`. */
+  readonly isAnonymous: boolean;
+
+  constructor(
+    set: VoteSet | null,
+    kept: readonly VoteValue[],
+    known: readonly KnownVote[],
+    isAnonymous = false,
+  ) {
+    super();
+    this.set = set;
+    this.kept = kept;
+    this.known = known;
+    this.isAnonymous = isAnonymous;
+  }
+
+  get holdsIds(): boolean {
+    return this.set?.holdsIds === true;
+  }
+
+  refuse(verb: string): never {
+    return giveUp(
+      `it ${verb} a set of votes; use only add, atLeast, hasVoted, highest, dropVotes and contentsOf`,
+    );
+  }
+}
+
+/** Reads a member of a set of votes: a node's id, or a record with that id in `by`. */
+export const knownVoteOf = (cast: Cast, member: unknown): KnownVote => {
+  const isId = member instanceof Opaque || !isObject(member);
+  const { by, ...contents } = isId ? { by: member } : (requireFields(member) as Fields);
+  return {
+    by: cast.nameOf(by) ?? giveUp("it counts a vote that is neither its own nor has just arrived"),
+    contents: requirePlain(contents, "votes for"),
+  };
+};
+
+/** Reads a value that a rule uses as a set of votes. */
+export const symbolicVotesOf = (cast: Cast, value: unknown): SymbolicVotes => {
+  if (value instanceof SymbolicVotes) return value;
+  if (!(value instanceof Set)) return giveUp("it counts the votes of a value that is no set");
+  return new SymbolicVotes(
+    null,
+    [],
+    Array.from(value, (member) => knownVoteOf(cast, member)),
+  );
+};

@@ -1,0 +1,70 @@
+/** Decides invariants by counting messages on the moves of the automaton in `automaton.ts`. */
+import { getOrCreate } from "../../../base/collections.ts";
+import { catchError } from "../../../base/errors.ts";
+import { type Formula, or } from "../../solver/formula.ts";
+import type { Abstraction, AbstractionTools } from "../abstraction.ts";
+import type { Family } from "../family.ts";
+import { OutsideFragment, refuseScenarioOptions } from "../fragment.ts";
+import { Sources } from "../symbolic/sources.ts";
+import { isMove } from "./automaton.ts";
+import { flowFormulaOf } from "./encoding/flow-formula.ts";
+import { type FlowGoal, flowGoalOf } from "./encoding/flow-goals.ts";
+import { extractFlowAutomaton } from "./extraction/extract.ts";
+
+/**
+ * The faults that add nothing to the runs that flows allow for: any message may be lost or repeated,
+ * and any node may stop. A restart is a step of the automaton.
+ */
+const COVERED_FAULTS = [
+  "crash",
+  "crashMidStep",
+  "restart",
+  "pause",
+  "drop",
+  "duplicate",
+  "partition",
+  "oneWay",
+];
+
+/** @throws OutsideFragment */
+export const openFlowAbstraction = async (
+  family: Family,
+  tools: AbstractionTools,
+): Promise<Abstraction> => {
+  const { instance } = family;
+  if (instance.inRounds) throw new OutsideFragment({ name: "vocabulary" }, "it is synchronous");
+  refuseScenarioOptions(instance, ["network"]);
+  for (const fault of family.faultNames.filter((name) => !COVERED_FAULTS.includes(name)))
+    throw new OutsideFragment(
+      { name: `scenario ${instance.scenarioName}` },
+      `it has faults.${fault}, which a proof does not support`,
+    );
+
+  const sources = new Sources();
+  const { automaton, finder } = await extractFlowAutomaton(family, tools.scope, {
+    ...tools,
+    sources,
+  });
+  const goalTools = { ...tools, automaton, finder, sources };
+  const goals = new Map(
+    family.properties.map((name) => [
+      name,
+      catchError(OutsideFragment, () => flowGoalOf(goalTools, name)),
+    ]),
+  );
+
+  const formulas = new Map<string, Formula>();
+  const formulaOf = (name: string, precision: number): Formula =>
+    getOrCreate(formulas, `${precision} ${name}`, () =>
+      flowFormulaOf(automaton, goals.get(name) as FlowGoal, precision > 0),
+    );
+  return {
+    automaton,
+    moves: automaton.steps.filter(isMove).length,
+    goals,
+    samplingCauses: [],
+    maxPrecision: 1,
+    reaching: (wanted, precision) => or(wanted.map(({ name }) => formulaOf(name, precision))),
+    findRun: async () => null,
+  };
+};
