@@ -16,6 +16,7 @@ import { flawsOf } from "./byzantine/signature-flaws.ts";
 import { Signatures } from "./byzantine/signatures.ts";
 import { slotOf } from "./byzantine/slot.ts";
 import { tooManyTraitorsText, traitorsOf, type Traitors } from "./byzantine/traitors.ts";
+import { withFactRecords } from "./facts/fact-records.ts";
 import { type Budgets, budgetsFor, budgetsOf, enabledFaults } from "./faults/budgets.ts";
 import {
   type Connection,
@@ -148,7 +149,7 @@ export const instanceOf = (
   trace: Pick<Choice, "without" | "timing"> = choice,
 ): Instance => {
   validateModel(writtenModel);
-  const model = withStoreClients(writtenModel);
+  const model = withStoreClients(withFactRecords(writtenModel));
 
   const bug =
     choice.bug === undefined ? null : lookUpModelPart("bug", model.bugs, choice.bug, model);

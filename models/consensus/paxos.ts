@@ -17,11 +17,13 @@ import {
   atLeast,
   become,
   cite,
+  consistent,
   empty,
+  facts,
   highest,
   int,
   NodeId,
-  sometimes,
+  sometimesHeld,
   vocabulary,
 } from "../language/protocol.ts";
 import { restateThresholds } from "../language/restated-defaults.ts";
@@ -178,6 +180,12 @@ export const chosen = observe({
   learner: ({ learned }) => learned,
   client: ({ answer }) => answer,
 });
+/** A proposal is chosen once a quorum has accepted it, whatever those acceptors do afterwards. */
+const proposals = facts(
+  Proposal,
+  observe({ acceptor: ({ accepted }) => (accepted === null ? [] : [accepted]) }),
+  { holders: "accept" },
+);
 const ballots = observe({ acceptor: ({ promised }) => promised });
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
@@ -286,16 +294,15 @@ export default model({
   history: {
     initial: { votes: empty },
     record: {
-      acceptor: {
-        Accept: ({ votes }, { ballot, value }, { self }) => ({
-          votes: add(votes, { by: self, ballot, value }),
-        }),
-      },
+      acceptor: (history, _, { self, before, after: { accepted } }) =>
+        accepted === null || isSame(before.accepted, accepted)
+          ? history
+          : { votes: add(history.votes, { by: self, ...accepted }) },
     },
   },
   properties: {
     /** At most one value is ever chosen. */
-    agreement: always(chosen, ({ history }) => history.length <= 1),
+    agreement: consistent(proposals, { conflict: (one, other) => one.value !== other.value }),
     "learns-what-is-chosen": always(chosen, ({ history, learner, client }) =>
       [...learner, ...client].every((value) => value === null || history.includes(value)),
     ),
@@ -303,8 +310,8 @@ export default model({
     "promises-last": alwaysStep(ballots, (before, after) =>
       before.acceptor.every((ballot, at) => ballot <= after.acceptor[at]!),
     ),
-    "chooses-the-first": sometimes(chosen, ({ history }) => history.includes(1)),
-    "chooses-the-second": sometimes(chosen, ({ history }) => history.includes(2)),
+    "chooses-the-first": sometimesHeld(proposals, ({ value }) => value === 1),
+    "chooses-the-second": sometimesHeld(proposals, ({ value }) => value === 2),
   },
   scenarios: {
     "three-ballots": { ...three, parameters: { proposers: 3, nodes: 3 }, expect: holds(8_156) },

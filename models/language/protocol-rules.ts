@@ -1,5 +1,6 @@
 /** The types of rules and properties. */
-import type { NodeId, NodesOf, Observation, Send } from "./protocol-values.ts";
+import type { Schema as S } from "@effect/schema";
+import type { NodeId, NodesOf, Observation, Observed, Send } from "./protocol-values.ts";
 
 // ── Rules: a guard, the next state, and the messages sent ───────────────────────────────────────
 
@@ -150,11 +151,53 @@ export type Seen<O> = {
 };
 type Result<F> = F extends (...of: never[]) => infer R ? R : never;
 
+/**
+ * What nodes hold to be true, such as their decisions, as `facts` declares it.
+ * @category Properties
+ */
+export interface Facts<Fact = Observed> {
+  /** The schema of one fact. */
+  readonly schema: S.Schema.AnyNoContext & { readonly Type: Fact };
+  /** For each role, the function that lists the facts of a node's state. */
+  readonly observation: Observation;
+  /** A fact counts once this many nodes have held it: a number, or a parameter's name. */
+  readonly holders: number | string;
+}
+
+/**
+ * What `consistent` forbids of the facts that count in one run.
+ * @category Properties
+ */
+export interface FactRules<Fact> {
+  /** Whether two different facts exclude each other. It is tried in both orders. */
+  readonly conflict?: (one: Fact, other: Fact) => boolean;
+  /** Selects the facts that at most one node may ever hold; `true` selects all. */
+  readonly unique?: true | ((fact: Fact) => boolean);
+  /** Selects the facts that must never count. */
+  readonly never?: (fact: Fact) => boolean;
+}
+
+/**
+ * A property over facts, as data. An invariant is violated, and a witness is met, by a run that
+ * breaks one of its rules.
+ * @category Used by the checker
+ */
+export interface Claim extends FactRules<Observed> {
+  /** The facts to which the rules apply. */
+  readonly facts: Facts;
+  /** Selects the facts that at most one node may ever hold. */
+  readonly unique?: (fact: Observed) => boolean;
+  /** The field of the history variable that records the facts. The checker adds it. */
+  readonly field?: string;
+}
+
 /** A property's predicate, over the values that it reads from nodes and the history variable. */
 interface Condition {
   readonly observation: Observation;
   /** The roles for each of whose nodes the property is checked separately. */
   readonly forEach?: readonly string[];
+  /** Set by `consistent` and `sometimesHeld`. The checker derives the predicate from it. */
+  readonly claim?: Claim;
   holds(...seen: readonly object[]): boolean;
   /** Says why the property is false. It is called only for a reported violation. */
   message?(...seen: readonly object[]): string;
@@ -217,7 +260,7 @@ export type Property = StateProperty | StepProperty | Refinement | Response | Te
  * that fails it is checked, but the search does not continue from it.
  * @category Scenarios and faults
  */
-export type Within = Omit<StateProperty, "kind" | "forEach" | "message">;
+export type Within = Omit<StateProperty, "kind" | "forEach" | "message" | "claim">;
 
 /**
  * The optional last argument of `always` and similar functions, which adds your own explanation to

@@ -97,6 +97,8 @@ export { ClientEventsId, type RecordedEvent } from "./client-events.ts";
 export { add, each, empty, equal, put, remove } from "./collections.ts";
 export { type OpaqueVotes, OpaqueVotesId } from "./collections.ts";
 export type { WithDisk } from "./disk.ts";
+export { consistent, facts, sometimesHeld } from "./facts.ts";
+export type { Claim, FactRules, Facts } from "./protocol-rules.ts";
 export { type FileCall, FileCallId } from "./file-calls.ts";
 export * from "./file-system.ts";
 export * from "./linearizable.ts";

@@ -1,4 +1,5 @@
 /** Selects the properties to check, and determines how each of them affects the verdict. */
+import { withFactPredicate } from "../facts/fact-property.ts";
 import type { Instance } from "../instance.ts";
 import { declaredName, forEachNode, type NamedProperty } from "../instance/for-each.ts";
 import { KINDS, type PropertyScope } from "../kinds.ts";
@@ -21,14 +22,17 @@ export type PreparedProperty = Pick<CheckedProperty, "name" | "definition" | "re
 
 /**
  * Prepares a property for evaluation with the parameters of an instance.
+ * @param startsAnywhere whether nodes may start in other than their initial states, as in a log.
  * @throws UsageError for a refinement of an unsuitable model.
  */
 export const prepareProperty = (
-  { parameters }: Instance,
+  instance: Instance,
   { name, definition }: NamedProperty,
+  startsAnywhere = false,
 ): PreparedProperty => {
-  if (definition.kind !== "refines") return { name, definition };
-  const refinement = new RefinementChecker(name, definition, parameters);
+  if (definition.kind !== "refines")
+    return { name, definition: withFactPredicate(instance, { name, definition }, startsAnywhere) };
+  const refinement = new RefinementChecker(name, definition, instance.parameters);
   return { name, definition: { ...definition, holds: refinement.holds }, refinement };
 };
 

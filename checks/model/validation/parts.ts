@@ -92,6 +92,7 @@ const predicate = {
   observation,
   holds: FUNCTION,
   forEach: maybe(NAME_LIST),
+  claim: maybe(TABLE),
   message: maybe(FUNCTION),
 };
 const condition = record<Condition>(
@@ -116,6 +117,7 @@ const PROPERTIES: Partial<Record<PropertyKind, Validator>> = {
       specification: TABLE,
       observation,
       forEach: maybe(notForEach),
+      claim: maybe(TABLE),
       mapping: FUNCTION,
       parameters: maybe(FUNCTION),
       holds: FUNCTION,

@@ -5,7 +5,11 @@
 import { catchError } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isLiveness } from "../../model/kinds.ts";
-import { type CheckedProperty, propertiesOf } from "../../model/properties/checked-property.ts";
+import {
+  type CheckedProperty,
+  propertiesOf,
+  readsHistory,
+} from "../../model/properties/checked-property.ts";
 import { isTriggered, settles } from "../../model/properties/evaluate.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { type Action, isOptionalAction } from "../../semantics/actions.ts";
@@ -155,7 +159,7 @@ const replayActions = async (
   pause: () => Promise<void>,
 ): Promise<ConfirmedRun | null> => {
   const { instance, outcomes, traitors } = schedule;
-  const interpreter = new Interpreter(instance, false);
+  const interpreter = new Interpreter(instance, readsHistory(instance, [property]));
   const actions: Action[] = [];
   let world = interpreter.start(outcomes, traitors);
   const isInTarget = (): boolean => settles(interpreter.snapshot(world), property);

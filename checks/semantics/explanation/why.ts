@@ -9,6 +9,7 @@ import type { ObservedValue, Snapshot } from "../../model/properties/evaluate.ts
 import { toJson } from "../../model/schema/to-json.ts";
 import type { Counterexample, Why } from "../../results/trace.ts";
 import { abstractRunOf } from "./abstract-run.ts";
+import { brokenClaimOf } from "./broken-claim.ts";
 import { finalClocks, lastStepsOf, causalPastOf } from "./causal-past.ts";
 import { Causes } from "./causality.ts";
 import { circumstancesOf } from "./circumstances.ts";
@@ -44,6 +45,7 @@ export const whyOf = (ending: Ending): Why => {
       node: node?.id ?? null,
       value: toJson(withoutSubjectMark(value)),
     })),
+    ...brokenClaimOf(property, snapshots),
     truths: truthsOf(properties, snapshots, ending.outOfReach),
     past: causalPastOf(targetsOf(ending, needed, causes), causes.predecessors),
     heard: finalClocks(trace, causes.predecessors),

@@ -3,12 +3,14 @@
  * that the invariant observes, and the steps that wrote those values.
  */
 import { locateProperty } from "../../base/host/host.ts";
+import { withFactPredicate } from "../../model/facts/fact-property.ts";
 import { declaredName, withoutSubjectMark } from "../../model/instance/for-each.ts";
 import { propertiesOf } from "../../model/properties/checked-property.ts";
 import type { Snapshot } from "../../model/properties/evaluate.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import type { LogExcerpt } from "../../results/validate-report.ts";
 import { abstractRunOf } from "../../semantics/explanation/abstract-run.ts";
+import { brokenClaimOf } from "../../semantics/explanation/broken-claim.ts";
 import { culpritsOf } from "../../semantics/explanation/culprits.ts";
 import type { Observable } from "../search/observer.ts";
 import type { RunViolation, SearchParts } from "../search/run.ts";
@@ -19,7 +21,8 @@ import { fieldsRead, watchReads } from "./reads.ts";
 export const violationExcerpt = (parts: SearchParts, violation: RunViolation): LogExcerpt => {
   const { instance } = parts.setup;
   const { property, move, taken, before, after } = violation;
-  const checked = propertiesOf(instance, [property], true)[0]!;
+  const selected = propertiesOf(instance, [property], true)[0]!;
+  const checked = { ...selected, definition: withFactPredicate(instance, selected, true) };
   const { definition } = checked;
   const snapshotOf = ({ nodes, history }: Observable): Snapshot => ({
     instance,
@@ -64,6 +67,7 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
   const excerpt = logExcerptOf(instance, { past, clues: ranked }, "taken");
 
   const numbers = excerpt.steps.map((_, at) => at + 1);
+  const visited = past.map((entry) => ({ node: entry.node, state: entry.taken.before }));
   const { kind } = definition;
   const why = {
     property,
@@ -74,6 +78,7 @@ export const violationExcerpt = (parts: SearchParts, violation: RunViolation): L
       node: node?.id ?? null,
       value: toJson(withoutSubjectMark(value)),
     })),
+    ...brokenClaimOf(checked, snapshots, visited),
     truths: [{ property, kind, holds: [...numbers.map(() => true), false] }],
     past: numbers,
     heard: {},

@@ -63,9 +63,9 @@ export class LogInvariants {
       (observation: Observation) => new IncrementalObserver(instance, observation),
     );
     const invariants = this.#selected.filter(({ definition }) => isInvariant(definition.kind));
-    this.#checked = invariants.map(({ name, definition }) => {
-      const observer = observerOf(definition.observation);
-      return { ...prepareProperty(instance, { name, definition }), observer };
+    this.#checked = invariants.map((invariant) => {
+      const prepared = prepareProperty(instance, invariant, true);
+      return { ...prepared, observer: observerOf(prepared.definition.observation) };
     });
 
     for (const { name, definition } of setup.time === null ? [] : invariants) {
@@ -76,7 +76,7 @@ export class LogInvariants {
     }
 
     this.#observers = [...new Set(this.#checked.map(({ observer }) => observer))];
-    this.#readsHistory = invariants.some(
+    this.#readsHistory = this.#checked.some(
       (invariant) => invariant.definition.observation.history !== undefined,
     );
   }

@@ -17,6 +17,7 @@ import { type Automaton, depthOf, type Location } from "../automaton.ts";
 import type { SymbolicModel } from "../extraction/paths.ts";
 import { refuseProperty } from "../fragment.ts";
 import type { SamplingCause } from "../symbolic/sampling.ts";
+import { claimGoalOf } from "./claim-goals.ts";
 import { type ObservationPredicate, tabulatePredicate } from "./predicate-table.ts";
 import {
   capsOf,
@@ -102,6 +103,27 @@ export const goalOf = (
     if (observer === undefined || location.turn === "during") return [];
     return upValues.map((up) => ({ location, up, ...model.observe(location, up, observer) }));
   });
+  const observing = Object.values(observation).flatMap(
+    (observer) => model.samplingCauses.get(observer as object) ?? [],
+  );
+  if (property.claim !== undefined) {
+    const { regions, target } = claimGoalOf(family, name, seen);
+    // If no node loses a fact, then those that have ever held it are those that hold it now.
+    for (const region of regions)
+      if (automaton.moves.some(({ from, to }) => region.has(from) && !region.has(to)))
+        refuse("a node can lose one of its facts; try to prove this property alone");
+    return {
+      name,
+      kind,
+      target: (count) =>
+        target((region) => count(seen.filter(({ location }) => region.has(location)))),
+      due: null,
+      needsQuiescence: false,
+      isSettledAtEnd: true,
+      samplingCauses: observing,
+    };
+  }
+
   const classes = [
     ...groupedBy(seen, ({ location, text }) => `${location.role.name} ${text}`).values(),
   ].map((members): ValueClass => ({
@@ -133,9 +155,6 @@ export const goalOf = (
   const target = tableFor(holds, kind === "sometimes");
   const trigger = due && tableFor(due, true);
 
-  const observing = Object.values(observation).map((observer) =>
-    model.samplingCauses.get(observer as object),
-  );
   return {
     name,
     kind,

@@ -4,6 +4,7 @@ import type { Term } from "../../../../base/linear.ts";
 import type { ObserveFunction } from "../../../../model/observed.ts";
 import type { Formula } from "../../../solver/formula.ts";
 import type { PropertyGoal } from "../../abstraction.ts";
+import { claimGoalOf } from "../../encoding/claim-goals.ts";
 import { type ObservationPredicate, tabulatePredicate } from "../../encoding/predicate-table.ts";
 import { capsOf, decisionDiagramOf, MAX_ROWS, rowCountOf } from "../../encoding/tables.ts";
 import { refuseProperty } from "../../fragment.ts";
@@ -55,6 +56,17 @@ export const flowGoalOf = (
       refuse("it depends on which nodes have crashed");
     return [{ location, role, ...running }];
   });
+  if (property.claim !== undefined) {
+    const { target } = claimGoalOf(family, name, seen);
+    const stepsInto = (region: ReadonlySet<FlowLocation | null>) =>
+      automaton.steps.filter(({ from, to }) => region.has(to) && !region.has(from));
+    return {
+      name,
+      kind,
+      target: ({ takersOf }) => target((region) => takersOf(stepsInto(region))),
+    };
+  }
+
   const classes = [...groupedBy(seen, ({ role, text }) => `${role.name} ${text}`).values()];
   const columns = classes.map(([first]) => first!);
   if (rowCountOf(capsOf(columns, 1)) > MAX_ROWS)

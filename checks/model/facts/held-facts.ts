@@ -1,0 +1,50 @@
+/** Reads the facts that a node holds in one state. */
+import type { Context, Observed, Role } from "../../../models/language/protocol.ts";
+import { InvalidModel } from "../../base/errors.ts";
+import { guardedContext } from "../misspelt-reads.ts";
+import { type ObserveFunction, runObservation } from "../observed.ts";
+import { declaresCountdown } from "../schema/countdowns.ts";
+import { describeValue } from "../schema/print.ts";
+
+export type FactReader = (state: object, context: Context) => readonly Observed[];
+
+/** Returns the result of a role's observation of facts. @throws InvalidModel if it is no list. */
+export const asFacts = (observed: Observed, role: string): readonly Observed[] => {
+  if (Array.isArray(observed)) return observed;
+  throw new InvalidModel(
+    `expected a list of facts, such as [] or [fact], actual ${describeValue(observed)}`,
+    { rule: `facts of ${role}` },
+  );
+};
+
+/**
+ * Wraps a role's observation of facts. Facts are recorded when a rule runs, so the wrapper throws
+ * `InvalidModel` if the observation reads anything that can change at another moment.
+ */
+export const factReaderOf = (name: string, role: Role, observe: ObserveFunction): FactReader => {
+  const place = { rule: `facts of ${name}` };
+  const refuse = (what: string): never => {
+    throw new InvalidModel(`facts cannot depend on ${what}, which changes without a rule`, place);
+  };
+  const refusing = (keys: readonly string[]): PropertyDescriptorMap =>
+    Object.fromEntries(keys.map((key) => [key, { get: () => refuse(key) }]));
+
+  const { fields } = role.state as { readonly fields?: Record<string, { readonly ast: unknown }> };
+  if (fields === undefined && declaresCountdown(role.state.ast)) refuse("a state with a countdown");
+  const unstable = [
+    ...Object.keys(role.unsynced ?? {}),
+    ...Object.keys(fields ?? {}).filter((field) => declaresCountdown(fields![field]!.ast)),
+  ];
+  const inState = refusing(unstable);
+  const inContext = refusing(["up", "inboxEmpty"]);
+
+  return (state, { nodes, everyone, quorum, parameters, self, peers }) => {
+    const context = guardedContext({ nodes, everyone, quorum, parameters, self, peers });
+    Object.defineProperties(context, inContext);
+    const stable = unstable.length === 0 ? state : Object.defineProperties({ ...state }, inState);
+    return asFacts(
+      runObservation(() => observe(stable, context), place),
+      name,
+    );
+  };
+};
