@@ -65,7 +65,7 @@ const TRACE_OVERHEAD = 10;
  * Whether a run of `length` steps is small enough to be turned into a trace. Each step of a trace
  * inspects all messages in flight, of which there are about n².
  */
-const isTraceable = ({ nodes }: Instance, length: number): boolean =>
+export const isTraceable = ({ nodes }: Instance, length: number): boolean =>
   length <= MAX_TRACE_LENGTH && (length + TRACE_OVERHEAD) * nodes.length ** 2 <= MAX_TRACE_WORK;
 
 /**
@@ -81,16 +81,27 @@ export const confirmRun = async (
   pause: () => Promise<void>,
 ): Promise<ConfirmedRun | null> => {
   const nodes = run.cohorts.reduce((sum, { size }) => sum + size, 0);
-  if (Math.max(run.size.n, nodes) > MAX_REPLAYED_NODES)
-    return withoutReplay(`it has more than ${MAX_REPLAYED_NODES} nodes`);
-
-  try {
+  return replayWithinLimits(goal, Math.max(run.size.n, nodes), async () => {
     const schedule = await scheduleRun(family, run, pause);
     if (schedule === null) return null;
 
     const [property] = propertiesOf(schedule.instance, [goal.name], true);
     const replay = schedule.instance.inRounds ? replayRounds : replayActions;
-    return await replay(schedule, property!, goal, pause);
+    return replay(schedule, property!, goal, pause);
+  });
+};
+
+/** Calls `replay`, unless the run has too many nodes; then, or after a timeout, the result says so. */
+export const replayWithinLimits = async (
+  goal: Pick<Goal, "kind">,
+  nodes: number,
+  replay: () => Promise<ConfirmedRun | null>,
+): Promise<ConfirmedRun | null> => {
+  if (nodes > MAX_REPLAYED_NODES)
+    return withoutReplay(`it has more than ${MAX_REPLAYED_NODES} nodes`);
+
+  try {
+    return await replay();
   } catch (error) {
     // If a timeout or Ctrl-C stops the replay, it is still worth reporting at which n and t the
     // solver found a violation. An unconfirmed run to a `sometimes` goal is not reported, since it

@@ -111,7 +111,7 @@ export const refuteAt = async (
   goal: PropertyGoal,
   size: FaultSize,
 ): Promise<Refutation | "holds" | "unknown"> => {
-  if (size.n <= SMALL_NODES) {
+  if (size.n <= SMALL_NODES && !prover.usesFlows) {
     const outcome = await refuteBySearch(prover, goal, size);
     return outcome === "unknown" ? refuteBySolver(prover, goal, size) : outcome;
   }

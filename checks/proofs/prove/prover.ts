@@ -137,6 +137,14 @@ export class Prover {
     return (this.#knownRuns.get(goal) ?? []).length > 0;
   }
 
+  /**
+   * Whether the abstraction is that of flows. Its models tend to have too many states for a search,
+   * even with four nodes, while its `findRun` misses few runs of a small size.
+   */
+  get usesFlows(): boolean {
+    return "steps" in this.abstraction.automaton;
+  }
+
   get isRefined(): boolean {
     return this.#precision === this.abstraction.maxPrecision;
   }

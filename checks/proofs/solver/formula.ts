@@ -24,6 +24,13 @@ export type Solution = (name: string) => number;
 export const TRUE: Formula = { op: "and", of: [] };
 export const FALSE: Formula = { op: "or", of: [] };
 
+/**
+ * Names a *flag*: a variable that is 0 or 1. The solver treats it as a Boolean, which is much faster
+ * than a bounded integer.
+ */
+export const flagName = (id: number): string => `flag_${id}`;
+export const isFlag = (name: string): boolean => name.startsWith("flag_");
+
 const junction = (op: Junction["op"], parts: readonly Formula[]): Formula => {
   const neutral = op === "and" ? TRUE : FALSE;
   const absorbing = op === "and" ? FALSE : TRUE;

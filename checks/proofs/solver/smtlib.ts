@@ -1,7 +1,8 @@
 /** Writes a formula as an SMT-LIB 2 script in the logic QF_LIA, which any solver can read. */
 import type { Comparison } from "../../base/arithmetic.ts";
 import { increase } from "../../base/collections.ts";
-import { and, definitionsOf, foldFormula, type Formula, quotientsIn } from "./formula.ts";
+import { variablesOf } from "../../base/linear.ts";
+import { and, definitionsOf, foldFormula, type Formula, isFlag, quotientsIn } from "./formula.ts";
 
 /** Renders a formula as SMT-LIB declarations and assertions. The caller adds `(check-sat)`. */
 export const scriptOf = (query: Formula): string => {
@@ -32,8 +33,10 @@ export const scriptOf = (query: Formula): string => {
   );
 
   const signed = new Set(quotients.map(({ name }) => symbolOf(name)));
-  const declarations = [...variables].map(
-    (name) => `(declare-const ${name} Int)${signed.has(name) ? "" : ` (assert (>= ${name} 0))`}`,
+  const declarations = [...variables].map((name) =>
+    isFlag(name)
+      ? `(declare-const ${name} Bool)`
+      : `(declare-const ${name} Int)${signed.has(name) ? "" : ` (assert (>= ${name} 0))`}`,
   );
   return ["(set-logic QF_LIA)", ...declarations, ...definitions, `(assert ${body})`].join("\n");
 };
@@ -45,12 +48,20 @@ export const scriptOf = (query: Formula): string => {
 const symbolOf = (name: string): string => (name.includes("(") ? `|${name}|` : name);
 
 const comparisonText = ({ term, isEquation }: Comparison, variables: Set<string>): string => {
+  const [flag, ...others] = variablesOf(term);
+  if (flag !== undefined && isFlag(flag) && others.length === 0) {
+    const holds = (value: number): boolean => (isEquation ? value === 0 : value >= 0);
+    const [ifClear, ifSet] = [0, term[flag]!].map((part) => holds(part + (term[""] ?? 0)));
+    variables.add(flag);
+    if (ifClear !== ifSet) return ifSet ? flag : `(not ${flag})`;
+  }
+
   const side = (sign: number): string => {
     const parts = Object.entries(term).flatMap(([name, factor]) => {
       if (Math.sign(factor) !== sign) return [];
       if (name === "") return [String(sign * factor)];
-      const symbol = symbolOf(name);
-      variables.add(symbol);
+      variables.add(symbolOf(name));
+      const symbol = isFlag(name) ? `(ite ${name} 1 0)` : symbolOf(name);
       return [factor === sign ? symbol : `(* ${sign * factor} ${symbol})`];
     });
     return parts.length > 1 ? `(+ ${parts.join(" ")})` : (parts[0] ?? "0");

@@ -5,7 +5,7 @@
 import { Interrupted, UsageError } from "../../base/errors.ts";
 import { loadZ3, type Z3 } from "../../base/host/host.ts";
 import { type Cancellation, cancellationBy } from "../../base/pacer.ts";
-import { type Solution, FALSE, type Formula, isTrue } from "./formula.ts";
+import { type Solution, FALSE, type Formula, isFlag, isTrue } from "./formula.ts";
 import { scriptOf } from "./smtlib.ts";
 
 const INSTALL = "npm install --save-dev z3-solver";
@@ -72,7 +72,8 @@ export class Solver {
     const model = await this.check(scriptOf(formula), title, effort);
     if (model === null) return null;
 
-    const values: Solution = (name) => Number(model.get(name) ?? 0);
+    const values: Solution = (name) =>
+      Number(isFlag(name) ? model.get(name) === "true" : (model.get(name) ?? 0));
     if (!isTrue(formula, values)) throw new Undecided(null, "its solution is wrong");
     return values;
   }

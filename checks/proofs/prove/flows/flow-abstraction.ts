@@ -10,6 +10,7 @@ import { isMove } from "./automaton.ts";
 import { flowFormulaOf } from "./encoding/flow-formula.ts";
 import { type FlowGoal, flowGoalOf } from "./encoding/flow-goals.ts";
 import { extractFlowAutomaton } from "./extraction/extract.ts";
+import { RunFinder } from "./runs/run-finder.ts";
 
 /**
  * The faults that add nothing to the runs that flows allow for: any message may be lost or repeated,
@@ -53,6 +54,7 @@ export const openFlowAbstraction = async (
     ]),
   );
 
+  const runs = new RunFinder(automaton, tools);
   const formulas = new Map<string, Formula>();
   const formulaOf = (name: string, precision: number): Formula =>
     getOrCreate(formulas, `${precision} ${name}`, () =>
@@ -65,6 +67,7 @@ export const openFlowAbstraction = async (
     samplingCauses: [],
     maxPrecision: 1,
     reaching: (wanted, precision) => or(wanted.map(({ name }) => formulaOf(name, precision))),
-    findRun: async () => null,
+    findRun: ({ name }, condition, title) =>
+      runs.find(goals.get(name) as FlowGoal, condition, title),
   };
 };

@@ -1,0 +1,132 @@
+/**
+ * Finds runs of the automaton by iterative deepening: most goals need only a protocol's first rounds,
+ * whose formula is small.
+ */
+import { cached } from "../../../../base/collections.ts";
+import { and, type Formula, isFlag, not, type Solution } from "../../../solver/formula.ts";
+import { Undecided } from "../../../solver/solver.ts";
+import type { AbstractionTools, SolverRun } from "../../abstraction.ts";
+import { replayWithinLimits } from "../../concrete-run.ts";
+import { isSize, sizeIn } from "../../encoding/terms.ts";
+import type { FlowAutomaton, Party } from "../automaton.ts";
+import type { FlowGoal } from "../encoding/flow-goals.ts";
+import { unfold } from "./levels.ts";
+import { Performance, type RunPlan } from "./performance.ts";
+import { RunFormula } from "./run-formula.ts";
+import type { SeatingPlan } from "./seating.ts";
+
+/** Limits each query, in Z3's `rlimit`, so that results do not depend on the machine's speed. */
+const MAX_EFFORT = 30_000_000;
+const FIRST_DEPTH = 4;
+/** Up to this n, each node takes a path of its own. */
+const MAX_SEATED = 7;
+/** Up to this n, a run is replayed at once, so that the solver can be asked for another. */
+const MAX_REHEARSED = 16;
+/** The rules can reject a solution, as when `highest` resolves a tie in the other way. */
+const MAX_REJECTIONS = 8;
+
+export class RunFinder {
+  readonly #automaton: FlowAutomaton;
+  readonly #tools: AbstractionTools;
+  readonly #unfoldingOf = cached((party: Party) => unfold(this.#automaton, party));
+  readonly #fruitless = new Set<string>();
+
+  constructor(automaton: FlowAutomaton, tools: AbstractionTools) {
+    this.#automaton = automaton;
+    this.#tools = tools;
+  }
+
+  /** Looks for a run to a goal at a size that satisfies the condition. Null proves nothing. */
+  async find(goal: FlowGoal, condition: Formula, title: string): Promise<SolverRun | null> {
+    const key = JSON.stringify([goal.name, condition]);
+    if (this.#fruitless.has(key)) return null;
+
+    const deepest = Math.max(
+      ...this.#automaton.parties.map((party) => this.#unfoldingOf(party).depth),
+    );
+    const depths = [Math.min(FIRST_DEPTH, deepest)];
+    while (depths.at(-1)! < deepest)
+      depths.push(Math.min(Math.ceil(1.4 * depths.at(-1)!), deepest));
+
+    const plans = await this.#plansFor(goal, condition, title);
+    try {
+      for (const depth of depths)
+        for (const plan of plans) {
+          await this.#tools.pause();
+          const encoded = new RunFormula(this.#automaton, this.#unfoldingOf, goal, { plan, depth });
+          const run = await this.#solve(goal, encoded, condition, `${title}, in ${depth} levels`);
+          if (run !== null) return run;
+        }
+    } catch (error) {
+      // If the solver gives up on a formula, it would also give up on the deeper ones.
+      if (!(error instanceof Undecided) || error.stopped !== null) throw error;
+    }
+    this.#fruitless.add(key);
+    return null;
+  }
+
+  async #plansFor(
+    { kind }: FlowGoal,
+    condition: Formula,
+    title: string,
+  ): Promise<readonly SeatingPlan[]> {
+    const { solver } = this.#tools;
+    const values = await solver.solve(condition, `a size for ${title}`);
+    if (values === null) return [];
+
+    const size = sizeIn(values);
+    const other = and(condition, not(isSize(size)));
+    if (size.n <= MAX_SEATED && !(await solver.solve(other, `another size for ${title}`)))
+      return [size];
+    // Nodes mostly meet a witness in step, whereas a fork takes two camps and the rest.
+    return kind === "sometimes" ? [1, 3] : [3];
+  }
+
+  async #solve(
+    goal: FlowGoal,
+    encoded: RunFormula,
+    condition: Formula,
+    title: string,
+  ): Promise<SolverRun | null> {
+    const exclusions: Formula[] = [];
+    while (exclusions.length <= MAX_REJECTIONS) {
+      const values = await this.#tools.solver.solve(
+        and(condition, encoded.formula, exclusions),
+        title,
+        MAX_EFFORT,
+      );
+      if (values === null) break;
+
+      const plan = { seats: encoded.seating.seats, turns: encoded.turnsIn(values), values };
+      const rejected = values("n") > MAX_REHEARSED ? null : await this.#perform(goal, plan).play();
+      if (rejected === null) return this.#runOf(goal, plan, encoded.sizesFor(values));
+      exclusions.push(not(and(rejected.map(({ isChosen }) => isChosen))));
+    }
+    return null;
+  }
+
+  #runOf(goal: FlowGoal, plan: RunPlan, formula: Formula): SolverRun {
+    const size = sizeIn(plan.values);
+    const runOf = (sizes: Solution): SolverRun =>
+      this.#runOf(
+        goal,
+        { ...plan, values: (name) => (isFlag(name) ? plan.values : sizes)(name) },
+        formula,
+      );
+    const replay = async () => {
+      const performance = this.#perform(goal, plan);
+      if ((await performance.play()) !== null) return null;
+      if (goal.kind !== "sometimes") await performance.shorten();
+      return performance.run;
+    };
+    return {
+      size,
+      variants: { formula, runOf },
+      confirm: () => replayWithinLimits(goal, size.n, replay),
+    };
+  }
+
+  #perform({ name }: FlowGoal, plan: RunPlan): Performance {
+    return new Performance(this.#automaton.family, name, plan, this.#tools.pause);
+  }
+}

@@ -1,0 +1,242 @@
+/**
+ * States that each message which a node receives exists by then: a loyal node has sent it to that
+ * node in an earlier turn, or traitors can make it from the signatures that were sent to them.
+ */
+import { equal } from "../../../../../models/language/protocol.ts";
+import { cached, groupedBy } from "../../../../base/collections.ts";
+import { and, eq, FALSE, type Formula, gt, or, TRUE } from "../../../solver/formula.ts";
+import type { Family } from "../../family.ts";
+import type {
+  CertifiedStatement,
+  FlowMessage,
+  FlowSend,
+  FlowStep,
+  Statement,
+  VoteSet,
+} from "../automaton.ts";
+import type { Seat, Seating, Share } from "./seating.ts";
+import type { Peer, Receipt, Turn } from "./turn.ts";
+
+export interface SeatPath {
+  readonly peers: readonly Peer[];
+  readonly turns: readonly Turn[];
+}
+
+export class Traffic {
+  readonly #family: Family;
+  readonly #seating: Seating;
+  readonly #paths: ReadonlyMap<Seat, SeatPath>;
+
+  constructor(family: Family, seating: Seating, paths: ReadonlyMap<Seat, SeatPath>) {
+    this.#family = family;
+    this.#seating = seating;
+    this.#paths = paths;
+  }
+
+  requireMessages({ turns }: SeatPath): void {
+    const { circuit } = this.#seating;
+    for (const turn of turns)
+      for (const receipt of turn.receipts) {
+        const { peer, message, happens } = receipt;
+        const isForged =
+          peer.isSelf || peer.seat.isTraitor === FALSE
+            ? FALSE
+            : and(peer.seat.isTraitor, this.#canForge(turn)(message));
+        circuit.requireIf(happens, or(isForged, this.#wasSent(turn, receipt)));
+      }
+
+    const consumed = turns
+      .flatMap(({ receipts }) => receipts)
+      .filter(({ message }) => message.type.network !== "set");
+    for (const [{ seat }, ofPeer] of groupedBy(consumed, ({ peer }) => peer))
+      for (const same of groupedBy(ofPeer, ({ message }) => message).values())
+        if (seat.isLoyal !== FALSE) circuit.requireAtMostOne(same.map(({ happens }) => happens));
+  }
+
+  #wasSent(turn: Turn, { peer, message }: Receipt): Formula {
+    const receiver = this.#paths
+      .get(peer.seat)!
+      .peers.find(({ seat, isSelf }) => seat === turn.seat && isSelf === peer.isSelf)!;
+    return this.#hasHappened(turn, peer.seat, (earlier) => {
+      const sends = this.#sends(earlier)(message)(receiver);
+      if (sends === FALSE || message.mixed === null) return sends;
+      const isSame = [...this.#certified(earlier)(message)].map(([value, isMember]) =>
+        this.#seating.circuit.iff(isMember, turn.members.get(value) ?? FALSE),
+      );
+      return and(sends, isSame);
+    });
+  }
+
+  /** Builds the condition that something happens in a turn of a seat before the turn `now`. */
+  #hasHappened(now: Turn, seat: Seat, happensIn: (turn: Turn) => Formula): Formula {
+    const { turns } = this.#paths.get(seat)!;
+    if (seat === now.seat) return or(turns.slice(0, turns.indexOf(now)).map(happensIn));
+    return or(turns.map((turn) => and(happensIn(turn), this.#follows(now)(turn))));
+  }
+
+  readonly #follows = cached((later: Turn) =>
+    cached((earlier: Turn) => gt(later.time, earlier.time)),
+  );
+
+  readonly #sendsIn = cached(({ moves }: Turn) =>
+    groupedBy(
+      moves.flatMap(({ step, isTaken }) => step.sends.map((send) => ({ step, isTaken, send }))),
+      ({ send }) => send.message,
+    ),
+  );
+
+  /** Whether a turn sends a message to all members of a peer. */
+  readonly #sends = cached((turn: Turn) =>
+    cached((message: FlowMessage) =>
+      cached((peer: Peer): Formula => {
+        if (peer.seat.party !== message.receiver) return FALSE;
+        const ways = (this.#sendsIn(turn).get(message) ?? []).map(({ isTaken, send }) =>
+          and(isTaken, this.#isAddressed(turn, send, peer)),
+        );
+        return this.#seating.circuit.define(or(ways));
+      }),
+    ),
+  );
+
+  #isAddressed(turn: Turn, { message, to }: FlowSend, peer: Peer): Formula {
+    if (peer.isSelf) return to.includes("self") ? TRUE : FALSE;
+    const leads = to.some(
+      (round) =>
+        typeof round === "number" && this.#seating.leaderOf(message.receiver, round) === peer.seat,
+    );
+    if (leads || (to.includes("others") && to.includes("sender"))) return TRUE;
+    if (to.includes("others")) return this.#seating.circuit.not(turn.isFrom(peer));
+    return to.includes("sender") ? and(turn.isFrom(peer), eq(peer.size, 1)) : FALSE;
+  }
+
+  /** For each value, whether it is in the `mixedCertificate` of a message that a turn sends. */
+  readonly #certified = cached((turn: Turn) =>
+    cached((message: FlowMessage) => {
+      const has = ({ certifying: [test] }: FlowStep, contents: object) =>
+        test ? turn.sees(test, contents) : FALSE;
+      return message.mixed!.values.map((value) => {
+        const ways = this.#sendsIn(turn)
+          .get(message)!
+          .map(({ step, isTaken }) => and(isTaken, has(step, value.contents)));
+        return [value, this.#seating.circuit.define(or(ways))] as const;
+      });
+    }),
+  );
+
+  /** Builds the condition that a seat has sent a traitor a message of a certain kind before `now`. */
+  #hasLeaked(now: Turn, seat: Seat, isWanted: (message: FlowMessage) => boolean): Formula {
+    return this.#hasHappened(now, seat, (turn) =>
+      or(
+        [...this.#sendsIn(turn).keys()]
+          .filter(isWanted)
+          .map((message) => this.#leaks(turn)(message)),
+      ),
+    );
+  }
+
+  readonly #leaks = cached((turn: Turn) =>
+    cached((message: FlowMessage) => {
+      const others = this.#paths.get(turn.seat)!.peers.filter(({ seat }) => seat !== turn.seat);
+      return this.#seating.circuit.define(
+        or(others.map((peer) => and(peer.seat.isTraitor, this.#sends(turn)(message)(peer)))),
+      );
+    }),
+  );
+
+  /** Whether a signature on one statement is accepted for another, if only because of a bug. */
+  #passesFor(given: Statement, wanted: Statement): boolean {
+    return (
+      given === wanted ||
+      this.#family.instance.signatures.flaws.some(
+        ({ from, to, relabel }) =>
+          from.signed === given.kind &&
+          to.signed === wanted.kind &&
+          relabel?.(given.contents).some((image) => equal(image, wanted.contents)),
+      )
+    );
+  }
+
+  #hasSignature(now: Turn, seat: Seat, statement: Statement): Formula {
+    return or(
+      seat.isTraitor,
+      this.#hasLeaked(
+        now,
+        seat,
+        ({ signed }) => signed !== null && this.#passesFor(signed.statement, statement),
+      ),
+    );
+  }
+
+  #hasCertificate(now: Turn, { statement, needed }: CertifiedStatement): Formula {
+    const { seats } = this.#seating;
+    const isSame = (other: CertifiedStatement): boolean =>
+      this.#passesFor(other.statement, statement) && equal(other.needed, needed);
+    return or(
+      this.#seating.reaches(this.#signers(now)(statement), 0, needed),
+      seats.map((seat) =>
+        this.#hasLeaked(now, seat, ({ certificates }) => certificates.some(isSame)),
+      ),
+    );
+  }
+
+  /** For each seat, whether traitors have its members' signatures on a statement before a turn. */
+  readonly #signers = cached((now: Turn) =>
+    cached((statement: Statement) =>
+      this.#seating.seats.map((seat): Share => [
+        this.#seating.circuit.define(this.#hasSignature(now, seat, statement)),
+        seat.size,
+      ]),
+    ),
+  );
+
+  readonly #canForge = cached((now: Turn) => {
+    const canMix = cached((set: VoteSet) => this.#canMix(now, set));
+    return cached(({ certificates, mixed }: FlowMessage) =>
+      and(
+        certificates.map((one) => this.#hasCertificate(now, one)),
+        mixed ? canMix(mixed) : TRUE,
+      ),
+    );
+  });
+
+  /** Builds the condition that traitors can assemble the `mixedCertificate` that a turn receives. */
+  #canMix(now: Turn, set: VoteSet): Formula {
+    const seating = this.#seating;
+    const { circuit, seats } = seating;
+    const members = [...now.members].filter(([value]) => set.values.includes(value));
+    const picks = seats.map((seat, at) =>
+      members.map(([{ statement }, isMember]) => {
+        const pick = circuit.newFlag();
+        circuit.requireIf(
+          pick,
+          and(isMember, this.#signers(now)(statement!)[at]![0], gt(seat.size, 0)),
+        );
+        return pick;
+      }),
+    );
+    for (const ofSeat of picks) circuit.requireAtMostOne(ofSeat);
+    return and(
+      members.map(([{ certificates }, isMember], at) =>
+        or(
+          circuit.not(isMember),
+          and(
+            or(picks.map((ofSeat) => ofSeat[at]!)),
+            certificates.map((one) => this.#hasCertificate(now, one)),
+          ),
+        ),
+      ),
+      seating.reaches(
+        seats.map(({ size }, at) => [or(picks[at]!), size]),
+        0,
+        set.needed!,
+      ),
+      circuit.not(
+        seating.reaches(
+          members.map(([, isMember]) => [isMember, 1]),
+          -1,
+          set.needed!,
+        ),
+      ),
+    );
+  }
+}
