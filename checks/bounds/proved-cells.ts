@@ -51,7 +51,9 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
   const breaks = model.bugs[options.bug ?? ""]?.breaks;
   const { [n]: _, [t]: __, ...others } = options.parameters ?? {};
   const chosen = { ...options, parameters: others, ...(breaks && { properties: [breaks] }) };
-  const opened = await startSession(model, chosen);
+  // A cell stands for all properties at its own parameters, whatever `prove` selects by default.
+  const { proof: _proof, ...withoutDefaults } = model;
+  const opened = await startSession(withoutDefaults, chosen);
   if (typeof opened === "string") return opened;
 
   const { session, safe: provedSizes } = opened;

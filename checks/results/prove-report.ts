@@ -118,6 +118,22 @@ const familyFields = {
   /** The values of the model's parameters that stay fixed while n, t and f vary. */
   parameters: subjectFields.parameters,
   faults: S.Literal("byzantine", "crash", "crash-mid-step", "none"),
+  network: optional(
+    S.String,
+    'The scenario\'s network, or "any" if what is proved also holds when messages are lost, ' +
+      "repeated or reordered, and when nodes stop. Absent for synchronous rounds.",
+  ),
+  scenarioFaults: optional(
+    Texts,
+    "The scenario's faults, if it has more than those that f counts.",
+  ),
+  rounds: optional(recordOf(S.Number), "The rounds that the result covers, such as { views: 4 }."),
+  values: optional(count, "The number of values between which nodes choose in those rounds."),
+  anyLeaders: optional(S.Literal(true), "What is proved holds whichever node leads each round."),
+  leftOut: optional(
+    Texts,
+    "The properties that the model's proof leaves out, which are not proved.",
+  ),
   /** The constraints on n, t and f that every valid instance of the model satisfies. */
   domain: Texts,
   thresholds: recordOf(S.String),
@@ -138,6 +154,8 @@ const familyFields = {
  */
 export interface FamilyReport extends Decoded<typeof familyFields> {}
 
+const Check = struct<CheckReport>(reportFields, "Check");
+
 export const proveReportFields = {
   ...familyFields,
   /**
@@ -151,9 +169,10 @@ export const proveReportFields = {
   /** The result of the proof for each property. */
   properties: S.Array(struct<PropertyProof>(propertyProofFields, "PropertyProof")),
   /** The violation at the smallest failing system size, as a report of `check`; null if none. */
-  violation: described(
-    S.NullOr(struct<CheckReport>(reportFields, "Check")),
-    "The violation at the least size, as a report of check.",
+  violation: described(S.NullOr(Check), "The violation at the least size, as a report of check."),
+  violationWithFaults: optional(
+    Size,
+    "If that size has t = 0: the least size with t >= 1 found to violate the same property.",
   ),
 };
 /**
@@ -187,6 +206,7 @@ const resilienceFields = {
 };
 /** The weakest resilience condition, such as `n > 3t`, under which one property holds. */
 export interface PropertyResilience extends Decoded<typeof resilienceFields> {}
+const Resilience = struct<PropertyResilience>(resilienceFields, "PropertyResilience");
 
 export const resilienceReportFields = {
   ...familyFields,
@@ -208,9 +228,24 @@ export const resilienceReportFields = {
    * The resilience condition that the model declares, and whether it implies the derived
    * `condition`. Null if the model declares none.
    */
-  declared: S.NullOr(S.Struct({ condition: S.String, suffices: S.NullOr(S.Boolean) })),
+  declared: S.NullOr(
+    S.Struct({
+      condition: S.String,
+      suffices: S.NullOr(S.Boolean),
+      failures: optional(
+        S.Array(S.Struct({ name: S.String, size: Size })),
+        "The least size found to fail and, if that has t = 0, the least with t >= 1.",
+      ),
+    }),
+  ),
   /** How many nodes each property needs. */
-  properties: S.Array(struct<PropertyResilience>(resilienceFields, "PropertyResilience")),
+  properties: S.Array(Resilience),
+  availability: optional(
+    Resilience,
+    "How many nodes are needed for those that do not fail to form each quorum. It is part of " +
+      "condition where liveness is not proved, and does not imply liveness.",
+  ),
+  violation: optional(Check, "The run at the last of declared.failures, as a report of check."),
   witnesses: S.Array(struct<PropertyProof>(propertyProofFields, "PropertyProof")),
 };
 /**

@@ -115,6 +115,7 @@ export interface Model<State = unknown, Types = unknown> {
   readonly resilience?: string;
   readonly proof?: {
     readonly rounds?: Readonly<Record<string, number>>;
+    readonly valueField?: string;
     readonly properties?: readonly string[];
   };
   readonly quorums?: Quorums;
@@ -374,6 +375,8 @@ export interface Definition<
   readonly proof?: {
     /** The parameter that bounds the rounds, views or ballots, with its value: `{ views: 4 }`. */
     readonly rounds?: { readonly [K in keyof ParametersOf<V>]?: number };
+    /** The field of messages whose values the verdict counts. Default: `value`, `block` or the like. */
+    readonly valueField?: string;
     /** The properties to prove. The verdict names the others. Default: all. */
     readonly properties?: readonly string[];
   };

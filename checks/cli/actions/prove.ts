@@ -21,6 +21,7 @@ import { automatonJson } from "../../reports/prove/automaton-json.ts";
 import { proveText, resilienceText } from "../../reports/prove/prove-text.ts";
 import { type Assignment, choiceWords, type Choices } from "../../reports/render/command-lines.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
+import type { ResilienceReport } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Flags } from "../commands/all.ts";
 import { type CommandSession, execute, type ExitStatus } from "../execute.ts";
@@ -91,7 +92,7 @@ export const runForAll = async (name: string, flags: Flags<"bounds">): Promise<E
     return {
       conclusion: conclusionOf(report.verdict),
       document: report,
-      text: () => resilienceText(report),
+      text: () => resilienceText(report, failureCommandsOf(name, flags, report)),
       files: () => ({ schema: "resilience", texts }),
     };
   });
@@ -127,10 +128,7 @@ const runProver = async <Report>(
 
   try {
     const report = await analyse(model, options);
-    const exported =
-      flags.out !== undefined && automaton && "channels" in automaton
-        ? automatonJson(automaton)
-        : null;
+    const exported = flags.out !== undefined && automaton ? automatonJson(automaton) : null;
     return { report, texts: { "automaton.json": exported, smt2: scripts.join("(reset)\n") } };
   } catch (error) {
     if (!(error instanceof OutsideFragment)) throw error;
@@ -146,7 +144,14 @@ const runProver = async <Report>(
   }
 };
 
-const proveCommandOf = (name: string, flags: Flags<"prove">): string => {
+/** Builds the `strategos prove` command for the size at which a declared resilience is shown to fail. */
+const failureCommandsOf = (name: string, flags: ProofFlags, { declared }: ResilienceReport) =>
+  (declared?.failures ?? []).slice(-1).map((failure) => {
+    const size = Object.entries(failure.size).map((entry) => entry.join(" = "));
+    return proveCommandOf(name, { ...flags, property: [failure.name], assume: [size.join(", ")] });
+  });
+
+const proveCommandOf = (name: string, flags: ProofFlags): string => {
   const proofWords = optionWords({
     assume: flags.assume,
     threshold: flags.threshold?.map((assignment) => assignment.join("=")),

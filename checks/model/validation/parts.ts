@@ -277,7 +277,11 @@ const model = record<Omit<Model, "~state" | "~types">>({
   thresholds: maybe(each(TEXT)),
   resilience: maybe(TEXT),
   proof: maybe(
-    record<NonNullable<Model["proof"]>>({ rounds: maybe(TABLE), properties: maybe(NAME_LIST) }),
+    record<NonNullable<Model["proof"]>>({
+      rounds: maybe(each(NATURAL)),
+      valueField: maybe(TEXT),
+      properties: maybe(NAME_LIST),
+    }),
   ),
   quorums: maybe(record<Quorums>({ any: quorumLists, loyal: quorumLists, assume: maybe(TEXT) })),
   traitors: maybe(traitors),

@@ -74,6 +74,7 @@ export const decideProperty = async (
     if (outcome === "unknown" || exclusions.length === MAX_SPURIOUS)
       return refuteAtAnySize(prover, goal, remaining, text, size);
     exclusions.push(not(isSize(size)));
+    prover.reliesOnSearch = true;
   }
 };
 

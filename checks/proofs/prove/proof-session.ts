@@ -6,21 +6,26 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { catchError, InvalidModel, UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
+import { rangesOf } from "../../model/instance/parameters.ts";
 import { sizeNamesOf } from "../../model/instance/thresholds.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { Stuck, unlessStuck } from "../../model/stuck.ts";
+import { nameCheckerIn } from "../../model/validation/assertions.ts";
 import { lookUpModelPart } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import type { CrossCheck, FamilyReport, PropertyProof } from "../../results/prove-report.ts";
+import type { CheckReport } from "../../results/report.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
 import { type Ambiguity, findAmbiguity, type ReadingFormulas } from "../solver/readings.ts";
 import { Solver, Undecided } from "../solver/solver.ts";
 import { reportIdentityOf } from "../../analyses/check/identity.ts";
+import { checkReportOf, minimiseRefutation } from "./check-report.ts";
 import { crossCheck } from "./cross-check.ts";
-import { type PropertyDecision, decideProperty, unknownFor } from "./decide.ts";
+import { type PropertyDecision, decideProperty, type Refutation, unknownFor } from "./decide.ts";
 import { decideWitness } from "./witnesses.ts";
 import type { PropertyGoal } from "./abstraction.ts";
+import { extentOf } from "./extent.ts";
 import { Family } from "./family.ts";
 import { Prover, type ProofMethod, type ProverOptions } from "./prover.ts";
 
@@ -31,6 +36,8 @@ export class ProofSession {
   readonly family: Family;
   /** Null until `extractAutomaton` has finished, or if a timeout or an interrupt stopped it. */
   prover: Prover | null = null;
+  /** Why only the model's invariants can be proved, if an attempt at more has been refused. */
+  livenessObstacle: string | null = null;
   readonly #options: ProverOptions;
   #startTime = host.now();
   readonly #secondsLeft = (): number => this.#options.timeout! - (host.now() - this.#startTime);
@@ -52,6 +59,7 @@ export class ProofSession {
     };
 
     validateParts(model);
+    validateProofDefaults(model, options);
     const family = catchError(InvalidModel, () => new Family(model, options));
     if (family instanceof InvalidModel) throw invalidModelError(model, family);
     this.family = family;
@@ -68,6 +76,17 @@ export class ProofSession {
       () => Prover.open(this.family, method, scope, this.#options, this.#secondsLeft),
       () => this.prover,
     );
+  }
+
+  /** Returns a function that goes back to the present prover, after another has been tried. */
+  saveProver(): () => void {
+    const { prover } = this;
+    const crossChecks = this.#crossChecks;
+    return () => {
+      if (prover !== null) this.#options.onAutomaton?.(prover.abstraction.automaton);
+      this.prover = prover;
+      this.#crossChecks = crossChecks;
+    };
   }
 
   /** Restarts the time limit and forgets an earlier timeout, as `bounds` does for each size. */
@@ -171,7 +190,12 @@ export class ProofSession {
   ): Promise<T> {
     return this.attempt(async (prover) => {
       const goal = prover.goals.get(name)!;
-      return goal instanceof Error ? fallback(goal.message) : work(prover, goal);
+      if (!(goal instanceof Error)) return work(prover, goal);
+
+      const obstacle = isAboutStates(this.family.model.properties[name]!)
+        ? null
+        : this.livenessObstacle;
+      return fallback(obstacle === null ? goal.message : `${goal.message}, because of ${obstacle}`);
     }, fallback);
   }
 
@@ -203,14 +227,27 @@ export class ProofSession {
     return this.#crossChecks !== null;
   }
 
+  /** Turns a violating run into a report of `check`, and minimises the run first if time allows. */
+  async reportViolation(refutation: Refutation): Promise<CheckReport> {
+    const shortest = await this.attempt(
+      (prover) => minimiseRefutation(prover, refutation),
+      () => refutation,
+    );
+    return checkReportOf(this.family, shortest);
+  }
+
   get report(): FamilyReport {
     const { model, faults, thresholdTexts: written, instance, domainText } = this.family;
     const { automaton, moves = 0 } = this.prover?.abstraction ?? {};
     const stopped = this.#stop?.stopped ?? null;
+    const leftOut = this.#leftOut;
     return {
       ...reportIdentityOf(model, this.#options),
       parameters: toJsonRecord(this.family.constants),
       faults,
+      ...this.#environment,
+      ...extentOf(this.family, automaton),
+      ...(leftOut.length > 0 && { leftOut }),
       domain: domainText,
       thresholds: written,
       automaton: automaton
@@ -222,6 +259,29 @@ export class ProofSession {
       queries: this.#queries,
       seconds: host.now() - this.#startTime,
       stopped: stopped === "heap" ? "time" : stopped,
+    };
+  }
+
+  /** The properties, other than witnesses, that the model's `proof` rather than the user omits. */
+  get #leftOut(): readonly string[] {
+    if (this.#options.properties !== undefined) return [];
+    const { model, properties } = this.family;
+    return Object.keys(model.properties).filter(
+      (name) => model.properties[name]!.kind !== "sometimes" && !properties.includes(name),
+    );
+  }
+
+  /** The network and the faults that the results cover, besides those that f counts. */
+  get #environment(): Pick<FamilyReport, "network" | "scenarioFaults"> {
+    const { prover, family } = this;
+    const { model, instance, faultNames, mayCrash } = family;
+    const { network = "bag" } = model.scenarios[instance.scenarioName]!;
+    const ofScenario = typeof network === "string" ? network : "mixed";
+    const isAny =
+      prover !== null && "steps" in prover.abstraction.automaton && !prover.reliesOnSearch;
+    return {
+      ...(!instance.inRounds && { network: isAny ? "any" : ofScenario }),
+      ...(faultNames.length > Number(mayCrash) && { scenarioFaults: faultNames }),
     };
   }
 
@@ -253,6 +313,29 @@ export class ProofSession {
     }
   }
 }
+
+/** Whether a property is an invariant or a witness, which are all that flows can decide. */
+export const isAboutStates = ({ kind }: { readonly kind: string }): boolean =>
+  kind === "always" || kind === "sometimes";
+
+/**
+ * Checks the names in a model's `proof`. Other commands do not, so that a model which is derived from
+ * another can replace its properties.
+ */
+const validateProofDefaults = (model: Model, options: ProverOptions): void => {
+  const { rounds = {}, properties = [] } = model.proof ?? {};
+  const fixed = rangesOf(model)
+    .map(({ name }) => name)
+    .filter((name) => !sizeNamesOf(model).has(name) && model.thresholds?.[name] === undefined);
+  for (const name of Object.keys(rounds))
+    nameCheckerIn(`${model.name}: proof.rounds`)("parameter for rounds", name, fixed);
+  for (const name of options.properties === undefined ? properties : [])
+    nameCheckerIn(`${model.name}: proof.properties`)(
+      "property",
+      name,
+      Object.keys(model.properties),
+    );
+};
 
 const invalidModelError = ({ name }: Model, { rule, message }: InvalidModel): UsageError =>
   new UsageError(`${name} is invalid: ${rule}: ${message}`);

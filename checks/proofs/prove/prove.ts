@@ -19,6 +19,9 @@
  *       make the abstraction more precise, or else: unknown      prover.ts
  *     compare the solver with `check` at small sizes             cross-check.ts
  *
+ * Those are the files of one of two abstractions. The other, in `flows/`, proves the invariants of
+ * protocols with rounds, leaders and certificates. `methods.ts` chooses between them.
+ *
  * At a small size, the explicit-state search of `check` looks for the violating run first, since it
  * is faster there than the solver. If the abstraction cannot be made more precise, a few suspect
  * sizes may be excluded one by one, each after a complete search by `check` has found no violation.
@@ -38,10 +41,9 @@ import type { PropertyProof, ProveOptions, ProveReport } from "../../results/pro
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, ge } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
-import { checkReportOf, minimiseRefutation } from "./check-report.ts";
 import { type PropertyDecision, PROVED, type Refutation, unknownFor } from "./decide.ts";
 import type { Family } from "./family.ts";
-import { decideByAnyMethod } from "./methods.ts";
+import { decideByAnyMethod, doubtOf } from "./methods.ts";
 import { ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
 
@@ -67,13 +69,25 @@ export const prove = (model: Model, options: ProveOptions = {}): Promise<ProveRe
 
 /** Like `prove`, with callbacks that receive the extracted automaton and each solver query. */
 export const proveWith = async (model: Model, options: ProverOptions): Promise<ProveReport> => {
-  const { session, ambiguity, refutation, result } = await proveAsWritten(model, options);
-  const violation = refutation ? await reportViolation(session, refutation) : null;
+  const { session, condition, ambiguity, refutation, result } = await proveAsWritten(
+    model,
+    options,
+  );
+  const violation = refutation ? await session.reportViolation(refutation) : null;
 
   const readings = await decideReadings(ambiguity, readingResultOf(result), (integer) =>
     proveWithIntegerDivision(model, session.optionsFor(integer)),
   );
-  return { ...session.report, ...result, violation, ...readings };
+  const violationWithFaults =
+    refutation?.size.t === 0 &&
+    (await findSizeWithFaults(session, refutation.goal.name, condition));
+  return {
+    ...session.report,
+    ...result,
+    violation,
+    ...(violationWithFaults && { violationWithFaults }),
+    ...readings,
+  };
 };
 
 type ProofResult = Pick<ProveReport, "condition" | "verdict" | "properties">;
@@ -86,7 +100,7 @@ const proveAsWritten = async (model: Model, options: ProverOptions) => {
     session,
     condition.formula,
     () => proveExtracted(session, condition),
-    ({ result }) => result.properties.every(({ reason }) => reason === null),
+    ({ result }) => doubtOf(result.properties),
   );
 };
 
@@ -207,19 +221,20 @@ const crossCheckProofs = async (
   });
 };
 
-/** Turns a violating run into a report of `check`, and minimises the run first if time allows. */
-const reportViolation = async (session: ProofSession, refutation: Refutation) => {
-  const shortest = await session.attempt(
-    (prover) => minimiseRefutation(prover, refutation),
-    () => refutation,
-  );
-  return checkReportOf(session.family, shortest);
+/** Finds a property's smallest violation with t >= 1, since users may dismiss t = 0. */
+const findSizeWithFaults = async (
+  session: ProofSession,
+  name: string,
+  { formula }: ResilienceCondition,
+) => {
+  const withFaults = and(formula, ge("t", 1));
+  if (!(await session.hasSize(withFaults, "t >= 1"))) return undefined;
+  return (await session.decideProperty(name, withFaults, "t >= 1")).sizes[0];
 };
 
 /**
  * Repeats a proof with `/` as integer division, as an implementation might compute its thresholds.
- * If a property then fails at t = 0, the result also lists its smallest violation with t >= 1,
- * since users may dismiss t = 0 as a corner case.
+ * If a property then fails at t = 0, the result also lists its smallest violation with t >= 1.
  * @param options already contain the rounded formulas.
  */
 const proveWithIntegerDivision = async (
@@ -235,9 +250,8 @@ const proveWithIntegerDivision = async (
     if (violation.t > 0) continue;
 
     const { name } = violation;
-    const withFaults = and(condition.formula, ge("t", 1));
-    const { sizes } = await session.decideProperty(name, withFaults, "t >= 1");
-    violations.push(...sizes.map(({ n, t }) => ({ name, n, t })));
+    const size = await findSizeWithFaults(session, name, condition);
+    if (size !== undefined) violations.push({ name, n: size.n, t: size.t });
   }
   return { ...reading, violations };
 };

@@ -56,6 +56,8 @@ export class Prover {
   readonly sampled: readonly Sampled[];
   /** The statements that the verdict relies on, but that were only tested. Reports print them. */
   readonly assumptions: Set<string>;
+  /** Whether a search has decided some size. It covers only the scenario's network and faults. */
+  reliesOnSearch = false;
   readonly #options: ProverOptions;
   readonly #secondsLeft: () => number;
   readonly #knownRuns = new Map<PropertyGoal, SolverRun[]>();

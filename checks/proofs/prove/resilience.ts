@@ -15,13 +15,14 @@ import type {
   ResilienceReport,
 } from "../../results/prove-report.ts";
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
-import { and, FALSE, type Formula, not } from "../solver/formula.ts";
+import { and, type Formula, not } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
-import { decideProperty } from "./decide.ts";
 import type { PropertyGoal } from "./abstraction.ts";
-import { decideByAnyMethod } from "./methods.ts";
-import { ProofSession, verdictOfProofs } from "./proof-session.ts";
+import { AVAILABILITY, deriveAvailability, quorumNamesOf } from "./availability.ts";
+import { decideByAnyMethod, doubtOf } from "./methods.ts";
+import { isAboutStates, ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { Prover, ProverOptions } from "./prover.ts";
+import { checkSufficiency, type NamedBound } from "./sufficiency.ts";
 import { type DerivedBound, showUnbounded, unknownBound, showTightness } from "./tightness.ts";
 import { type LinearBound, boundFormula, boundText, findWeakestBound } from "./weakest-bound.ts";
 
@@ -49,12 +50,13 @@ export const resilienceWith = async (
   model: Model,
   options: ProverOptions,
 ): Promise<ResilienceReport> => {
-  const { session, ambiguity, result } = await deriveAsWritten(model, options);
+  const { session, ambiguity, result, refutation } = await deriveAsWritten(model, options);
   const readings = await decideReadings(ambiguity, readingResultOf(result), async (integer) => {
     const derived = await deriveAsWritten(model, session.optionsFor(integer));
     return readingResultOf(derived.result);
   });
-  return { ...session.report, ...result, ...readings };
+  const violation = refutation && (await session.reportViolation(refutation));
+  return { ...session.report, ...result, ...(violation && { violation }), ...readings };
 };
 
 type ResilienceResult = Omit<ResilienceReport, keyof FamilyReport>;
@@ -93,7 +95,7 @@ const deriveAsWritten = async (model: Model, options: ProverOptions) => {
     given,
     () => deriveExtracted(session, options, given, declared),
     ({ result }) =>
-      result.verdict !== "unknown" && result.properties.every(({ reason }) => reason === null),
+      doubtOf([...result.properties, ...result.witnesses]) + Number(result.verdict === "unknown"),
   );
 };
 
@@ -108,7 +110,11 @@ const deriveExtracted = async (
   if (model.resilience !== undefined) await session.requireSize(declared, model.resilience);
   const ambiguity = await session.findAmbiguity(options.assume);
 
-  const { derived, bounds } = await deriveBounds(session, given);
+  const { derived, bounds } = await deriveBounds(
+    session,
+    given,
+    needsAvailability(session, options),
+  );
   const condition = and(given, bounds.map(boundFormula));
   const text = bounds.map((bound) => boundText(bound)).join(", ");
   const isEmpty = !(await session.hasSize(condition, text));
@@ -124,19 +130,8 @@ const deriveExtracted = async (
 
   const isCrossChecked = await session.crossCheck(condition);
   const isDerived = derived.every(({ status }) => STATUSES[status] === "proved");
-  const suffices =
-    model.resilience === undefined
-      ? true
-      : await session.attempt(
-          (prover) =>
-            checkSufficiency(
-              prover,
-              and(given, declared),
-              model.resilience!,
-              isDerived ? condition : FALSE,
-            ),
-          () => null,
-        );
+  const sufficiency = await checkSufficiency(session, and(given, declared), derived);
+  const { suffices = true } = sufficiency.declared ?? {};
 
   const statuses = [
     ...derived.map(({ status }) => STATUSES[status]),
@@ -150,6 +145,8 @@ const deriveExtracted = async (
   if (suffices === true)
     refuseExceeded(`${model.name}: resilience "${model.resilience}"`, declaredNarrowing);
 
+  const rows = derived.map(({ bound: _bound, ...row }) => row);
+  const availability = rows.find(({ name }) => name === AVAILABILITY);
   const result: ResilienceResult = {
     given:
       isKnown && !isEmpty
@@ -161,14 +158,28 @@ const deriveExtracted = async (
       isKnown &&
       bounds.length === 1 &&
       derived.some((property) => property.condition === text && property.fails !== null),
-    declared: model.resilience === undefined ? null : { condition: model.resilience, suffices },
-    properties: derived.map((property) => {
-      const { bound: _bound, ...reported } = property;
-      return reported;
-    }),
+    declared: sufficiency.declared,
+    properties: rows.filter((row) => row !== availability),
+    ...(availability && { availability }),
     witnesses,
   };
-  return { session, ambiguity, result };
+  return { session, ambiguity, result, refutation: sufficiency.refutation };
+};
+
+/**
+ * Whether the bound must include that of `availability.ts`: it is asked for a whole protocol with
+ * rounds, of which no liveness property can be decided.
+ */
+const needsAvailability = (session: ProofSession, options: ProveOptions): boolean => {
+  const { family, prover, report } = session;
+  return (
+    options.properties === undefined &&
+    family.faults !== "none" &&
+    quorumNamesOf(family).length > 0 &&
+    (report.rounds ?? family.model.proof) !== undefined &&
+    prover?.violationGoals.every(isAboutStates) === true &&
+    prover.violationGoals.length > 0
+  );
 };
 
 /**
@@ -176,8 +187,8 @@ const deriveExtracted = async (
  * assumption `given`. Returns each property's result, and the list of bounds without the redundant
  * ones: `n > 3t` makes `n > 2t` redundant.
  */
-const deriveBounds = async (session: ProofSession, given: Formula) => {
-  const derived: (DerivedBound & { readonly name: string })[] = [];
+const deriveBounds = async (session: ProofSession, given: Formula, hasAvailability: boolean) => {
+  const derived: NamedBound[] = [];
   for (const { name } of session.properties.filter(({ kind }) => kind !== "sometimes")) {
     const hint = derived.findLast(({ bound }) => bound)?.bound;
     const result = await session.attemptProperty(
@@ -186,6 +197,10 @@ const deriveBounds = async (session: ProofSession, given: Formula) => {
       unknownBound,
     );
     derived.push({ name, ...result });
+  }
+  if (hasAvailability) {
+    const derive = (prover: Prover) => deriveAvailability(prover, given);
+    derived.push({ name: AVAILABILITY, ...(await session.attempt(derive, unknownBound)) });
   }
 
   const distinct = distinctBy(
@@ -223,26 +238,6 @@ const dropImpliedBounds = async (
 };
 
 /**
- * Decides whether all properties hold under a condition. Returns null if that stays unknown.
- * @param proved the sizes for which the properties are already proved, which are skipped.
- */
-const checkSufficiency = async (
-  prover: Prover,
-  condition: Formula,
-  text: string,
-  proved: Formula,
-): Promise<boolean | null> => {
-  const beyond = and(condition, not(proved));
-  if ((await prover.solver.solve(beyond, `a size with ${text} that is not proved`)) === null)
-    return true;
-
-  const statuses: string[] = [];
-  for (const goal of prover.violationGoals)
-    statuses.push((await decideProperty(prover, goal, beyond, text)).status);
-  return statuses.includes("violated") ? false : statuses.includes("unknown") ? null : true;
-};
-
-/**
  * Derives the number of nodes that one property needs, such as `n > 3t`, and tries to show that the
  * property fails just below that bound. If no such failure is found, the abstraction may be too
  * coarse, so the derivation is repeated with a more precise encoding.
@@ -253,7 +248,11 @@ const deriveBound = async (
   given: Formula,
   hint?: LinearBound,
 ): Promise<DerivedBound> => {
-  const found = await findWeakestBound(prover, goal, given, hint);
+  const found = await findWeakestBound(
+    (sizes, text) => prover.findCandidateSize([goal], sizes, text),
+    given,
+    hint,
+  );
   if (found === "always") return { status: "always", condition: null, fails: null, reason: null };
 
   const derived =

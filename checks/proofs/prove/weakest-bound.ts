@@ -7,9 +7,8 @@
  */
 import { range } from "../../base/collections.ts";
 import { plus, termText, times } from "../../base/linear.ts";
-import { and, eq, type Formula, ge, gt } from "../solver/formula.ts";
-import type { PropertyGoal } from "./abstraction.ts";
-import type { Prover } from "./prover.ts";
+import type { FaultSize } from "../../results/prove-report.ts";
+import { and, eq, type Formula, ge, gt, not } from "../solver/formula.ts";
 
 /** The resilience condition `scale × n > slope × t + offset`, for n nodes and t faults. */
 export interface LinearBound {
@@ -22,7 +21,7 @@ export interface LinearBound {
  * The value of t at which the slope k of a bound `n > kt + c` is estimated. It is large enough to
  * dwarf c, and divisible by every denominator up to 6.
  */
-const FAR_T = 600;
+export const FAR_T = 600;
 const MAX_SCALE = 6;
 const MAX_OFFSET = 12;
 /** If a property may fail even with `n > 20t + 20`, no resilience bound is looked for. */
@@ -38,35 +37,44 @@ export const boundText = (bound: LinearBound, relation = ">"): string =>
     ? boundText({ ...bound, offset: 0 }, ">=")
     : `${termText(times(bound.scale, "n"))} ${relation} ${termText(rightSideOf(bound))}`;
 
+/** The sizes that a bound just excludes, such as n = 3t for `n > 3t`. */
+export const edgeOf = (bound: LinearBound) => ({
+  formula: and(not(boundFormula(bound)), gt(times(bound.scale, plus("n", 1)), rightSideOf(bound))),
+  text: bound.scale === 1 ? boundText(bound, "=") : `the largest n with ${boundText(bound, "<=")}`,
+});
+
 /**
  * Finds the weakest linear bound on n under which the solver proves a property. Returns "always" if
  * the property needs no bound, and "none" if no bound was proved.
+ * @param findCandidate returns a size with a condition at which the property may fail, or null.
  * @param given the user's assumption on n, t and f.
  * @param hint the bound of another property, at which the search starts.
  */
 export const findWeakestBound = async (
-  prover: Prover,
-  goal: PropertyGoal,
+  findCandidate: (condition: Formula, text: string) => Promise<FaultSize | null>,
   given: Formula,
   hint?: LinearBound,
 ) => {
   const findFailingN = async (minimum: number): Promise<number | undefined> => {
     const sizes = and(given, eq("t", FAR_T), ge("n", minimum));
-    const size = await prover.findCandidateSize([goal], sizes, `t = ${FAR_T}, n >= ${minimum}`);
+    const size = await findCandidate(sizes, `t = ${FAR_T}, n >= ${minimum}`);
     return size?.n;
   };
 
+  // Ruling out all sizes takes no longer than ruling out those at one t, and saves that query.
+  if ((await findCandidate(given, "any size")) === null) return "always";
+
   const hinted = hint && Math.floor((hint.slope * FAR_T + hint.offset) / hint.scale);
   let largest = hinted === undefined ? undefined : await findFailingN(hinted);
+  const tooMany = MAX_SLOPE * (FAR_T + 1) + 1;
+  if (largest === undefined && (await findFailingN(tooMany)) !== undefined) return "none";
   largest ??= await findFailingN(0);
-  if (largest === undefined && (await prover.findCandidateSize([goal], given, "any size")) === null)
-    return "always";
 
   // Find the largest failing n. Most bounds have an integer slope, so try multiples of t until
   // some n is safe, and then bisect.
   let safeFrom = Infinity;
   while (largest !== undefined && largest + 1 < safeFrom) {
-    if (largest > MAX_SLOPE * (FAR_T + 1)) return "none";
+    if (largest >= tooMany) return "none";
 
     const nextGuess = largest % FAR_T === 0 ? largest + 1 : Math.ceil(largest / FAR_T) * FAR_T;
     const minimum = safeFrom === Infinity ? nextGuess : Math.ceil((largest + safeFrom) / 2);
@@ -78,11 +86,7 @@ export const findWeakestBound = async (
   // Prove the guessed bound for all t, raising its constant past each size that may still fail.
   let bound = fitBound(largest ?? 0);
   for (const _ of range(MAX_OFFSET)) {
-    const size = await prover.findCandidateSize(
-      [goal],
-      and(given, boundFormula(bound)),
-      boundText(bound),
-    );
+    const size = await findCandidate(and(given, boundFormula(bound)), boundText(bound));
     if (size === null) return bound;
     const { scale, slope } = bound;
     bound = { scale, slope, offset: scale * size.n - slope * size.t };

@@ -10,6 +10,7 @@ import type {
   ProveReport,
   ResilienceReport,
 } from "../../results/prove-report.ts";
+import type { CheckReport } from "../../results/report.ts";
 import { secondsText } from "../render/numbers.ts";
 import { roundingCaveat, roundingLines } from "../render/rounding-text.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
@@ -22,8 +23,21 @@ const FAULTS: Readonly<Record<FamilyReport["faults"], string>> = {
   byzantine: "n nodes, of which f are traitors",
   crash: "n nodes, of which up to f crash between steps",
   "crash-mid-step": "n nodes, of which up to f crash, even while they send",
-  none: "n nodes, and no faults",
+  none: "n nodes",
 };
+
+const NETWORKS: Readonly<Record<string, string>> = {
+  any: "messages may be lost, repeated or reordered; any node may stop",
+  bag: "no loss, any order",
+  set: "no loss, any order, duplicates",
+};
+
+const AVAILABILITY_NOTE =
+  "the nodes that do not fail can form each quorum on their own. This is arithmetic on the " +
+  "thresholds, and no proof of liveness";
+
+const SELECTION_ADVICE =
+  "Select what to prove with --property or the model's proof.properties, and use check for the rest.";
 
 const NOT_ALLOWED = "The model's schema rejects these parameters; --assume can exclude them.";
 
@@ -37,7 +51,7 @@ export const proveText = (
   again: readonly string[],
   isAllowed: boolean,
 ): string => {
-  const { properties, violation, automaton } = report;
+  const { properties, violation } = report;
   const details = [
     ...propertyLines(
       properties.map((proof) => [proof.name, proof.kind, ...statusOf(report, proof)]),
@@ -49,7 +63,15 @@ export const proveText = (
     [...wordingOfProof(report), ...(isAllowed ? [] : [NOT_ALLOWED])],
     properties.some(({ status }) => status === "proved"),
   );
-  if (!violation?.counterexample) return summaryText(summary, { details });
+  return summaryText(summary, { details, sections: violationSections(report, violation, again) });
+};
+
+const violationSections = (
+  { automaton }: FamilyReport,
+  violation: CheckReport | null | undefined,
+  again: readonly string[],
+) => {
+  if (!violation?.counterexample) return [];
 
   const captions = {
     title: "counterexample",
@@ -60,13 +82,16 @@ export const proveText = (
     captions,
     automaton!.synchronous,
   );
-  return summaryText(summary, { details, sections: [trace, reproductionLines(again)] });
+  return [trace, reproductionLines(again)];
 };
 
-/** Renders the report of `bounds --for-all`: the condition, such as n > 3t, for each property. */
-export const resilienceText = (report: ResilienceReport): string => {
+/**
+ * Renders the report of `bounds --for-all`: the condition, such as n > 3t, for each property.
+ * @param again the commands that reproduce a violation under the declared resilience.
+ */
+export const resilienceText = (report: ResilienceReport, again: readonly string[]): string => {
   const details = propertyLines([
-    ...report.properties.map(
+    ...rowsOf(report).map(
       (property) => [property.name, ...resilienceOf(report, property)] as const,
     ),
     ...report.witnesses.map((witness) => [witness.name, "", ...statusOf(report, witness)] as const),
@@ -76,8 +101,14 @@ export const resilienceText = (report: ResilienceReport): string => {
   );
   return summaryText(summaryOf(report, wordingOfBound(report), isAnyProved), {
     details: [...details, ...roundingLines(report)],
+    sections: violationSections(report, report.violation, again),
   });
 };
+
+const rowsOf = ({ properties, availability }: ResilienceReport): readonly PropertyResilience[] =>
+  availability === undefined
+    ? properties
+    : [...properties, { ...availability, reason: availability.reason ?? AVAILABILITY_NOTE }];
 
 const namesWith = (
   properties: readonly { name: string; status: string }[],
@@ -107,24 +138,56 @@ const forAll = (condition: string | null): string => {
   return `${/^\d*n\s*[>≥]/.test(condition) ? "for all" : "wherever"} ${nonBreaking(condition)}`;
 };
 
+/** Words what stays bounded at all sizes, as in ", for 4 views and 2 values". */
+const extentText = ({ rounds = {}, values }: FamilyReport): string => {
+  const parts = Object.entries({ ...rounds, ...(values && { values }) }).map(([name, count]) => {
+    if (!/^[a-z]+s$/.test(name)) return `${name} = ${count}`;
+    return `${count} ${count === 1 ? name.slice(0, -1) : name}`;
+  });
+  return parts.length === 0 ? "" : `, for ${listed(parts.map(nonBreaking))}`;
+};
+
+/** Says what a pass covers besides its sizes, and what it does not. */
+const extentSentences = ({ anyLeaders, leftOut }: FamilyReport): readonly string[] =>
+  nonEmptyTexts([
+    anyLeaders && "The proof covers any schedule of leaders.",
+    leftOut && `Not proved: ${listed(leftOut)}. Use check at fixed sizes.`,
+  ]);
+
+/** Whether a verdict must name its properties, since it is not about the whole protocol. */
+const isPartial = ({ rounds, leftOut }: FamilyReport): boolean => (rounds ?? leftOut) !== undefined;
+
+const holdText = (properties: readonly { readonly name: string }[]): string =>
+  `${listed(properties.map(({ name }) => name))} ${properties.length === 1 ? "holds" : "hold"}`;
+
 const wordingOfProof = (report: ProveReport): Wording => {
   const { verdict, properties, condition, violation, sampled } = report;
+  const proved = properties.filter(({ status }) => status === "proved");
+  const extent = forAll(condition) + extentText(report);
   if (verdict === "proved") {
-    const count = properties.filter(({ status }) => status === "proved").length;
-    if (count === 0)
+    if (proved.length === 0)
       return [
         `met: ${namesWith(properties, "met")}`,
         "No property that could be violated was selected.",
       ];
     const holding =
-      count === 1 ? `${namesWith(properties, "proved")} holds` : `${count} properties hold`;
-    const statement = `${holding} ${forAll(condition)}`;
-    return sampled === undefined ? [`proved: ${statement}`] : sampledWording(report, statement);
+      proved.length === 1 || isPartial(report)
+        ? holdText(proved)
+        : `${proved.length} properties hold`;
+    const statement = `${holding} ${extent}`;
+    const wording: Wording = sampled ? sampledWording(report, statement) : [`proved: ${statement}`];
+    return [...wording, ...extentSentences(report)];
   }
 
   if (verdict === "vacuous") return vacuityOf(properties);
   if (verdict === "unknown")
-    return [`unknown: ${namesWith(properties, "unknown")}`, "That is no proof, and no violation."];
+    return [
+      `unknown: ${namesWith(properties, "unknown")}`,
+      "That is no proof, and no violation.",
+      ...(proved.length > 0 && sampled === undefined
+        ? [`But ${holdText(proved)} ${extent}.`, ...extentSentences(report), SELECTION_ADVICE]
+        : []),
+    ];
 
   const { name, sizes, reason, notReplayed } = properties.find(
     (property) => property.name === violation!.property,
@@ -138,7 +201,9 @@ const wordingOfProof = (report: ProveReport): Wording => {
     `violated: ${name}, at ${faultSizeText(sizes[0]!)}`,
     ...nonEmptyTexts([
       isMinimal &&
-        `No smaller size${condition === null ? "" : ` with ${nonBreaking(condition)}`} violates a property.`,
+        `No smaller size${condition === null ? "" : ` with ${nonBreaking(condition)}`} violates ${report.leftOut ? "a selected" : "a"} property${extentText(report)}.`,
+      report.violationWithFaults &&
+        `With t >= 1, it is violated at ${nonBreaking(faultSizeText(report.violationWithFaults))}.`,
       notReplayed !== undefined &&
         "The solver found it, but it was not replayed through the rules.",
       counterexample === null &&
@@ -160,10 +225,17 @@ const vacuityOf = (witnesses: readonly PropertyProof[]): Wording =>
 
 const wordingOfBound = (report: ResilienceReport): Wording => {
   const { verdict, condition, tight, declared, properties, witnesses, given } = report;
-  const bound = `all properties hold ${forAll(nonEmptyTexts([condition, given]).join(", ") || null)}`;
+  const holding = isPartial(report) ? holdText(properties) : "all properties hold";
+  const sizes = forAll(nonEmptyTexts([condition, given]).join(", ") || null);
+  const available = report.availability ? ", and quorums are available," : "";
+  const bound = `${holding}${available} ${sizes}${extentText(report)}`;
   if (declared?.suffices === false)
     return [
       `violated: the declared resilience ${nonBreaking(declared.condition)} is not enough`,
+      ...(declared.failures ?? []).map(
+        ({ name, size }, index) =>
+          `${index === 0 ? "Under it" : "With t >= 1"}, ${name} fails at ${nonBreaking(faultSizeText(size))}.`,
+      ),
       ...nonEmptyTexts([condition && `But ${bound}.`]),
     ];
   if (verdict === "violated")
@@ -174,19 +246,21 @@ const wordingOfBound = (report: ResilienceReport): Wording => {
     return [`vacuous: the properties need ${condition}, which excludes ${given ?? "every size"}`];
   if (verdict === "vacuous") return vacuityOf(witnesses);
   if (verdict === "unknown") {
-    const undecided = namesWith([...properties, ...witnesses], "unknown");
+    const undecided = namesWith([...rowsOf(report), ...witnesses], "unknown");
     return [
       `unknown: ${undecided || "the cross-check or the declared resilience was not decided"}`,
     ];
   }
 
-  if (report.sampled !== undefined) return sampledWording(report, bound);
-  if (condition === null) return [bound];
+  if (report.sampled !== undefined)
+    return [...sampledWording(report, bound), ...extentSentences(report)];
+  if (condition === null) return [bound, ...extentSentences(report)];
   const { name, fails } =
-    properties.find((property) => property.condition === condition && property.fails) ?? {};
+    rowsOf(report).find((property) => property.condition === condition && property.fails) ?? {};
   return [
     bound,
     tight ? `That is tight: ${name} fails at ${fails}.` : "That is not shown to be tight.",
+    ...extentSentences(report),
   ];
 };
 
@@ -226,6 +300,20 @@ const propertyLines = (
     },
   );
 
+const environmentOf = ({ faults, network, scenarioFaults }: FamilyReport): readonly string[] => {
+  if (network === undefined) return ["synchronous rounds"];
+  const ofScenario = `${network} network`;
+  if (scenarioFaults !== undefined)
+    return [
+      network === "any" ? NETWORKS[network]! : ofScenario,
+      `faults: ${scenarioFaults.join(", ")}`,
+    ];
+  return nonEmptyTexts([
+    faults === "none" && network !== "any" && "no faults",
+    NETWORKS[network] ?? ofScenario,
+  ]);
+};
+
 const summaryOf = (
   report: FamilyReport & Pick<ProveReport, "verdict">,
   wording: Wording,
@@ -251,12 +339,15 @@ const summaryOf = (
   const constants = Object.entries(report.parameters).map(
     ([name, value]) => `${name} = ${print(value)}`,
   );
-  const network = automaton?.synchronous ? "synchronous rounds" : "no loss, any order";
 
   return {
     title: model,
     subtitle: `${bug === null ? "" : ` with the bug ${bug}`}, scenario ${report.scenario} at all sizes`,
-    bounds: [FAULTS[faults], ...[...domain, ...constants].map(nonBreaking), network],
+    bounds: [
+      FAULTS[faults],
+      ...[...domain, ...constants].map(nonBreaking),
+      ...environmentOf(report),
+    ],
     setting: filledRows([
       [
         "thresholds",

@@ -1,0 +1,114 @@
+/**
+ * Finds what a proof for all sizes still bounds, so that its verdict can say "for 4 views and 2
+ * values". What the model's `proof` does not declare is recognised by its usual name. Nothing here
+ * influences whether a property is proved.
+ */
+import { getOrCreate, groupedBy } from "../../base/collections.ts";
+import { isCompound } from "../../base/values.ts";
+import { print } from "../../model/schema/print.ts";
+import type { FamilyReport } from "../../results/prove-report.ts";
+import type { Abstraction } from "./abstraction.ts";
+import type { Family } from "./family.ts";
+
+const ROUND_NAMES = ["round", "view", "ballot", "term", "epoch"];
+const ROUND_PARAMETER = new RegExp(
+  `^(max|num|last)?_?(${ROUND_NAMES.join("|")})(s|_?count)?$`,
+  "i",
+);
+const VALUE_NAMES = ["value", "request", "block", "digest", "command"];
+/** A vote for no value, such as Tendermint's nil or PBFT's null request. */
+const NO_VALUE = /^"?(null|nil|none|bottom|⊥|\?)"?$/;
+
+type AnyAutomaton = Abstraction["automaton"];
+type Extent = Pick<FamilyReport, "rounds" | "values" | "anyLeaders">;
+
+/** @param automaton is undefined if a limit has stopped its extraction. */
+export const extentOf = (family: Family, automaton: AnyAutomaton | undefined): Extent => {
+  const rounds = roundParametersOf(family) ?? (automaton && roundsIn(automaton));
+  if (automaton === undefined || rounds === undefined) return { ...(rounds && { rounds }) };
+
+  const values = valueCountOf(automaton);
+  return {
+    rounds,
+    ...(values > 0 && { values }),
+    ...(ledRoundCountOf(automaton) > 0 && { anyLeaders: true }),
+  };
+};
+
+const roundParametersOf = ({ model, constants }: Family): Extent["rounds"] => {
+  const declared = model.proof?.rounds;
+  const entries = Object.entries(constants).filter(
+    (entry): entry is [string, number] =>
+      typeof entry[1] === "number" &&
+      (declared ? Object.hasOwn(declared, entry[0]) : ROUND_PARAMETER.test(entry[0])),
+  );
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+};
+
+/** Counts the rounds of a model that has no parameter for them. */
+const roundsIn = (automaton: AnyAutomaton): Extent["rounds"] => {
+  if (automaton.family.instance.inRounds) return undefined;
+  for (const name of ROUND_NAMES) {
+    const counts = valueCountsIn(automaton, name);
+    if (counts.length > 0) return { [`${name}s`]: Math.max(...counts) };
+  }
+
+  const records = [
+    ...automaton.locations.map(({ state }) => state),
+    ...automaton.family.roles.flatMap(({ node }) => node.inputs.map(({ payload }) => payload)),
+  ];
+  const name = ROUND_NAMES.find((field) => records.some((record) => field in Object(record)));
+  const count = ledRoundCountOf(automaton) || unrolledCountOf(automaton, name !== undefined);
+  return count > 0 ? { [`${name ?? "round"}s`]: count } : undefined;
+};
+
+/**
+ * Counts the rounds of an unrolled model by its numbered messages: `Vote0`, `Vote1` and so on. A
+ * single such series may as well number values or phases, so it needs another sign of rounds.
+ */
+const unrolledCountOf = (automaton: AnyAutomaton, mentionsRounds: boolean): number => {
+  const tags = new Set(sentIn(automaton).map(({ type }) => type.tag));
+  const numbered = [...tags].filter((tag) => /\d$/.test(tag));
+  const series = [...groupedBy(numbered, (tag) => tag.replace(/\d+$/, "")).values()];
+  return series.length > 1 || mentionsRounds
+    ? Math.max(0, ...series.map(({ length }) => length))
+    : 0;
+};
+
+const ledRoundCountOf = (automaton: AnyAutomaton): number => {
+  const lookups = "steps" in automaton ? automaton.steps.flatMap(({ leaders }) => leaders) : [];
+  return new Set(lookups.map(({ round }) => round)).size;
+};
+
+/**
+ * Counts the values between which nodes choose; 0 if no field is known to hold them. Some messages
+ * pair a value with a round, so the message with the fewest alternatives decides.
+ */
+const valueCountOf = (automaton: AnyAutomaton): number => {
+  const declared = automaton.family.model.proof?.valueField;
+  const names = declared === undefined ? VALUE_NAMES : [declared];
+  const counts = names.flatMap((name) => valueCountsIn(automaton, name));
+  const choices = counts.filter((count) => count > 1);
+  return choices.length > 0 ? Math.min(...choices) : Math.min(1, counts.length);
+};
+
+/** For each type of message with the field, counts the values that loyal nodes send in it. */
+const valueCountsIn = (automaton: AnyAutomaton, field: string): readonly number[] => {
+  const textsByTag = new Map<string, Set<string>>();
+  for (const { type, payload } of sentIn(automaton))
+    for (const text of valuesAt(field, payload).map((value) => print(value)))
+      if (!NO_VALUE.test(text)) getOrCreate(textsByTag, type.tag, () => new Set()).add(text);
+  return Array.from(textsByTag.values(), ({ size }) => size);
+};
+
+/** Finds the outermost fields of a name within nested records. */
+const valuesAt = (field: string, record: unknown): readonly unknown[] => {
+  if (!isCompound(record)) return [];
+  if (Object.hasOwn(record, field)) return [Reflect.get(record, field)];
+  return Object.values(record).flatMap((part) => valuesAt(field, part));
+};
+
+const sentIn = (automaton: AnyAutomaton) =>
+  "steps" in automaton
+    ? [...new Set(automaton.steps.flatMap(({ sends }) => sends.map(({ message }) => message)))]
+    : [...new Set(automaton.locations.flatMap(({ sent }) => sent))];
