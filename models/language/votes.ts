@@ -150,10 +150,11 @@ export const dropVotes = <Vote extends object>(
 
 /**
  * Returns the highest-ranking item that the votes report, such as the latest accepted proposal in
- * the promises of Paxos; null if no vote reports any. Of items with equal ranks, it returns the
- * first in the set, and `strategos prove` allows for each of them.
+ * the promises of Paxos; null if no vote reports any.
  *
  * @param report returns the item that a vote reports, or null or undefined.
+ * @param ofEqual which of several items with the highest rank to return. `strategos prove` allows for
+ * each of them.
  * @example
  * ```ts
  * import { add, empty, highest, NodeId } from "strategos/model";
@@ -168,6 +169,7 @@ export const highest = <Vote extends object, Item>(
   votes: ReadonlySet<Vote>,
   report: (vote: Contents<Vote>) => Item | null | undefined,
   rank: (item: Item) => number,
+  ofEqual: "first" | "last" = "first",
 ): Item | null => {
   const call = "highest(promises, ({ accepted }) => accepted, ({ ballot }) => ballot)";
   const symbolic = opaque(votes, call);
@@ -175,7 +177,7 @@ export const highest = <Vote extends object, Item>(
   if (symbolic?.highest !== undefined) return symbolic.highest() as Item | null;
 
   let best: Item | null = null;
-  for (const vote of votes) {
+  for (const vote of ofEqual === "last" ? [...votes].toReversed() : votes) {
     const item = report(withoutVoter(vote)) ?? null;
     if (item !== null && (best === null || rank(item) > rank(best))) best = item;
   }

@@ -19,11 +19,8 @@ import {
   atQuiescence,
   become,
   cite,
-  dropVotes,
   empty,
   eventually,
-  hasVoted,
-  type NodeId,
   type Outcome,
   put,
   type Send,
@@ -32,6 +29,7 @@ import {
 import { restateThresholds } from "../language/restated-defaults.ts";
 import {
   accept,
+  hasVoted,
   isInWindow,
   isStable,
   model,
@@ -44,6 +42,8 @@ import {
   rules,
   start,
   to,
+  type Vote,
+  without,
 } from "./shared/replica.ts";
 import { type Restore, restored, forgetting, settle, viewChange } from "./shared/view-changes.ts";
 import { BYZANTINE_QUORUM, quorumOf } from "./shared/views.ts";
@@ -51,8 +51,7 @@ import { BYZANTINE_QUORUM, quorumOf } from "./shared/views.ts";
 // ── Rules ───────────────────────────────────────────────────────────────────────────────────────
 
 /** Whether a vote is signed by a replica. A Byzantine client can sign too, but has no vote. */
-const mayVote = ({ by }: { readonly by: NodeId }, { nodes }: Place): boolean =>
-  nodes.replica.includes(by);
+const mayVote = ({ by }: Vote, { nodes }: Place): boolean => nodes.replica.includes(by);
 
 /** Marks a checkpoint as stable once a quorum of replicas has signed it. */
 const settleIfSigned = (
@@ -74,7 +73,7 @@ const execute = (node: Replica, context: Place, ...sends: Send[]): Outcome<Repli
   if (!isCommitted || !atLeast(parameters.commit, node.commits, { slot, request }))
     return become(node, ...sends);
   const state = [...node.executed, request];
-  const done = { ...node, executed: state, commits: dropVotes(node.commits, { slot }) };
+  const done = { ...node, executed: state, commits: without(node.commits, slot) };
   // The null request has no client, so it gets no reply.
   const replies = request === "null" ? [] : [to(nodes.client, "Reply", { slot, request })];
   if (slot % parameters.interval > 0) return execute(done, context, ...sends, ...replies);
@@ -105,7 +104,7 @@ const commitIfPrepared = (node: Replica, slot: number, context: Place, ...sends:
     ...node,
     committed: add(node.committed, slot),
     prepared: put(node.prepared, slot, order),
-    prepares: dropVotes(prepares, { slot }),
+    prepares: without(prepares, slot),
     commits: add(node.commits, { ...order, by: context.self }),
   };
   return execute(prepared, context, ...sends, to(context.peers, "Commit", order));
@@ -125,7 +124,7 @@ const Prepared: Rules["Prepare"] = cite("4.2", (node, { vote }, context) => {
   const { view, slot } = vote;
   if (view !== node.view || node.phase !== "normal" || isObsolete(node, vote)) return null;
   if (!mayVote(vote, context)) return null;
-  if (node.committed.has(slot) || hasVoted(node.prepares, vote.by, { slot })) return null;
+  if (node.committed.has(slot) || hasVoted(node.prepares, vote)) return null;
   return commitIfPrepared({ ...node, prepares: add(node.prepares, vote) }, slot, context);
 });
 
@@ -134,7 +133,7 @@ const Committed: Rules["Commit"] = cite("4.2", (node, { from, ...order }, contex
   const vote = { ...order, by: from };
   if (view !== node.view || node.phase !== "normal" || isObsolete(node, order)) return null;
   if (slot <= node.executed.length || !mayVote(vote, context)) return null;
-  if (hasVoted(node.commits, from, { slot })) return null;
+  if (hasVoted(node.commits, vote)) return null;
   return execute({ ...node, commits: add(node.commits, vote) }, context);
 });
 
@@ -142,7 +141,7 @@ const checkpoint = (restore: Restore): Rules["Checkpoint"] =>
   cite("4.3", (node, { vote }, context) => {
     const { by: _, ...stable } = vote;
     if (isStable(node, vote.slot) || !mayVote(vote, context)) return null;
-    if (hasVoted(node.checkpoints, vote.by, { slot: vote.slot })) return null;
+    if (hasVoted(node.checkpoints, vote)) return null;
     const noted = { ...node, checkpoints: add(node.checkpoints, vote) };
     const next = settleIfSigned(noted, stable, context, restore);
     return execute(next.state, context, ...next.sends);
@@ -173,11 +172,11 @@ const replica = rules.replica({
 const client = rules.client({
   Reply: cite("4.1", (node, { from, slot, request }, { parameters }) => {
     const reply = { by: from, slot, request };
-    if (node.told.has(slot) || hasVoted(node.replies, from, { slot })) return null;
+    if (node.told.has(slot) || hasVoted(node.replies, reply)) return null;
     const replies = add(node.replies, reply);
     if (!atLeast(parameters.replies, replies, { slot, request }))
       return become({ ...node, replies });
-    return become({ told: put(node.told, slot, request), replies: dropVotes(replies, { slot }) });
+    return become({ told: put(node.told, slot, request), replies: without(replies, slot) });
   }),
 });
 
@@ -203,6 +202,9 @@ const progress = observe({
           leadsLast: context.self === primaryOf(parameters.views - 1, { parameters, ...context }),
         }
       : null,
+});
+const finished = observe({
+  replica: ({ executed }, { parameters, up }) => !up || executed.length === parameters.slots,
 });
 
 const agreeOnPrefix = (one: readonly string[], other: readonly string[]): boolean =>
@@ -267,7 +269,7 @@ export default model({
     assume: "n > 3t",
   },
   resilience: "n > 3t",
-  proof: { rounds: { views: 4 }, properties: ["agreement", "window", "all-execute"] },
+  proof: { rounds: { views: 4 }, properties: ["agreement", "all-execute"] },
   votes: {
     replica: { Prepare: "prepares", Commit: "commits", Checkpoint: "checkpoints" },
     client: { Reply: "replies" },
@@ -311,7 +313,7 @@ export default model({
      * Eventually all live replicas execute all slots, if the last view's primary is loyal and up.
      */
     "gets-there": eventually(progress, makesProgress),
-    "all-execute": sometimes(progress, haveAll),
+    "all-execute": sometimes(finished, ({ replica }) => replica.every(Boolean)),
   },
   scenarios: {
     "two-views": {

@@ -1,11 +1,14 @@
 /** Tests PBFT: state counts for each choice of traitor, and the effect of the quorum size. */
 import { describe, expect, it } from "vitest";
 import { host } from "../../checks/base/host/host.ts";
-import { bounds } from "../../checks/index.ts";
+import { bounds, check } from "../../checks/index.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
 import { CheckingSearch } from "../../checks/engine/search/checking-search.ts";
 import { limitsOf } from "../../checks/engine/search/limits.ts";
 import pbft from "../../models/traitors/pbft.ts";
+import { countOf } from "../../models/traitors/shared/replica.ts";
+import { type Choose, viewChange } from "../../models/traitors/shared/view-changes.ts";
+import { leaderOf } from "../../models/traitors/shared/views.ts";
 
 /** The number of states in one PBFT view, keyed by the traitor's index; -1 means no traitor. */
 const statesBy = async (traitors: number): Promise<Readonly<Record<number, number>>> => {
@@ -31,5 +34,21 @@ describe("PBFT", () => {
   it("loses agreement or progress among three replicas, depending on the quorum", async () => {
     const { cells } = await bounds(pbft, { nodes: 3, traitors: 1, axes: { quorum: "2..3" } });
     expect(cells.map(({ property }) => property)).toEqual(["agreement", "progress"]);
+  });
+});
+
+describe("the shared modules, from which users derive models", () => {
+  it("count votes and name leaders", () => {
+    const votes = new Set([1, 2].map((slot) => ({ slot, request: "a" as const })));
+    expect(countOf(votes, { slot: 2, request: "a" })).toBe(1);
+    expect(leaderOf(5, instanceOf(pbft, {}).setting.everyone)).toBe("replica2");
+  });
+
+  it("let a view change choose among certificates", async () => {
+    const choose: Choose = (one) => ({ ...one, request: "null" });
+    const replica = { ...pbft.rules["replica"], ...viewChange({ choose }) };
+    const model = { ...pbft, rules: { ...pbft.rules, replica } } as typeof pbft;
+    const report = await check(model, { scenario: "single-votes", properties: ["agreement"] });
+    expect(report.verdict).toBe("violated");
   });
 });

@@ -6,6 +6,7 @@
 import { getOrCreate, groupedBy } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
+import { shapesIn, structFields } from "../../model/schema/shape.ts";
 import type { FamilyReport } from "../../results/prove-report.ts";
 import type { Abstraction } from "./abstraction.ts";
 import type { Family } from "./family.ts";
@@ -35,6 +36,17 @@ export const extentOf = (family: Family, automaton: AnyAutomaton | undefined): E
   };
 };
 
+/** Whether a model's declarations show that it has rounds. */
+export const hasRounds = (family: Family): boolean =>
+  roundParametersOf(family) !== undefined || roundFieldOf(family) !== undefined;
+
+const roundFieldOf = ({ roles }: Family): string | undefined => {
+  const fields = roles
+    .flatMap(({ node }) => [node, ...node.receives, ...node.inputs])
+    .flatMap(({ shape }) => [...shapesIn(shape)].flatMap((inner) => structFields(inner)));
+  return ROUND_NAMES.find((name) => fields.some((field) => field.name === name));
+};
+
 const roundParametersOf = ({ model, constants }: Family): Extent["rounds"] => {
   const declared = model.proof?.rounds;
   const entries = Object.entries(constants).filter(
@@ -53,11 +65,7 @@ const roundsIn = (automaton: AnyAutomaton): Extent["rounds"] => {
     if (counts.length > 0) return { [`${name}s`]: Math.max(...counts) };
   }
 
-  const records = [
-    ...automaton.locations.map(({ state }) => state),
-    ...automaton.family.roles.flatMap(({ node }) => node.inputs.map(({ payload }) => payload)),
-  ];
-  const name = ROUND_NAMES.find((field) => records.some((record) => field in Object(record)));
+  const name = roundFieldOf(automaton.family);
   const count = ledRoundCountOf(automaton) || unrolledCountOf(automaton, name !== undefined);
   return count > 0 ? { [`${name ?? "round"}s`]: count } : undefined;
 };

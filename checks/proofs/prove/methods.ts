@@ -1,6 +1,7 @@
 /** Chooses between the two abstractions of `abstraction.ts`, and tries the second if need be. */
 import type { Formula } from "../solver/formula.ts";
 import { openConfigurationAbstraction } from "./configuration-abstraction.ts";
+import { hasRounds } from "./extent.ts";
 import type { Family } from "./family.ts";
 import { openFlowAbstraction } from "./flows/flow-abstraction.ts";
 import { OutsideFragment } from "./fragment.ts";
@@ -70,12 +71,12 @@ export const decideByAnyMethod = async <Result>(
 
 /**
  * Chooses among the reasons why a model is refused. Configurations object to rounds as such, so for a
- * model with rounds only the reason of flows says what to change.
+ * model with rounds only the reason of flows says what to change. For other models, configurations
+ * know more, since they have also tried a rule at sample sizes.
  */
 const mostHelpfulOf = (
   refusals: ReadonlyMap<ProofMethod, OutsideFragment>,
-  { report }: ProofSession,
-): OutsideFragment => {
-  const [first] = refusals.values();
-  return (report.rounds && refusals.get(openFlowAbstraction)) ?? first!;
-};
+  { family }: ProofSession,
+): OutsideFragment =>
+  refusals.get(hasRounds(family) ? openFlowAbstraction : openConfigurationAbstraction) ??
+  [...refusals.values()][0]!;

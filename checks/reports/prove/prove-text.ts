@@ -151,7 +151,7 @@ const extentText = ({ rounds = {}, values }: FamilyReport): string => {
 const extentSentences = ({ anyLeaders, leftOut }: FamilyReport): readonly string[] =>
   nonEmptyTexts([
     anyLeaders && "The proof covers any schedule of leaders.",
-    leftOut && `Not proved: ${listed(leftOut)}. Use check at fixed sizes.`,
+    leftOut && `Not proved: ${listed(leftOut)}. Use check, or try --property.`,
   ]);
 
 /** Whether a verdict must name its properties, since it is not about the whole protocol. */

@@ -4,7 +4,9 @@ import {
   add,
   become,
   certificate,
+  dropVotes,
   empty,
+  hasVoted as hasVoteOf,
   int,
   leaderOf,
   list,
@@ -157,6 +159,23 @@ export const isInWindow = (
 ): boolean => !isStable(node, slot) && slot <= (node.stable?.slot ?? 0) + parameters.window;
 
 // ── Votes ───────────────────────────────────────────────────────────────────────────────────────
+
+export interface Vote {
+  readonly by: NodeId;
+  readonly slot: number;
+}
+type Result = Omit<Order, "view">;
+
+export const hasVoted = (votes: ReadonlySet<Vote>, { by, slot }: Vote): boolean =>
+  hasVoteOf(votes, by, { slot });
+
+/** Counts the votes for a request in a slot. A rule that is to be proved uses `atLeast` instead. */
+export const countOf = (votes: ReadonlySet<Result>, { slot, request }: Result): number =>
+  [...votes].filter((vote) => vote.slot === slot && vote.request === request).length;
+
+/** Removes the votes for the given slot. */
+export const without = <T extends Vote>(votes: ReadonlySet<T>, slot: number): ReadonlySet<T> =>
+  dropVotes<Vote>(votes, { slot }) as ReadonlySet<T>;
 
 /** Accepts the primary's assignments of requests to slots, and broadcasts a prepare for each. */
 export const accept = (

@@ -67,15 +67,27 @@ const latestOf = (changes: ReadonlySet<Change>): Stable =>
 /** Ranks the prepared certificates for a slot. A new view adopts the highest. */
 type Rank = (order: Order) => number;
 
+/** Chooses between two prepared certificates for the same slot. */
+export type Choose = (one: Order, other: Order) => Order;
+
+/** The prepared certificate that a new view adopts for a slot; null if no view change has any. */
+const adoptedFor = (slot: number, changes: ReadonlySet<Change>, policy: Policy): Order | null => {
+  const { choose, rank = ({ view }) => view } = policy;
+  if (choose === undefined)
+    return highest(changes, ({ prepared }) => prepared.get(slot), rank, "last");
+
+  const known = [...changes].flatMap(({ prepared }) => prepared.get(slot) ?? []);
+  return known.length === 0 ? null : known.reduce(choose);
+};
+
 const lastSlotOf = ({ prepared }: Change): number => Math.max(0, ...prepared.keys());
 
 /** The pre-prepares of a new view: one for each slot after `low`, up to the last prepared slot. */
-const ordersOf = (view: number, low: number, changes: ReadonlySet<Change>, rank: Rank) => {
+const ordersOf = (view: number, low: number, changes: ReadonlySet<Change>, policy: Policy) => {
   const high = Math.max(low, highest(changes, lastSlotOf, (slot) => slot) ?? 0);
   return Array.from({ length: high - low }, (_, at): Order => {
     const slot = low + 1 + at;
-    const best = highest(changes, ({ prepared }) => prepared.get(slot), rank);
-    return { view, slot, request: best?.request ?? "null" };
+    return { view, slot, request: adoptedFor(slot, changes, policy)?.request ?? "null" };
   });
 };
 
@@ -93,17 +105,15 @@ interface Policy {
   /** The prepared certificates that a replica includes in its view-change message. */
   readonly shows?: (node: Replica) => Replica["prepared"];
   readonly rank?: Rank;
+  /** Replaces `rank` by any choice, which a search can follow, but a proof cannot. */
+  readonly choose?: Choose;
   readonly restore?: Restore;
 }
 
 export const viewChange = (
   policy: Policy = {},
 ): Pick<Rules, "Timeout" | "ViewChange" | "NewView"> => {
-  const {
-    shows = ({ prepared }) => prepared,
-    rank = ({ view }) => view,
-    restore = restored,
-  } = policy;
+  const { shows = ({ prepared }) => prepared, restore = restored } = policy;
   /** Enters a new view, given a quorum of view-change messages. */
   const enter = (
     node: Replica,
@@ -114,7 +124,7 @@ export const viewChange = (
   ) => {
     const stable = latestOf(changes);
     const entered = settle(inView(node, view, "normal"), stable, context, restore);
-    const all = ordersOf(view, stable?.slot ?? 0, changes, rank);
+    const all = ordersOf(view, stable?.slot ?? 0, changes, policy);
     const orders = all.filter(({ slot }) => !isStable(entered.state, slot));
     return accept(entered.state, orders, context, ...sends, ...entered.sends);
   };
@@ -123,7 +133,7 @@ export const viewChange = (
     if (!atLeast(context.parameters.change, node.changes)) return become(node);
     const changes = contentsOf(node.changes);
     const newView = to(context.peers, "NewView", { view, changes });
-    return enter(node, view, changes, context, newView);
+    return enter(node, view, node.changes, context, newView);
   };
   return {
     Timeout: cite("4.4", (node, _, context) => {

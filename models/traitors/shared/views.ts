@@ -1,4 +1,5 @@
-/** Helpers shared by the BFT models: Byzantine quorums and agreement. */
+/** Helpers shared by the BFT models: round-robin leaders, Byzantine quorums and agreement. */
+export { leaderOf } from "../../language/protocol.ts";
 
 /**
  * The Byzantine quorum size: 2f + 1 of 3f + 1 replicas. For any number of replicas, two quorums of

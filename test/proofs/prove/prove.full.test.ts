@@ -205,22 +205,29 @@ describe("a model outside the fragment", () => {
       "for a node other than",
       unless(({ votes }, _, { peers }) => peers.some((one) => votes.has(one))),
     ],
-    ["to some replica nodes only", (node, { from }) => become(node, to(from, "Yes"))],
-    ["it may send Yes a second time", (node, _, { peers }) => become(node, to(peers, "Yes"))],
-    ["it refills votes", (node, { from }) => become({ ...node, votes: new Set([from]) })],
   ])("is refused with its rule and line: %s", async (reason, rule) => {
     const refusal = await prove(withRule(rule)).catch((error: Error) => error.message);
     expect(refusal).toMatch(/^replica\.Yes \(test\/proofs\/prove\/prove\.full\.test\.ts:\d+\): /);
     expect(refusal).toContain(reason);
   });
 
+  it.each<[string, YesRule]>([
+    ["to some replica nodes only", (node, { from }) => become(node, to(from, "Yes"))],
+    ["it may send Yes a second time", (node, _, { peers }) => become(node, to(peers, "Yes"))],
+    ["it refills votes", (node, { from }) => become({ ...node, votes: new Set([from]) })],
+  ])("has only its invariants decided, and is told why: %s", async (reason, rule) => {
+    const report = await prove(withRule(rule), { properties: ["wanted", "together"] });
+    expect([report.verdict, ...statusesOf(report)]).toEqual(["unknown", "proved", "unknown"]);
+    expect(report.properties[1]!.reason).toContain(reason);
+  });
+
   it.each([
     [{ lossy: true }, "it sets lossy"],
     [{ network: "fifo" }, "it sets network"],
     [{ faults: { crash: 1 } }, "it has faults.crash"],
-  ] as const)("is refused for its scenario: %j", async (more, reason) => {
-    const four = { ...relay.scenarios["four"]!, ...more };
-    await expect(prove({ ...relay, scenarios: { four } })).rejects.toThrow(reason);
+  ] as const)("is refused a proof of liveness for its scenario: %j", async (more, reason) => {
+    const model = { ...relay, scenarios: { four: { ...relay.scenarios["four"]!, ...more } } };
+    await expect(prove(model, { properties: ["together"] })).rejects.toThrow(reason);
   });
 
   it("is refused for a message whose range follows t", async () => {
@@ -286,7 +293,8 @@ describe("bounds --for-all", () => {
     expect(report).toMatchObject({
       verdict: "violated",
       condition: "n > 3t",
-      declared: { suffices: false },
+      declared: { suffices: false, failures: [{ name: "together", size: { n: 3, t: 1 } }] },
+      violation: { property: "together" },
     });
   });
 
@@ -316,6 +324,12 @@ describe("a grid", () => {
       ["holds-within-bounds", "proof"],
     ]);
     expect(cells[1]!.assumptions).toBeUndefined();
+  });
+
+  it("decides the properties that the model's proof leaves out", async () => {
+    const model = { ...relay, proof: { properties: ["wanted"] } };
+    const { cells } = await bounds(model, { nodes: "30..30", traitors: "10..10" });
+    expect(cells).toMatchObject([{ verdict: "violated", method: "proof" }]);
   });
 
   it("has the verdicts of the search, also for a fixed threshold", async () => {

@@ -4,6 +4,9 @@
  */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
+import type { Automaton } from "../../../checks/proofs/prove/automaton.ts";
+import { confirmRun } from "../../../checks/proofs/prove/concrete-run.ts";
+import { openConfigurationAbstraction } from "../../../checks/proofs/prove/configuration-abstraction.ts";
 import { Cohorts } from "../../../checks/proofs/prove/encoding/cohorts.ts";
 import type { Goal } from "../../../checks/proofs/prove/encoding/goals.ts";
 import { isSize } from "../../../checks/proofs/prove/encoding/terms.ts";
@@ -63,7 +66,14 @@ const crashing = (fault: "crash" | "crashMidStep") => ({
 });
 
 const opened = async (of: Model) => {
-  const prover = await Prover.open(new Family(of, {}), {}, () => Infinity);
+  const family = new Family(of, {});
+  const prover = await Prover.open(
+    family,
+    openConfigurationAbstraction,
+    family.domain,
+    {},
+    () => Infinity,
+  );
   return { prover, goal: prover.goals.get("claim") as Goal };
 };
 
@@ -130,7 +140,10 @@ describe("crashes", () => {
         scenarios: crashing("crashMidStep"),
       }),
     );
-    const cohorts = new Cohorts(prover.automaton, goal, { cohorts: 3, stages: 3 });
+    const cohorts = new Cohorts(prover.abstraction.automaton as Automaton, goal, {
+      cohorts: 3,
+      stages: 3,
+    });
     expect(await prover.solver.solve(and(isSize(ONE_CRASH), cohorts.formula), "")).toBe(null);
   });
 
@@ -140,7 +153,7 @@ describe("crashes", () => {
     const { prover, goal } = await opened(
       model({ ...parts, properties: { claim }, scenarios: crashing("crashMidStep") }),
     );
-    const [there, back] = prover.automaton.moves;
+    const [there, back] = (prover.abstraction.automaton as Automaton).moves;
     const cohortOf = (size: number, moves: readonly (typeof there)[]) => ({
       size,
       start: there!.from,
@@ -148,7 +161,9 @@ describe("crashes", () => {
       stages: [0, 1, 2, 3].map((at) => ({ taken: new Map(), move: moves[at] ?? null })),
     });
     const cohorts = [cohortOf(1, [there, back, there]), cohortOf(2, [])];
-    expect(await prover.confirm(goal, { size: ONE_CRASH, cohorts })).toMatchObject({ length: 3 });
+    expect(
+      await confirmRun(prover.family, goal, { size: ONE_CRASH, cohorts }, async () => {}),
+    ).toMatchObject({ length: 3 });
   });
 });
 
@@ -175,7 +190,7 @@ describe("liveness", () => {
   it("is refuted by a run that never reaches a lasting goal", async () => {
     const { prover, goal } = await eventually(({ node }) => node.includes("down"));
     const run = await prover.findRun(goal, isSize(ONE_CRASH), "");
-    expect((await prover.confirm(goal, run))?.trace()).toMatchObject({ length: 6 });
+    expect((await prover.confirm(run))?.trace()).toMatchObject({ length: 6 });
   });
 });
 
@@ -243,9 +258,10 @@ describe("a turn", () => {
 });
 
 describe("a threshold of the catalogue that is off by one", () => {
-  // `bracha` takes its thresholds from `reliable-broadcast`.
+  // `bracha` takes its thresholds from `reliable-broadcast`. Models with rounds are tested apart.
   const models = catalogue.filter(
-    ({ name, thresholds, resilience }) => thresholds && resilience && name !== "bracha",
+    ({ name, thresholds, resilience, proof }) =>
+      thresholds && resilience && !proof?.rounds && name !== "bracha",
   );
   const cases = Object.entries(SHIFTS).flatMap(([name, thresholds]) =>
     Object.entries(thresholds).flatMap(([threshold, failures]) =>
