@@ -27,17 +27,15 @@ const withoutVoter = <Vote>(vote: Vote): Contents<Vote> => {
 };
 
 /**
- * Whether a record lists fields of a vote, as `{ round: 1 }` does. The vote's `value` may be a
- * record too, and a record with the fields of that value is compared with the value instead.
+ * Whether a record lists fields of a vote, as `{ round: 1 }` does. The vote's `value` may be a record
+ * too. A record with exactly its fields is a value, unless it has a field `value` itself.
  */
 const listsFieldsOf = (vote: Fields, record: object): boolean => {
-  const { value } = vote;
   const names = Object.keys(record);
-  return (
-    names.some((name) => name !== "by") &&
-    names.every((name) => name === "by" || name in vote) &&
-    !(isRecord(value) && names.every((name) => name in value))
-  );
+  const inValue = isRecord(vote["value"]) ? Object.keys(vote["value"] as object) : [];
+  const isValue =
+    names.length === inValue.length && inValue.every((name) => name !== "value" && name in record);
+  return names.length > 0 && !isValue && names.every((name) => name !== "by" && name in vote);
 };
 
 /** Whether the last argument of `atLeast`, `hasVoted` or `dropVotes` selects a vote. */
@@ -46,14 +44,16 @@ export const selectsVote = (selector: unknown, member: unknown): boolean => {
   if (typeof selector === "function") return Boolean(selector(withoutVoter(member)));
 
   const vote = (typeof member === "string" ? {} : member) as Fields;
-  if (isRecord(selector) && listsFieldsOf(vote, selector)) {
-    if ("by" in selector)
-      refuse("fields other than by", "atLeast(quorum, votes, { round, value })");
-    return Object.entries(selector).every(([name, field]) => equal(vote[name], field));
-  }
-  if ("value" in vote) return vote["value"] === selector || equal(vote["value"], selector);
+  if ("value" in vote && (vote["value"] === selector || equal(vote["value"], selector)))
+    return true;
+  if (isRecord(selector) && listsFieldsOf(vote, selector as Fields))
+    return Object.entries(selector as Fields).every(([name, field]) => equal(vote[name], field));
+  if ("value" in vote) return false;
   return isRecord(selector)
-    ? refuse("fields that the votes have", "atLeast(quorum, votes, { round, value })")
+    ? refuse(
+        "fields that the votes have, other than by",
+        "atLeast(quorum, votes, { round, value })",
+      )
     : refuse("votes with a field value", "atLeast(threshold, votes), for votes without one");
 };
 
@@ -144,9 +144,13 @@ export function hasVoted(votes: Votes<unknown>, node: NodeId, selector?: unknown
 export const dropVotes = <Vote extends object>(
   votes: ReadonlySet<Vote>,
   pattern: NoInfer<Pattern<Vote>>,
-): ReadonlySet<Vote> =>
-  (opaque(votes, "dropVotes(votes, { round })")?.dropVotes?.() as typeof votes | undefined) ??
-  new Set([...votes].filter((vote) => !selectsVote(pattern, vote)));
+): ReadonlySet<Vote> => {
+  const call = "dropVotes(votes, { round })";
+  const symbolic = opaque(votes, call);
+  if (typeof pattern !== "function" && !isRecord(pattern)) refuse("fields or a function", call);
+  if (symbolic?.dropVotes !== undefined) return symbolic.dropVotes() as typeof votes;
+  return new Set([...votes].filter((vote) => !selectsVote(pattern, vote)));
+};
 
 /**
  * Returns the highest-ranking item that the votes report, such as the latest accepted proposal in
@@ -221,5 +225,7 @@ export const contentsOf = <Vote extends object>(
  * @category Sets, maps and votes
  */
 export const leaderOf = (round: number, nodes: readonly NodeId[]): NodeId =>
-  (Array.isArray(nodes) ? (nodes[round % nodes.length] as NodeId | undefined) : undefined) ??
+  (Number.isInteger(round) && round >= 0 && Array.isArray(nodes)
+    ? (nodes[round % nodes.length] as NodeId | undefined)
+    : undefined) ??
   refuse("a round from 0 on, and a list of nodes", "leaderOf(round, nodes.replica)");
