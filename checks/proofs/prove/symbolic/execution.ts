@@ -33,6 +33,8 @@ export interface Oracle {
     given: readonly unknown[],
     apply: (callee: unknown, given: readonly unknown[]) => unknown,
   ) => unknown;
+  /** Whether an object stands for any of several equal ones, so that `===` has no known result. */
+  readonly lacksIdentity?: (value: object) => boolean;
 }
 
 /**
@@ -149,7 +151,8 @@ export class Execution {
 
     // In a callback such as that of `nodes.every(...)`, one object stands for the equal values of
     // many nodes. The real values may or may not be the same object, so `===` has no known result.
-    if (this.visit !== 0 && isObject(left) && isObject(right))
+    if (!isObject(left) || !isObject(right)) return left === right;
+    if (this.visit !== 0 || [left, right].some((side) => this.oracle.lacksIdentity?.(side)))
       giveUp("it compares objects by identity; compare their fields, or use equal");
     return left === right;
   }

@@ -34,6 +34,7 @@ export type BuiltIn =
   | "leaderOf"
   | "oneOf"
   | "put"
+  | "quorum"
   | "remove";
 
 export const builtInOf = (callee: object): BuiltIn | undefined =>

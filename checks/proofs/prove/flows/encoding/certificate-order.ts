@@ -4,7 +4,16 @@
  */
 import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
 import { plus, type Term, variablesOf } from "../../../../base/linear.ts";
-import { and, foldFormula, type Formula, ge, gt, or, TRUE } from "../../../solver/formula.ts";
+import {
+  and,
+  FALSE,
+  foldFormula,
+  type Formula,
+  ge,
+  gt,
+  or,
+  TRUE,
+} from "../../../solver/formula.ts";
 import type { FlowEdge } from "./graph.ts";
 
 interface TimedCertificate {
@@ -20,7 +29,7 @@ export class CertificateOrder {
 
   /** Returns the condition, for a guard, that a certificate existed before the step. */
   exists(signers: Term, isEnough: TimedCertificate["isEnough"]): Formula {
-    if (variablesOf(plus(signers)).length === 0 || isEnough(0) === TRUE) return isEnough(0);
+    if (isEnough(signers) === FALSE || isEnough(0) === TRUE) return isEnough(0);
     return getOrCreate(this.#byCondition, JSON.stringify(isEnough(signers)), () => {
       const time = `certified_${this.#certificates.size}`;
       const condition = ge(time, 1);

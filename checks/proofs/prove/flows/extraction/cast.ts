@@ -19,6 +19,9 @@ export class UnnamedLeader extends OpaqueNode {
   }
 }
 
+/** Stands for `context.quorum`. The mark sends its calls to the oracle, which refuses them. */
+const QUORUM = Object.assign(() => false, { [Symbol.for("strategos/built-in")]: "quorum" });
+
 export class Cast {
   readonly family: Family;
   readonly parties: readonly Party[];
@@ -46,6 +49,7 @@ export class Cast {
       nodes: Object.fromEntries(this.#lists),
       everyone: family.roles.length === 1 ? this.#lists.get(ownRole) : this.#listOf(parties),
       peers: this.#listOf(ofRole(ownRole), this.nodeOf("self")),
+      quorum: QUORUM,
       parameters: { ...family.constants, ...Object.fromEntries(unknown) },
     };
   }

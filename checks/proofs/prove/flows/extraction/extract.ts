@@ -8,6 +8,7 @@
  * - No rule looks for the node's own vote in a certain set, so that locations can forget that vote.
  */
 import { getOrCreate } from "../../../../base/collections.ts";
+import { hasFiles } from "../../../../model/faults/restarts.ts";
 import { and, type Formula, not } from "../../../solver/formula.ts";
 import type { Solver } from "../../../solver/solver.ts";
 import type { Family } from "../../family.ts";
@@ -61,6 +62,12 @@ export const extractFlowAutomaton = async (
   interpretOrRefuse({ name: "population", rule: family.model.population }, () =>
     verifyPopulation(sources, family),
   );
+  for (const { name } of family.roles)
+    if (hasFiles(family.model.vocabulary.roles[name]!))
+      throw new OutsideFragment(
+        { name: `role ${name}` },
+        "it has files, so a crash can interrupt its rules",
+      );
   const parties = partiesOf(family);
   const beyondTraitors = await thresholdsBeyondTraitors(family, scope, solver);
 

@@ -12,7 +12,7 @@ import type { Linear } from "../../../../base/linear.ts";
 import type { Oracle } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
 import { requireFields, requireNoSpread } from "../../symbolic/natives.ts";
-import { giveUp, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
+import { giveUp, isObject, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
 import { buildOutcomePart, refuseSizeTest, shiftedThresholdOf } from "../../symbolic/rule-calls.ts";
 import type { BuiltIn } from "../../symbolic/sources.ts";
 import {
@@ -56,6 +56,8 @@ export class PathOracle implements Oracle {
   /** The values for which the answers so far rule out a vote from before the call. */
   readonly #absent = new WeakSet<VoteValue>();
   readonly #views = new Map<SymbolicVotes, number>();
+  /** The results of `highest`, which any of several votes may have reported. */
+  readonly #chosen: unknown[] = [];
   readonly #cast: Cast;
   readonly #alphabet: Alphabet;
   readonly #chooser: Chooser;
@@ -92,8 +94,13 @@ export class PathOracle implements Oracle {
     return refuseSizeTest(this.#cast.family, term);
   }
 
+  lacksIdentity(value: object): boolean {
+    return isPartOf(value, this.#chosen);
+  }
+
   callBuiltIn(name: BuiltIn, given: readonly unknown[], apply: Apply): unknown {
     if (name === "become" || name === "to") return buildOutcomePart(name, given);
+    if (name === "quorum") giveUp("it calls context.quorum; declare a threshold, and use atLeast");
     if (this.#isInCallback) giveUp(`it calls ${name} for each vote of a set`);
 
     const [first, second, third] = requireNoSpread(given);
@@ -205,16 +212,12 @@ export class PathOracle implements Oracle {
     const surplus = selection.known.length - threshold.shift;
     return this.#tests.find((test) => {
       if (test.set !== set || test.threshold.name !== threshold.name) return false;
-      if (set === null)
-        return (
-          test.isMet === surplus + Number(test.isMet) > test.known.length - test.threshold.shift
-        );
-      const isSame = (one: readonly unknown[], other: readonly unknown[]): boolean =>
-        one.length === other.length && one.every((item, at) => item === other[at]);
+      const earlier = test.known.length - test.threshold.shift;
+      if (set === null) return test.isMet ? surplus >= earlier : surplus <= earlier;
       return (
         test.threshold.shift === threshold.shift &&
-        isSame(test.values, selection.values) &&
-        isSame(test.known, selection.known)
+        hasSameItems(test.values, selection.values) &&
+        hasSameItems(test.known, selection.known)
       );
     })?.isMet;
   }
@@ -271,6 +274,16 @@ export class PathOracle implements Oracle {
         unknown.filter(({ key }) => key === best?.key),
         true,
       );
+    this.#chosen.push(best?.item);
     return best?.item ?? null;
   }
 }
+
+const hasSameItems = (one: readonly unknown[], other: readonly unknown[]): boolean =>
+  one.length === other.length && one.every((item, at) => item === other[at]);
+
+const isPartOf = (part: object, whole: unknown): boolean => {
+  if (!isObject(whole)) return false;
+  const parts = whole instanceof Set || whole instanceof Map ? [...whole] : Object.values(whole);
+  return part === whole || parts.some((inner) => isPartOf(part, inner));
+};
