@@ -2,6 +2,7 @@ import type { Law } from "./law.ts";
 import { OF_CHOICES } from "./of-choices.ts";
 import { OF_CLIENTS } from "./of-clients.ts";
 import { OF_DEFERRAL } from "./of-deferral.ts";
+import { OF_FLOWS } from "./of-flows.ts";
 import { OF_FORMULAS } from "./of-formulas.ts";
 import { OF_LANGUAGE } from "./of-language.ts";
 import { OF_LIVENESS } from "./of-liveness.ts";
@@ -29,4 +30,5 @@ export const LAWS: readonly Law[] = [
   ...OF_REFINEMENT,
   ...OF_THREADS,
   ...OF_PROOFS,
+  ...OF_FLOWS,
 ];

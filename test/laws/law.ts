@@ -24,6 +24,10 @@ export class Skipped extends Error {}
 
 export const law = <Spec>(one: Law<Spec>): Law => one;
 
+/** Some evenly spaced items, the last among them. */
+export const spread = <T>(items: readonly T[], count: number): readonly T[] =>
+  items.filter((_, at) => (items.length - 1 - at) % Math.ceil(items.length / count) === 0);
+
 /** If more random models than this are drawn for each usable one, the generator is broken. */
 const MAX_DRAWS_EACH = 20;
 

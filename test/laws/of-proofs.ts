@@ -12,7 +12,7 @@ import { check, prove } from "../../checks/index.ts";
 import type { FaultSize, PropertyProof } from "../../checks/results/prove-report.ts";
 import { and, eq, type Formula, ge, or } from "../../checks/proofs/solver/formula.ts";
 import { always, atQuiescence, type Model } from "../../models/language/protocol.ts";
-import { law } from "./law.ts";
+import { law, spread } from "./law.ts";
 import type { Any } from "./table-models.ts";
 import {
   type NodeState,
@@ -115,10 +115,6 @@ const unlessRefused = <T>(work: Promise<T>): Promise<T | null> =>
     if (error instanceof OutsideFragment) return null;
     throw error;
   });
-
-/** Some evenly spaced items, the last among them. Each costs the solver two queries. */
-const spread = <T>(items: readonly T[], count: number): readonly T[] =>
-  items.filter((_, at) => (items.length - 1 - at) % Math.ceil(items.length / count) === 0);
 
 /** Exactly the numbers of a census, which far fewer runs reach than the goal of a property. */
 const goalAt = ({ automaton, family }: Prover, { nodes, atRest }: Census): Goal => {

@@ -5,6 +5,7 @@ import { CHOICES } from "./of-choices.ts";
 import { COUNTEREXAMPLES } from "./of-counterexamples.ts";
 import { EXPLORATION } from "./of-exploration.ts";
 import { FAULTS } from "./of-faults.ts";
+import { FLOWS } from "./of-flows.ts";
 import { FORMULAS } from "./of-formulas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
@@ -41,5 +42,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...DEFERRAL,
   ...REFINEMENT,
   ...PROOFS,
+  ...FLOWS,
   ...REPORTS,
 ];

@@ -1,0 +1,4 @@
+import { OF_FLOWS } from "./of-flows.ts";
+import { testLaws } from "./test-laws.ts";
+
+testLaws(OF_FLOWS);

@@ -1,0 +1,59 @@
+/** Mutants that make a proof by flows exclude a real run. */
+import type { Mutant } from "./mutant.ts";
+
+const EXAMPLES = ["test/proofs/flows/soundness.full.test.ts"];
+const LAWS = ["test/laws/flows.full.test.ts"];
+
+const inFlows = (file: string, tests = EXAMPLES) =>
+  ({ class: "unsound verdict", file: `checks/proofs/prove/flows/${file}.ts`, tests }) as const;
+
+export const FLOWS: readonly Mutant[] = [
+  {
+    name: "a-traitor-has-one-vote-in-any-set",
+    ...inFlows("encoding/step-guards"),
+    find: "? 1 : supplies.length",
+    replace: "? 1 : 1",
+  },
+  {
+    name: "traitors-sign-no-certificate",
+    ...inFlows("encoding/step-guards"),
+    find: "plus(signers, traitorsIn(parties))",
+    replace: "signers",
+  },
+  {
+    name: "any-voter-rules-out-a-second-vote",
+    ...inFlows("extraction/outcomes"),
+    find: "lookup.by === by && !lookup.isMet",
+    replace: "!lookup.isMet",
+  },
+  {
+    name: "a-signature-has-no-lookalikes",
+    ...inFlows("extraction/evidence"),
+    find: "const signed of alphabet.lookalikesOf(statement)",
+    replace: "const signed of [statement]",
+  },
+  {
+    name: "all-rounds-share-a-leader",
+    ...inFlows("encoding/flow-formula"),
+    find: "groupedBy(led, ({ round }) => round)",
+    replace: "groupedBy(led, () => 0)",
+  },
+  {
+    name: "a-leader-sends-only-once",
+    ...inFlows("encoding/flow-formula"),
+    find: 'leading, "surely")',
+    replace: 'leading, "maybe")',
+  },
+  {
+    name: "a-declined-event-stays-declined",
+    ...inFlows("extraction/declined-events", LAWS),
+    find: "values.has(textOf(fields))",
+    replace: "values.size > 0",
+  },
+  {
+    name: "a-sender-counts-only-if-surely-new",
+    ...inFlows("encoding/graph", LAWS),
+    find: "known & after : known | after",
+    replace: "known | after : known | after",
+  },
+];
