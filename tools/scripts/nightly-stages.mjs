@@ -114,6 +114,7 @@ export const STAGES = {
     parts: 3,
     shard: byShard,
   },
+  recheck: { args: [...NODE_FLAGS, "test/proofs/recheck/main.ts"], smoke: ["srikanth-toueg"] },
   bench: { args: ["--import", "tsx", "tools/bench/main.ts"], smoke: ["--smoke"] },
   package: { args: ["tools/scripts/try-package.mjs"], smoke: ["--pack-only"] },
 };
