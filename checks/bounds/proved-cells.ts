@@ -47,9 +47,9 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
   // One proof serves many combinations of parameters. Its duration is reported as part of the time
   // of the first combination.
   let startTime = host.now();
-  const { n, t = "" } = sizeParametersOf(model);
+  const { n, t = "", c = "" } = sizeParametersOf(model);
   const breaks = model.bugs[options.bug ?? ""]?.breaks;
-  const { [n]: _, [t]: __, ...others } = options.parameters ?? {};
+  const { [n]: _, [t]: __, [c]: ___, ...others } = options.parameters ?? {};
   const chosen = { ...options, parameters: others, ...(breaks && { properties: [breaks] }) };
   // A cell stands for all properties at its own parameters, whatever `prove` selects by default.
   const { proof: _proof, ...withoutDefaults } = model;
@@ -59,11 +59,14 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
   const { session, safe: provedSizes } = opened;
   return async ({ parameters }: Cell): Promise<ProvedCell | null> => {
     const faults = Number(parameters[t] ?? 0);
-    const size = {
-      n: Number(parameters[n]),
-      t: faults,
-      f: session.family.faults === "none" ? 0 : faults,
-    };
+    const size = session.family.withCrashes(
+      {
+        n: Number(parameters[n]),
+        t: faults,
+        f: session.family.faults === "none" ? 0 : faults,
+      },
+      Number(parameters[c]),
+    );
     const isOfFamily =
       Family.satisfies(size, session.family.domain) &&
       sameJson(toJsonRecord(session.family.parametersAt(size)), parameters);

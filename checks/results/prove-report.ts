@@ -21,6 +21,11 @@ export interface FamilyOptions extends Pick<
 > {
   /** Formulas in n and t that override the model's vote thresholds of the same names. */
   readonly thresholds?: Readonly<Record<string, string>>;
+  /**
+   * For `prove` only: reads n, t, f and the thresholds as amounts of stake, and proves invariants for
+   * every way of dividing n whole units among validators.
+   */
+  readonly stake?: boolean;
 }
 
 /**
@@ -45,6 +50,8 @@ const sizeFields = {
   t: described(count, "The number of faults for which the thresholds are set."),
   /** The number of traitors, or the most nodes that crash. */
   f: described(count, "The number of traitors, or the most nodes that crash."),
+  /** The most loyal nodes that crash. Only a scenario with both traitors and crashes has it. */
+  c: optional(count, "The most loyal nodes that crash, if there are both traitors and crashes."),
 };
 /**
  * The size of a system: `n` nodes that are configured to tolerate `t` faults, of which `f` fail.
@@ -133,6 +140,16 @@ const familyFields = {
   leftOut: optional(
     Texts,
     "The properties that the model's proof leaves out, which are not proved.",
+  ),
+  /** True if sizes and thresholds are amounts of stake, in any distribution; otherwise absent. */
+  stake: optional(
+    S.Boolean,
+    "True if sizes and thresholds are amounts of stake, in any distribution.",
+  ),
+  /** How up to c loyal nodes crash. Only a scenario with both traitors and crashes has it. */
+  crashes: optional(
+    S.Literal("crash", "crash-mid-step"),
+    "How up to c loyal nodes crash, if there are both traitors and crashes.",
   ),
   /** The constraints on n, t and f that every valid instance of the model satisfies. */
   domain: Texts,

@@ -37,7 +37,9 @@ export const runProve = async (name: string, flags: Flags<"prove">): Promise<Exi
   const loaded = await loadModel(name);
   const { model } = loaded;
   return execute(flags, "proof", async (session) => {
-    const { report, texts } = await runProver(session, { name, model, flags }, proveWith);
+    const { report, texts } = await runProver(session, { name, model, flags }, (_, options) =>
+      proveWith(model, { ...options, stake: flags.stake === true }),
+    );
     const { violation } = report;
 
     // The solver may find a violation at a size that the model's parameter schema does not allow.

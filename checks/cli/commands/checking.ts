@@ -270,6 +270,10 @@ const prove = {
   options: {
     ...proofOptions,
     assume: withHelpNote(proofOptions.assume, " (default: the model's resilience)"),
+    stake: flag(
+      "--stake",
+      "read n, t and the thresholds as stake, and cover any distribution of it",
+    ),
     quorums: flag("--quorums", "prove only a lemma: that the model's quorums intersect"),
     bug: shared.bug,
     param: shared.param,

@@ -8,7 +8,7 @@ import { parseQuantity, valueOfQuantity } from "../../base/arithmetic.ts";
 import { integerFormsOf } from "../../base/integer-division.ts";
 import type { Fields } from "../../base/values.ts";
 import { warn } from "../warnings.ts";
-import { formulaTextsOf, sizeNamesOf, sizeParametersOf } from "./thresholds.ts";
+import { formulaTextsOf, sizeNamesOf, sizeReaderOf } from "./thresholds.ts";
 
 /**
  * Warns of each threshold formula whose value would differ under integer division.
@@ -20,11 +20,9 @@ export const warnOfIntegerDivision = (model: Model, given: Fields, parameters: F
     const forms = given[name] === undefined ? integerFormsOf(text, names, "quantity") : null;
     if (forms === null) continue;
 
-    const { n, t = n } = sizeParametersOf(model);
+    const readSize = sizeReaderOf(model);
     const valueOf = (formula: string): number =>
-      valueOfQuantity(parseQuantity(formula, names), (variable) =>
-        Number(parameters[variable === "n" ? n : t]),
-      );
+      valueOfQuantity(parseQuantity(formula, names), (variable) => readSize(parameters, variable));
     const exact = valueOf(text);
     const integer = valueOf(forms.trunc);
     if (exact === integer) continue;

@@ -11,14 +11,25 @@ import { traitorParametersOf } from "../byzantine/traitors.ts";
 
 /**
  * Returns the names of the model's parameters for n, the number of nodes, and t, the number of
- * traitors or crashes. `t` is undefined if no parameter counts such faults.
+ * traitors or crashes. `t` is undefined if no parameter counts such faults. A model with
+ * traitors may have a further parameter for c, the number of loyal nodes that may crash.
  */
-export const sizeParametersOf = (model: Model): { n: string; t: string | undefined } => {
+export const sizeParametersOf = (
+  model: Model,
+): { n: string; t: string | undefined; c?: string } => {
   const crashes = Object.values(model.scenarios)
     .flatMap(({ faults }) => [faults?.crash, faults?.crashMidStep])
     .flatMap((budget) => (typeof budget === "string" ? [budget] : []));
   const t = traitorParametersOf(model)[0] ?? crashes[0];
-  return { n: nodesParameterOf(model, t), t };
+  const n = nodesParameterOf(model, t);
+  const c = crashes.find((name) => name !== t && name !== n);
+  return { n, t, ...(model.traitors !== undefined && c !== undefined && { c }) };
+};
+
+/** Returns a function that reads the variable n, t or c of a formula from a model's parameters. */
+export const sizeReaderOf = (model: Model) => {
+  const names: Readonly<Record<string, string | undefined>> = sizeParametersOf(model);
+  return (parameters: Fields, variable: string): number => Number(parameters[names[variable]!]);
 };
 
 /**
@@ -42,8 +53,7 @@ const nodesParameterOf = (model: Model, t: string | undefined): string => {
 
 /**
  * Maps each name that a threshold formula or resilience condition may use to the variable that it
- * means: `n` (the node count) or `t` (the fault count). For example, `nodes` and `n` both map to
- * `n`.
+ * means: `n`, `t` or `c`. For example, `nodes` and `n` both map to `n`.
  */
 export const sizeNamesOf = (model: Model): ReadonlyMap<string, string> =>
   new Map(
@@ -51,6 +61,12 @@ export const sizeNamesOf = (model: Model): ReadonlyMap<string, string> =>
       parameter === undefined ? [] : [variable, parameter].map((name) => [name, variable] as const),
     ),
   );
+
+/** Whether a formula or a condition uses the variable c, by that name or by its parameter's. */
+export const mentionsCrashes = (model: Model, text: string): boolean => {
+  const names = sizeNamesOf(model);
+  return (text.match(/[\p{L}_$][\p{L}\w$]*/gu) ?? []).some((name) => names.get(name) === "c");
+};
 
 /**
  * Returns the source text of each of the model's `thresholds`. A threshold is omitted if the model
@@ -96,12 +112,12 @@ export const formulaTextsOf = (model: Model): Readonly<Record<string, string>> =
 export const defaultsOf = (model: Model): Readonly<Record<string, (given: Fields) => unknown>> => {
   if (model.thresholds === undefined) return model.defaults ?? {};
 
-  const { n, t = n } = sizeParametersOf(model);
+  const readSize = sizeReaderOf(model);
   const derived = [...thresholdsOf(model)].map(([name, quantity]) => {
     const value = (given: Fields): unknown =>
       typeof quantity === "string"
         ? given[quantity]
-        : valueOfQuantity(quantity, (variable) => Number(given[variable === "n" ? n : t]));
+        : valueOfQuantity(quantity, (variable) => readSize(given, variable));
     return [name, value] as const;
   });
   return { ...ownDefaultsOf(model), ...Object.fromEntries(derived) };

@@ -120,7 +120,7 @@ export type Trigger =
   | { readonly kind: "own"; readonly message: ConcreteMessage }
   /**
    * A `repeat` is a vote that the receiver has already stored from the same sender. Only traitors
-   * send a vote twice.
+   * send a vote twice, but the network `set` may repeat any vote.
    */
   | { readonly kind: "message" | "repeat"; readonly channel: Channel };
 

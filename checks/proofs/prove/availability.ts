@@ -25,8 +25,10 @@ export const quorumNamesOf = ({ model: { quorums }, thresholds }: Family): reado
   return [...thresholds.keys()].filter((name) => listed.length === 0 || listed.includes(name));
 };
 
-const availabilityOf = (family: Family): Formula =>
-  and(quorumNamesOf(family).map((name) => reaches(minus("n", "f"), family.thresholds.get(name)!)));
+const availabilityOf = (family: Family): Formula => {
+  const running = minus(minus("n", "f"), family.crashParameter === undefined ? 0 : "c");
+  return and(quorumNamesOf(family).map((name) => reaches(running, family.thresholds.get(name)!)));
+};
 
 /** Returns the smallest size with the condition at which some quorum needs a faulty node. */
 export const findUnavailableSize = async (
@@ -36,7 +38,7 @@ export const findUnavailableSize = async (
 ): Promise<FaultSize | null> => {
   const formula = and(condition, not(availabilityOf(family)));
   const values = await findMinimalSolution(solver, formula, ["n", "t"], titleOf(text));
-  return values && sizeIn(values);
+  return values && sizeIn(values, family);
 };
 
 /** @param given the user's assumption on n, t and f. */
@@ -47,7 +49,7 @@ export const deriveAvailability = async (
   const isAvailable = availabilityOf(family);
   const bound = await findWeakestBound(async (condition, text) => {
     const values = await solver.solve(and(condition, not(isAvailable)), titleOf(text));
-    return values && sizeIn(values);
+    return values && sizeIn(values, family);
   }, given);
   if (bound === "always") return { status: "always", condition: null, fails: null, reason: null };
   if (bound === "none") return unknownBound("even among many nodes, a quorum needs a faulty node");

@@ -86,7 +86,14 @@ export const openConfigurationAbstraction = async (
   };
 };
 
-const refuseDeclarations = ({ model, instance, roles, faultNames, mayCrash }: Family): void => {
+const refuseDeclarations = ({
+  model,
+  instance,
+  roles,
+  faultNames,
+  mayCrash,
+  mayDuplicate,
+}: Family): void => {
   for (const [name, { ordered }] of Object.entries(model.vocabulary.roles)) {
     const [[tag, rule] = []] = Object.entries(model.rules[name] ?? {});
     if (ordered !== undefined)
@@ -97,12 +104,12 @@ const refuseDeclarations = ({ model, instance, roles, faultNames, mayCrash }: Fa
     if (!roles.some((role) => role.name === name))
       throw new OutsideFragment({ name: `role ${name}` }, "the scenario has no such node");
   }
-  refuseScenarioOptions(instance, []);
+  refuseScenarioOptions(instance, mayDuplicate && !instance.inRounds ? ["network"] : []);
   if (faultNames.length > Number(mayCrash))
     throw new OutsideFragment(
       { name: `scenario ${instance.scenarioName}` },
-      `it has faults.${faultNames.join(", faults.")}; a proof takes either ` +
-        "traitors, or one budget of crash or crashMidStep that is a parameter's name, not a number",
+      `it has faults.${faultNames.join(", faults.")}; a proof takes ` +
+        "traitors, and one budget of crash or crashMidStep that is a parameter's name, not a number",
     );
 };
 

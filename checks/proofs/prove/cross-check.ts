@@ -28,11 +28,16 @@ export const crossCheck = async (
   const { domain, faults } = prover.family;
   const outside = and(domain, not(condition));
   const inside = smallestFaultySize(condition);
-  const smallSizes = range(MAX_NODES_OUTSIDE).map((fewer) => ({
-    n: MAX_NODES_OUTSIDE - fewer,
-    t: 1,
-    f: Number(faults !== "none"),
-  }));
+  const smallSizes = range(MAX_NODES_OUTSIDE).map((fewer) =>
+    prover.family.withCrashes(
+      {
+        n: MAX_NODES_OUTSIDE - fewer,
+        t: 1,
+        f: Number(faults !== "none"),
+      },
+      1,
+    ),
+  );
   const justOutside = smallSizes.find(
     (size) => size.n <= (inside?.n ?? Infinity) && Family.satisfies(size, outside),
   );

@@ -2,7 +2,8 @@
  * A model at all its sizes. A *size* is a triple: n nodes, t faults that the thresholds are set
  * for, and f faults that occur. This file expresses the model's node counts and thresholds as terms
  * in n and t, finds the sizes for which it is defined (its *domain*), and rejects declarations that
- * no proof supports.
+ * no proof supports. With both traitors and crashes, t and f count the traitors, and a size also has
+ * c, the most loyal nodes that crash.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import {
@@ -30,6 +31,7 @@ import { traitorParametersOf, traitorRolesOf } from "../../model/byzantine/trait
 import { type Instance, instanceOf, instanceWithout, type Node } from "../../model/instance.ts";
 import { leastValueOf, rangesOf, withDefaults } from "../../model/instance/parameters.ts";
 import {
+  mentionsCrashes,
   sizeNamesOf,
   sizeParametersOf,
   thresholdTextsOf,
@@ -40,6 +42,8 @@ import { type DomainClause, isMinimumOf, minimumClause, variablesIn } from "../s
 import { and, eq, type Formula, ge, isTrue } from "../solver/formula.ts";
 import { populationOf } from "../../analyses/suite/node-count.ts";
 import { OutsideFragment } from "./fragment.ts";
+
+type CrashKind = NonNullable<ProveReport["crashes"]>;
 
 export interface FamilyRole {
   readonly name: string;
@@ -67,6 +71,10 @@ export class Family {
   /** The model at the size that its scenario specifies, with all state-space reductions off. */
   readonly instance: Instance;
   readonly faults: ProveReport["faults"];
+  /** How the nodes crash that f or c counts; null if neither counts crashes. */
+  readonly crashes: CrashKind | null;
+  /** The model's parameter for c; undefined unless the scenario has both traitors and crashes. */
+  readonly crashParameter: string | undefined;
   /** The source text of each threshold, such as "2t + 1", with the user's overrides applied. */
   readonly thresholdTexts: Readonly<Record<string, string>>;
   readonly thresholds: ReadonlyMap<string, Quantity>;
@@ -95,21 +103,26 @@ export class Family {
     this.instance = instanceOf(model, { ...options, without: REDUCTIONS });
 
     const { scenario } = this.instance;
-    const { n, t } = sizeParametersOf(model);
-    for (const name of [n, t].filter((key) => options.parameters?.[key ?? ""] !== undefined))
+    const { n, t, c } = sizeParametersOf(model);
+    const isByzantine = model.traitors !== undefined;
+    this.crashes = crashesOf(this.instance, isByzantine ? c : t);
+    this.crashParameter = this.crashes === null ? undefined : c;
+    this.faults = isByzantine ? "byzantine" : (this.crashes ?? "none");
+
+    const sizeParameters = [n, t, this.crashParameter].filter((name) => name !== undefined);
+    for (const name of sizeParameters.filter((key) => options.parameters?.[key] !== undefined))
       throw new UsageError(`parameter ${name}: a proof covers all its values; use --assume`);
     this.#given = { ...scenario.parameters, ...options.parameters };
     refuseDeclarations(this.instance, n);
-    this.faults = faultsOf(this.instance, t);
 
     this.thresholdTexts = this.#writtenThresholds();
     const parsed = Object.entries(this.thresholdTexts).map(([name, text]) => {
-      const parse = () => parseQuantity(text, sizeNamesOf(model));
+      const parse = () => parseQuantity(this.#refuseUnusedC(text), sizeNamesOf(model));
       return [name, rewordUsageError(parse, (message) => `threshold ${name}: ${message}`)] as const;
     });
     this.thresholds = new Map(parsed);
 
-    this.sized = this.#sizedParameters(t === undefined ? [n] : [n, t]);
+    this.sized = this.#sizedParameters(sizeParameters);
     this.roles = Object.keys(model.vocabulary.roles).flatMap((name, roleIndex) =>
       this.#fitRole(name, roleIndex),
     );
@@ -146,7 +159,22 @@ export class Family {
   }
 
   get mayCrash(): boolean {
-    return this.faults === "crash" || this.faults === "crash-mid-step";
+    return this.crashes !== null;
+  }
+
+  /** Whether the network may deliver a message any number of times. */
+  get mayDuplicate(): boolean {
+    return this.instance.scenario.network === "set";
+  }
+
+  /** Whether sizes and thresholds are amounts of stake (see `stake.ts`). */
+  get countsStake(): boolean {
+    return this.#options.stake === true;
+  }
+
+  /** Adds c to a size, if this family's sizes have it. */
+  withCrashes(size: FaultSize, c: number): FaultSize {
+    return this.crashParameter === undefined ? size : { ...size, c };
   }
 
   get conditionNames(): VariableNames {
@@ -155,7 +183,9 @@ export class Family {
 
   /** Parses a condition on n, t and f. @throws UsageError */
   comparisons(text: string | undefined): readonly Comparison[] {
-    return text === undefined ? [] : parseComparisons(text, this.conditionNames);
+    return text === undefined
+      ? []
+      : parseComparisons(this.#refuseUnusedC(text), this.conditionNames);
   }
 
   /**
@@ -200,12 +230,13 @@ export class Family {
       },
       { ...minimumClause("n", n, n <= 2), isListed: n > 2 },
       { ...minimumClause("t", t, false), isListed: t > 0 },
+      ...this.#crashClauses(total),
     ];
   }
 
   /** Whether a size satisfies a formula in n, t and f. */
   static satisfies(size: FaultSize, condition: Formula): boolean {
-    return isTrue(condition, (name) => size[name as keyof FaultSize]);
+    return isTrue(condition, (name) => size[name as keyof FaultSize] ?? 0);
   }
 
   /**
@@ -217,9 +248,14 @@ export class Family {
     const { n, t } = sizeParametersOf(this.model);
     const thresholds = [...this.thresholds].map(([name, quantity]) => [
       name,
-      valueOfQuantity(quantity, (variable) => size[variable as keyof FaultSize]),
+      valueOfQuantity(quantity, (variable) => size[variable as keyof FaultSize] ?? 0),
     ]);
-    const sized = { ...Object.fromEntries(thresholds), [n]: size.n, ...(t && { [t]: size.t }) };
+    const sized = {
+      ...Object.fromEntries(thresholds),
+      [n]: size.n,
+      ...(t && { [t]: size.t }),
+      ...(this.crashParameter && { [this.crashParameter]: size.c ?? 0 }),
+    };
     const designed = withDefaults(this.model, { ...this.#given, ...sized });
     return { ...designed, ...(t && this.faults !== "none" && { [t]: size.f }) };
   }
@@ -244,7 +280,7 @@ export class Family {
    * @throws OutsideFragment if the model's `population` disagrees with the linear term `role.size`.
    */
   sizeOf(role: FamilyRole, size: FaultSize): number {
-    const fitted = valueOfTerm(role.size, (name) => size[name as keyof FaultSize]);
+    const fitted = valueOfTerm(role.size, (name) => size[name as keyof FaultSize] ?? 0);
     if (fitted === populationOf(this.model, this.parametersAt(size), [role.name])) return fitted;
     const reason = `the number of ${role.name} nodes is not linear in n and t alone`;
     throw new OutsideFragment({ name: "population", rule: this.model.population }, reason);
@@ -283,9 +319,15 @@ export class Family {
 
   /** Returns a role with its number of nodes, or nothing if it has no node at any size. */
   #fitRole(name: string, roleIndex: number): readonly FamilyRole[] {
-    const count = (n: number, t: number): number =>
-      populationOf(this.model, this.parametersAt({ n, t, f: t }), [name]);
+    const count = (n: number, t: number, c = 0): number =>
+      populationOf(this.model, this.parametersAt({ n, t, f: t, c }), [name]);
     const { n, t } = FITTING_SIZE;
+    if (count(n, t, t) !== count(n, t))
+      throw new OutsideFragment(
+        { name: "population", rule: this.model.population },
+        `the number of ${name} nodes depends on ${this.crashParameter}`,
+      );
+
     const perNode = count(n + 1, t) - count(n, t);
     const perFault = count(n, t + 1) - count(n, t);
     const constant = count(n, t) - perNode * n - perFault * t;
@@ -299,6 +341,24 @@ export class Family {
     const mayBetray =
       this.faults === "byzantine" && (traitorRolesOf(this.model)?.includes(name) ?? true);
     return [{ name, size, node, traitors: plus(mayBetray ? `traitors_${roleIndex}` : 0) }];
+  }
+
+  /** Returns a formula's text, unless it speaks of crashes that only another scenario has. */
+  #refuseUnusedC(text: string): string {
+    if (this.crashParameter !== undefined || !mentionsCrashes(this.model, text)) return text;
+    throw new UsageError(
+      `"${text}" counts crashes, but the scenario ${this.instance.scenarioName} has no budget ` +
+        `"${sizeParametersOf(this.model).c}"; choose another with --scenario`,
+    );
+  }
+
+  #crashClauses(total: Term): readonly ListedClause[] {
+    if (this.crashParameter === undefined) return [];
+    const least = leastValueOf(this.model, this.crashParameter);
+    return [
+      { ...atLeastClause(total, "c"), isPresumed: true },
+      { ...minimumClause("c", least, false), isListed: least > 0 },
+    ];
   }
 
   #faultClause(written: readonly Comparison[]): ListedClause {
@@ -359,11 +419,13 @@ const refuseDeclarations = ({ model }: Instance, n: string): void => {
     refuse(`joint.${name}`, "it changes several nodes at once", rule);
 };
 
-/** Returns the kind of fault that f counts. A scenario may have further faults. */
-const faultsOf = ({ model, scenarioName }: Instance, t: string | undefined): Family["faults"] => {
-  if (model.traitors !== undefined) return "byzantine";
+/** Returns the kind of crash whose budget is the parameter. A scenario may have further faults. */
+const crashesOf = (
+  { model, scenarioName }: Instance,
+  parameter: string | undefined,
+): CrashKind | null => {
   const { crash, crashMidStep } = model.scenarios[scenarioName]!.faults ?? {};
-  if (t === undefined) return "none";
-  if (crash === t) return "crash";
-  return crashMidStep === t ? "crash-mid-step" : "none";
+  if (parameter === undefined) return null;
+  if (crash === parameter) return "crash";
+  return crashMidStep === parameter ? "crash-mid-step" : null;
 };

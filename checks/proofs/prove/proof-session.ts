@@ -248,6 +248,8 @@ export class ProofSession {
       ...this.#environment,
       ...extentOf(this.family, automaton),
       ...(leftOut.length > 0 && { leftOut }),
+      ...(this.family.countsStake && { stake: true }),
+      ...(this.family.crashParameter !== undefined && { crashes: this.family.crashes! }),
       domain: domainText,
       thresholds: written,
       automaton: automaton

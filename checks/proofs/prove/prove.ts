@@ -46,6 +46,7 @@ import type { Family } from "./family.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
 import { ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
+import { extendToStake } from "./stake.ts";
 
 /**
  * Proves or refutes the properties of a model that counts votes against thresholds, for all numbers
@@ -96,12 +97,18 @@ type ProofResult = Pick<ProveReport, "condition" | "verdict" | "properties">;
 const proveAsWritten = async (model: Model, options: ProverOptions) => {
   const session = new ProofSession(model, options);
   const condition = parseResilience(session.family, options.assume);
-  return decideByAnyMethod(
+  const proof = await decideByAnyMethod(
     session,
     condition.formula,
     () => proveExtracted(session, condition),
     ({ result }) => doubtOf(result.properties),
   );
+  if (!session.family.countsStake) return proof;
+
+  const properties = await extendToStake(session, proof.result.properties, condition.formula);
+  const verdict = verdictOfProofs(properties.map(({ status }) => status));
+  const result: ProofResult = { ...proof.result, properties, verdict };
+  return { ...proof, result };
 };
 
 const proveExtracted = async (session: ProofSession, condition: ResilienceCondition) => {

@@ -181,12 +181,12 @@ export class Prover {
       formula,
       `a configuration that ${verb} ${names}: ${conditionText}`,
     );
-    return values && sizeIn(values);
+    return values && sizeIn(values, this.family);
   }
 
   /**
    * Returns the smallest size at which an over-approximation of the model reaches a goal: the
-   * fewest nodes, then the smallest t, then the most actual faults. Null proves the goal
+   * fewest nodes, then the smallest t and c, then the most actual faults. Null proves the goal
    * unreachable.
    */
   async findSmallestCandidate(
@@ -197,10 +197,11 @@ export class Prover {
     let smallest = await this.findCandidateSize([goal], condition, conditionText);
     // Bisect on n while its range is wide. Then ask for any smaller size, until there is none.
     for (let lowerBound = 0; smallest !== null;) {
-      const { n, t, f } = smallest;
+      const { n, t, f, c } = smallest;
       const middle = (lowerBound + n) >> 1;
       const isBisecting = n - lowerBound > 8;
-      const smaller = or(gt(n, "n"), and(eq("n", n), or(gt(t, "t"), and(eq("t", t), gt("f", f)))));
+      const atSameT = c === undefined ? gt("f", f) : or(gt(c, "c"), and(eq("c", c), gt("f", f)));
+      const smaller = or(gt(n, "n"), and(eq("n", n), or(gt(t, "t"), and(eq("t", t), atSameT))));
       const text = isBisecting ? `n <= ${middle}` : `below ${faultSizeText(smallest)}`;
       const found = await this.findCandidateSize(
         [goal],

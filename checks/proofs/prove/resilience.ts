@@ -7,7 +7,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { distinctBy } from "../../base/collections.ts";
-import { rewordUsageError } from "../../base/errors.ts";
+import { rewordUsageError, UsageError } from "../../base/errors.ts";
 import type {
   PropertyProof,
   FamilyReport,
@@ -86,6 +86,15 @@ const deriveAsWritten = async (model: Model, options: ProverOptions) => {
     () => family.condition(options.assume),
     (message) => `assumption ${message}`,
   );
+  if (family.countsStake) throw new UsageError("only prove supports the option stake");
+  const fixesC = family
+    .comparisons(options.assume)
+    .some(({ isEquation, term }) => isEquation && "c" in term);
+  if (family.crashParameter !== undefined && !fixesC)
+    throw new UsageError(
+      `${model.name} has both traitors and crashes, and a derived bound relates only n and t: ` +
+        'fix c, as in --assume "c = 1" or "c = t", or test a bound with prove --assume "n > 3t + 2c"',
+    );
   const declared = rewordUsageError(
     () => family.condition(model.resilience),
     (message) => `${model.name}: resilience ${message}`,

@@ -139,7 +139,7 @@ const scheduleStage = (
   const { crashes, stages } = member.cohort;
   const { taken, move } = stages[stage]!;
   const isLastMove = move !== null && stages.slice(stage + 1).every((later) => later.move === null);
-  const crashesMidStep = isLastMove && crashes && family.faults === "crash-mid-step";
+  const crashesMidStep = isLastMove && crashes && family.crashes === "crash-mid-step";
   const storedVotes = [...taken].flatMap(([channel, count]) => {
     const missing = count - (member.receivedCounts.get(channel) ?? 0);
     return range(missing).map(() => ({ kind: "message", channel }) as const);

@@ -4,23 +4,35 @@
  */
 import { range } from "../../base/collections.ts";
 import type { FaultSize } from "../../results/prove-report.ts";
-import type { Formula } from "../solver/formula.ts";
+import { variablesIn } from "../solver/domain.ts";
+import { foldFormula, type Formula } from "../solver/formula.ts";
 import { Family } from "./family.ts";
 
-export const faultSizeText = ({ n, t, f }: FaultSize): string =>
-  `n = ${n}, t = ${t}${f === t ? "" : `, f = ${f}`}`;
+export const faultSizeText = ({ n, t, f, c }: FaultSize): string =>
+  `n = ${n}, t = ${t}${f === t ? "" : `, f = ${f}`}${c === undefined ? "" : `, c = ${c}`}`;
 
 /** When looking for a system size that tolerates t faults, n stays below this number plus 10t. */
 const MAX_ENUMERATED = 400;
+/** Apart from c = t, the numbers of crashes that are tried stay below this. */
+const MAX_CRASHES = 10;
+
+const mentionsC = (condition: Formula): boolean =>
+  foldFormula<boolean>(
+    condition,
+    (comparison) => variablesIn(comparison).includes("c"),
+    (_, parts) => parts.includes(true),
+  );
 
 /**
  * Returns the size with the fewest nodes that satisfies a condition for a given t, or null if none
- * is found. It tries f = t actual faults first, then 0, then t / 2.
+ * is found. It tries f = t actual faults first, then 0, then t / 2. Of crashes, it prefers c = t.
  */
 export const smallestSizeAt = (t: number, condition: Formula): FaultSize | null => {
-  for (const n of range(MAX_ENUMERATED + 10 * t))
-    for (const f of new Set([t, 0, t >> 1]))
-      if (Family.satisfies({ n, t, f }, condition)) return { n, t, f };
+  const crashes = mentionsC(condition) ? [t, ...range(MAX_CRASHES)].map((c) => ({ c })) : [{}];
+  for (const crashed of crashes)
+    for (const n of range(MAX_ENUMERATED + 10 * t))
+      for (const f of new Set([t, 0, t >> 1]))
+        if (Family.satisfies({ n, t, f, ...crashed }, condition)) return { n, t, f, ...crashed };
   return null;
 };
 

@@ -11,6 +11,7 @@ import { traitorParametersOf } from "../../model/byzantine/traitors.ts";
 import { leastValueOf, rangesOf } from "../../model/instance/parameters.ts";
 import {
   formulaTextsOf,
+  mentionsCrashes,
   sizeNamesOf,
   thresholdsOf,
   thresholdTextsOf,
@@ -72,6 +73,12 @@ export const quorumSizesOf = (model: Model, assume: string | undefined): QuorumS
   );
 
   const condition = assume ?? model.quorums?.assume ?? null;
+  const texts = [condition ?? "", ...Object.values(model.thresholds ?? {})];
+  if (texts.some((text) => mentionsCrashes(model, text)))
+    throw new UsageError(
+      "--quorums does not support crashes beside traitors (c); prove the model without it",
+    );
+
   const known = new Map([...variables, ["t", "t"], ...sizeNamesOf(model)]);
   const place = assume === undefined ? `${model.name}: quorums.assume` : "--assume";
   const parse = () => (condition === null ? [] : parseComparisons(condition, known));

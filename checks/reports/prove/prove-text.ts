@@ -39,6 +39,22 @@ const AVAILABILITY_NOTE =
 const SELECTION_ADVICE =
   "Select what to prove with --property or the model's proof.properties, and use check for the rest.";
 
+const STAKES: typeof FAULTS = {
+  byzantine: "n units of stake, of which f belong to traitors",
+  crash: "n units of stake, of which up to f crash between steps",
+  "crash-mid-step": "n units of stake, of which up to f crash, even while they send",
+  none: "n units of stake",
+};
+
+const ANY_STAKE =
+  "That covers any distribution of stake: n is the total, each validator has a fixed whole amount " +
+  "of at least 1, and every threshold counts stake.";
+
+const CRASHES = {
+  crash: " and up to c others crash between steps",
+  "crash-mid-step": " and up to c others crash, even while they send",
+};
+
 const NOT_ALLOWED = "The model's schema rejects these parameters; --assume can exclude them.";
 
 /**
@@ -60,7 +76,7 @@ export const proveText = (
   ];
   const summary = summaryOf(
     report,
-    [...wordingOfProof(report), ...(isAllowed ? [] : [NOT_ALLOWED])],
+    [...wordingOfProof(report), ...stakeWording(report), ...(isAllowed ? [] : [NOT_ALLOWED])],
     properties.some(({ status }) => status === "proved"),
   );
   return summaryText(summary, { details, sections: violationSections(report, violation, again) });
@@ -215,6 +231,13 @@ const wordingOfProof = (report: ProveReport): Wording => {
   ];
 };
 
+const stakeWording = ({ stake, verdict, properties }: ProveReport): readonly string[] => {
+  if (stake !== true) return [];
+  if (verdict === "violated")
+    return ["Only runs in which each validator has a stake of 1 were tried."];
+  return verdict === "proved" && namesWith(properties, "proved") !== "" ? [ANY_STAKE] : [];
+};
+
 const vacuityOf = (witnesses: readonly PropertyProof[]): Wording =>
   witnesses.length === 0
     ? ["vacuous: the model has no property"]
@@ -344,7 +367,8 @@ const summaryOf = (
     title: model,
     subtitle: `${bug === null ? "" : ` with the bug ${bug}`}, scenario ${report.scenario} at all sizes`,
     bounds: [
-      FAULTS[faults],
+      (report.stake ? STAKES[faults] : FAULTS[faults]) +
+        (report.crashes ? CRASHES[report.crashes] : ""),
       ...[...domain, ...constants].map(nonBreaking),
       ...environmentOf(report),
     ],

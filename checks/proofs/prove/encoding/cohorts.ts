@@ -21,6 +21,7 @@ import {
   ge,
   gt,
   isTrue,
+  not,
   or,
   FALSE,
   TRUE,
@@ -162,6 +163,11 @@ class Cohort {
     return this.variable("lies", this.channels.indexOf(channel));
   }
 
+  /** If nodes crash in mid-step, the part of `lies` that traitors send. */
+  forged(channel: Channel): Term {
+    return this.variable("forged", this.channels.indexOf(channel));
+  }
+
   counts(stage: number): VoteCounts {
     return (vote) => {
       const channel = this.channels.find(({ message }) => message === vote);
@@ -253,7 +259,7 @@ export class Cohorts {
           stages,
         };
       });
-    return { size: sizeIn(values), cohorts };
+    return { size: sizeIn(values, this.#automaton.family), cohorts };
   }
 
   #equals(variable: string, value: number): Formula {
@@ -302,14 +308,36 @@ export class Cohorts {
 
   #count(among: readonly Occupants[]): Term {
     const { mayCrash } = this.#automaton.family;
-    const amounts = [...groupedBy(among, ({ up }) => up)].flatMap(([up, occupants]) => {
+    const whole = among.filter(({ branch }) => branch === undefined);
+    const parts = among
+      .filter(({ branch }) => branch !== undefined)
+      .flatMap((part) => this.#cohorts.map((cohort) => this.#amountOnBranch(cohort, part)));
+    const amounts = [...groupedBy(whole, ({ up }) => up)].flatMap(([up, occupants]) => {
       const isCounted = (candidate: Location): boolean =>
         occupants.some(({ location }) => location === candidate);
       return this.#cohorts.map((cohort) =>
         this.#amount(cohort, this.#lastStage, isCounted, mayCrash ? up : undefined),
       );
     });
-    return plus(...amounts);
+    return plus(...amounts, ...parts);
+  }
+
+  /** Counts the nodes of a cohort that end in a location, with votes that pass an observation's tests. */
+  #amountOnBranch(cohort: Cohort, { location, up, branch }: Occupants): Term {
+    const { family } = this.#automaton;
+    const there = this.#amount(
+      cohort,
+      this.#lastStage,
+      (other) => other === location,
+      family.mayCrash ? up : undefined,
+    );
+    if (there === 0) return 0;
+
+    const name = cohort.variable(branch!.name);
+    const isTaken = passesAll(family, branch!.tests, cohort.counts(this.#lastStage));
+    const definition = or(and(isTaken, eq(name, there)), and(not(isTaken), eq(name, 0)));
+    this.#amounts.set(name, { name, definition });
+    return name;
   }
 
   #crashed(): readonly Term[] {
@@ -366,7 +394,7 @@ export class Cohorts {
     const taken = cohort.after(stage, channel);
     const lies = cohort.lies(channel);
     const senders = this.#senders(location, channel, stage);
-    if (this.#automaton.family.faults !== "crash-mid-step") return ge(plus(senders, lies), taken);
+    if (this.#automaton.family.crashes !== "crash-mid-step") return ge(plus(senders, lies), taken);
 
     // The run must end with no message in flight, but messages are only counted. Suppose that A
     // broadcasts, B crashes during its broadcast, and only B's message arrives. One message
@@ -378,7 +406,7 @@ export class Cohorts {
           ge(plus(this.#sureSenders(location, channel, stage), lies), taken),
         )
       : [];
-    return and(ge(senders, taken), isAccounted);
+    return and(ge(plus(senders, this.#fromTraitors(cohort, channel)), taken), isAccounted);
   }
 
   /**
@@ -386,8 +414,7 @@ export class Cohorts {
    * members, or follows the threshold automaton throughout the run.
    */
   #behaviour(cohort: Cohort, needsQuiescence: boolean): Formula {
-    const mayCrashMidStep = this.#automaton.family.faults === "crash-mid-step";
-    const groups = mayCrashMidStep ? [] : [...groupedBy(cohort.channels, lieGroupOf).values()];
+    const groups = [...groupedBy(cohort.channels, lieGroupOf).values()];
     const stages = range(this.#lastStage + 1).map((stage) =>
       and(
         cohort.channels.map((channel) =>
@@ -417,12 +444,21 @@ export class Cohorts {
       and(
         gt(cohort.size, 0),
         groups.map((group) =>
-          ge(traitorsOn(group[0]!), plus(...group.map((channel) => cohort.lies(channel)))),
+          ge(
+            traitorsOn(group[0]!),
+            plus(...group.map((channel) => this.#fromTraitors(cohort, channel))),
+          ),
         ),
         stages,
         this.#crashCondition(cohort),
       ),
     );
+  }
+
+  #fromTraitors(cohort: Cohort, channel: Channel): Term {
+    const { crashes, faults } = this.#automaton.family;
+    if (crashes !== "crash-mid-step") return cohort.lies(channel);
+    return faults === "byzantine" ? cohort.forged(channel) : 0;
   }
 
   #stage(cohort: Cohort, stage: number, location: Location, needsQuiescence: boolean): Formula {
@@ -524,9 +560,13 @@ export class Cohorts {
   ): Formula {
     const channel = channelOf(reaction.trigger);
     const all = channel && plus(this.#senders(location, channel, "sure"), cohort.lies(channel));
+    // In a network that duplicates, a delivered message stays pending, and a stored vote as a repeat.
+    const staysPending =
+      this.#automaton.family.mayDuplicate &&
+      (reaction.trigger.kind === "repeat" || channel?.message.field === null);
     return or(
       isIgnoredAt(this.#automaton.family, location, reaction, cohort.counts(stage)),
-      all ? ge(cohort.before(stage, channel), all) : [],
+      all ? ge(staysPending ? 0 : cohort.before(stage, channel), all) : [],
     );
   }
 
@@ -541,7 +581,8 @@ export class Cohorts {
       return location.turn === "before" && !needsQuiescence ? eq("round", location.round) : or();
     }
     const reactions = location.reactions.filter(
-      ({ trigger }) => needsQuiescence && trigger.kind !== "repeat",
+      ({ trigger }) =>
+        needsQuiescence && (trigger.kind !== "repeat" || this.#automaton.family.mayDuplicate),
     );
     return or(
       this.#equals(cohort.variable("down"), 1),
@@ -560,16 +601,16 @@ export class Cohorts {
    * step.
    */
   #crashCondition(cohort: Cohort): Formula {
-    const { faults } = this.#automaton.family;
+    const { crashes } = this.#automaton.family;
     const down = cohort.variable("down");
     const sure = cohort.variable("at", "sure");
     const end = cohort.variable("at", this.#lastStage);
 
     const completesAllSteps = and(
       eq(sure, end),
-      or(this.#equals(down, 0), faults === "crash" ? this.#equals(down, 1) : []),
+      or(this.#equals(down, 0), crashes === "crash" ? this.#equals(down, 1) : []),
     );
-    const midStepCrashes = range(faults === "crash-mid-step" ? this.#lastStage : 0).map((stage) =>
+    const midStepCrashes = range(crashes === "crash-mid-step" ? this.#lastStage : 0).map((stage) =>
       and(
         eq(sure, cohort.variable("at", stage)),
         or(gt(sure, end), gt(end, sure)),

@@ -26,7 +26,8 @@ import {
 import { flowsOf } from "./flows.ts";
 import type { Goal, Occupants, StateFormula } from "./goals.ts";
 import { Guards, type Senders } from "./guards.ts";
-import { isFaultCount } from "./terms.ts";
+import { atomsAfter } from "./invariants.ts";
+import { isFaultCount, passes, passesAll, type VoteCounts } from "./terms.ts";
 
 /**
  * Counts the senders of one message. `locations` are the states of the threshold automaton in which
@@ -132,9 +133,10 @@ export class Configurations {
    * not hold.
    */
   reaching(goals: readonly Goal[]): Formula {
-    const ends = goals.map(({ kind, target, due, needsQuiescence }) =>
+    const ends = goals.map(({ kind, target, due, needsQuiescence, splits }) =>
       and(
         target((among) => this.#count(among)),
+        splits.map((parts) => this.#split(parts, needsQuiescence)),
         needsQuiescence ? (this.#quiescent ??= this.#quiescence()) : [],
         due === null ? [] : this.#earlier(due),
         kind === "eventually" ? this.#initially(target) : [],
@@ -143,13 +145,40 @@ export class Configurations {
     return and(this.#reachable, or(ends));
   }
 
+  /** Divides the nodes of one location among the branches of an observation that counts votes. */
+  #split(parts: readonly Occupants[], needsQuiescence: boolean): Formula {
+    const { location, up } = parts[0]!;
+    const arePossible = parts.map(({ branch }) => {
+      const { name, tests } = branch!;
+      const holds = (counts: VoteCounts) =>
+        and(passesAll(this.#automaton.family, tests, counts), this.#keepsVotes(location, counts));
+      return or(
+        ge(0, name),
+        this.#guards.endsWith(location, needsQuiescence && up, `${name}_`, holds),
+      );
+    });
+    return and(eq(this.#count(parts), this.#count([{ location, up }])), arePossible);
+  }
+
+  /** Builds the condition that a node still has the votes that led it to a location, unless cleared. */
+  #keepsVotes(location: Location, counts: VoteCounts): Formula {
+    return this.#paths((move) =>
+      and(
+        atomsAfter(move, true)
+          .filter(({ votes }) => votes.every(({ field }) => !location.cleared.includes(field!)))
+          .map((atom) => passes(this.#automaton.family, { atom, isMet: true }, counts)),
+      ),
+    )(location);
+  }
+
   get #crashed(): readonly Occupants[] {
     const { family, locations } = this.#automaton;
     return family.mayCrash ? locations.map((location) => ({ location, up: false })) : [];
   }
 
   #count(among: readonly Occupants[], when = ""): Term {
-    const counts = among.map(({ location, up }) => {
+    const counts = among.map(({ location, up, branch }) => {
+      if (branch !== undefined) return branch.name;
       const crashed = this.#automaton.family.mayCrash ? `${when}down_${location.index}` : 0;
       return up ? minus(nodesIn(location, when), crashed) : crashed;
     });
@@ -168,7 +197,7 @@ export class Configurations {
   #sendersOf(channel: Channel): Senders {
     const { name, locations } = this.#senderSets.get(channel)!;
     const mayHaveCrashedSending = ({ location }: Occupants): boolean =>
-      this.#automaton.family.faults === "crash-mid-step" &&
+      this.#automaton.family.crashes === "crash-mid-step" &&
       locations.includes(location) &&
       (this.#incoming.get(location) ?? []).some(({ from }) => !locations.includes(from));
     return {

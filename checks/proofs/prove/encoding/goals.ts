@@ -9,13 +9,14 @@
  */
 import type { Property } from "../../../../models/language/protocol.ts";
 import { distinctBy, groupedBy } from "../../../base/collections.ts";
-import type { Term } from "../../../base/linear.ts";
+import { plus, type Term } from "../../../base/linear.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
-import type { Formula } from "../../solver/formula.ts";
-import { type Automaton, depthOf, type Location } from "../automaton.ts";
+import { and, type Formula } from "../../solver/formula.ts";
+import { type Automaton, depthOf, type Location, type ThresholdTest } from "../automaton.ts";
 import type { SymbolicModel } from "../extraction/paths.ts";
 import { refuseProperty } from "../fragment.ts";
+import { numberOf } from "../symbolic/opaque.ts";
 import type { SamplingCause } from "../symbolic/sampling.ts";
 import { claimGoalOf } from "./claim-goals.ts";
 import { type ObservationPredicate, tabulatePredicate } from "./predicate-table.ts";
@@ -31,6 +32,7 @@ import {
   rowsUpTo,
   type TruthTable,
 } from "./tables.ts";
+import { defineThresholds, thresholdTermOf } from "./threshold-values.ts";
 
 /**
  * Selects nodes to count: those in the state `location` of the threshold automaton that are running
@@ -39,6 +41,11 @@ import {
 export interface Occupants {
   readonly location: Location;
   readonly up: boolean;
+  /**
+   * If an observation calls `atLeast`, selects only the nodes whose votes pass `tests` at the end of
+   * the run. `name` is a solver variable for their number.
+   */
+  readonly branch?: { readonly name: string; readonly tests: readonly ThresholdTest[] };
 }
 
 /**
@@ -57,6 +64,8 @@ export interface Goal {
   readonly name: string;
   readonly kind: Property["kind"];
   readonly target: StateFormula;
+  /** For each location in which the observation counts votes, the branches that divide its nodes. */
+  readonly splits: readonly (readonly Occupants[])[];
   /** The trigger of a `leadsTo`, which must have held at some point of the run; otherwise null. */
   readonly due: StateFormula | null;
   /**
@@ -98,15 +107,18 @@ export const goalOf = (
   if (obstacle !== null) refuse(obstacle);
 
   const upValues = family.mayCrash ? [true, false] : [true];
-  const seen = locations.flatMap((location) => {
+  const paths = locations.flatMap((location) => {
     const observer = observation[location.role.name] as ObserveFunction | undefined;
     if (observer === undefined || location.turn === "during") return [];
-    return upValues.map((up) => ({ location, up, ...model.observe(location, up, observer) }));
+    return upValues.map((up) => observeIn(model, { location, up }, observer));
   });
+  const seen = paths.flat();
   const observing = Object.values(observation).flatMap(
     (observer) => model.samplingCauses.get(observer as object) ?? [],
   );
   if (property.claim !== undefined) {
+    if (seen.some(({ branch, hasThresholds }) => branch !== undefined || hasThresholds))
+      refuse("its facts depend on votes or thresholds; let a rule keep the result in the state");
     const { regions, target } = claimGoalOf(family, name, seen);
     // If no node loses a fact, then those that have ever held it are those that hold it now.
     for (const region of regions)
@@ -117,6 +129,7 @@ export const goalOf = (
       kind,
       target: (count) =>
         target((region) => count(seen.filter(({ location }) => region.has(location)))),
+      splits: [],
       due: null,
       needsQuiescence: false,
       isSettledAtEnd: true,
@@ -124,13 +137,22 @@ export const goalOf = (
     };
   }
 
+  const splits = paths.filter((parts) => parts.length > 1);
+  if (splits.length > 0 && (isLiveness(kind) || family.instance.inRounds))
+    refuse("its observation counts votes; let a rule keep the result in the state");
+
   const classes = [
-    ...groupedBy(seen, ({ location, text }) => `${location.role.name} ${text}`).values(),
+    ...groupedBy(
+      seen,
+      ({ location, text, hasThresholds }) => `${location.role.name} ${hasThresholds} ${text}`,
+    ).values(),
   ].map((members): ValueClass => ({
     role: members[0]!.location.role,
     value: members[0]!.value,
+    symbolic: members[0]!.symbolic,
     members,
   }));
+  const hasThresholds = classes.some(({ symbolic }) => symbolic !== undefined);
   if (rowCountOf(capsOf(classes, 1)) > MAX_ROWS)
     refuse(`it observes ${classes.length} different values; observe less`);
 
@@ -144,9 +166,12 @@ export const goalOf = (
   const formulaOf =
     (table: TruthTable): StateFormula =>
     (count) =>
-      decisionDiagramOf(
-        table,
-        classes.map(({ members }) => count(members)),
+      and(
+        hasThresholds ? defineThresholds(family) : [],
+        decisionDiagramOf(
+          table,
+          classes.map(({ members }) => count(members)),
+        ),
       );
   const { holds, due } = property as {
     readonly holds: ObservationPredicate;
@@ -159,13 +184,32 @@ export const goalOf = (
     name,
     kind,
     target: formulaOf(target.table),
+    splits,
     due: trigger ? formulaOf(trigger.table) : null,
     needsQuiescence: kind !== "always" && kind !== "sometimes",
-    isSettledAtEnd: kind !== "eventually" || isNeverEntered(automaton, classes, target.table),
+    isSettledAtEnd:
+      kind !== "eventually" || (!hasThresholds && isNeverEntered(automaton, classes, target.table)),
     samplingCauses: [...observing, target.samplingCause, trigger?.samplingCause].filter(
       (samplingCause) => samplingCause !== undefined,
     ),
   };
+};
+
+/** Lists the values that an observation can have in one location, each with the nodes that show it. */
+const observeIn = (
+  model: SymbolicModel,
+  { location, up }: Occupants,
+  observer: ObserveFunction,
+) => {
+  const hide = (name: string, shift: number) =>
+    numberOf(plus(thresholdTermOf(model.family, name), shift));
+  return model.observe(location, up, observer).map(({ tests, ...seen }, index) => ({
+    ...seen,
+    location,
+    up,
+    symbolic: seen.hasThresholds ? model.replaceThresholds(seen.value, hide) : undefined,
+    ...(tests.length > 0 && { branch: { name: `shows_${location.index}_${up}_${index}`, tests } }),
+  }));
 };
 
 /**

@@ -123,7 +123,7 @@ export class Guards {
           need(countedBy(test), (counts) => passes(this.#automaton.family, test, counts)),
         ),
       ...(arrives ? [need([arrives], (counts) => ge(counts(arrives.message), 0))] : []),
-      ...(trigger.kind === "repeat" ? [need([], () => gt(traitorsOn(trigger.channel), 0))] : []),
+      ...(trigger.kind === "repeat" ? [need([], () => this.#mayRepeat(trigger.channel))] : []),
     ];
   }
 
@@ -148,7 +148,7 @@ export class Guards {
         passesAll(this.#automaton.family, tests, view.counts),
         this.#unmet(from, view),
         this.#available(to, view, isRepeat ? null : event, prefix),
-        isRepeat ? [gt(traitorsOn(event!), 0), gt(view.counts(event!.message), 0)] : [],
+        isRepeat ? [this.#mayRepeat(event!), gt(view.counts(event!.message), 0)] : [],
         arrived.map((channel) => this.#hasAll(from, channel, view)),
       );
     });
@@ -176,19 +176,49 @@ export class Guards {
         atoms.flatMap(({ votes }) => votes),
         prefix,
       );
-      const nothingPending = reactions.map((reaction) => {
+      return and(
+        this.#unmet(location, view),
+        this.#available(location, view, null, prefix),
+        this.#nothingPending(location, view),
+      );
+    });
+  }
+
+  /**
+   * Builds the condition that a node can end the run in a location, with votes that satisfy `holds`.
+   * @param prefix starts the names of the solver's variables for these votes.
+   */
+  endsWith(
+    location: Location,
+    isQuiescent: boolean,
+    prefix: string,
+    holds: (counts: VoteCounts) => Formula,
+  ): Formula {
+    const messages = this.#channelsOf(location).map(({ message }) => message);
+    const view = this.#view(
+      location,
+      messages.filter(({ field }) => field !== null),
+      prefix,
+    );
+    return and(
+      holds(view.counts),
+      this.#unmet(location, view),
+      this.#available(location, view, null, prefix),
+      isQuiescent ? this.#nothingPending(location, view) : [],
+    );
+  }
+
+  #nothingPending(location: Location, view: ReceivedVotes): readonly Formula[] {
+    const { family } = this.#automaton;
+    return location.reactions
+      .filter(({ trigger }) => trigger.kind !== "repeat")
+      .map((reaction) => {
         const channel = channelOf(reaction.trigger);
         return or(
           isIgnoredAt(family, location, reaction, view.counts),
           channel ? this.#hasAll(location, channel, view) : [],
         );
       });
-      return and(
-        this.#unmet(location, view),
-        this.#available(location, view, null, prefix),
-        nothingPending,
-      );
-    });
   }
 
   /**
@@ -200,6 +230,10 @@ export class Guards {
     return getOrCreate(this.#shared, JSON.stringify(build("")), () =>
       build(`g${this.#shared.size}_`),
     );
+  }
+
+  #mayRepeat(channel: Channel): Formula {
+    return this.#automaton.family.mayDuplicate ? TRUE : gt(traitorsOn(channel), 0);
   }
 
   #channelsOf({ role }: Location): readonly Channel[] {

@@ -73,7 +73,7 @@ const iterateToFixpoint = (edges: readonly Edge[], update: (edge: Edge) => boole
  * step. For example, if the step tested `votes + 1 >= q` and then stored the new vote, the test
  * becomes `votes >= q`.
  */
-const atomsAfter = ({ tests, stores, trigger }: Edge, answer: boolean): readonly Atom[] =>
+export const atomsAfter = ({ tests, stores, trigger }: Edge, answer: boolean): readonly Atom[] =>
   tests.flatMap(({ atom, isMet }) => {
     const isCounted = stores && atom.votes.includes(channelOf(trigger)!.message);
     return isMet === answer ? [{ ...atom, offset: atom.offset - Number(isCounted) }] : [];

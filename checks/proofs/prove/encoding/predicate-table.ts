@@ -78,7 +78,9 @@ export const tabulatePredicate = (
       role,
       hasOneNode: family.roles.some((known) => known.name === role && hasOneNode(known)),
       values: columns.flatMap((column, index) =>
-        column.role.name === role && row[index]! > 0 ? [[index, column.value] as const] : [],
+        column.role.name === role && row[index]! > 0
+          ? [[index, column.symbolic ?? column.value] as const]
+          : [],
       ),
     }));
 
@@ -93,6 +95,9 @@ export const tabulatePredicate = (
   if (!(symbolicTable instanceof UnsupportedOperation)) return { table: symbolicTable };
 
   const samplingCause = samplingCauseOf(part, symbolicTable);
+  if (columns.some(({ symbolic }) => symbolic !== undefined))
+    throw samplingRefusal(samplingCause, "It observes a threshold, so it cannot be sampled");
+
   const observed = constantsIn(
     sources,
     columns.map(({ value }) => value),

@@ -10,6 +10,7 @@ import { minus, plus, type Term, times, valueOfTerm, variablesOf } from "../../.
 import { and, FALSE, type Formula, ge, gt, or, TRUE } from "../../solver/formula.ts";
 import type { FamilyRole } from "../family.ts";
 import type { DecisionTree } from "../symbolic/predicates.ts";
+import { isThresholdVariable, placeholderFor } from "./threshold-values.ts";
 
 /**
  * A column of a predicate's truth table: one value that a property can observe in a role's nodes.
@@ -17,6 +18,8 @@ import type { DecisionTree } from "../symbolic/predicates.ts";
 export interface ValueColumn {
   readonly role: FamilyRole;
   readonly value: Observed;
+  /** If the value contains thresholds, a copy in which they are symbolic numbers. */
+  readonly symbolic?: unknown;
 }
 
 /**
@@ -81,7 +84,9 @@ export const nodesOf = (columns: readonly ValueColumn[], row: CountRow): readonl
 
 export const resultOf = (decision: DecisionTree, row: CountRow): boolean => {
   if (typeof decision === "boolean") return decision;
-  const isMet = valueOfTerm(decision.term, (column) => row[Number(column)]! - 1) >= 0;
+  const valueOf = (name: string) =>
+    isThresholdVariable(name) ? placeholderFor(name) : row[Number(name)]! - 1;
+  const isMet = valueOfTerm(decision.term, valueOf) >= 0;
   return resultOf(isMet ? decision.yes : decision.no, row);
 };
 
@@ -155,7 +160,7 @@ const formulaOf = (decision: DecisionTree, counts: readonly Term[]): Formula => 
   if (typeof decision === "boolean") return decision ? TRUE : FALSE;
   const { term, yes, no } = decision;
   const parts = variablesOf(term).map((name) =>
-    times(term[name]!, minus(counts[Number(name)]!, 1)),
+    times(term[name]!, isThresholdVariable(name) ? name : minus(counts[Number(name)]!, 1)),
   );
   const total = plus(term[""] ?? 0, ...parts);
   return or(and(ge(total, 0), formulaOf(yes, counts)), and(gt(0, total), formulaOf(no, counts)));

@@ -79,17 +79,19 @@ export const lieGroupOf = (channel: Channel): unknown =>
 /**
  * Builds the formula that defines the solver's variable f, the number of faulty nodes. If nodes may
  * crash, it is `crashed <= f`. Otherwise f equals the number of traitors. `check` counts faults in
- * the same way.
+ * the same way. If there are both traitors and crashes, c limits the crashes.
  */
 export const isFaultCount = (family: Family, crashed: Term): Formula =>
-  family.mayCrash
+  family.mayCrash && family.crashParameter === undefined
     ? ge("f", crashed)
-    : eq("f", plus(...family.roles.map(({ traitors }) => traitors)));
+    : and(eq("f", plus(...family.roles.map(({ traitors }) => traitors))), ge("c", crashed));
 
-export const isSize = ({ n, t, f }: FaultSize): Formula => and(eq("n", n), eq("t", t), eq("f", f));
+export const isSize = ({ n, t, f, c }: FaultSize): Formula =>
+  and(eq("n", n), eq("t", t), eq("f", f), c === undefined ? [] : eq("c", c));
 
-export const sizeIn = (values: Solution): FaultSize => ({
+export const sizeIn = (values: Solution, { crashParameter }: Family): FaultSize => ({
   n: values("n"),
   t: values("t"),
   f: values("f"),
+  ...(crashParameter !== undefined && { c: values("c") }),
 });

@@ -101,7 +101,33 @@ export const extractAutomaton = async (
       ),
     ),
   );
+  if (family.mayDuplicate) refuseOwnDuplicates(model, moves);
   return { family, locations, channels, moves };
+};
+
+/**
+ * Rejects a model in which a duplicate of a node's message to itself may have an effect. In the
+ * automaton, a node reads such a message only once.
+ */
+const refuseOwnDuplicates = (model: SymbolicModel, moves: readonly Move[]): void => {
+  const outgoing = groupedBy(moves, ({ from }) => from);
+  for (const message of model.messages) {
+    const event = { kind: "own", message } as const;
+    const reading = moves.filter(
+      ({ trigger }) => trigger.kind === "own" && trigger.message === message,
+    );
+    const later = new Set(reading.map(({ to }) => to));
+    for (const location of later) {
+      for (const { to } of outgoing.get(location) ?? []) later.add(to);
+      const unchanged = model.keyOf({ ...location, sent: [], unread: [] });
+      for (const { effect } of model.paths(location, event))
+        if (effect !== null && model.keyOf({ ...location, ...effect }) !== unchanged)
+          throw new OutsideFragment(
+            message.type,
+            `the network may repeat a node's ${message.name} to itself; return null the second time`,
+          );
+    }
+  }
 };
 
 /**

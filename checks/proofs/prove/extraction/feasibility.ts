@@ -34,7 +34,10 @@ export const createFeasibilityTest = (
   const guess = (tests: readonly ThresholdTest[], size: FaultSize): boolean => {
     const needs = tests.map(({ atom: { threshold, offset } }) => {
       const quantity = family.thresholds.get(threshold ?? "");
-      return (quantity ? valueOfQuantity(quantity, (name) => size[name as "n" | "t"]) : 0) - offset;
+      return (
+        (quantity ? valueOfQuantity(quantity, (name) => size[name as keyof FaultSize]!) : 0) -
+        offset
+      );
     });
     const near = [0, ...needs.flatMap((need) => [need, need - 1, need >> 1])].filter(
       (count) => count >= 0,

@@ -217,10 +217,14 @@ export class OpaqueRunner {
     });
   }
 
-  observe(control: LocalControl, up: boolean, observer: ObserveFunction): Seen {
+  observe(
+    control: LocalControl,
+    up: boolean,
+    observer: ObserveFunction,
+    ask: OpaqueCall["ask"],
+  ): Seen {
     const name = `observation of ${control.role.name}`;
     const refuse = this.#refuse;
-    const ask = () => refuse("it counts votes; let a rule keep the result in the state");
     const context = {
       ...this.#contextOf(control.role),
       up,

@@ -4,13 +4,14 @@
  * two thresholds runs up to four times. `SizeIndependence` then checks that each path is the same
  * at all other sizes.
  */
-import { equal } from "../../../../models/language/protocol.ts";
+import { equal, type Observed } from "../../../../models/language/protocol.ts";
 import { range } from "../../../base/collections.ts";
-import type { ObserveFunction, Seen } from "../../../model/observed.ts";
+import { type ObserveFunction, type Seen, textOf } from "../../../model/observed.ts";
 import type { FaultSize } from "../../../results/prove-report.ts";
 import type { Atom, ConcreteMessage, LocalControl, ThresholdTest } from "../automaton.ts";
 import type { Family, FamilyRole } from "../family.ts";
-import { OutsideFragment } from "../fragment.ts";
+import { type ModelPart, OutsideFragment } from "../fragment.ts";
+import { mapLeaves } from "../symbolic/opaque.ts";
 import type { SamplingCause } from "../symbolic/sampling.ts";
 import type { Sources } from "../symbolic/sources.ts";
 import { SizeIndependence, placeholderOf } from "./size-independence.ts";
@@ -22,12 +23,19 @@ import {
   ruleFor,
   type StepEffect,
 } from "./opaque-runner.ts";
-import type { CountQuestion } from "./opaque-votes.ts";
+import type { CountQuestion, OpaqueCall } from "./opaque-votes.ts";
 
 export interface RulePath {
   /** The threshold tests along the path, except tests whose result follows from earlier tests. */
   readonly tests: readonly ThresholdTest[];
   readonly effect: StepEffect | null;
+}
+
+/** One execution path of an observation. */
+interface ObservedPath extends Seen {
+  readonly tests: readonly ThresholdTest[];
+  /** Whether the value contains thresholds, each as its placeholder plus a constant. */
+  readonly hasThresholds: boolean;
 }
 
 /**
@@ -92,13 +100,45 @@ export class SymbolicModel {
     return starts;
   }
 
-  observe(control: LocalControl, up: boolean, observer: ObserveFunction): Seen {
-    const seen = this.#generic.observe(control, up, observer);
+  /** Runs an observation once for each combination of results of its `atLeast` tests. */
+  observe(control: LocalControl, up: boolean, observer: ObserveFunction): readonly ObservedPath[] {
     const part = { name: `observation of ${control.role.name}`, rule: observer };
-    const agrees = (runner: OpaqueRunner) =>
-      runner.observe(control, up, observer).text === seen.text;
-    this.#sizeIndependence.confirm({ part, role: control.role, data: [control.state], agrees });
-    return seen;
+    const runIn = (runner: OpaqueRunner) => (ask: OpaqueCall["ask"]) =>
+      runner.observe(control, up, observer, ask);
+
+    return Array.from(this.#explore(part, runIn(this.#generic)), ({ tests, asked, result }) => {
+      const shows = (runner: OpaqueRunner, text: string) =>
+        repeatPath(runner, asked, runIn(runner))?.text === text;
+      // A constant, such as a price, may happen to equal a placeholder.
+      const hasThresholds =
+        this.#textWith(result, () => 0) !== result.text &&
+        !this.#sizeIndependence.agreesWithRealThresholds((runner) => shows(runner, result.text));
+      const agrees = (runner: OpaqueRunner) =>
+        shows(
+          runner,
+          hasThresholds
+            ? this.#textWith(result, (name) => Number(runner.parameters[name]))
+            : result.text,
+        );
+      this.#sizeIndependence.confirm({ part, role: control.role, data: [control.state], agrees });
+      return { ...result, tests, hasThresholds };
+    });
+  }
+
+  /** Replaces each placeholder in an observed value, given its threshold and the constant added. */
+  replaceThresholds(value: Observed, replace: (name: string, shift: number) => unknown): unknown {
+    return mapLeaves(value, (leaf) => {
+      const atom = Number.isInteger(leaf)
+        ? this.#atomOf({ votes: [], known: 0, threshold: leaf as number })
+        : null;
+      return atom?.threshold ? replace(atom.threshold, -atom.offset) : leaf;
+    });
+  }
+
+  #textWith({ value }: Seen, valueOf: (threshold: string) => number): string {
+    return textOf(
+      this.replaceThresholds(value, (name, shift) => valueOf(name) + shift) as Observed,
+    );
   }
 
   /**
@@ -122,12 +162,23 @@ export class SymbolicModel {
    */
   paths(control: LocalControl, event: LocalEvent, isAlwaysSampled = true): readonly RulePath[] {
     const part = ruleFor(control.role, event);
-    const found: RulePath[] = [];
+    const explored = this.#explore(part, (ask) => this.#generic.step(control, event, ask));
+    return Array.from(explored, ({ tests, asked, result: effect }) => {
+      const agrees = (runner: OpaqueRunner) =>
+        this.#takesSamePath(runner, control, event, asked, effect);
+      const call = { part, role: control.role, data: [control.state, payloadOf(event)], agrees };
+      if (isAlwaysSampled) this.#sizeIndependence.confirm(call);
+      else this.#sizeIndependence.confirmOnce(call);
+      return { tests, effect };
+    });
+  }
+
+  *#explore<Result>(part: ModelPart, run: (ask: OpaqueCall["ask"]) => Result) {
     // The stack of unexplored paths through the rule. Each entry lists the results that the rule's
     // first threshold tests must get to lead into that path.
     const prefixes: boolean[][] = [[]];
 
-    while (prefixes.length > 0) {
+    for (let found = 0; prefixes.length > 0; found++) {
       const prefix = prefixes.pop()!;
       const tests: ThresholdTest[] = [];
       const asked: AnsweredQuestion[] = [];
@@ -140,11 +191,10 @@ export class SymbolicModel {
         tests.push({ atom, isMet });
         return isMet;
       };
-      const effect = this.#generic.step(control, event, (question) => {
+      const result = run((question) => {
         const atom = this.#atomOf(question);
         if (atom === null) problem ??= "it computes a threshold; declare that in `thresholds`";
-        else if (prefixes.length + found.length > MAX_PATHS)
-          problem ??= "it tests too many thresholds";
+        else if (prefixes.length + found > MAX_PATHS) problem ??= "it tests too many thresholds";
         if (atom === null || problem !== undefined) return false;
 
         const isMet = impliedBy(tests, atom) ?? branchOn(atom);
@@ -152,15 +202,8 @@ export class SymbolicModel {
         return isMet;
       });
       if (problem !== undefined) throw new OutsideFragment(part, problem);
-
-      const agrees = (runner: OpaqueRunner) =>
-        this.#takesSamePath(runner, control, event, asked, effect);
-      const call = { part, role: control.role, data: [control.state, payloadOf(event)], agrees };
-      if (isAlwaysSampled) this.#sizeIndependence.confirm(call);
-      else this.#sizeIndependence.confirmOnce(call);
-      found.push({ tests, effect });
+      yield { tests, asked, result };
     }
-    return found;
   }
 
   /**
@@ -177,22 +220,8 @@ export class SymbolicModel {
   ): boolean {
     if (event.kind === "message" && runner.count(event.sender, control.role) === 0) return true;
 
-    let next = 0;
-    let isSame = true;
-    const actual = runner.step(control, event, ({ votes, known, threshold }) => {
-      const expected = asked[next++];
-      if (expected === undefined) {
-        isSame = false;
-        return false;
-      }
-
-      const { atom, isMet } = expected;
-      const base = atom.threshold === null ? 0 : Number(runner.parameters[atom.threshold]);
-      isSame &&= known === expected.known && known - Math.ceil(threshold) === atom.offset - base;
-      isSame &&= areSame(votes, atom.votes);
-      return isMet;
-    });
-    return isSame && next === asked.length && areEqual(actual, effect, control.role, runner);
+    const actual = repeatPath(runner, asked, (ask) => runner.step(control, event, ask));
+    return actual !== undefined && areEqual(actual, effect, control.role, runner);
   }
 
   keyOf(control: Omit<LocalControl, "round" | "turn">): string {
@@ -217,6 +246,30 @@ export class SymbolicModel {
     return { votes, offset, threshold: this.#thresholds[index ?? -1] ?? null };
   }
 }
+
+/** Runs a function with recorded results of `atLeast`. Returns undefined if it makes other calls. */
+const repeatPath = <Result>(
+  runner: OpaqueRunner,
+  asked: readonly AnsweredQuestion[],
+  run: (ask: OpaqueCall["ask"]) => Result,
+): Result | undefined => {
+  let next = 0;
+  let isSame = true;
+  const actual = run(({ votes, known, threshold }) => {
+    const expected = asked[next++];
+    if (expected === undefined) {
+      isSame = false;
+      return false;
+    }
+
+    const { atom, isMet } = expected;
+    const base = atom.threshold === null ? 0 : Number(runner.parameters[atom.threshold]);
+    isSame &&= known === expected.known && known - Math.ceil(threshold) === atom.offset - base;
+    isSame &&= areSame(votes, atom.votes);
+    return isMet;
+  });
+  return isSame && next === asked.length ? actual : undefined;
+};
 
 /**
  * Whether a rule, rerun with another number of nodes, has the `expected` effect from its first run.

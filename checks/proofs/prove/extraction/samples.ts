@@ -78,9 +78,10 @@ export const DENSE_SAMPLES: readonly Sample[] = range(299).map((step) => ({
   from: -1,
 }));
 
-export const sizeOf = ({ model, faults }: Family, { n, t: tolerated }: Sample): FaultSize => {
+export const sizeOf = (family: Family, { n, t: tolerated }: Sample): FaultSize => {
+  const { model, faults } = family;
   const t = sizeParametersOf(model).t === undefined ? 0 : tolerated;
-  return { n, t, f: faults === "none" ? 0 : t };
+  return family.withCrashes({ n, t, f: faults === "none" ? 0 : t }, n >> 2);
 };
 
 export const isInDomain = (family: Family, sample: Sample): boolean =>

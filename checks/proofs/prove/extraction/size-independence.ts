@@ -21,7 +21,7 @@ import {
   samplingCauseOf,
   samplingRefusal,
 } from "../symbolic/sampling.ts";
-import { requirePlain, UnsupportedOperation } from "../symbolic/opaque.ts";
+import { UnsupportedOperation } from "../symbolic/opaque.ts";
 import { verifyPopulation } from "../symbolic/population.ts";
 import { RuleCalls } from "../symbolic/rule-calls.ts";
 import { Sources } from "../symbolic/sources.ts";
@@ -133,6 +133,11 @@ export class SizeIndependence {
   /** A few sample values of n, t and f for which the model is defined. */
   get sizes(): readonly FaultSize[] {
     return this.#usual.map(({ size }) => size);
+  }
+
+  /** Whether a call has its recorded result with real thresholds too, in one sample. */
+  agreesWithRealThresholds(agrees: RecordedCall["agrees"]): boolean {
+    return this.#usual.slice(-1).every(agrees);
   }
 
   /**
@@ -302,7 +307,7 @@ export class SizeIndependence {
     const calls = getOrCreate(this.#calls, named.join(), create);
     try {
       const result = calls.execute(this.sources, callee, given);
-      if (kind === "observation") return requirePlain(result, "observes");
+      if (kind === "observation") return calls.revealObserved(result);
       return kind === "initial" ? calls.revealOutcomes(result) : calls.revealOutcome(result);
     } catch (error) {
       if (error instanceof UnsupportedOperation) this.#failure = error;

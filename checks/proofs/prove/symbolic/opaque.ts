@@ -206,6 +206,15 @@ export const requirePlain = <T>(
   return value;
 };
 
+/** Copies nested arrays and records, and replaces everything else in them. */
+export const mapLeaves = (value: unknown, replace: (leaf: unknown) => unknown): unknown => {
+  if (Array.isArray(value)) return value.map((item) => mapLeaves(item, replace));
+  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return replace(value);
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, mapLeaves(field, replace)]),
+  );
+};
+
 /** Whether a string could be the id of a node of the role in some system, as "replica57" could. */
 export const mayBeIdOf = (role: string, text: unknown): boolean =>
   typeof text === "string" && text.startsWith(role) && /^\d*$/.test(text.slice(role.length));

@@ -25,6 +25,7 @@ import {
   isAnyList,
   isObject,
   listOfItems,
+  mapLeaves,
   mayBeIdOf,
   numberOf,
   OpaqueList,
@@ -121,6 +122,15 @@ export class RuleCalls implements Oracle {
   revealOutcomes(outcomes: unknown): unknown {
     if (outcomes instanceof OpaqueList) outcomes.refuse("has an outcome for each item of");
     return valuesOfList(outcomes).map((outcome) => this.revealOutcome(outcome));
+  }
+
+  /** Replaces the symbolic thresholds in an observed value with numbers. @throws UnsupportedOperation */
+  revealObserved(value: unknown): unknown {
+    requirePlain(value, "observes", (part) => part instanceof OpaqueNumber);
+    return requirePlain(
+      mapLeaves(value, (leaf) => this.#revealThreshold(leaf)),
+      "observes",
+    );
   }
 
   ask(term: Readonly<Record<string, number>>): never {

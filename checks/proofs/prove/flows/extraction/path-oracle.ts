@@ -190,6 +190,7 @@ export class PathOracle implements Oracle {
     const { values, known } = selection;
     if (votes.isAnonymous && !isOneVote(threshold))
       giveUp("it counts the members of a certificate; only atLeast(1, ...) can test them");
+    if (this.#cast.family.countsStake) requireTestOfStake(selection, threshold);
     if (threshold.name === null && (known.length >= threshold.shift || values.length === 0))
       return known.length >= threshold.shift;
 
@@ -286,4 +287,13 @@ const isPartOf = (part: object, whole: unknown): boolean => {
   if (!isObject(whole)) return false;
   const parts = whole instanceof Set || whole instanceof Map ? [...whole] : Object.values(whole);
   return part === whole || parts.some((inner) => isPartOf(part, inner));
+};
+
+/** Rejects a call of `atLeast` in which the rule or the proof takes one node's vote to weigh 1. */
+const requireTestOfStake = ({ values, known }: Selection, threshold: Threshold): void => {
+  if (isOneVote(threshold)) return;
+  if (threshold.shift !== 0)
+    giveUp("its constant in atLeast may mean nodes or stake; pass a declared threshold unchanged");
+  if (!known.every((vote) => values.some(({ contents }) => equal(contents, vote.contents))))
+    giveUp("it counts votes in a set that it has just emptied, so their stake is unknown");
 };

@@ -58,7 +58,7 @@ export class Performance {
     { seats, turns, values }: RunPlan,
     pause: () => Promise<void>,
   ) {
-    const instance = family.instanceAt(sizeIn(values));
+    const instance = family.instanceAt(sizeIn(values, family));
     this.#property = propertiesOf(instance, [property], true)[0]!;
     this.#interpreter = new Interpreter(instance, readsHistory(instance, [this.#property]));
     this.#turns = turns;

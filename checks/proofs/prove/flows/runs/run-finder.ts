@@ -74,7 +74,7 @@ export class RunFinder {
     const values = await solver.solve(condition, `a size for ${title}`);
     if (values === null) return [];
 
-    const size = sizeIn(values);
+    const size = sizeIn(values, this.#automaton.family);
     const other = and(condition, not(isSize(size)));
     if (size.n <= MAX_SEATED && !(await solver.solve(other, `another size for ${title}`)))
       return [size];
@@ -106,7 +106,7 @@ export class RunFinder {
   }
 
   #runOf(goal: FlowGoal, plan: RunPlan, formula: Formula): SolverRun {
-    const size = sizeIn(plan.values);
+    const size = sizeIn(plan.values, this.#automaton.family);
     const runOf = (sizes: Solution): SolverRun =>
       this.#runOf(
         goal,
