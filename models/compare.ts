@@ -278,6 +278,10 @@ export const leftOut: readonly {
     because: "their models end after one round, in which nodes need not decide.",
   },
   {
+    names: ["ben-or-rounds"],
+    because: "its coins may fall so that no node ever decides.",
+  },
+  {
     names: ["kafka-isr"],
     because: "its model leaves out the failover of the controller.",
   },

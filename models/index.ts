@@ -95,6 +95,7 @@ import quorumRegister from "./replication/quorum-register.ts";
 import rumourMongering from "./replication/rumour-mongering.ts";
 import sloppyQuorum from "./replication/sloppy-quorum.ts";
 import benOrCrash from "./traitors/ben-or-crash.ts";
+import benOrRounds from "./traitors/ben-or-rounds.ts";
 import benOr from "./traitors/ben-or.ts";
 import binaryValueBroadcast from "./traitors/binary-value-broadcast.ts";
 import bosco from "./traitors/bosco.ts";
@@ -193,6 +194,7 @@ export const groups: readonly Group[] = [
       paxosTraitor,
       fastPaxos,
       benOrCrash,
+      benOrRounds,
       multiPaxos,
       multiPaxosReads,
       multiPaxosOpen,

@@ -6,8 +6,7 @@
  * Source    Mostéfaoui, Moumen & Raynal, "Signature-Free Asynchronous Byzantine Consensus with
  *           t < n/3 and O(n²) Messages" (2014), BV-broadcast.
  * Network   delivers every message of a loyal node once, in any order, over authenticated channels.
- * Left out  The consensus that is built on it. The paper's obligation starts from t + 1 loyal nodes
- *           with the same input; here it starts a step later, when all loyal nodes have sent it.
+ * Left out  The consensus that is built on it.
  */
 import { Schema as S } from "@effect/schema";
 import {
@@ -73,6 +72,14 @@ const inputs = observe({ node: ({ input, accepted }) => ({ input, accepted: list
 const sent = observe({
   node: ({ sent, accepted }) => ({ sent: listOf(sent), accepted: listOf(accepted) }),
 });
+/** `join` is t + 1. */
+const support = observe({
+  node: ({ input, accepted }, { parameters }) => ({
+    input,
+    accepted: listOf(accepted),
+    needed: parameters.join,
+  }),
+});
 
 export default model({
   name: "binary-value-broadcast",
@@ -113,6 +120,13 @@ export default model({
         (bit) =>
           node.every((p) => p.accepted.includes(bit)) || !node.every((p) => p.sent.includes(bit)),
       ),
+    ),
+    /** The paper's obligation: at quiescence, all accept a bit that t + 1 loyal nodes had as input. */
+    "input-obligation": atQuiescence(support, ({ node }) =>
+      BITS.every((bit) => {
+        const supporters = node.filter(({ input }) => input === bit).length;
+        return node.every((p) => p.accepted.includes(bit) || supporters < p.needed);
+      }),
     ),
     "all-accept": sometimes(accepted, ({ node }) => node.every((bits) => bits.length > 0)),
     "both-bits": sometimes(accepted, ({ node }) =>
