@@ -97,7 +97,7 @@ describe.each(["crash", "crash-mid-step"])("traitors with the fault %s", (scenar
     ["agreement", "n - t - c"],
     ["progress", "2t + c + 1"],
   ])("break %s at n = 3t + 2c, with a quorum of %s", async (property, quorum) => {
-    const assume = "n >= 3t + 2c, t >= 1, c >= 3";
+    const assume = "n = 3t + 2c, t >= 1, c >= 3";
     const { properties, violation } = await prove(mixed, {
       scenario,
       assume,
