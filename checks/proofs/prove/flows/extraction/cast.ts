@@ -2,12 +2,18 @@
  * The nodes and the context that a rule sees in one symbolic call: the few nodes that it can name,
  * and any number of others.
  */
-import { range } from "../../../../base/collections.ts";
+import { getOrCreate, range } from "../../../../base/collections.ts";
 import type { Fields } from "../../../../base/values.ts";
 import type { Family } from "../../family.ts";
-import { giveUp, type ListEntry, OpaqueList, OpaqueNode } from "../../symbolic/opaque.ts";
-import { unknownNumber } from "../../symbolic/rule-calls.ts";
-import type { FlowSend, NamedNode, Party } from "../automaton.ts";
+import {
+  giveUp,
+  type ListEntry,
+  OpaqueList,
+  OpaqueNode,
+  type OpaqueNumber,
+} from "../../symbolic/opaque.ts";
+import { shiftedThresholdOf, unknownNumber } from "../../symbolic/rule-calls.ts";
+import type { FlowSend, NamedNode, Party, Threshold } from "../automaton.ts";
 
 /** The leader of a round, if it is none of the nodes that the rule can name. */
 export class UnnamedLeader extends OpaqueNode {
@@ -30,6 +36,7 @@ export class Cast {
   readonly context: Fields;
   readonly #nodes: ReadonlyMap<NamedNode, OpaqueNode | string>;
   readonly #lists: ReadonlyMap<string, unknown>;
+  readonly #thresholds = new WeakMap<OpaqueNumber, Threshold>();
 
   constructor(family: Family, parties: readonly Party[], named: ReadonlyMap<NamedNode, Party>) {
     this.family = family;
@@ -61,6 +68,11 @@ export class Cast {
   nameOf(node: unknown): NamedNode | undefined {
     for (const [name, known] of this.#nodes) if (known === node) return name;
     return undefined;
+  }
+
+  /** @throws UnsupportedOperation unless the number is a threshold plus a constant. */
+  thresholdOf(value: OpaqueNumber): Threshold {
+    return getOrCreate(this.#thresholds, value, () => shiftedThresholdOf(this.family, value));
   }
 
   /** Returns the party whose nodes are exactly a symbolic list of the context. */

@@ -11,19 +11,43 @@ import {
   OpaqueVotesId,
   type Outcome,
 } from "../../../../../models/language/protocol.ts";
-import { range } from "../../../../base/collections.ts";
+import { getOrCreate, range } from "../../../../base/collections.ts";
 import type { Fields } from "../../../../base/values.ts";
-import type { NamedNode, Party } from "../automaton.ts";
+import type { LeaderLookup, NamedNode, Party } from "../automaton.ts";
+import type { Cast } from "./cast.ts";
 import type { DraftStep, FinishedPath } from "./outcomes.ts";
 
 /** The concrete counterparts of the symbolic values of a path. */
 export const nativeValuesOf = ({ cast, oracle }: FinishedPath) => {
+  // JavaScript really counts a set that was built from `empty`, so its thresholds must fit the path.
+  const thresholds: Record<string, number> = {};
+  for (const { set, known, threshold, isMet } of oracle.tests) {
+    const { name, shift } = threshold;
+    if (set === null && isMet && name !== null)
+      thresholds[name] = Math.min(thresholds[name] ?? Infinity, known.length - shift);
+  }
+
+  const { leaders, answers } = oracle;
+  const schedule = leaders.map(({ party, round, leader }) => [party.name, round, leader]);
+  const { nodeOf, context } = getOrCreate(
+    getOrCreate(NATIVE_CASTS, cast, () => new Map<string, NativeCast>()),
+    JSON.stringify([schedule, thresholds]),
+    () => nativeCastOf(cast, leaders, thresholds),
+  );
+  return { nodeOf, context, votes: replayingVotes(answers) };
+};
+
+type NativeCast = ReturnType<typeof nativeCastOf>;
+
+const NATIVE_CASTS = new WeakMap<Cast, Map<string, NativeCast>>();
+
+const nativeCastOf = (cast: Cast, lookups: readonly LeaderLookup[], thresholds: Fields) => {
   const { family, parties, named } = cast;
   const nodeOf = (name: NamedNode): NodeId => named.get(name)!.id ?? (name as NodeId);
   // The leader of round r must be at index r, so a node that leads several rounds is listed as often.
   const idsOf = (party: Party): readonly NodeId[] => {
     if (party.id !== null) return [party.id];
-    const leaders = oracle.leaders.filter((lookup) => lookup.party === party);
+    const leaders = lookups.filter((lookup) => lookup.party === party);
     const ids = range(Math.max(0, ...leaders.map(({ round }) => round)) + 2).map(
       (at) => (leaders.find(({ round }) => round === at)?.leader ?? `${party.name}${at}`) as NodeId,
     );
@@ -37,23 +61,13 @@ export const nativeValuesOf = ({ cast, oracle }: FinishedPath) => {
     ]),
   );
 
-  // JavaScript really counts a set that was built from `empty`, so its thresholds must fit the path.
-  const parameters: Record<string, unknown> = { ...family.constants };
-  for (const name of family.sized) parameters[name] = Number.MAX_SAFE_INTEGER;
-  for (const {
-    set,
-    known,
-    threshold: { name, shift },
-    isMet,
-  } of oracle.tests)
-    if (set === null && isMet && name !== null)
-      parameters[name] = Math.min(Number(parameters[name]), known.length - shift);
-
+  const unreached = [...family.sized].map((name) => [name, Number.MAX_SAFE_INTEGER] as const);
+  const parameters = { ...family.constants, ...Object.fromEntries(unreached), ...thresholds };
   const self = nodeOf("self");
   const peers = nodes[named.get("self")!.role.name]!.filter((id) => id !== self);
   const everyone = Object.values(nodes).flat();
   const context = { self, peers, nodes, everyone, parameters } as unknown as Context;
-  return { nodeOf, context, votes: replayingVotes(oracle.answers) };
+  return { nodeOf, context };
 };
 
 /** Returns a stand-in for every set of votes, which gives the recorded answers in order. */

@@ -13,7 +13,7 @@ import type { Oracle } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
 import { requireFields, requireNoSpread } from "../../symbolic/natives.ts";
 import { giveUp, isObject, OpaqueNode, OpaqueNumber, requirePlain } from "../../symbolic/opaque.ts";
-import { buildOutcomePart, refuseSizeTest, shiftedThresholdOf } from "../../symbolic/rule-calls.ts";
+import { buildOutcomePart, refuseSizeTest } from "../../symbolic/rule-calls.ts";
 import type { BuiltIn } from "../../symbolic/sources.ts";
 import {
   type CountTest,
@@ -181,7 +181,7 @@ export class PathOracle implements Oracle {
   }
 
   #thresholdOf(value: unknown): Threshold {
-    if (value instanceof OpaqueNumber) return shiftedThresholdOf(this.#cast.family, value);
+    if (value instanceof OpaqueNumber) return this.#cast.thresholdOf(value);
     if (Number.isSafeInteger(value)) return { name: null, shift: value as number };
     return giveUp("the first argument of atLeast is not one of the model's `thresholds`");
   }
@@ -246,12 +246,14 @@ export class PathOracle implements Oracle {
 
   /** Chooses an item as the highest, which means that a vote reports it and none reports a higher. */
   #highest(votes: SymbolicVotes, report: unknown, rank: unknown, call: Apply): unknown {
+    const heights = new Map<string, unknown>();
     const rate = <Vote extends Pick<VoteValue, "contents">>(vote: Vote) => {
       const item = call(report, [vote.contents]) ?? null;
       if (item === null) return [];
-      const height = call(rank, [item]);
+      const key = contentKey(item);
+      const height = getOrCreate(heights, key, () => call(rank, [item]));
       if (!Number.isFinite(height)) giveUp("it ranks votes by a value that is no finite number");
-      return [{ vote, item, key: contentKey(item), height: height as number }];
+      return [{ vote, item, key, height: height as number }];
     };
     const known = votes.known.flatMap(rate);
     const floor = Math.max(...known.map(({ height }) => height));
