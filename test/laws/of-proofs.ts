@@ -1,6 +1,8 @@
 /** The laws of `prove`: on threshold protocols, the solver agrees with the plain search. */
 import { strict as assert } from "node:assert";
-import { depthOf } from "../../checks/proofs/prove/automaton.ts";
+import type { PropertyGoal } from "../../checks/proofs/prove/abstraction.ts";
+import { type Automaton, depthOf } from "../../checks/proofs/prove/automaton.ts";
+import { openConfigurationAbstraction } from "../../checks/proofs/prove/configuration-abstraction.ts";
 import type { Goal } from "../../checks/proofs/prove/encoding/goals.ts";
 import { isSize } from "../../checks/proofs/prove/encoding/terms.ts";
 import { Family } from "../../checks/proofs/prove/family.ts";
@@ -117,8 +119,8 @@ const unlessRefused = <T>(work: Promise<T>): Promise<T | null> =>
   });
 
 /** Exactly the numbers of a census, which far fewer runs reach than the goal of a property. */
-const goalAt = ({ automaton, family }: Prover, { nodes, atRest }: Census): Goal => {
-  const occupants = automaton.locations.flatMap((location) =>
+const goalAt = ({ locations, family }: Automaton, { nodes, atRest }: Census): Goal => {
+  const occupants = locations.flatMap((location) =>
     (family.mayCrash ? [true, false] : [true]).map((up) => ({ location, up })),
   );
   const classes = groupedBy(occupants, ({ location: { role, state }, up }) =>
@@ -136,11 +138,11 @@ const goalAt = ({ automaton, family }: Prover, { nodes, atRest }: Census): Goal 
 };
 
 /** The rules confirm a run of the under-approximation. Returns whether it has one at these sizes. */
-const hasRealRun = async (prover: Prover, goal: Goal, sizes: Formula): Promise<boolean> => {
+const hasRealRun = async (prover: Prover, goal: PropertyGoal, sizes: Formula): Promise<boolean> => {
   const run = await prover.findRun(goal, and(prover.family.domain, sizes), "");
   if (run === null) return false;
   const text = `the rules reject a run to ${goal.name} at ${faultSizeText(run.size)}`;
-  assert.ok(await prover.confirm(goal, run), text);
+  assert.ok(await run.confirm(), text);
   return true;
 };
 
@@ -151,7 +153,9 @@ const encodings = law({
   draw: (prng) => ({ ...randomThresholds(prng), nodes: 3 + prng.below(5) }),
   test: async (spec) => {
     const family = new Family(thresholdModelOf(spec), {});
-    const prover = await unlessRefused(Prover.open(family, {}, () => Infinity));
+    const prover = await unlessRefused(
+      Prover.open(family, openConfigurationAbstraction, family.domain, {}, () => Infinity),
+    );
     if (prover === null) return ["refused"];
     const findings = await searched(spec, family);
     const censuses: Census[] = [];
@@ -159,7 +163,8 @@ const encodings = law({
       censuses.push(...(await censusesAt(spec, family.model, size)));
     const goals = [...prover.violationGoals, ...prover.witnesses];
     const labels: string[] = [spec.inRounds ? "rounds" : spec.faults];
-    if (depthOf(prover.automaton) === Infinity) labels.push("cycle");
+    const automaton = prover.abstraction.automaton as Automaton;
+    if (depthOf(automaton) === Infinity) labels.push("cycle");
     const large = and(eq("n", spec.nodes), ge("f", Number(spec.faults !== "none")));
     for (const goal of goals) {
       const finding = findings.get(goal.name)!;
@@ -172,8 +177,11 @@ const encodings = law({
       ...goals.flatMap((goal) =>
         spread(findings.get(goal.name)!.reached, 2).map((size) => ({ goal, size })),
       ),
-      ...spread(censuses, 14).map((one) => ({ goal: goalAt(prover, one), size: one.size })),
+      ...spread(censuses, 14).map((one) => ({ goal: goalAt(automaton, one), size: one.size })),
     ];
+    // The abstraction looks its goals up by name.
+    for (const { goal } of reached)
+      (prover.goals as Map<string, PropertyGoal>).set(goal.name, goal);
     do {
       for (const { goal, size } of reached)
         assert.ok(
