@@ -35,6 +35,7 @@ const pages = [
 const excerpts: Readonly<Record<string, number>> = {
   "docs/MODELS.md": 6,
   "docs/STORE.md": 2,
+  "docs/THRESHOLDS.md": 1,
   "docs/UNFINISHED.md": 2,
   "docs/SCENARIOS.md": 4,
   "docs/PROPERTIES.md": 8,
