@@ -134,7 +134,15 @@ const goalAt = ({ locations, family }: Automaton, { nodes, atRest }: Census): Go
     );
   const name = `${nodes.join(", ")}${atRest ? ", at rest," : ""}`;
   const kind = atRest ? "atQuiescence" : "always";
-  return { name, kind, target, due: null, needsQuiescence: atRest, isSettledAtEnd: true };
+  return {
+    name,
+    kind,
+    target,
+    due: null,
+    splits: [],
+    needsQuiescence: atRest,
+    isSettledAtEnd: true,
+  };
 };
 
 /** The rules confirm a run of the under-approximation. Returns whether it has one at these sizes. */

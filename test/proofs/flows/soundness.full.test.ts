@@ -134,6 +134,13 @@ const DECIDED: Record<string, readonly [Toy, violated: Size | null, safe: Size |
       return become({ ...node, votes, done: highest<Any, Any>(votes, valueIn, () => 0) !== value });
     },
   }, { quorum: "9" }), [3, 1], [2, 0]],
+  "the last of equal votes wins in a set built from empty": [voting({
+    Vote: (node, { from: by }, context) => {
+      const both = add(add(empty, { by, value: "a" }), { by, value: "b" });
+      return store(node, { from: by, value: highest(both, valueIn, () => 0, "last") }, context);
+    },
+    Count: (node) => finish(node, atLeast(1, node.votes, "b")),
+  }), [3, 1], [2, 0]],
   "a message is first declined, and later accepted":
     [voting({ CastA, Vote: (node) => finish(node, node.sent) }), [2, 0], null],
   "a round has one leader": [voting({
@@ -157,6 +164,11 @@ const DECIDED: Record<string, readonly [Toy, violated: Size | null, safe: Size |
     Cast: (node, _, { nodes }) => become(node, to(nodes.node, "Vote", { value: "a" })),
   }, { constant: 2 }), [1, 1], [1, 0]],
   "a threshold is 0": [voting({}, { quorum: "t" }), [2, 0], null],
+  "hasVoted asks about the sender, not the signer": [signing(Certified, {
+    Vote: (node, event, context) => event.from === event.vote.by || hasVoted(node.votes, event.from)
+      ? null : storeSigned(node, event, context),
+    Count,
+  }, { quorum: "t + 1" }), [5, 3], [2, 0]],
   "a signature is relayed": [signing(Certified, {
     SignA,
     Vote: (node, { from, vote }, { self }) => finish(node, vote.by !== from && vote.by !== self),
@@ -301,4 +313,13 @@ it("flows refuse a role with files, whose rules are not atomic", async () => {
     scenarios: { only: { parameters: { nodes: 2 }, faults: { crash: 1 } } },
   });
   await expect(openGoal(new Family(withFiles, {}), "safe")).rejects.toThrow("it has files");
+});
+
+it("with stake, flows refuse a quorum that turns out to be a single vote", async () => {
+  const toy = asking(
+    ({ votes }, { from, value }, { parameters }) =>
+      atLeast(parameters.quorum, add(votes, { by: from, value })) && !atLeast(1, votes),
+  );
+  const family = new Family(toyModelOf(toy), { stake: true });
+  await expect(openGoal(family, "safe")).rejects.toThrow("their stake is unknown");
 });

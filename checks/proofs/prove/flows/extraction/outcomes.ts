@@ -24,7 +24,7 @@ import { type Alphabet, contentKey } from "./alphabet.ts";
 import type { Cast } from "./cast.ts";
 import { Evidence } from "./evidence.ts";
 import type { PathOracle } from "./path-oracle.ts";
-import { knownVoteOf, SymbolicVotes, symbolicVotesOf } from "./symbolic-votes.ts";
+import { knownVoteOf, type SymbolicVotes, symbolicVotesOf } from "./symbolic-votes.ts";
 
 /** One execution path of a rule, or of `initial`, up to its return. */
 export interface FinishedPath {
@@ -128,11 +128,11 @@ class OutcomeReader {
       ({ vote, before }) => {
         const { by } = vote;
         const value = this.#valueOf(set, vote);
-        const ruledOut = lookups.flatMap((lookup) =>
-          lookup.by === by && !lookup.isMet ? lookup.values : [],
+        const ruledOut = new Set(
+          lookups.flatMap((lookup) => (lookup.by === by && !lookup.isMet ? lookup.values : [])),
         );
         const beside = [
-          ...before.kept.filter((other) => !ruledOut.includes(other)),
+          ...before.kept.filter((other) => !ruledOut.has(other)),
           ...before.known
             .filter((other) => other.by === by)
             .map((other) => this.#valueOf(set, other)),

@@ -74,9 +74,13 @@ export class PathOracle implements Oracle {
 
   /** The path's tests. A test that is met counts no value that another test has ruled out. */
   get tests(): readonly CountTest[] {
-    return this.#tests.map((test) =>
-      test.isMet ? { ...test, values: this.possibleIn(test.values) } : test,
-    );
+    return this.#tests.map((test) => {
+      if (!test.isMet) return test;
+      const narrowed = { ...test, values: this.possibleIn(test.values) };
+      if (this.#cast.family.countsStake && test.known.length > 0)
+        requireTestOfStake(narrowed, test.threshold);
+      return narrowed;
+    });
   }
 
   possibleIn(values: readonly VoteValue[]): readonly VoteValue[] {
@@ -120,7 +124,7 @@ export class PathOracle implements Oracle {
 
     const answer =
       name === "highest"
-        ? this.#highest(votes, second, third, call)
+        ? this.#highest(votes, given.slice(1), call)
         : name === "atLeast"
           ? this.#atLeast(votes, this.#select(votes, third, call), this.#thresholdOf(first))
           : this.#hasVoted(votes, this.#select(votes, third, call), second);
@@ -245,7 +249,11 @@ export class PathOracle implements Oracle {
   }
 
   /** Chooses an item as the highest, which means that a vote reports it and none reports a higher. */
-  #highest(votes: SymbolicVotes, report: unknown, rank: unknown, call: Apply): unknown {
+  #highest(
+    votes: SymbolicVotes,
+    [report, rank, ofEqual]: readonly unknown[],
+    call: Apply,
+  ): unknown {
     const heights = new Map<string, unknown>();
     const rate = <Vote extends Pick<VoteValue, "contents">>(vote: Vote) => {
       const item = call(report, [vote.contents]) ?? null;
@@ -255,7 +263,7 @@ export class PathOracle implements Oracle {
       if (!Number.isFinite(height)) giveUp("it ranks votes by a value that is no finite number");
       return [{ vote, item, key, height: height as number }];
     };
-    const known = votes.known.flatMap(rate);
+    const known = (ofEqual === "last" ? votes.known.toReversed() : votes.known).flatMap(rate);
     const floor = Math.max(...known.map(({ height }) => height));
     if (votes.set === null) return known.find(({ height }) => height === floor)?.item ?? null;
 
