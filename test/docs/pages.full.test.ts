@@ -19,6 +19,7 @@ const pages = [
   "docs/PROPERTIES.md",
   "docs/BYZANTINE.md",
   "docs/THRESHOLDS.md",
+  "docs/CONSENSUS.md",
   "docs/HISTORIES.md",
   "docs/CONFORMANCE.md",
   "docs/OTHER-LANGUAGES.md",

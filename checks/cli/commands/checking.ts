@@ -288,6 +288,9 @@ n nodes are set up for t faults, and f of them fail. The model must count its vo
 declare its thresholds; any other is refused, with the rule and the reason. A violation is shown at
 the least size, and up to 200 nodes it is replayed through the rules. This needs the package z3-solver.
 
+With rounds, leaders or certificates, invariants are proved for the rounds and values that the verdict
+names. The model's field proof sets the rounds and the properties; --param and --property replace them.
+
 Division is exact, and a threshold is rounded up; floor and ceil say otherwise. If integer division,
 as in Go or Rust, would give other values, the verdict also shows the result of that reading.
 
@@ -300,6 +303,7 @@ property is unknown.
 `,
   examples: [
     "prove reliable-broadcast",
+    "prove tendermint --param rounds=3",
     'prove reliable-broadcast --assume "n >= 3t"',
     'prove reliable-broadcast --threshold "echo=floor(2n/3) + 1"',
     'prove paxos --quorums --assume "prepare + accept > n"',
