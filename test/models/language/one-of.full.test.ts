@@ -207,8 +207,9 @@ describe("a choice", () => {
     expect([result.verdict, result.untaken]).toEqual([verdict, untaken]);
   });
 
-  it("is refused by prove", async () => {
+  it("lets prove decide invariants only", async () => {
     const choosing = finalityWith((...given) => oneOf({ counts: onVote(...given) }));
-    await expect(prove(choosing)).rejects.toThrow("returns oneOf");
+    expect((await prove(choosing, { properties: ["agreement"] })).verdict).toBe("proved");
+    await expect(prove(choosing, { properties: ["progress"] })).rejects.toThrow("returns oneOf");
   });
 });

@@ -49,7 +49,7 @@ describe("prove --quorums", () => {
   });
 
   it("is suggested where a proof is refused", async () => {
-    const { status, out, err } = await strategosHere(["prove", "paxos"]);
+    const { status, out, err } = await strategosHere(["prove", "quorum-register"]);
     expect([status, out + err]).toEqual([2, expect.stringContaining("--quorums")]);
   });
 
