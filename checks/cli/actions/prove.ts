@@ -147,10 +147,23 @@ const runProver = async <Report>(
 };
 
 /** Builds the `strategos prove` command for the size at which a declared resilience is shown to fail. */
-const failureCommandsOf = (name: string, flags: ProofFlags, { declared }: ResilienceReport) =>
+const failureCommandsOf = (
+  name: string,
+  flags: ProofFlags,
+  { declared, rounds = {}, parameters }: ResilienceReport,
+) =>
   (declared?.failures ?? []).slice(-1).map((failure) => {
     const size = Object.entries(failure.size).map((entry) => entry.join(" = "));
-    return proveCommandOf(name, { ...flags, property: [failure.name], assume: [size.join(", ")] });
+    const ofRounds = Object.keys(rounds).flatMap((key): Assignment[] =>
+      key in parameters ? [[key, print(parameters[key])]] : [],
+    );
+    const param = [...new Map([...(flags.param ?? []), ...ofRounds])];
+    return proveCommandOf(name, {
+      ...flags,
+      param,
+      property: [failure.name],
+      assume: [size.join(", ")],
+    });
   });
 
 const proveCommandOf = (name: string, flags: ProofFlags): string => {

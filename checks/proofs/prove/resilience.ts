@@ -7,7 +7,8 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { distinctBy } from "../../base/collections.ts";
-import { rewordUsageError, UsageError } from "../../base/errors.ts";
+import { isUsageError, rewordUsageError, UsageError } from "../../base/errors.ts";
+import { host } from "../../base/host/host.ts";
 import type {
   PropertyProof,
   FamilyReport,
@@ -19,12 +20,19 @@ import { and, type Formula, not } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
 import type { PropertyGoal } from "./abstraction.ts";
 import { AVAILABILITY, deriveAvailability, quorumNamesOf } from "./availability.ts";
+import { openFlowAbstraction } from "./flows/flow-abstraction.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
 import { isAboutStates, ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { Prover, ProverOptions } from "./prover.ts";
 import { checkSufficiency, type NamedBound } from "./sufficiency.ts";
 import { type DerivedBound, showUnbounded, unknownBound, showTightness } from "./tightness.ts";
-import { type LinearBound, boundFormula, boundText, findWeakestBound } from "./weakest-bound.ts";
+import {
+  type LinearBound,
+  boundFormula,
+  boundText,
+  findWeakestBound,
+  MANY_NODES,
+} from "./weakest-bound.ts";
 
 /**
  * Derives how many nodes a model needs to tolerate t faults, as a condition such as `n > 3t`, with
@@ -50,7 +58,7 @@ export const resilienceWith = async (
   model: Model,
   options: ProverOptions,
 ): Promise<ResilienceReport> => {
-  const { session, ambiguity, result, refutation } = await deriveAsWritten(model, options);
+  const { session, ambiguity, result, refutation } = await deriveWithFewestRounds(model, options);
   const readings = await decideReadings(ambiguity, readingResultOf(result), async (integer) => {
     const derived = await deriveAsWritten(model, session.optionsFor(integer));
     return readingResultOf(derived.result);
@@ -73,6 +81,47 @@ const readingResultOf = (result: ResilienceResult): ReadingResult => {
     bound: condition,
     reason: insufficient ?? open?.reason ?? null,
   };
+};
+
+/**
+ * Derives the bound for the model's default number of rounds, unless a single round already fails
+ * with any number of nodes, as it does if quorums are too small. Showing that takes dozens of queries,
+ * which are far cheaper for one round. The report then says that it is about one round.
+ */
+const deriveWithFewestRounds = async (model: Model, options: ProverOptions) => {
+  const { scenario, bug, parameters = {}, timeout } = options;
+  const names = Object.keys(model.proof?.rounds ?? {}).filter((name) => !(name in parameters));
+  if (names.length === 0 || (scenario ?? bug) !== undefined) return deriveAsWritten(model, options);
+
+  const startTime = host.now();
+  const timeLeft = () =>
+    timeout !== undefined && { timeout: Math.max(0.001, startTime + timeout - host.now()) };
+  const ones = Object.fromEntries(names.map((name) => [name, 1]));
+  const oneRound = { ...options, parameters: { ...parameters, ...ones } };
+  if (await mayFailAmongMany(model, oneRound)) {
+    const derived = await deriveAsWritten(model, { ...oneRound, ...timeLeft() });
+    if (derived.result.properties.some(({ status }) => status === "unbounded")) return derived;
+  }
+  return deriveAsWritten(model, { ...options, ...timeLeft() });
+};
+
+/** Whether flows allow a violation with far more nodes than faults. Its queries are not recorded. */
+const mayFailAmongMany = async (
+  model: Model,
+  { onQuery: _, onAutomaton: __, ...options }: ProverOptions,
+) => {
+  try {
+    const session = new ProofSession(model, options);
+    const many = and(session.family.condition(options.assume), MANY_NODES);
+    await session.extractAutomaton(openFlowAbstraction, many);
+    const find = (prover: Prover) =>
+      prover.findCandidateSize(prover.violationGoals, many, "many nodes");
+    return (await session.attempt(find, () => null)) !== null;
+  } catch (error) {
+    // The model may need several rounds. The derivation itself reports any other mistake.
+    if (isUsageError(error)) return false;
+    throw error;
+  }
 };
 
 /**

@@ -254,7 +254,7 @@ const wordingOfBound = (report: ResilienceReport): Wording => {
   const bound = `${holding}${available} ${sizes}${extentText(report)}`;
   if (declared?.suffices === false)
     return [
-      `violated: the declared resilience ${nonBreaking(declared.condition)} is not enough`,
+      `violated: the declared resilience ${nonBreaking(declared.condition)} is not enough${extentText(report)}`,
       ...(declared.failures ?? []).map(
         ({ name, size }, index) =>
           `${index === 0 ? "Under it" : "With t >= 1"}, ${name} fails at ${nonBreaking(faultSizeText(size))}.`,
@@ -263,7 +263,7 @@ const wordingOfBound = (report: ResilienceReport): Wording => {
     ];
   if (verdict === "violated")
     return [
-      `no bound: ${namesWith(properties, "unbounded")} can fail however many nodes there are`,
+      `no bound: ${namesWith(properties, "unbounded")} can fail however many nodes there are${extentText(report)}`,
     ];
   if (verdict === "vacuous" && witnesses.length === 0 && condition !== null)
     return [`vacuous: the properties need ${condition}, which excludes ${given ?? "every size"}`];

@@ -86,11 +86,17 @@ describe("the bound of PBFT", () => {
   });
 
   it("shows the fork of quorums of 2t + 1 among five replicas", async () => {
-    const { status, out } = await strategosHere([...command, "--threshold", "quorum=2t+1"]);
+    const { status, out } = await strategosHere([
+      "bounds",
+      "pbft",
+      "--for-all",
+      "--threshold",
+      "quorum=2t+1",
+    ]);
 
     expect(status).toBe(1);
     expect(unwrapped(out)).toMatch(
-      /agreement fails at n = 5, t = 1\..*violates agreement.*prove pbft --assume .n = 5, t = 1/,
+      /agreement fails at n = 5, t = 1\..*violates agreement.*prove pbft --assume .n = 5, t = 1.*views=1/,
     );
   });
 });
