@@ -107,6 +107,8 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
     return null;
   // Nor how the catalogue restates thresholds as defaults.
   if (to === "models/language/restated-defaults.ts" && folder !== "impl") return null;
+  // A proof must select the same votes as `atLeast`, by a function that models do not see.
+  if (to === "models/language/votes.ts" && from.startsWith("checks/proofs/")) return null;
   // Checking histories must not load the schema library, which the rest of the language imports.
   if (to === "models/language/objects.ts" && from.startsWith("checks/histories/")) return null;
   if (from === CATALOGUE) return target === "models" ? null : "the catalogue imports models only";

@@ -36,7 +36,7 @@ export interface Party {
  * Something that loyal nodes of a party emit, and whose emitters a proof counts: a message, a
  * signature, or a vote that a node adds to its own set. Outputs are compared by identity.
  */
-export interface Output {
+export interface FlowOutput {
   readonly party: Party;
   readonly name: string;
 }
@@ -48,7 +48,7 @@ export interface Threshold {
 }
 
 /** What a signature covers, such as a prevote for (1, a). Statements are compared by identity. */
-export interface Statement {
+export interface SignedStatement {
   readonly name: string;
   /** Identifies the model's call of `signed`. */
   readonly kind: symbol;
@@ -57,7 +57,7 @@ export interface Statement {
 
 /** A threshold certificate: evidence that `needed` nodes have signed a statement. */
 export interface CertifiedStatement {
-  readonly statement: Statement;
+  readonly statement: SignedStatement;
   readonly needed: Threshold;
 }
 
@@ -66,7 +66,7 @@ export interface VoteValue {
   readonly name: string;
   readonly contents: object;
   /** What the voter has signed; null in a set of unsigned votes. */
-  readonly statement: Statement | null;
+  readonly statement: SignedStatement | null;
   /** The certificates within the vote, which even a traitor cannot forge. */
   readonly certificates: readonly CertifiedStatement[];
 }
@@ -91,7 +91,7 @@ export interface FlowMessage {
   /** The payload. Its signed field lacks `by`, and its `mixedCertificate` is empty. */
   readonly payload: object;
   /** The field of the payload that a single node has signed, if any. */
-  readonly signed: { readonly field: string; readonly statement: Statement } | null;
+  readonly signed: { readonly field: string; readonly statement: SignedStatement } | null;
   readonly certificates: readonly CertifiedStatement[];
   readonly mixed: VoteSet | null;
 }
@@ -158,7 +158,7 @@ export interface AddedVote {
   readonly value: VoteValue;
   readonly by: NamedNode;
   /** What the voter has emitted, if it is loyal. */
-  readonly source: Output;
+  readonly source: FlowOutput;
   /** The other values for which the set may hold a vote of the same voter. */
   readonly beside: readonly VoteValue[];
   /** Whether the vote is in the next state, rather than only counted. */
@@ -198,7 +198,7 @@ export interface FlowStep {
   /** The values whose earlier votes the step removes from their sets. */
   readonly dropped: readonly VoteValue[];
   readonly sends: readonly FlowSend[];
-  readonly outputs: readonly Output[];
+  readonly outputs: readonly FlowOutput[];
   /** The tests that show that the step has enough votes for each `mixedCertificate` it builds. */
   readonly certifying: readonly CountTest[];
 }
@@ -212,9 +212,9 @@ export interface FlowAutomaton {
   /** All steps, including those that only store a vote. */
   readonly steps: readonly FlowStep[];
   /** Returns the output of a party's nodes that send a message, or sign a statement. */
-  readonly outputOf: (party: Party, subject: FlowMessage | Statement) => Output;
+  readonly outputOf: (party: Party, subject: FlowMessage | SignedStatement) => FlowOutput;
   /** Returns the outputs from which the votes for a value can stem that a node holds in a location. */
-  readonly sourcesAt: (location: FlowLocation, value: VoteValue) => readonly Output[];
+  readonly sourcesAt: (location: FlowLocation, value: VoteValue) => readonly FlowOutput[];
   /** Whether a set of votes never holds two of these values from the same traitor. */
   readonly areExclusive: (values: readonly VoteValue[]) => boolean;
 }

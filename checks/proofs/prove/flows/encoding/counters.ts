@@ -1,7 +1,7 @@
 /** The numbers of loyal nodes on which guards and goals depend, such as the senders of a message. */
 import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
 import { plus, type Term } from "../../../../base/linear.ts";
-import type { FlowAutomaton, FlowStep, Output, Party } from "../automaton.ts";
+import type { FlowAutomaton, FlowStep, FlowOutput, Party } from "../automaton.ts";
 
 /** A solver variable for the number of a party's loyal nodes that have taken any of some steps. */
 export interface Counter {
@@ -12,9 +12,9 @@ export interface Counter {
 
 export class Counters {
   readonly all: Counter[] = [];
-  readonly #stepsOf = new Map<Output, FlowStep[]>();
+  readonly #stepsOf = new Map<FlowOutput, FlowStep[]>();
   readonly #terms = new Map<string, Term>();
-  readonly #ids = new Map<Output, number>();
+  readonly #ids = new Map<FlowOutput, number>();
 
   constructor({ steps }: FlowAutomaton) {
     for (const step of steps)
@@ -35,7 +35,7 @@ export class Counters {
   }
 
   /** Like `takersOf`, for the loyal nodes that have emitted any of the outputs. */
-  emittersOf(outputs: readonly Output[]): Term {
+  emittersOf(outputs: readonly FlowOutput[]): Term {
     const emitted = [...new Set(outputs)].filter((output) => this.#stepsOf.has(output));
     const ids = emitted.map((output) => getOrCreate(this.#ids, output, () => this.#ids.size));
     return getOrCreate(this.#terms, ids.toSorted((a, b) => a - b).join(), () =>

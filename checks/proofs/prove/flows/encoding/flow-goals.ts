@@ -10,10 +10,10 @@ import { capsOf, decisionDiagramOf, MAX_ROWS, rowCountOf } from "../../encoding/
 import { refuseProperty } from "../../fragment.ts";
 import type { Sources } from "../../symbolic/sources.ts";
 import type { FlowAutomaton, FlowLocation, FlowStep } from "../automaton.ts";
-import type { StepFinder } from "../extraction/step-finder.ts";
+import type { FlowStepFinder } from "../extraction/step-finder.ts";
 
 /** The solver's terms for what the loyal nodes have done in a run. */
-export interface RunCounts {
+export interface FlowCounts {
   /** The number of nodes that end in one of the locations. */
   readonly nodesIn: (locations: readonly FlowLocation[]) => Term;
   /** The number of nodes that take one of the steps. A goal may only require it to be large. */
@@ -22,12 +22,12 @@ export interface RunCounts {
 
 export interface FlowGoal extends PropertyGoal {
   /** Builds the formula that a run violates the invariant, or satisfies the witness. */
-  readonly target: (counts: RunCounts) => Formula;
+  readonly target: (counts: FlowCounts) => Formula;
 }
 
 interface GoalTools {
   readonly automaton: FlowAutomaton;
-  readonly finder: StepFinder;
+  readonly finder: FlowStepFinder;
   readonly sources: Sources;
   readonly secondsLeft: () => number;
 }

@@ -15,9 +15,9 @@ import {
   type FlowStep,
   isOneVote,
   type MessageEvent,
-  type Output,
+  type FlowOutput,
   type Party,
-  type Statement,
+  type SignedStatement,
   type VoteValue,
 } from "../automaton.ts";
 import { mayBetray, meetsThreshold, traitorsIn } from "../parties.ts";
@@ -60,7 +60,7 @@ export class StepGuards {
 
   readonly #arrival = cached(({ message, from, by }: MessageEvent): readonly Formula[] => {
     const { outputOf } = this.#automaton;
-    const isEmitted = ({ node, party }: typeof from, output: Output): Formula =>
+    const isEmitted = ({ node, party }: typeof from, output: FlowOutput): Formula =>
       mayBetray(party) && !this.#checksSenders
         ? TRUE
         : this.#someNode(
@@ -85,7 +85,7 @@ export class StepGuards {
     return this.#share(() => this.certificates.exists(loyal, isEnough));
   });
 
-  #signaturesOn(statement: Statement): readonly Output[] {
+  #signaturesOn(statement: SignedStatement): readonly FlowOutput[] {
     const { parties, outputOf } = this.#automaton;
     return parties.map((party) => outputOf(party, statement));
   }

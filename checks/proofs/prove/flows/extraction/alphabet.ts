@@ -29,9 +29,9 @@ import { type ModelPart, OutsideFragment } from "../../fragment.ts";
 import type {
   CertifiedStatement,
   FlowMessage,
-  Output,
+  FlowOutput,
   Party,
-  Statement,
+  SignedStatement,
   Threshold,
   VoteSet,
   VoteValue,
@@ -66,8 +66,8 @@ export class Alphabet {
   readonly #parameters: Fields;
   readonly #signatures: Signatures;
   readonly #signedShapes: ReadonlyMap<number, SignedShape>;
-  readonly #statements = new Map<symbol, Map<string, Statement>>();
-  readonly #outputs = new Map<object, Map<Party, Output>>();
+  readonly #statements = new Map<symbol, Map<string, SignedStatement>>();
+  readonly #outputs = new Map<object, Map<Party, FlowOutput>>();
 
   /** @throws OutsideFragment */
   constructor(family: Family, signedKinds: Set<symbol>, isUnobtainable: IsUnobtainable) {
@@ -122,14 +122,14 @@ export class Alphabet {
     ({ values }: VoteSet) => new Map(values.map((value) => [contentKey(value.contents), value])),
   );
 
-  readonly outputOf = (party: Party, subject: { readonly name: string }): Output =>
+  readonly outputOf = (party: Party, subject: { readonly name: string }): FlowOutput =>
     getOrCreate(
       getOrCreate(this.#outputs, subject, () => new Map()),
       party,
       () => ({ party, name: subject.name }),
     );
 
-  statementOf(kind: symbol, contents: object): Statement {
+  statementOf(kind: symbol, contents: object): SignedStatement {
     return getOrCreate(
       getOrCreate(this.#statements, kind, () => new Map()),
       contentKey(contents),
@@ -138,7 +138,7 @@ export class Alphabet {
   }
 
   /** A statement, and those for which its signature also passes under the flaws of a bug. */
-  readonly lookalikesOf = cached((statement: Statement): readonly Statement[] => {
+  readonly lookalikesOf = cached((statement: SignedStatement): readonly SignedStatement[] => {
     const found = new Set([statement]);
     for (const { kind, contents } of found)
       for (const { from, to, relabel } of this.#family.instance.signatures.flaws)

@@ -12,7 +12,7 @@ import {
   type FlowLocation,
   isOneVote,
   type NamedNode,
-  type Statement,
+  type SignedStatement,
   type Threshold,
   type VoteSet,
 } from "../automaton.ts";
@@ -35,9 +35,9 @@ interface Inputs {
   readonly oracle: PathOracle;
 }
 
-export class Evidence {
+export class StepEvidence {
   /** The statements that the step signs. */
-  readonly signed = new Set<Statement>();
+  readonly signed = new Set<SignedStatement>();
   /** What the solver must confirm for the step's certificates to be genuine. */
   readonly claims: ThresholdClaim[] = [];
   readonly certifying: CountTest[] = [];
@@ -49,7 +49,7 @@ export class Evidence {
   }
 
   /** @throws UnsupportedOperation unless the signature has just arrived, or is the node's own. */
-  requireSignature(statement: Statement, by: NamedNode): void {
+  requireSignature(statement: SignedStatement, by: NamedNode): void {
     const { event, alphabet } = this.#inputs;
     const arrived = event.kind === "message" && event.by?.node === by && event.message.signed;
     if (arrived && alphabet.lookalikesOf(arrived.statement).includes(statement)) return;

@@ -29,7 +29,7 @@ import { Alphabet, contentKey } from "./alphabet.ts";
 import type { ThresholdClaim } from "./evidence.ts";
 import { analyseHoldings } from "./holdings.ts";
 import type { DraftStep } from "./outcomes.ts";
-import { handlerOf, interpretOrRefuse, type RuleEvent, StepFinder } from "./step-finder.ts";
+import { handlerOf, interpretOrRefuse, type RuleEvent, FlowStepFinder } from "./step-finder.ts";
 
 const MAX_LOCATIONS = 5_000;
 const MAX_STEPS = 400_000;
@@ -81,7 +81,7 @@ export const extractFlowAutomaton = async (
       needsScope ||= isUnobtainable;
       return isUnobtainable;
     });
-    const finder = new StepFinder(family, parties, alphabet, sources);
+    const finder = new FlowStepFinder(family, parties, alphabet, sources);
     const exploration = new Exploration(parties, alphabet, finder, findings);
     if (!(await exploration.run(pause))) continue;
 
@@ -151,7 +151,7 @@ class Exploration {
   readonly claims = new Map<FlowStep, readonly ThresholdClaim[]>();
   readonly #parties: readonly Party[];
   readonly #alphabet: Alphabet;
-  readonly #finder: StepFinder;
+  readonly #finder: FlowStepFinder;
   readonly #findings: Findings;
   readonly #locations = new Map<string, FlowLocation>();
   readonly #events: ReadonlyMap<Party, RuleEvent[]>;
@@ -160,7 +160,7 @@ class Exploration {
   constructor(
     parties: readonly Party[],
     alphabet: Alphabet,
-    finder: StepFinder,
+    finder: FlowStepFinder,
     findings: Findings,
   ) {
     this.#parties = parties;

@@ -11,7 +11,7 @@ import {
   type FlowLocation,
   type FlowStep,
   isOneVote,
-  type Output,
+  type FlowOutput,
   type VoteValue,
 } from "../automaton.ts";
 import { mayBetray } from "../parties.ts";
@@ -23,7 +23,7 @@ export const analyseHoldings = (
   outputOf: FlowAutomaton["outputOf"],
 ): Holdings => {
   // Each pair of a value and a source is one bit.
-  const bits = new Map<VoteValue, Map<Output, bigint>>();
+  const bits = new Map<VoteValue, Map<FlowOutput, bigint>>();
   let count = 0n;
   for (const { value, source } of all.flatMap(({ added }) => added))
     getOrCreate(
@@ -35,7 +35,7 @@ export const analyseHoldings = (
   const maskOf = cached((values: readonly VoteValue[]) => union(values.map(maskOfValue)));
 
   const held = new Map<FlowLocation | null, bigint>([[null, 0n]]);
-  const emitted = new Set<Output>();
+  const emitted = new Set<FlowOutput>();
   const isPossible = ({ event, tests }: FlowStep, votes: bigint): boolean =>
     (event.kind !== "message" ||
       mayBetray(event.from.party) ||

@@ -91,7 +91,7 @@ const replayingVotes = (answers: readonly unknown[]): ReadonlySet<unknown> => {
 };
 
 /** Whether the result of a native call has the states and messages of a path's steps. */
-export const agreesWith = (
+export const matchesSteps = (
   result: Outcome<object> | null,
   steps: readonly DraftStep[],
 ): boolean => {

@@ -15,14 +15,14 @@ import type {
   FlowSend,
   FlowStep,
   KnownVote,
-  Output,
+  FlowOutput,
   Party,
   VoteSet,
   VoteValue,
 } from "../automaton.ts";
 import { type Alphabet, contentKey } from "./alphabet.ts";
 import type { Cast } from "./cast.ts";
-import { Evidence } from "./evidence.ts";
+import { StepEvidence } from "./evidence.ts";
 import type { PathOracle } from "./path-oracle.ts";
 import { knownVoteOf, type SymbolicVotes, symbolicVotesOf } from "./symbolic-votes.ts";
 
@@ -41,7 +41,7 @@ export interface DraftStep extends Omit<FlowStep, "to"> {
   readonly state: object;
   /** The node's own votes in each set of the next state, as far as the path knows them. */
   readonly ownVotes: FlowLocation["ownVotes"];
-  readonly evidence: Evidence;
+  readonly evidence: StepEvidence;
 }
 
 /** @throws UnsupportedOperation, InvalidModel */
@@ -51,13 +51,13 @@ export const draftStep = (path: FinishedPath, outcome: unknown, choice?: string)
 class OutcomeReader {
   readonly #path: FinishedPath;
   readonly #party: Party;
-  readonly #evidence: Evidence;
-  readonly #outputs = new Set<Output>();
+  readonly #evidence: StepEvidence;
+  readonly #outputs = new Set<FlowOutput>();
 
   constructor(path: FinishedPath) {
     this.#path = path;
     this.#party = path.cast.named.get("self")!;
-    this.#evidence = new Evidence(path);
+    this.#evidence = new StepEvidence(path);
   }
 
   read(outcome: Fields, choice: string | undefined): DraftStep {
@@ -143,7 +143,7 @@ class OutcomeReader {
     );
   }
 
-  #sourceOf(value: VoteValue, vote: KnownVote): Output {
+  #sourceOf(value: VoteValue, vote: KnownVote): FlowOutput {
     const { by } = vote;
     const { alphabet, cast, event, oracle } = this.#path;
     const voter = cast.named.get(by)!;

@@ -26,7 +26,7 @@ import type { Alphabet } from "./alphabet.ts";
 import { Cast } from "./cast.ts";
 import { type Chooser, mapPaths } from "./choices.ts";
 import { DeclinedEvents } from "./declined-events.ts";
-import { agreesWith, nativeValuesOf } from "./native-replay.ts";
+import { matchesSteps, nativeValuesOf } from "./native-replay.ts";
 import { type DraftStep, draftStep, type FinishedPath } from "./outcomes.ts";
 import { PathOracle, SymbolicChoice } from "./path-oracle.ts";
 import { SymbolicVotes } from "./symbolic-votes.ts";
@@ -54,7 +54,7 @@ export const interpretOrRefuse = <T>(part: ModelPart, call: () => T): T => {
   throw new OutsideFragment(part, reason, place);
 };
 
-export class StepFinder {
+export class FlowStepFinder {
   readonly #family: Family;
   readonly #parties: readonly Party[];
   readonly #alphabet: Alphabet;
@@ -81,7 +81,7 @@ export class StepFinder {
       const native = callModel(() => part.rule(context), { rule: part.name });
       return outcomes.map((outcome, index) => {
         const step = draftStep({ ...path, event: { kind: "start", index } }, outcome);
-        return native.length === outcomes.length && agreesWith(native[index]!, [step])
+        return native.length === outcomes.length && matchesSteps(native[index]!, [step])
           ? step
           : giveUp(MISMATCH);
       });
@@ -120,7 +120,7 @@ export class StepFinder {
         const state = resume(this.#stateOf(from, () => votes));
         const fields = eventFieldsOf(event, nodeOf, () => votes);
         const native = callRule(handler.rule, state, fields, context, { rule: handler.name });
-        return agreesWith(native, steps) ? steps : giveUp(MISMATCH);
+        return matchesSteps(native, steps) ? steps : giveUp(MISMATCH);
       };
       return interpretOrRefuse(handler, () => mapPaths(follow).flat());
     });

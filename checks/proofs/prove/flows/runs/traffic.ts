@@ -11,7 +11,7 @@ import type {
   FlowMessage,
   FlowSend,
   FlowStep,
-  Statement,
+  SignedStatement,
   VoteSet,
 } from "../automaton.ts";
 import type { Seat, Seating, Share } from "./seating.ts";
@@ -144,7 +144,7 @@ export class Traffic {
   );
 
   /** Whether a signature on one statement is accepted for another, if only because of a bug. */
-  #passesFor(given: Statement, wanted: Statement): boolean {
+  #passesFor(given: SignedStatement, wanted: SignedStatement): boolean {
     return (
       given === wanted ||
       this.#family.instance.signatures.flaws.some(
@@ -156,7 +156,7 @@ export class Traffic {
     );
   }
 
-  #hasSignature(now: Turn, seat: Seat, statement: Statement): Formula {
+  #hasSignature(now: Turn, seat: Seat, statement: SignedStatement): Formula {
     return or(
       seat.isTraitor,
       this.#hasLeaked(
@@ -181,7 +181,7 @@ export class Traffic {
 
   /** For each seat, whether traitors have its members' signatures on a statement before a turn. */
   readonly #signers = cached((now: Turn) =>
-    cached((statement: Statement) =>
+    cached((statement: SignedStatement) =>
       this.#seating.seats.map((seat): Share => [
         this.#seating.circuit.define(this.#hasSignature(now, seat, statement)),
         seat.size,
