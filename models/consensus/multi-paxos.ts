@@ -17,7 +17,9 @@ import {
   atQuiescence,
   become,
   cite,
+  consistent,
   empty,
+  facts,
   int,
   list,
   logsAgree,
@@ -198,6 +200,10 @@ const chosen = observe({
   server: (node) => node.chosen,
   history: (history) => [...history.chosen],
 });
+const learned = facts(
+  S.Struct({ slot: Slot, command: Command }),
+  observe({ server: (node) => [...node.chosen].map(([slot, command]) => ({ slot, command })) }),
+);
 const applied = observe({ server: (node) => node.applied });
 const leading = observe({
   server: ({ phase, promised, next, ...node }, { up }) => ({
@@ -298,7 +304,9 @@ export default model({
   },
   properties: {
     /** No two commands are ever chosen for one slot. */
-    agreement: always(chosen, ({ history }) => isDistinct(history.map(({ slot }) => slot))),
+    agreement: consistent(learned, {
+      conflict: (one, other) => one.slot === other.slot && one.command !== other.command,
+    }),
     /** The command that a server has learned for a slot never changes. */
     "chosen-for-good": alwaysStep(chosen, (before, after) =>
       before.server.every((known, at) =>

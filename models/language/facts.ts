@@ -5,7 +5,6 @@
 import type { Schema as S } from "@effect/schema";
 import { expectSchema, expectTable, expectThat, isRecord, refuse } from "./arguments.ts";
 import type { Claim, FactRules, Facts, Property } from "./protocol-rules.ts";
-import type { Observation } from "./protocol-values.ts";
 import { declareProperty } from "./unlisted.ts";
 
 const FACTS = "facts(Schema, observe({ role: (node) => [fact] }))";
@@ -47,7 +46,7 @@ export const facts = <Schema extends S.Schema.AnyNoContext>(
   const { holders = 1 } = options;
   if (typeof holders !== "string" && !(Number.isInteger(holders) && holders >= 1))
     refuse("a positive whole number or a parameter's name as holders", call);
-  return { schema, observation: observation as Observation, holders };
+  return { schema, observation, holders };
 };
 
 /**

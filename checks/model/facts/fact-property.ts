@@ -1,19 +1,20 @@
 /** Turns a claim about facts into a predicate over the history that `fact-records.ts` keeps. */
-import type {
-  Claim,
-  Context,
-  NodeId,
-  Observation,
-  Observed,
-  Property,
+import {
+  type Claim,
+  type Context,
+  equal,
+  type NodeId,
+  type Observation,
+  type Observed,
+  type Property,
 } from "../../../models/language/protocol.ts";
-import { getOrCreate, groupedBy } from "../../base/collections.ts";
+import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import { initialOutcomes } from "../initial.ts";
 import { checkedInitialState, type Instance } from "../instance.ts";
 import type { NamedProperty } from "../instance/for-each.ts";
-import { evaluateOnce, type ObserveFunction, textOf } from "../observed.ts";
+import { evaluateOnce, type ObserveFunction } from "../observed.ts";
 import { type Breach, breachesAmong } from "./breaches.ts";
 import { type Holding, holdingsIn } from "./fact-records.ts";
 import { factReaderOf, type FactReader } from "./held-facts.ts";
@@ -34,12 +35,17 @@ export const holdersNeeded = ({ parameters }: Instance, name: string, { facts }:
 export const countingFacts = (
   holdings: Iterable<Holding>,
   needed: number,
-): readonly (CountingFact & { readonly holders: readonly NodeId[] })[] =>
-  [...groupedBy(holdings, ({ fact }) => textOf(fact)).values()].flatMap((group) => {
-    const holders = [...new Set(group.flatMap(({ by }) => by ?? []))];
-    if (needed > 1 && holders.length < needed) return [];
-    return { fact: group[0]!.fact, isShared: holders.length > 1, holders };
-  });
+): readonly (CountingFact & { readonly holders: readonly NodeId[] })[] => {
+  const groups: { fact: Observed; holders: NodeId[] }[] = [];
+  for (const { fact, by } of holdings) {
+    const group = groups.find((known) => equal(known.fact, fact));
+    if (group === undefined) groups.push({ fact, holders: by === undefined ? [] : [by] });
+    else if (by !== undefined && !group.holders.includes(by)) group.holders.push(by);
+  }
+  return groups
+    .filter(({ holders }) => needed === 1 || holders.length >= needed)
+    .map(({ fact, holders }) => ({ fact, holders, isShared: holders.length > 1 }));
+};
 
 /** Returns a way in which the facts break a claim, or null. @throws InvalidModel */
 export const firstBreach = <Entry extends CountingFact>(

@@ -55,7 +55,9 @@ const withRecord = (model: Model, named: readonly (readonly [string, Property])[
   const { schema, observation, holders } = claim!.facts;
   const field = `facts of ${first}`;
   const namesHolders = holders !== 1 || named.some(([, one]) => one.claim!.unique !== undefined);
-  const holding = S.Struct({ fact: schema, ...(namesHolders && { by: NodeId }) });
+  const holding: S.Schema.AnyNoContext = namesHolders
+    ? S.Struct({ fact: schema, by: NodeId })
+    : S.Struct({ fact: schema });
 
   const record = { ...history?.record };
   for (const [role, declared] of Object.entries(vocabulary.roles)) {
@@ -71,7 +73,7 @@ const withRecord = (model: Model, named: readonly (readonly [string, Property])[
   const fields = { ...historyFieldsOf(model), [field]: S.ReadonlySet(holding) };
   return {
     ...model,
-    vocabulary: { ...vocabulary, history: S.Struct(fields) as S.Schema.AnyNoContext },
+    vocabulary: { ...vocabulary, history: S.Struct(fields) },
     history: { initial: { ...history?.initial, [field]: empty }, record },
     properties: { ...model.properties, ...Object.fromEntries(recorded) },
   };

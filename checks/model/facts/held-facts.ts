@@ -1,8 +1,9 @@
 /** Reads the facts that a node holds in one state. */
 import type { Context, Observed, Role } from "../../../models/language/protocol.ts";
 import { InvalidModel } from "../../base/errors.ts";
+import { callModel } from "../apply.ts";
 import { guardedContext } from "../misspelt-reads.ts";
-import { type ObserveFunction, runObservation } from "../observed.ts";
+import type { ObserveFunction } from "../observed.ts";
 import { declaresCountdown } from "../schema/countdowns.ts";
 import { describeValue } from "../schema/print.ts";
 
@@ -38,12 +39,19 @@ export const factReaderOf = (name: string, role: Role, observe: ObserveFunction)
   const inState = refusing(unstable);
   const inContext = refusing(["up", "inboxEmpty"]);
 
+  // The given context is new for each step, but its list of peers identifies the node.
+  const contexts = new WeakMap<object, object>();
   return (state, { nodes, everyone, quorum, parameters, self, peers }) => {
-    const context = guardedContext({ nodes, everyone, quorum, parameters, self, peers });
-    Object.defineProperties(context, inContext);
+    const context =
+      contexts.get(peers) ??
+      Object.defineProperties(
+        guardedContext({ nodes, everyone, quorum, parameters, self, peers }),
+        inContext,
+      );
+    contexts.set(peers, context);
     const stable = unstable.length === 0 ? state : Object.defineProperties({ ...state }, inState);
     return asFacts(
-      runObservation(() => observe(stable, context), place),
+      callModel(() => observe(stable, context), place),
       name,
     );
   };

@@ -48,12 +48,14 @@ export const brokenClaimOf = (
     const own = breach.entries.filter(({ holders }) => holders.includes(id));
     return own.length === 0 ? [] : { node: id, value: toJson(own.map(({ fact }) => fact)) };
   });
+  const ids = seen.map(({ node }) => node);
   const clauses = breach.entries.map(
-    ({ fact, holders }) => `${holders.join(" and ") || "earlier, a node"} held ${print(fact)}`,
+    ({ fact, holders }) =>
+      `${ids.filter((id) => holders.includes(id)).join(" and ") || "earlier, a node"} held ${print(fact)}`,
   );
   return {
     ...(kind === "always" && { message: `${clauses.join(", and ")}: ${ENDINGS[breach.rule]}` }),
-    nodes: seen.map(({ node }) => node),
+    nodes: ids,
     seen,
   };
 };

@@ -64,7 +64,13 @@ export const missingProperties = (
 ): readonly Unexercised[] => {
   const predicates = unlistedOf(model)
     .filter(({ kind }) => !KINDS[kind].isWitness)
-    .map((property) => Reflect.get(property, "holds") as object);
+    .map(
+      (property) =>
+        // Of a property over facts, only the observation is sure to be the author's own code.
+        (property.claim
+          ? Object.values(property.observation)[0]
+          : Reflect.get(property, "holds")) as object,
+    );
   const [modelPlace, ...places] =
     predicates.length > 0 ? locateRules([model.population, ...predicates]) : [];
   const fileOf = (place?: string | null) => place?.replace(/:\d+$/, "");
