@@ -66,8 +66,8 @@ describe("wrong usage exits with 2 and a one-line error", () => {
       "--traitors: expected a whole number from 0 to 4, actual 5",
     ],
     [["check", "paxos", "--param", "prepare=9"], "strategos: --param prepare: expected a whole"],
-    [["check", "paxos", "--param=nodes=9"], "strategos: --param nodes: expected a whole"],
-    [["check", "paxos", "--nodes=9"], "strategos: --nodes: expected a whole number from 1 to 5"],
+    [["check", "paxos", "--param=nodes=99"], "strategos: --param nodes: expected a whole"],
+    [["check", "paxos", "--nodes=99"], "strategos: --nodes: expected a whole number from 1 to 32"],
     [
       ["check", generals, "--param", "traitors=4", "--nodes", "3"],
       "strategos: --param traitors: expected a whole number from 0 to 3, actual 4",
