@@ -23,6 +23,8 @@ export interface PropertyGoal {
   readonly kind: Property["kind"];
   /** The property's functions that were only tested on samples, each with the reason. */
   readonly samplingCauses?: readonly SamplingCause[];
+  /** Set for a witness that only a search or a simulation can meet: why the solver cannot. */
+  readonly obstacle?: string;
 }
 
 /** A run to a goal that the solver has found. */

@@ -13,6 +13,8 @@ import type { Prover } from "./prover.ts";
 
 /** The state limit of the search for a minimal counterexample among a few nodes. */
 const MAX_MINIMISING_STATES = 400_000;
+/** In a model with many rounds, that search cannot reach the depth of a longer run. */
+const MAX_SEARCHED_LENGTH = 4;
 
 /**
  * Replaces a violating run with a minimal counterexample, if a bounded explicit-state search finds
@@ -25,6 +27,7 @@ export const minimiseRefutation = async (
 ): Promise<Refutation> => {
   const { goal, size, report } = refutation;
   if (report?.counterexample?.minimal === true) return refutation;
+  if (prover.isLarge && refutation.length > MAX_SEARCHED_LENGTH) return refutation;
 
   const { model, scenarioName } = prover.family.instance;
   const { countsVotes, reduce: _, ...scenario } = model.scenarios[scenarioName]!;

@@ -65,6 +65,10 @@ export const decideProperty = async (
     const size = await prover.findSmallestCandidate(goal, remaining, text);
     if (size === null) return PROVED;
 
+    // At their lowest precision, flows allow lies even without traitors.
+    const mayBeLies = size.f === 0 && prover.family.faults === "byzantine";
+    if (prover.isLarge && mayBeLies && prover.refine()) continue;
+
     const outcome = await refuteAt(prover, goal, size);
     if (outcome !== "holds" && outcome !== "unknown")
       return { status: "violated", sizes: [size], reason: null, refutation: outcome };
@@ -94,6 +98,16 @@ const refuteAtAnySize = async (
     `the solver can neither exclude a violation at ${faultSizeText(undecided)}, ` +
     "nor find its run; check that size";
 
+  // Flows find a run far sooner at a given size, and the next few candidates mostly have one.
+  let untried = and(condition, not(isSize(undecided)));
+  for (let tries = prover.usesFlows ? MAX_SPURIOUS : 0; tries > 0; tries--) {
+    const size = await prover.findSmallestCandidate(goal, untried, text);
+    if (size === null) break;
+    const refutation = await refuteBySolver(prover, goal, size);
+    if (refutation !== "unknown") return { status: "violated", sizes: [size], reason, refutation };
+    untried = and(untried, not(isSize(size)));
+  }
+
   const run = await prover.findRun(goal, condition, text);
   const confirmed = await prover.confirm(run);
   if (confirmed === null) return unknownFor(reason);
@@ -112,7 +126,7 @@ export const refuteAt = async (
   goal: PropertyGoal,
   size: FaultSize,
 ): Promise<Refutation | "holds" | "unknown"> => {
-  if (size.n <= SMALL_NODES && !prover.usesFlows) {
+  if (size.n <= SMALL_NODES && !prover.isLarge) {
     const outcome = await refuteBySearch(prover, goal, size);
     return outcome === "unknown" ? refuteBySolver(prover, goal, size) : outcome;
   }

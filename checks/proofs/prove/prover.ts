@@ -19,12 +19,13 @@ import { and, eq, type Formula, ge, gt, or } from "../solver/formula.ts";
 import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
+import { simulate } from "../../analyses/simulate/simulate.ts";
 import type { Abstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
 import type { ConfirmedRun } from "./concrete-run.ts";
-import { sizeIn } from "./encoding/terms.ts";
+import { isSize, sizeIn } from "./encoding/terms.ts";
 import type { Family } from "./family.ts";
 import { type OutsideFragment, partText } from "./fragment.ts";
-import { faultSizeText } from "./sizes.ts";
+import { faultSizeText, smallestSizes } from "./sizes.ts";
 
 export interface ProverOptions extends ProveOptions, Pick<SolverOptions, "onQuery"> {
   readonly onAutomaton?: (automaton: Abstraction["automaton"]) => void;
@@ -39,6 +40,10 @@ export type ProofMethod = (family: Family, tools: AbstractionTools) => Promise<A
  */
 const MAX_STATES = 20_000;
 export const MAX_SEARCHED_NODES = 8;
+const MAX_SMALL_MOVES = 150;
+/** For a large automaton, so many of the smallest sizes are tried one by one. */
+const SINGLE_SIZES = 12;
+const SIMULATED_RUNS = 300;
 
 export class Prover {
   readonly family: Family;
@@ -61,6 +66,8 @@ export class Prover {
   readonly #options: ProverOptions;
   readonly #secondsLeft: () => number;
   readonly #knownRuns = new Map<PropertyGoal, SolverRun[]>();
+  /** The answers of `findCandidateSize`. A null remains valid at a higher precision. */
+  readonly #candidates = new Map<string, FaultSize | null>();
   #precision = 0;
 
   /**
@@ -139,12 +146,14 @@ export class Prover {
     return (this.#knownRuns.get(goal) ?? []).length > 0;
   }
 
-  /**
-   * Whether the abstraction is that of flows. Its models tend to have too many states for a search,
-   * even with four nodes, while its `findRun` misses few runs of a small size.
-   */
+  /** Whether the abstraction is that of flows, whose `findRun` misses few runs of a small size. */
   get usesFlows(): boolean {
     return "steps" in this.abstraction.automaton;
+  }
+
+  /** Whether queries about many sizes take seconds, and even four nodes are too many for a search. */
+  get isLarge(): boolean {
+    return this.usesFlows && this.abstraction.moves > MAX_SMALL_MOVES;
   }
 
   get isRefined(): boolean {
@@ -160,6 +169,7 @@ export class Prover {
     if (this.isRefined) return false;
 
     this.#precision++;
+    for (const [key, size] of this.#candidates) if (size !== null) this.#candidates.delete(key);
     return true;
   }
 
@@ -173,6 +183,9 @@ export class Prover {
     conditionText: string,
   ): Promise<FaultSize | null> {
     const names = goals.map(({ name }) => name).join(", ");
+    const key = JSON.stringify([names, condition]);
+    const known = this.#candidates.get(key);
+    if (known !== undefined) return known;
     this.#options.onStage?.(`${names}: ${conditionText}`);
 
     const formula = and(condition, this.abstraction.reaching(goals, this.#precision));
@@ -181,7 +194,9 @@ export class Prover {
       formula,
       `a configuration that ${verb} ${names}: ${conditionText}`,
     );
-    return values && sizeIn(values, this.family);
+    const size = values && sizeIn(values, this.family);
+    this.#candidates.set(key, size);
+    return size;
   }
 
   /**
@@ -194,7 +209,14 @@ export class Prover {
     condition: Formula,
     conditionText: string,
   ): Promise<FaultSize | null> {
-    let smallest = await this.findCandidateSize([goal], condition, conditionText);
+    const findAny = () => this.findCandidateSize([goal], condition, conditionText);
+    const triesSingly = this.isLarge && (this.isRefined || (await findAny()) !== null);
+    for (const size of triesSingly ? smallestSizes(SINGLE_SIZES, condition) : []) {
+      const found = await this.findCandidateSize([goal], isSize(size), faultSizeText(size));
+      if (found !== null) return found;
+    }
+
+    let smallest = await findAny();
     // Bisect on n while its range is wide. Then ask for any smaller size, until there is none.
     for (let lowerBound = 0; smallest !== null;) {
       const { n, t, f, c } = smallest;
@@ -255,6 +277,16 @@ export class Prover {
     return run?.confirm() ?? Promise.resolve(null);
   }
 
+  /** Whether one of some random runs meets a witness. They go deeper than `search` does. */
+  async meetsAtRandom({ name }: PropertyGoal, size: FaultSize): Promise<boolean> {
+    if (size.n > MAX_SEARCHED_NODES) return false;
+
+    this.#options.onStage?.(`simulating ${faultSizeText(size)}`);
+    const options = { ...this.#optionsAt(size), properties: [name], runs: SIMULATED_RUNS };
+    const report = await simulate(this.family.model, options).catch(nullIfMisused);
+    return report?.coverage.witnesses.some((one) => one.name === name && one.runs > 0) ?? false;
+  }
+
   /**
    * Runs the explicit-state checker at one size, with a state limit. Returns null if the size has
    * too many nodes, or if the model's schema rejects it.
@@ -266,16 +298,12 @@ export class Prover {
   ): Promise<CheckReport | null> {
     if (size.n > MAX_SEARCHED_NODES) return null;
 
-    const { signal, onStage } = this.#options;
-    onStage?.(`searching ${faultSizeText(size)}`);
-    const timeout = Math.max(0.001, this.#secondsLeft());
+    this.#options.onStage?.(`searching ${faultSizeText(size)}`);
     const report = await check(model, {
-      ...selectionOf({ ...this.#options, parameters: this.family.overridesAt(size) }),
+      ...this.#optionsAt(size),
       maxStates: Math.round(MAX_STATES * Math.min(1, (4 / size.n) ** 2)),
       ...options,
-      ...(signal && { signal }),
-      ...(timeout < Infinity && { timeout }),
-    }).catch((error: unknown) => (isUsageError(error) ? null : Promise.reject(error as Error)));
+    }).catch(nullIfMisused);
 
     if (report?.stopped === "time" || report?.stopped === "interrupt")
       throw new Undecided(report.stopped, "");
@@ -284,4 +312,17 @@ export class Prover {
       rule: report.problem!.rule,
     });
   }
+
+  #optionsAt(size: FaultSize) {
+    const { signal } = this.#options;
+    const timeout = Math.max(0.001, this.#secondsLeft());
+    return {
+      ...selectionOf({ ...this.#options, parameters: this.family.overridesAt(size) }),
+      ...(signal && { signal }),
+      ...(timeout < Infinity && { timeout }),
+    };
+  }
 }
+
+const nullIfMisused = (error: unknown) =>
+  isUsageError(error) ? null : Promise.reject(error as Error);

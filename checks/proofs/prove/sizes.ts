@@ -48,3 +48,13 @@ export const smallestFaultySize = (condition: Formula): FaultSize | null => {
   }
   return null;
 };
+
+/**
+ * Lists up to `count` sizes that satisfy a condition, without a gap: the fewest nodes first, then the
+ * smallest t, then the most actual faults. Sizes with a separate number of crashes are not listed.
+ */
+export const smallestSizes = (count: number, condition: Formula): readonly FaultSize[] =>
+  range(count)
+    .flatMap((n) => range(count).flatMap((t) => range(t + 1).map((less) => ({ n, t, f: t - less }))))
+    .filter((size) => Family.satisfies(size, condition))
+    .slice(0, count);

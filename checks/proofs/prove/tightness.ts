@@ -11,16 +11,15 @@ import { plus, times, variablesOf } from "../../base/linear.ts";
 import type { Quotient } from "../../base/quotients.ts";
 import { gcd } from "../../base/values.ts";
 import type { FaultSize, PropertyResilience } from "../../results/prove-report.ts";
-import { alongRay, and, eq, type Formula, ge, gt, not, slopeOf } from "../solver/formula.ts";
+import { alongRay, and, eq, type Formula, ge, gt, slopeOf } from "../solver/formula.ts";
 import { smallestSizeAt, faultSizeText } from "./sizes.ts";
 import type { PropertyGoal } from "./abstraction.ts";
 import type { Prover } from "./prover.ts";
 import {
   type LinearBound,
-  boundFormula,
   boundText,
+  edgeOf,
   MAX_SLOPE,
-  rightSideOf,
 } from "./weakest-bound.ts";
 
 /** The result of deriving a bound such as `n > 3t` for one property, with its coefficients. */
@@ -81,12 +80,8 @@ export const showTightness = async (
   bound: LinearBound,
 ): Promise<DerivedBound> => {
   const { scale } = bound;
-  const isEdge = and(
-    given,
-    not(boundFormula(bound)),
-    gt(times(scale, plus("n", 1)), rightSideOf(bound)),
-  );
-  const edge = scale === 1 ? boundText(bound, "=") : `the largest n with ${boundText(bound, "<=")}`;
+  const { formula: justBelow, text: edge } = edgeOf(bound);
+  const isEdge = and(given, justBelow);
   const proved = { status: "bounded", condition: boundText(bound), bound } as const;
   const notShown = (reason: string): DerivedBound => ({ ...proved, fails: null, reason });
 

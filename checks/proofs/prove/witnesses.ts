@@ -35,15 +35,21 @@ export const decideWitness = async (
   for (const size of sizes) {
     const status = await decideWitnessAt(prover, goal, size, size === small);
     if (status === "not-met") return { status, sizes: [size], reason: null };
-    if (status === "unknown")
-      return { status, sizes: [], reason: `no run meets it at ${faultSizeText(size)}` };
+    if (status === "met") continue;
+
+    // A run of the small size shows that the proof is not vacuous, and flows miss many large runs.
+    if (size === large && prover.usesFlows) {
+      const reason = goal.obstacle ?? `no run was found at ${faultSizeText(size)}`;
+      return { status: "met", sizes: [small], reason };
+    }
+    return { status, sizes: [], reason: goal.obstacle ?? `no run meets it at ${faultSizeText(size)}` };
   }
   return { status: "met", sizes, reason: null };
 };
 
 /**
  * Decides whether a witness (a `sometimes` property) is reachable at one size, with the solver or
- * else with the explicit-state search.
+ * else with the explicit-state search and random runs.
  * @param isReplayed whether a solver's run counts only after a replay through the model's rules.
  */
 export const decideWitnessAt = async (
@@ -52,9 +58,12 @@ export const decideWitnessAt = async (
   size: FaultSize,
   isReplayed: boolean,
 ) => {
+  if (goal.obstacle !== undefined) return searchWitness(prover, goal, size);
+
   const condition = isSize(size);
   const text = faultSizeText(size);
-  if (!prover.hasRunTo(goal) && (await prover.findCandidateSize([goal], condition, text)) === null)
+  const isRunCheaper = prover.hasRunTo(goal) || prover.isLarge;
+  if (!isRunCheaper && (await prover.findCandidateSize([goal], condition, text)) === null)
     return "not-met";
 
   do {
@@ -63,6 +72,11 @@ export const decideWitnessAt = async (
   } while (prover.refine());
 
   if ((await prover.findCandidateSize([goal], condition, text)) === null) return "not-met";
+  return searchWitness(prover, goal, size);
+};
+
+const searchWitness = async (prover: Prover, goal: PropertyGoal, size: FaultSize) => {
   const { status } = (await prover.search(size, { properties: [goal.name] }))?.properties[0] ?? {};
-  return status === "met" || status === "not-met" ? status : "unknown";
+  if (status === "met" || status === "not-met") return status;
+  return (await prover.meetsAtRandom(goal, size)) ? "met" : "unknown";
 };

@@ -1,7 +1,7 @@
 /** Decides invariants by counting messages on the moves of the automaton in `automaton.ts`. */
 import { getOrCreate } from "../../../base/collections.ts";
 import { catchError } from "../../../base/errors.ts";
-import { type Formula, or } from "../../solver/formula.ts";
+import { type Formula, or, TRUE } from "../../solver/formula.ts";
 import type { Abstraction, AbstractionTools } from "../abstraction.ts";
 import type { Family } from "../family.ts";
 import { OutsideFragment, refuseScenarioOptions } from "../fragment.ts";
@@ -47,10 +47,17 @@ export const openFlowAbstraction = async (
     sources,
   });
   const goalTools = { ...tools, automaton, finder, sources };
+  const goalOf = (name: string): FlowGoal | OutsideFragment => {
+    const goal = catchError(OutsideFragment, () => flowGoalOf(goalTools, name));
+    const { kind } = family.model.properties[name]!;
+    return goal instanceof OutsideFragment && kind === "sometimes"
+      ? { name, kind, obstacle: goal.message, target: () => TRUE }
+      : goal;
+  };
   const goals = new Map(
     family.properties.map((name) => [
       name,
-      catchError(OutsideFragment, () => flowGoalOf(goalTools, name)),
+      goalOf(name),
     ]),
   );
 

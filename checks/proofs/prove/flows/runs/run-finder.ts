@@ -3,7 +3,7 @@
  * whose formula is small.
  */
 import { cached } from "../../../../base/collections.ts";
-import { and, type Formula, isFlag, not, type Solution } from "../../../solver/formula.ts";
+import { and, FALSE, type Formula, isFlag, not, type Solution } from "../../../solver/formula.ts";
 import { Undecided } from "../../../solver/solver.ts";
 import type { AbstractionTools, SolverRun } from "../../abstraction.ts";
 import { replayWithinLimits } from "../../concrete-run.ts";
@@ -29,6 +29,8 @@ export class RunFinder {
   readonly #automaton: FlowAutomaton;
   readonly #tools: AbstractionTools;
   readonly #unfoldingOf = cached((party: Party) => unfold(this.#automaton, party));
+  /** The depth at which each goal was last reached. Runs of other sizes tend to need the same. */
+  readonly #depths = new Map<FlowGoal, number>();
   readonly #fruitless = new Set<string>();
 
   constructor(automaton: FlowAutomaton, tools: AbstractionTools) {
@@ -39,12 +41,12 @@ export class RunFinder {
   /** Looks for a run to a goal at a size that satisfies the condition. Null proves nothing. */
   async find(goal: FlowGoal, condition: Formula, title: string): Promise<SolverRun | null> {
     const key = JSON.stringify([goal.name, condition]);
-    if (this.#fruitless.has(key)) return null;
+    if (goal.obstacle !== undefined || this.#fruitless.has(key)) return null;
 
     const deepest = Math.max(
       ...this.#automaton.parties.map((party) => this.#unfoldingOf(party).depth),
     );
-    const depths = [Math.min(FIRST_DEPTH, deepest)];
+    const depths = [this.#depths.get(goal) ?? Math.min(FIRST_DEPTH, deepest)];
     while (depths.at(-1)! < deepest)
       depths.push(Math.min(Math.ceil(1.4 * depths.at(-1)!), deepest));
 
@@ -55,7 +57,9 @@ export class RunFinder {
           await this.#tools.pause();
           const encoded = new RunFormula(this.#automaton, this.#unfoldingOf, goal, { plan, depth });
           const run = await this.#solve(goal, encoded, condition, `${title}, in ${depth} levels`);
-          if (run !== null) return run;
+          if (run === null) continue;
+ this.#depths.set(goal, depth);
+ return run;
         }
     } catch (error) {
       // If the solver gives up on a formula, it would also give up on the deeper ones.
@@ -98,8 +102,12 @@ export class RunFinder {
       if (values === null) break;
 
       const plan = { seats: encoded.seating.seats, turns: encoded.turnsIn(values), values };
+      // The formula lets messages overtake each other, so only a replay vouches for other networks.
+      const isExact = plan.turns.every(({ receipts }) => receipts.every(({ message }) => ["bag", "set"].includes(message.type.network)));
+      if (!isExact && values("n") > MAX_REHEARSED) break;
+
       const rejected = values("n") > MAX_REHEARSED ? null : await this.#perform(goal, plan).play();
-      if (rejected === null) return this.#runOf(goal, plan, encoded.sizesFor(values));
+      if (rejected === null) return this.#runOf(goal, plan, isExact ? encoded.sizesFor(values) : FALSE);
       exclusions.push(not(and(rejected.map(({ isChosen }) => isChosen))));
     }
     return null;
