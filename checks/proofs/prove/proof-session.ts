@@ -30,7 +30,7 @@ import { Family } from "./family.ts";
 import { Prover, type ProofMethod, type ProverOptions } from "./prover.ts";
 
 /** The default time limit of a proof, in seconds. Without it the solver might run indefinitely. */
-const PROOF_TIMEOUT = 300;
+export const PROOF_TIMEOUT = 300;
 
 export class ProofSession {
   readonly family: Family;

@@ -43,9 +43,11 @@ import { and, type Formula, ge } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
 import { type PropertyDecision, PROVED, type Refutation, unknownFor } from "./decide.ts";
 import type { Family } from "./family.ts";
+import { OutsideFragment } from "./fragment.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
 import { ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
+import { refuteBugBySearch } from "./refute-bug.ts";
 import { extendToStake } from "./stake.ts";
 
 /**
@@ -70,6 +72,16 @@ export const prove = (model: Model, options: ProveOptions = {}): Promise<ProveRe
 
 /** Like `prove`, with callbacks that receive the extracted automaton and each solver query. */
 export const proveWith = async (model: Model, options: ProverOptions): Promise<ProveReport> => {
+  try {
+    return await proveBySolver(model, options);
+  } catch (error) {
+    const isDeclaredBug = options.bug !== undefined && model.proof !== undefined;
+    if (!(error instanceof OutsideFragment) || !isDeclaredBug) throw error;
+    return refuteBugBySearch(new ProofSession(model, options), options, error);
+  }
+};
+
+const proveBySolver = async (model: Model, options: ProverOptions): Promise<ProveReport> => {
   const { session, condition, ambiguity, refutation, result } = await proveAsWritten(
     model,
     options,

@@ -324,5 +324,4 @@ export class Prover {
   }
 }
 
-const nullIfMisused = (error: unknown) =>
-  isUsageError(error) ? null : Promise.reject(error as Error);
+const nullIfMisused = (error: unknown) => (isUsageError(error) ? null : Promise.reject(error));

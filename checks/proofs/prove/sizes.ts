@@ -55,6 +55,8 @@ export const smallestFaultySize = (condition: Formula): FaultSize | null => {
  */
 export const smallestSizes = (count: number, condition: Formula): readonly FaultSize[] =>
   range(count)
-    .flatMap((n) => range(count).flatMap((t) => range(t + 1).map((less) => ({ n, t, f: t - less }))))
+    .flatMap((n) =>
+      range(count).flatMap((t) => range(t + 1).map((less) => ({ n, t, f: t - less }))),
+    )
     .filter((size) => Family.satisfies(size, condition))
     .slice(0, count);

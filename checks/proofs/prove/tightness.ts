@@ -15,12 +15,7 @@ import { alongRay, and, eq, type Formula, ge, gt, slopeOf } from "../solver/form
 import { smallestSizeAt, faultSizeText } from "./sizes.ts";
 import type { PropertyGoal } from "./abstraction.ts";
 import type { Prover } from "./prover.ts";
-import {
-  type LinearBound,
-  boundText,
-  edgeOf,
-  MAX_SLOPE,
-} from "./weakest-bound.ts";
+import { type LinearBound, boundText, edgeOf, MAX_SLOPE } from "./weakest-bound.ts";
 
 /** The result of deriving a bound such as `n > 3t` for one property, with its coefficients. */
 export type DerivedBound = Omit<PropertyResilience, "name"> & { readonly bound?: LinearBound };

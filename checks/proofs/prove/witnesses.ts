@@ -42,7 +42,11 @@ export const decideWitness = async (
       const reason = goal.obstacle ?? `no run was found at ${faultSizeText(size)}`;
       return { status: "met", sizes: [small], reason };
     }
-    return { status, sizes: [], reason: goal.obstacle ?? `no run meets it at ${faultSizeText(size)}` };
+    return {
+      status,
+      sizes: [],
+      reason: goal.obstacle ?? `no run meets it at ${faultSizeText(size)}`,
+    };
   }
   return { status: "met", sizes, reason: null };
 };

@@ -29,7 +29,8 @@ const findRun = async (model: Model, options: ProveOptions, size: FaultSize) => 
   return { ...tools, family, goal, run: await flows.findRun(goal, isSize(size), "", 0) };
 };
 
-const forksOf = ({ bugs }: Model) => Object.keys(bugs).filter((bug) => bugs[bug]!.breaks === "agreement");
+const forksOf = ({ bugs }: Model) =>
+  Object.keys(bugs).filter((bug) => bugs[bug]!.breaks === "agreement");
 
 describe("runs of flows", () => {
   it.each([
@@ -52,7 +53,10 @@ describe("runs of flows", () => {
   it("do not let a message cause itself, even where they are not replayed", async () => {
     const model = toyModelOf({
       receives: { Go: {} },
-      rules: { Go: (node, _, { everyone }) => (node.done ? null : become({ ...node, done: true }, to(everyone, "Go"))) },
+      rules: {
+        Go: (node, _, { everyone }) =>
+          node.done ? null : become({ ...node, done: true }, to(everyone, "Go")),
+      },
     });
     expect((await findRun(model, {}, sized(30))).run).toBeNull();
     expect((await findRun(model, {}, sized(30, 1))).run).not.toBeNull();
@@ -61,7 +65,8 @@ describe("runs of flows", () => {
   it("have variants that the rules accept, and none where agreement holds", async () => {
     const options = { ...ONE_ROUND, thresholds: { quorum: "n - t" } };
     const { solver, run } = await findRun(tendermint, options, sized(27, 9));
-    const variantAt = (size: FaultSize) => solver.solve(and(run!.variants.formula, isSize(size)), "");
+    const variantAt = (size: FaultSize) =>
+      solver.solve(and(run!.variants.formula, isSize(size)), "");
     const variant = run!.variants.runOf((await variantAt(sized(30, 10)))!);
     expect(variant.size).toEqual(sized(30, 10));
     expect((await variant.confirm())!.length).toBeGreaterThan(0);
@@ -74,24 +79,53 @@ describe("a protocol with leaders", () => {
     ["n - t", { condition: "n > 3t", fails: "n = 3t for every t >= 1" }],
     ["2t + 1", { status: "unbounded", fails: "infinitely many n at t = 1" }],
   ])("fails at infinitely many sizes with a quorum of %s", async (quorum, expected) => {
-    const { properties } = await resilience(tendermint, { ...ONE_ROUND, thresholds: { quorum }, assume: "t >= 1" });
+    const { properties } = await resilience(tendermint, {
+      ...ONE_ROUND,
+      thresholds: { quorum },
+      assume: "t >= 1",
+    });
     expect(properties[0]).toMatchObject(expected);
   });
 
   it.each([
     [1, "met"],
     [9, "not-met"],
-  ])("has a witness that flows cannot express searched for: %i votes are %s", async (count, status) => {
-    const seen: Any = { replica: ({ prevotes }: Any) => prevotes.size };
-    const properties = { votes: sometimes(seen, ({ replica }: Any) => replica.includes(count)) };
-    const options = { scenario: "single-votes", parameters: { rounds: 1 }, assume: "n > 2, t = 0", properties: ["votes"] };
-    const report = await prove({ ...tendermint, properties: { ...tendermint.properties, ...properties } }, options);
-    expect(report.properties[0]).toMatchObject({ status, sizes: [sized(3)] });
+  ])(
+    "has a witness that flows cannot express searched for: %i votes are %s",
+    async (count, status) => {
+      const seen: Any = { replica: ({ prevotes }: Any) => prevotes.size };
+      const properties = { votes: sometimes(seen, ({ replica }: Any) => replica.includes(count)) };
+      const options = {
+        scenario: "single-votes",
+        parameters: { rounds: 1 },
+        assume: "n > 2, t = 0",
+        properties: ["votes"],
+      };
+      const report = await prove(
+        { ...tendermint, properties: { ...tendermint.properties, ...properties } },
+        options,
+      );
+      expect(report.properties[0]).toMatchObject({ status, sizes: [sized(3)] });
+    },
+  );
+
+  it("has a bug beyond the extraction's limits refuted at its scenario's size, if that is assumed", async () => {
+    const bug = "ignores-the-window";
+    expect((await prove(pbft, { bug })).properties).toMatchObject([
+      { status: "violated", sizes: [sized(4, 1)] },
+    ]);
+    await expect(prove(pbft, { bug, assume: "n > 4t" })).rejects.toThrow("more than 2000 values");
   });
 
   const bugs = runs({
-    usual: [["hotstuff", "votes-without-lock", hotstuff] as const] as (readonly [string, string, Model])[],
-    nightly: [tendermint, hotstuff, pbft].flatMap((model) => forksOf(model).map((bug) => [model.name, bug, model] as const)),
+    usual: [["hotstuff", "votes-without-lock", hotstuff] as const] as (readonly [
+      string,
+      string,
+      Model,
+    ])[],
+    nightly: [tendermint, hotstuff, pbft].flatMap((model) =>
+      forksOf(model).map((bug) => [model.name, bug, model] as const),
+    ),
   });
   it.each(bugs)("is refuted by prove: %s, %s", { timeout: 600_000 }, async (_, bug, model) => {
     const { verdict, violation } = await prove(model, { bug });

@@ -54,12 +54,7 @@ export const openFlowAbstraction = async (
       ? { name, kind, obstacle: goal.message, target: () => TRUE }
       : goal;
   };
-  const goals = new Map(
-    family.properties.map((name) => [
-      name,
-      goalOf(name),
-    ]),
-  );
+  const goals = new Map(family.properties.map((name) => [name, goalOf(name)]));
 
   const runs = new RunFinder(automaton, tools);
   const formulas = new Map<string, Formula>();

@@ -6,7 +6,6 @@
 import { cached, getOrCreate, groupedBy } from "../../../../base/collections.ts";
 import {
   type AddedVote,
-  type FlowAutomaton,
   type FlowLocation,
   type FlowStep,
   isMove,
@@ -48,8 +47,11 @@ export interface Unfolding {
 }
 
 /** Returns the vote that a step adds for the sender of its message. */
-export const arrivingVoteOf = ({ event, added }: FlowStep): AddedVote | undefined =>
-  event.kind === "message" ? added.find(({ by }) => by === event.from.node) : undefined;
+export const arrivingVoteOf = ({ event, added }: FlowStep): AddedVote | undefined => {
+  const votes = added.filter(({ by }) => event.kind === "message" && by === event.from.node);
+  // A rule may add the same vote to several copies of a set, and store one of them.
+  return votes.find(({ value, isStored }) => isStored && value === votes[0]!.value) ?? votes[0];
+};
 
 /** Runs leave out relayed signatures, and messages that count as several votes of their sender. */
 const isDirect = (step: FlowStep): boolean => {
@@ -64,10 +66,10 @@ const isDirect = (step: FlowStep): boolean => {
 const onlyStores = (step: FlowStep): boolean =>
   !isMove(step) &&
   step.dropped.length === 0 &&
-  step.added.length === 1 &&
+  step.added.every(({ by, value }) => by === step.added[0]!.by && value === step.added[0]!.value) &&
   arrivingVoteOf(step)?.isStored === true;
 
-export const unfold = ({ steps }: FlowAutomaton, party: Party): Unfolding => {
+export const unfold = (steps: readonly FlowStep[], party: Party): Unfolding => {
   const direct = steps.filter((step) => step.to.party === party && isDirect(step));
   const moves = groupedBy(
     direct.filter((step) => step.from === null || isMove(step)),

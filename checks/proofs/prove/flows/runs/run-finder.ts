@@ -25,12 +25,24 @@ const MAX_REHEARSED = 16;
 /** The rules can reject a solution, as when `highest` resolves a tie in the other way. */
 const MAX_REJECTIONS = 8;
 
+/** The part of the automaton that a query covers. */
+interface Horizon {
+  readonly rounds: number;
+  readonly depth: number;
+}
+
 export class RunFinder {
   readonly #automaton: FlowAutomaton;
   readonly #tools: AbstractionTools;
-  readonly #unfoldingOf = cached((party: Party) => unfold(this.#automaton, party));
-  /** The depth at which each goal was last reached. Runs of other sizes tend to need the same. */
-  readonly #depths = new Map<FlowGoal, number>();
+  /** Unfolds the steps that ask only for the leaders of so many rounds. */
+  readonly #unfoldings = cached((rounds: number) => {
+    const steps = this.#automaton.steps.filter(({ leaders }) =>
+      leaders.every(({ round }) => round < rounds),
+    );
+    return cached((party: Party) => unfold(steps, party));
+  });
+  /** The horizon within which each goal was last reached. Runs of other sizes tend to need the same. */
+  readonly #reached = new Map<FlowGoal, Horizon>();
   readonly #fruitless = new Set<string>();
 
   constructor(automaton: FlowAutomaton, tools: AbstractionTools) {
@@ -43,23 +55,19 @@ export class RunFinder {
     const key = JSON.stringify([goal.name, condition]);
     if (goal.obstacle !== undefined || this.#fruitless.has(key)) return null;
 
-    const deepest = Math.max(
-      ...this.#automaton.parties.map((party) => this.#unfoldingOf(party).depth),
-    );
-    const depths = [this.#depths.get(goal) ?? Math.min(FIRST_DEPTH, deepest)];
-    while (depths.at(-1)! < deepest)
-      depths.push(Math.min(Math.ceil(1.4 * depths.at(-1)!), deepest));
-
     const plans = await this.#plansFor(goal, condition, title);
     try {
-      for (const depth of depths)
+      for (const { rounds, depth } of this.#horizonsFrom(this.#reached.get(goal)))
         for (const plan of plans) {
           await this.#tools.pause();
-          const encoded = new RunFormula(this.#automaton, this.#unfoldingOf, goal, { plan, depth });
+          const encoded = new RunFormula(this.#automaton, this.#unfoldings(rounds), goal, {
+            plan,
+            depth,
+          });
           const run = await this.#solve(goal, encoded, condition, `${title}, in ${depth} levels`);
           if (run === null) continue;
- this.#depths.set(goal, depth);
- return run;
+          this.#reached.set(goal, { rounds, depth });
+          return run;
         }
     } catch (error) {
       // If the solver gives up on a formula, it would also give up on the deeper ones.
@@ -67,6 +75,18 @@ export class RunFinder {
     }
     this.#fruitless.add(key);
     return null;
+  }
+
+  *#horizonsFrom(first: Horizon = { rounds: 1, depth: FIRST_DEPTH }): Generator<Horizon> {
+    const { parties, steps } = this.#automaton;
+    const changesLeader = steps.some(({ leaders }) => leaders.some(({ round }) => round > 0));
+    if (changesLeader && first.rounds === 1) yield first;
+
+    const rounds = Infinity;
+    const deepest = Math.max(...parties.map((party) => this.#unfoldings(rounds)(party).depth));
+    for (let { depth } = first; depth < deepest; depth = Math.ceil(1.4 * depth))
+      yield { rounds, depth };
+    yield { rounds, depth: deepest };
   }
 
   async #plansFor(
@@ -103,11 +123,14 @@ export class RunFinder {
 
       const plan = { seats: encoded.seating.seats, turns: encoded.turnsIn(values), values };
       // The formula lets messages overtake each other, so only a replay vouches for other networks.
-      const isExact = plan.turns.every(({ receipts }) => receipts.every(({ message }) => ["bag", "set"].includes(message.type.network)));
+      const isExact = plan.turns.every(({ receipts }) =>
+        receipts.every(({ message }) => ["bag", "set"].includes(message.type.network)),
+      );
       if (!isExact && values("n") > MAX_REHEARSED) break;
 
       const rejected = values("n") > MAX_REHEARSED ? null : await this.#perform(goal, plan).play();
-      if (rejected === null) return this.#runOf(goal, plan, isExact ? encoded.sizesFor(values) : FALSE);
+      if (rejected === null)
+        return this.#runOf(goal, plan, isExact ? encoded.sizesFor(values) : FALSE);
       exclusions.push(not(and(rejected.map(({ isChosen }) => isChosen))));
     }
     return null;

@@ -177,7 +177,8 @@ export class RunFormula {
       const count = this.seating.sum(restarts);
       const budget = family.instance.budgets.pools[pool]?.amount ?? 0;
       if (Number.isFinite(budget)) this.seating.circuit.require(ge(budget, count));
-      if (family.mayCrash) this.seating.circuit.require(ge(family.crashParameter === undefined ? "f" : "c", count));
+      if (family.mayCrash)
+        this.seating.circuit.require(ge(family.crashParameter === undefined ? "f" : "c", count));
     }
   }
 
