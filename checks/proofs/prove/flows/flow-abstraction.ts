@@ -16,7 +16,7 @@ import { RunFinder } from "./runs/run-finder.ts";
  * The faults that add nothing to the runs that flows allow for: any message may be lost or repeated,
  * and any node may stop. A restart is a step of the automaton.
  */
-const COVERED_FAULTS = [
+const COVERED_FAULTS = new Set([
   "crash",
   "crashMidStep",
   "restart",
@@ -25,7 +25,7 @@ const COVERED_FAULTS = [
   "duplicate",
   "partition",
   "oneWay",
-];
+]);
 
 /** @throws OutsideFragment */
 export const openFlowAbstraction = async (
@@ -35,7 +35,7 @@ export const openFlowAbstraction = async (
   const { instance } = family;
   if (instance.inRounds) throw new OutsideFragment({ name: "vocabulary" }, "it is synchronous");
   refuseScenarioOptions(instance, ["network"]);
-  for (const fault of family.faultNames.filter((name) => !COVERED_FAULTS.includes(name)))
+  for (const fault of family.faultNames.filter((name) => !COVERED_FAULTS.has(name)))
     throw new OutsideFragment(
       { name: `scenario ${instance.scenarioName}` },
       `it has faults.${fault}, which a proof does not support`,
