@@ -34,7 +34,7 @@ export interface Bundle {
   readonly arcs: readonly Arc[];
 }
 
-export interface Level {
+export interface GraphLevel {
   readonly vertices: readonly Vertex[];
   readonly moves: readonly Bundle[];
   /** The steps that only store a vote, if a move from the same vertex looks at that vote. */
@@ -43,7 +43,7 @@ export interface Level {
 
 export interface Unfolding {
   readonly depth: number;
-  readonly levelAt: (index: number) => Level;
+  readonly levelAt: (index: number) => GraphLevel;
 }
 
 /** Returns the vote that a step adds for the sender of its message. */
@@ -78,14 +78,14 @@ export const unfold = (steps: readonly FlowStep[], party: Party): Unfolding => {
   const stores = groupedBy(direct.filter(onlyStores), ({ from }) => from);
 
   // A restart always begins a new lap, so that the order of the locations is that of the protocol.
-  const restarts = direct.filter(isRestart);
+  const restarts = direct.filter(isRestartStep);
   const locations = reversePostorder<FlowLocation | null>(null, (from) => {
-    const onward = (moves.get(from) ?? []).filter((step) => !isRestart(step));
+    const onward = (moves.get(from) ?? []).filter((step) => !isRestartStep(step));
     return [...(from === null ? restarts : []), ...onward].map(({ to }) => to);
   });
   const ranks = new Map(locations.map((location, at) => [location, at]));
   const leadsBack = (step: FlowStep): boolean =>
-    isRestart(step) || ranks.get(step.to)! <= ranks.get(step.from)!;
+    isRestartStep(step) || ranks.get(step.to)! <= ranks.get(step.from)!;
   const vertexOf = cached((location: FlowLocation | null) =>
     cached((laps: number): Vertex => ({ location, laps })),
   );
@@ -128,7 +128,7 @@ export const unfold = (steps: readonly FlowStep[], party: Party): Unfolding => {
   };
 };
 
-export const isRestart = ({ event }: FlowStep): boolean =>
+export const isRestartStep = ({ event }: FlowStep): boolean =>
   event.kind === "input" && event.input.kind === "restart";
 
 /** Orders the reachable vertices so that only edges that close a cycle lead backwards. */
@@ -155,7 +155,7 @@ const newBundler = (): ((arcs: readonly Arc[]) => readonly Bundle[]) => {
       idOf(step.event),
       step.choice,
       // Only after a restart do the location and the rest of this key leave the next location open.
-      isRestart(step) && idOf(to),
+      isRestartStep(step) && idOf(to),
       step.tests.map(({ set, values, known, threshold, isMet }) => [
         idOf(set),
         values.map(idOf),

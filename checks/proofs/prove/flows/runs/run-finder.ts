@@ -11,7 +11,7 @@ import { isSize, sizeIn } from "../../encoding/terms.ts";
 import type { FlowAutomaton, Party } from "../automaton.ts";
 import type { FlowGoal } from "../encoding/flow-goals.ts";
 import { unfold } from "./levels.ts";
-import { Performance, type RunPlan } from "./performance.ts";
+import { Playback, type RunPlan } from "./playback.ts";
 import { RunFormula } from "./run-formula.ts";
 import type { SeatingPlan } from "./seating.ts";
 
@@ -128,7 +128,8 @@ export class RunFinder {
       );
       if (!isExact && values("n") > MAX_REHEARSED) break;
 
-      const rejected = values("n") > MAX_REHEARSED ? null : await this.#perform(goal, plan).play();
+      const rejected =
+        values("n") > MAX_REHEARSED ? null : await this.#playbackOf(goal, plan).play();
       if (rejected === null)
         return this.#runOf(goal, plan, isExact ? encoded.sizesFor(values) : FALSE);
       exclusions.push(not(and(rejected.map(({ isChosen }) => isChosen))));
@@ -145,10 +146,10 @@ export class RunFinder {
         formula,
       );
     const replay = async () => {
-      const performance = this.#perform(goal, plan);
-      if ((await performance.play()) !== null) return null;
-      if (goal.kind !== "sometimes") await performance.shorten();
-      return performance.run;
+      const playback = this.#playbackOf(goal, plan);
+      if ((await playback.play()) !== null) return null;
+      if (goal.kind !== "sometimes") await playback.shorten();
+      return playback.run;
     };
     return {
       size,
@@ -157,7 +158,7 @@ export class RunFinder {
     };
   }
 
-  #perform({ name }: FlowGoal, plan: RunPlan): Performance {
-    return new Performance(this.#automaton.family, name, plan, this.#tools.pause);
+  #playbackOf({ name }: FlowGoal, plan: RunPlan): Playback {
+    return new Playback(this.#automaton.family, name, plan, this.#tools.pause);
   }
 }

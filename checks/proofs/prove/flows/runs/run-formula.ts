@@ -21,16 +21,16 @@ import {
 import type { FlowAutomaton, FlowStep, Party, VoteValue } from "../automaton.ts";
 import type { FlowGoal } from "../encoding/flow-goals.ts";
 import { Circuit } from "./circuit.ts";
-import { isRestart, type Level, type Unfolding, type Vertex } from "./levels.ts";
+import { isRestartStep, type GraphLevel, type Unfolding, type Vertex } from "./levels.ts";
 import { type Seat, Seating, type SeatingPlan, type Share } from "./seating.ts";
 import { type SeatPath, Traffic } from "./traffic.ts";
-import { handles, type Peer, type Receipt, Turn } from "./turn.ts";
+import { handles, type Peer, type PeerReceipt, SeatTurn } from "./turn.ts";
 
 export interface PlannedTurn {
   readonly seat: Seat;
   readonly step: FlowStep;
   /** If a message causes the step, it comes last. */
-  readonly receipts: readonly Receipt[];
+  readonly receipts: readonly PeerReceipt[];
   /** The members of that message's `mixedCertificate`. */
   readonly members: readonly VoteValue[];
   /** Holds in the solutions that have this very turn. */
@@ -90,7 +90,8 @@ export class RunFormula {
         const { seat } = turn;
         const { arcs, isTaken } = turn.moves.find((move) => holds(move.isTaken))!;
         const { step } = arcs.find(({ from }) => holds(this.#paths.get(seat)!.visits(from)))!;
-        const isLast = (one: Receipt) => Number(handles(step, one) && holds(turn.isFrom(one.peer)));
+        const isLast = (one: PeerReceipt) =>
+          Number(handles(step, one) && holds(turn.isFrom(one.peer)));
         const receipts = turn.receipts
           .filter(({ happens }) => holds(happens))
           .toSorted((one, other) => isLast(one) - isLast(other));
@@ -127,7 +128,7 @@ export class RunFormula {
     );
   }
 
-  #encodePath(seat: Seat, levels: readonly Level[]): EncodedPath {
+  #encodePath(seat: Seat, levels: readonly GraphLevel[]): EncodedPath {
     const { seating } = this;
     const { circuit } = seating;
     const peers: readonly Peer[] = [
@@ -146,10 +147,10 @@ export class RunFormula {
       vertex.location === null ? seat.isLoyal : circuit.define(or(entries.get(vertex) ?? [])),
     );
 
-    const turns: Turn[] = [];
+    const turns: SeatTurn[] = [];
     for (const level of levels) {
       const previous = turns.at(-1);
-      const turn = new Turn({ seating, seat, peers, visits }, level, previous);
+      const turn = new SeatTurn({ seating, seat, peers, visits }, level, previous);
       circuit.require(
         previous ? gt(turn.time, previous.time) : circuit.iff(seat.isLoyal, turn.happens),
       );
@@ -170,7 +171,7 @@ export class RunFormula {
     for (const [{ party, size }, { turns }] of this.#paths)
       for (const pool of [party.node.faults.crash, party.node.faults.restart])
         getOrCreate(restartsByPool, pool, () => []).push(
-          ...turns.map((turn): Share => [turn.takes(isRestart), size]),
+          ...turns.map((turn): Share => [turn.takes(isRestartStep), size]),
         );
 
     for (const [pool, restarts] of restartsByPool) {

@@ -15,11 +15,11 @@ import type {
   VoteSet,
 } from "../automaton.ts";
 import type { Seat, Seating, Share } from "./seating.ts";
-import type { Peer, Receipt, Turn } from "./turn.ts";
+import type { Peer, PeerReceipt, SeatTurn } from "./turn.ts";
 
 export interface SeatPath {
   readonly peers: readonly Peer[];
-  readonly turns: readonly Turn[];
+  readonly turns: readonly SeatTurn[];
 }
 
 export class Traffic {
@@ -53,7 +53,7 @@ export class Traffic {
         if (seat.isLoyal !== FALSE) circuit.requireAtMostOne(same.map(({ happens }) => happens));
   }
 
-  #wasSent(turn: Turn, { peer, message }: Receipt): Formula {
+  #wasSent(turn: SeatTurn, { peer, message }: PeerReceipt): Formula {
     const receiver = this.#paths
       .get(peer.seat)!
       .peers.find(({ seat, isSelf }) => seat === turn.seat && isSelf === peer.isSelf)!;
@@ -68,17 +68,17 @@ export class Traffic {
   }
 
   /** Builds the condition that something happens in a turn of a seat before the turn `now`. */
-  #hasHappened(now: Turn, seat: Seat, happensIn: (turn: Turn) => Formula): Formula {
+  #hasHappened(now: SeatTurn, seat: Seat, happensIn: (turn: SeatTurn) => Formula): Formula {
     const { turns } = this.#paths.get(seat)!;
     if (seat === now.seat) return or(turns.slice(0, turns.indexOf(now)).map(happensIn));
     return or(turns.map((turn) => and(happensIn(turn), this.#follows(now)(turn))));
   }
 
-  readonly #follows = cached((later: Turn) =>
-    cached((earlier: Turn) => gt(later.time, earlier.time)),
+  readonly #follows = cached((later: SeatTurn) =>
+    cached((earlier: SeatTurn) => gt(later.time, earlier.time)),
   );
 
-  readonly #sendsIn = cached(({ moves }: Turn) =>
+  readonly #sendsIn = cached(({ moves }: SeatTurn) =>
     groupedBy(
       moves.flatMap(({ step, isTaken }) => step.sends.map((send) => ({ step, isTaken, send }))),
       ({ send }) => send.message,
@@ -86,7 +86,7 @@ export class Traffic {
   );
 
   /** Whether a turn sends a message to all members of a peer. */
-  readonly #sends = cached((turn: Turn) =>
+  readonly #sends = cached((turn: SeatTurn) =>
     cached((message: FlowMessage) =>
       cached((peer: Peer): Formula => {
         if (peer.seat.party !== message.receiver) return FALSE;
@@ -98,7 +98,7 @@ export class Traffic {
     ),
   );
 
-  #isAddressed(turn: Turn, { message, to }: FlowSend, peer: Peer): Formula {
+  #isAddressed(turn: SeatTurn, { message, to }: FlowSend, peer: Peer): Formula {
     if (peer.isSelf) return to.includes("self") ? TRUE : FALSE;
     const leads = to.some(
       (round) =>
@@ -110,7 +110,7 @@ export class Traffic {
   }
 
   /** For each value, whether it is in the `mixedCertificate` of a message that a turn sends. */
-  readonly #certified = cached((turn: Turn) =>
+  readonly #certified = cached((turn: SeatTurn) =>
     cached((message: FlowMessage) => {
       const has = ({ certifying: [test] }: FlowStep, contents: object) =>
         test ? turn.sees(test, contents) : FALSE;
@@ -124,7 +124,7 @@ export class Traffic {
   );
 
   /** Builds the condition that a seat has sent a traitor a message of a certain kind before `now`. */
-  #hasLeaked(now: Turn, seat: Seat, isWanted: (message: FlowMessage) => boolean): Formula {
+  #hasLeaked(now: SeatTurn, seat: Seat, isWanted: (message: FlowMessage) => boolean): Formula {
     return this.#hasHappened(now, seat, (turn) =>
       or(
         [...this.#sendsIn(turn).keys()]
@@ -134,7 +134,7 @@ export class Traffic {
     );
   }
 
-  readonly #leaks = cached((turn: Turn) =>
+  readonly #leaks = cached((turn: SeatTurn) =>
     cached((message: FlowMessage) => {
       const others = this.#paths.get(turn.seat)!.peers.filter(({ seat }) => seat !== turn.seat);
       return this.#seating.circuit.define(
@@ -156,7 +156,7 @@ export class Traffic {
     );
   }
 
-  #hasSignature(now: Turn, seat: Seat, statement: SignedStatement): Formula {
+  #hasSignature(now: SeatTurn, seat: Seat, statement: SignedStatement): Formula {
     return or(
       seat.isTraitor,
       this.#hasLeaked(
@@ -167,7 +167,7 @@ export class Traffic {
     );
   }
 
-  #hasCertificate(now: Turn, { statement, needed }: CertifiedStatement): Formula {
+  #hasCertificate(now: SeatTurn, { statement, needed }: CertifiedStatement): Formula {
     const { seats } = this.#seating;
     const isSame = (other: CertifiedStatement): boolean =>
       this.#passesFor(other.statement, statement) && equal(other.needed, needed);
@@ -180,7 +180,7 @@ export class Traffic {
   }
 
   /** For each seat, whether traitors have its members' signatures on a statement before a turn. */
-  readonly #signers = cached((now: Turn) =>
+  readonly #signers = cached((now: SeatTurn) =>
     cached((statement: SignedStatement) =>
       this.#seating.seats.map((seat): Share => [
         this.#seating.circuit.define(this.#hasSignature(now, seat, statement)),
@@ -189,7 +189,7 @@ export class Traffic {
     ),
   );
 
-  readonly #canForge = cached((now: Turn) => {
+  readonly #canForge = cached((now: SeatTurn) => {
     const canMix = cached((set: VoteSet) => this.#canMix(now, set));
     return cached(({ certificates, mixed }: FlowMessage) =>
       and(
@@ -200,7 +200,7 @@ export class Traffic {
   });
 
   /** Builds the condition that traitors can assemble the `mixedCertificate` that a turn receives. */
-  #canMix(now: Turn, set: VoteSet): Formula {
+  #canMix(now: SeatTurn, set: VoteSet): Formula {
     const seating = this.#seating;
     const { circuit, seats } = seating;
     const members = [...now.members].filter(([value]) => set.values.includes(value));

@@ -17,7 +17,7 @@ import {
   type VoteValue,
 } from "../automaton.ts";
 import type { Circuit } from "./circuit.ts";
-import { arrivingVoteOf, type Bundle, type Level, type Vertex } from "./levels.ts";
+import { arrivingVoteOf, type Bundle, type GraphLevel, type Vertex } from "./levels.ts";
 import type { Seat, Seating, Share } from "./seating.ts";
 
 /** Senders as a receiver sees them: the node itself, or the members of a seat other than itself. */
@@ -27,7 +27,7 @@ export interface Peer {
   readonly size: Term;
 }
 
-export interface Receipt {
+export interface PeerReceipt {
   readonly peer: Peer;
   readonly message: FlowMessage;
   /** The vote that the message adds. A message without one comes from only one member of the peer. */
@@ -43,23 +43,23 @@ export interface TurnSetting {
   readonly visits: (vertex: Vertex) => Formula;
 }
 
-export class Turn {
+export class SeatTurn {
   readonly seat: Seat;
   /** The solver's variable by which the turns of all seats are ordered. */
   readonly time: string;
   readonly moves: readonly (Bundle & { readonly isTaken: Formula })[];
   readonly happens: Formula;
-  readonly receipts: readonly Receipt[];
+  readonly receipts: readonly PeerReceipt[];
   /** For each value, whether it is in the `mixedCertificate` that the move receives. */
   readonly members = new Map<VoteValue, Formula>();
   readonly #setting: TurnSetting;
   readonly #circuit: Circuit;
-  readonly #previous: Turn | undefined;
+  readonly #previous: SeatTurn | undefined;
   readonly #senders = new Map<Peer, Formula>();
-  readonly #receiptsOf: ReadonlyMap<VoteValue | undefined, readonly Receipt[]>;
+  readonly #receiptsOf: ReadonlyMap<VoteValue | undefined, readonly PeerReceipt[]>;
   readonly #counts = new Map<string, Formula>();
 
-  constructor(setting: TurnSetting, level: Level, previous: Turn | undefined) {
+  constructor(setting: TurnSetting, level: GraphLevel, previous: SeatTurn | undefined) {
     const { circuit } = setting.seating;
     this.seat = setting.seat;
     this.time = circuit.newNumber("time");
@@ -135,8 +135,8 @@ export class Turn {
         for (const value of values) getOrCreate(this.members, value, newFlag);
   }
 
-  #declareReceipts(bundles: readonly Bundle[]): readonly Receipt[] {
-    const byMessage = new Map<FlowMessage, Receipt[]>();
+  #declareReceipts(bundles: readonly Bundle[]): readonly PeerReceipt[] {
+    const byMessage = new Map<FlowMessage, PeerReceipt[]>();
     for (const { step } of bundles) {
       if (step.event.kind !== "message") continue;
       const { message } = step.event;
@@ -168,7 +168,7 @@ export class Turn {
     return and(or(arrivals), tests);
   }
 
-  #allowsReceipt(receipt: Receipt, stores: readonly Bundle[]): Formula {
+  #allowsReceipt(receipt: PeerReceipt, stores: readonly Bundle[]): Formula {
     const { peer, value } = receipt;
     const causes = this.moves.filter(({ step }) => handles(step, receipt));
     const causesMove = and(this.isFrom(peer), or(causes.map(({ isTaken }) => isTaken)));
@@ -298,7 +298,7 @@ export class Turn {
 }
 
 /** Whether a step is one for the message and the vote of a receipt. */
-export const handles = (step: FlowStep, { message, value }: Receipt): boolean =>
+export const handles = (step: FlowStep, { message, value }: PeerReceipt): boolean =>
   step.event.kind === "message" &&
   step.event.message === message &&
   arrivingVoteOf(step)?.value === value;

@@ -43,7 +43,7 @@ interface PlayedAction {
   readonly before: GlobalState;
 }
 
-export class Performance {
+export class Playback {
   readonly #interpreter: Interpreter;
   readonly #property: CheckedProperty;
   readonly #turns: readonly PlannedTurn[];
