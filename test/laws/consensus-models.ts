@@ -26,7 +26,7 @@ import {
 import type { Prng } from "../fuzz/prng.ts";
 import type { Any } from "./table-models.ts";
 
-export const randomConsensus = (prng: Prng) => {
+const randomChoices = (prng: Prng) => {
   const evidence = prng.pick(["unsigned", "signed", "certificate", "mixed"] as const);
   const isCertified = evidence === "certificate" || evidence === "mixed";
   return {
@@ -51,7 +51,14 @@ export const randomConsensus = (prng: Prng) => {
   };
 };
 
-export type ConsensusSpec = ReturnType<typeof randomConsensus>;
+export type ConsensusSpec = ReturnType<typeof randomChoices>;
+
+/** Independent choices rarely give a protocol that agrees, so many avoid the common mistakes. */
+export const randomConsensus = (prng: Prng): ConsensusSpec => {
+  const spec = randomChoices(prng);
+  if (spec.restarts || spec.evidence === "mixed" || prng.chance(0.4)) return spec;
+  return { ...spec, quorum: "> (n + t) / 2", counts: "both", switches: "never" };
+};
 
 const Round = int(0, 1);
 const Value = S.Literal("a", "b");

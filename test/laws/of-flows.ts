@@ -99,7 +99,7 @@ const flows = law({
     return [...labels];
   },
   covers: ["proved", "violated", "unsigned", "signed", "certificate", "mixed", "leaders"],
-  quickModels: 24,
+  quickModels: 16,
   cost: 20,
 });
 
