@@ -17,7 +17,7 @@ export const FLOWS: readonly Mutant[] = [
   {
     name: "traitors-sign-no-certificate",
     ...inFlows("encoding/step-guards"),
-    find: "plus(signers, traitorsIn(parties))",
+    find: "plus(signers, traitorsOfParties(parties))",
     replace: "signers",
   },
   {

@@ -42,7 +42,7 @@ export interface SolverRun {
   readonly confirm: () => Promise<ConfirmedRun | null>;
 }
 
-export interface Abstraction {
+export interface ProofAbstraction {
   readonly automaton: Automaton | FlowAutomaton;
   readonly moves: number;
   /** The goal of each selected property, or the error that says why it is unsupported. */

@@ -6,7 +6,7 @@ import { cached, getOrCreate } from "../../base/collections.ts";
 import { catchError } from "../../base/errors.ts";
 import { and, type Formula, implicantOf, type Solution } from "../solver/formula.ts";
 import { Undecided } from "../solver/solver.ts";
-import type { Abstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
+import type { ProofAbstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
 import { type Automaton, depthOf } from "./automaton.ts";
 import { confirmRun } from "./concrete-run.ts";
 import { Cohorts, type CohortShape } from "./encoding/cohorts.ts";
@@ -32,7 +32,7 @@ const MAX_DEPTH = 8;
 export const openConfigurationAbstraction = async (
   family: Family,
   { solver, pause, secondsLeft }: AbstractionTools,
-): Promise<Abstraction> => {
+): Promise<ProofAbstraction> => {
   refuseDeclarations(family);
   const symbolic = new SymbolicModel(family);
   const automaton = await extractAutomaton(symbolic, solver, pause);

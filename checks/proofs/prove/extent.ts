@@ -8,7 +8,7 @@ import { isCompound } from "../../base/values.ts";
 import { print } from "../../model/schema/print.ts";
 import { shapesIn, structFields } from "../../model/schema/shape.ts";
 import type { FamilyReport } from "../../results/prove-report.ts";
-import type { Abstraction } from "./abstraction.ts";
+import type { ProofAbstraction } from "./abstraction.ts";
 import type { Family } from "./family.ts";
 
 const ROUND_NAMES = ["round", "view", "ballot", "term", "epoch"];
@@ -20,7 +20,7 @@ const VALUE_NAMES = ["value", "request", "block", "digest", "command"];
 /** A vote for no value, such as Tendermint's nil or PBFT's null request. */
 const NO_VALUE = /^"?(null|nil|none|bottom|⊥|\?)"?$/;
 
-type AnyAutomaton = Abstraction["automaton"];
+type AnyAutomaton = ProofAbstraction["automaton"];
 type Extent = Pick<FamilyReport, "rounds" | "values" | "anyLeaders">;
 
 /** @param automaton is undefined if a limit has stopped its extraction. */

@@ -20,7 +20,7 @@ import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
 import { simulate } from "../../analyses/simulate/simulate.ts";
-import type { Abstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
+import type { ProofAbstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
 import type { ConfirmedRun } from "./concrete-run.ts";
 import { isSize, sizeIn } from "./encoding/terms.ts";
 import type { Family } from "./family.ts";
@@ -28,11 +28,11 @@ import { type OutsideFragment, partText } from "./fragment.ts";
 import { faultSizeText, smallestSizes } from "./sizes.ts";
 
 export interface ProverOptions extends ProveOptions, Pick<SolverOptions, "onQuery"> {
-  readonly onAutomaton?: (automaton: Abstraction["automaton"]) => void;
+  readonly onAutomaton?: (automaton: ProofAbstraction["automaton"]) => void;
 }
 
 /** Translates a model to one of the descriptions of `abstraction.ts`. @throws OutsideFragment */
-export type ProofMethod = (family: Family, tools: AbstractionTools) => Promise<Abstraction>;
+export type ProofMethod = (family: Family, tools: AbstractionTools) => Promise<ProofAbstraction>;
 
 /**
  * The default state limit of the explicit-state searches within a proof. Above four nodes it is
@@ -47,7 +47,7 @@ const SIMULATED_RUNS = 300;
 
 export class Prover {
   readonly family: Family;
-  readonly abstraction: Abstraction;
+  readonly abstraction: ProofAbstraction;
   /**
    * The encoding of each selected property by name, or the error that says why it is unsupported.
    */
@@ -102,7 +102,7 @@ export class Prover {
    * sampled predicate weakens only the proof of its own property.
    */
   private constructor(
-    abstraction: Abstraction,
+    abstraction: ProofAbstraction,
     solver: Solver,
     options: ProverOptions,
     secondsLeft: () => number,

@@ -2,7 +2,7 @@
 import { getOrCreate } from "../../../base/collections.ts";
 import { catchError } from "../../../base/errors.ts";
 import { type Formula, or, TRUE } from "../../solver/formula.ts";
-import type { Abstraction, AbstractionTools } from "../abstraction.ts";
+import type { ProofAbstraction, AbstractionTools } from "../abstraction.ts";
 import type { Family } from "../family.ts";
 import { OutsideFragment, refuseScenarioOptions } from "../fragment.ts";
 import { Sources } from "../symbolic/sources.ts";
@@ -31,7 +31,7 @@ const COVERED_FAULTS = new Set([
 export const openFlowAbstraction = async (
   family: Family,
   tools: AbstractionTools,
-): Promise<Abstraction> => {
+): Promise<ProofAbstraction> => {
   const { instance } = family;
   if (instance.inRounds) throw new OutsideFragment({ name: "vocabulary" }, "it is synchronous");
   refuseScenarioOptions(instance, ["network"]);

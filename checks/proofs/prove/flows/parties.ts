@@ -25,7 +25,7 @@ export const mayBetray = ({ traitors }: Pick<Party, "traitors">): boolean =>
 
 export const loyalIn = ({ size, traitors }: Party): Term => minus(size, traitors);
 
-export const traitorsIn = (parties: Iterable<Party>): Term =>
+export const traitorsOfParties = (parties: Iterable<Party>): Term =>
   plus(...Array.from(new Set(parties), ({ traitors }) => traitors));
 
 /** Builds the formula that the traitors of all parties add up to f. */
@@ -33,7 +33,7 @@ export const dividesTraitors = (family: Family, parties: readonly Party[]): Form
   and(
     isFaultCount(family, 0),
     family.roles.map((role) =>
-      eq(role.traitors, traitorsIn(parties.filter((party) => party.role === role))),
+      eq(role.traitors, traitorsOfParties(parties.filter((party) => party.role === role))),
     ),
   );
 

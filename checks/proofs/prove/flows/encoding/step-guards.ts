@@ -20,7 +20,7 @@ import {
   type SignedStatement,
   type VoteValue,
 } from "../automaton.ts";
-import { mayBetray, meetsThreshold, traitorsIn } from "../parties.ts";
+import { mayBetray, meetsThreshold, traitorsOfParties } from "../parties.ts";
 import { CertificateOrder } from "./certificate-order.ts";
 import type { Counters } from "./counters.ts";
 
@@ -81,7 +81,7 @@ export class StepGuards {
     const { family, parties } = this.#automaton;
     const loyal = this.#counters.emittersOf(this.#signaturesOn(statement));
     const isEnough = (signers: Term) =>
-      meetsThreshold(family, plus(signers, traitorsIn(parties)), needed);
+      meetsThreshold(family, plus(signers, traitorsOfParties(parties)), needed);
     return this.#share(() => this.certificates.exists(loyal, isEnough));
   });
 
@@ -101,7 +101,7 @@ export class StepGuards {
     const hasSupply = (contents: object) =>
       supplies.some(({ value }) => equal(value.contents, contents));
     const known = test.known.filter(({ contents }) => !hasSupply(contents)).length;
-    const traitors = traitorsIn(supplies.flatMap(({ parties }) => parties));
+    const traitors = traitorsOfParties(supplies.flatMap(({ parties }) => parties));
     const lies = times(
       areExclusive(supplies.map(({ value }) => value)) ? 1 : supplies.length,
       traitors,
@@ -137,7 +137,7 @@ export class StepGuards {
       value.certificates.map(this.#certified),
       parties.some(mayBetray) && !this.#checksSenders
         ? []
-        : this.#someNode(plus(loyal, traitorsIn(parties))),
+        : this.#someNode(plus(loyal, traitorsOfParties(parties))),
     );
 
   #suppliesOf({ from, added }: FlowStep, { set, values }: CountTest): readonly Supply[] {
