@@ -284,7 +284,7 @@ export class Prover {
     this.#options.onStage?.(`simulating ${faultSizeText(size)}`);
     const options = { ...this.#optionsAt(size), properties: [name], runs: SIMULATED_RUNS };
     const report = await simulate(this.family.model, options).catch(nullIfMisused);
-    return report?.coverage.witnesses.some((one) => one.name === name && one.runs > 0) ?? false;
+    return report?.coverage.witnesses.some((one) => one.property === name && one.runs > 0) ?? false;
   }
 
   /**

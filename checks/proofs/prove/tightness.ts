@@ -7,7 +7,7 @@
  */
 import type { Quantity } from "../../base/arithmetic.ts";
 import { range } from "../../base/collections.ts";
-import { plus, times, variablesOf } from "../../base/linear.ts";
+import { variablesOf } from "../../base/linear.ts";
 import type { Quotient } from "../../base/quotients.ts";
 import { gcd } from "../../base/values.ts";
 import type { FaultSize, PropertyResilience } from "../../results/prove-report.ts";
@@ -15,7 +15,7 @@ import { alongRay, and, eq, type Formula, ge, gt, slopeOf } from "../solver/form
 import { smallestSizeAt, faultSizeText } from "./sizes.ts";
 import type { PropertyGoal } from "./abstraction.ts";
 import type { Prover } from "./prover.ts";
-import { type LinearBound, boundText, edgeOf, MAX_SLOPE } from "./weakest-bound.ts";
+import { type LinearBound, boundText, edgeOf, MANY_NODES } from "./weakest-bound.ts";
 
 /** The result of deriving a bound such as `n > 3t` for one property, with its coefficients. */
 export type DerivedBound = Omit<PropertyResilience, "name"> & { readonly bound?: LinearBound };
@@ -43,10 +43,9 @@ export const showUnbounded = async (
   goal: PropertyGoal,
   given: Formula,
 ): Promise<DerivedBound> => {
-  const beyond = gt("n", times(MAX_SLOPE, plus("t", 1)));
   const run =
-    (await prover.findRun(goal, and(given, beyond, ge(1, "t")), "many nodes, t <= 1")) ??
-    (await prover.findRun(goal, and(given, beyond), "many nodes"));
+    (await prover.findRun(goal, and(given, MANY_NODES, ge(1, "t")), "many nodes, t <= 1")) ??
+    (await prover.findRun(goal, and(given, MANY_NODES), "many nodes"));
   const confirmed = await prover.confirm(run);
   if (confirmed === null)
     return unknownBound("no bound was proved, and no run was found with many nodes");

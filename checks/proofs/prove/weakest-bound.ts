@@ -25,10 +25,10 @@ export const FAR_T = 600;
 const MAX_SCALE = 6;
 const MAX_OFFSET = 12;
 /** If a property may fail even with `n > 20t + 20`, no resilience bound is looked for. */
-export const MAX_SLOPE = 20;
+const MAX_SLOPE = 20;
 export const MANY_NODES: Formula = gt("n", times(MAX_SLOPE, plus("t", 1)));
 
-export const rightSideOf = ({ slope, offset }: LinearBound) => plus(times(slope, "t"), offset);
+const rightSideOf = ({ slope, offset }: LinearBound) => plus(times(slope, "t"), offset);
 
 export const boundFormula = (bound: LinearBound): Formula =>
   gt(times(bound.scale, "n"), rightSideOf(bound));

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { prove, replay, resilience } from "../../../checks/index.ts";
+import { prove, replay, resilience, type Trace } from "../../../checks/index.ts";
 import { checkReportOf } from "../../../checks/proofs/prove/check-report.ts";
 import { isSize } from "../../../checks/proofs/prove/encoding/terms.ts";
 import { Family } from "../../../checks/proofs/prove/family.ts";
 import { openFlowAbstraction } from "../../../checks/proofs/prove/flows/flow-abstraction.ts";
+import { Prover } from "../../../checks/proofs/prove/prover.ts";
 import { and } from "../../../checks/proofs/solver/formula.ts";
 import type { FaultSize, ProveOptions } from "../../../checks/results/prove-report.ts";
 import paxos from "../../../models/consensus/paxos.ts";
@@ -41,7 +42,10 @@ describe("runs of flows", () => {
   ] as const)("refute %s with a trace that replay accepts", async (bug, model, size) => {
     const { family, goal, run } = await findRun(model, { bug }, size);
     const report = checkReportOf(family, { ...(await run!.confirm())!, goal, size });
-    expect(replay(model, report)).toMatchObject({ outcome: "violates", property: "agreement" });
+    expect(replay(model, report as Trace)).toMatchObject({
+      outcome: "violates",
+      property: "agreement",
+    });
   });
 
   it("have no needless step", async () => {
@@ -109,6 +113,27 @@ describe("a protocol with leaders", () => {
     },
   );
 
+  it("meets a witness in random runs only if it can be met", async () => {
+    const options = {
+      scenario: "single-votes",
+      parameters: { rounds: 1 },
+      properties: ["all-decide", "impossible"],
+    };
+    const impossible = sometimes({ replica: () => true } as Any, () => false);
+    const properties = { ...tendermint.properties, impossible };
+    const family = new Family({ ...tendermint, properties }, options);
+    const prover = await Prover.open(
+      family,
+      openFlowAbstraction,
+      family.domain,
+      options,
+      () => Infinity,
+    );
+    const [allDecide, unmet] = prover.witnesses;
+    expect(await prover.meetsAtRandom(allDecide!, sized(4))).toBe(true);
+    expect(await prover.meetsAtRandom(unmet!, sized(4))).toBe(false);
+  });
+
   it("has a bug beyond the extraction's limits refuted at its scenario's size, if that is assumed", async () => {
     const bug = "ignores-the-window";
     expect((await prove(pbft, { bug })).properties).toMatchObject([
@@ -130,6 +155,6 @@ describe("a protocol with leaders", () => {
   it.each(bugs)("is refuted by prove: %s, %s", { timeout: 600_000 }, async (_, bug, model) => {
     const { verdict, violation } = await prove(model, { bug });
     expect(verdict).toBe("violated");
-    expect(replay(model, violation!).outcome).toBe("violates");
+    expect(replay(model, violation as Trace).outcome).toBe("violates");
   });
 });

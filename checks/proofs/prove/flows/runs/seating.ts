@@ -110,4 +110,4 @@ export class Seating {
   }
 }
 
-const readerOf = (size: FaultSize) => (name: string) => size[name as keyof FaultSize];
+const readerOf = (size: FaultSize) => (name: string) => size[name as keyof FaultSize] ?? 0;
