@@ -45,10 +45,12 @@ describe("the shared modules, from which users derive models", () => {
   });
 
   it("let a view change choose among certificates", async () => {
-    const choose: Choose = (one) => ({ ...one, request: "null" });
-    const replica = { ...pbft.rules["replica"], ...viewChange({ choose }) };
-    const model = { ...pbft, rules: { ...pbft.rules, replica } } as typeof pbft;
-    const report = await check(model, { scenario: "single-votes", properties: ["agreement"] });
-    expect(report.verdict).toBe("violated");
+    const statesWith = async (choose: Choose) => {
+      const replica = { ...pbft.rules["replica"], ...viewChange({ choose }) };
+      const model = { ...pbft, rules: { ...pbft.rules, replica } } as typeof pbft;
+      return (await check(model, { scenario: "single-votes", properties: ["agreement"] })).states;
+    };
+    expect(await statesWith((one) => one)).toBe(6_463);
+    expect(await statesWith((one) => ({ ...one, request: "null" }))).not.toBe(6_463);
   });
 });

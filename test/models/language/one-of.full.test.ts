@@ -210,6 +210,10 @@ describe("a choice", () => {
   it("lets prove decide invariants only", async () => {
     const choosing = finalityWith((...given) => oneOf({ counts: onVote(...given) }));
     expect((await prove(choosing, { properties: ["agreement"] })).verdict).toBe("proved");
-    await expect(prove(choosing, { properties: ["progress"] })).rejects.toThrow("returns oneOf");
+
+    const atEnd = { ...choosing.properties["agreement"]!, kind: "atQuiescence" };
+    await expect(prove({ ...choosing, properties: { atEnd } } as typeof choosing)).rejects.toThrow(
+      "returns oneOf",
+    );
   });
 });

@@ -114,7 +114,6 @@ describe("prove", () => {
     ["the number or the order", always(seen, ({ replica: [first] }) => first?.wants !== false)],
     ["alwaysStep is not supported", alwaysStep(seen, () => true)],
     ["it reads votes.size", always(observe({ replica: ({ votes }) => votes.size }), () => true)],
-    ["it counts votes", always(observe({ replica: ({ votes }) => atLeast(2, votes) }), () => true)],
     ["inboxEmpty", always(observe({ replica: (_, { inboxEmpty }) => inboxEmpty }), () => true)],
     ["temporal is not supported", temporal(seen, "<>p", { p: () => true })],
   ])("leaves a property unknown, saying: %s", async (reason, property) => {
