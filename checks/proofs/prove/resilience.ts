@@ -106,10 +106,8 @@ const deriveWithFewestRounds = async (model: Model, options: ProverOptions) => {
 };
 
 /** Whether flows allow a violation with far more nodes than faults. Its queries are not recorded. */
-const mayFailAmongMany = async (
-  model: Model,
-  { onQuery: _, onAutomaton: __, ...options }: ProverOptions,
-) => {
+const mayFailAmongMany = async (model: Model, given: ProverOptions) => {
+  const { onQuery: _, onAutomaton: __, ...options } = given;
   try {
     const session = new ProofSession(model, options);
     const many = and(session.family.condition(options.assume), MANY_NODES);

@@ -154,7 +154,7 @@ describe("a verdict", () => {
       initial: { replica: () => [become({})] },
       rules: { replica: { ...byTag("", () => () => null), ...byTag("Send", send) } },
       properties: {},
-    } as Model;
+    };
   };
 
   it.each([
