@@ -225,7 +225,7 @@ export class Family {
       {
         ...atLeastClause(total, 2),
         isPresumed: true,
-        isListed: !isByzantine,
+        isListed: !isByzantine && (total[""] ?? 0) < 2,
         isReplacedBy: (comparison) => isMinimumOf("n", comparison),
       },
       { ...minimumClause("n", n, n <= 2), isListed: n > 2 },

@@ -35,8 +35,10 @@ describe("agreement", () => {
     const report = await prove(model, runs({ usual: { parameters: { [noun]: 2 } }, nightly: {} }));
 
     const rounds = runs({ usual: 2, nightly: byDefault });
+    // Each of Paxos's three proposers has a value of its own, but needs a ballot to propose it.
+    const values = model === paxos ? Math.min(3, rounds) : 2;
     expect(unwrapped(proveText(report, [], true))).toContain(
-      `proved: agreement holds ${sizes}, for ${rounds} ${noun} and 2 values`,
+      `proved: agreement holds ${sizes}, for ${rounds} ${noun} and ${values} values`,
     );
     expect(report).toMatchObject({ network: "any", assumptions: [] });
     expect(report.anyLeaders).toBe(model === paxos ? undefined : true);
