@@ -6,8 +6,8 @@
  * and its vote arrives all at once. But if each flow is read as the stake that takes an edge, every
  * weighted run is a solution of the least precise formula of `flows/`, provided that nothing in it
  * counts one node as 1. So that formula must be unsatisfiable by itself, without the constraint that
- * a round has one leader, and without the sizes that only a search has excluded. The rules' tests are
- * checked during extraction, and the roles and the property here.
+ * a round has one leader, and without the sizes that only a search has excluded. For the rules' tests,
+ * see `countsStake` in `flows/`; the roles and the property are checked here.
  */
 import { termText, variablesOf } from "../../base/linear.ts";
 import { range } from "../../base/collections.ts";

@@ -314,12 +314,3 @@ it("flows refuse a role with files, whose rules are not atomic", async () => {
   });
   await expect(openGoal(new Family(withFiles, {}), "safe")).rejects.toThrow("it has files");
 });
-
-it("with stake, flows refuse a quorum that turns out to be a single vote", async () => {
-  const toy = asking(
-    ({ votes }, { from, value }, { parameters }) =>
-      atLeast(parameters.quorum, add(votes, { by: from, value })) && !atLeast(1, votes),
-  );
-  const family = new Family(toyModelOf(toy), { stake: true });
-  await expect(openGoal(family, "safe")).rejects.toThrow("their stake is unknown");
-});

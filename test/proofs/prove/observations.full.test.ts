@@ -10,6 +10,7 @@ import {
   eventually,
   hasVoted,
   type Model,
+  type NodeId,
   type Property,
 } from "../../../models/language/protocol.ts";
 import relay, { observe, onYes, seen, to, withRule } from "./relay.ts";
@@ -128,12 +129,13 @@ describe("the network set", () => {
   });
 
   it("refuses a node that reacts twice to its own message", async () => {
-    const start = { wants: false, switched: false, votes: empty };
+    const start = (self: NodeId) =>
+      become({ wants: false, switched: false, votes: empty }, to(self, "Yes"));
     const twice: Model = {
       ...withRule((node, { from }, { self }) =>
         from === self ? become({ ...node, wants: true, switched: node.wants }) : null,
       ),
-      initial: { replica: ({ self }) => [become(start, to(self, "Yes"))] },
+      initial: { replica: ({ self }) => [start(self)] },
     };
     const never = atQuiescence(seen, ({ replica }) => !replica.some(({ switched }) => switched));
     await expect(decide(never, "n > 3t", duplicating(twice))).rejects.toThrow("to itself");

@@ -14,6 +14,7 @@ import {
   NodeId,
   vocabulary,
 } from "../../../models/language/protocol.ts";
+import pbft from "../../../models/traitors/pbft.ts";
 import finality from "./finality.ts";
 
 const Node = S.Struct({ hasSent: S.Boolean, isConvinced: S.Boolean, votes: S.ReadonlySet(NodeId) });
@@ -32,7 +33,11 @@ const convinced = observe({ node: ({ isConvinced }) => isConvinced });
 
 /** Only the leader votes. That is never a majority of the nodes, but may be one of the stake. */
 const loneLeader = (
-  isEnough: (quorum: number, votes: ReadonlySet<NodeId>, from: NodeId) => boolean,
+  isEnough: (
+    quorum: number,
+    votes: ReadonlySet<NodeId>,
+    step: { self: NodeId; from: NodeId; earlier: ReadonlySet<NodeId> },
+  ) => boolean,
 ): Model =>
   model({
     name: "lone-leader",
@@ -47,9 +52,13 @@ const loneLeader = (
           node.hasSent || self !== leaderOf(0, nodes.node)
             ? null
             : become({ ...node, hasSent: true }, to(peers, "Vote")),
-        Vote: (node, { from }, { parameters }) => {
+        Vote: (node, { from }, { self, parameters }) => {
           const votes = add(node.votes, from);
-          return become({ ...node, votes, isConvinced: isEnough(parameters.quorum, votes, from) });
+          return become({
+            ...node,
+            votes,
+            isConvinced: isEnough(parameters.quorum, votes, { self, from, earlier: node.votes }),
+          });
         },
       }),
     },
@@ -93,10 +102,32 @@ describe("a proof for any distribution of stake", () => {
   });
 
   it.each([
-    ["may mean nodes or stake", loneLeader((quorum, votes) => atLeast(quorum + 1, votes))],
-    ["may mean nodes or stake", loneLeader((_, votes) => atLeast(2, votes))],
-    ["stake is unknown", loneLeader((quorum, _, from) => atLeast(quorum, add(empty, from)))],
-  ])("refuses a rule that weighs a vote as 1: %s", async (reason, subject) => {
-    await expect(prove(subject, { stake: true })).rejects.toThrow(reason);
+    ["a node's own vote", loneLeader((quorum, _, { self }) => atLeast(quorum, add(empty, self)))],
+    ["the sender's vote", loneLeader((quorum, _, { from }) => atLeast(quorum, add(empty, from)))],
+    [
+      "the first vote",
+      loneLeader((quorum, votes, { earlier }) => atLeast(quorum, votes) && !atLeast(1, earlier)),
+    ],
+  ])("allows that %s is a quorum", async (_, subject) => {
+    const options = { stake: true, properties: ["unconvinced"], assume: "n = 3" };
+    expect((await prove(subject, options)).properties).toMatchObject([
+      unknownSince("cannot exclude"),
+    ]);
+  });
+
+  it.each([
+    ["quorum + 1", loneLeader((quorum, votes) => atLeast(quorum + 1, votes))],
+    ["2", loneLeader((_, votes) => atLeast(2, votes))],
+  ])("refuses a rule that waits for %s votes", async (_, subject) => {
+    await expect(prove(subject, { stake: true })).rejects.toThrow("may mean nodes or stake");
+  });
+
+  it("covers PBFT, whose new primary may be a quorum on its own", async () => {
+    const options = {
+      properties: ["agreement"],
+      parameters: { views: 2 },
+      assume: "n > 3t, t >= 3",
+    };
+    expect((await prove(pbft, { ...options, stake: true })).verdict).toBe("proved");
   });
 });

@@ -101,6 +101,8 @@ export class StepGuards {
     const hasSupply = (contents: object) =>
       supplies.some(({ value }) => equal(value.contents, contents));
     const known = test.known.filter(({ contents }) => !hasSupply(contents)).length;
+    if (known > 0 && family.countsStake) return this.#metByOwnStake(step, test);
+
     const traitors = traitorsOfParties(supplies.flatMap(({ parties }) => parties));
     const lies = times(
       areExclusive(supplies.map(({ value }) => value)) ? 1 : supplies.length,
@@ -130,6 +132,18 @@ export class StepGuards {
         misses.map((miss) => not(meetsThreshold(family, countOf(miss), miss.threshold))),
       );
     });
+  }
+
+  /**
+   * With stake, a vote that no supply includes may weigh anything. But if a node's own vote alone
+   * reaches a threshold, so do the nodes that emit each output of its step, since it is among them.
+   */
+  #metByOwnStake({ outputs }: FlowStep, { values, known, threshold }: CountTest): Formula {
+    if (values.length > 0 || known.length > 1 || known[0]!.by !== "self") return TRUE;
+    const stakes = outputs.map((output) => this.#counters.emittersOf([output]));
+    return this.#share(() =>
+      and(stakes.map((stake) => meetsThreshold(this.#automaton.family, stake, threshold))),
+    );
   }
 
   readonly #someVote = ({ value, loyal, parties }: Supply): Formula =>

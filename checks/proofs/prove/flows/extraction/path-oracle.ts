@@ -74,13 +74,9 @@ export class PathOracle implements Oracle {
 
   /** The path's tests. A test that is met counts no value that another test has ruled out. */
   get tests(): readonly CountTest[] {
-    return this.#tests.map((test) => {
-      if (!test.isMet) return test;
-      const narrowed = { ...test, values: this.possibleIn(test.values) };
-      if (this.#cast.family.countsStake && test.known.length > 0)
-        requireTestOfStake(narrowed, test.threshold);
-      return narrowed;
-    });
+    return this.#tests.map((test) =>
+      test.isMet ? { ...test, values: this.possibleIn(test.values) } : test,
+    );
   }
 
   possibleIn(values: readonly VoteValue[]): readonly VoteValue[] {
@@ -194,7 +190,10 @@ export class PathOracle implements Oracle {
     const { values, known } = selection;
     if (votes.isAnonymous && !isOneVote(threshold))
       giveUp("it counts the members of a certificate; only atLeast(1, ...) can test them");
-    if (this.#cast.family.countsStake) requireTestOfStake(selection, threshold);
+    if (this.#cast.family.countsStake && threshold.shift !== 0 && !isOneVote(threshold))
+      giveUp(
+        "its constant in atLeast may mean nodes or stake; pass a declared threshold unchanged",
+      );
     if (threshold.name === null && (known.length >= threshold.shift || values.length === 0))
       return known.length >= threshold.shift;
 
@@ -218,7 +217,8 @@ export class PathOracle implements Oracle {
     return this.#tests.find((test) => {
       if (test.set !== set || test.threshold.name !== threshold.name) return false;
       const earlier = test.known.length - test.threshold.shift;
-      if (set === null) return test.isMet ? surplus >= earlier : surplus <= earlier;
+      if (set === null && !this.#cast.family.countsStake)
+        return test.isMet ? surplus >= earlier : surplus <= earlier;
       return (
         test.threshold.shift === threshold.shift &&
         hasSameItems(test.values, selection.values) &&
@@ -297,13 +297,4 @@ const isPartOf = (part: object, whole: unknown): boolean => {
   if (!isObject(whole)) return false;
   const parts = whole instanceof Set || whole instanceof Map ? [...whole] : Object.values(whole);
   return part === whole || parts.some((inner) => isPartOf(part, inner));
-};
-
-/** Rejects a call of `atLeast` in which the rule or the proof takes one node's vote to weigh 1. */
-const requireTestOfStake = ({ values, known }: Selection, threshold: Threshold): void => {
-  if (isOneVote(threshold)) return;
-  if (threshold.shift !== 0)
-    giveUp("its constant in atLeast may mean nodes or stake; pass a declared threshold unchanged");
-  if (!known.every((vote) => values.some(({ contents }) => equal(contents, vote.contents))))
-    giveUp("it counts votes in a set that it has just emptied, so their stake is unknown");
 };
