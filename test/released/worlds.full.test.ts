@@ -53,3 +53,24 @@ it.for(["E", "É"])("the locale C is named only if %s is beyond ASCII", async (l
   const { assumptions } = await search(scene, { replay: "1" });
   expect(assumptions.join().includes("the locale C")).toBe(letter === "É");
 });
+
+it("an ignored connect timeout does not hide an invariant that its step violates", async () => {
+  const subject = world((w) => {
+    let isLost = false;
+    w.host("api", async (host) => {
+      const http = await host.import<typeof import("node:http")>("node:http");
+      http.createServer((_, response) => response.end()).listen(80);
+      setTimeout(() => {}, 10_000);
+    });
+    w.host("ann", { start: 100 }, () =>
+      fetch("http://api").catch((error: unknown) => {
+        isLost = true;
+        throw error;
+      }),
+    );
+    w.always("kept", () => !isLost);
+  });
+  const { verdict, property, schedule } = await simulate(subject, { deviations: 1 });
+  expect([verdict, property]).toEqual(["violated", "kept"]);
+  expect((await simulate(subject, { replay: schedule!.token })).property).toBe("kept");
+});

@@ -159,10 +159,7 @@ export const play = async (
     if (stage.history.result?.verdict === "unknown") cancellation = stopped();
   }
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
-  if (endsInUnwantedTimeout(run)) {
-    run.passAssumptions.add(NO_CONNECT_TIMEOUT);
-    violated = null;
-  }
+  if (endsInUnwantedTimeout(run)) run.passAssumptions.add(NO_CONNECT_TIMEOUT);
 
   const sent = stage.races?.trial ?? trial;
   const schedule = {

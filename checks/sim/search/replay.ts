@@ -5,6 +5,7 @@ import type { RunLogEntry } from "../kernel/log.ts";
 import { changedBuiltInNames } from "../modules/shared-objects.ts";
 import { traitsOf } from "../trace/deviation-text.ts";
 import { type Finding, findingOf, problemIn } from "./counts.ts";
+import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import { play, type RunResult, type RunMode, type Subject } from "./play.ts";
 
 export const rerun = (
@@ -115,7 +116,7 @@ export const lowerTokenVersion = async (subject: Subject, result: RunResult) => 
     schedule.deviations.every((deviation) => traitsOf(deviation).version === 1);
   if (fitsVersion1 && (await reproduces(inVersion1))) return inVersion1;
 
-  // A violation can depend on version 3 only through a server's clock, in a world without `w.app`.
-  const mayNeedVersion3 = stage.servers.length > 0 && !run.hasApps;
+  // Version 3 differs only in a world without `w.app`: in a server's clock, and in connect timeouts.
+  const mayNeedVersion3 = (stage.servers.length > 0 && !run.hasApps) || endsInUnwantedTimeout(run);
   return mayNeedVersion3 && !(await reproduces(inVersion2)) ? schedule : inVersion2;
 };

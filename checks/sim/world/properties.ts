@@ -4,6 +4,7 @@ import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import type { Monitor } from "../kernel/scheduler.ts";
+import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import type { QueryReading } from "../servers/queries.ts";
 
 export interface Property {
@@ -89,7 +90,7 @@ export class Properties implements Monitor {
 
   check(): boolean {
     const { run } = this.#observer;
-    if (run.uncaught !== null) this.violated = NO_UNCAUGHT_ERROR;
+    if (run.uncaught !== null && !endsInUnwantedTimeout(run)) this.violated = NO_UNCAUGHT_ERROR;
     // The tables and rows that properties read may not exist before applications are set up.
     if (run.choices.isQuiet && run.now < run.setUpUntil) return this.violated === null;
 
@@ -107,7 +108,7 @@ export class Properties implements Monitor {
     if (this.#crashed !== null && this.violated !== null && run.uncaught === null)
       run.report(afterCrash(this.#crashed, this.violated), this.#crashed, null);
     this.#crashed = null;
-    return this.violated === null;
+    return this.violated === null && run.uncaught === null;
   }
 
   checkLiveness(isFinal: boolean): boolean {
