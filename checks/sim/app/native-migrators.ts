@@ -21,7 +21,10 @@ const MAX_NESTING = 5;
 export const translateMigrator = (command: string, cwd: string, depth = 0): MigrationStep[] => {
   const parts = command.split("&&").map((part) => part.trim());
   // The parts would run separately, so none may affect the next through the shell.
-  if (/(?:^|&&)\s*(?:cd|export) |[;|]/.test(command) || depth > MAX_NESTING)
+  if (
+    /(?:^|&&)\s*(?:cd|export) |[;|\n]|(?<![&>])&(?![&>])/.test(command.trim()) ||
+    depth > MAX_NESTING
+  )
     return [{ step: command }];
 
   const translated = parts.map((part) => translatePart(part, cwd, depth));
@@ -36,10 +39,15 @@ export const translateMigrator = (command: string, cwd: string, depth = 0): Migr
 /** Returns null for a command that runs as it is. */
 const translatePart = (part: string, cwd: string, depth: number): MigrationStep[] | null => {
   const manifest = orNull(() => manifestIn(cwd));
-  const script = manifest?.scripts?.[/^(?:npm|pnpm|yarn)(?: run)? (\S+)$/.exec(part)?.[1] ?? ""];
+  const name = /^(?:npm|pnpm|yarn)(?: run)? (\S+)$/.exec(part)?.[1] ?? "";
+  const script = manifest?.scripts?.[name];
   if (typeof script === "string") {
     const steps = translateMigrator(script, cwd, depth + 1);
-    return steps[0]?.step === script ? null : steps;
+    const stepsOf = (hook: string): MigrationStep[] =>
+      manifest?.scripts?.[hook] ? translateMigrator(`npm run ${hook}`, cwd, depth + 1) : [];
+    return steps[0]?.step === script
+      ? null
+      : [...stepsOf(`pre${name}`), ...steps, ...stepsOf(`post${name}`)];
   }
 
   const line = part.replace(RUNNER, "").replaceAll(/["']/g, "");
@@ -51,7 +59,14 @@ const translatePart = (part: string, cwd: string, depth: number): MigrationStep[
   // The application uses the client that is already generated.
   if (line.startsWith("prisma generate")) return [];
   const seed = setting("seed");
-  if (line === "prisma db seed" && seed !== undefined) return [{ step: seed, replaces: line }];
+  if (line === "prisma db seed" && seed !== undefined) {
+    // What precedes Prisma, such as `dotenv --`, may set variables that the seed reads.
+    const prefix = RUNNER.exec(part)![0].replaceAll(
+      /(?<!\S)(?:npx|bunx|yarn|pnpm|npm|exec) +/g,
+      "",
+    );
+    return [{ step: prefix + seed, replaces: line }];
+  }
 
   const [prisma] = /^prisma (?:db push|migrate (?:deploy|dev|reset))\b/.exec(line) ?? [];
   if (prisma !== undefined) {
