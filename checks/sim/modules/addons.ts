@@ -3,10 +3,11 @@
  * on a helper thread, and an asynchronous call completes as a job of the simulated thread pool.
  * Results are memoised, since such functions are slow by design, and runs repeat their calls.
  */
+import { isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { getOrCreate } from "../../base/collections.ts";
 import { isCompound, orNull } from "../../base/values.ts";
-import { createBlockingCall, type ThreadResponse } from "../builtins/blocking-thread.ts";
+import { createBlockingCall } from "../builtins/blocking-thread.ts";
 import { seededBytes } from "../builtins/random.ts";
 import { replacementAdvice } from "../builtins/refusing.ts";
 import { computeOnThreadPool, deliverFromThreadPool } from "../builtins/thread-pool.ts";
@@ -17,6 +18,8 @@ type Call = (name: string, args: readonly unknown[]) => unknown;
 
 export interface Addon {
   readonly name: string;
+  /** Whether only the user says that it is pure. Each new call is then made twice, as a check. */
+  readonly isDeclared?: boolean;
   /** Matches the functions that are known to return a promise, so that `seed` sees their results. */
   readonly promising?: RegExp;
   /** Wraps the calls of an add-on that would draw real random numbers for its salts. */
@@ -27,7 +30,10 @@ interface Request {
   /** The folder of the add-on's package. */
   readonly root: string;
   readonly file: string;
-  /** The function to call, such as `hash` or `xxh3.sum`; null to list the exports, with null in place of each function. */
+  /**
+   * The function to call, such as `hash` or `xxh3.sum`; null to list the exports, with null in place
+   * of each function.
+   */
   readonly name: string | null;
   readonly args: readonly unknown[];
   readonly hasCallback: boolean;
@@ -41,6 +47,8 @@ interface Outcome {
   readonly isPromise?: boolean;
   /** What the function has done that cannot be copied between threads. */
   readonly misuse?: string;
+  /** Whether a repetition of the call has had another outcome. */
+  readonly isImpure?: boolean;
 }
 
 const callOnThread = createBlockingCall(
@@ -96,17 +104,27 @@ const callOnThread = createBlockingCall(
 
 const SALT_BYTES = 16;
 const MAX_MEMOISED = 1_000;
-const responses = new Map<string, ThreadResponse>();
+const outcomes = new Map<string, Outcome>();
 
-const callMemoised = (incarnation: Incarnation, request: Request): Outcome => {
+const callMemoised = (incarnation: Incarnation, request: Request, repeats = false): Outcome => {
   const key = orNull(() => serialize(request).toString("latin1"));
   if (key === null) return { misuse: "is given more than plain data" };
 
-  if (responses.size >= MAX_MEMOISED) responses.clear();
-  const response = outsideSimulation(() =>
-    getOrCreate(responses, key, () => callOnThread(incarnation, request)),
+  const call = (): Outcome => {
+    const response = callOnThread(incarnation, request);
+    return "result" in response ? (response.result as Outcome) : { rejection: response.failure };
+  };
+  const valueOf = ({ bytes, rejection }: Outcome): unknown =>
+    bytes ? deserialize(bytes) : rejection;
+
+  if (outcomes.size >= MAX_MEMOISED) outcomes.clear();
+  return outsideSimulation(() =>
+    getOrCreate(outcomes, key, () => {
+      const outcome = call();
+      const isImpure = repeats && !isDeepStrictEqual(valueOf(outcome), valueOf(call()));
+      return { ...outcome, isImpure };
+    }),
   );
-  return "result" in response ? (response.result as Outcome) : { rejection: response.failure };
 };
 
 /** Returns a fresh copy of a call's result, or throws its error. */
@@ -132,12 +150,12 @@ export const createAddonExports = (
     const done = typeof given.at(-1) === "function" ? (given.pop() as Function) : null;
     const label = `${addon.name}.${name}`;
     const call: Call = (callee, args) => {
-      const outcome = callMemoised(incarnation, {
-        ...location,
-        name: callee,
-        args,
-        hasCallback: done !== null,
-      });
+      const request = { ...location, name: callee, args, hasCallback: done !== null };
+      const outcome = callMemoised(incarnation, request, addon.isDeclared);
+      if (outcome.isImpure)
+        incarnation.refuse(
+          `${name} of the add-on ${addon.name} gives different results for the same arguments: ${replacementAdvice(addon.name)}`,
+        );
       if (outcome.misuse !== undefined) refuse(name, outcome.misuse);
       return outcome.isPromise && !addon.promising?.test(name)
         ? computeOnThreadPool(incarnation, label, () => resultOf(outcome))

@@ -54,6 +54,6 @@ export const compileAddon = (
   );
   return {
     format: "value",
-    create: () => createAddonExports(incarnation, { name }, { root: file, file }),
+    create: () => createAddonExports(incarnation, { name, isDeclared: true }, { root: file, file }),
   };
 };

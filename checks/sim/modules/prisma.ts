@@ -6,6 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { cached } from "../../base/collections.ts";
+import { nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { outsideSimulation } from "./outside.ts";
@@ -114,10 +115,14 @@ const createAdapter = (config: ClientConfig, require: NodeJS.Require, given?: st
 
   const { searchParams } = new URL(url);
   const schema = searchParams.get("schema") ?? "public";
+  const options = nonEmptyTexts([
+    searchParams.get("options"),
+    schema !== "public" && `-c search_path="${schema}"`,
+  ]).join(" ");
   const pool = {
     connectionString: url.split("?")[0],
     max: Number(searchParams.get("connection_limit")) || undefined,
-    ...(schema !== "public" && { options: `-c search_path="${schema}"` }),
+    ...(options !== "" && { options }),
   };
   return new PrismaPg(createsPool ? pool : new (require("pg").Pool)(pool), { schema });
 };

@@ -3,6 +3,9 @@ import { symlinkSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { simulate, world } from "../../../checks/sim.ts";
+import { currentIncarnation } from "../../../checks/sim/kernel/context.ts";
+import { createAddonExports } from "../../../checks/sim/modules/addons.ts";
 import { type Files, project } from "../modules/project.ts";
 import { call, serving } from "./apps.ts";
 
@@ -70,6 +73,18 @@ describe.runIf(process.platform === "linux" && process.arch === "x64")("`addons`
   });
 });
 
+test("a declared add-on is refused if equal calls give different results", async () => {
+  const file = join(project({ "ids.cjs": "let id = 0; exports.next = () => id++" }), "ids.cjs");
+  const subject = world((w) =>
+    w.host("a", () => {
+      const addon = { name: "ids", isDeclared: true };
+      Reflect.get(createAddonExports(currentIncarnation()!, addon, { root: file, file }), "next")();
+    }),
+  );
+  const { problem } = await simulate(subject, { runs: 1 });
+  expect(problem?.message).toMatch(/^next of the add-on ids gives different results/);
+});
+
 describe("Prisma with a native engine", () => {
   const RUNTIME = "node_modules/@prisma/client/runtime";
   const ENGINE = { [`${RUNTIME}/query_engine_bg.postgresql.wasm`]: "\0asm\u0001\0\0\0" };
@@ -80,7 +95,7 @@ describe("Prisma with a native engine", () => {
   });
 
   /** Starts a client whose runtime only records how it is configured. */
-  const start = (clientVersion: string, files: Files) => {
+  const start = (clientVersion: string, files: Files, query = "") => {
     const inlineDatasources = { db: { url: { fromEnvVar: "DB" } } };
     const config = JSON.stringify({
       clientVersion,
@@ -98,7 +113,7 @@ describe("Prisma with a native engine", () => {
         }`,
       ...files,
     });
-    return call(folder, () => ({ env: { DB: "postgres://db/a?connection_limit=3" } }));
+    return call(folder, () => ({ env: { DB: `postgres://db/a?connection_limit=3${query}` } }));
   };
 
   test("gets the WebAssembly engine and an adapter, which the verdict says", async () => {
@@ -107,6 +122,13 @@ describe("Prisma with a native engine", () => {
     const { result, assumptions } = await start("6.19.3", adapter("connect() {}"));
     expect(result).toEqual(pool);
     expect(assumptions.join()).toContain("its WebAssembly build");
+  });
+
+  test("keeps the session's settings from the URL", async () => {
+    const query = "&schema=shop&options=-c%20lock_timeout%3D5";
+    expect((await start("6.19.3", adapter("connect() {}"), query)).result).toMatchObject({
+      options: '-c lock_timeout=5 -c search_path="shop"',
+    });
   });
 
   test("is refused with the packages to install", async () => {
