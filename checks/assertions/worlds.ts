@@ -5,13 +5,14 @@
 import { match } from "ts-pattern";
 import { UsageError } from "../base/errors.ts";
 import { counted, grouped, sanitize } from "../base/text.ts";
-import { assumingText, warnOfWorld } from "../reports/check/caveats.ts";
+import { assumingText, printSubjectWarning, warnOfWorld } from "../reports/check/caveats.ts";
 import { replayOptions } from "../reports/render/command-lines.ts";
 import { secondsText } from "../reports/render/numbers.ts";
 import { rowLines } from "../reports/render/summary-text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
 import { raceSentence } from "../reports/world/race-text.ts";
+import { withSearchProgress } from "../reports/world/search-progress.ts";
 import { worldProblemText, worldStopText, worldSummary } from "../reports/world/world-text.ts";
 import { worldTraceText } from "../reports/world/world-trace-text.ts";
 import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
@@ -186,6 +187,9 @@ const foundText = (report: WorldReport): string => {
     .exhaustive();
 };
 
+/** The ms between two lines of progress. Most tests end before the first. */
+const PROGRESS_INTERVAL = 15_000;
+
 /**
  * Searches a world, and aborts the search if the test fails first, as on a timeout. A test runner
  * would leave the search running. The failure hook also waits for the search to end, so that the
@@ -195,11 +199,17 @@ const searchInTest = async (invocation: Invocation, world: World): Promise<World
   const { context, property, options } = invocation;
   const stop = new AbortController();
   const { signal = stop.signal } = options;
-  const search = searchWorld(world, {
-    ...options,
-    ...(property !== undefined && { properties: [property] }),
-    signal: signal instanceof AbortSignal ? AbortSignal.any([signal, stop.signal]) : signal,
-  });
+  const show = (text: string): void => {
+    if (options.onRuns === undefined) printSubjectWarning(world.name, text);
+  };
+  const search = withSearchProgress(PROGRESS_INTERVAL, show, (countRuns) =>
+    searchWorld(world, {
+      ...options,
+      onRuns: options.onRuns ?? countRuns,
+      ...(property !== undefined && { properties: [property] }),
+      signal: signal instanceof AbortSignal ? AbortSignal.any([signal, stop.signal]) : signal,
+    }),
+  );
 
   let isRunning = true;
   context.onTestFailed?.(async () => {

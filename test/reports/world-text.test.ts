@@ -85,7 +85,7 @@ describe("the text of a world's report", () => {
     const faults = { pause: { ann: 1 }, restart: 0 };
     const sampled = worldText(await simulate(shop("atomic"), { faults, runs: 9, seed: 7 }));
     expect(sampled).toMatch(
-      /^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 steps;/m,
+      /^bounds +hosts ann, bob; at most 1 pause of ann; duration 10,000 ms and 200 more steps;/m,
     );
     expect(sampled).toMatch(
       /^search +seed 7; the fault-free run, 4 of \d+ schedules with 1 deviation; 4 random runs$/m,

@@ -4,7 +4,7 @@
  */
 import { relative } from "node:path";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, counted, sanitize } from "../../base/text.ts";
+import { commandLine, sanitize } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { recordedModule } from "../../io/loaders/load-model.ts";
 import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
@@ -12,7 +12,7 @@ import type { ExecutorOptions } from "../../jobs/executors.ts";
 import { simulateWorldOn } from "../../jobs/kinds/worlds.ts";
 import type { WorldDocument } from "../../reports/documents/documents.ts";
 import { htmlOf } from "../../reports/html.ts";
-import { secondsText } from "../../reports/render/numbers.ts";
+import { withSearchProgress } from "../../reports/world/search-progress.ts";
 import { paint } from "../../reports/render/terminal.ts";
 import { hostOutputText } from "../../reports/world/output-text.ts";
 import { worldFiles } from "../../reports/world/world-files.ts";
@@ -31,6 +31,8 @@ import { specifierOf } from "../output/out-folder.ts";
  * and shows its progress.
  */
 const DEFAULT_RUNS = 10_000;
+/** The ms between two updates of the progress line. */
+const PROGRESS_INTERVAL = 125;
 /** The limit of `--runs`. Runs are divided into jobs in advance, whose list must fit in memory. */
 const MAX_RUNS = 10_000_000;
 
@@ -117,15 +119,10 @@ const search = async (
   options: WorldOptions,
   executorOptions: ExecutorOptions = {},
 ): Promise<WorldReport> => {
-  const { showText } = progress(loaded.world.name);
-  // Show the highest count of finished runs so far. The reported count drops when this process
-  // abandons a job because a worker has finished the same job first.
-  let maxDone = 0;
-  const onRuns = (done: number, seconds: number): void => {
-    maxDone = Math.max(maxDone, done);
-    showText?.(`${counted(maxDone, "run")}, ${secondsText(seconds)}`, seconds);
-  };
-  return simulateWorldOn(executorOptions, loaded, { ...options, signal, onRuns });
+  const { showText = () => {} } = progress(loaded.world.name);
+  return withSearchProgress(PROGRESS_INTERVAL, showText, (onRuns) =>
+    simulateWorldOn(executorOptions, loaded, { ...options, signal, onRuns }),
+  );
 };
 
 /**

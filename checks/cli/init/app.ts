@@ -93,7 +93,7 @@ const service = world((w) => {
   w.races(app, {
     signUp: (client) => client.post("/users", { email: "ann@example.com" }),
   });
-});
+}, { name: "service" });
 
 test("no two requests race", { timeout: 600_000 }, () => assertHolds(service, { runs: 200 }));
 `;

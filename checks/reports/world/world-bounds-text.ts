@@ -24,7 +24,7 @@ export const worldBoundsText = ({ hosts, bounds, properties }: WorldReport): rea
   return nonEmptyTexts([
     hosts.length === 0 ? "no hosts" : `${hosts.length > 1 ? "hosts" : "host"} ${nodeRanges(hosts)}`,
     ...faultBudgetsText(faults),
-    `duration ${times([duration ?? DEFAULT_WORLD_DURATION])}${duration === null ? ` and ${EXTRA_STEPS} steps` : ""}`,
+    `duration ${times([duration ?? DEFAULT_WORLD_DURATION])}${duration === null ? ` and ${EXTRA_STEPS} more steps` : ""}`,
     hasLiveness && `${times([settle])} to settle`,
     delays.length === 0 ? "no network delays" : `network delays of ${times(delays)}`,
     longest > 0 && longest < MAX_JITTER && `local delays of up to ${times([MAX_JITTER])}`,

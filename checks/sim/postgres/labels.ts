@@ -21,7 +21,12 @@ const MAX_IN_FULL = { sql: 10_000, value: 1_000, rows: 10_000 };
 export const sqlLabel = (sql: string, max = MAX): string => {
   const line = sql.trim().replaceAll(/\s+/g, " ");
   const half = max.sql / 2;
-  return line.length > max.sql ? `${line.slice(0, half)} … ${line.slice(-half)}` : line;
+  if (line.length <= max.sql) return line;
+
+  // The extra character shows whether a cut falls within a word, whose remainder is then dropped.
+  const head = line.slice(0, half + 1).replace(/\b\w{1,30}$|.$/, "");
+  const tail = line.slice(-half - 1).replace(/^\w{1,30}\b|^./, "");
+  return `${head.trimEnd()} … ${tail.trimStart()}`;
 };
 
 const valueLabel = (bytes: Buffer | null, max = MAX): string => {

@@ -136,7 +136,17 @@ export class SerialOrders {
     const { serial, rows, lines } = misses.toSorted(
       (a, b) => a.rows.length - b.rows.length || a.lines.length - b.lines.length,
     )[0]!;
+    const refusals = all
+      .filter((at) => !serial.replies.has(at) && !isIndefinite(replies[at]!))
+      .map(
+        (at) =>
+          `${this.#names[at]} got ${statusText(replies[at]!)}, so it should have had no effect`,
+      );
     const excess = lines.length - MAX_LINES;
+    const shown =
+      excess > 1
+        ? [...lines.slice(0, MAX_LINES), `and ${counted(excess, "other difference")}`]
+        : lines;
     return {
       sentence: this.#sentenceOf(
         replies,
@@ -145,10 +155,7 @@ export class SerialOrders {
       ),
       nearest: this.#orderText(serial),
       tables: [...new Set(rows.map(({ table }) => table))],
-      differences:
-        excess > 1
-          ? [...lines.slice(0, MAX_LINES), `and ${counted(excess, "other difference")}`]
-          : lines,
+      differences: [...shown, ...refusals],
     };
   }
 

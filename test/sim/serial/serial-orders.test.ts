@@ -90,6 +90,16 @@ test("bodies are compared only on request", () => {
   expect(violation({ bodies: true, ignore: ["a.body"] })).toBeNull();
 });
 
+test("a refused request that has an effect is shown with its status", () => {
+  const outcome = {
+    ...outcomeOf({ tags: [{ n: 1 }] }),
+    replies: [{ status: 200 }, { status: 409 }],
+  };
+  expect(ordersOf([{}, {}]).violationIn(outcome)?.differences).toContain(
+    "b got 409, so it should have had no effect",
+  );
+});
+
 test("a token keeps its requests", () => {
   for (const token of ["1; retry pay", "1; patient pay", "v2; 7; race sign up+pay; send 2 #1=4"])
     expect(tokenOf(parseReplayToken(token))).toBe(token);
