@@ -172,7 +172,7 @@ describe("a large violation", () => {
   });
 
   it("has no trace if each step would inspect too many messages", async () => {
-    const report = await prove(withQuorum("10"), { ...AGREEMENT, assume: "n = 100, t = 0" });
+    const report = await prove(withQuorum("27"), { ...AGREEMENT, assume: "n = 100, t = 0" });
     expect(report.violation).toMatchObject({ verdict: "violated", counterexample: null });
   });
 
