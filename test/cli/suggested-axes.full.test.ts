@@ -22,7 +22,7 @@ describe("bounds rejects", () => {
       ["paxos", "--param", "prepare=1..9", "--nodes", "3"],
       "strategos: --param prepare: expected a",
     ],
-    [["paxos", "--param", "nodes=1..9", "--param", "accept=1"], "strategos: --param nodes: expec"],
+    [["paxos", "--param", "nodes=1..99", "--param", "accept=1"], "strategos: --param nodes: expec"],
   ])("axes that the model lacks, and suggests valid ones: %j", async (args, message) => {
     const { status, out, err } = await strategosHere(["bounds", ...args]);
     expect({ status, out }).toEqual({ status: 2, out: "" });
