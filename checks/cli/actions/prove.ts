@@ -3,7 +3,7 @@
  * proves a model's properties, and `strategos bounds --for-all` derives a bound such as n > 3t.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import type { Abstraction } from "../../proofs/prove/abstraction.ts";
+import type { ProofAbstraction } from "../../proofs/prove/abstraction.ts";
 import { OutsideFragment } from "../../proofs/prove/fragment.ts";
 import { proveWith } from "../../proofs/prove/prove.ts";
 import type { ProverOptions } from "../../proofs/prove/prover.ts";
@@ -117,7 +117,7 @@ const runProver = async <Report>(
   const line = progress(model.name);
   const startTime = host.now();
   const scripts: string[] = [];
-  let automaton: Abstraction["automaton"] | undefined;
+  let automaton: ProofAbstraction["automaton"] | undefined;
   const options: ProverOptions = {
     ...(await configurationFromFlags(model, flags)),
     ...withoutUndefined({ assume: flags.assume?.join(", "), timeout: limits.timeout }),

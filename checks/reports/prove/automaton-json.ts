@@ -5,7 +5,7 @@
 import { termText } from "../../base/linear.ts";
 import { print } from "../../model/schema/print.ts";
 import { toJson } from "../../model/schema/to-json.ts";
-import type { Abstraction } from "../../proofs/prove/abstraction.ts";
+import type { ProofAbstraction } from "../../proofs/prove/abstraction.ts";
 import { type Automaton, testText, type Trigger } from "../../proofs/prove/automaton.ts";
 import {
   type CountTest,
@@ -26,7 +26,7 @@ const triggerText = (trigger: Trigger): string => {
   return `${message.name}${again} from ${senders.map(({ name }) => name).join(" or ")}`;
 };
 
-export const automatonJson = (automaton: Abstraction["automaton"]): string => {
+export const automatonJson = (automaton: ProofAbstraction["automaton"]): string => {
   const { family } = automaton;
   const document = {
     version: 1,
