@@ -26,29 +26,58 @@ const withoutVoter = <Vote>(vote: Vote): Contents<Vote> => {
   return contents as Contents<Vote>;
 };
 
-/**
- * Whether a record lists fields of a vote, as `{ round: 1 }` does. The vote's `value` may be a record
- * too. A record with exactly its fields is a value, unless it has a field `value` itself.
- */
-const listsFieldsOf = (vote: Fields, record: object): boolean => {
+const namesFieldsOf = (vote: Fields, record: object): boolean => {
   const names = Object.keys(record);
-  const inValue = isRecord(vote["value"]) ? Object.keys(vote["value"] as object) : [];
-  const isValue =
-    names.length === inValue.length && inValue.every((name) => name !== "value" && name in record);
-  return names.length > 0 && !isValue && names.every((name) => name !== "by" && name in vote);
+  return names.length > 0 && names.every((name) => name !== "by" && name in vote);
 };
 
-/** Whether the last argument of `atLeast`, `hasVoted` or `dropVotes` selects a vote. */
-export const selectsVote = (selector: unknown, member: unknown): boolean => {
+/**
+ * Whether a record such as `{ round: 1 }` may be meant as a vote's `value`, and not as some of its
+ * fields. That is so if the value is a record with the same fields, or is null in place of one.
+ */
+const mayBeValueOf = (vote: Fields, record: object): boolean => {
+  if ("value" in record || !("value" in vote)) return false;
+  const value = vote["value"] ?? record;
+  if (!isRecord(value)) return false;
+  const names = Object.keys(value);
+  return names.length === Object.keys(record).length && names.every((name) => name in record);
+};
+
+/** Throws if a record would select some of the votes by their value, and others by their fields. */
+export const refuseAmbiguousSelector = (selector: unknown, votes: Iterable<unknown>): void => {
+  if (!isRecord(selector) || "value" in (selector as Fields)) return;
+  let isValue: boolean | undefined;
+  for (const vote of votes as Iterable<Fields>) {
+    if (typeof vote === "string" || !("value" in vote) || !namesFieldsOf(vote, selector as Fields))
+      continue;
+    const reading = mayBeValueOf(vote, selector as Fields);
+    if (reading !== (isValue ??= reading))
+      refuse(
+        "a function to select these votes, since a record may mean their value or their fields",
+        "atLeast(quorum, votes, (vote) => vote.round === round)",
+      );
+  }
+};
+
+/**
+ * Whether the last argument of `atLeast`, `hasVoted` or `dropVotes` selects a vote.
+ * @param takesValues false for `dropVotes`, where a record always lists fields.
+ */
+export const selectsVote = (selector: unknown, member: unknown, takesValues = true): boolean => {
   if (selector === undefined) return true;
   if (typeof selector === "function") return Boolean(selector(withoutVoter(member)));
 
   const vote = (typeof member === "string" ? {} : member) as Fields;
-  if ("value" in vote && (vote["value"] === selector || equal(vote["value"], selector)))
-    return true;
-  if (isRecord(selector) && listsFieldsOf(vote, selector as Fields))
-    return Object.entries(selector as Fields).every(([name, field]) => equal(vote[name], field));
-  if ("value" in vote) return false;
+  const hasValue = takesValues && "value" in vote;
+  if (hasValue && (vote["value"] === selector || equal(vote["value"], selector))) return true;
+  const record = selector as Fields;
+  if (
+    isRecord(selector) &&
+    namesFieldsOf(vote, record) &&
+    !(hasValue && mayBeValueOf(vote, record))
+  )
+    return Object.entries(record).every(([name, field]) => equal(vote[name], field));
+  if (hasValue) return false;
   return isRecord(selector)
     ? refuse(
         "fields that the votes have, other than by",
@@ -61,6 +90,9 @@ export const selectsVote = (selector: unknown, member: unknown): boolean => {
  * Whether a set has at least `threshold` votes. A third argument selects the votes to count: a
  * `value`, some fields such as `{ round, value }`, or a function that tests the fields. Unlike a
  * comparison of `size`, `strategos prove` can follow it for any number of nodes.
+ *
+ * If a vote's `value` can be null, list `value` among the fields or pass a function: for such a
+ * vote, `{ round }` alone is taken for a value.
  *
  * @example
  * ```ts
@@ -89,6 +121,7 @@ export function atLeast(threshold: number, votes: ReadonlySet<unknown>, selector
   const symbolic = opaque(votes, call);
   if (symbolic !== undefined) return symbolic.atLeast(threshold, selector);
   if (typeof threshold !== "number") refuse("a number first", call);
+  refuseAmbiguousSelector(selector, votes);
 
   let count = 0;
   for (const vote of votes) if (selectsVote(selector, vote)) count++;
@@ -121,6 +154,7 @@ export function hasVoted(votes: Votes<unknown>, node: NodeId, selector?: unknown
   const symbolic = opaque(votes, "hasVoted(votes, from)");
   if (typeof node !== "string") refuse("a node", "hasVoted(votes, from)");
   if (symbolic !== undefined) return symbolic.hasVoted(node, selector);
+  refuseAmbiguousSelector(selector, votes);
 
   for (const vote of votes)
     if (selectsVote(selector, vote) && (typeof vote === "string" ? vote : vote.by) === node)
@@ -149,7 +183,7 @@ export const dropVotes = <Vote extends object>(
   const symbolic = opaque(votes, call);
   if (typeof pattern !== "function" && !isRecord(pattern)) refuse("fields or a function", call);
   if (symbolic?.dropVotes !== undefined) return symbolic.dropVotes() as typeof votes;
-  return new Set([...votes].filter((vote) => !selectsVote(pattern, vote)));
+  return new Set([...votes].filter((vote) => !selectsVote(pattern, vote, false)));
 };
 
 /**

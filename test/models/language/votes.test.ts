@@ -44,6 +44,21 @@ describe("atLeast", () => {
     expect([1, 2].map((round) => countOf(locks, { round }))).toEqual([1, 0]);
   });
 
+  it("does not take a null for the value that has the vote's round", () => {
+    const nil = { by: ann, round: 1, value: null };
+    const locks = new Set([nil, { by: bob, round: 2, value: { round: 1 } }]);
+    expect([new Set([nil]), locks].map((set) => countOf(set, { round: 1 }))).toEqual([0, 1]);
+    expect(hasVoted(locks, ann, { round: 1 })).toBe(false);
+    expect(countOf(locks, { round: 1, value: null })).toBe(1);
+    expect([...dropVotes(locks, { round: 1 })].map(({ by }) => by)).toEqual([bob]);
+  });
+
+  it.each([null, { round: 1 }])("asks for a function if the values are text and %o", (value) => {
+    const mixed = new Set([...votes, { by: eve, round: 1, value }]);
+    expect(() => countOf(mixed, { round: 1 })).toThrow("a function to select");
+    expect(() => hasVoted(mixed, ann, { round: 1 })).toThrow("a function to select");
+  });
+
   it("selects by fields whose names also occur within the value", () => {
     const block = { round: 1, value: "a" };
     const blocks = new Set([{ by: ann, round: 2, value: block }]);

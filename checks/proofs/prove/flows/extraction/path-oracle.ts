@@ -6,7 +6,7 @@
  * records that it compares by identity in weak collections and lists.
  */
 import { add, equal, leaderOf, type NodeId } from "../../../../../models/language/protocol.ts";
-import { selectsVote } from "../../../../../models/language/votes.ts";
+import { refuseAmbiguousSelector, selectsVote } from "../../../../../models/language/votes.ts";
 import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
 import type { Linear } from "../../../../base/linear.ts";
 import type { Oracle } from "../../symbolic/execution.ts";
@@ -116,7 +116,8 @@ export class PathOracle implements Oracle {
     };
     const votes = symbolicVotesOf(this.#cast, name === "atLeast" ? second : first);
     if (name === "contentsOf") return new SymbolicVotes(votes.set, votes.kept, votes.known, true);
-    if (name === "dropVotes") return this.#drop(first, votes, this.#select(votes, second, call));
+    if (name === "dropVotes")
+      return this.#drop(first, votes, this.#select(votes, second, call, false));
 
     const answer =
       name === "highest"
@@ -159,13 +160,25 @@ export class PathOracle implements Oracle {
     return new SymbolicVotes(target.set, target.kept, [...target.known, vote]);
   }
 
-  #select({ kept, known }: SymbolicVotes, selector: unknown, call: Apply): Selection {
+  #select(
+    { kept, known }: SymbolicVotes,
+    selector: unknown,
+    call: Apply,
+    takesValues = true,
+  ): Selection {
     if (typeof selector !== "function") requirePlain(selector, "selects votes by");
     const selects = ({ contents }: Pick<VoteValue, "contents">): boolean =>
       typeof selector === "function"
         ? Boolean(call(selector, [contents]))
-        : selectsVote(selector, contents);
-    const values = this.#chooser.share(() => this.possibleIn(kept).filter(selects));
+        : selectsVote(selector, contents, takesValues);
+    const values = this.#chooser.share(() => {
+      if (takesValues)
+        refuseAmbiguousSelector(
+          selector,
+          [...kept, ...known].map(({ contents }) => contents),
+        );
+      return this.possibleIn(kept).filter(selects);
+    });
     return { values, known: known.filter(selects) };
   }
 
