@@ -8,6 +8,7 @@ import {
 } from "../../engine/reductions/assumptions.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Tables } from "../../engine/states/tables.ts";
+import { writtenRecordersOf } from "../../model/facts/fact-records.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isLiveness } from "../../model/kinds.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
@@ -133,7 +134,7 @@ export const sampledPurity = ({ steps }: Tables): Pick<CheckReport, "sampled"> =
  */
 const recorderAssumptions = ({ model, nodes, scenario }: Instance): readonly string[] => {
   const recordsRestart = nodes.some(({ role, faults }) => {
-    const recorders = model.history?.record[role];
+    const recorders = writtenRecordersOf(model)[role];
     return faults.restart >= 0 && typeof recorders === "object" && "Restart" in recorders;
   });
   return recordsRestart && (scenario.perfect?.length ?? 0) > 0

@@ -28,6 +28,15 @@ export type Holding = { readonly fact: Observed; readonly by?: NodeId };
 export const holdingsIn = (history: object, field: string): ReadonlySet<Holding> =>
   Reflect.get(history, field) as ReadonlySet<Holding>;
 
+/** A recording model's key of the recorders that its author wrote. Copies keep a symbol. */
+const WrittenRecordersId = Symbol("written recorders");
+
+type Recorders = NonNullable<Model["history"]>["record"];
+
+/** Returns a model's own recorders, as they were before facts merged each role's into one. */
+export const writtenRecordersOf = (model: Model): Recorders =>
+  (Reflect.get(model, WrittenRecordersId) as Recorders | undefined) ?? model.history?.record ?? {};
+
 const recordingModels = new WeakMap<Model, Model>();
 
 /** Returns a model that records the facts of all its claims. @throws UsageError, InvalidModel */
@@ -38,7 +47,8 @@ export const withFactRecords = (model: Model): Model => {
   if (unrecorded.length === 0) return model;
 
   const groups = [...groupedBy(unrecorded, ([, { claim }]) => claim!.facts).values()];
-  const recording = recordingModels.get(model) ?? groups.reduce(withRecord, model);
+  const marked = { ...model, [WrittenRecordersId]: writtenRecordersOf(model) };
+  const recording = recordingModels.get(model) ?? groups.reduce<Model>(withRecord, marked);
   recordingModels.set(model, recording);
   return recording;
 };

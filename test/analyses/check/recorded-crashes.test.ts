@@ -1,7 +1,14 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/index.ts";
-import { always, become, NodeId, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  consistent,
+  facts,
+  NodeId,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
 const { model, observe, rules } = vocabulary({
   parameters: S.Struct({}),
@@ -51,6 +58,14 @@ describe("a history that records restarts in place of crashes", () => {
     });
     const plain = await check(watchers, { scenario: "unreliable" });
     expect([plain.verdict, plain.assumptions]).toEqual(["holds-within-bounds", undefined]);
+  });
+
+  it("is an assumption even if the role also has facts", async () => {
+    const fits = consistent(facts(S.Boolean, observe({ node: () => [] })), { unique: true });
+    const model = { ...watchers, properties: { ...watchers.properties, fits } };
+    expect((await check(model, { scenario: "perfect" })).assumptions).toEqual([
+      "the history may record a crash as late as the restart",
+    ]);
   });
 
   it("is no assumption of a property that does not read the history", async () => {
