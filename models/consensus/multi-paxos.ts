@@ -17,9 +17,7 @@ import {
   atQuiescence,
   become,
   cite,
-  consistent,
   empty,
-  facts,
   int,
   list,
   logsAgree,
@@ -200,10 +198,6 @@ const chosen = observe({
   server: (node) => node.chosen,
   history: (history) => [...history.chosen],
 });
-const learned = facts(
-  S.Struct({ slot: Slot, command: Command }),
-  observe({ server: (node) => [...node.chosen].map(([slot, command]) => ({ slot, command })) }),
-);
 const applied = observe({ server: (node) => node.applied });
 const leading = observe({
   server: ({ phase, promised, next, ...node }, { up }) => ({
@@ -304,9 +298,7 @@ export default model({
   },
   properties: {
     /** No two commands are ever chosen for one slot. */
-    agreement: consistent(learned, {
-      conflict: (one, other) => one.slot === other.slot && one.command !== other.command,
-    }),
+    agreement: always(chosen, ({ history }) => isDistinct(history.map(({ slot }) => slot))),
     /** The command that a server has learned for a slot never changes. */
     "chosen-for-good": alwaysStep(chosen, (before, after) =>
       before.server.every((known, at) =>

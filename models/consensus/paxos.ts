@@ -23,10 +23,12 @@ import {
   highest,
   int,
   NodeId,
+  sometimes,
   sometimesHeld,
   vocabulary,
 } from "../language/protocol.ts";
 import { restateThresholds } from "../language/restated-defaults.ts";
+import { restateOverFacts } from "../language/restated-properties.ts";
 import { holds } from "./shared/expected.ts";
 import { chosenBy, isSame, Proposal, rank, Vote } from "./shared/proposals.ts";
 
@@ -175,6 +177,17 @@ const learner = rules.learner({
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
+const voting = {
+  initial: { votes: empty },
+  record: {
+    acceptor: {
+      Accept: ({ votes }, { ballot, value }, { self }) => ({
+        votes: add(votes, { by: self, ballot, value }),
+      }),
+    },
+  },
+} satisfies Parameters<typeof model>[0]["history"];
+
 export const chosen = observe({
   history: ({ votes }, { parameters }) => chosenBy(votes, () => parameters.accept),
   learner: ({ learned }) => learned,
@@ -186,6 +199,12 @@ const proposals = facts(
   observe({ acceptor: ({ accepted }) => (accepted === null ? [] : [accepted]) }),
   { holders: "accept" },
 );
+const chooses = (wanted: number) =>
+  restateOverFacts(
+    sometimes(chosen, ({ history }) => history.includes(wanted)),
+    sometimesHeld(proposals, ({ value }) => value === wanted),
+    voting,
+  );
 const ballots = observe({ acceptor: ({ promised }) => promised });
 
 // ── Scenarios and bugs ──────────────────────────────────────────────────────────────────────────
@@ -291,18 +310,14 @@ export default model({
         proposal.ballot < promised || isSame(accepted, proposal),
     },
   },
-  history: {
-    initial: { votes: empty },
-    record: {
-      acceptor: (history, _, { self, before, after: { accepted } }) =>
-        accepted === null || isSame(before.accepted, accepted)
-          ? history
-          : { votes: add(history.votes, { by: self, ...accepted }) },
-    },
-  },
+  history: voting,
   properties: {
     /** At most one value is ever chosen. */
-    agreement: consistent(proposals, { conflict: (one, other) => one.value !== other.value }),
+    agreement: restateOverFacts(
+      always(chosen, ({ history }) => history.length <= 1),
+      consistent(proposals, { conflict: (one, other) => one.value !== other.value }),
+      voting,
+    ),
     "learns-what-is-chosen": always(chosen, ({ history, learner, client }) =>
       [...learner, ...client].every((value) => value === null || history.includes(value)),
     ),
@@ -310,8 +325,8 @@ export default model({
     "promises-last": alwaysStep(ballots, (before, after) =>
       before.acceptor.every((ballot, at) => ballot <= after.acceptor[at]!),
     ),
-    "chooses-the-first": sometimesHeld(proposals, ({ value }) => value === 1),
-    "chooses-the-second": sometimesHeld(proposals, ({ value }) => value === 2),
+    "chooses-the-first": chooses(1),
+    "chooses-the-second": chooses(2),
   },
   scenarios: {
     "three-ballots": { ...three, parameters: { proposers: 3, nodes: 3 }, expect: holds(8_156) },

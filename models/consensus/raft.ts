@@ -22,9 +22,7 @@ import {
   cite,
   type Context,
   each,
-  consistent,
   empty,
-  facts,
   int,
   lastTerm,
   list,
@@ -36,7 +34,7 @@ import {
   termAt,
   vocabulary,
 } from "../language/protocol.ts";
-import { applyAlike, areComplete, drop, History, recorded } from "./shared/promises.ts";
+import { applyAlike, areComplete, drop, History, isDistinct, recorded } from "./shared/promises.ts";
 import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
 import { holds } from "./shared/expected.ts";
@@ -164,10 +162,6 @@ const server = rules.server({
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
 const elected = observe({ history: (history) => [...history.elected].map(({ term }) => term) });
-const termsLed = facts(
-  Term,
-  observe({ server: ({ phase, term }) => (phase === "leader" ? [term] : []) }),
-);
 const logs = observe({ server: ({ log }) => log });
 const leading = observe({
   server: ({ phase, term, log }, { up }) => (up && phase === "leader" ? { term, log } : null),
@@ -251,7 +245,7 @@ export default model({
   },
   properties: {
     /** At most one leader is ever elected in a term. */
-    "election-safety": consistent(termsLed, { unique: true }),
+    "election-safety": always(elected, ({ history }) => isDistinct(history)),
     /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
       server.every((one) => server.every((other) => logsMatch(one, other))),

@@ -1,5 +1,6 @@
 /** Remembers the properties that a module declares, to find those that its model does not list. */
 import type { Model, Observation, Property } from "./protocol-types.ts";
+import { restatementOf } from "./restated-properties.ts";
 
 /** A model's key of its `Declarations`. JSON and digests skip a symbol, and copies keep it. */
 const DeclarationsId: unique symbol = Symbol.for("strategos/declarations");
@@ -46,6 +47,10 @@ export const unlistedOf = (model: Model): readonly Property[] => {
 
   // `forEach` copies a property, so its predicate identifies it.
   const predicateOf = (property: Property): unknown => Reflect.get(property, "holds");
-  const listed = new Set(Object.values(model.properties).map(predicateOf));
+  const forms = Object.values(model.properties).flatMap((one) => [
+    one,
+    restatementOf(model, one) ?? one,
+  ]);
+  const listed = new Set(forms.map(predicateOf));
   return declarations.properties.filter((property) => !listed.has(predicateOf(property)));
 };

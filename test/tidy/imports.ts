@@ -105,8 +105,8 @@ function forbidden(from: string, to: string, node: BabelNode): string | null {
   // Nor how the checker reads a choice, or finds the messages and properties built in vain.
   if (/^models\/language\/(?:built|one-of|unlisted)\.ts$/.test(to) && folder === "checks")
     return null;
-  // Nor how the catalogue restates thresholds as defaults.
-  if (to === "models/language/restated-defaults.ts" && folder !== "impl") return null;
+  // Nor how the catalogue restates thresholds as defaults, and properties over facts.
+  if (to.startsWith("models/language/restated-") && folder !== "impl") return null;
   // A proof must select the same votes as `atLeast`, by a function that models do not see.
   if (to === "models/language/votes.ts" && from.startsWith("checks/proofs/")) return null;
   // Checking histories must not load the schema library, which the rest of the language imports.

@@ -13,6 +13,7 @@ import {
   Schema as S,
   sometimesHeld,
 } from "../../../models/language/protocol.ts";
+import { restatementOf } from "../../../models/language/restated-properties.ts";
 import { modelOf, observe, walkOf } from "./walkers.ts";
 
 const Place = int(0, 3);
@@ -46,7 +47,9 @@ describe("a violation names the facts and their nodes", () => {
   });
 
   it("for quorums whose members have moved on", async () => {
-    const { counterexample } = await check(paxos, { bug: "skips-phase-1" });
+    const agreement = restatementOf(paxos, paxos.properties["agreement"]!)!;
+    const model = { ...paxos, properties: { ...paxos.properties, agreement } };
+    const { counterexample } = await check(model, { bug: "skips-phase-1" });
     expect(counterexample!.why).toMatchObject({
       source: expect.stringContaining("consensus/paxos.ts"),
       nodes: ["acceptor1", "acceptor2"],

@@ -1,8 +1,14 @@
 /** Proves properties over facts, with flows and with configurations. */
 import { describe, expect, it } from "vitest";
-import { prove } from "../../../checks/index.ts";
+import { check, prove } from "../../../checks/index.ts";
 import paxos from "../../../models/consensus/paxos.ts";
-import { consistent, facts, type Model, Schema as S } from "../../../models/language/protocol.ts";
+import {
+  become,
+  consistent,
+  facts,
+  type Model,
+  Schema as S,
+} from "../../../models/language/protocol.ts";
 import { runs } from "../../support/tiers.ts";
 import relay, { observe } from "./relay.ts";
 
@@ -15,6 +21,18 @@ describe("the agreement of Paxos", () => {
       expect((await prove(paxos, { scenario, properties })).verdict).toBe("proved");
     },
   );
+
+  const forgetful = { ...paxos.rules["acceptor"], Accept: (node: object) => become(node) };
+  const agreement = { ...paxos.properties["agreement"]!, holds: () => false };
+  it.each([
+    ["a vote that is not stored", { rules: { ...paxos.rules, acceptor: forgetful }, obsolete: {} }],
+    ["another predicate", { properties: { ...paxos.properties, agreement } }],
+  ])("is left to the search in a derived model with %s", async (_, changes) => {
+    const model = { ...paxos, ...changes } as Model;
+    const options = { scenario: "two-ballots", properties };
+    expect((await check(model, options)).verdict).toBe("violated");
+    expect(await prove(model, options).then(JSON.stringify, String)).toContain("reads the history");
+  });
 
   it("is not proved if the quorums need not intersect", async () => {
     const thresholds = { accept: "2" };

@@ -1,5 +1,5 @@
 /** Turns a claim about facts into a condition on the numbers of nodes that have held each fact. */
-import type { Observed } from "../../../../models/language/protocol.ts";
+import type { Claim, Observed } from "../../../../models/language/protocol.ts";
 import { cached, groupedBy } from "../../../base/collections.ts";
 import { attempt } from "../../../base/errors.ts";
 import type { Term } from "../../../base/linear.ts";
@@ -34,9 +34,10 @@ interface ClaimGoal<Location> {
 export const claimGoalOf = <Location>(
   family: Family,
   name: string,
+  claim: Claim,
   seen: readonly LocatedFacts<Location>[],
 ): ClaimGoal<Location> => {
-  const isEnough = thresholdOf(family, name);
+  const isEnough = thresholdOf(family, name, claim);
   const held = seen.flatMap(({ location, role, value }) =>
     asFacts(value, role.name).map((fact) => ({ location, fact: deepFreeze(fact) })),
   );
@@ -49,7 +50,7 @@ export const claimGoalOf = <Location>(
   // nodes can hold those facts.
   const breaches = [
     ...breachesAmong(
-      family.model.properties[name]!.claim!,
+      claim,
       facts,
       (test, ...given) =>
         attempt(() => evaluatePredicate(() => test(...given), [], `property ${name}`)) !== false,
@@ -71,9 +72,8 @@ export const claimGoalOf = <Location>(
 };
 
 /** Returns the condition on its number of holders under which a fact counts. */
-const thresholdOf = (family: Family, name: string): ((count: Term) => Formula) => {
+const thresholdOf = (family: Family, name: string, claim: Claim): ((count: Term) => Formula) => {
   const { model, instance, sized, thresholds } = family;
-  const claim = model.properties[name]!.claim!;
   const { holders } = claim.facts;
   const needed = holdersNeeded(instance, name, claim);
   if (typeof holders === "number" || !sized.has(holders)) return (count) => ge(count, needed);

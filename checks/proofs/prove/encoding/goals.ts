@@ -120,7 +120,7 @@ export const goalOf = (
     if (seen.some(({ branch, hasThresholds }) => branch !== undefined || hasThresholds))
       refuse("its facts depend on votes or thresholds; let a rule keep the result in the state");
     const located = seen.map((entry) => ({ ...entry, role: entry.location.role }));
-    const { regions, target } = claimGoalOf(family, name, located);
+    const { regions, target } = claimGoalOf(family, name, property.claim, located);
     // If no node loses a fact, then those that have ever held it are those that hold it now.
     for (const region of regions)
       if (automaton.moves.some(({ from, to }) => region.has(from) && !region.has(to)))

@@ -1,7 +1,11 @@
 /** Turns an invariant or a witness into a condition on the flows through the automaton. */
+import { equal, type Observed } from "../../../../../models/language/protocol.ts";
+import { restatementOf } from "../../../../../models/language/restated-properties.ts";
 import { groupedBy } from "../../../../base/collections.ts";
 import type { Term } from "../../../../base/linear.ts";
+import { asFacts } from "../../../../model/facts/held-facts.ts";
 import type { ObserveFunction } from "../../../../model/observed.ts";
+import { recorderOf } from "../../../../model/recorders.ts";
 import type { Formula } from "../../../solver/formula.ts";
 import type { PropertyGoal } from "../../abstraction.ts";
 import { claimGoalOf } from "../../encoding/claim-goals.ts";
@@ -32,13 +36,32 @@ interface GoalTools {
   readonly secondsLeft: () => number;
 }
 
+/** Whether each message that the history variable records becomes a fact of its receiver. */
+const recordsOnlyFacts = (
+  { family, steps }: FlowAutomaton,
+  seen: readonly { readonly location: FlowLocation; readonly value: Observed }[],
+): boolean => {
+  const held = new Map(seen.map(({ location, value }) => [location, value]));
+  return steps.every(({ event, to }) => {
+    if (event.kind === "start") return true;
+    const role = to.party.role.name;
+    const { tag, payload } =
+      event.kind === "input" ? event.input : { ...event.message, tag: event.message.type.tag };
+    return (
+      recorderOf(family.model, role, tag) === undefined ||
+      asFacts(held.get(to) ?? [], role).some((fact) => equal<unknown>(fact, payload))
+    );
+  });
+};
+
 /** @throws OutsideFragment if flows cannot express the property. */
 export const flowGoalOf = (
   { automaton, finder, sources, secondsLeft }: GoalTools,
   name: string,
 ): FlowGoal => {
   const { family, locations } = automaton;
-  const property = family.model.properties[name]!;
+  const written = family.model.properties[name]!;
+  const property = restatementOf(family.model, written) ?? written;
   const { kind, observation, forEach } = property;
   const refuse = (reason: string): never => refuseProperty(family.model, name, reason);
   if (kind !== "always" && kind !== "sometimes")
@@ -57,7 +80,11 @@ export const flowGoalOf = (
     return [{ location, role, ...running }];
   });
   if (property.claim !== undefined) {
-    const { target } = claimGoalOf(family, name, seen);
+    if (property !== written && !recordsOnlyFacts(automaton, seen))
+      refuse(
+        "it reads the history variable, which records a message that its receiver does not keep",
+      );
+    const { target } = claimGoalOf(family, name, property.claim, seen);
     const stepsInto = (region: ReadonlySet<FlowLocation | null>) =>
       automaton.steps.filter(({ from, to }) => region.has(to) && !region.has(from));
     return {
