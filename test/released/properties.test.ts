@@ -12,7 +12,7 @@ it.each([
   ["agreement", multiPaxos, [{ slot: 1 }], [{ slot: 1 }, { slot: 1 }]],
 ])("%s is a predicate over the history variable (%#)", (name, model, passing, failing) => {
   const property = model.properties[name]!;
-  const holds = Reflect.get(property, "holds") as (seen: object) => boolean;
+  const holds = Reflect.get(property, "holds");
   expect(property.observation).toHaveProperty("history");
   expect([holds({ history: passing }), holds({ history: failing })]).toEqual([true, false]);
 });

@@ -8,10 +8,11 @@
  */
 import { minus } from "../../base/linear.ts";
 import type { FaultSize } from "../../results/prove-report.ts";
-import { and, eq, type Formula, ge, not, reaches } from "../solver/formula.ts";
+import { and, eq, type Formula, ge, not } from "../solver/formula.ts";
 import { findMinimalSolution } from "../solver/least.ts";
 import { sizeIn } from "./encoding/terms.ts";
 import type { Family } from "./family.ts";
+import { meetsThreshold } from "./flows/parties.ts";
 import type { Prover } from "./prover.ts";
 import { smallestFaultySize, smallestSizeAt } from "./sizes.ts";
 import { type DerivedBound, unknownBound } from "./tightness.ts";
@@ -25,28 +26,38 @@ export const quorumNamesOf = ({ model: { quorums }, thresholds }: Family): reado
   return [...thresholds.keys()].filter((name) => listed.length === 0 || listed.includes(name));
 };
 
-const availabilityOf = (family: Family): Formula => {
+/** The most votes that a rule requires beyond a threshold, as in `atLeast(quorum + 1, votes)`. */
+const surplusOver = ({ automaton }: Prover["abstraction"], name: string): number =>
+  ("steps" in automaton ? automaton.steps : [])
+    .flatMap(({ tests }) => tests)
+    .filter(({ threshold }) => threshold.name === name)
+    .reduce((most, { threshold }) => Math.max(most, threshold.shift), 0);
+
+const availabilityOf = ({ family, abstraction }: Prover): Formula => {
   const running = minus(minus("n", "f"), family.crashParameter === undefined ? 0 : "c");
-  return and(quorumNamesOf(family).map((name) => reaches(running, family.thresholds.get(name)!)));
+  return and(
+    quorumNamesOf(family).map((name) =>
+      meetsThreshold(family, running, { name, shift: surplusOver(abstraction, name) }),
+    ),
+  );
 };
 
 /** Returns the smallest size with the condition at which some quorum needs a faulty node. */
 export const findUnavailableSize = async (
-  { solver, family }: Prover,
+  prover: Prover,
   condition: Formula,
   text: string,
 ): Promise<FaultSize | null> => {
-  const formula = and(condition, not(availabilityOf(family)));
+  const { solver, family } = prover;
+  const formula = and(condition, not(availabilityOf(prover)));
   const values = await findMinimalSolution(solver, formula, ["n", "t"], titleOf(text));
   return values && sizeIn(values, family);
 };
 
 /** @param given the user's assumption on n, t and f. */
-export const deriveAvailability = async (
-  { solver, family }: Prover,
-  given: Formula,
-): Promise<DerivedBound> => {
-  const isAvailable = availabilityOf(family);
+export const deriveAvailability = async (prover: Prover, given: Formula): Promise<DerivedBound> => {
+  const { solver, family } = prover;
+  const isAvailable = availabilityOf(prover);
   const bound = await findWeakestBound(async (condition, text) => {
     const values = await solver.solve(and(condition, not(isAvailable)), titleOf(text));
     return values && sizeIn(values, family);

@@ -4,6 +4,7 @@ import { check, validate } from "../../../checks/index.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import {
   always,
+  become,
   consistent,
   facts,
   int,
@@ -93,6 +94,16 @@ it("renames the nodes within facts under symmetry", async () => {
     scenario: "symmetric",
   });
   expect(report.properties[0]!.status).toBe("holds");
+});
+
+it("remembers the facts of the partners in a joint step", async () => {
+  const rule = (node: object, [other]: readonly { at: number }[]) =>
+    other!.at < 3 ? { node: become(node), partners: [become({ at: other!.at + 1 })] } : null;
+  const fits = consistent(facts(Place, place, { holders: 3 }), {
+    conflict: (one, other) => one * other === 3,
+  });
+  const joint = { Pull: { role: "walker", with: "walker", partners: 1, rule } };
+  expect((await check({ ...having(fits), joint } as Model)).verdict).toBe("violated");
 });
 
 it("keeps the model's own history beside the facts", async () => {

@@ -8,6 +8,7 @@ import { ProofSession } from "../../../checks/proofs/prove/proof-session.ts";
 import { proveText } from "../../../checks/reports/prove/prove-text.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import {
+  atLeast,
   become,
   int,
   type NodeId,
@@ -20,6 +21,7 @@ import pbft from "../../../models/traitors/pbft.ts";
 import tendermint from "../../../models/traitors/tendermint.ts";
 import { strategosHere, temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
+import { toyModelOf } from "../flows/toy.ts";
 import finality from "./finality.ts";
 import relay, { to } from "./relay.ts";
 
@@ -112,6 +114,18 @@ describe("a model's field proof", () => {
       condition: "n > 4t",
       declared: { failures: [{ name: "quorum availability", size: { n: 4, t: 1, f: 1 } }] },
     });
+  });
+
+  it("does not call a quorum available if a rule waits for one vote more", async () => {
+    const model = toyModelOf({
+      quorum: "2t + 1",
+      rules: {
+        Go: (node, _, { parameters }) =>
+          atLeast(parameters.quorum + 1, node.votes) ? become({ ...node, done: true }) : null,
+      },
+    });
+    const { availability } = await resilience({ ...model, proof: {} });
+    expect(availability!.condition).toBe("n > 3t + 1");
   });
 
   it.each([

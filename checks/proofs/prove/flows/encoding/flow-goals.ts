@@ -49,7 +49,7 @@ const recordsOnlyFacts = (
       event.kind === "input" ? event.input : { ...event.message, tag: event.message.type.tag };
     return (
       recorderOf(family.model, role, tag) === undefined ||
-      asFacts(held.get(to) ?? [], role).some((fact) => equal<unknown>(fact, payload))
+      asFacts(held.get(to) ?? [], role).some((fact) => equal(fact, payload))
     );
   });
 };
