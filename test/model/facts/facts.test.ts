@@ -99,11 +99,12 @@ it("renames the nodes within facts under symmetry", async () => {
 it("remembers the facts of the partners in a joint step", async () => {
   const rule = (node: object, [other]: readonly { at: number }[]) =>
     other!.at < 3 ? { node: become(node), partners: [become({ at: other!.at + 1 })] } : null;
-  const fits = consistent(facts(Place, place, { holders: 3 }), {
+  const fits = consistent(facts(Place, place, { holders: 2 }), {
     conflict: (one, other) => one * other === 3,
   });
   const joint = { Pull: { role: "walker", with: "walker", partners: 1, rule } };
-  expect((await check({ ...having(fits), joint } as Model)).verdict).toBe("violated");
+  const model = { ...having(fits), joint } as Model;
+  expect((await check(model, { parameters: { nodes: 2 } })).verdict).toBe("violated");
 });
 
 it("keeps the model's own history beside the facts", async () => {
