@@ -65,10 +65,10 @@ export const decideProperty = async (
     const size = await prover.findSmallestCandidate(goal, remaining, text);
     if (size === null) return PROVED;
 
-    // At their lowest precision, flows allow lies even without traitors. Refining rules those out
-    // sooner than a vain search for a run does, except among two nodes.
-    const mayBeLies = size.f === 0 && prover.family.faults === "byzantine";
-    if (prover.isLarge && size.n > 2 && mayBeLies && prover.refine()) continue;
+    // At their lowest precision, flows allow lies and rival leaders even without traitors. Refining
+    // rules those out sooner than a vain search for a run does, except for lies among two nodes.
+    const isSuspect = prover.family.faults !== "byzantine" || (size.f === 0 && size.n > 2);
+    if (prover.isLarge && isSuspect && prover.refine()) continue;
 
     const outcome = await refuteAt(prover, goal, size);
     if (outcome !== "holds" && outcome !== "unknown")

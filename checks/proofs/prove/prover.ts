@@ -210,7 +210,9 @@ export class Prover {
     conditionText: string,
   ): Promise<FaultSize | null> {
     const findAny = () => this.findCandidateSize([goal], condition, conditionText);
-    const triesSingly = this.isLarge && (this.isRefined || (await findAny()) !== null);
+    // Refining rarely removes all violations if there are traitors, so that query is put off.
+    const expectsViolation = this.isRefined && this.family.faults === "byzantine";
+    const triesSingly = this.isLarge && (expectsViolation || (await findAny()) !== null);
     for (const size of triesSingly ? smallestSizes(SINGLE_SIZES, condition) : []) {
       const found = await this.findCandidateSize([goal], isSize(size), faultSizeText(size));
       if (found !== null) return found;

@@ -288,7 +288,7 @@ const REFUSED: readonly (readonly [reason: string, Toy])[] = [
   ["computes its number of signers", signing(certificate(Signed, "quorum - 1"), {})],
   ["grows with the parameter nodes", signing(certificate(Signed, "nodes"), {})],
   ["holds a node's id", signing(certificate(Signed), {})],
-  ["holds a mixedCertificate", signing(S.NullOr(Mixed), {})],
+  ["holds a mixedCertificate", signing(S.Struct({ inner: Mixed }), {})],
 ];
 
 it.each(REFUSED)("flows refuse model %# with the reason: %s", async (reason, toy) => {

@@ -63,13 +63,13 @@ export class CertificateOrder {
     });
   }
 
-  /** Builds the condition that the certificates which an edge needs exist before a time. */
+  /** Builds the condition that an edge's guard holds with the certificates from before a time. */
   #isTakenBy(time: string, { guards }: FlowEdge): Formula {
     return foldFormula<Formula>(
       or(guards.map((guard) => and(guard))),
       (condition) => {
         const needed = this.#certificates.get(condition);
-        return needed === undefined ? TRUE : and(condition, gt(time, needed.time));
+        return needed === undefined ? condition : and(condition, gt(time, needed.time));
       },
       ({ op }, parts) => (op === "and" ? and(parts) : or(parts)),
     );

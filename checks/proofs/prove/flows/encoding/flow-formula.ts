@@ -102,14 +102,19 @@ export const flowFormulaOf = (
   return scope === family.domain ? run : or(run, not(scope));
 };
 
-/** For each round, lists the steps in which its leader sends something. */
+/** For each round and type of message, lists the steps in which the round's leader sends one. */
 const leadersStepsOf = (steps: readonly FlowStep[]): readonly (readonly FlowStep[])[] => {
   const led = steps.flatMap((step) =>
     step.leaders
-      .filter(({ leader }) => leader === "self" && step.sends.length > 0)
-      .map(({ party, round }) => ({ step, round: `${party.name} ${round}` })),
+      .filter(({ leader }) => leader === "self")
+      .flatMap(({ party, round }) =>
+        step.sends.map(({ message }) => ({
+          step,
+          key: `${party.name} ${round} ${message.type.tag}`,
+        })),
+      ),
   );
-  return [...groupedBy(led, ({ round }) => round).values()].map((group) =>
+  return [...groupedBy(led, ({ key }) => key).values()].map((group) =>
     group.map(({ step }) => step),
   );
 };

@@ -5,6 +5,7 @@
  */
 import { empty, type Observed } from "../../../../../models/language/protocol.ts";
 import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { combinations } from "../../../../base/combinatorics.ts";
 import { catchError } from "../../../../base/errors.ts";
 import { type Fields, isCompound, orNull } from "../../../../base/values.ts";
 import { Signatures } from "../../../../model/byzantine/signatures.ts";
@@ -180,7 +181,19 @@ export class Alphabet {
   }
 
   #messagesOf(receiver: Party, type: MessageType): readonly FlowMessage[] {
-    const fields = structFields(this.#messageShapeOf(receiver.role, type));
+    const variants = structFields(this.#messageShapeOf(receiver.role, type)).map((field) =>
+      variantsOfShape(field.shape).map((shape) => ({ ...field, shape })),
+    );
+    return [...combinations(variants)].flatMap((fields) =>
+      this.#messagesWith(receiver, type, fields),
+    );
+  }
+
+  #messagesWith(
+    receiver: Party,
+    type: MessageType,
+    fields: readonly Field[],
+  ): readonly FlowMessage[] {
     const outer = fields.filter((field) => isSignedShape(field.shape) && !field.optional);
     const signed = outer.find((field) => isVoteShape(field.shape));
     const mixedField = outer.find((field) => field.shape.kind === "set");
@@ -246,6 +259,15 @@ const nameOf = (tag: string, fields: object): string => {
   return values === "" ? tag : `${tag}(${values})`;
 };
 
+/** Splits the schema of a `mixedCertificate` that may be null, as in a first round, into both cases. */
+export const variantsOfShape = (shape: Shape): readonly Shape[] => {
+  const members = shape.kind === "union" ? shape.members : [];
+  const isMixed = (member: Shape): boolean => member.kind === "set" && isSignedShape(member);
+  const isNullable =
+    members.length === 2 && members.some(isMixed) && members.some(({ kind }) => kind === "literal");
+  return isNullable ? members : [shape];
+};
+
 const kindOf = (shape: Shape): symbol | null => (isSignedShape(shape) ? shape.signed : null);
 
 const isVoteShape = (vote: Shape): boolean =>
@@ -266,7 +288,9 @@ const requireAnonymous = (part: ModelPart, what: string, shape: Shape): void => 
     if (inner.kind === "node")
       refuse("holds a node's id, which only a set of votes and one signed field of a message may");
     if (inner.kind === "set" && isSignedShape(inner))
-      refuse("holds a mixedCertificate, which only one field of a message may");
+      refuse(
+        "holds a mixedCertificate, which must be a whole field of a message, and its only one",
+      );
     if ("countdown" in inner) refuse("is a countdown");
   }
 };

@@ -15,14 +15,22 @@ import {
   type SignedStatement,
   type Threshold,
   type VoteSet,
+  type VoteValue,
 } from "../automaton.ts";
 import type { Alphabet } from "./alphabet.ts";
 import type { PathOracle } from "./path-oracle.ts";
 import { SymbolicVotes } from "./symbolic-votes.ts";
 
+/** A threshold that a test has met. It counts only if the node holds no votes for `strays`. */
+interface MetThreshold {
+  readonly test: CountTest;
+  /** The values that the test counts but the certificate does not cover, or the reverse. */
+  readonly strays: readonly VoteValue[];
+}
+
 /** The claim that reaching all of the `met` thresholds implies reaching the `needed` threshold. */
 export interface ThresholdClaim {
-  readonly met: readonly Threshold[];
+  readonly met: readonly MetThreshold[];
   readonly needed: Threshold;
   /** The certificate that is forged if the claim is false. */
   readonly subject: string;
@@ -67,12 +75,15 @@ export class StepEvidence {
       if (held.some((known) => equal(known.needed, needed))) continue;
 
       const tests = this.#metTests().filter(
-        ({ set, values, known }) =>
+        ({ set, known }) =>
           (set === null || set.kind === statement.kind) &&
-          values.every((value) => value.statement === statement) &&
           known.every(({ contents }) => equal(contents, statement.contents)),
       );
-      this.#claim(tests, statement.kind, needed, print(statement.contents));
+      const met = tests.map((test) => ({
+        test,
+        strays: test.values.filter((value) => value.statement !== statement),
+      }));
+      this.#claim(met, statement.kind, needed, print(statement.contents));
     }
   }
 
@@ -82,22 +93,28 @@ export class StepEvidence {
 
     const kept = this.#inputs.oracle.possibleIn(votes.kept);
     const tests = this.#metTests().filter(
-      ({ set, values, known }) =>
+      ({ set, values, known, threshold }) =>
         set === votes.set &&
+        (values.length === kept.length || !isOneVote(threshold)) &&
         (set === null || set.kind === kind) &&
-        values.length === kept.length &&
         values.every((value) => kept.includes(value)) &&
         equal(known, votes.known),
     );
     this.certifying.push(...tests);
-    this.#claim(tests, kind!, needed!, field);
+    const met = tests.map((test) => ({
+      test,
+      strays: kept.filter((value) => !test.values.includes(value)),
+    }));
+    this.#claim(met, kind!, needed!, field);
   }
 
-  #claim(tests: readonly CountTest[], kind: symbol, needed: Threshold, subject: string): void {
+  #claim(met: readonly MetThreshold[], kind: symbol, needed: Threshold, subject: string): void {
     // No schema says that the members of a set that was built from `empty` are signed.
-    for (const { by, contents } of tests.flatMap(({ set, known }) => (set === null ? known : [])))
+    for (const { by, contents } of met.flatMap(({ test: { set, known } }) =>
+      set === null ? known : [],
+    ))
       this.requireSignature(this.#inputs.alphabet.statementOf(kind, contents), by);
-    this.claims.push({ met: tests.map(({ threshold }) => threshold), needed, subject });
+    this.claims.push({ met, needed, subject });
   }
 
   #metTests(): readonly CountTest[] {

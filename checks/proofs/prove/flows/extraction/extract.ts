@@ -110,7 +110,7 @@ const thresholdsBeyondTraitors = async (family: Family, scope: Formula, solver: 
 
 /** Rejects a model in which a rule may build a certificate from too few signers. */
 const refuseForgeries = async (
-  { family, scope, steps, areExclusive }: FlowAutomaton,
+  { family, scope, steps, areExclusive, sourcesAt }: FlowAutomaton,
   claims: ReadonlyMap<FlowStep, readonly ThresholdClaim[]>,
   solver: Solver,
 ): Promise<void> => {
@@ -128,7 +128,13 @@ const refuseForgeries = async (
         "its certificate may count a signer twice; test hasVoted before add",
       );
 
-    for (const { met, needed, subject } of claims.get(step)!) {
+    for (const { met: tests, needed, subject } of claims.get(step)!) {
+      // A set in the state may hold only this round's votes, but an arriving certificate holds any.
+      const met = tests
+        .filter(({ test, strays }) =>
+          strays.every((value) => !test.set!.needed && sourcesAt(step.from!, value).length === 0),
+        )
+        .map(({ test }) => test.threshold);
       const title = `votes that reach ${met.map(thresholdText).join(", ") || 0}, but not ${thresholdText(needed)}`;
       if (confirmed.has(title)) continue;
       const [isEnough, ...areMet] = [needed, ...met].map((threshold) =>

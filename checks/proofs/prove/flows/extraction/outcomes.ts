@@ -5,7 +5,7 @@ import type { Fields } from "../../../../base/values.ts";
 import { checkedState } from "../../../../model/instance.ts";
 import { isSignedShape, structFields } from "../../../../model/schema/shape.ts";
 import { requireFields } from "../../symbolic/natives.ts";
-import { giveUp, requirePlain } from "../../symbolic/opaque.ts";
+import { giveUp, isObject, requirePlain } from "../../symbolic/opaque.ts";
 import { valuesOfList } from "../../symbolic/rule-calls.ts";
 import type {
   AddedVote,
@@ -20,7 +20,7 @@ import type {
   VoteSet,
   VoteValue,
 } from "../automaton.ts";
-import { type Alphabet, contentKey } from "./alphabet.ts";
+import { type Alphabet, contentKey, variantsOfShape } from "./alphabet.ts";
 import type { Cast } from "./cast.ts";
 import { StepEvidence } from "./evidence.ts";
 import type { PathOracle } from "./path-oracle.ts";
@@ -186,8 +186,9 @@ class OutcomeReader {
       giveUp(`it sends ${String(tag)} to a node that does not receive it`);
     const fields = requireFields(given) as Fields;
     const payload: Record<string, unknown> = { ...fields };
-    for (const { name, shape } of structFields(type.shape)) {
-      if (!isSignedShape(shape)) continue;
+    for (const { name, shape: declared } of structFields(type.shape)) {
+      const shape = variantsOfShape(declared).find(isSignedShape);
+      if (shape === undefined || !isObject(fields[name])) continue;
       if (shape.kind === "set") payload[name] = empty;
       else if (shape.needed === undefined) payload[name] = knownVoteOf(cast, fields[name]).contents;
     }

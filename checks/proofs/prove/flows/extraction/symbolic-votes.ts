@@ -33,7 +33,8 @@ export class SymbolicVotes extends OpaqueSet {
 
   refuse(verb: string): never {
     return giveUp(
-      `it ${verb} a set of votes; use only add, atLeast, hasVoted, highest, dropVotes and contentsOf`,
+      `it ${verb} a set of votes; use only add, atLeast, hasVoted, highest, dropVotes and contentsOf, ` +
+        "as in atLeast(1, votes, (vote) => ...) to look for a vote",
     );
   }
 }
