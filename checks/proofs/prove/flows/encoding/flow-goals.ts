@@ -17,7 +17,7 @@ import type { FlowAutomaton, FlowLocation, FlowStep } from "../automaton.ts";
 import type { FlowStepFinder } from "../extraction/step-finder.ts";
 
 /** The solver's terms for what the loyal nodes have done in a run. */
-export interface FlowCounts {
+interface FlowCounts {
   /** The number of nodes that end in one of the locations. */
   readonly nodesIn: (locations: readonly FlowLocation[]) => Term;
   /** The number of nodes that take one of the steps. A goal may only require it to be large. */

@@ -22,7 +22,7 @@ export interface Vertex {
   readonly laps: number;
 }
 
-export interface Arc {
+interface Arc {
   readonly from: Vertex;
   readonly to: Vertex;
   readonly step: FlowStep;
