@@ -1,0 +1,147 @@
+/**
+ * Finds a minimal set of false atoms of which a node needs one to emit some premises.
+ *
+ * The search runs backwards from the edges that emit a premise, over pairs of a vertex and the mask
+ * of premises that a path to it still *owes*. It opens the atoms that it meets, one at a time. An
+ * atom that would connect it to the start is closed again, and joins the cut.
+ */
+import { range } from "../../../base/collections.ts";
+import type { AtomId, LocalGraph } from "../local-system.ts";
+import type { BundledGraph } from "./reverse-graph.ts";
+import type { LocalSubgraph } from "./subgraph.ts";
+
+/** Five premises have 32 masks, so a set of masks fits one word, and a pair is `32 * index + mask`. */
+export const MAX_CUT_PREMISES = 5;
+
+/** For each mask, the set of its submasks. */
+const SUBMASKS = Int32Array.from(range(32), (mask) =>
+  range(32).reduce((set, sub) => ((sub & mask) === sub ? set | (1 << sub) : set), 0),
+);
+
+const UNTRIED = 0;
+const OPEN = 1;
+const EXCLUDED = 2;
+const CUT = 3;
+
+/** All atoms are the graph's. */
+interface CutQuery {
+  readonly graph: LocalGraph;
+  readonly bundles: BundledGraph;
+  readonly isTrue: Uint8Array;
+  /** What the true atoms reach. None of its paths emits the premises. */
+  readonly reachable: LocalSubgraph;
+  readonly premises: readonly AtomId[];
+  /** Whether only those paths count that end by emitting the first premise. */
+  readonly isOrdered: boolean;
+  /** False atoms that cost nothing in a cut, and so are never opened. */
+  readonly excluded: readonly AtomId[];
+  readonly poll: () => void;
+}
+
+export const findMinimalCut = (query: CutQuery): AtomId[] => new CutSearch(query).run();
+
+/** For each set of emissions, the mask of the premises in it. */
+const masksOf = ({ emissions }: LocalGraph, premises: readonly AtomId[]): Uint8Array => {
+  const masks = new Uint8Array(emissions.length);
+  for (let set = 0; set < emissions.length; set++)
+    for (const atom of emissions[set]!)
+      for (let at = 0; at < premises.length; at++)
+        if (premises[at] === atom) masks[set]! |= 1 << at;
+  return masks;
+};
+
+/** For each vertex of the whole graph, the masks that some path of true atoms to it emits. */
+const searchForwards = ({ graph, reachable, premises }: CutQuery): Int32Array => {
+  const { firstEdge, target, emits, vertices } = reachable;
+  const masks = masksOf(reachable, premises);
+  const reached = new Int32Array(graph.firstEdge.length).fill(1, 0, 1);
+  const queue = [0];
+  for (const pair of queue)
+    for (let edge = firstEdge[pair >> 5]!; edge < firstEdge[(pair >> 5) + 1]!; edge++) {
+      const mask = (pair & 31) | masks[emits[edge]!]!;
+      const vertex = vertices[target[edge]!]!;
+      if (reached[vertex]! & (1 << mask)) continue;
+      reached[vertex]! |= SUBMASKS[mask]!;
+      queue.push(32 * target[edge]! + mask);
+    }
+  return reached;
+};
+
+class CutSearch {
+  readonly #query: CutQuery;
+  readonly #status: Uint8Array;
+  readonly #masks: Uint8Array;
+  readonly #reached: Int32Array;
+  readonly #visited: Int32Array;
+  /** The atoms that the search has met, each with the pairs of a bundle and a mask that need it. */
+  readonly #met: AtomId[] = [];
+  readonly #waiting: (number[] | undefined)[];
+
+  constructor(query: CutQuery) {
+    this.#query = query;
+    this.#status = query.isTrue.slice();
+    for (const atom of query.excluded) this.#status[atom] = EXCLUDED;
+    this.#masks = masksOf(query.graph, query.premises);
+    this.#reached = searchForwards(query);
+    this.#visited = new Int32Array(this.#reached.length);
+    this.#waiting = Array<undefined>(query.isTrue.length);
+  }
+
+  run(): AtomId[] {
+    if (!this.#extend(this.#lastBundles())) throw new Error("a path emits the premises of a cut");
+    for (const atom of this.#met) {
+      if (this.#status[atom] !== UNTRIED) continue;
+      this.#status[atom] = OPEN;
+      if (this.#extend(this.#waiting[atom]!)) continue;
+      this.#status[atom] = CUT;
+      this.#query.poll();
+    }
+    return this.#met.filter((atom) => this.#status[atom] === CUT);
+  }
+
+  #lastBundles(): number[] {
+    const { bundles, premises, isOrdered } = this.#query;
+    const all = (1 << premises.length) - 1;
+    const last = isOrdered ? 1 : all;
+    const pairs = [];
+    for (let bundle = 0; bundle < bundles.emits.length; bundle++) {
+      const mask = this.#masks[bundles.emits[bundle]!]!;
+      if (mask & last) pairs.push(32 * bundle + (all & ~mask));
+    }
+    return pairs;
+  }
+
+  /** Continues from pairs of a bundle and a mask. If that connects the start, undoes it and fails. */
+  #extend(queue: number[]): boolean {
+    const { firstBundle, needs, emits, firstSource, sources } = this.#query.bundles;
+    const status = this.#status;
+    const visited = this.#visited;
+    const marked: number[] = [];
+    for (let next = 0; next < queue.length; next++) {
+      const bundle = queue[next]! >> 5;
+      const owed = queue[next]! & 31;
+      if (status[needs[bundle]!] !== OPEN) continue;
+      for (let at = firstSource[bundle]!; at < firstSource[bundle + 1]!; at++) {
+        const vertex = sources[at]!;
+        if (visited[vertex]! & SUBMASKS[owed]!) continue;
+        if (this.#reached[vertex]! & (1 << owed)) {
+          for (const pair of marked) visited[pair >> 5]! ^= 1 << (pair & 31);
+          return false;
+        }
+        visited[vertex]! |= 1 << owed;
+        marked.push(32 * vertex + owed);
+        for (let into = firstBundle[vertex]!; into < firstBundle[vertex + 1]!; into++)
+          if (status[needs[into]!] !== CUT)
+            queue.push(32 * into + (owed & ~this.#masks[emits[into]!]!));
+      }
+    }
+    for (const pair of queue) this.#postpone(needs[pair >> 5]!, pair);
+    return true;
+  }
+
+  #postpone(atom: AtomId, pair: number): void {
+    if (this.#status[atom] === OPEN) return;
+    if (this.#status[atom] === EXCLUDED) this.#status[atom] = CUT;
+    if ((this.#waiting[atom] ??= []).push(pair) === 1) this.#met.push(atom);
+  }
+}

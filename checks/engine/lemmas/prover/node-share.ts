@@ -1,0 +1,132 @@
+/** What one node can emit of a solution. This module translates between its atoms and its graph's. */
+import { getOrCreate, range } from "../../../base/collections.ts";
+import {
+  type AtomId,
+  type LocalGraph,
+  type LocalNode,
+  type LocalSystem,
+  TRUE_ATOM,
+} from "../local-system.ts";
+import { findBinaryLemmas } from "./binary-lemmas.ts";
+import { type EmissionRelation, relateEmissions } from "./emission-order.ts";
+import { findMinimalCut, MAX_CUT_PREMISES } from "./minimal-cut.ts";
+import { findPathCore } from "./path-core.ts";
+import { bundleByTarget, type BundledGraph } from "./reverse-graph.ts";
+import type { LocalLemma } from "./sat/literals.ts";
+import { type LocalSubgraph, reachableSubgraph } from "./subgraph.ts";
+
+export interface PreparedNode extends LocalNode {
+  readonly bundles: BundledGraph;
+  /** The node's own atoms, the most general first. */
+  readonly atoms: readonly AtomId[];
+}
+
+/** What the search for lemmas needs of the prover. */
+export interface LemmaContext {
+  /** The atoms that are known to be false whenever these are true. */
+  readonly excludedBy: (premises: readonly AtomId[]) => readonly AtomId[];
+  readonly poll: () => void;
+}
+
+const renamed = ({ renaming }: LocalNode, atoms: readonly AtomId[]) =>
+  renaming === null ? atoms : atoms.map((atom) => renaming[atom]!);
+
+/** Analyses each graph once, and reports each node's implications and exclusions. */
+export const prepareNodes = (
+  { nodes, atoms }: LocalSystem,
+  onLemma: (lemma: LocalLemma) => void,
+  poll: () => void,
+): PreparedNode[] => {
+  const analyse = (node: LocalNode, index: number) => {
+    const own = range(atoms.length).filter((atom) => {
+      const source = atoms[atom]!;
+      return atom !== TRUE_ATOM && source.kind === "emitted" && source.node === index;
+    });
+    const bundles = bundleByTarget(node.graph, poll);
+    return { bundles, ...findBinaryLemmas(node.graph, renamed(node, own), poll) };
+  };
+  const analyses = new Map<LocalGraph, ReturnType<typeof analyse>>();
+  return nodes.map((node, index) => {
+    const { bundles, lemmas, order } = getOrCreate(analyses, node.graph, () =>
+      analyse(node, index),
+    );
+    for (const { premises, conclusions, reason } of lemmas)
+      onLemma({
+        premises: renamed(node, premises),
+        conclusions: renamed(node, conclusions),
+        reason,
+      });
+    return { graph: node.graph, renaming: node.renaming, bundles, atoms: renamed(node, order) };
+  });
+};
+
+export class NodeShare {
+  /** The node's own atoms in the solution. */
+  readonly atoms: readonly AtomId[];
+  /** Whether some path emits `atoms[a]` together with `atoms[b]`, or after it. */
+  readonly emitsWith: EmissionRelation;
+  readonly #node: PreparedNode;
+  readonly #context: LemmaContext;
+  readonly #isTrue: Uint8Array;
+  readonly #reachable: LocalSubgraph;
+
+  constructor(node: PreparedNode, context: LemmaContext, isTrue: Uint8Array, whole?: NodeShare) {
+    this.#node = node;
+    this.#context = context;
+    this.#isTrue = isTrue;
+    this.#reachable = reachableSubgraph(
+      whole ? whole.#reachable : node.graph,
+      isTrue,
+      node.renaming,
+    );
+    this.atoms = whole?.atoms ?? node.atoms.filter((atom) => isTrue[atom] === 1);
+    this.emitsWith = relateEmissions(
+      this.#reachable,
+      renamed(node, this.atoms),
+      "with",
+      context.poll,
+    );
+  }
+
+  /** The same share, if the node receives only a part of the solution. */
+  receiving(isTrue: Uint8Array): NodeShare {
+    return new NodeShare(this.#node, this.#context, isTrue, this);
+  }
+
+  /** One or two atoms of the share that no path emits, or null. */
+  findSmallCore(): readonly AtomId[] | null {
+    const { atoms, emitsWith } = this;
+    for (let a = 0; a < atoms.length; a++) if (!emitsWith(a, a)) return [atoms[a]!];
+    for (let a = 0; a < atoms.length; a++)
+      for (let b = 0; b < a; b++)
+        if (!emitsWith(a, b) && !emitsWith(b, a)) return [atoms[a]!, atoms[b]!];
+    return null;
+  }
+
+  /** Up to five atoms of the share that no path emits, or null. */
+  findLargeCore(): readonly AtomId[] | null {
+    const core = findPathCore(this.#reachable, renamed(this.#node, this.atoms), this.#context.poll);
+    return core === null || core.length > MAX_CUT_PREMISES ? null : renamed(this.#node, core);
+  }
+
+  /** False atoms of which the node needs one to emit the premises; if ordered, the first one last. */
+  findCut(premises: readonly AtomId[], isOrdered = false): readonly AtomId[] {
+    const node = this.#node;
+    const { graph, bundles, renaming } = node;
+    const { excludedBy, poll } = this.#context;
+    poll();
+    const cut = findMinimalCut({
+      graph,
+      bundles,
+      isTrue: renaming
+        ? this.#isTrue.map((_, atom) => this.#isTrue[renaming[atom]!]!)
+        : this.#isTrue,
+      reachable: this.#reachable,
+      premises: renamed(node, premises),
+      isOrdered,
+      excluded: renamed(node, excludedBy(premises)),
+      poll,
+    });
+    return renamed(node, cut);
+  }
+}

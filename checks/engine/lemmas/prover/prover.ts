@@ -1,0 +1,164 @@
+/**
+ * Refutes the goals of a `LocalSystem` by lazy clause generation. A SAT solver proposes the atoms of
+ * a run that reaches a goal, and the nodes answer with lemmas that the proposal violates. This ends
+ * when no proposal is left, or with a candidate: a proposal against which no lemma is found.
+ */
+import type { LemmaProof } from "../lemma-proof.ts";
+import { type AtomGoal, type AtomId, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
+import { gateDefinitions } from "./gate-lemmas.ts";
+import { type LemmaContext, type PreparedNode, prepareNodes } from "./node-share.ts";
+import { ClauseOrbits } from "./orbits.ts";
+import type { ClauseRef } from "./sat/clause-log.ts";
+import { clauseOfLemma, type LocalLemma, negativeLiteral } from "./sat/literals.ts";
+import { SatSolver } from "./sat/solver.ts";
+import { findViolatedLemmas } from "./violated-lemmas.ts";
+
+/** The true atoms of what may be a run to a goal. Only a search can confirm it. */
+interface GoalCandidate {
+  readonly goal: AtomGoal;
+  readonly atoms: readonly AtomId[];
+}
+
+/** How many queries a goal gets in the first pass, and how that number grows with each pass. */
+const FIRST_BUDGET = 30;
+const BUDGET_GROWTH = 3;
+
+const negationOf = (atoms: readonly AtomId[]) => [...new Set(atoms)].map(negativeLiteral);
+
+export class LemmaProver {
+  readonly counts = { lemmas: 0, queries: 0, conflicts: 0 };
+  readonly #system: LocalSystem;
+  readonly #solver: SatSolver;
+  readonly #orbits: ClauseOrbits;
+  readonly #nodes: readonly PreparedNode[];
+  readonly #context: LemmaContext;
+  /** A variable that, if assumed, blocks the earlier candidates. No refutation assumes it. */
+  readonly #selector: number;
+  readonly #open: Set<AtomGoal>;
+  readonly #withCandidate = new Set<AtomGoal>();
+  readonly #refutations = new Map<AtomGoal, ClauseRef>();
+  readonly #candidates = this.#search();
+
+  /** @param poll is called often, and cancels by throwing. The prover is then of no further use. */
+  constructor(system: LocalSystem, poll: () => void) {
+    const selector = system.atoms.length;
+    const solver = new SatSolver(selector + 1);
+    this.#system = system;
+    this.#solver = solver;
+    this.#selector = selector;
+    this.#orbits = new ClauseOrbits(solver.log, system.symmetries);
+    this.#open = new Set(system.goals);
+    this.#context = {
+      excludedBy: (premises) => solver.excludedBy(premises).filter((atom) => atom !== selector),
+      poll,
+    };
+
+    let stated = 0;
+    const state = (lemma: LocalLemma) => {
+      if (++stated % 4096 === 0) poll();
+      solver.add(solver.log.append(clauseOfLemma(lemma), lemma.reason));
+    };
+    state({ premises: [], conclusions: [TRUE_ATOM], reason: { kind: "true" } });
+    for (const lemma of gateDefinitions(system.atoms)) state(lemma);
+    this.#nodes = prepareNodes(system, state, poll);
+  }
+
+  /**
+   * Works on the open goals up to the next candidate; null once none is open. A goal's later
+   * candidates contain none of its earlier ones.
+   */
+  nextCandidate(): GoalCandidate | null {
+    return this.#candidates.next().value ?? null;
+  }
+
+  /** Gives up the open goals of a property. */
+  abandon(property: string | null): void {
+    for (const goal of this.#open) if (goal.property === property) this.#open.delete(goal);
+  }
+
+  /** Whether all goals of a property are refuted. */
+  isRefuted(property: string | null): boolean {
+    const { goals } = this.#system;
+    return goals.every((goal) => goal.property !== property || this.#refutations.has(goal));
+  }
+
+  /** The proof for the goals that are refuted so far. */
+  proof(): LemmaProof {
+    const refutations = this.#system.goals.map((goal) => this.#refutations.get(goal) ?? null);
+    return this.#solver.log.proofOf(refutations, this.#context.poll);
+  }
+
+  /** A hard goal is put off, with its orbit, since each refutation is a lemma for the others. */
+  *#search(): Generator<GoalCandidate, undefined> {
+    const { log } = this.#solver;
+    for (let budget = FIRST_BUDGET; this.#open.size > 0; budget *= BUDGET_GROWTH) {
+      const postponed = new ClauseOrbits(log, this.#system.symmetries);
+      for (const goal of this.#open) {
+        const negation = negationOf(goal.atoms);
+        const known = this.#orbits.find(negation);
+        if (known !== null) this.#close(goal, known);
+        else if (postponed.find(negation) === null) {
+          const atoms = this.#attempt(goal, budget);
+          if (atoms !== null) yield { goal, atoms };
+          if (this.#open.has(goal)) postponed.add(log.append(negation, null));
+        }
+      }
+    }
+    return undefined;
+  }
+
+  /** Returns the atoms of a candidate; null if the goal is closed, or the budget is spent. */
+  #attempt(goal: AtomGoal, budget: number): AtomId[] | null {
+    const assumptions = this.#withCandidate.has(goal)
+      ? [this.#selector, ...goal.atoms]
+      : goal.atoms;
+    for (let spent = 0; spent < budget && this.#open.has(goal); spent++) {
+      const answer = this.#solve(assumptions);
+      if (answer.kind === "refuted") {
+        this.#addOrbit(answer.core);
+        this.#close(goal, answer.core);
+      } else if (answer.kind === "solution") {
+        const atoms = answer.atoms.filter((atom) => atom !== this.#selector);
+        if (this.#refine(atoms)) continue;
+        this.#withCandidate.add(goal);
+        this.#addOrbit(this.#solver.log.append(negationOf([this.#selector, ...atoms]), null));
+        return atoms.toSorted((a, b) => a - b);
+      }
+    }
+    return null;
+  }
+
+  #solve(assumptions: readonly AtomId[]) {
+    const solver = this.#solver;
+    this.#context.poll();
+    for (const learnt of solver.shortClauses.splice(0))
+      for (const image of this.#orbits.add(learnt).slice(1)) solver.add(image);
+    const answer = solver.solve(assumptions);
+    this.counts.queries++;
+    this.counts.conflicts = solver.conflicts;
+    return answer;
+  }
+
+  /** Adds lemmas that a solution violates, and returns whether there were any. */
+  #refine(solution: readonly AtomId[]): boolean {
+    const solver = this.#solver;
+    const lemmas = findViolatedLemmas(this.#system.atoms, this.#nodes, solution, this.#context);
+    // All are strengthened before any is added, while the solution still satisfies the formula.
+    const clauses = lemmas.map((lemma) =>
+      solver.strengthen(solver.log.append(clauseOfLemma(lemma), lemma.reason), lemma.premises),
+    );
+    for (const clause of clauses) this.#addOrbit(clause);
+    this.counts.lemmas += lemmas.length;
+    return lemmas.length > 0;
+  }
+
+  #addOrbit(clause: ClauseRef): void {
+    for (const image of this.#orbits.add(clause)) this.#solver.add(image);
+  }
+
+  /** Closes a goal that has no further solution, which refutes it unless candidates were blocked. */
+  #close(goal: AtomGoal, core: ClauseRef): void {
+    this.#open.delete(goal);
+    if (!this.#withCandidate.has(goal)) this.#refutations.set(goal, core);
+  }
+}

@@ -1,0 +1,70 @@
+/** Every clause that was ever stated or derived, with its reason. The proof is a part of this log. */
+import type { AtomLiteral, LemmaProof, LemmaReason, LemmaStep } from "../../lemma-proof.ts";
+
+/** The position of a clause's first literal in `ClauseLog.arena`. */
+export type ClauseRef = number;
+
+export const NO_CLAUSE: ClauseRef = 0;
+
+export class ClauseLog {
+  /** For each clause: its reason's index, its length, and its literals, which may be reordered. */
+  arena = new Int32Array(1024);
+  #size = 0;
+  readonly #reasons: (LemmaReason | null)[] = [];
+
+  /** @param reason null for a clause that is only assumed, on which no proof may rely. */
+  append(literals: readonly AtomLiteral[], reason: LemmaReason | null): ClauseRef {
+    const clause = this.#size + 2;
+    this.#size = clause + literals.length;
+    if (this.#size > this.arena.length) {
+      const old = this.arena;
+      this.arena = new Int32Array(2 * this.#size);
+      this.arena.set(old);
+    }
+    this.arena[clause - 2] = this.#reasons.push(reason) - 1;
+    this.arena[clause - 1] = literals.length;
+    for (let at = 0; at < literals.length; at++) this.arena[clause + at] = literals[at]!;
+    return clause;
+  }
+
+  /** The position after the clause's last literal. */
+  end(clause: ClauseRef): number {
+    return clause + this.arena[clause - 1]!;
+  }
+
+  literals(clause: ClauseRef): AtomLiteral[] {
+    const literals = [];
+    for (let at = clause, end = this.end(clause); at < end; at++) literals.push(this.arena[at]!);
+    return literals;
+  }
+
+  /** Extracts the given clauses, and all that they rely on. */
+  proofOf(refutations: readonly (ClauseRef | null)[], poll: () => void): LemmaProof {
+    const used = new Set(refutations.filter((clause) => clause !== null));
+    let visits = 0;
+    for (const clause of used) {
+      if (++visits % 1024 === 0) poll();
+      const reason = this.#reason(clause);
+      if (reason.kind === "image") used.add(reason.of);
+      if (reason.kind === "resolution") for (const hint of reason.hints) used.add(hint);
+    }
+
+    const stepOfReason = new Int32Array(this.#reasons.length);
+    const stepOf = (clause: ClauseRef) => stepOfReason[this.arena[clause - 2]!]!;
+    const steps = Array.from(Int32Array.from(used).toSorted(), (ref, step): LemmaStep => {
+      if (step % 1024 === 1023) poll();
+      stepOfReason[this.arena[ref - 2]!] = step;
+      const [reason, clause] = [this.#reason(ref), this.literals(ref)];
+      if (reason.kind === "image") return { clause, ...reason, of: stepOf(reason.of) };
+      if (reason.kind !== "resolution") return { clause, ...reason };
+      return { clause, kind: "resolution", hints: reason.hints.map(stepOf) };
+    });
+    return { steps, refutations: refutations.map((ref) => (ref === null ? null : stepOf(ref))) };
+  }
+
+  #reason(clause: ClauseRef): LemmaReason {
+    const reason = this.#reasons[this.arena[clause - 2]!];
+    if (!reason) throw new Error("a proof relies on a clause that was only assumed");
+    return reason;
+  }
+}

@@ -1,0 +1,140 @@
+/** A partial assignment, and unit propagation with two watched literals. */
+import type { AtomLiteral } from "../../lemma-proof.ts";
+import { type ClauseLog, type ClauseRef, NO_CLAUSE } from "./clause-log.ts";
+import { DecisionQueue } from "./decision-queue.ts";
+
+export class UnitPropagator {
+  /** By literal: 1 if it is true, -1 if it is false, and 0 if it is unassigned. */
+  readonly values: Int8Array;
+  /** By variable: its decision level, and the clause that has forced it, if any. */
+  readonly levels: Int32Array;
+  readonly antecedents: Int32Array;
+  /** The true literals, in the order of their assignment. */
+  readonly trail: AtomLiteral[] = [];
+  readonly queue: DecisionQueue;
+  readonly #log: ClauseLog;
+  readonly #levelStarts: number[] = [];
+  /** By literal: pairs of a binary clause that contains it, and the clause's other literal. */
+  readonly #binaries: number[][];
+  /** By literal: pairs of a longer clause that watches it, and a blocking literal of the clause. */
+  readonly #watches: number[][];
+  #propagated = 0;
+
+  constructor(variables: number, log: ClauseLog) {
+    this.values = new Int8Array(2 * variables);
+    this.levels = new Int32Array(variables);
+    this.antecedents = new Int32Array(variables);
+    this.queue = new DecisionQueue(variables);
+    this.#log = log;
+    this.#binaries = Array.from(this.values, () => []);
+    this.#watches = Array.from(this.values, () => []);
+  }
+
+  get level(): number {
+    return this.#levelStarts.length;
+  }
+
+  /** Opens a decision level, in which a literal that is not false is true. */
+  decide(literal: AtomLiteral): void {
+    this.#levelStarts.push(this.trail.length);
+    if (this.values[literal] === 0) this.assign(literal, NO_CLAUSE);
+  }
+
+  assign(literal: AtomLiteral, antecedent: ClauseRef): void {
+    const { level } = this;
+    this.values[literal] = 1;
+    this.values[literal ^ 1] = -1;
+    this.levels[literal >> 1] = level;
+    this.antecedents[literal >> 1] = level > 0 ? antecedent : this.#logUnit(literal, antecedent);
+    this.trail.push(literal);
+  }
+
+  backtrack(level: number): void {
+    if (this.level <= level) return;
+    const start = this.#levelStarts[level]!;
+    while (this.level > level) this.#levelStarts.pop();
+    while (this.trail.length > start) {
+      const literal = this.trail.pop()!;
+      this.values[literal] = this.values[literal ^ 1] = 0;
+      this.queue.release(literal >> 1);
+    }
+    this.#propagated = start;
+  }
+
+  /** Watches the first two literals of a clause. */
+  watch(clause: ClauseRef): void {
+    const { arena } = this.#log;
+    const lists = this.#log.end(clause) === clause + 2 ? this.#binaries : this.#watches;
+    lists[arena[clause]!]!.push(clause, arena[clause + 1]!);
+    lists[arena[clause + 1]!]!.push(clause, arena[clause]!);
+  }
+
+  /** Stops propagating these clauses, unless they are binary. */
+  unwatch(clauses: ReadonlySet<ClauseRef>): void {
+    this.#watches.forEach((list, literal) => {
+      this.#watches[literal] = list.filter((_, at) => !clauses.has(list[at & ~1]!));
+    });
+  }
+
+  /** Assigns all forced literals. Returns a clause that has become false, or `NO_CLAUSE`. */
+  propagate(): ClauseRef {
+    while (this.#propagated < this.trail.length) {
+      const falsified = this.trail[this.#propagated++]! ^ 1;
+      const conflict = this.#visitBinaries(falsified) || this.#visitWatches(falsified);
+      if (conflict !== NO_CLAUSE) return conflict;
+    }
+    return NO_CLAUSE;
+  }
+
+  #visitBinaries(falsified: AtomLiteral): ClauseRef {
+    const list = this.#binaries[falsified]!;
+    for (let at = 0; at < list.length; at += 2) {
+      const value = this.values[list[at + 1]!];
+      if (value === -1) return list[at]!;
+      if (value === 0) this.assign(list[at + 1]!, list[at]!);
+    }
+    return NO_CLAUSE;
+  }
+
+  #visitWatches(falsified: AtomLiteral): ClauseRef {
+    const { values } = this;
+    const list = this.#watches[falsified]!;
+    for (let at = 0; at < list.length; at += 2) {
+      if (values[list[at + 1]!] === 1) continue;
+      const { arena } = this.#log;
+      const clause = list[at]!;
+      const other = arena[clause]! ^ arena[clause + 1]! ^ falsified;
+      list[at + 1] = other;
+      if (values[other] === 1) continue;
+
+      const end = this.#log.end(clause);
+      let free = clause + 2;
+      while (free < end && values[arena[free]!] === -1) free++;
+      if (free === end) {
+        if (values[other] === -1) return clause;
+        this.assign(other, clause);
+      } else if (values[arena[free]!] === 1) list[at + 1] = arena[free]!;
+      else {
+        this.#watches[arena[free]!]!.push(clause, other);
+        arena[clause] = other;
+        arena[clause + 1] = arena[free]!;
+        arena[free] = falsified;
+        // The last watch takes the place of the one that has moved.
+        list[at] = list[list.length - 2]!;
+        list[at + 1] = list[list.length - 1]!;
+        list.pop();
+        list.pop();
+        at -= 2;
+      }
+    }
+    return NO_CLAUSE;
+  }
+
+  /** Derives a literal of level 0 as a clause of its own, which later steps cite with one hint. */
+  #logUnit(literal: AtomLiteral, antecedent: ClauseRef): ClauseRef {
+    const others = this.#log.literals(antecedent).filter((other) => other !== literal);
+    if (others.length === 0) return antecedent;
+    const hints = [...others.map((other) => this.antecedents[other >> 1]!), antecedent];
+    return this.#log.append([literal], { kind: "resolution", hints });
+  }
+}
