@@ -1,0 +1,237 @@
+/**
+ * Explores the history variable as one more graph, in which any recorded step may follow any other.
+ * A run can end with a value only if its nodes take all steps of some path to that value.
+ */
+import type { Observed } from "../../../../models/language/protocol.ts";
+import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
+import { combinations } from "../../../base/combinatorics.ts";
+import { Random } from "../../../base/random.ts";
+import { listed } from "../../../base/text.ts";
+import { orNull } from "../../../base/values.ts";
+import { callModel } from "../../../model/apply.ts";
+import { canonicalCopy } from "../../../model/freeze.ts";
+import { type ObserveFunction, textOf } from "../../../model/observed.ts";
+import type { Field } from "../../../model/schema/shape.ts";
+import { NoGoals } from "./described-system.ts";
+import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
+import { ValuesByVertex } from "./node-values.ts";
+import { FieldReads, recordBlindly, RecordedSteps, type StepGroup } from "./recorded-steps.ts";
+
+const MAX_EDGES = 300_000;
+const MAX_VALUES = 2_000;
+const MAX_PATHS = 50_000;
+const [WALKS, WALK_LENGTH] = [60, 16];
+
+interface HistoryGraph {
+  /** The first value is the initial one. Null stands for a recorder that has failed. */
+  readonly values: readonly (object | null)[];
+  readonly groups: readonly StepGroup[];
+  /** For each group of steps and each value, the next value. */
+  readonly next: readonly (readonly number[])[];
+  /** The fields by which values are not told apart. */
+  readonly ignored: readonly Field[];
+}
+
+interface ObservedHistory {
+  readonly input: ObservedInput;
+  /** True of each run in which a recorder or the observation throws. */
+  readonly failing: AtomCondition;
+  readonly assumption: string | null;
+}
+
+export class HistoryValues {
+  readonly #context: GoalContext;
+  readonly #steps: RecordedSteps;
+  readonly #graphs = new Map<string, HistoryGraph>();
+
+  constructor(context: GoalContext) {
+    this.#context = context;
+    this.#steps = new RecordedSteps(context);
+  }
+
+  /** @throws NoGoals, InvalidModel */
+  observedBy(observe: ObserveFunction): ObservedHistory {
+    const reads = new FieldReads();
+    const valuesAt = (histories: readonly (object | null)[]): ValuesByVertex => {
+      const values = new ValuesByVertex("history");
+      for (const [at, history] of histories.entries())
+        if (history === null) values.failing.push(at);
+        else values.add(at, () => observe(reads.watch(history), this.#context.instance.setting));
+      return values;
+    };
+
+    const fields = this.#fields();
+    valuesAt([this.#initial()]);
+    for (;;) {
+      const graph = this.#graphWithout(fields.filter(({ name }) => !reads.has(name)));
+      const values = valuesAt(graph.values);
+      if (graph.ignored.some(({ name }) => reads.has(name))) continue;
+
+      const reaching = conditionsIn(this.#context, graph);
+      const read = fields
+        .filter(({ name }) => reads.has(name))
+        .map(({ name }) => `history.${name}`);
+      const isExact = graph.ignored.length === 0 || read.length === 0;
+      return {
+        input: values.asInput("history", reaching),
+        failing: reaching(values.failing),
+        assumption: isExact
+          ? null
+          : `what is recorded in ${listed(read)} depends on no other field of the history`,
+      };
+    }
+  }
+
+  #fields(): readonly Field[] {
+    const shape = this.#context.instance.history?.shape;
+    if (shape?.kind !== "struct") throw new NoGoals("reads a history that is not an S.Struct");
+    return shape.fields;
+  }
+
+  #initial(): object {
+    const { history, model } = this.#context.instance;
+    return canonicalCopy(history!, model.history!.initial);
+  }
+
+  #after({ record }: StepGroup, history: object | null): object | null {
+    if (history === null) return null;
+    return orNull(() => {
+      const next = callModel(() => record(history), { rule: "history" });
+      return next === history ? history : canonicalCopy(this.#context.instance.history!, next);
+    });
+  }
+
+  #keyOf(history: object | null, ignored: readonly Field[]): string {
+    const isKept = ([key]: [string, unknown]) => !ignored.some(({ name }) => name === key);
+    return textOf(history && (Object.entries(history).filter(isKept) as Observed));
+  }
+
+  /** Leaves out some fields, unless they seem to affect the others. */
+  #graphWithout(ignored: readonly Field[]): HistoryGraph {
+    return getOrCreate(this.#graphs, ignored.map(({ name }) => name).join(), () => {
+      for (;;) {
+        const groups = this.#activeGroups();
+        const { version } = this.#steps;
+        const graph = this.#explore(groups, ignored);
+        const isIndependent =
+          ignored.length === 0 || (this.#onlyWrites(graph) && this.#predictsWalks(graph));
+        if (version === this.#steps.version) return isIndependent ? graph : this.#graphWithout([]);
+      }
+    });
+  }
+
+  /** Leaves out the steps that return any history as it is, without looking at it. */
+  #activeGroups(): readonly StepGroup[] {
+    const { version } = this.#steps;
+    const active = [];
+    for (const node of this.#context.nodes.keys()) {
+      const groups = this.#steps.groupsOf(node);
+      active.push(groups.filter((group) => recordBlindly(group, {}, this.#fields()) !== "keeps"));
+      if (version !== this.#steps.version) return this.#activeGroups();
+    }
+    return active.flat();
+  }
+
+  #explore(groups: readonly StepGroup[], ignored: readonly Field[]): HistoryGraph {
+    const values: (object | null)[] = [];
+    const ids = new Map<string, number>();
+    const idOf = (history: object | null): number =>
+      getOrCreate(ids, this.#keyOf(history, ignored), () => values.push(history) - 1);
+
+    const next = groups.map((): number[] => []);
+    idOf(this.#initial());
+    for (const [id, history] of values.entries()) {
+      this.#context.poll();
+      if (values.length > MAX_VALUES || values.length * groups.length > MAX_EDGES)
+        throw tooManyValues();
+      for (const [at, group] of groups.entries()) {
+        const after = this.#after(group, history);
+        next[at]!.push(after === history ? id : idOf(after));
+      }
+    }
+    return { values, groups, next, ignored };
+  }
+
+  /** Whether steps look only at those ignored fields that are sets to which they add. */
+  #onlyWrites({ values, groups, ignored }: HistoryGraph): boolean {
+    const initial = values[0]!;
+    return groups.every((group) => {
+      this.#context.poll();
+      const after = this.#after(group, initial) ?? initial;
+      const sizeIn = (history: object, name: string) =>
+        (Reflect.get(history, name) as ReadonlySet<unknown>).size;
+      const hidden = ignored.filter(
+        ({ name, shape, optional }) =>
+          optional || shape.kind !== "set" || sizeIn(after, name) <= sizeIn(initial, name),
+      );
+      return values.every(
+        (history) => history === null || recordBlindly(group, history, hidden) !== "looks",
+      );
+    });
+  }
+
+  /** Whether the graph agrees with the whole history on random sequences of steps. */
+  #predictsWalks({ values, groups, next, ignored }: HistoryGraph): boolean {
+    const random = new Random(1);
+    const keys = values.map((history) => this.#keyOf(history, ignored));
+    return range(groups.length === 0 ? 0 : WALKS).every(() => {
+      let [history, id] = [values[0] ?? null, 0];
+      return range(WALK_LENGTH).every(() => {
+        const at = random.below(groups.length);
+        [history, id] = [this.#after(groups[at]!, history), next[at]![id]!];
+        return this.#keyOf(history, ignored) === keys[id];
+      });
+    });
+  }
+}
+
+const tooManyValues = (): NoGoals =>
+  new NoGoals("reads a history with too many values; write it with facts and consistent");
+
+/** Adds a bit set to an antichain of minimal sets. Returns false if it contains one of them. */
+const addMinimal = (sets: Set<bigint>, added: bigint): boolean => {
+  for (const known of sets)
+    if ((known & added) === known) return false;
+    else if ((known & added) === added) sets.delete(known);
+  sets.add(added);
+  return true;
+};
+
+/** Returns a function that says which steps a run must take to reach one of some values. */
+const conditionsIn = ({ facts, poll }: GoalContext, { values, groups, next }: HistoryGraph) => {
+  // An effect is a set of groups that change each value alike.
+  const effects = [...groupedBy(range(groups.length), (at) => next[at]!.join()).values()];
+  const ways = values.map((_, id) => new Set(id === 0 ? [0n] : []));
+  const queue: (readonly [number, bigint])[] = [[0, 0n]];
+  for (const [id, taken] of queue) {
+    poll();
+    if (queue.length > MAX_PATHS) throw tooManyValues();
+    for (const [effect, [group]] of effects.entries()) {
+      const [to, more] = [next[group!]![id]!, taken | (1n << BigInt(effect))];
+      if (addMinimal(ways[to]!, more)) queue.push([to, more]);
+    }
+  }
+
+  const takers = new Map<readonly number[], readonly number[]>();
+  const takersOf = (effect: readonly number[]) =>
+    getOrCreate(takers, effect, () =>
+      [...groupedBy(effect, (at) => groups[at]!.node)].map(([node, own]) =>
+        facts.fact(
+          node,
+          "takes",
+          own.flatMap((at) => groups[at]!.steps),
+        ),
+      ),
+    );
+  return (ids: readonly number[]): AtomCondition => {
+    const minimal = new Set<bigint>();
+    for (const id of ids) for (const way of ways[id]!) addMinimal(minimal, way);
+    return [...minimal].flatMap((way) => {
+      const needed = effects.filter((_, at) => (way >> BigInt(at)) & 1n).map(takersOf);
+      // Naming the nodes helps the solver, but multiplies the goals.
+      return [
+        ...combinations(needed.map((atoms, at) => (at < 2 ? atoms : [facts.atLeast(1, atoms)]))),
+      ];
+    });
+  };
+};

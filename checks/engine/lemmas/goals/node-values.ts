@@ -1,0 +1,124 @@
+/** Lists the values that an observation takes on a node's graph. */
+import type { Observed } from "../../../../models/language/protocol.ts";
+import { getOrCreate } from "../../../base/collections.ts";
+import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
+import { deepFreeze } from "../../../model/freeze.ts";
+import { mayBeDown } from "../../../model/instance.ts";
+import { guardedContext } from "../../../model/misspelt-reads.ts";
+import { type ObserveFunction, runObservationWithKey } from "../../../model/observed.ts";
+import { forEachLocalEdge, NoGoals } from "./described-system.ts";
+import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
+
+/** The distinct results of an observation, each with the vertices that give it. */
+export class ValuesByVertex {
+  readonly found: { readonly value: Observed; readonly vertices: number[] }[] = [];
+  /** The vertices at which the observation throws. No run need reach them. */
+  readonly failing: number[] = [];
+  readonly #ids = new Map<string, number>();
+  readonly #place: { readonly rule: string };
+
+  constructor(name: string) {
+    this.#place = { rule: `observation of ${name}` };
+  }
+
+  /** @throws InvalidModel if the observation is not deterministic. */
+  add(vertex: number, observe: () => unknown): void {
+    const seen = attempt(() => runObservationWithKey(observe, this.#place));
+    if (seen instanceof InvalidModel) return void this.failing.push(vertex);
+
+    const id = getOrCreate(this.#ids, seen.text, () => {
+      if (runObservationWithKey(observe, this.#place).text !== seen.text)
+        throw notDeterministic(this.#place, "calls");
+      return this.found.push({ value: deepFreeze(seen.value), vertices: [] }) - 1;
+    });
+    this.found[id]!.vertices.push(vertex);
+  }
+
+  /** @param endingAt what is true of a run that ends at one of some vertices. */
+  asInput(name: string, endingAt: (vertices: number[]) => AtomCondition): ObservedInput {
+    const known = new Map<string, AtomCondition>();
+    return {
+      name,
+      values: this.found.map(({ value }) => [value, value]),
+      conditionOf: (ids) =>
+        getOrCreate(known, ids.join(), () =>
+          endingAt(ids.flatMap((id) => this.found[id]!.vertices)),
+        ),
+    };
+  }
+}
+
+/** Observes each state of a node, both up and down if it can crash. @throws NoGoals */
+export const valuesOfNode = (
+  { nodes, poll }: GoalContext,
+  at: number,
+  observe: ObserveFunction,
+): ValuesByVertex => {
+  const { node, states } = nodes[at]!;
+  const reads = new Set<string>();
+  const [whileUp, whileDown] = [true, false].map((isUp) =>
+    guardedContext({
+      ...node.context,
+      get up(): boolean {
+        reads.add("up");
+        return isUp;
+      },
+      get inboxEmpty(): boolean {
+        reads.add("inboxEmpty");
+        return true;
+      },
+    }),
+  );
+
+  const values = new ValuesByVertex(node.role);
+  for (const [vertex, state] of states.entries()) {
+    if (vertex % 1024 === 0) poll();
+    if (state === null) continue;
+    values.add(vertex, () => observe(state, whileUp!));
+    if (reads.delete("up") && mayBeDown(node)) values.add(vertex, () => observe(state, whileDown!));
+    if (reads.has("inboxEmpty")) throw new NoGoals("reads inboxEmpty");
+  }
+  return values;
+};
+
+/** The ways in which a step of a node, or its crash, changes the observed value. */
+export const changesOfNode = (
+  { system, nodes, facts }: GoalContext,
+  at: number,
+  { found }: ValuesByVertex,
+): ObservedInput => {
+  const { node, states } = nodes[at]!;
+  const idsAt = states.map((): number[] => []);
+  for (const [id, { vertices }] of found.entries())
+    for (const one of vertices) idsAt[one]!.push(id);
+
+  const stepsByChange = new Map<number, number[]>();
+  const note = (from: number, to: number): void => {
+    for (const before of idsAt[from]!)
+      for (const after of idsAt[to]!)
+        if (before !== after)
+          getOrCreate(stepsByChange, before * found.length + after, () => []).push(
+            from * states.length + to,
+          );
+  };
+  forEachLocalEdge(system.nodes[at]!.graph, note);
+  for (const vertex of states.keys()) note(vertex, vertex);
+
+  const steps = [...stepsByChange.values()];
+  return {
+    name: node.role,
+    values: [...stepsByChange.keys()].map((change) => [
+      found[Math.floor(change / found.length)]!.value,
+      found[change % found.length]!.value,
+    ]),
+    conditionOf: (ids) => [
+      [
+        facts.fact(
+          at,
+          "takes",
+          ids.flatMap((id) => steps[id]!),
+        ),
+      ],
+    ],
+  };
+};

@@ -1,0 +1,148 @@
+/**
+ * The goals of a property whose predicate is opaque. A violating run can be cut off at its
+ * violation, so a goal says with which observed values some nodes end.
+ */
+import { range } from "../../../base/collections.ts";
+import { combinations } from "../../../base/combinatorics.ts";
+import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
+import { evaluateOnce, type ObserveFunction } from "../../../model/observed.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { NoGoals } from "./described-system.ts";
+import type { AtomCondition, GoalContext, ObservedInput, ValueCube } from "./goal-context.ts";
+import type { HistoryValues } from "./history-values.ts";
+import { changesOfNode, valuesOfNode } from "./node-values.ts";
+import { cubesByQuantifiers, type InputReader, readerOfTuple } from "./quantifiers.ts";
+import { cubesByTable, tupleCount } from "./truth-table.ts";
+
+/** Up to this many tuples, a table is preferred, since it assumes nothing. */
+const SMALL_TABLE = 20_000;
+const MAX_TABLE = 2_000_000;
+const MAX_GOALS = 50_000;
+/** One call in this many is repeated, to detect hidden state. */
+const REPEAT_EVERY = 16;
+
+/** Thrown if a predicate reads the history, which is explored only then. */
+class HistoryNeeded extends Error {}
+
+export class PredicateGoals {
+  /** What the goals rely on, although it was only sampled. */
+  readonly assumptions = new Set<string>();
+  readonly #context: GoalContext;
+  readonly #property: CheckedProperty;
+
+  constructor(context: GoalContext, property: CheckedProperty) {
+    this.#context = context;
+    this.#property = property;
+  }
+
+  /** @throws NoGoals, InvalidModel */
+  find(history: HistoryValues): AtomCondition {
+    const { nodes, facts } = this.#context;
+    const { kind, observation } = this.#property.definition;
+    const observed = nodes.flatMap(({ node: { role } }, at) => {
+      const observe = observation[role] as ObserveFunction | undefined;
+      return observe === undefined
+        ? []
+        : [{ at, role, values: valuesOfNode(this.#context, at, observe) }];
+    });
+    const failures = observed.flatMap(({ at, values: { failing } }) =>
+      failing.length === 0 ? [] : [[facts.fact(at, "visits", failing)]],
+    );
+    const inputs = observed.map(({ at, role, values }) =>
+      values.asInput(role, (vertices) => [[facts.fact(at, "ends", vertices)]]),
+    );
+
+    try {
+      if (kind !== "alwaysStep") return [...failures, ...this.#goalsOver(inputs)];
+      const ofNodes = observed.flatMap(({ at, values }, mover) =>
+        this.#goalsOver(inputs.with(mover, changesOfNode(this.#context, at, values)), mover),
+      );
+      // A step that changes only the history is tested too.
+      return [
+        ...failures,
+        ...ofNodes,
+        ...("history" in observation ? this.#goalsOver(inputs) : []),
+      ];
+    } catch (error) {
+      if (!(error instanceof HistoryNeeded)) throw error;
+    }
+
+    if (kind === "alwaysStep") throw new NoGoals("compares the history before and after a step");
+    const { input, failing, assumption } = history.observedBy(
+      observation["history"] as ObserveFunction,
+    );
+    if (assumption !== null) this.assumptions.add(assumption);
+    return [...failures, ...failing, ...this.#goalsOver([...inputs, input])];
+  }
+
+  /** @param mover the input that must change, and so is part of every goal. */
+  #goalsOver(inputs: readonly ObservedInput[], mover = -1): AtomCondition {
+    const goals = [];
+    for (const cube of this.#cubesOver(inputs)) {
+      this.#context.poll();
+      const conditions = inputs.flatMap(({ values, conditionOf }, at) =>
+        cube[at] === null && at !== mover ? [] : [conditionOf(cube[at] ?? range(values.length))],
+      );
+      for (const parts of combinations(conditions))
+        if (goals.push(parts.flat()) > MAX_GOALS)
+          throw new NoGoals("can be violated in too many ways");
+    }
+    return goals;
+  }
+
+  #cubesOver(inputs: readonly ObservedInput[]): readonly ValueCube[] {
+    const sizes = inputs.map(({ values }) => values.length);
+    const violates = this.#testOver(inputs);
+    const cubes = tupleCount(sizes) > SMALL_TABLE ? cubesByQuantifiers(sizes, violates) : null;
+    if (cubes !== null) {
+      this.assumptions.add(
+        "the functions that properties pass to every and some have no side effects",
+      );
+      return cubes;
+    }
+    if (tupleCount(sizes) > MAX_TABLE)
+      throw new NoGoals(
+        "observes too many combinations of values; observe less, or write it with every or consistent",
+      );
+
+    let calls = 0;
+    const test = (tuple: readonly number[]): boolean => {
+      const result = violates(readerOfTuple(tuple));
+      if (calls++ % REPEAT_EVERY === 0 && result !== violates(readerOfTuple(tuple)))
+        throw notDeterministic({ rule: `property ${this.#property.name}` }, "calls");
+      return result;
+    };
+    return cubesByTable(sizes, test, this.#context.poll);
+  }
+
+  /** A call that throws counts as a violation: no run need reach its values. */
+  #testOver(inputs: readonly ObservedInput[]): (reader: InputReader) => boolean {
+    const { name, definition } = this.#property;
+    const groups = Object.keys(definition.observation).map((key) => ({
+      key,
+      members: range(inputs.length).filter((at) => inputs[at]!.name === key),
+    }));
+    let needsHistory = false;
+    const absent = { enumerable: true, get: () => void (needsHistory = true) };
+    const argumentOf = (reader: InputReader, side: 0 | 1): object => {
+      const read = (at: number) => inputs[at]!.values[reader.choiceOf(at)]![side];
+      const seen: Record<string, unknown> = {};
+      for (const { key, members } of groups)
+        if (key !== "history") seen[key] = reader.listOf(members, read);
+        else if (members.length > 0) seen[key] = read(members[0]!);
+        else Object.defineProperty(seen, key, absent);
+      return seen;
+    };
+
+    const sides = definition.kind === "alwaysStep" ? ([0, 1] as const) : ([1] as const);
+    const label = `property ${name}`;
+    let calls = 0;
+    return (reader) => {
+      if (calls++ % 1024 === 0) this.#context.poll();
+      const seen = sides.map((side) => argumentOf(reader, side));
+      const result = attempt(() => evaluateOnce(() => definition.holds(...seen), [], label));
+      if (needsHistory) throw new HistoryNeeded();
+      return result instanceof InvalidModel || result === (definition.kind === "sometimes");
+    };
+  }
+}

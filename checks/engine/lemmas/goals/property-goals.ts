@@ -1,0 +1,79 @@
+/** Turns safety properties into facts that edges emit, and goals for the prover to refute. */
+import { distinctBy } from "../../../base/collections.ts";
+import { InvalidModel } from "../../../base/errors.ts";
+import { locateProperty } from "../../../base/host/host.ts";
+import type { Instance } from "../../../model/instance.ts";
+import { declaredName } from "../../../model/instance/for-each.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type AtomGoal, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
+import { type DescribedSystem, NoGoals } from "./described-system.ts";
+import { FactAtoms } from "./fact-atoms.ts";
+import { goalsOfFacts } from "./fact-goals.ts";
+import type { AtomCondition } from "./goal-context.ts";
+import { HistoryValues } from "./history-values.ts";
+import { PredicateGoals } from "./predicate-goals.ts";
+
+export interface SystemWithGoals {
+  readonly system: LocalSystem;
+  /** The properties that could not be translated. That they have no goals proves nothing. */
+  readonly undecided: readonly { readonly property: string; readonly reason: string }[];
+  /** What was only sampled, as clauses that continue "assuming that". */
+  readonly assumptions: readonly string[];
+}
+
+/** Whether a property is of a kind that can have goals. */
+export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProperty): boolean =>
+  kind === "always" || kind === "alwaysStep" || (kind === "sometimes" && outOfReach);
+
+/** Adds the goals of some properties to a system, whose atoms keep their numbers. */
+export const withPropertyGoals = (
+  instance: Instance,
+  described: DescribedSystem,
+  properties: readonly CheckedProperty[],
+  poll: () => void,
+): SystemWithGoals => {
+  const context = { ...described, instance, facts: new FactAtoms(described), poll };
+  const history = new HistoryValues(context);
+  const assumptions = new Set<string>();
+  const conditionOf = (property: CheckedProperty): AtomCondition => {
+    const { claim, kind } = property.definition;
+    if (!isSafetyGoal(property)) throw new NoGoals(`is ${kind}, not an invariant`);
+    if (claim !== undefined) return goalsOfFacts(context, property.name, claim);
+    const translation = new PredicateGoals(context, property);
+    const condition = translation.find(history);
+    for (const assumption of translation.assumptions) assumptions.add(assumption);
+    return condition;
+  };
+
+  const undecided: { property: string; reason: string }[] = [];
+  const goals = properties.flatMap((property) => {
+    try {
+      return distinctGoals(property.name, conditionOf(property));
+    } catch (error) {
+      if (!(error instanceof NoGoals || error instanceof InvalidModel)) throw error;
+      undecided.push({
+        property: property.name,
+        reason: reasonFor(instance, property.name, error),
+      });
+      return [];
+    }
+  });
+  const system = context.facts.extendedSystem(poll);
+  return {
+    system: { ...system, goals: [...system.goals, ...goals] },
+    undecided,
+    assumptions: [...assumptions],
+  };
+};
+
+const distinctGoals = (property: string, condition: AtomCondition): readonly AtomGoal[] =>
+  distinctBy(
+    condition.map((atoms) => [...new Set(atoms)].toSorted((a, b) => a - b)),
+    (atoms) => atoms.join(),
+  ).map((atoms) => ({ property, atoms: atoms.length === 0 ? [TRUE_ATOM] : atoms }));
+
+const reasonFor = ({ model }: Instance, name: string, error: Error): string => {
+  const place = locateProperty(model, declaredName(model, name));
+  const what = error instanceof NoGoals ? error.message : `cannot be evaluated: ${error.message}`;
+  return `${name}${place === null ? "" : ` (${place})`} ${what}`;
+};

@@ -1,0 +1,142 @@
+/**
+ * Finds the violations of a predicate without trying all tuples, by lazy evaluation. A node's value
+ * is chosen only once it is read. `every` and `some` on a role's list are Skolemised: either one
+ * chosen node settles the result, or none does, and then nothing is read. So a predicate about all
+ * pairs of nodes is called once for each pair of values.
+ *
+ * This covers all violations, provided that the functions passed to `every` and `some` have no side
+ * effects: they are not called for the other nodes.
+ */
+import type { Observed } from "../../../../models/language/protocol.ts";
+import { groupedBy } from "../../../base/collections.ts";
+import { Random } from "../../../base/random.ts";
+import type { ValueCube } from "./goal-context.ts";
+
+const MAX_CALLS = 400_000;
+const SAMPLES = 1_000;
+
+/** Matches code that may assign to a variable or change a collection. */
+const MUTATION =
+  /\+\+|--|[^=!<>]=(?![=>])|<<=|>>=|\bdelete\b|\.(?:add|set|push|pop|shift|unshift|splice|clear|next)\(/;
+const DECLARATION = /\b(?:const|let)\s*(?:[\w$]+|\{[^=}]*\}|\[[^=\]]*\])\s*=/g;
+
+/** Supplies the inputs of one call of a predicate. */
+export interface InputReader {
+  readonly choiceOf: (input: number) => number;
+  readonly listOf: (
+    inputs: readonly number[],
+    read: (input: number) => Observed,
+  ) => readonly Observed[];
+}
+
+export const readerOfTuple = (tuple: readonly number[]): InputReader => ({
+  choiceOf: (input) => tuple[input]!,
+  listOf: (inputs, read) => Object.freeze(inputs.map(read)),
+});
+
+type ItemTest = (value: Observed, at: number, list: readonly Observed[]) => unknown;
+
+/** A depth-first search over the choices of a predicate's calls, each replayed from its start. */
+class LazyReader implements InputReader {
+  readonly tuple: (number | null)[];
+  /** Whether this call chose a node to settle a quantifier, which it did not. */
+  isVoid = false;
+  readonly #sizes: readonly number[];
+  readonly #choices: { taken: number; readonly count: number }[] = [];
+  readonly #mutates = new Map<string, boolean>();
+  #depth = 0;
+
+  constructor(sizes: readonly number[]) {
+    this.#sizes = sizes;
+    this.tuple = sizes.map(() => null);
+  }
+
+  /** Prepares the next call; false if all have been made. */
+  advance(): boolean {
+    [this.#depth, this.isVoid] = [0, false];
+    this.tuple.fill(null);
+    for (let last; (last = this.#choices.at(-1)) !== undefined; this.#choices.pop())
+      if (++last.taken < last.count) return true;
+    return false;
+  }
+
+  choiceOf(input: number): number {
+    return (this.tuple[input] ??= this.#choose(this.#sizes[input]!));
+  }
+
+  listOf(inputs: readonly number[], read: (input: number) => Observed): readonly Observed[] {
+    const quantify = (name: "every" | "some", test: ItemTest, self: unknown): boolean => {
+      if (this.#mayMutate(test)) return Array.prototype[name].call(list, test, self);
+      const settled = name === "some";
+      const at = this.#choose(inputs.length + 1) - 1;
+      if (at < 0) return !settled;
+      if (Boolean(test.call(self, read(inputs[at]!), at, list)) !== settled) this.isVoid = true;
+      return settled;
+    };
+    const get = (target: object, key: string | symbol): unknown => {
+      if (key === "every" || key === "some")
+        return (test: ItemTest, self: unknown) => quantify(key, test, self);
+      const found: unknown = Reflect.get(target, key);
+      return typeof found === "number" && key !== "length" ? read(found) : found;
+    };
+    const list: readonly Observed[] = new Proxy<readonly Observed[]>(inputs, {
+      get,
+      set: () => false,
+      deleteProperty: () => false,
+    });
+    return list;
+  }
+
+  #choose(count: number): number {
+    return this.isVoid ? 0 : (this.#choices[this.#depth++] ??= { taken: 0, count }).taken;
+  }
+
+  #mayMutate(test: ItemTest): boolean {
+    const source = String(test);
+    if (!this.#mutates.has(source))
+      this.#mutates.set(source, MUTATION.test(source.replaceAll(DECLARATION, "")));
+    return this.#mutates.get(source)!;
+  }
+}
+
+/** Returns null if that takes too many calls, or if a sample of tuples contradicts the result. */
+export const cubesByQuantifiers = (
+  sizes: readonly number[],
+  violates: (reader: InputReader) => boolean,
+): readonly ValueCube[] | null => {
+  const reader = new LazyReader(sizes);
+  const found = new Map<string, ValueCube>();
+  let calls = 0;
+  do {
+    if (++calls > MAX_CALLS) return null;
+    if (violates(reader) && !reader.isVoid)
+      found.set(
+        reader.tuple.join(),
+        reader.tuple.map((value) => (value === null ? null : [value])),
+      );
+  } while (reader.advance());
+
+  const cubes = sizes.reduceRight(mergedAlong, [...found.values()]);
+  const isRight = (tuple: readonly number[]): boolean =>
+    violates(readerOfTuple(tuple)) ===
+    cubes.some((cube) => cube.every((values, at) => values?.includes(tuple[at]!) ?? true));
+  return sampleTuples(sizes).every(isRight) ? cubes : null;
+};
+
+/** Unites the cubes that differ only in one input. */
+const mergedAlong = (cubes: readonly ValueCube[], size: number, at: number): ValueCube[] =>
+  [...groupedBy(cubes, (cube) => cube.with(at, null).join(";")).values()].map((group) => {
+    const values = new Set(group.flatMap((cube) => cube[at] ?? []));
+    const isFree = values.size === size || group.some((cube) => cube[at] === null);
+    return group[0]!.with(at, isFree ? null : [...values].toSorted((a, b) => a - b));
+  });
+
+/** Most uniform tuples violate an invariant, so these favour initial and repeated values. */
+const sampleTuples = (sizes: readonly number[]): readonly (readonly number[])[] => {
+  const random = new Random(1);
+  return Array.from({ length: SAMPLES }, (_, sample) => {
+    const pool = Array.from({ length: 1 + random.below(sizes.length) }, () => random.next());
+    if (sample % 2 === 0) pool.push(...pool.map(() => 0));
+    return sizes.map((size) => Math.floor(size * pool[random.below(pool.length)]!));
+  });
+};
