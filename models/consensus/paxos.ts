@@ -303,8 +303,8 @@ export default model({
   properties: {
     /** At most one value is ever chosen. */
     agreement: consistent(proposals, { conflict: (one, other) => one.value !== other.value }),
-    "learns-what-is-chosen": always(chosen, ({ history, learner, client }) =>
-      [...learner, ...client].every((value) => value === null || history.includes(value)),
+    "learns-what-is-chosen": always(chosen, (seen) =>
+      [...seen.learner, ...seen.client].every((one) => one === null || seen.history.includes(one)),
     ),
     /** An acceptor's promised ballot never decreases. */
     "promises-last": alwaysStep(ballots, (before, after) =>

@@ -118,10 +118,7 @@ const atomsByMember = (facts: readonly PathFact[], wanted: FactKind): Map<number
   return atoms;
 };
 
-/**
- * Makes a graph emit facts. A path says where it ends by a last edge to a new sink. A graph omits
- * steps without effect, so a fact about a step that keeps the state gets a loop that needs nothing.
- */
+/** Makes a graph emit facts. A path says where it ends by a last edge to a new sink. */
 const emitting = (graph: LocalGraph, facts: readonly PathFact[]): LocalGraph => {
   const sink = graph.firstEdge.length - 1;
   const visits = atomsByMember(facts, "visits");
@@ -142,19 +139,16 @@ const emitting = (graph: LocalGraph, facts: readonly PathFact[]): LocalGraph => 
   const held = range(sink).map((vertex) => extended(0, visits.get(vertex) ?? []));
   const oldEmits = graph.emits.slice();
   forEachLocalEdge(graph, (from, to, edge) => {
-    const taken = from === to ? undefined : takes.get(from * sink + to);
+    const taken = takes.get(from * sink + to);
     if (taken === undefined && held[from] === held[to]) return;
     const gained = emissions[held[to]!]!.filter((atom) => !emissions[held[from]!]!.includes(atom));
     oldEmits[edge] = extended(oldEmits[edge]!, [...gained, ...(taken ?? [])]);
   });
 
-  const loops = range(sink).map((vertex) => takes.get(vertex * sink + vertex));
-  const total = graph.firstEdge[sink]! + ends.size + loops.filter(Boolean).length;
-  const [target, needs, emits] = [
-    new Int32Array(total),
-    new Int32Array(total),
-    new Int32Array(total),
-  ];
+  const total = graph.firstEdge[sink]! + ends.size;
+  const target = new Int32Array(total);
+  const needs = new Int32Array(total);
+  const emits = new Int32Array(total);
   const firstEdge = new Int32Array(sink + 2).fill(total);
   for (let vertex = 0, next = 0; vertex < sink; vertex++) {
     firstEdge[vertex] = next;
@@ -163,14 +157,9 @@ const emitting = (graph: LocalGraph, facts: readonly PathFact[]): LocalGraph => 
     needs.set(graph.needs.subarray(start, end), next);
     emits.set(oldEmits.subarray(start, end), next);
     next += end - start;
-    for (const [to, atoms] of [
-      [vertex, loops[vertex]],
-      [sink, ends.get(vertex)],
-    ] as const) {
-      if (atoms === undefined) continue;
-      target[next] = to;
-      emits[next++] = extended(0, atoms);
-    }
+    if (!ends.has(vertex)) continue;
+    target[next] = sink;
+    emits[next++] = extended(0, ends.get(vertex)!);
   }
   return { firstEdge, target, needs, emits, emissions };
 };

@@ -13,9 +13,10 @@ import { canonicalCopy } from "../../../model/freeze.ts";
 import { type ObserveFunction, textOf } from "../../../model/observed.ts";
 import type { Field } from "../../../model/schema/shape.ts";
 import { NoGoals } from "./described-system.ts";
+import { FieldReads } from "./field-reads.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
-import { ValuesByVertex } from "./node-values.ts";
-import { FieldReads, recordBlindly, RecordedSteps, type StepGroup } from "./recorded-steps.ts";
+import { countedFieldsOf, ValuesByVertex } from "./node-values.ts";
+import { recordBlindly, RecordedSteps, type StepGroup } from "./recorded-steps.ts";
 
 const MAX_EDGES = 300_000;
 const MAX_VALUES = 2_000;
@@ -51,6 +52,9 @@ export class HistoryValues {
 
   /** @throws NoGoals, InvalidModel */
   observedBy(observe: ObserveFunction): ObservedHistory {
+    if (this.#context.nodes.some(({ node }) => countedFieldsOf(node).length > 0))
+      throw new NoGoals("reads the history, although votes are only counted");
+
     const reads = new FieldReads();
     const valuesAt = (histories: readonly (object | null)[]): ValuesByVertex => {
       const values = new ValuesByVertex("history");

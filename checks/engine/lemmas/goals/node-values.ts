@@ -3,10 +3,11 @@ import type { Observed } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
-import { mayBeDown } from "../../../model/instance.ts";
+import { mayBeDown, type Node } from "../../../model/instance.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
 import { type ObserveFunction, runObservationWithKey } from "../../../model/observed.ts";
 import { forEachLocalEdge, NoGoals } from "./described-system.ts";
+import { FieldReads } from "./field-reads.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
 
 /** The distinct results of an observation, each with the vertices that give it. */
@@ -71,15 +72,24 @@ export const valuesOfNode = (
   );
 
   const values = new ValuesByVertex(node.role);
-  for (const [vertex, state] of states.entries()) {
+  const counted = countedFieldsOf(node);
+  const fields = new FieldReads();
+  for (const [vertex, plain] of states.entries()) {
     if (vertex % 1024 === 0) poll();
-    if (state === null) continue;
+    if (plain === null) continue;
+    const state = counted.length === 0 ? plain : fields.watch(plain);
     values.add(vertex, () => observe(state, whileUp!));
     if (reads.delete("up") && mayBeDown(node)) values.add(vertex, () => observe(state, whileDown!));
     if (reads.has("inboxEmpty")) throw new NoGoals("reads inboxEmpty");
   }
+  const hidden = counted.find((field) => fields.has(field));
+  if (hidden !== undefined) throw new NoGoals(`reads ${hidden}, whose votes are only counted`);
   return values;
 };
+
+/** The fields whose votes a node's graph leaves out, along with the steps that store them. */
+export const countedFieldsOf = ({ receives }: Node): readonly string[] =>
+  receives.flatMap(({ votes }) => (votes === null ? [] : [votes.field]));
 
 /** The ways in which a step of a node, or its crash, changes the observed value. */
 export const changesOfNode = (
@@ -111,14 +121,12 @@ export const changesOfNode = (
       found[Math.floor(change / found.length)]!.value,
       found[change % found.length]!.value,
     ]),
-    conditionOf: (ids) => [
-      [
-        facts.fact(
-          at,
-          "takes",
-          ids.flatMap((id) => steps[id]!),
-        ),
-      ],
-    ],
+    conditionOf: (ids) => {
+      const all = ids.flatMap((id) => steps[id]!);
+      // A crash keeps the state, and is no edge.
+      const stays = all.map((step) => step / (states.length + 1)).filter(Number.isInteger);
+      const moves = [facts.fact(at, "takes", all)];
+      return stays.length === 0 ? [moves] : [moves, [facts.fact(at, "ends", stays)]];
+    },
   };
 };
