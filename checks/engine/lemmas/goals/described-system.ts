@@ -1,35 +1,43 @@
 /** A local system, with the states and events that its vertices and edges stand for. */
-import type { Node } from "../../../model/instance.ts";
+import { cached, range } from "../../../base/collections.ts";
+import type { BuiltNode, BuiltSystem } from "../graphs/built-system.ts";
 import type { LocalGraph, LocalSystem } from "../local-system.ts";
 
-/** What a recorder learns of a step, besides the node's states. */
-export interface DescribedEvent {
-  readonly tag: string;
-  readonly event: object;
-  readonly choice?: string | undefined;
-}
-
-export interface DescribedNode {
-  readonly node: Node;
-  /** The frozen state at each vertex; null before the start and after a rule has failed. */
-  readonly states: readonly (object | null)[];
-  /** Visits each step of a rule, even one without effect. Equal events should be one object. */
-  readonly forEachStep: (visit: (from: number, to: number, event: DescribedEvent) => void) => void;
-}
-
-/** Where a symmetry takes a node, and each vertex of its graph. */
-export interface NodeImage {
-  readonly node: number;
-  readonly vertices: Int32Array;
-}
-
-/** Nodes are numbered as in `system.nodes`. */
+/** Nodes are numbered as in `system.nodes`. Tables are filled when they are first needed. */
 export interface DescribedSystem {
   readonly system: LocalSystem;
-  readonly nodes: readonly DescribedNode[];
-  /** For each of the system's symmetries, the image of each node. */
-  readonly images: readonly (readonly NodeImage[])[];
+  readonly nodes: readonly BuiltNode[];
+  /** The state at each vertex of a node; null for vertex 0. */
+  readonly statesOf: (node: number) => readonly (object | null)[];
+  /** For each symmetry, where it takes a node and each of its vertices. */
+  readonly images: readonly ((node: number) => { node: number; vertices: readonly number[] })[];
 }
+
+export const describeBuiltSystem = (
+  { system, nodes, symmetries }: BuiltSystem,
+  poll: () => void,
+): DescribedSystem => {
+  const tabulate = <T>(at: number, valueAt: (vertex: number) => T): readonly T[] =>
+    range(system.nodes[at]!.graph.firstEdge.length - 1).map((vertex) => {
+      if (vertex % 1024 === 0) poll();
+      return valueAt(vertex);
+    });
+  const images = symmetries.map(({ permutation, vertexImage }) =>
+    cached((at: number) => {
+      const { index } = nodes[at]!.node;
+      return {
+        node: nodes.findIndex(({ node }) => node.index === permutation[index]),
+        vertices: tabulate(at, (vertex) => vertexImage(index, vertex)),
+      };
+    }),
+  );
+  return {
+    system,
+    nodes,
+    images,
+    statesOf: cached((at: number) => tabulate(at, nodes[at]!.stateAt)),
+  };
+};
 
 export const forEachLocalEdge = (
   { firstEdge, target }: LocalGraph,

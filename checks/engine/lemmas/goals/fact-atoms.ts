@@ -97,7 +97,7 @@ export class FactAtoms {
       );
 
     const { kind, members, first } = this.#factOfAtom.get(atom)!;
-    const { node, vertices } = this.#described.images[symmetry]![source.node]!;
+    const { node, vertices } = this.#described.images[symmetry]!(source.node);
     const size = vertices.length;
     const images = [...members].map((one) =>
       kind === "takes"

@@ -51,11 +51,11 @@ export class ValuesByVertex {
 
 /** Observes each state of a node, both up and down if it can crash. @throws NoGoals */
 export const valuesOfNode = (
-  { nodes, poll }: GoalContext,
+  { nodes, statesOf, poll }: GoalContext,
   at: number,
   observe: ObserveFunction,
 ): ValuesByVertex => {
-  const { node, states } = nodes[at]!;
+  const [{ node }, states] = [nodes[at]!, statesOf(at)];
   const reads = new Set<string>();
   const [whileUp, whileDown] = [true, false].map((isUp) =>
     guardedContext({
@@ -93,11 +93,11 @@ export const countedFieldsOf = ({ receives }: Node): readonly string[] =>
 
 /** The ways in which a step of a node, or its crash, changes the observed value. */
 export const changesOfNode = (
-  { system, nodes, facts }: GoalContext,
+  { system, nodes, statesOf, facts }: GoalContext,
   at: number,
   { found }: ValuesByVertex,
 ): ObservedInput => {
-  const { node, states } = nodes[at]!;
+  const [{ node }, states] = [nodes[at]!, statesOf(at)];
   const idsAt = states.map((): number[] => []);
   for (const [id, { vertices }] of found.entries())
     for (const one of vertices) idsAt[one]!.push(id);

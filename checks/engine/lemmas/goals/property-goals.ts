@@ -5,8 +5,9 @@ import { locateProperty } from "../../../base/host/host.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import type { BuiltSystem } from "../graphs/built-system.ts";
 import { type AtomGoal, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
-import { type DescribedSystem, NoGoals } from "./described-system.ts";
+import { describeBuiltSystem, NoGoals } from "./described-system.ts";
 import { FactAtoms } from "./fact-atoms.ts";
 import { goalsOfFacts } from "./fact-goals.ts";
 import type { AtomCondition } from "./goal-context.ts";
@@ -28,10 +29,11 @@ export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProper
 /** Adds the goals of some properties to a system, whose atoms keep their numbers. */
 export const withPropertyGoals = (
   instance: Instance,
-  described: DescribedSystem,
+  built: BuiltSystem,
   properties: readonly CheckedProperty[],
   poll: () => void,
 ): SystemWithGoals => {
+  const described = describeBuiltSystem(built, poll);
   const context = { ...described, instance, facts: new FactAtoms(described), poll };
   const history = new HistoryValues(context);
   const assumptions = new Set<string>();

@@ -2,14 +2,13 @@
  * Groups the steps of all nodes by what recorders read of them. Recorders are pure, so one step can
  * stand for its group, as long as no call reads anything new.
  */
-import type { Recorder } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
+import { cached, getOrCreate } from "../../../base/collections.ts";
 import { orNull } from "../../../base/values.ts";
 import { asModelCode } from "../../../model/apply.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
-import { bindRecorder, recorderOf } from "../../../model/recorders.ts";
+import { bindRecorder, recorderOf, roleRecorderOf } from "../../../model/recorders.ts";
 import type { Field } from "../../../model/schema/shape.ts";
-import type { DescribedEvent } from "./described-system.ts";
+import { forEachLocalEdge } from "./described-system.ts";
 import { FieldReads } from "./field-reads.ts";
 import type { GoalContext } from "./goal-context.ts";
 
@@ -37,33 +36,36 @@ export class RecordedSteps {
   }
 
   groupsOf(at: number): readonly StepGroup[] {
-    const { instance, nodes, poll } = this.#context;
-    const { node, states, forEachStep } = nodes[at]!;
+    const { instance, system, nodes, statesOf, poll } = this.#context;
+    const [{ node, eventAt }, states] = [nodes[at]!, statesOf(at)];
+    if (instance.model.history?.record[node.role] === undefined) return [];
+
     const [sources, targets] = [classesOf(states, this.#before), classesOf(states, this.#after)];
-    const tables = new Map<Recorder | DescribedEvent, Map<number, StepGroup>>();
-    const readsEvent = this.#event.size > 0;
-    poll();
-    forEachStep((from, to, described) => {
-      const recorder = recorderOf(instance.model, node.role, described.tag);
-      if (recorder === undefined || states[from] === null || states[to] === null) return;
-      const table = getOrCreate(tables, readsEvent ? described : recorder, () => new Map());
-      const key = sources[from]! * states.length + targets[to]!;
-      let group = table.get(key);
+    const ignoresEvents = this.#event.size === 0 && roleRecorderOf(instance.model, node) !== null;
+    const payloadKeyOf = cached((event: object) => this.#event.keyOf(event));
+    const eventKeyAt = (edge: number): string => {
+      const step = eventAt(edge);
+      return JSON.stringify(step && [step.tag, step.choice, payloadKeyOf(step.event)]);
+    };
+
+    const groups = new Map<number | string, StepGroup>();
+    forEachLocalEdge(system.nodes[at]!.graph, (from, to, edge) => {
+      if (edge % 16_384 === 0) poll();
+      const change = sources[from]! * states.length + targets[to]!;
+      const key = ignoresEvents ? change : `${change} ${eventKeyAt(edge)}`;
+      let group = groups.get(key);
       if (group === undefined) {
+        const step = eventAt(edge);
+        const recorder = step && recorderOf(instance.model, node.role, step.tag);
+        if (!recorder) return;
         const [before, after] = [this.#before.watch(states[from]!), this.#after.watch(states[to]!)];
-        const step = {
-          ...described,
-          node,
-          before,
-          after,
-          event: this.#event.watch(described.event),
-        };
-        const record = bindRecorder(recorder, step, () => this.#event.note("tag"));
-        table.set(key, (group = { node: at, steps: [], record }));
+        const watched = { ...step, node, before, after, event: this.#event.watch(step.event) };
+        const record = bindRecorder(recorder, watched, () => this.#event.note("tag"));
+        groups.set(key, (group = { node: at, steps: [], record }));
       }
       group.steps.push(from * states.length + to);
     });
-    return [...tables.values()].flatMap((table) => [...table.values()]);
+    return [...groups.values()];
   }
 }
 
@@ -75,7 +77,13 @@ const classesOf = (states: readonly (object | null)[], reads: FieldReads): reado
 };
 
 /** The kinds of value that are always objects, so that code learns nothing by passing one on. */
-const STAND_INS: Readonly<Record<string, object>> = deepFreeze({ set: {}, map: {}, struct: {}, list: [], tuple: [] });
+const STAND_INS: Readonly<Record<string, object>> = deepFreeze({
+  set: {},
+  map: {},
+  struct: {},
+  list: [],
+  tuple: [],
+});
 
 /** Runs a recorder on a history with some fields hidden, and says what it did. */
 export const recordBlindly = (
