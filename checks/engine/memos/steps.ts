@@ -139,7 +139,7 @@ export class StepMemo implements Journalled {
         (local, name) => numberField(this.stateBytes(index, local), name),
       );
     });
-    this.#rejections = instance.nodes.map((node) => this.#rejectionsOf(node));
+    this.#rejections = instance.nodes.map((node) => this.rejectionsOf(node));
   }
 
   /**
@@ -147,7 +147,7 @@ export class StepMemo implements Journalled {
    * in earlier calls. Messages of one type share entries, since one rule handles them all. Every
    * other event, such as a timer, has its own entries.
    */
-  #rejectionsOf(node: Node): RejectionCache {
+  rejectionsOf(node: Node): RejectionCache {
     const { events, tag } = this.#envelopes;
     const field = cached((name: string) => {
       const numbers = events.field(name);

@@ -1,0 +1,90 @@
+/** Builds the `LocalSystem` of an instance from its rules, and verifies what that relies on. */
+import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
+import type { Instance, Node } from "../../../model/instance.ts";
+import { symmetryClasses } from "../../../model/instance/permutations.ts";
+import { NotReducible } from "../../../model/reductions.ts";
+import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
+import type { Repeats } from "../../memos/sample.ts";
+import { assumptionsOfPass, PARTLY_VERIFIED } from "../../reductions/assumptions.ts";
+import { type Tables, tablesOf } from "../../states/tables.ts";
+import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
+import { LocalExploration } from "./exploration.ts";
+import { RuleCalls } from "./rule-calls.ts";
+import { obstacleToLocalGraphs, OutsideLocalGraphs } from "./support.ts";
+import { nodeClassesOf } from "./swaps.ts";
+import { verifySharedGraphs } from "./verify-symmetry.ts";
+import { verifyVoteBatches } from "./verify-votes.ts";
+
+interface Options {
+  /** Called after each fixed amount of work, about a millisecond. It throws to cancel. */
+  readonly poll: () => void;
+  /** Whether to verify symmetry and counted votes fully, however long that takes. */
+  readonly isExhaustive?: boolean;
+  /** The size at which to give up. States, messages and rejections count towards it too. */
+  readonly maxEdges?: number;
+}
+
+const MAX_EDGES = 10_000_000;
+/** The steps with single votes that are verified, over all nodes and coalitions. */
+const MAX_VOTE_STEPS = 2 ** 17;
+
+/** One builder serves all coalitions, which share the results of rules. */
+export class LocalSystemBuilder {
+  readonly envelopes: EnvelopeTable;
+  readonly repeats: Repeats;
+  readonly #tables: Tables;
+  readonly #options: Options;
+  #calls: RuleCalls | undefined;
+
+  constructor(instance: Instance, options: Options) {
+    this.#tables = tablesOf(instance, false);
+    this.#options = options;
+    this.envelopes = this.#tables.envelopes;
+    this.repeats = this.#tables.steps.repeats;
+  }
+
+  /** @throws OutsideLocalGraphs */
+  build(traitors: ReadonlySet<number>): BuiltSystem {
+    const obstacle = obstacleToLocalGraphs(this.#tables.instance);
+    if (obstacle !== null) throw new OutsideLocalGraphs(obstacle);
+    try {
+      return this.#buildShared(traitors) ?? this.#build(traitors, []);
+    } catch (error) {
+      if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
+      throw new OutsideLocalGraphs(`it may be invalid: ${error.message}`, { cause: error });
+    }
+  }
+
+  /** Builds one graph for each class of interchangeable nodes; null if they turn out to differ. */
+  #buildShared(traitors: ReadonlySet<number>): BuiltSystem | null {
+    const { instance } = this.#tables;
+    if (traitors.size > 0 || instance.scenario.countsVotes === true) return null;
+    if (instance.without.includes("symmetric")) return null;
+    try {
+      return this.#build(traitors, symmetryClasses(instance));
+    } catch (error) {
+      if (error instanceof NotReducible || error instanceof OutsideSchema) return null;
+      throw error;
+    }
+  }
+
+  #build(traitors: ReadonlySet<number>, alike: readonly (readonly Node[])[]): BuiltSystem {
+    const { instance, coalitions } = this.#tables;
+    const { poll, isExhaustive = false, maxEdges = MAX_EDGES } = this.#options;
+    const calls = (this.#calls ??= new RuleCalls(this.#tables, poll));
+    const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
+    const classes = nodeClassesOf(calls, loyal, alike);
+    const explored = new LocalExploration(calls, classes, traitors, maxEdges);
+
+    // A symmetry that the scenario does not declare must not become an assumption.
+    const isExact = verifySharedGraphs(explored, isExhaustive || !instance.scenario.symmetric);
+    const voteSteps = isExhaustive ? Infinity : MAX_VOTE_STEPS / coalitions.length / loyal.length;
+    const assumptions = new Set([
+      ...(isExact ? [] : [`the rules are symmetric ${PARTLY_VERIFIED}`]),
+      ...verifyVoteBatches(explored, voteSteps),
+      ...assumptionsOfPass(this.#tables),
+    ]);
+    calls.rerunSample();
+    return packLocalSystem(explored, [...assumptions]);
+  }
+}

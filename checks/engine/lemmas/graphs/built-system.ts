@@ -1,0 +1,144 @@
+/** Packs explored graphs into a `LocalSystem`, and keeps what its vertices, edges and atoms mean. */
+import type { Node } from "../../../model/instance.ts";
+import type { Permutation } from "../../../model/instance/permutations.ts";
+import { NONE } from "../../../semantics/network/events.ts";
+import type { AtomId, LocalGraph, LocalSystem } from "../local-system.ts";
+import { countDraftEdges, type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+import { MessageAtoms } from "./message-atoms.ts";
+import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+import type { ClassMember, NodeSwap } from "./swaps.ts";
+
+/** The states and events of a loyal node, renamed for it if it shares its graph. */
+export interface BuiltNode {
+  readonly node: Node;
+  /** Null for vertex 0. With `countsVotes`, a state holds no votes of other nodes. */
+  readonly stateAt: (vertex: number) => object | null;
+  /** Null for an edge from vertex 0, and for the self-loop of a rule that fails. */
+  readonly eventAt: (edge: number) => {
+    readonly tag: string;
+    readonly event: object;
+    readonly choice: string | undefined;
+  } | null;
+}
+
+interface BuiltSymmetry {
+  readonly permutation: Permutation;
+  /** Maps a vertex of the node with this index to a vertex of the node `permutation[node]`. */
+  readonly vertexImage: (node: number, vertex: number) => number;
+}
+
+export interface BuiltSystem {
+  /** Its only goals are the failures of rules. */
+  readonly system: LocalSystem;
+  /** In the order of `system.nodes`. */
+  readonly nodes: readonly BuiltNode[];
+  /** In the order of `system.symmetries`. */
+  readonly symmetries: readonly BuiltSymmetry[];
+  /** What a pass must state after "assuming that". */
+  readonly assumptions: readonly string[];
+  /** The sizes of the graphs. A shared graph counts once. */
+  readonly localStates: number;
+  readonly edges: number;
+  /** The envelopes of loyal nodes that atoms stand for. */
+  readonly messagesOf: (atoms: readonly AtomId[]) => readonly number[];
+}
+
+interface Packed {
+  readonly graph: LocalGraph;
+  readonly locals: Int32Array;
+  readonly vertexOf: ReadonlyMap<number, number>;
+  readonly events: Int32Array;
+  readonly outputs: Int32Array;
+}
+
+type Member = ClassMember & Packed;
+
+export const packLocalSystem = (
+  explored: LocalExploration,
+  assumptions: readonly string[],
+): BuiltSystem => {
+  const { calls, classes, graphs } = explored;
+  const atoms = new MessageAtoms(explored);
+  const packed = new Map([...graphs].map(([node, graph]) => [node, pack(calls, graph, atoms)]));
+  const members = classes.members.map((one) => ({ ...one, ...packed.get(one.first.index)! }));
+  return {
+    system: {
+      atoms: atoms.sources,
+      nodes: members.map(({ graph, swap }) => ({ graph, renaming: swap && atoms.renamingOf(swap) })),
+      symmetries: classes.generators.map((swap) => atoms.renamingOf(swap)),
+      goals: Array.from(atoms.failures.values(), (atom) => ({ property: null, atoms: [atom] })),
+    },
+    nodes: members.map((member) => describeNode(calls, member)),
+    symmetries: classes.generators.map((swap) => describeSymmetry(members, swap)),
+    assumptions,
+    localStates: [...packed.values()].reduce((sum, { vertexOf }) => sum + vertexOf.size, 0),
+    edges: [...packed.values()].reduce((sum, { events }) => sum + events.length, 0),
+    messagesOf: lookUpIn(atoms.messages),
+  };
+};
+
+/** This closure is made apart, so that it does not keep the exploration in memory. */
+const lookUpIn =
+  (messages: MessageAtoms["messages"]): BuiltSystem["messagesOf"] =>
+  (atoms) =>
+    atoms.flatMap((atom) => messages.get(atom) ?? []);
+
+const pack = (calls: RuleCalls, draft: DraftGraph, atoms: MessageAtoms): Packed => {
+  const { node, vertices, vertexOf, triggers } = draft;
+  const size = countDraftEdges(draft);
+  const column = () => new Int32Array(size);
+  const [target, needs, emits, events, outputs] = [column(), column(), column(), column(), column()];
+  const firstEdge = new Int32Array(vertices.length + 1);
+  const emissions: (readonly AtomId[])[] = [[]];
+  const addEmission = (emitted: readonly AtomId[]): number =>
+    emitted.length === 0 ? 0 : emissions.push(emitted) - 1;
+
+  const needed: AtomId[] = [];
+  const emissionOf: number[] = [];
+  let edge = 0;
+  for (const [vertex, { edges }] of vertices.entries()) {
+    calls.charge(edges.length >> 3);
+    for (let at = 0; at < edges.length; at += EDGE_WIDTH, edge++) {
+      const trigger = edges[at]!;
+      const output = edges[at + 2]!;
+      target[edge] = edges[at + 1]!;
+      needs[edge] = needed[trigger] ??= atoms.neededBy(triggers[trigger]!);
+      emits[edge] = emissionOf[output] ??= addEmission(atoms.emittedBy(node.index, output));
+      events[edge] = output === FAILED_OUTPUT ? NONE : triggers[trigger]!.event;
+      outputs[edge] = output;
+    }
+    firstEdge[vertex + 1] = edge;
+  }
+  const locals = Int32Array.from(vertices, ({ local }) => local);
+  const graph = { firstEdge, target, needs, emits, emissions };
+  return { graph, locals, vertexOf, events, outputs };
+};
+
+const localAt = ({ first, swap, locals }: Member, vertex: number): number =>
+  swap?.localOf(first.index, locals[vertex]!) ?? locals[vertex]!;
+
+const describeNode = (calls: RuleCalls, member: Member): BuiltNode => {
+  const { steps } = calls.tables;
+  const { node, first, swap, events, outputs } = member;
+  return {
+    node,
+    stateAt: (vertex) => (vertex === 0 ? null : steps.state(node.index, localAt(member, vertex))),
+    eventAt: (edge) => {
+      if (events[edge] === NONE) return null;
+      const event = swap?.eventOf(first, events[edge]!) ?? events[edge]!;
+      const { choice } = calls.outputs[outputs[edge]!]!;
+      return { tag: steps.handler(node, event).tag, event: steps.value(node, event), choice };
+    },
+  };
+};
+
+/** Only systems without traitors have symmetries, so a node's index is also that of its member. */
+const describeSymmetry = (members: readonly Member[], generator: NodeSwap): BuiltSymmetry => ({
+  permutation: generator.permutation,
+  vertexImage: (index, vertex) => {
+    if (vertex === 0) return 0;
+    const { node, swap, vertexOf } = members[generator.permutation[index]!]!;
+    const image = generator.localOf(index, localAt(members[index]!, vertex));
+    return vertexOf.get(swap?.localOf(node.index, image) ?? image)!;
+  },
+});

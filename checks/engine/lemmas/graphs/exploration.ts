@@ -1,0 +1,245 @@
+/**
+ * Explores the local states of each node, when it may receive any message that any node can send or
+ * traitors can forge, any number of times. This is a least fixed point: new states send new messages,
+ * and a cheaper way to a state (`spending.ts`) allows it more timers and requests.
+ */
+import { getOrCreate } from "../../../base/collections.ts";
+import { grouped } from "../../../base/text.ts";
+import type { Node } from "../../../model/instance.ts";
+import { forgeriesBy } from "../../../semantics/adversary/signing.ts";
+import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
+import { RULE_COST } from "../../memos/work-meter.ts";
+import type { LocalEffect, RuleCalls } from "./rule-calls.ts";
+import { ALL_SPENT, canSpend, poolOfInput, spendingCountersOf, spendOne } from "./spending.ts";
+import { OutsideLocalGraphs } from "./support.ts";
+import type { NodeClasses } from "./swaps.ts";
+import { type VoteBatch, VoteBatches } from "./vote-batches.ts";
+
+/** What makes a node take a step. */
+export interface EdgeTrigger {
+  /** `NONE` for the start, and the last vote for a batch. */
+  readonly event: number;
+  readonly batch: VoteBatch | null;
+  /** The counter of the budget that it uses; 0 if there is none. */
+  readonly counter: number;
+  /** What a run has spent at least, once the message is sent. */
+  spent: number;
+}
+
+/** An edge is three numbers: the index of its trigger, its target, and its output. */
+export const EDGE_WIDTH = 3;
+
+export interface DraftVertex {
+  readonly local: number;
+  /** The edges of one trigger are adjacent. */
+  readonly edges: number[];
+  /** What a run has spent at least, once the node is in this state. */
+  spent: number;
+  /** The number of triggers that were tried, and the value of `spent` at that time. */
+  tried: number;
+  spentWhenTried: number;
+}
+
+/** A node's graph in terms of messages. Vertex 0 and trigger 0 are those of the start. */
+export interface DraftGraph {
+  readonly node: Node;
+  readonly vertices: DraftVertex[];
+  readonly vertexOf: Map<number, number>;
+  readonly triggers: EdgeTrigger[];
+  /** Maps each event, other than a counted vote, to the index of its trigger. */
+  readonly triggerOf: Map<number, number>;
+}
+
+/** Against the size limit, a state or message counts as this many edges, and a rejection as less. */
+const VALUE_SIZE = 16;
+const TRIAL_SIZE = 1 / 64;
+
+export class LocalExploration {
+  readonly calls: RuleCalls;
+  readonly classes: NodeClasses;
+  readonly traitors: ReadonlySet<number>;
+  /** The graph of the first node of each class, by that node's index. */
+  readonly graphs: ReadonlyMap<number, DraftGraph>;
+  readonly batches: VoteBatches;
+  /** Each message that can be sent or forged, with what a run has spent at least by then. */
+  readonly messages = new Map<number, number>();
+  /** Maps each signed value that traitors can learn to the messages that reveal it. */
+  readonly revealing = new Map<number, number[]>();
+  readonly #spentByOutput: number[] = [];
+  readonly #maxEdges: number;
+  #size = 0;
+  #hasChanged = true;
+
+  /** Runs the exploration to its end. @throws OutsideLocalGraphs at the size limit. */
+  constructor(
+    calls: RuleCalls,
+    classes: NodeClasses,
+    traitors: ReadonlySet<number>,
+    maxEdges: number,
+  ) {
+    this.calls = calls;
+    this.classes = classes;
+    this.traitors = traitors;
+    this.#maxEdges = maxEdges;
+    this.batches = new VoteBatches(calls.tables);
+    const firsts = classes.members.filter(({ swap }) => swap === null);
+    this.graphs = new Map(firsts.map(({ node }) => [node.index, this.#begin(node)]));
+
+    for (let known = -1; known < this.revealing.size;) {
+      known = this.revealing.size;
+      if (traitors.size > 0) this.#forge();
+      while (this.#hasChanged) this.#sweep();
+    }
+  }
+
+  #begin(node: Node): DraftGraph {
+    const { instance } = this.calls.tables;
+    const start = { ...vertexFor(NONE), spent: 0 };
+    const maps = { vertexOf: new Map<number, number>(), triggerOf: new Map<number, number>() };
+    const graph = { node, vertices: [start], triggers: [], ...maps };
+    addTrigger(graph, NONE, 0);
+    this.#addEdges(graph, start, 0, this.calls.start(node));
+
+    const counters = spendingCountersOf(instance);
+    for (const [at, input] of node.inputs.entries()) {
+      const pool = poolOfInput(node, input);
+      if (instance.budgets.pools[pool]?.amount !== 0)
+        addTrigger(graph, inputEvent(at), counters.get(pool) ?? 0);
+    }
+    return graph;
+  }
+
+  #sweep(): void {
+    this.#hasChanged = false;
+    for (const graph of this.graphs.values())
+      for (const vertex of graph.vertices) {
+        if (vertex.local !== NONE) this.#expand(graph, vertex);
+        this.#relax(graph, vertex);
+      }
+  }
+
+  /** Tries the triggers that are new, or that the vertex could not afford before. */
+  #expand(graph: DraftGraph, vertex: DraftVertex): void {
+    const { node, triggers } = graph;
+    const { local, spent, tried, spentWhenTried } = vertex;
+    for (let at = spent === spentWhenTried ? tried : 1; at < triggers.length; at++) {
+      const { event, batch, counter } = triggers[at]!;
+      if (!canSpend(spent, counter) || (at < tried && canSpend(spentWhenTried, counter))) continue;
+      const effects =
+        batch === null
+          ? this.calls.fire(node, local, event)
+          : this.calls.count(node, local, batch.votes);
+      if (effects.length > 0) this.#addEdges(graph, vertex, at, effects);
+    }
+    vertex.tried = triggers.length;
+    vertex.spentWhenTried = spent;
+    this.calls.charge(1 + triggers.length - tried);
+    this.#grow(TRIAL_SIZE * (triggers.length - tried));
+  }
+
+  #addEdges(
+    { vertices, vertexOf }: DraftGraph,
+    { edges }: DraftVertex,
+    trigger: number,
+    effects: readonly LocalEffect[],
+  ): void {
+    for (const { after, output } of effects) {
+      let target = vertexOf.get(after);
+      if (target === undefined) {
+        target = vertices.push(vertexFor(after)) - 1;
+        vertexOf.set(after, target);
+        this.#grow(VALUE_SIZE);
+      }
+      edges.push(trigger, target, output);
+    }
+    this.#grow(effects.length);
+  }
+
+  /** Passes a vertex's bound on to the targets and messages of its edges. */
+  #relax({ vertices, triggers }: DraftGraph, { edges, spent: before }: DraftVertex): void {
+    this.calls.charge(edges.length >> 4);
+    for (let at = 0; at < edges.length; at += EDGE_WIDTH) {
+      const trigger = triggers[edges[at]!]!;
+      const spent = spendOne(before | trigger.spent, trigger.counter);
+      const target = vertices[edges[at + 1]!]!;
+      if ((target.spent & ~spent) !== 0) {
+        target.spent &= spent;
+        this.#hasChanged = true;
+      }
+
+      const output = edges[at + 2]!;
+      const known = this.#spentByOutput[output];
+      if (known !== undefined && (known & ~spent) === 0) continue;
+      this.#spentByOutput[output] = spent & (known ?? ALL_SPENT);
+      for (const envelope of this.calls.outputs[output]!.sends) this.#send(envelope, spent);
+    }
+  }
+
+  /** Makes a message and all its images available, or lowers their bounds. */
+  #send(sent: number, spent: number): void {
+    const orbit = [sent];
+    for (const envelope of orbit) {
+      const known = this.messages.get(envelope);
+      if (known !== undefined && (known & ~spent) === 0) continue;
+      const least = spent & (known ?? ALL_SPENT);
+      this.messages.set(envelope, least);
+      this.#hasChanged = true;
+
+      const graph = this.graphs.get(this.calls.tables.envelopes.receiver(envelope));
+      if (known === undefined) this.#offer(envelope, graph);
+      const trigger = graph?.triggerOf.get(messageEvent(envelope));
+      if (trigger !== undefined) graph!.triggers[trigger]!.spent = least;
+      for (const swap of this.classes.generators) orbit.push(swap.envelopeOf(envelope));
+    }
+  }
+
+  #offer(envelope: number, graph: DraftGraph | undefined): void {
+    const { envelopes, learning } = this.calls.tables;
+    this.#grow(VALUE_SIZE);
+    this.calls.charge(RULE_COST);
+    for (const signed of learning.from(this.traitors, [envelope]))
+      getOrCreate(this.revealing, signed, () => []).push(envelope);
+    if (graph === undefined) return;
+
+    if (envelopes.type(envelope).votes === null) addTrigger(graph, messageEvent(envelope), 0);
+    else
+      for (const batch of this.batches.add(envelope))
+        graph.triggers.push({
+          event: messageEvent(batch.votes.at(-1)!),
+          batch,
+          counter: 0,
+          spent: 0,
+        });
+  }
+
+  #forge(): void {
+    const { envelopes, instance } = this.calls.tables;
+    const known = Array.from(this.revealing.keys(), (signed) => envelopes.known(signed));
+    for (const { node } of this.graphs.values())
+      for (const { tag, payload } of forgeriesBy(this.traitors, known, instance, node))
+        for (const from of this.traitors)
+          this.#send(envelopes.intern(from, node.index, tag, payload), 0);
+  }
+
+  #grow(size: number): void {
+    this.#size += size;
+    if (this.#size > this.#maxEdges)
+      throw new OutsideLocalGraphs(
+        `its local graphs exceed the size of ${grouped(this.#maxEdges)} edges`,
+      );
+  }
+}
+
+const vertexFor = (local: number): DraftVertex => ({
+  local,
+  edges: [],
+  spent: ALL_SPENT,
+  tried: 1,
+  spentWhenTried: ALL_SPENT,
+});
+
+const addTrigger = ({ triggers, triggerOf }: DraftGraph, event: number, counter: number): void =>
+  void triggerOf.set(event, triggers.push({ event, batch: null, counter, spent: 0 }) - 1);
+
+export const countDraftEdges = ({ vertices }: DraftGraph): number =>
+  vertices.reduce((sum, { edges }) => sum + edges.length / EDGE_WIDTH, 0);

@@ -1,0 +1,137 @@
+/**
+ * Numbers the atoms of explored graphs. Messages that are only ever sent together, as in a
+ * broadcast, are one atom. Forged messages and batches of votes are gates over those atoms.
+ */
+import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
+import type { Certificate, SignedValue } from "../../../model/byzantine/signatures.ts";
+import { RULE_COST } from "../../memos/work-meter.ts";
+import { type AtomId, type AtomRenaming, type AtomSource, TRUE_ATOM } from "../local-system.ts";
+import { type DraftGraph, EDGE_WIDTH, type EdgeTrigger, type LocalExploration } from "./exploration.ts";
+import { FAILED_OUTPUT } from "./rule-calls.ts";
+import type { NodeSwap } from "./swaps.ts";
+
+export class MessageAtoms {
+  readonly sources: AtomSource[] = [{ kind: "gate", count: 0, among: [] }];
+  /** The messages of loyal nodes that each atom stands for. */
+  readonly messages = new Map<AtomId, readonly number[]>();
+  /** By a node's index, the atom which says that one of its rules has failed, if one can. */
+  readonly failures = new Map<number, AtomId>();
+  readonly #explored: LocalExploration;
+  readonly #ofMessage = new Map<number, AtomId>();
+  readonly #ofSigned = new Map<string, AtomId>();
+  readonly #gates = new Map<string, AtomId>();
+  readonly #revealing: ReadonlyMap<string, readonly number[]>;
+
+  constructor(explored: LocalExploration) {
+    const { calls, classes, graphs, revealing } = explored;
+    const { envelopes, instance } = calls.tables;
+    this.#explored = explored;
+    this.#revealing = new Map(
+      [...revealing].map(([id, all]) => [instance.signatures.keyOf(envelopes.known(id)), all]),
+    );
+
+    const outputsOfGraph = cached(outputsIn);
+    for (const [at, { node, first, swap }] of classes.members.entries()) {
+      const addAtom = (): AtomId => this.sources.push({ kind: "emitted", node: at }) - 1;
+      const outputs = outputsOfGraph(graphs.get(first.index)!);
+      if (outputs.has(FAILED_OUTPUT)) this.failures.set(node.index, addAtom());
+
+      const uses = new Map<number, number[]>();
+      for (const output of outputs)
+        for (const sent of new Set(calls.outputs[output]!.sends))
+          getOrCreate(uses, swap?.envelopeOf(sent) ?? sent, () => []).push(output);
+      for (const together of groupedBy(uses.keys(), (sent) => uses.get(sent)!.join()).values()) {
+        const atom = addAtom();
+        this.messages.set(atom, together);
+        for (const sent of together) this.#ofMessage.set(sent, atom);
+      }
+    }
+  }
+
+  neededBy({ event, batch }: EdgeTrigger): AtomId {
+    if (batch === null) return (event & 1) === 1 ? TRUE_ATOM : this.#atomOf(event >> 1);
+    const { carriers } = this.#explored.batches;
+    const voteOf = (vote: number): AtomId => this.#any(carriers.get(vote)!.map(this.#atomOf));
+    return this.#all(batch.quorums.map(({ count, among }) => this.#gate(count, among.map(voteOf))));
+  }
+
+  emittedBy(node: number, output: number): readonly AtomId[] {
+    if (output === FAILED_OUTPUT) return [this.failures.get(node)!];
+    const atoms = this.#explored.calls.outputs[output]!.sends.map(this.#atomOf);
+    return [...new Set(atoms)].toSorted((a, b) => a - b);
+  }
+
+  /** Gates need no images, since graphs with traitors or counted votes are not shared. */
+  renamingOf(swap: NodeSwap): AtomRenaming {
+    const renaming = Int32Array.from(this.sources.keys());
+    for (const [atom, [sent]] of this.messages)
+      renaming[atom] = this.#ofMessage.get(swap.envelopeOf(sent!))!;
+    for (const [node, atom] of this.failures)
+      renaming[atom] = this.failures.get(swap.permutation[node]!)!;
+    return renaming;
+  }
+
+  /** A message that no loyal node sends is forged, and needs all the signatures in it. */
+  readonly #atomOf = (envelope: number): AtomId =>
+    getOrCreate(this.#ofMessage, envelope, () => {
+      const { calls } = this.#explored;
+      const { envelopes, instance } = calls.tables;
+      const { shape } = envelopes.type(envelope);
+      calls.charge(RULE_COST);
+      const signed = instance.signatures.within(shape, envelopes.payload(envelope));
+      return this.#all(signed.map((one) => this.#forgeable(one)));
+    });
+
+  /** An atom that is true whenever `Signatures.canMake` lets the traitors present a signed value. */
+  #forgeable(signed: SignedValue): AtomId {
+    if (signed.isUnchecked) return TRUE_ATOM;
+    const { calls, traitors } = this.#explored;
+    const { signatures, indexOf } = calls.tables.instance;
+    const key = signatures.keyOf(signed);
+    return getOrCreate(this.#ofSigned, key, () => {
+      const revealed = (this.#revealing.get(key) ?? []).map(this.#atomOf);
+      const certificate = signatures.certificates.find(({ schema }) => schema === signed.schema);
+      if (certificate !== undefined)
+        return this.#any([...revealed, this.#assembled(certificate, signed.value as object)]);
+      const { by } = signed.value as { readonly by: string };
+      return traitors.has(indexOf.get(by)!) ? TRUE_ATOM : this.#any(revealed);
+    });
+  }
+
+  /** Counts the signers of a certificate. That each of its contents needs its own is ignored. */
+  #assembled({ votes, needed, isMixed }: Certificate, value: object): AtomId {
+    const contents = isMixed ? [...(value as ReadonlySet<object>)] : [value];
+    const signers = this.#explored.calls.tables.instance.nodes.map(({ id: by }) =>
+      this.#any(contents.map((one) => this.#forgeable({ schema: votes, value: { ...one, by } }))),
+    );
+    return this.#gate(needed, signers);
+  }
+
+  #any(atoms: readonly AtomId[]): AtomId {
+    return this.#gate(1, [...new Set(atoms)]);
+  }
+
+  #all(atoms: readonly AtomId[]): AtomId {
+    const distinct = [...new Set(atoms)];
+    return this.#gate(distinct.length, distinct);
+  }
+
+  /** Interns a gate without its constant inputs. The gate "one of none" is the constant false. */
+  #gate(needed: number, atoms: readonly AtomId[]): AtomId {
+    const never = this.#gates.get("1 of ");
+    const among = atoms.filter((one) => one !== TRUE_ATOM && one !== never).toSorted((a, b) => a - b);
+    const count = needed - atoms.filter((one) => one === TRUE_ATOM).length;
+    if (count <= 0) return TRUE_ATOM;
+    if (count > 1 && count > among.length) return this.#any([]);
+    if (among.length === 1) return among[0]!;
+    const add = (): AtomId => this.sources.push({ kind: "gate", count, among }) - 1;
+    return getOrCreate(this.#gates, `${count} of ${among.join()}`, add);
+  }
+}
+
+const outputsIn = ({ vertices }: DraftGraph): ReadonlySet<number> => {
+  const outputs = new Set<number>();
+  for (const { edges } of vertices)
+    for (let at = 0; at < edges.length; at += EDGE_WIDTH) outputs.add(edges[at + 2]!);
+  return outputs;
+};

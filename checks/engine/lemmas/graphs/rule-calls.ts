@@ -1,0 +1,187 @@
+/**
+ * Calls rules on interned states and events. Unlike the step memo of a search, it expects inputs that
+ * no run reaches, so a rule that throws has a result. It also leaves storing results to the graphs.
+ */
+import { alternativesOf } from "../../../../models/language/one-of.ts";
+import { equal, type Outcome } from "../../../../models/language/protocol.ts";
+import { type DefectLocation, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
+import { FieldReads } from "../../../base/memory/field-reads.ts";
+import { ListInterner } from "../../../base/memory/list-interner.ts";
+import { PairMap } from "../../../base/memory/pair-map.ts";
+import type { RejectionCache } from "../../../base/memory/rejection-cache.ts";
+import { callRule } from "../../../model/apply.ts";
+import { uncheckedOf } from "../../../model/byzantine/forgery.ts";
+import { initialOutcomes } from "../../../model/initial.ts";
+import type { Node } from "../../../model/instance.ts";
+import { withVotes } from "../../../model/instance/votes.ts";
+import { envelopesOf } from "../../../model/sends.ts";
+import { messageEvent } from "../../../semantics/network/events.ts";
+import { EvenSample } from "../../memos/sample.ts";
+import { RULE_COST, WORK_PER_POLL } from "../../memos/work-meter.ts";
+import type { Tables } from "../../states/tables.ts";
+import { OutsideLocalGraphs } from "./support.ts";
+
+/** One outcome of a rule. */
+export interface LocalEffect {
+  readonly after: number;
+  /** An index into `RuleCalls.outputs`. */
+  readonly output: number;
+}
+
+/** What a step does besides changing its node's state. */
+interface StepOutput {
+  readonly sends: readonly number[];
+  readonly choice: string | undefined;
+}
+
+const SILENT = 0;
+/** The output of a rule that throws or leaves its schema. The node's state stays as it was. */
+export const FAILED_OUTPUT = 1;
+
+const REJECTED: readonly LocalEffect[] = [];
+
+export class RuleCalls {
+  readonly tables: Tables;
+  readonly outputs: StepOutput[] = [];
+  readonly #outputIds = new ListInterner();
+  readonly #labels: (string | undefined)[] = [undefined];
+  readonly #rejections: readonly RejectionCache[];
+  /** The votes that a node rejects without reading those that it holds. */
+  readonly #unwantedVotes: readonly RejectionCache[];
+  /** With traitors, maps a node's state and event to an index into `#results`, for all coalitions. */
+  readonly #memos: readonly PairMap[];
+  readonly #results: (readonly LocalEffect[])[] = [];
+  readonly #sample = new EvenSample<() => void>();
+  readonly #starts: ReturnType<typeof initialOutcomes>;
+  readonly #poll: () => void;
+  #work = 0;
+
+  constructor(tables: Tables, poll: () => void) {
+    const { instance, steps } = tables;
+    this.tables = tables;
+    this.#poll = poll;
+    this.#starts = initialOutcomes(instance);
+    this.#rejections = instance.nodes.map((node) => steps.rejectionsOf(node));
+    this.#unwantedVotes = instance.nodes.map((node) => steps.rejectionsOf(node));
+    this.#memos = instance.traitors === 0 ? [] : instance.nodes.map(() => new PairMap());
+    this.internOutput([], undefined);
+    this.outputs[this.#outputIds.intern([])] = { sends: [], choice: undefined };
+  }
+
+  /** Counts work, in the units of `work-meter.ts`, and polls at fixed intervals. */
+  charge(work: number): void {
+    for (this.#work += work; this.#work >= 2 * WORK_PER_POLL; this.#work -= 2 * WORK_PER_POLL)
+      this.#poll();
+  }
+
+  internOutput(envelopes: readonly number[], choice: string | undefined): number {
+    if (!this.#labels.includes(choice)) this.#labels.push(choice);
+    const sends = envelopes.length < 2 ? envelopes : envelopes.toSorted((a, b) => a - b);
+    const output = this.#outputIds.intern([this.#labels.indexOf(choice), ...sends]);
+    this.outputs[output] ??= { sends, choice };
+    return output;
+  }
+
+  start(node: Node): readonly LocalEffect[] {
+    const place = { rule: `initial.${node.role}` };
+    return this.#starts[node.index]!.map((one) => this.#intern(node, one, undefined, place));
+  }
+
+  /** Runs the rule for an event. Outcomes that not even a recorder could see are left out. */
+  fire(node: Node, local: number, event: number): readonly LocalEffect[] {
+    if (this.#rejections[node.index]!.has(local, event)) return REJECTED;
+    const memo = this.#memos[node.index];
+    const known = memo?.get(local, event) ?? -1;
+    if (known >= 0) return this.#results[known]!;
+
+    const effects = this.#derive(node, local, event);
+    memo?.set(local, event, this.#results.push(effects) - 1);
+    return effects;
+  }
+
+  /** Delivers matching votes in one step, as `countsVotes` does. */
+  count(node: Node, local: number, votes: readonly number[]): readonly LocalEffect[] {
+    const { steps, envelopes, voteGroups, lists } = this.tables;
+    const last = votes.at(-1)!;
+    if (this.#isUnwanted(node, local, last)) return REJECTED;
+
+    this.charge(RULE_COST);
+    const earlier = voteGroups.before(votes, last);
+    const state = withVotes(steps.state(node.index, local), envelopes.type(last).votes!, earlier);
+    return this.fire(node, steps.internState(node.index, state), messageEvent(last))
+      .map(({ after, output }) => ({ after: lists.votes.withoutOthersVotes(node, after), output }))
+      .filter(({ after, output }) => after !== local || output !== SILENT);
+  }
+
+  /** Repeats a sample of the calls, latest first, which exposes rules that share mutable state. */
+  rerunSample(): void {
+    for (const rerun of this.#sample.kept.toReversed()) rerun();
+  }
+
+  #isUnwanted(node: Node, local: number, vote: number): boolean {
+    const cache = this.#unwantedVotes[node.index]!;
+    if (cache.has(local, messageEvent(vote))) return true;
+
+    const { rule, name, votes } = this.tables.envelopes.type(vote);
+    const reads = new FieldReads();
+    const result = cache.call(local, messageEvent(vote), (state, event) => {
+      const watched = reads.watch(state);
+      const outcome = callRule(uncheckedOf(rule), watched, event, node.context, { rule: name });
+      return reads.isWhole || reads.names.includes(votes!.field) ? undefined : outcome;
+    });
+    return result === null;
+  }
+
+  #derive(node: Node, local: number, event: number): readonly LocalEffect[] {
+    const { steps } = this.tables;
+    const { rule, name } = steps.handler(node, event);
+    const effects = this.#run(node, local, event);
+    const rerun = (): void => {
+      if (!equal(effects, this.#run(node, local, event)))
+        throw new OutsideLocalGraphs(`${name} is not deterministic`);
+    };
+    if (steps.repeats.decideRepeat(true)) rerun();
+    if (this.#sample.advance()) this.#sample.keep(rerun);
+
+    if (effects === REJECTED)
+      this.#rejections[node.index]!.call(local, event, (state, value) =>
+        callRule(uncheckedOf(rule), state, value, node.context, { rule: name }),
+      );
+    return effects;
+  }
+
+  #run(node: Node, local: number, event: number): readonly LocalEffect[] {
+    this.charge(RULE_COST);
+    const { steps, instance } = this.tables;
+    const { rule, name } = steps.handler(node, event);
+    const place = { rule: name };
+    try {
+      const state = steps.state(node.index, local);
+      const result = callRule(rule, state, steps.value(node, event), node.context, place);
+      if (result === null) return REJECTED;
+
+      const effects = alternativesOf(result).map(({ outcome, label }) =>
+        this.#intern(node, outcome, label, place),
+      );
+      if (instance.history !== null) return effects;
+      return effects.filter(({ after, output }) => after !== local || output !== SILENT);
+    } catch (error) {
+      if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
+      this.charge(8 * RULE_COST);
+      return [{ after: local, output: FAILED_OUTPUT }];
+    }
+  }
+
+  #intern(
+    { index }: Node,
+    outcome: Outcome<object>,
+    choice: string | undefined,
+    place: DefectLocation,
+  ): LocalEffect {
+    const { steps, instance, envelopes } = this.tables;
+    const after = steps.internState(index, outcome.state);
+    if (outcome.sends.length === 0 && choice === undefined) return { after, output: SILENT };
+    const sends = envelopesOf(instance, envelopes.intern, index, outcome, place);
+    return { after, output: this.internOutput(sends, choice) };
+  }
+}

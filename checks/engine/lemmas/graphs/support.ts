@@ -1,0 +1,28 @@
+/** Decides whether local graphs cover all runs of an instance. */
+import { isInterruptible } from "../../../model/faults/file-crashes.ts";
+import { isStore } from "../../../model/faults/store.ts";
+import type { Instance } from "../../../model/instance.ts";
+
+/** Thrown if an instance has no local graphs, or they are too large. The message says why. */
+export class OutsideLocalGraphs extends Error {
+  override readonly name = "OutsideLocalGraphs";
+}
+
+/** A restart is an edge. The other faults only withhold, repeat or enable what the graphs allow. */
+const COVERED_FAULTS: ReadonlySet<string> = new Set(
+  "drop duplicate crash crashMidStep restart suspect partition oneWay pause".split(" "),
+);
+
+/** Names a feature of an instance that local graphs cannot express; null if it has none. */
+export const obstacleToLocalGraphs = (instance: Instance): string | null => {
+  const { model, nodes, budgets, joint } = instance;
+  if (instance.inRounds) return "it runs in synchronous rounds";
+  if (joint[0] !== undefined) return `it has the joint step ${joint[0].tag}`;
+  if (instance.time !== null) return "it has countdowns or a bound on delays";
+  if (instance.connections.length > 0) return "its connections can break";
+  if (nodes.some(({ role }) => isStore(model, role))) return "it has a store";
+  if (nodes.some(isInterruptible)) return "a node may crash between file calls";
+
+  const fault = budgets.pools.find((pool) => !pool.isLimit && !COVERED_FAULTS.has(pool.unusedName));
+  return fault === undefined ? null : `it has the fault ${fault.unusedName}`;
+};

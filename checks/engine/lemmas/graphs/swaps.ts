@@ -1,0 +1,81 @@
+/** Exchanges of two interchangeable nodes, applied to interned states, events and outputs. */
+import type { Observed } from "../../../../models/language/protocol.ts";
+import { groupedBy } from "../../../base/collections.ts";
+import type { Node } from "../../../model/instance.ts";
+import { textOf } from "../../../model/observed.ts";
+import { asymmetry } from "../../../model/reductions.ts";
+import { inputEvent, messageEvent } from "../../../semantics/network/events.ts";
+import { ImageMemos, Images } from "../../symmetry/images.ts";
+import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+
+export class NodeSwap extends Images {
+  readonly #calls: RuleCalls;
+  readonly #inputs: (readonly number[])[] = [];
+  readonly #outputs: number[] = [];
+
+  constructor(calls: RuleCalls, first: Node, second: Node) {
+    const identity = calls.tables.instance.nodes.map(({ index }) => index);
+    const permutation = identity.with(first.index, second.index).with(second.index, first.index);
+    super(calls.tables, new ImageMemos(calls.tables), permutation, 0);
+    this.#calls = calls;
+  }
+
+  eventOf(node: Node, event: number): number {
+    if ((event & 1) === 0) return messageEvent(this.envelopeOf(event >> 1));
+    return inputEvent((this.#inputs[node.index] ??= this.#inputsOf(node))[event >> 1]!);
+  }
+
+  outputOf(output: number): number {
+    if (output === FAILED_OUTPUT) return output;
+    const { sends, choice } = this.#calls.outputs[output]!;
+    return (this.#outputs[output] ??= this.#calls.internOutput(
+      sends.map((envelope) => this.envelopeOf(envelope)),
+      choice,
+    ));
+  }
+
+  /** Pairs each input of a node with one of its image. Restarts look alike, and pair in order. */
+  #inputsOf(node: Node): readonly number[] {
+    const { instance } = this.#calls.tables;
+    const { inputs } = instance.nodes[this.permutation[node.index]!]!;
+    const byKey = groupedBy(inputs.keys(), (at) => keyOf(inputs[at]!.tag, inputs[at]!.payload));
+    const unpaired = new Set(inputs.keys());
+    return node.inputs.map(({ name, tag, shape, payload }) => {
+      const key = keyOf(tag, this.renameNodes(shape, payload));
+      const image = byKey.get(key)?.find((at) => unpaired.delete(at));
+      if (image === undefined) throw asymmetry(instance, name, this.permutation);
+      return image;
+    });
+  }
+}
+
+const keyOf = (tag: string, payload: object): string => `${tag} ${textOf(payload as Observed)}`;
+
+/** A node, and the first node of its class, whose graph it shares. */
+export interface ClassMember {
+  readonly node: Node;
+  readonly first: Node;
+  /** Exchanges the two; null if they are the same. */
+  readonly swap: NodeSwap | null;
+}
+
+export interface NodeClasses {
+  /** The loyal nodes, in order. */
+  readonly members: readonly ClassMember[];
+  /** The swaps of neighbours in a class. Those that fix its first node generate all that do. */
+  readonly generators: readonly NodeSwap[];
+}
+
+export const nodeClassesOf = (
+  calls: RuleCalls,
+  loyal: readonly Node[],
+  classes: readonly (readonly Node[])[],
+): NodeClasses => ({
+  members: loyal.map((node) => {
+    const first = classes.find((nodes) => nodes.includes(node))?.[0] ?? node;
+    return { node, first, swap: first === node ? null : new NodeSwap(calls, first, node) };
+  }),
+  generators: classes.flatMap((nodes) =>
+    nodes.slice(1).map((node, at) => new NodeSwap(calls, nodes[at]!, node)),
+  ),
+});

@@ -1,0 +1,134 @@
+/**
+ * Verifies that graphs with batches of votes simulate nodes that receive votes one by one. Each such
+ * step needs a path between the same states without others' votes. The path must send at least the
+ * step's messages, and may need only the step's event and the votes that the node holds.
+ */
+import { ListInterner } from "../../../base/memory/list-interner.ts";
+import { fmix32 } from "../../../base/random.ts";
+import { messageEvent, NONE } from "../../../semantics/network/events.ts";
+import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../reductions/assumptions.ts";
+import { hasStored } from "../../reductions/votes/vote-guards.ts";
+import { type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+import { canSpend } from "./spending.ts";
+import { OutsideLocalGraphs } from "./support.ts";
+
+/** A state of a node that receives votes singly, with its vertex and the votes that it holds. */
+interface Tally {
+  readonly local: number;
+  readonly vertex: number;
+  readonly held: readonly number[];
+}
+
+/** A step of a node that receives votes singly. `trigger` is `NONE` for a vote. */
+interface SingleStep {
+  readonly from: number;
+  readonly to: number;
+  readonly trigger: number;
+  readonly output: number;
+  readonly votes: readonly number[];
+}
+
+/**
+ * Returns what remains assumed after `maxSteps` steps of each node.
+ * @throws OutsideLocalGraphs if a node does more than count votes.
+ */
+export const verifyVoteBatches = (explored: LocalExploration, maxSteps: number): readonly string[] =>
+  [...explored.graphs.values()]
+    .filter(({ triggers }) => triggers.some(({ batch }) => batch !== null))
+    .flatMap((graph) => simulate(explored, graph, maxSteps) ?? []);
+
+const simulate = (
+  { calls, batches }: LocalExploration,
+  graph: DraftGraph,
+  maxSteps: number,
+): string | null => {
+  const { tables } = calls;
+  const { envelopes, steps, lists } = tables;
+  const { node, vertices, vertexOf, triggers, triggerOf } = graph;
+  const singles = [...batches.carriers]
+    .filter(([vote]) => envelopes.receiver(vote) === node.index)
+    .flatMap(([vote, all]) => all.map((one) => ({ event: messageEvent(one), trigger: NONE, vote })));
+  const others = [...triggerOf].slice(1).map(([event, trigger]) => ({ event, trigger, vote: NONE }));
+  const events = [...others, ...singles];
+
+  const open = calls
+    .start(node)
+    .map(({ after }): Tally => ({ local: after, vertex: vertexOf.get(after)!, held: [] }));
+  const seen = new ListInterner();
+  const storedTags = new Set<number>();
+  for (let work = 0; open.length > 0;) {
+    if (work > maxSteps) return ONLY_COUNTING;
+    const { local, vertex: from, held } = takeTally(open, work);
+    calls.charge(events.length);
+    work += events.length >> 6;
+    for (const { event, trigger, vote } of events) {
+      if (trigger !== NONE && !canSpend(vertices[from]!.spent, triggers[trigger]!.counter)) continue;
+      for (const { after, output } of calls.fire(node, local, event)) {
+        work++;
+        const votes = vote === NONE || held.includes(vote) ? held : [...held, vote];
+        const to = vertexOf.get(lists.votes.withoutOthersVotes(node, after));
+        if (to === undefined || !hasPath(calls, graph, { from, to, trigger, output, votes }))
+          throw new OutsideLocalGraphs(
+            `${steps.handler(node, event).name} depends on more than the number of votes`,
+          );
+
+        const state = steps.state(node.index, after);
+        const kept = votes.filter((one) => hasStored(tables, state, one)).toSorted((a, b) => a - b);
+        if (kept.includes(vote)) storedTags.add(envelopes.tag(vote));
+        const { size } = seen;
+        if (seen.intern([after, ...kept]) === size)
+          open.push({ local: after, vertex: to, held: kept });
+      }
+    }
+  }
+  return quorumTagsOf(calls, graph).every((tag) => storedTags.has(tag)) ? null : VOTES_AS_GUARDS;
+};
+
+/** Mostly takes a recent state, so that even a partial verification gets as far as quorums. */
+const takeTally = (open: Tally[], seed: number): Tally => {
+  const random = fmix32(seed) >>> 0;
+  const among = random % 16 === 0 ? open.length : Math.min(open.length, 8);
+  return open.splice(open.length - 1 - ((random >>> 4) % among), 1)[0]!;
+};
+
+/** The types of votes on which some state acts in a batch, but not on a single one. */
+const quorumTagsOf = ({ tables }: RuleCalls, { vertices, triggers }: DraftGraph): number[] =>
+  vertices.flatMap(({ edges }) => {
+    const used = edges.flatMap((one, at) => (at % EDGE_WIDTH === 0 && triggers[one]!.batch) || []);
+    const tagOf = ({ votes }: (typeof used)[number]) => tables.envelopes.tag(votes[0]!);
+    const single = new Set(used.filter(({ votes }) => votes.length === 1).map(tagOf));
+    return used.map(tagOf).filter((tag) => !single.has(tag));
+  });
+
+const hasPath = (calls: RuleCalls, graph: DraftGraph, step: SingleStep): boolean => {
+  // A failure is owed like a message, so that the graph has a goal for it.
+  const sendsOf = (output: number) =>
+    output === FAILED_OUTPUT ? [NONE] : calls.outputs[output]!.sends;
+  const isAvailable = (trigger: number): boolean =>
+    graph.triggers[trigger]!.batch?.quorums.every(
+      ({ count, among }) => among.filter((vote) => step.votes.includes(vote)).length >= count,
+    ) === true;
+
+  const seen = new Set<string>();
+  // The step's own trigger is used at most once, since it may spend a budget.
+  const queue = [{ vertex: step.from, unused: step.trigger, owed: sendsOf(step.output) }];
+  if (step.from === step.to && queue[0]!.owed.length === 0) return true;
+  for (const { vertex, unused, owed } of queue) {
+    const { edges } = graph.vertices[vertex]!;
+    calls.charge(edges.length >> 2);
+    for (let at = 0; at < edges.length; at += EDGE_WIDTH) {
+      if (edges[at] !== unused && !isAvailable(edges[at]!)) continue;
+      const next = {
+        vertex: edges[at + 1]!,
+        unused: edges[at] === unused ? NONE : unused,
+        owed: owed.filter((sent) => !sendsOf(edges[at + 2]!).includes(sent)),
+      };
+      if (next.vertex === step.to && next.owed.length === 0) return true;
+      const key = [next.vertex, next.unused, ...next.owed].join();
+      if (!seen.has(key)) queue.push(next);
+      seen.add(key);
+    }
+  }
+  return false;
+};

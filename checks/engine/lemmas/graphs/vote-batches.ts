@@ -1,0 +1,47 @@
+/**
+ * The batches in which a node receives matching votes under `countsVotes`. A batch stands for all
+ * that have as many voters of each *kind*: a role, or the receiver itself.
+ */
+import { getOrCreate, range } from "../../../base/collections.ts";
+import { combinations } from "../../../base/combinatorics.ts";
+import type { Tables } from "../../states/tables.ts";
+
+export interface VoteBatch {
+  readonly votes: readonly number[];
+  /** The batch needs `count` of the votes `among`, for each kind. The lists grow as votes appear. */
+  readonly quorums: readonly { readonly count: number; readonly among: readonly number[] }[];
+}
+
+export class VoteBatches {
+  /** For each vote as its voter sends it, all messages that carry it, also from traitors. */
+  readonly carriers = new Map<number, number[]>();
+  readonly #groups = new Map<number, Map<string | null, number[]>>();
+  readonly #tables: Tables;
+
+  constructor(tables: Tables) {
+    this.#tables = tables;
+  }
+
+  /** Notes a new message with a vote, and returns a batch of each size that ends with that vote. */
+  add(envelope: number): readonly VoteBatch[] {
+    const { voteGroups, envelopes, instance } = this.#tables;
+    const vote = voteGroups.direct(envelope);
+    if (getOrCreate(this.carriers, vote, () => []).push(envelope) > 1) return [];
+
+    const voter = instance.nodes[envelopes.sender(vote)]!;
+    const kinds = getOrCreate(this.#groups, voteGroups.of(vote)!, () => new Map());
+    const kind = voter.index === envelopes.receiver(vote) ? null : voter.role;
+    const alike = getOrCreate(kinds, kind, () => []);
+    alike.push(vote);
+
+    const others = [...kinds.values()].filter((among) => among !== alike);
+    const sizes = [...others.map(quorumsAmong), quorumsAmong(alike).slice(1)];
+    return Array.from(combinations(sizes), (quorums) => ({
+      votes: quorums.flatMap(({ count, among }) => among.slice(among.length - count)),
+      quorums,
+    }));
+  }
+}
+
+const quorumsAmong = (among: readonly number[]): VoteBatch["quorums"] =>
+  range(among.length + 1).map((count) => ({ count, among }));
