@@ -96,7 +96,7 @@ export const VerdictSchema = S.Literal(
  */
 export type Verdict = typeof VerdictSchema.Type;
 
-export const MethodSchema = S.Literal("search", "composition", "abstraction", "proof").annotations({
+export const MethodSchema = S.Literal("search", "composition", "abstraction", "lemmas", "proof").annotations({
   identifier: "Method",
 });
 /**
@@ -106,6 +106,7 @@ export const MethodSchema = S.Literal("search", "composition", "abstraction", "p
  *   Messages, one instance at a time;
  * - `abstraction` proves a synchronous model on an over-approximation of its runs; where that
  *   fails, the check is a `search`;
+ * - `lemmas` proves invariants on each node's graph of local states, and stores no global state;
  * - `proof` asks an SMT solver, which only `bounds` and `prove` do.
  */
 export type Method = typeof MethodSchema.Type;
@@ -175,6 +176,8 @@ const propertyReportFields = {
     S.Struct({ length: count, loop: count }),
     "For a violated liveness property: length of the lasso, and of its prefix.",
   ),
+  /** Why the method `lemmas` has left the property unknown, with its source location. */
+  reason: optional(S.String, "Why the method lemmas has left the property unknown."),
   /** Present for a `refines` property that holds: the specification that the model implements. */
   refinement: optional(
     struct<RefinementReport>(refinementReportFields),
@@ -391,14 +394,14 @@ export const reportFields = {
   properties: S.Array(struct<PropertyReport>(propertyReportFields, "Property")),
   /**
    * The number of distinct states explored. In compositional checking, the number of combinations
-   * of sub-protocol results.
+   * of sub-protocol results. With lemmas, the number of local states.
    */
   states: count,
   /** The number of initial states. */
   initial: count,
   /**
    * The number of states generated, counting duplicates, as TLC reports it: the initial states,
-   * plus one for each enabled action of each expanded state.
+   * plus one for each enabled action of each expanded state. With lemmas, a measure of their work.
    */
   generated: count,
   /**
@@ -413,9 +416,10 @@ export const reportFields = {
   ...stopFields,
   /**
    * If the model was not searched because its traitors have too many possible behaviours (`stopped`
-   * is `"strategies"`), the explanation. Absent if the option `maxStrategies` set the limit.
+   * is `"strategies"`), the explanation. Absent if the option `maxStrategies` set the limit. With
+   * the method `lemmas`, what keeps it from a verdict.
    */
-  skipped: optional(S.String, "Why the instance is too large to be checked at all."),
+  skipped: optional(S.String, "Why the instance is too large to be checked at all, or unsuitable for lemmas."),
   /** Coverage of every rule of the model. */
   rules: S.Array(S.Struct(ruleFields)),
   /** Warnings about probably misspelt field names that the model's functions read. */
@@ -449,7 +453,7 @@ export const reportFields = {
    * Present if the option `fastest` was given: the techniques that it used to speed up the check.
    */
   fastest: optional(
-    S.Array(S.Literal("symmetric", "reduce", "abstraction")),
+    S.Array(S.Literal("symmetric", "reduce", "abstraction", "lemmas")),
     "With the option fastest: which of its means were used. Pinned counts do not apply.",
   ),
   /** Coverage statistics of the search; null if no search was run. */

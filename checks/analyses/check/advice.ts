@@ -11,6 +11,7 @@ import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { check } from "./check.ts";
 import { selectionOf } from "./identity.ts";
+import { tryLemmas } from "./lemmas/advice.ts";
 import { fastestMethod } from "./method.ts";
 
 export interface Advice {
@@ -25,6 +26,8 @@ export interface Advice {
   readonly canCountVotes: boolean;
   /** Whether `--method abstraction` is likely to check this synchronous model faster. */
   readonly canAbstract?: boolean;
+  /** The report of a short check by lemmas; absent if the search was too small to need them. */
+  readonly lemmaTrial?: CheckReport;
 }
 
 const NO_ADVICE: Advice = { canReduce: false, interchangeable: [], canCountVotes: false };
@@ -38,6 +41,8 @@ const TRIAL = { share: 0.02, minStates: 500, maxStates: 10_000, seconds: 2 };
  * A reduction counts as effective if it changes the size of a BFS level by more than this share.
  */
 const MIN_EFFECT = 0.1;
+/** A search that was stopped with fewer states than this says too little to call for lemmas. */
+const MIN_STATES_FOR_LEMMAS = 10_000;
 
 /**
  * Suggests reductions for a check that has exceeded its budget; none for any other verdict.
@@ -53,7 +58,10 @@ export const adviceFor = async (
   if (stopped === "interrupt" || mayBeInfinite(report)) return NO_ADVICE;
 
   const instance = instanceOf(model, selectionOf(options));
-  if (options.from !== undefined || options.fastest === true) return NO_ADVICE;
+  if (options.from !== undefined) return NO_ADVICE;
+  const needsLemmas = !instance.inRounds && report.states >= MIN_STATES_FOR_LEMMAS && report.fastest?.includes("lemmas") !== true;
+  const lemmas = needsLemmas && { lemmaTrial: await tryLemmas(model, options) };
+  if (options.fastest === true) return { ...NO_ADVICE, ...lemmas };
   if (instance.inRounds) {
     const { method } = fastestMethod(model, selectionOf(options));
     return { ...NO_ADVICE, canAbstract: method === "abstraction" && options.method === undefined };
@@ -69,6 +77,7 @@ export const adviceFor = async (
     hasOtherLevels(await trial({ symmetric: true }), coverage.levels);
 
   return {
+    ...lemmas,
     canReduce:
       (options.reduce ?? scenario.reduce) === undefined &&
       hasOtherLevels(await trial({}, { reduce: true }), coverage.levels),

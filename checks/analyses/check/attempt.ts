@@ -10,6 +10,7 @@ import { checkByComposition } from "./composition.ts";
 import { decideStatuses } from "./decide.ts";
 import { blameReduction, type RejectedReduction, violatesSafety } from "./fallback.ts";
 import { VersionsGrow } from "./growing-versions.ts";
+import { checkByLemmas } from "./lemmas/method.ts";
 import { checkLiveness } from "./liveness.ts";
 import { exceedsStrategies, type MethodChoice, chooseCheckMethod } from "./method.ts";
 import { minimise } from "./minimise.ts";
@@ -84,7 +85,7 @@ const repeatWithRealVersions = async (
   return real.verdict === "violated" ? { kind: "done", plan, result: real } : null;
 };
 
-/** Chooses between search, composition and abstraction, and checks the plan by that method. */
+/** Chooses a method, such as search or composition, and checks the plan by it. */
 const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcome> => {
   const { instance, properties, options } = plan;
   if (hasTooFewLoyal(instance))
@@ -94,7 +95,7 @@ const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcom
       vacuity: [TOO_FEW_LOYAL],
     });
 
-  const inapplicable = findInapplicableReduction(plan);
+  const inapplicable = options.method === "lemmas" ? null : findInapplicableReduction(plan);
   if (inapplicable !== null) return inapplicable;
 
   const task = createCheckTask(plan, context);
@@ -108,6 +109,8 @@ const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcom
       ...choice,
       stopped: "strategies",
     });
+
+  if (choice.method === "lemmas") return finishWith({ ...(await checkByLemmas(task)), ...choice });
 
   if (choice.method === "abstraction") {
     const result = await checkByAbstraction(task);

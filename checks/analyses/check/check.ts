@@ -25,6 +25,7 @@ import { recordFallbacks } from "./fallback.ts";
 import { planFastest, planSymmetryVerification } from "./fastest.ts";
 import { withOriginOfRun } from "./continue-trace.ts";
 import { reportIdentityOf, selectionOf, catchModelDefects } from "./identity.ts";
+import { raceWithLemmas } from "./lemmas/method.ts";
 import { type CheckPlan, initialPlan } from "./plan.ts";
 import { buildCheckReport, buildDefectReport } from "./report.ts";
 import type { InstanceResult } from "./result.ts";
@@ -46,7 +47,14 @@ import { withFailingRun } from "./traced-defect.ts";
  * ```
  * @category Checking a model
  */
-export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> => {
+export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> =>
+  raceWithLemmas(given, (options, onSearch) => checkByOneMethod(model, options, onSearch));
+
+const checkByOneMethod = async (
+  model: Model,
+  given: CheckOptions,
+  onSearch: CheckContext["onSearch"],
+): Promise<CheckReport> => {
   const since = host.now();
   const options = withOriginOfRun(model, given);
   const identity = reportIdentityOf(model, options);
@@ -61,6 +69,7 @@ export const check = async (model: Model, given: CheckOptions = {}): Promise<Che
     const plan = options.fastest ? planFastest(requested) : requested;
     context = createContext(new CheckDeadline(options.timeout ?? Infinity), (task, search) => {
       latest = { task, search };
+      onSearch?.(task, search);
     });
 
     const result = await searchWithFallbacks(plan, context);

@@ -50,6 +50,7 @@ const whyNotReproducible = ({ stopped, problem, method }: CheckReport): string |
   if (problem !== null) return `the model is invalid: ${problem.rule}: ${problem.message}`;
   if (method === "composition") return "it was composed of sub-instances, and no state was visited";
   if (method === "abstraction") return "its states are those of an abstraction";
+  if (method === "lemmas") return "its states are local states";
   if (stopped !== null && ["memory", "heap", "time", "interrupt"].includes(stopped))
     return `${stopped} ended the search, so counts vary between runs`;
   return stopped === "strategies" ? "nothing was searched" : null;

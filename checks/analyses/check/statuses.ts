@@ -5,6 +5,7 @@
 import { lowerBound } from "../../base/collections.ts";
 import { stoppedSteps } from "../../engine/reductions/stopped-joint-steps.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { Tables } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import {
   type CheckedProperty,
@@ -59,8 +60,7 @@ export const vacuityReasonsOf = (question: CheckQuestion, search: CheckingSearch
   if (!isComplete) return [];
 
   const unchecked = monitor.sawQuiescence ? [] : decidingIn("final", properties);
-  const { spent } = tables.environment;
-  const unused = requiredBudgets(instance, (amount, at) => amount > 0 && !spent.has(at));
+  const unused = unusedBudgets(tables);
   return [
     ...missedWitnesses(properties, (property) => monitor.settled.has(property)),
     ...unchecked.map(({ name }) => `${name} is never checked: no reachable state is quiescent`),
@@ -74,6 +74,10 @@ export const vacuityReasonsOf = (question: CheckQuestion, search: CheckingSearch
     ...(instance.inRounds ? [] : inactivityReasons(question, search)),
   ];
 };
+
+/** Returns the budgets that the scenario must use, but that no step on these tables has used. */
+export const unusedBudgets = ({ instance, environment: { spent } }: Tables) =>
+  requiredBudgets(instance, (amount, at) => amount > 0 && !spent.has(at));
 
 const decidingIn = (scope: "final" | "step", properties: readonly CheckedProperty[]) =>
   properties.filter((property) => property.decides && propertyScope(property) === scope);

@@ -11,6 +11,7 @@ import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
 import type { Reduction } from "../../results/constants.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
+import type { CheckReport } from "../../results/report.ts";
 import type { CheckDeadline } from "./deadline.ts";
 import type { InstanceResult } from "./result.ts";
 
@@ -28,6 +29,21 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly versions?: "normalised" | "real";
   readonly searchTuning?: SearchTuning;
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
+  /** The most work of the method `lemmas`, which reports its work as `generated`. */
+  readonly maxLemmaWork?: number;
+  /** Checks the same model in a second process. Resolves to null if that gives no report. */
+  readonly checkBeside?: (options: CheckOptions) => Promise<CheckReport | null>;
+  readonly raceTuning?: RaceTuning;
+}
+
+/** The rules of the race between the search and lemmas, each in transitions of the search. */
+export interface RaceTuning {
+  /** Lemmas start once the search has done this much. */
+  readonly headStart: number;
+  /** A search that finds a violation with less than this always reports its own trace. */
+  readonly ownTrace: number;
+  /** What counts as much as one unit of the lemmas' work. */
+  readonly perLemmaWork: number;
 }
 
 /** When, and on how many states, liveness is checked while a search is still running. */

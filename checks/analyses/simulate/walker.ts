@@ -21,7 +21,7 @@ import {
 import type { Counterexample } from "../../results/report.ts";
 import { isFault } from "../../semantics/actions.ts";
 import { counterexampleOf, type Replayer } from "../../semantics/traces/replayer.ts";
-import { ListStepper } from "./stepper.ts";
+import { ListStepper } from "../../engine/states/list-stepper.ts";
 
 /** An enabled action, with its index and its successor state. */
 export interface WalkedMove extends NumberedAction, Successor {

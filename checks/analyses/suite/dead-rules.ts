@@ -20,6 +20,8 @@ export const findDeadRules = (results: readonly CheckResult[]): readonly SilentR
     return [];
   if (results.some(({ fastest, reduced }) => fastest && reduced?.includes("deadMessages")))
     return [];
+  // Lemmas do not show which rules fire.
+  if (results.some(({ method }) => method === "lemmas")) return [];
   // Unexpected violations stop searches early, so rule coverage is meaningless until they are
   // fixed.
   if (scenarioResults.every(({ verdict, ok }) => verdict === "violated" && !ok)) return [];

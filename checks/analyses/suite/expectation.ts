@@ -140,15 +140,15 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
   if (report.notLeast !== null && livenessEvidence !== undefined) return [];
 
   const length = counterexample?.length ?? 0;
-  // The expected length is minimal, and partial-order reduction may find a longer trace.
+  // The expected length is minimal, and partial-order reduction or lemmas may find a longer trace.
   const isLengthComparable =
-    report.reduced === undefined ||
+    (report.reduced === undefined && report.method !== "lemmas") ||
     counterexample?.minimal === true ||
     length < (expected.counts.length ?? 0);
   // The expected state counts are those of a search with exactly the scenario's reductions. The
-  // option `fastest` may add reductions, and composition and abstraction replace the search.
+  // option `fastest` may add reductions, and the other methods replace the search.
   const areStatesComparable =
-    report.fastest === undefined && !["composition", "abstraction"].includes(report.method);
+    report.fastest === undefined && !["composition", "abstraction", "lemmas"].includes(report.method);
 
   const actual = {
     ...(areStatesComparable && { states, generated, depth }),

@@ -13,8 +13,8 @@ import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
-import { loadModel } from "../../io/loaders/load-model.ts";
-import { withThreads } from "../../jobs/cores.ts";
+import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
+import { processesFor, withThreads } from "../../jobs/cores.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
@@ -71,7 +71,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const checked = await checkWithProgress(
       session,
       model,
-      { ...threaded, probeProperties: true },
+      { ...threaded, ...secondProcessFor(loaded, flags), probeProperties: true },
       model.name,
       () => {
         if (flags.from === undefined) warnIfNightly(model, name, flags);
@@ -103,6 +103,13 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     };
   });
 };
+
+/** Offers `--fastest` a second process for its lemmas, if the command may use a second core. */
+const secondProcessFor = (loaded: Loaded, { fastest, workers }: Flags<"check">) =>
+  fastest && processesFor(workers) > 1 && {
+    checkBeside: async (options: CheckOptions) =>
+      (await import("../../jobs/kinds/check-beside.ts")).checkInSecondProcess(loaded, options),
+  };
 
 /** Loads the diagnosis only for a check that needs it, so that other checks start no slower. */
 const withDiagnosis = async (
@@ -189,6 +196,7 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
       ...(await adviceFor(model, options, report)),
       commandWith: (changed) => commandWithParameters(result, changed),
       reduceCommand: commandOf(name, { ...flags, reduce: true }),
+      lemmaCommand: (selected) => commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) }),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
       // simulation can start only from an initial state.
       simulateCommand:

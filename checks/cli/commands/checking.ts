@@ -36,7 +36,7 @@ const VERDICTS: readonly Verdict[] = [
   "invalid-model",
 ];
 
-const METHODS = ["search", "composition", "abstraction"] as const satisfies readonly Method[];
+const METHODS = ["search", "composition", "abstraction", "lemmas"] as const satisfies readonly Method[];
 
 const fastest = flag(
   "--fastest",
@@ -49,8 +49,9 @@ export const SINGLE_CHECK_OPTIONS = underHeading("Options for one check:", {
   property: shared.property,
   method: option(
     "--method <METHOD>",
-    "search; composition, which solves a recursive protocol from its recursive calls; or " +
-      "abstraction, which tries to prove synchronous rounds before it searches; " +
+    "search; composition, which solves a recursive protocol from its recursive calls; " +
+      "abstraction, which tries to prove synchronous rounds before it searches; or " +
+      "lemmas, which proves invariants without global states; " +
       "the default depends on the model and its size",
     choice(METHODS),
   ),

@@ -23,6 +23,7 @@ export const adversaryRows = (report: CheckReport, nodes: number): readonly Row[
 const METHOD_TEXTS = {
   proof: "an SMT solver, on the threshold automaton of the rules",
   search: "search",
+  lemmas: "local lemmas, on each node's graph of local states",
   composition: "composition of sub-instances; its states are outcome vectors, not global states",
   abstraction:
     "abstraction, which joins the states of a round in which the nodes' states are equal",

@@ -5,6 +5,7 @@ import { isLiveness, isWitnessKind } from "../../model/kinds.ts";
 import type { CheckReport, Coverage, UnboundedChannel } from "../../results/report.ts";
 import { printSubjectWarning } from "./caveats.ts";
 import { type ParameterLine, scenarioSuggestions, adviceItem } from "./diagnosis-text.ts";
+import { lemmaAdvice, type LemmaCommand } from "./lemma-advice.ts";
 
 /**
  * What to suggest when a check runs out of budget: the state-space reductions that apply to the
@@ -12,6 +13,7 @@ import { type ParameterLine, scenarioSuggestions, adviceItem } from "./diagnosis
  */
 export interface Remedies extends Advice {
   readonly reduceCommand: string;
+  readonly lemmaCommand?: LemmaCommand;
   /** Returns the command for the same check with some parameters changed. */
   readonly commandWith: ParameterLine;
   /** The command for a random search of the same scenario; null if `simulate` cannot run it. */
@@ -41,6 +43,7 @@ export const adviceText = (report: CheckReport, remedies?: Remedies): readonly s
     ...retryLivenessAdvice(report),
     ...causes.map((cause) => adviceItem(cause)),
     ...(isUndiagnosed ? [adviceItem(ASK_FOR_DIAGNOSIS)] : []),
+    ...lemmaAdvice(report, remedies?.lemmaTrial, remedies?.lemmaCommand),
     ...(remedies ? remediesOf(report, remedies) : []),
   ];
   return items.length === 0 ? [] : ["what may help:", ...items];

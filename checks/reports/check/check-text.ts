@@ -112,6 +112,7 @@ const wordingOf = (report: CheckReport, options: CheckTextOptions): Wording => {
 
 const coveredText = ({ method, cut, reduced }: CheckReport, options: CheckTextOptions): string => {
   if (method === "abstraction") return "A superset of the reachable states was checked.";
+  if (method === "lemmas") return "A checked proof covers every run.";
   if (method !== "search") return "Every outcome of every sub-instance was computed.";
   if (cut === 0 && reduced !== undefined) return "The states visited stand for all reachable ones.";
   if (cut > 0) return "Every state within the scenario's bound was visited.";
@@ -199,9 +200,12 @@ const NOT_MINIMAL = {
 
 const budgetExceededText = (report: CheckReport, limits: CheckTextOptions["limits"]): string => {
   const { depth, states, method, problem, skipped } = report;
+  if (method === "lemmas" && report.stopped === null)
+    return `Local lemmas give no verdict: ${skipped ?? "they leave a property unknown"}.`;
   if (skipped !== undefined) return `Nothing is known at this size: ${skipped}.`;
   if (problem !== null)
     return `Stopped by ${stopText(report, limits)} in a function that did not return.`;
+  if (method === "lemmas") return `Stopped by ${stopText(report, limits)} before a proof was found.`;
 
   const unfinished =
     method !== "composition"
@@ -221,6 +225,7 @@ const showsPropertyTable = (report: CheckReport, options: CheckTextOptions): boo
   const { verdict, properties, property, holdingAssumptions } = report;
   if (verdict !== "violated" && verdict !== "budget-exceeded") return true;
   if (options.verbose || options.decidesAll || holdingAssumptions !== undefined) return true;
+  if (verdict !== "violated" && report.method === "lemmas" && report.states > 0) return true;
   return properties.some(({ name, status }) => name !== property && !UNREMARKABLE.has(status));
 };
 
@@ -343,6 +348,7 @@ const fewerCounterexamplesText = (
   requested: number,
 ): string => {
   const found = `${grouped(1 + others.length)} of ${counted(requested, "counterexample")}`;
+  if (method === "lemmas") return `${found}: a check by lemmas finds only one`;
   if (method === "composition") return `${found}: a compositional check finds only one`;
   if ((counterexample?.loop ?? counterexample?.trap ?? counterexample?.why?.formula) !== undefined)
     return `${found}: a liveness check finds only one`;

@@ -32,7 +32,7 @@ export const coverageLines = (report: CheckReport, options: CoverageOptions): re
   const isDetailed = options.verbose || options.hasAllCoverage;
   // The counts of a search that has stopped at a violation say nothing about the model.
   if (verdict === "violated" && !isDetailed) return [];
-  if ((isVacuousForLoyalty(report) && states === 0) || report.skipped !== undefined)
+  if ((isVacuousForLoyalty(report) || report.skipped !== undefined) && states === 0)
     return rowLines([["explored", "nothing"]]);
   if (method !== "search")
     return rowLines([["computed", `${statesText(states, method)}, ${secondsText(seconds)}`]]);

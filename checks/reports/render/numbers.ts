@@ -18,6 +18,7 @@ const STATE_NOUNS = {
   search: "state",
   composition: "outcome vector",
   abstraction: "abstract state",
+  lemmas: "local state",
 };
 
 const PRECISIONS = { pinned: "", about: "about ", "lower-bound": "probably over " } as const;

@@ -136,6 +136,8 @@ export class Trials {
     return {
       ...picked(options, "scenario", "bug", "properties", "seek", "from", "signal", "maxMemory"),
       ...picked(options, "method", "reduce", "fastest", "verifyReductions"),
+      // A trial measures the size of a search, so lemmas must not end it.
+      ...(options.fastest && { maxLemmaWork: 0 }),
       parameters: { ...options.parameters, ...changedParameters(variant) },
     };
   }

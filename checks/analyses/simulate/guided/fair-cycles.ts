@@ -10,7 +10,7 @@
 import type { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { isStrong } from "../../../semantics/fairness.ts";
-import { copyInto, ListStepper, type StateVector } from "../stepper.ts";
+import { copyInto, ListStepper, type StateVector } from "../../../engine/states/list-stepper.ts";
 
 /**
  * The fairness classes of the actions in one state. A class is a set of actions that a fair run

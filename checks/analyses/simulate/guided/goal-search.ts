@@ -11,7 +11,7 @@ import { LimitBlockedActions } from "../../../engine/liveness/limit-blocked.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { MAX_FOLLOWING } from "../../../semantics/traces/lasso-check.ts";
-import { ListStepper, type StateVector } from "../stepper.ts";
+import { ListStepper, type StateVector } from "../../../engine/states/list-stepper.ts";
 import type { PredicateReader } from "./observations.ts";
 import type { GuidedRun } from "./run.ts";
 

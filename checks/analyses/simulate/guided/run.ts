@@ -21,7 +21,7 @@ import {
 import { letterOf, propertyPredicatesOf } from "../../../model/temporal/property.ts";
 import { FormulaMonitor } from "../formula-monitor.ts";
 import { triggerPredicateOf } from "../liveness.ts";
-import { copyInto, ListStepper, type StateVector } from "../stepper.ts";
+import { copyInto, ListStepper, type StateVector } from "../../../engine/states/list-stepper.ts";
 import { FairCycles } from "./fair-cycles.ts";
 import { Observations, type PredicateReader } from "./observations.ts";
 

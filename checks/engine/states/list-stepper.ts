@@ -5,9 +5,9 @@
  * `engine/store/entries.ts` describes the binary format of the lists.
  */
 import { areEqual } from "../../base/collections.ts";
-import { isGlobalStepEnabled, takeGlobalStep } from "../../engine/states/global-steps.ts";
-import { applyJointStep, decodeListAction } from "../../engine/states/successors.ts";
-import type { Tables } from "../../engine/states/tables.ts";
+import { isGlobalStepEnabled, takeGlobalStep } from "./global-steps.ts";
+import { applyJointStep, decodeListAction } from "./successors.ts";
+import type { Tables } from "./tables.ts";
 import {
   entryLength,
   FAULT,
@@ -19,7 +19,7 @@ import {
   RECORDED,
   SENDS_SHIFT,
   UNFAIR,
-} from "../../engine/store/entries.ts";
+} from "../store/entries.ts";
 import { subjectOf, type Action } from "../../semantics/actions.ts";
 
 /** A packed global state, as one interned id per component, in a buffer that is reused. */

@@ -1,0 +1,25 @@
+/** Says, without running a rule, what keeps a check or a property from the method `lemmas`. */
+import { isSafetyGoal } from "../../../engine/lemmas/goals/property-goals.ts";
+import { obstacleToLocalGraphs } from "../../../engine/lemmas/graphs/support.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  propertyScope,
+} from "../../../model/properties/checked-property.ts";
+import { blindProperties } from "../empty-roles.ts";
+import type { CheckQuestion } from "../task.ts";
+
+/** Returns why lemmas can decide nothing of a check, or null. */
+export const obstacleToLemmas = (question: CheckQuestion): string | null => {
+  const { instance, properties, options } = question;
+  const { from, seek, samples = 0, onGraph, checkpoints, maxDepth } = options;
+  if (samples > 0 || (from ?? seek ?? onGraph ?? checkpoints ?? maxDepth) !== undefined)
+    return "an option of the check needs global states";
+  return obstacleToLocalGraphs(instance) ?? blindProperties(instance, properties)[0] ?? null;
+};
+
+export const isDecidableByLemmas = (property: CheckedProperty): boolean =>
+  isSafetyGoal(property) || (isWitness(property) && propertyScope(property) === "state");
+
+export const undecidableKindText = ({ definition }: CheckedProperty): string =>
+  `lemmas decide no property of the kind ${definition.kind}`;

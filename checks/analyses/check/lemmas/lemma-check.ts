@@ -1,0 +1,241 @@
+/**
+ * The method `lemmas`, which stores no global states:
+ *
+ *     take random runs, to meet the witnesses and use the budgets     run-finder.ts
+ *     for each coalition of traitors:
+ *       build the nodes' local graphs                                 engine/lemmas/graphs
+ *       turn the open properties into goals                           engine/lemmas/goals
+ *       while the prover proposes the messages of a run to a goal:    engine/lemmas/prover
+ *         search among them; after a few failures, give the goal up   run-finder.ts
+ *       check the proof that refutes the other goals                  engine/lemmas/checker
+ *
+ * Invariant: a property holds only if the checker has accepted a proof for every coalition, which
+ * also shows that no rule fails. It is violated or met only by a run of the real scenario.
+ */
+import { increase } from "../../../base/collections.ts";
+import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
+import { host } from "../../../base/host/host.ts";
+import { Pacer } from "../../../base/pacer.ts";
+import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
+import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
+import { LocalSystemBuilder } from "../../../engine/lemmas/graphs/builder.ts";
+import { OutsideLocalGraphs } from "../../../engine/lemmas/graphs/support.ts";
+import { LemmaProver } from "../../../engine/lemmas/prover/prover.ts";
+import { runMetered } from "../../../engine/memos/work-meter.ts";
+import { assumptionsOfPass } from "../../../engine/reductions/assumptions.ts";
+import { shrinkPath } from "../../../engine/reductions/partial-order/plain-path.ts";
+import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
+import { replayerOf } from "../../../engine/states/path-replayer.ts";
+import { tablesOf } from "../../../engine/states/tables.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  readsHistory,
+} from "../../../model/properties/checked-property.ts";
+import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
+import { sampledPurity } from "../caveats.ts";
+import type { InstanceResult } from "../result.ts";
+import { unusedBudgets } from "../statuses.ts";
+import { type CheckTask, searchSettingsOf } from "../task.ts";
+import { isDecidableByLemmas, obstacleToLemmas, undecidableKindText } from "./applicability.ts";
+import { LemmaFindings } from "./findings.ts";
+import { type ProposedRun, RunFinder } from "./run-finder.ts";
+
+/** The number of proposals for one property that may turn out to be no runs. */
+const MAX_PROPOSALS = 4;
+
+const UNCONFIRMED =
+  "the local graphs allow a run to it that was not found in the scenario; they forget the order " +
+  "of messages, and that a message is consumed";
+const MAY_FAIL = "lemmas cannot show that no rule throws or leaves its schema";
+
+/** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
+export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
+  const findings = new LemmaFindings();
+  findings.obstacle = obstacleToLemmas(task);
+  try {
+    if (findings.obstacle === null) await new LemmaCheck(task, findings).run();
+  } catch (error) {
+    if (error instanceof OutsideLocalGraphs) findings.obstacle = error.message;
+    else if (error instanceof OutOfMemory) findings.stopped = "memory";
+    else if (!(error instanceof Interrupted) || findings.stopped === null) throw error;
+  }
+  return findings.resultOf(task);
+};
+
+class LemmaCheck {
+  readonly #task: CheckTask;
+  readonly #findings: LemmaFindings;
+  readonly #pacer: Pacer;
+  readonly #runs: RunFinder;
+  readonly #builder: LocalSystemBuilder;
+
+  constructor(task: CheckTask, findings: LemmaFindings) {
+    const { instance, properties, options } = task;
+    this.#task = task;
+    this.#findings = findings;
+    this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: options.signal });
+
+    const tables = tablesOf(instance, readsHistory(instance, properties));
+    this.#runs = this.#metered(() => new RunFinder(tables));
+    const isExhaustive = options.verifyReductions === true || options.fastest === true;
+    this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, isExhaustive });
+  }
+
+  async run(): Promise<void> {
+    const findings = this.#findings;
+    const { tables } = this.#runs;
+    for (const property of this.#open)
+      if (!isDecidableByLemmas(property))
+        findings.reasons.set(property, undecidableKindText(property));
+
+    this.#metered(() => this.#simulate());
+    for (const traitors of tables.coalitions) {
+      await host.pause();
+      this.#metered(() => this.#decideFor(traitors));
+      if (this.#isOver) return;
+    }
+
+    tables.obsolete.verify(null);
+    for (const property of this.#open) findings.proved.add(property);
+    for (const text of assumptionsOfPass(tables)) findings.assumptions.add(text);
+    findings.sampled = sampledPurity({ steps: this.#builder });
+    findings.obstacle = this.#doubtOfVacuity();
+  }
+
+  /** The properties that are still to be decided. With a bug, that is only the one it targets. */
+  get #open(): readonly CheckedProperty[] {
+    const { properties, options } = this.#task;
+    return properties.filter(({ decides }) => decides || options.goOn).filter(this.#findings.isOpen);
+  }
+
+  get #isOver(): boolean {
+    const { obstacle, violation } = this.#findings;
+    return obstacle !== null || (violation !== null && this.#task.options.goOn !== true);
+  }
+
+  #simulate(): void {
+    const runs = this.#runs;
+    const witnesses = this.#open.filter(isWitness);
+    runs.simulate(
+      witnesses,
+      () => runs.found.size === witnesses.length && this.#doubtOfVacuity() === null,
+    );
+    for (const witness of runs.found.keys()) this.#settle(witness);
+  }
+
+  /** Returns why a search might call the scenario vacuous, apart from its witnesses; else null. */
+  #doubtOfVacuity(): string | null {
+    const [unused] = unusedBudgets(this.#runs.tables);
+    if (unused !== undefined) return `no run was found that uses ${unused.name}`;
+    return this.#runs.hasMoved ? null : "no run was found that takes a step";
+  }
+
+  /** Afterwards, no run with these traitors violates or meets a property that is still open. */
+  #decideFor(traitors: ReadonlySet<number>): void {
+    const findings = this.#findings;
+    const { built, system } = this.#buildSystem(traitors);
+    const prover = new LemmaProver(system, this.#poll);
+    const attempts = new Map<string | null, number>();
+
+    for (let next = prover.nextCandidate(); next !== null; next = prover.nextCandidate()) {
+      const name = next.goal.property;
+      const property = this.#open.find((open) => open.name === name) ?? null;
+      this.#runs.searchAmong(property, this.#proposalOf(traitors, built.messagesOf(next.atoms)));
+      increase(attempts, name);
+
+      const isFound = property !== null && this.#runs.found.has(property);
+      if (isFound) this.#settle(property);
+      if (this.#isOver) return;
+      if (isFound || attempts.get(name) === MAX_PROPOSALS) prover.abandon(name);
+    }
+
+    for (const property of this.#open)
+      if (attempts.has(property.name)) findings.reasons.set(property, UNCONFIRMED);
+    if (attempts.has(null)) findings.obstacle = MAY_FAIL;
+
+    const goals = system.goals.filter(({ property }) => !attempts.has(property));
+    const flaw = flawInProof({ ...system, goals }, prover.proof(), this.#poll);
+    if (flaw !== null) findings.obstacle = `the checker rejects the proof: ${flaw}`;
+  }
+
+  #buildSystem(traitors: ReadonlySet<number>) {
+    const findings = this.#findings;
+    const built = this.#builder.build(traitors);
+    findings.localStates += built.localStates;
+    this.#poll();
+
+    // A witness that random runs have missed becomes a goal too: a proposal then leads to it, or a
+    // proof shows that it is never met.
+    const open = this.#open;
+    const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
+    const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll);
+    for (const { property, reason } of goals.undecided)
+      findings.reasons.set(open[sought.indexOf(property)]!, reason);
+    for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
+    return { built, system: goals.system };
+  }
+
+  /** Traitors may send whatever they can. One delivery of counted votes stands for many senders. */
+  #proposalOf(traitors: ReadonlySet<number>, messages: readonly number[]): ProposedRun {
+    const { envelopes } = this.#runs.tables;
+    const proposed = new Set(
+      messages.map((message) => envelopes.internKey(this.#builder.envelopes.key(message))),
+    );
+    const hasMessage = (envelope: number): boolean =>
+      proposed.has(envelope) ||
+      traitors.has(envelopes.sender(envelope)) ||
+      envelopes.type(envelope).votes !== null;
+    return { traitors, hasMessage };
+  }
+
+  /** Records the run that was found for a property. A counterexample is shrunk and replayed. */
+  #settle(property: CheckedProperty): void {
+    const { properties } = this.#task;
+    const findings = this.#findings;
+    const { tables, starts, found } = this.#runs;
+    // Reductions change what is in flight, and only a search verifies that this goes unnoticed.
+    if (tables.observed.dependsOnInbox) {
+      findings.reasons.set(property, "an observation reads inboxEmpty");
+      return;
+    }
+
+    const run = found.get(property)!;
+    const isShown = property.decides && !isWitness(property) && findings.violation === null;
+    const path = isShown ? shrinkPath(tables, run, starts[run.initial]!, property) : run;
+    confirmPath(tables, property, path);
+    if (isShown) {
+      const shown = { property, properties, minimal: false };
+      const counterexample = counterexampleOf(replayerOf(tables, properties), path, shown);
+      findings.violation = { property: property.name, counterexample };
+    }
+    findings.settled.add(property);
+  }
+
+  #metered<T>(work: () => T): T {
+    return runMetered({ isOver: () => this.#countWork(), work: 0 }, work);
+  }
+
+  readonly #poll = (): void => {
+    if (this.#countWork()) throw new Interrupted("a limit was reached");
+  };
+
+  /** Counts a unit of work, reports progress, and returns whether a limit is reached. */
+  #countWork(): boolean {
+    const { limits, options } = this.#task;
+    const findings = this.#findings;
+    const pacer = this.#pacer;
+    const counts = { states: findings.localStates, generated: ++findings.work };
+    if (counts.states > limits.maxStates || counts.generated > (options.maxLemmaWork ?? Infinity))
+      findings.stopped ??= "states";
+    findings.stopped ??= pacer.poll();
+
+    if (pacer.shouldYield) {
+      pacer.begin();
+      findings.stopped ??= pacer.exhausted(true);
+      const usage = { seconds: pacer.seconds, memory: host.memory() };
+      options.onProgress?.({ ...counts, depth: 0, frontier: 0, ...usage });
+    }
+    return findings.stopped !== null;
+  }
+}
