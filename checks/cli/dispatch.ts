@@ -65,6 +65,7 @@ const assertCheckpointFlags = (flags: Flags<"check">): void => {
   const conflict = [
     flags.reduce && "--reduce, which starts again whenever it learns more",
     flags.method === "composition" && "--method composition, which visits no states",
+    flags.method === "lemmas" && "--method lemmas, which stores no global states",
     flags.watch && "--watch: a changed model cannot be resumed",
     flags.cache !== undefined &&
       "--cache, which must not keep what another version of strategos has searched",

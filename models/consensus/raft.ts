@@ -337,6 +337,15 @@ export default model({
       limits: upTo(4, 2),
       expect: holds(664_719),
     },
+    /** With `--param servers=5 --fastest`, local lemmas decide this scenario and the next. */
+    replicates: { ...three, nightly: true, limits: upTo(2, 2), expect: holds(1) },
+    "many-restarts": {
+      ...three,
+      nightly: true,
+      limits: upTo(2, 2),
+      faults: { crash: Infinity, restart: Infinity },
+      expect: holds(2),
+    },
   },
   bugs: {
     "elects-with-half": {

@@ -16,6 +16,7 @@ const pages = [
   "docs/STORE.md",
   "docs/SCENARIOS.md",
   "docs/UNFINISHED.md",
+  "docs/LEMMAS.md",
   "docs/PROPERTIES.md",
   "docs/BYZANTINE.md",
   "docs/THRESHOLDS.md",

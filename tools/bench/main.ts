@@ -20,6 +20,8 @@
  *     proofs          proofs for all sizes, beside a published time of ByMC
  *     harness         messages a second that `strategos test` routes
  *     clusters        writes a second of `strategos cluster`, beside etcd
+ *     lemmas          only by name, since searches run for minutes: five nodes by local lemmas
+ *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     simulate        only by name: time that guided simulation takes for each bug
  *     service         only by name, since it installs packages: the first race of a NestJS service
  *     service-heap    only by name: the heap over 1,000 runs of that service
@@ -34,6 +36,7 @@ import { abortOnSignals, compile, runScript } from "./command.ts";
 import { measureCommands } from "./commands.ts";
 import { compareWithSpin } from "./comparison.ts";
 import { measureHistories } from "./histories.ts";
+import { measureLemmas, surveyLemmas } from "./lemmas.ts";
 import { scriptOf } from "./program.ts";
 import { measureProofs } from "./proofs.ts";
 import { PROTOCOLS } from "./protocols.ts";
@@ -66,13 +69,15 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   harness: script("harness"),
   clusters: async ({ smoke }) =>
     process.platform === "linux" ? clusterTexts(await measureClusters(ROOT, smoke)) : [],
+  lemmas: measureLemmas,
+  "lemmas-survey": surveyLemmas,
   simulate: measureSimulation,
   service: measureService,
   "service-heap": measureServiceHeap,
   sizes: measureSizes,
 };
 const NAMES = ["protocols", ...Object.keys(BENCHMARKS), ...PROTOCOLS.map(({ name }) => name)];
-const ONLY_BY_NAME = new Set(["simulate", "service", "service-heap", "sizes"]);
+const ONLY_BY_NAME = new Set(["lemmas", "lemmas-survey", "simulate", "service", "service-heap", "sizes"]);
 
 /** @throws if the arguments are wrong. */
 const readArguments = async () => {

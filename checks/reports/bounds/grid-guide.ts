@@ -137,6 +137,9 @@ const checkerTermsOf = ({ cells, axes, unit }: Grid, model: Model): readonly Ter
       methods.has("abstraction") &&
       "The checker searched a simplified protocol that can do all that the real one can. " +
         "One abstract state stands for many real states.",
+    "lemmas, local state":
+      methods.has("lemmas") &&
+      "The checker listed the states of each node alone, and proved the properties from those.",
     solver:
       methods.has("proof") &&
       "A program that reasons about all runs with arithmetic, instead of trying them one by one.",
