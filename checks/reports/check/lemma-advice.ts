@@ -23,8 +23,8 @@ export const lemmaAdvice = (
     return hasUsedLemmas ? [] : [adviceItem(`--method lemmas does not apply: ${source.skipped}`)];
 
   const { properties } = source;
-  const obstacles = properties.flatMap(({ name, reason }) =>
-    reason === undefined ? [] : [adviceItem(`${name} needs a search: ${reason}`)],
+  const obstacles = properties.flatMap(({ reason }) =>
+    reason === undefined ? [] : [adviceItem(`not decided by lemmas: ${reason}`)],
   );
   const others = properties.filter(
     ({ status, reason }) => status !== "unknown" || (!hasUsedLemmas && reason === undefined),

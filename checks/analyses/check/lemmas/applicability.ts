@@ -20,6 +20,3 @@ export const obstacleToLemmas = (question: CheckQuestion): string | null => {
 
 export const isDecidableByLemmas = (property: CheckedProperty): boolean =>
   isSafetyGoal(property) || (isWitness(property) && propertyScope(property) === "state");
-
-export const undecidableKindText = ({ definition }: CheckedProperty): string =>
-  `lemmas decide no property of the kind ${definition.kind}`;

@@ -1,10 +1,7 @@
 /** What a check by lemmas has established so far, and the result that follows from it. */
-import { locateProperty } from "../../../base/host/host.ts";
 import { memoryLimitOf } from "../../../engine/search/limits.ts";
-import { declaredName } from "../../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { writtenModelOf } from "../../../model/store-clients.ts";
-import { withSourceLocation } from "../../../model/warnings.ts";
 import type { CheckReport, Counterexample, PropertyReport } from "../../../results/report.ts";
 import { assuming } from "../caveats.ts";
 import { type InstanceResult, unexploredResult } from "../result.ts";
@@ -44,7 +41,7 @@ export class LemmaFindings {
 
     const result: InstanceResult = {
       ...unexploredResult(instance, properties),
-      properties: properties.map((property) => this.#reportOf(task, property)),
+      properties: properties.map((property) => this.#reportOf(property)),
       states: this.localStates,
       generated: this.work,
       seconds: deadline.elapsedSeconds,
@@ -61,14 +58,12 @@ export class LemmaFindings {
     return [...this.assumptions].reduce(assuming, result);
   }
 
-  #reportOf({ instance: { model } }: CheckTask, property: CheckedProperty): PropertyReport {
+  #reportOf(property: CheckedProperty): PropertyReport {
     // The runs that were found need not be the shortest, so they have no depth.
     if (this.settled.has(property)) return { ...propertyReport(property, 0, false), depth: null };
     const report = propertyReport(property, null, this.proved.has(property));
     const reason = this.reasons.get(property);
-    if (reason === undefined) return report;
-    const source = locateProperty(writtenModelOf(model), declaredName(model, property.name));
-    return { ...report, reason: withSourceLocation(source, reason) };
+    return reason === undefined ? report : { ...report, reason };
   }
 }
 

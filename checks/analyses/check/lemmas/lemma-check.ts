@@ -14,7 +14,7 @@
  */
 import { increase } from "../../../base/collections.ts";
 import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
-import { host } from "../../../base/host/host.ts";
+import { host, locateProperty } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
 import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
 import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
@@ -27,6 +27,7 @@ import { shrinkPath } from "../../../engine/reductions/partial-order/plain-path.
 import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
 import { replayerOf } from "../../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../../engine/states/tables.ts";
+import { declaredName } from "../../../model/instance/for-each.ts";
 import {
   type CheckedProperty,
   isWitness,
@@ -37,7 +38,7 @@ import { sampledPurity } from "../caveats.ts";
 import type { InstanceResult } from "../result.ts";
 import { unusedBudgets } from "../statuses.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
-import { isDecidableByLemmas, obstacleToLemmas, undecidableKindText } from "./applicability.ts";
+import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaFindings } from "./findings.ts";
 import { type ProposedRun, RunFinder } from "./run-finder.ts";
 
@@ -45,8 +46,8 @@ import { type ProposedRun, RunFinder } from "./run-finder.ts";
 const MAX_PROPOSALS = 4;
 
 const UNCONFIRMED =
-  "the local graphs allow a run to it that was not found in the scenario; they forget the order " +
-  "of messages, and that a message is consumed";
+  "is left open by a run of the local graphs that was not found in the scenario; they forget " +
+  "shared limits, the order of messages, and that a message is consumed";
 const MAY_FAIL = "lemmas cannot show that no rule throws or leaves its schema";
 
 /** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
@@ -87,7 +88,7 @@ class LemmaCheck {
     const { tables } = this.#runs;
     for (const property of this.#open)
       if (!isDecidableByLemmas(property))
-        findings.reasons.set(property, undecidableKindText(property));
+        this.#giveUp(property, `is of the kind ${property.definition.kind}, and no invariant`);
 
     this.#metered(() => this.#simulate());
     for (const traitors of tables.coalitions) {
@@ -151,11 +152,11 @@ class LemmaCheck {
     }
 
     for (const property of this.#open)
-      if (attempts.has(property.name)) findings.reasons.set(property, UNCONFIRMED);
-    if (attempts.has(null)) findings.obstacle = MAY_FAIL;
+      if (attempts.has(property.name)) this.#giveUp(property, UNCONFIRMED);
+    if (attempts.has(null)) throw new OutsideLocalGraphs(MAY_FAIL);
 
-    const goals = system.goals.filter(({ property }) => !attempts.has(property));
-    const flaw = flawInProof({ ...system, goals }, prover.proof(), this.#poll);
+    const claimed = this.#open.map(({ name }) => name);
+    const flaw = flawInProof(system, prover.proof(), this.#poll, claimed);
     if (flaw !== null) findings.obstacle = `the checker rejects the proof: ${flaw}`;
   }
 
@@ -171,7 +172,7 @@ class LemmaCheck {
     const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
     const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll);
     for (const { property, reason } of goals.undecided)
-      findings.reasons.set(open[sought.indexOf(property)]!, reason);
+      findings.reasons.set(open.find(({ name }) => name === property)!, reason);
     for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
     return { built, system: goals.system };
   }
@@ -195,10 +196,7 @@ class LemmaCheck {
     const findings = this.#findings;
     const { tables, starts, found } = this.#runs;
     // Reductions change what is in flight, and only a search verifies that this goes unnoticed.
-    if (tables.observed.dependsOnInbox) {
-      findings.reasons.set(property, "an observation reads inboxEmpty");
-      return;
-    }
+    if (tables.observed.dependsOnInbox) return this.#giveUp(property, "is checked with an observation of inboxEmpty");
 
     const run = found.get(property)!;
     const isShown = property.decides && !isWitness(property) && findings.violation === null;
@@ -210,6 +208,14 @@ class LemmaCheck {
       findings.violation = { property: property.name, counterexample };
     }
     findings.settled.add(property);
+  }
+
+  /** @param reason continues a sentence that starts with the property's name. */
+  #giveUp(property: CheckedProperty, reason: string): void {
+    const { model } = this.#task.instance;
+    const source = locateProperty(model, declaredName(model, property.name));
+    const subject = source === null ? property.name : `${property.name} (${source})`;
+    this.#findings.reasons.set(property, `${subject} ${reason}`);
   }
 
   #metered<T>(work: () => T): T {

@@ -1,0 +1,151 @@
+/** Tests the method `lemmas` as a whole, and its race against the search. */
+import { describe, expect, it } from "vitest";
+import { check } from "../../../checks/analyses/check/check.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/task.ts";
+import { follow } from "../../../checks/analyses/simulate/follow.ts";
+import type { CheckReport } from "../../../checks/results/report.ts";
+import multiPaxos from "../../../models/consensus/multi-paxos.ts";
+import paxos from "../../../models/consensus/paxos.ts";
+import raft from "../../../models/consensus/raft.ts";
+import type { Model, Scenario } from "../../../models/language/protocol.ts";
+import oralMessages from "../../../models/traitors/oral-messages.ts";
+import { strategos } from "../../cli/strategos.ts";
+
+const method = "lemmas";
+const PASS = { method, verdict: "holds-within-bounds" };
+const FIVE = { scenario: "duel", parameters: { nodes: 5 } };
+const SMALL_QUORUMS = { scenario: "two-ballots", parameters: { nodes: 4, prepare: 2, accept: 2 } };
+
+const statusesOf = ({ properties }: CheckReport) =>
+  Object.fromEntries(properties.map(({ name, status }) => [name, status]));
+
+const paxosWith = (change: Partial<Scenario>): Model => ({
+  ...paxos,
+  scenarios: { changed: { ...paxos.scenarios["two-ballots"]!, ...change } },
+  bugs: {},
+});
+
+describe("five nodes", () => {
+  it("pass in Paxos with four ballots", async () => {
+    expect(await check(paxos, { ...FIVE, method })).toMatchObject(PASS);
+  });
+
+  it("pass in Raft with two terms", async () => {
+    expect(await check(raft, { scenario: "five-replicate", method })).toMatchObject(PASS);
+  });
+
+  it("keep their invariants in Multi-Paxos, whose other property prevents a pass", async () => {
+    const properties = ["agreement", "chosen-for-good", "no-hole-stays"];
+    const report = await check(multiPaxos, { scenario: "five-servers", properties, method });
+    expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: null });
+    expect(Object.values(statusesOf(report))).toEqual(["holds", "holds", "unknown"]);
+    expect(report.properties[2]!.reason).toMatch(/multi-paxos\.ts:\d+.*atQuiescence/);
+  });
+});
+
+describe("a check by lemmas", () => {
+  it("shows a violation by a trace that replays", async () => {
+    const { verdict, counterexample } = await check(paxos, { ...SMALL_QUORUMS, method });
+    expect(verdict).toBe("violated");
+    const replayed = follow(paxos, counterexample!.path!, SMALL_QUORUMS);
+    expect(replayed).toMatchObject({ outcome: "violates", property: "agreement" });
+  });
+
+  it("reports no violation that the scenario's limits forbid", async () => {
+    const model = paxosWith({ limits: { Propose: 1 } });
+    const report = await check(model, { parameters: SMALL_QUORUMS.parameters, method });
+    expect(["holds", "unknown"]).toContain(statusesOf(report)["agreement"]);
+  });
+
+  it("is vacuous if a witness cannot be met", async () => {
+    const report = await check(paxos, { parameters: { proposers: 1 }, method });
+    expect(report).toMatchObject({ verdict: "vacuous", vacuity: ["chooses-the-second is never met"] });
+  });
+
+  it("is no pass if a budget is never used", async () => {
+    const limits = { ElectionTimeout: 0, Command: 1, Heartbeat: 0 };
+    const model = { ...raft, scenarios: { idle: { parameters: { servers: 3 }, limits } }, bugs: {} };
+    const report = await check(model, { properties: ["election-safety"], method });
+    expect(report.verdict).toBe("budget-exceeded");
+    expect(report.skipped).toContain("Command");
+  });
+
+  it("says why it does not apply", async () => {
+    const report = await check(oralMessages, { method });
+    expect(report.verdict).toBe("budget-exceeded");
+    expect(report.skipped).toContain("rounds");
+  });
+
+  it.for([
+    ["time", { timeout: 1e-6 }],
+    ["memory", { maxMemory: 1 }],
+    ["states", { maxStates: 5 }],
+    ["interrupt", { signal: AbortSignal.abort() }],
+  ] as const)("proves nothing if it is stopped by %s", async ([stopped, limit]) => {
+    const report = await check(paxos, { ...FIVE, ...limit, method });
+    expect(report).toMatchObject({ verdict: "budget-exceeded", stopped });
+    expect(statusesOf(report)["agreement"]).toBe("unknown");
+  });
+});
+
+const race = (options: InternalCheckOptions, model: Model = paxos) =>
+  check(model, { ...options, fastest: true });
+
+describe("the race", () => {
+  const EARLY = { headStart: 1, ownTrace: Infinity, perLemmaWork: 1e-3 };
+
+  it("leaves the report of a short search as it is", async () => {
+    const alone = await race({ scenario: "two-ballots", method: "search" });
+    expect({ ...(await race({ scenario: "two-ballots" })), seconds: alone.seconds }).toEqual(alone);
+  });
+
+  it("ends a long search with a pass, also if the second process fails", async () => {
+    const raceTuning = { ...EARLY, perLemmaWork: 8 };
+    const report = await race({ ...FIVE, raceTuning, checkBeside: async () => null });
+    expect(report).toMatchObject({ ...PASS, fastest: ["lemmas"] });
+  });
+
+  it.for([
+    ["search", EARLY],
+    ["lemmas", { ...EARLY, ownTrace: 1 }],
+    ["search", { ...EARLY, ownTrace: 1, perLemmaWork: 1e9 }],
+  ] as const)("takes the trace of %s, whoever ends first: %o", async ([winner, raceTuning]) => {
+    const { counterexample } = await race({ ...SMALL_QUORUMS, method: winner });
+    const afterLongerSearch: InternalCheckOptions["checkBeside"] = async (options) => {
+      for (const _ of [1, 2]) await race({ ...SMALL_QUORUMS, method: "search" });
+      return check(paxos, options);
+    };
+    for (const beside of [{}, { checkBeside: afterLongerSearch }]) {
+      const report = await race({ ...SMALL_QUORUMS, raceTuning, ...beside });
+      expect(report).toMatchObject({ method: winner, verdict: "violated", counterexample });
+    }
+  });
+
+  it("keeps what lemmas have proved if the search is stopped", async () => {
+    const properties = ["agreement", "no-hole-stays"];
+    const report = await race({ properties, maxStates: 100, raceTuning: EARLY }, multiPaxos);
+    expect(report).toMatchObject({ method: "search", verdict: "budget-exceeded" });
+    expect(Object.values(statusesOf(report))).toEqual(["holds", "unknown"]);
+  });
+});
+
+describe("the command", () => {
+  const five = "check paxos --scenario duel --nodes 5";
+
+  it("races in a second process", async () => {
+    const { status, out } = await strategos(`${five} --fastest --workers 2 --json`.split(" "));
+    expect({ status, ...JSON.parse(out) }).toMatchObject({ status: 0, ...PASS });
+  });
+
+  it("suggests lemmas for a search that runs out of budget", async () => {
+    const { out } = await strategos(`${five} --max-states 10000`.split(" "));
+    expect(out).toContain("--method lemmas");
+  });
+
+  it("says how to select what was proved", async () => {
+    const given = "check multi-paxos --property agreement --property no-hole-stays --method lemmas";
+    const { status, out } = await strategos(given.split(" "));
+    expect(status).toBe(3);
+    expect(out).toMatch(/check multi-paxos.* --property agreement(?!.*no-hole-stays)/);
+  });
+});
