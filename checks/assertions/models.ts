@@ -237,7 +237,8 @@ const lengthText = ({ vocabulary }: Model, length: number): string =>
 
 const limitText = ({ options, report }: CompletedCheck): string => {
   const { stopped, states, method, depth } = report;
-  if (method === "lemmas" && stopped === null) return `lemmas give no verdict: ${report.skipped ?? "they leave a property unknown"}`;
+  if (method === "lemmas" && stopped === null)
+    return `lemmas give no verdict: ${report.skipped ?? "they leave a property unknown"}`;
 
   const limit = match(stopped)
     .with("states", () => `maxStates (${options.maxStates})`)

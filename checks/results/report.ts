@@ -96,7 +96,13 @@ export const VerdictSchema = S.Literal(
  */
 export type Verdict = typeof VerdictSchema.Type;
 
-export const MethodSchema = S.Literal("search", "composition", "abstraction", "lemmas", "proof").annotations({
+export const MethodSchema = S.Literal(
+  "search",
+  "composition",
+  "abstraction",
+  "lemmas",
+  "proof",
+).annotations({
   identifier: "Method",
 });
 /**
@@ -419,7 +425,10 @@ export const reportFields = {
    * is `"strategies"`), the explanation. Absent if the option `maxStrategies` set the limit. With
    * the method `lemmas`, what keeps it from a verdict.
    */
-  skipped: optional(S.String, "Why the instance is too large to be checked at all, or unsuitable for lemmas."),
+  skipped: optional(
+    S.String,
+    "Why the instance is too large to be checked at all, or unsuitable for lemmas.",
+  ),
   /** Coverage of every rule of the model. */
   rules: S.Array(S.Struct(ruleFields)),
   /** Warnings about probably misspelt field names that the model's functions read. */

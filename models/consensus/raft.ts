@@ -338,7 +338,7 @@ export default model({
       expect: holds(664_719),
     },
     /** With `--param servers=5 --fastest`, local lemmas decide this scenario and the next. */
-    replicates: { ...three, nightly: true, limits: upTo(2, 2), expect: holds(1) },
+    replicates: { ...three, nightly: true, limits: upTo(2, 2), expect: holds(517_395) },
     "many-restarts": {
       ...three,
       nightly: true,

@@ -7,7 +7,10 @@ import { type Build, programOf } from "./program.ts";
 
 const SPEED_UP = 20;
 /** The checks that `--fastest` should decide `SPEED_UP` times as fast as a search. */
-const COMPARED = ["paxos --scenario duel --nodes 5", "raft --scenario replicates --param servers=5"];
+const COMPARED = [
+  "paxos --scenario duel --nodes 5",
+  "raft --scenario replicates --param servers=5",
+];
 /** The checks that no search finishes, each with its aim in seconds. */
 const TIMED = {
   "raft --scenario many-restarts --param servers=5": 10,

@@ -77,7 +77,14 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   sizes: measureSizes,
 };
 const NAMES = ["protocols", ...Object.keys(BENCHMARKS), ...PROTOCOLS.map(({ name }) => name)];
-const ONLY_BY_NAME = new Set(["lemmas", "lemmas-survey", "simulate", "service", "service-heap", "sizes"]);
+const ONLY_BY_NAME = new Set([
+  "lemmas",
+  "lemmas-survey",
+  "simulate",
+  "service",
+  "service-heap",
+  "sizes",
+]);
 
 /** @throws if the arguments are wrong. */
 const readArguments = async () => {

@@ -59,7 +59,10 @@ export const adviceFor = async (
 
   const instance = instanceOf(model, selectionOf(options));
   if (options.from !== undefined) return NO_ADVICE;
-  const needsLemmas = !instance.inRounds && report.states >= MIN_STATES_FOR_LEMMAS && report.fastest?.includes("lemmas") !== true;
+  const needsLemmas =
+    !instance.inRounds &&
+    report.states >= MIN_STATES_FOR_LEMMAS &&
+    report.fastest?.includes("lemmas") !== true;
   const lemmas = needsLemmas && { lemmaTrial: await tryLemmas(model, options) };
   if (options.fastest === true) return { ...NO_ADVICE, ...lemmas };
   if (instance.inRounds) {

@@ -118,7 +118,11 @@ const tablesObservedBy = (
  * Returns the report's `sampled` note if only some of the rule calls were repeated to test that
  * rules are deterministic. Returns no field if all were repeated.
  */
-export const sampledPurity = ({ steps }: { readonly steps: Pick<Tables["steps"], "repeats"> }): Pick<CheckReport, "sampled"> => {
+export const sampledPurity = ({
+  steps,
+}: {
+  readonly steps: Pick<Tables["steps"], "repeats">;
+}): Pick<CheckReport, "sampled"> => {
   const { runs, repeated } = steps.repeats;
   const purity = `purity: ${grouped(repeated)} of ${grouped(runs)} rule calls were repeated`;
   return repeated < runs ? { sampled: [purity] } : {};

@@ -148,7 +148,8 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
   // The expected state counts are those of a search with exactly the scenario's reductions. The
   // option `fastest` may add reductions, and the other methods replace the search.
   const areStatesComparable =
-    report.fastest === undefined && !["composition", "abstraction", "lemmas"].includes(report.method);
+    report.fastest === undefined &&
+    !["composition", "abstraction", "lemmas"].includes(report.method);
 
   const actual = {
     ...(areStatesComparable && { states, generated, depth }),

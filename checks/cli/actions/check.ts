@@ -106,7 +106,8 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
 
 /** Offers `--fastest` a second process for its lemmas, if the command may use a second core. */
 const secondProcessFor = (loaded: Loaded, { fastest, workers }: Flags<"check">) =>
-  fastest && processesFor(workers) > 1 && {
+  fastest &&
+  processesFor(workers) > 1 && {
     checkBeside: async (options: CheckOptions) =>
       (await import("../../jobs/kinds/check-beside.ts")).checkInSecondProcess(loaded, options),
   };
@@ -196,7 +197,8 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
       ...(await adviceFor(model, options, report)),
       commandWith: (changed) => commandWithParameters(result, changed),
       reduceCommand: commandOf(name, { ...flags, reduce: true }),
-      lemmaCommand: (selected) => commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) }),
+      lemmaCommand: (selected) =>
+        commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) }),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
       // simulation can start only from an initial state.
       simulateCommand:

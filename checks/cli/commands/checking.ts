@@ -36,7 +36,12 @@ const VERDICTS: readonly Verdict[] = [
   "invalid-model",
 ];
 
-const METHODS = ["search", "composition", "abstraction", "lemmas"] as const satisfies readonly Method[];
+const METHODS = [
+  "search",
+  "composition",
+  "abstraction",
+  "lemmas",
+] as const satisfies readonly Method[];
 
 const fastest = flag(
   "--fastest",

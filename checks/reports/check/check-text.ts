@@ -205,7 +205,8 @@ const budgetExceededText = (report: CheckReport, limits: CheckTextOptions["limit
   if (skipped !== undefined) return `Nothing is known at this size: ${skipped}.`;
   if (problem !== null)
     return `Stopped by ${stopText(report, limits)} in a function that did not return.`;
-  if (method === "lemmas") return `Stopped by ${stopText(report, limits)} before a proof was found.`;
+  if (method === "lemmas")
+    return `Stopped by ${stopText(report, limits)} before a proof was found.`;
 
   const unfinished =
     method !== "composition"

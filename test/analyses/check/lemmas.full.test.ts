@@ -59,12 +59,19 @@ describe("a check by lemmas", () => {
 
   it("is vacuous if a witness cannot be met", async () => {
     const report = await check(paxos, { parameters: { proposers: 1 }, method });
-    expect(report).toMatchObject({ verdict: "vacuous", vacuity: ["chooses-the-second is never met"] });
+    expect(report).toMatchObject({
+      verdict: "vacuous",
+      vacuity: ["chooses-the-second is never met"],
+    });
   });
 
   it("is no pass if a budget is never used", async () => {
     const limits = { ElectionTimeout: 0, Command: 1, Heartbeat: 0 };
-    const model = { ...raft, scenarios: { idle: { parameters: { servers: 3 }, limits } }, bugs: {} };
+    const model = {
+      ...raft,
+      scenarios: { idle: { parameters: { servers: 3 }, limits } },
+      bugs: {},
+    };
     const report = await check(model, { properties: ["election-safety"], method });
     expect(report.verdict).toBe("budget-exceeded");
     expect(report.skipped).toContain("Command");

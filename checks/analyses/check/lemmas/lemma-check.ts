@@ -107,7 +107,9 @@ class LemmaCheck {
   /** The properties that are still to be decided. With a bug, that is only the one it targets. */
   get #open(): readonly CheckedProperty[] {
     const { properties, options } = this.#task;
-    return properties.filter(({ decides }) => decides || options.goOn).filter(this.#findings.isOpen);
+    return properties
+      .filter(({ decides }) => decides || options.goOn)
+      .filter(this.#findings.isOpen);
   }
 
   get #isOver(): boolean {
@@ -172,7 +174,10 @@ class LemmaCheck {
     const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
     const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll);
     for (const { property, reason } of goals.undecided)
-      findings.reasons.set(open.find(({ name }) => name === property)!, reason);
+      findings.reasons.set(
+        open.find(({ name }) => name === property)!,
+        reason,
+      );
     for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
     return { built, system: goals.system };
   }
@@ -196,7 +201,8 @@ class LemmaCheck {
     const findings = this.#findings;
     const { tables, starts, found } = this.#runs;
     // Reductions change what is in flight, and only a search verifies that this goes unnoticed.
-    if (tables.observed.dependsOnInbox) return this.#giveUp(property, "is checked with an observation of inboxEmpty");
+    if (tables.observed.dependsOnInbox)
+      return this.#giveUp(property, "is checked with an observation of inboxEmpty");
 
     const run = found.get(property)!;
     const isShown = property.decides && !isWitness(property) && findings.violation === null;

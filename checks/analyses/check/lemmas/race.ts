@@ -100,7 +100,8 @@ class Race {
   }
 
   get #haveLemmasWon(): boolean {
-    if (this.#lemmas?.verdict !== "violated") return this.#lemmas?.verdict === "holds-within-bounds";
+    if (this.#lemmas?.verdict !== "violated")
+      return this.#lemmas?.verdict === "holds-within-bounds";
     return this.#mayTakeTrace && this.#lemmas.generated <= this.#workFor(this.#transitions);
   }
 
