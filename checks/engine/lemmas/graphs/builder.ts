@@ -12,7 +12,7 @@ import { LocalExploration } from "./exploration.ts";
 import { RuleCalls } from "./rule-calls.ts";
 import { obstacleToLocalGraphs, OutsideLocalGraphs } from "./support.ts";
 import { nodeClassesOf } from "./swaps.ts";
-import { verifySharedGraphs } from "./verify-symmetry.ts";
+import { shareGraphs } from "./shared-graphs.ts";
 import { verifyVoteBatches } from "./verify-votes.ts";
 
 interface Options {
@@ -26,7 +26,8 @@ interface Options {
 
 const MAX_EDGES = 10_000_000;
 /** The steps with single votes that are verified, over all nodes and coalitions. */
-const MAX_VOTE_STEPS = 2 ** 17;
+const MAX_VOTE_STEPS = 2 ** 16;
+const MIN_VOTE_STEPS_OF_NODE = 2 ** 10;
 
 /** One builder serves all coalitions, which share the results of rules. */
 export class LocalSystemBuilder {
@@ -77,8 +78,9 @@ export class LocalSystemBuilder {
     const explored = new LocalExploration(calls, classes, traitors, maxEdges);
 
     // A symmetry that the scenario does not declare must not become an assumption.
-    const isExact = verifySharedGraphs(explored, isExhaustive || !instance.scenario.symmetric);
-    const voteSteps = isExhaustive ? Infinity : MAX_VOTE_STEPS / coalitions.length / loyal.length;
+    const isExact = shareGraphs(explored, isExhaustive || !instance.scenario.symmetric);
+    const share = MAX_VOTE_STEPS / coalitions.length / loyal.length;
+ const voteSteps = isExhaustive ? Infinity : Math.max(share, MIN_VOTE_STEPS_OF_NODE);
     const assumptions = new Set([
       ...(isExact ? [] : [`the rules are symmetric ${PARTLY_VERIFIED}`]),
       ...verifyVoteBatches(explored, voteSteps),

@@ -26,12 +26,12 @@ export interface EdgeTrigger {
   spent: number;
 }
 
-/** An edge is three numbers: the index of its trigger, its target, and its output. */
+export type DraftEdge = readonly [trigger: number, target: number, output: number];
 export const EDGE_WIDTH = 3;
 
 export interface DraftVertex {
   readonly local: number;
-  /** The edges of one trigger are adjacent. */
+  /** The numbers of each `DraftEdge` in turn. The edges of one trigger are adjacent. */
   readonly edges: number[];
   /** What a run has spent at least, once the node is in this state. */
   spent: number;
@@ -48,6 +48,8 @@ export interface DraftGraph {
   readonly triggers: EdgeTrigger[];
   /** Maps each event, other than a counted vote, to the index of its trigger. */
   readonly triggerOf: Map<number, number>;
+  /** The rule calls that it has taken. */
+  ruleCalls: number;
 }
 
 /** Against the size limit, a state or message counts as this many edges, and a rejection as less. */
@@ -92,11 +94,18 @@ export class LocalExploration {
     }
   }
 
+  /** Whether the fixed point would remain one with this edge: it adds nothing, and lowers no bound. */
+  admits({ vertices, triggers }: DraftGraph, from: DraftVertex, [trigger, target, output]: DraftEdge): boolean {
+    const spent = spendOne(from.spent | triggers[trigger]!.spent, triggers[trigger]!.counter);
+    const bounds = this.calls.outputs[output]!.sends.map((sent) => this.messages.get(sent));
+    return [vertices[target]?.spent, ...bounds].every((one) => one !== undefined && (one & ~spent) === 0);
+  }
+
   #begin(node: Node): DraftGraph {
     const { instance } = this.calls.tables;
     const start = { ...vertexFor(NONE), spent: 0 };
     const maps = { vertexOf: new Map<number, number>(), triggerOf: new Map<number, number>() };
-    const graph = { node, vertices: [start], triggers: [], ...maps };
+    const graph = { node, vertices: [start], triggers: [], ...maps, ruleCalls: 0 };
     addTrigger(graph, NONE, 0);
     this.#addEdges(graph, start, 0, this.calls.start(node));
 
@@ -111,11 +120,15 @@ export class LocalExploration {
 
   #sweep(): void {
     this.#hasChanged = false;
-    for (const graph of this.graphs.values())
+    const { repeats } = this.calls.tables.steps;
+    for (const graph of this.graphs.values()) {
+      const { runs } = repeats;
       for (const vertex of graph.vertices) {
         if (vertex.local !== NONE) this.#expand(graph, vertex);
         this.#relax(graph, vertex);
       }
+      graph.ruleCalls += repeats.runs - runs;
+    }
   }
 
   /** Tries the triggers that are new, or that the vertex could not afford before. */

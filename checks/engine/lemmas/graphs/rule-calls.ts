@@ -19,6 +19,7 @@ import { messageEvent } from "../../../semantics/network/events.ts";
 import { EvenSample } from "../../memos/sample.ts";
 import { RULE_COST, WORK_PER_POLL } from "../../memos/work-meter.ts";
 import type { Tables } from "../../states/tables.ts";
+import { OverwritingCalls } from "./overwriting-calls.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 
 /** One outcome of a rule. */
@@ -40,14 +41,20 @@ export const FAILED_OUTPUT = 1;
 
 const REJECTED: readonly LocalEffect[] = [];
 
+const withoutIdle = (effects: readonly LocalEffect[], local: number): readonly LocalEffect[] =>
+  effects.filter(({ after, output }) => after !== local || output !== SILENT);
+
 export class RuleCalls {
   readonly tables: Tables;
   readonly outputs: StepOutput[] = [];
   readonly #outputIds = new ListInterner();
   readonly #labels: (string | undefined)[] = [undefined];
   readonly #rejections: readonly RejectionCache[];
+  readonly #overwriting: readonly OverwritingCalls<readonly LocalEffect[]>[];
   /** The votes that a node rejects without reading those that it holds. */
   readonly #unwantedVotes: readonly RejectionCache[];
+  /** The pairs of a state and a group of votes for which a node has read those that it holds. */
+  readonly #wantedVotes = new PairMap();
   /** With traitors, maps a node's state and event to an index into `#results`, for all coalitions. */
   readonly #memos: readonly PairMap[];
   readonly #results: (readonly LocalEffect[])[] = [];
@@ -62,6 +69,7 @@ export class RuleCalls {
     this.#poll = poll;
     this.#starts = initialOutcomes(instance);
     this.#rejections = instance.nodes.map((node) => steps.rejectionsOf(node));
+    this.#overwriting = instance.nodes.map((node) => new OverwritingCalls(node, steps));
     this.#unwantedVotes = instance.nodes.map((node) => steps.rejectionsOf(node));
     this.#memos = instance.traitors === 0 ? [] : instance.nodes.map(() => new PairMap());
     this.internOutput([], undefined);
@@ -89,6 +97,12 @@ export class RuleCalls {
 
   /** Runs the rule for an event. Outcomes that not even a recorder could see are left out. */
   fire(node: Node, local: number, event: number): readonly LocalEffect[] {
+    const effects = this.#overwriting[node.index]!.get(local, event) ?? this.#lookUp(node, local, event);
+    if (effects === REJECTED || this.tables.instance.history !== null) return effects;
+    return withoutIdle(effects, local);
+  }
+
+  #lookUp(node: Node, local: number, event: number): readonly LocalEffect[] {
     if (this.#rejections[node.index]!.has(local, event)) return REJECTED;
     const memo = this.#memos[node.index];
     const known = memo?.get(local, event) ?? -1;
@@ -108,9 +122,9 @@ export class RuleCalls {
     this.charge(RULE_COST);
     const earlier = voteGroups.before(votes, last);
     const state = withVotes(steps.state(node.index, local), envelopes.type(last).votes!, earlier);
-    return this.fire(node, steps.internState(node.index, state), messageEvent(last))
-      .map(({ after, output }) => ({ after: lists.votes.withoutOthersVotes(node, after), output }))
-      .filter(({ after, output }) => after !== local || output !== SILENT);
+    const effects = this.fire(node, steps.internState(node.index, state), messageEvent(last))
+      .map(({ after, output }) => ({ after: lists.votes.withoutOthersVotes(node, after), output }));
+    return withoutIdle(effects, local);
   }
 
   /** Repeats a sample of the calls, latest first, which exposes rules that share mutable state. */
@@ -121,6 +135,8 @@ export class RuleCalls {
   #isUnwanted(node: Node, local: number, vote: number): boolean {
     const cache = this.#unwantedVotes[node.index]!;
     if (cache.has(local, messageEvent(vote))) return true;
+    const group = this.tables.voteGroups.of(vote)!;
+    if (this.#wantedVotes.get(local, group) >= 0) return false;
 
     const { rule, name, votes } = this.tables.envelopes.type(vote);
     const reads = new FieldReads();
@@ -129,6 +145,7 @@ export class RuleCalls {
       const outcome = callRule(uncheckedOf(rule), watched, event, node.context, { rule: name });
       return reads.isWhole || reads.names.includes(votes!.field) ? undefined : outcome;
     });
+    if (result !== null) this.#wantedVotes.set(local, group, 1);
     return result === null;
   }
 
@@ -147,24 +164,23 @@ export class RuleCalls {
       this.#rejections[node.index]!.call(local, event, (state, value) =>
         callRule(uncheckedOf(rule), state, value, node.context, { rule: name }),
       );
+    else this.#overwriting[node.index]!.note(local, event, effects, (state) => this.#call(node, state, event));
     return effects;
+  }
+
+  #call(node: Node, state: object, event: number): readonly LocalEffect[] {
+    const { steps } = this.tables;
+    const { rule, name } = steps.handler(node, event);
+    const place = { rule: name };
+    const result = callRule(rule, state, steps.value(node, event), node.context, place);
+    if (result === null) return REJECTED;
+    return alternativesOf(result).map(({ outcome, label }) => this.#intern(node, outcome, label, place));
   }
 
   #run(node: Node, local: number, event: number): readonly LocalEffect[] {
     this.charge(RULE_COST);
-    const { steps, instance } = this.tables;
-    const { rule, name } = steps.handler(node, event);
-    const place = { rule: name };
     try {
-      const state = steps.state(node.index, local);
-      const result = callRule(rule, state, steps.value(node, event), node.context, place);
-      if (result === null) return REJECTED;
-
-      const effects = alternativesOf(result).map(({ outcome, label }) =>
-        this.#intern(node, outcome, label, place),
-      );
-      if (instance.history !== null) return effects;
-      return effects.filter(({ after, output }) => after !== local || output !== SILENT);
+      return this.#call(node, this.tables.steps.state(node.index, local), event);
     } catch (error) {
       if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
       this.charge(8 * RULE_COST);

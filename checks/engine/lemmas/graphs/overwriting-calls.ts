@@ -1,0 +1,70 @@
+/**
+ * Shares the result of a rule among all states that differ only in sets and maps which the rule
+ * overwrites unread. A leader has thousands of such states, and steps down from all of them alike.
+ *
+ * Tracking reads of fields cannot show this, since `{ ...node, votes: empty }` reads them all. So
+ * the rule is run once more, on stand-ins that throw when they are used.
+ */
+import { equal } from "../../../../models/language/protocol.ts";
+import { FieldClasses, FieldReads } from "../../../base/memory/field-reads.ts";
+import { PairMap } from "../../../base/memory/pair-map.ts";
+import { withoutStackTraces } from "../../../base/errors.ts";
+import { orNull } from "../../../base/values.ts";
+import type { Node } from "../../../model/instance.ts";
+import type { Shape } from "../../../model/schema/shape.ts";
+import type { StepMemo } from "../../memos/steps.ts";
+
+/** A memo entry below this counts calls. Most classes are too small to be worth the extra call. */
+const TRIED = 3;
+
+export class OverwritingCalls<Result> {
+  readonly #classes: FieldClasses;
+  readonly #standIns: Record<string, object> = {};
+  /** Maps a class of states and an event to a count, or above `TRIED` to a place in `#results`. */
+  readonly #memo = new PairMap();
+  readonly #results: Result[] = [];
+  readonly #stateOf: (local: number) => object;
+  #uses = 0;
+
+  constructor({ index, shape }: Node, { records }: StepMemo) {
+    const use = (): never => {
+      this.#uses++;
+      throw new TypeError("a stand-in has no contents");
+    };
+    const compared = new FieldReads();
+    if (shape.kind !== "struct") compared.noteWhole();
+    else
+      for (const field of shape.fields)
+        if (field.optional || !isCollection(field.shape)) compared.note(field.name);
+        else this.#standIns[field.name] = new Proxy(Object.freeze({}), { get: use, has: use, getPrototypeOf: use });
+    this.#classes = new FieldClasses(records[index]!, compared);
+    this.#stateOf = records[index]!.value;
+  }
+
+  get(local: number, event: number): Result | undefined {
+    const entry = this.#memo.get(this.#classes.classOf(local), event);
+    return entry > TRIED ? this.#results[entry - TRIED - 1] : undefined;
+  }
+
+  /**
+   * Notes the result of a call that `get` did not know.
+   * @param run repeats the call on another state, and encodes all that the rule returns.
+   */
+  note(local: number, event: number, result: Result, run: (state: object) => Result): void {
+    const group = this.#classes.classOf(local);
+    const calls = Math.max(0, this.#memo.get(group, event)) + 1;
+    if (calls > TRIED) return;
+    this.#memo.set(group, event, calls);
+    if (calls < TRIED) return;
+
+    const uses = this.#uses;
+    const state = Object.freeze({ ...this.#stateOf(local), ...this.#standIns });
+    const repeated = withoutStackTraces(() => orNull(() => run(state)));
+    if (this.#uses === uses && equal(result, repeated))
+      this.#memo.set(group, event, TRIED + this.#results.push(result));
+  }
+}
+
+/** Arrays and records do not qualify: `Array.isArray` and `Object.keys` would pass unnoticed. */
+const isCollection = (shape: Shape): boolean =>
+  shape.kind === "set" || (shape.kind === "map" && !shape.record);

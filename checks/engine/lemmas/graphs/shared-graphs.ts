@@ -1,0 +1,128 @@
+/**
+ * Verifies that interchangeable nodes may share one graph. The graph must have the image of each step
+ * of the other nodes, and be its own image under the swaps that fix its node.
+ *
+ * Symmetric rules may break a tie by the order of nodes if no run has that tie, as between two values
+ * of one ballot. Graphs do have such states. So in a scenario that declares symmetry, an enabled rule
+ * gets the outcomes of all orders, which only adds paths.
+ */
+import { asymmetry } from "../../../model/reductions.ts";
+import { NONE } from "../../../semantics/network/events.ts";
+import { type DraftGraph, type DraftVertex, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+import type { LocalEffect } from "./rule-calls.ts";
+import { canSpend } from "./spending.ts";
+import type { NodeSwap } from "./swaps.ts";
+
+/** As in a search, only a sample is verified if that would take more rule calls than this. */
+const MAX_EXACT = 2 ** 21;
+const SAMPLING_INTERVAL = 2 ** 4;
+
+/** Returns whether all steps were verified. @throws NotReducible for an asymmetry. */
+export const shareGraphs = (explored: LocalExploration, isExhaustive: boolean): boolean => {
+  const { graphs, classes } = explored;
+  const copies = classes.members.flatMap(({ first, swap }) =>
+    swap === null ? [] : [{ graph: graphs.get(first.index)!, swap }],
+  );
+  const work = copies.reduce((sum, { graph }) => sum + graph.ruleCalls, 0);
+  const stride = isExhaustive || work <= MAX_EXACT ? 1 : SAMPLING_INTERVAL;
+  for (const { graph, swap } of copies) new ImageCover(explored, graph, swap).coverTwin(stride);
+
+  for (const [node, graph] of graphs) {
+    const covers = classes.generators
+      .filter(({ permutation }) => permutation[node] === node)
+      .map((swap) => new ImageCover(explored, graph, swap));
+    for (let hasGrown = true; hasGrown;)
+      hasGrown = covers.map((cover) => cover.coverOwnImage()).includes(true);
+  }
+  return stride === 1;
+};
+
+/** Makes sure that a graph has the images of edges under one swap. */
+class ImageCover {
+  readonly #explored: LocalExploration;
+  readonly #graph: DraftGraph;
+  readonly #swap: NodeSwap;
+  /** The images of the graph's states and events. */
+  readonly #locals: readonly number[];
+  readonly #events: readonly number[];
+  /** Where each trigger's edges begin in the current vertex; stale if it has none. */
+  readonly #offsets: Int32Array;
+
+  constructor(explored: LocalExploration, graph: DraftGraph, swap: NodeSwap) {
+    const { node, vertices, triggers } = graph;
+    this.#explored = explored;
+    this.#graph = graph;
+    this.#swap = swap;
+    this.#locals = vertices.map(({ local }) => (local === NONE ? NONE : swap.localOf(node.index, local)));
+    this.#events = triggers.map(({ event }) => (event === NONE ? NONE : swap.eventOf(node, event)));
+    this.#offsets = new Int32Array(triggers.length);
+  }
+
+  /** Runs the rules of the node's image, at the start and at every `stride`-th vertex. */
+  coverTwin(stride: number): void {
+    const { calls } = this.#explored;
+    const { node, vertices, triggers } = this.#graph;
+    const twin = calls.tables.instance.nodes[this.#swap.permutation[node.index]!]!;
+    if (twin.inputs.length !== node.inputs.length) this.#refuse();
+    const vertexOf = new Int32Array(calls.tables.steps.localCount(twin.index)).fill(NONE);
+    for (let at = 1; at < vertices.length; at++) vertexOf[this.#locals[at]!] = at;
+
+    const cover = (vertex: DraftVertex, trigger: number, effects: readonly LocalEffect[]): void => {
+      if (effects.length === 0 && vertex.edges[this.#offsets[trigger]!] === trigger) this.#refuse();
+      for (const { after, output } of effects)
+        this.#cover(vertex, trigger, vertexOf[after] ?? NONE, this.#swap.outputOf(output));
+    };
+
+    cover(this.#enter(vertices[0]!), 0, calls.start(twin));
+    for (let at = 1 + (twin.index % stride); at < vertices.length; at += stride) {
+      const vertex = this.#enter(vertices[at]!);
+      calls.charge(triggers.length);
+      for (let trigger = 1; trigger < triggers.length; trigger++)
+        if (canSpend(vertex.spent, triggers[trigger]!.counter))
+          cover(vertex, trigger, calls.fire(twin, this.#locals[at]!, this.#events[trigger]!));
+    }
+  }
+
+  /** Returns whether an edge was added. */
+  coverOwnImage(): boolean {
+    const { vertices, vertexOf, triggerOf } = this.#graph;
+    const images = this.#locals.map((local) => (local === NONE ? 0 : (vertexOf.get(local) ?? this.#refuse())));
+    const triggers = this.#events.map((event) => triggerOf.get(event)!);
+
+    let hasGrown = false;
+    for (const [vertex, { edges }] of vertices.entries()) {
+      const image = this.#enter(vertices[images[vertex]!]!);
+      const { length } = image.edges;
+      for (let at = 0; at < edges.length; at += EDGE_WIDTH)
+        this.#cover(image, triggers[edges[at]!]!, images[edges[at + 1]!]!, this.#swap.outputOf(edges[at + 2]!));
+      hasGrown ||= image.edges.length > length;
+    }
+    return hasGrown;
+  }
+
+  #enter(vertex: DraftVertex): DraftVertex {
+    const { edges } = vertex;
+    this.#explored.calls.charge(edges.length >> 3);
+    for (let at = edges.length - EDGE_WIDTH; at >= 0; at -= EDGE_WIDTH) this.#offsets[edges[at]!] = at;
+    return vertex;
+  }
+
+  #cover(vertex: DraftVertex, trigger: number, target: number, output: number): void {
+    const { edges } = vertex;
+    const first = this.#offsets[trigger]!;
+    for (let at = first; edges[at] === trigger; at += EDGE_WIDTH)
+      if (edges[at + 1] === target && edges[at + 2] === output) return;
+
+    const { symmetric } = this.#explored.calls.tables.instance.scenario;
+    const isTie = symmetric === true && trigger !== 0 && edges[first] === trigger;
+    const edge = [trigger, target, output] as const;
+    if (!isTie || !this.#explored.admits(this.#graph, vertex, edge)) this.#refuse();
+    edges.splice(first, 0, ...edge);
+    this.#enter(vertex);
+  }
+
+  #refuse(): never {
+    const { instance } = this.#explored.calls.tables;
+    throw asymmetry(instance, `a rule of ${this.#graph.node.role}`, this.#swap.permutation);
+  }
+}
