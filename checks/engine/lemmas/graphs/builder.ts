@@ -80,7 +80,7 @@ export class LocalSystemBuilder {
     // A symmetry that the scenario does not declare must not become an assumption.
     const isExact = shareGraphs(explored, isExhaustive || !instance.scenario.symmetric);
     const share = MAX_VOTE_STEPS / coalitions.length / loyal.length;
- const voteSteps = isExhaustive ? Infinity : Math.max(share, MIN_VOTE_STEPS_OF_NODE);
+    const voteSteps = isExhaustive ? Infinity : Math.max(share, MIN_VOTE_STEPS_OF_NODE);
     const assumptions = new Set([
       ...(isExact ? [] : [`the rules are symmetric ${PARTLY_VERIFIED}`]),
       ...verifyVoteBatches(explored, voteSteps),

@@ -3,7 +3,12 @@ import type { Node } from "../../../model/instance.ts";
 import type { Permutation } from "../../../model/instance/permutations.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 import type { AtomId, LocalGraph, LocalSystem } from "../local-system.ts";
-import { countDraftEdges, type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+import {
+  countDraftEdges,
+  type DraftGraph,
+  EDGE_WIDTH,
+  type LocalExploration,
+} from "./exploration.ts";
 import { MessageAtoms } from "./message-atoms.ts";
 import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
 import type { ClassMember, NodeSwap } from "./swaps.ts";
@@ -64,7 +69,10 @@ export const packLocalSystem = (
   return {
     system: {
       atoms: atoms.sources,
-      nodes: members.map(({ graph, swap }) => ({ graph, renaming: swap && atoms.renamingOf(swap) })),
+      nodes: members.map(({ graph, swap }) => ({
+        graph,
+        renaming: swap && atoms.renamingOf(swap),
+      })),
       symmetries: classes.generators.map((swap) => atoms.renamingOf(swap)),
       goals: Array.from(atoms.failures.values(), (atom) => ({ property: null, atoms: [atom] })),
     },
@@ -87,7 +95,13 @@ const pack = (calls: RuleCalls, draft: DraftGraph, atoms: MessageAtoms): Packed 
   const { node, vertices, vertexOf, triggers } = draft;
   const size = countDraftEdges(draft);
   const column = () => new Int32Array(size);
-  const [target, needs, emits, events, outputs] = [column(), column(), column(), column(), column()];
+  const [target, needs, emits, events, outputs] = [
+    column(),
+    column(),
+    column(),
+    column(),
+    column(),
+  ];
   const firstEdge = new Int32Array(vertices.length + 1);
   const emissions: (readonly AtomId[])[] = [[]];
   const addEmission = (emitted: readonly AtomId[]): number =>

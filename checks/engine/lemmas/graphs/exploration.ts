@@ -95,10 +95,16 @@ export class LocalExploration {
   }
 
   /** Whether the fixed point would remain one with this edge: it adds nothing, and lowers no bound. */
-  admits({ vertices, triggers }: DraftGraph, from: DraftVertex, [trigger, target, output]: DraftEdge): boolean {
+  admits(
+    { vertices, triggers }: DraftGraph,
+    from: DraftVertex,
+    [trigger, target, output]: DraftEdge,
+  ): boolean {
     const spent = spendOne(from.spent | triggers[trigger]!.spent, triggers[trigger]!.counter);
     const bounds = this.calls.outputs[output]!.sends.map((sent) => this.messages.get(sent));
-    return [vertices[target]?.spent, ...bounds].every((one) => one !== undefined && (one & ~spent) === 0);
+    return [vertices[target]?.spent, ...bounds].every(
+      (one) => one !== undefined && (one & ~spent) === 0,
+    );
   }
 
   #begin(node: Node): DraftGraph {

@@ -6,7 +6,12 @@ import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
 import type { Certificate, SignedValue } from "../../../model/byzantine/signatures.ts";
 import { RULE_COST } from "../../memos/work-meter.ts";
 import { type AtomId, type AtomRenaming, type AtomSource, TRUE_ATOM } from "../local-system.ts";
-import { type DraftGraph, EDGE_WIDTH, type EdgeTrigger, type LocalExploration } from "./exploration.ts";
+import {
+  type DraftGraph,
+  EDGE_WIDTH,
+  type EdgeTrigger,
+  type LocalExploration,
+} from "./exploration.ts";
 import { FAILED_OUTPUT } from "./rule-calls.ts";
 import type { NodeSwap } from "./swaps.ts";
 
@@ -119,7 +124,9 @@ export class MessageAtoms {
   /** Interns a gate without its constant inputs. The gate "one of none" is the constant false. */
   #gate(needed: number, atoms: readonly AtomId[]): AtomId {
     const never = this.#gates.get("1 of ");
-    const among = atoms.filter((one) => one !== TRUE_ATOM && one !== never).toSorted((a, b) => a - b);
+    const among = atoms
+      .filter((one) => one !== TRUE_ATOM && one !== never)
+      .toSorted((a, b) => a - b);
     const count = needed - atoms.filter((one) => one === TRUE_ATOM).length;
     if (count <= 0) return TRUE_ATOM;
     if (count > 1 && count > among.length) return this.#any([]);

@@ -36,7 +36,12 @@ export class OverwritingCalls<Result> {
     else
       for (const field of shape.fields)
         if (field.optional || !isCollection(field.shape)) compared.note(field.name);
-        else this.#standIns[field.name] = new Proxy(Object.freeze({}), { get: use, has: use, getPrototypeOf: use });
+        else
+          this.#standIns[field.name] = new Proxy(Object.freeze({}), {
+            get: use,
+            has: use,
+            getPrototypeOf: use,
+          });
     this.#classes = new FieldClasses(records[index]!, compared);
     this.#stateOf = records[index]!.value;
   }

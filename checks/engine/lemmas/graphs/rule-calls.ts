@@ -97,7 +97,8 @@ export class RuleCalls {
 
   /** Runs the rule for an event. Outcomes that not even a recorder could see are left out. */
   fire(node: Node, local: number, event: number): readonly LocalEffect[] {
-    const effects = this.#overwriting[node.index]!.get(local, event) ?? this.#lookUp(node, local, event);
+    const effects =
+      this.#overwriting[node.index]!.get(local, event) ?? this.#lookUp(node, local, event);
     if (effects === REJECTED || this.tables.instance.history !== null) return effects;
     return withoutIdle(effects, local);
   }
@@ -122,8 +123,9 @@ export class RuleCalls {
     this.charge(RULE_COST);
     const earlier = voteGroups.before(votes, last);
     const state = withVotes(steps.state(node.index, local), envelopes.type(last).votes!, earlier);
-    const effects = this.fire(node, steps.internState(node.index, state), messageEvent(last))
-      .map(({ after, output }) => ({ after: lists.votes.withoutOthersVotes(node, after), output }));
+    const effects = this.fire(node, steps.internState(node.index, state), messageEvent(last)).map(
+      ({ after, output }) => ({ after: lists.votes.withoutOthersVotes(node, after), output }),
+    );
     return withoutIdle(effects, local);
   }
 
@@ -164,7 +166,10 @@ export class RuleCalls {
       this.#rejections[node.index]!.call(local, event, (state, value) =>
         callRule(uncheckedOf(rule), state, value, node.context, { rule: name }),
       );
-    else this.#overwriting[node.index]!.note(local, event, effects, (state) => this.#call(node, state, event));
+    else
+      this.#overwriting[node.index]!.note(local, event, effects, (state) =>
+        this.#call(node, state, event),
+      );
     return effects;
   }
 
@@ -174,7 +179,9 @@ export class RuleCalls {
     const place = { rule: name };
     const result = callRule(rule, state, steps.value(node, event), node.context, place);
     if (result === null) return REJECTED;
-    return alternativesOf(result).map(({ outcome, label }) => this.#intern(node, outcome, label, place));
+    return alternativesOf(result).map(({ outcome, label }) =>
+      this.#intern(node, outcome, label, place),
+    );
   }
 
   #run(node: Node, local: number, event: number): readonly LocalEffect[] {

@@ -8,7 +8,12 @@
  */
 import { asymmetry } from "../../../model/reductions.ts";
 import { NONE } from "../../../semantics/network/events.ts";
-import { type DraftGraph, type DraftVertex, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+import {
+  type DraftGraph,
+  type DraftVertex,
+  EDGE_WIDTH,
+  type LocalExploration,
+} from "./exploration.ts";
 import type { LocalEffect } from "./rule-calls.ts";
 import { canSpend } from "./spending.ts";
 import type { NodeSwap } from "./swaps.ts";
@@ -53,7 +58,9 @@ class ImageCover {
     this.#explored = explored;
     this.#graph = graph;
     this.#swap = swap;
-    this.#locals = vertices.map(({ local }) => (local === NONE ? NONE : swap.localOf(node.index, local)));
+    this.#locals = vertices.map(({ local }) =>
+      local === NONE ? NONE : swap.localOf(node.index, local),
+    );
     this.#events = triggers.map(({ event }) => (event === NONE ? NONE : swap.eventOf(node, event)));
     this.#offsets = new Int32Array(triggers.length);
   }
@@ -86,7 +93,9 @@ class ImageCover {
   /** Returns whether an edge was added. */
   coverOwnImage(): boolean {
     const { vertices, vertexOf, triggerOf } = this.#graph;
-    const images = this.#locals.map((local) => (local === NONE ? 0 : (vertexOf.get(local) ?? this.#refuse())));
+    const images = this.#locals.map((local) =>
+      local === NONE ? 0 : (vertexOf.get(local) ?? this.#refuse()),
+    );
     const triggers = this.#events.map((event) => triggerOf.get(event)!);
 
     let hasGrown = false;
@@ -94,7 +103,12 @@ class ImageCover {
       const image = this.#enter(vertices[images[vertex]!]!);
       const { length } = image.edges;
       for (let at = 0; at < edges.length; at += EDGE_WIDTH)
-        this.#cover(image, triggers[edges[at]!]!, images[edges[at + 1]!]!, this.#swap.outputOf(edges[at + 2]!));
+        this.#cover(
+          image,
+          triggers[edges[at]!]!,
+          images[edges[at + 1]!]!,
+          this.#swap.outputOf(edges[at + 2]!),
+        );
       hasGrown ||= image.edges.length > length;
     }
     return hasGrown;
@@ -103,7 +117,8 @@ class ImageCover {
   #enter(vertex: DraftVertex): DraftVertex {
     const { edges } = vertex;
     this.#explored.calls.charge(edges.length >> 3);
-    for (let at = edges.length - EDGE_WIDTH; at >= 0; at -= EDGE_WIDTH) this.#offsets[edges[at]!] = at;
+    for (let at = edges.length - EDGE_WIDTH; at >= 0; at -= EDGE_WIDTH)
+      this.#offsets[edges[at]!] = at;
     return vertex;
   }
 

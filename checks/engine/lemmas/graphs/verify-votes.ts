@@ -33,7 +33,10 @@ interface SingleStep {
  * Returns what remains assumed after `maxSteps` steps of each node.
  * @throws OutsideLocalGraphs if a node does more than count votes.
  */
-export const verifyVoteBatches = (explored: LocalExploration, maxSteps: number): readonly string[] =>
+export const verifyVoteBatches = (
+  explored: LocalExploration,
+  maxSteps: number,
+): readonly string[] =>
   [...explored.graphs.values()]
     .filter(({ triggers }) => triggers.some(({ batch }) => batch !== null))
     .flatMap((graph) => simulate(explored, graph, maxSteps) ?? []);
@@ -48,8 +51,12 @@ const simulate = (
   const { node, vertices, vertexOf, triggers, triggerOf } = graph;
   const singles = [...batches.carriers]
     .filter(([vote]) => envelopes.receiver(vote) === node.index)
-    .flatMap(([vote, all]) => all.map((one) => ({ event: messageEvent(one), trigger: NONE, vote })));
-  const others = [...triggerOf].slice(1).map(([event, trigger]) => ({ event, trigger, vote: NONE }));
+    .flatMap(([vote, all]) =>
+      all.map((one) => ({ event: messageEvent(one), trigger: NONE, vote })),
+    );
+  const others = [...triggerOf]
+    .slice(1)
+    .map(([event, trigger]) => ({ event, trigger, vote: NONE }));
   const events = [...others, ...singles];
 
   const open = calls
@@ -63,7 +70,8 @@ const simulate = (
     calls.charge(events.length);
     work += events.length >> 6;
     for (const { event, trigger, vote } of events) {
-      if (trigger !== NONE && !canSpend(vertices[from]!.spent, triggers[trigger]!.counter)) continue;
+      if (trigger !== NONE && !canSpend(vertices[from]!.spent, triggers[trigger]!.counter))
+        continue;
       for (const { after, output } of calls.fire(node, local, event)) {
         work++;
         const votes = vote === NONE || held.includes(vote) ? held : [...held, vote];
