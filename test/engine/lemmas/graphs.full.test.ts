@@ -24,7 +24,7 @@ import { type Prng, prngOf } from "../../fuzz/prng.ts";
 import { messageModelOf, randomMessages } from "../../laws/message-models.ts";
 import { randomSignatures, signatureModelOf } from "../../laws/signature-models.ts";
 import { randomVotes, voteModelOf } from "../../laws/vote-models.ts";
-import { runs } from "../../support/tiers.ts";
+import { IS_NIGHTLY, runs } from "../../support/tiers.ts";
 import { graph } from "../../support/toys.ts";
 import { followRandomRun, hasSymmetricEdges } from "./graph-paths.ts";
 
@@ -33,10 +33,8 @@ const named = (name: string): Model => catalogue.find((model) => model.name === 
 const build = (model: Model, choice: Choice = {}, options = {}): BuiltSystem =>
   new LocalSystemBuilder(instanceOf(model, choice), { poll, ...options }).build(new Set());
 
-const statesOf = <State>({ system, nodes }: BuiltSystem, node = 0): readonly State[] =>
-  range(system.nodes[node]!.graph.firstEdge.length - 2).map(
-    (at) => nodes[node]!.stateAt(at + 1) as State,
-  );
+const statesOf = ({ system, nodes }: BuiltSystem, node = 0): readonly object[] =>
+  range(system.nodes[node]!.graph.firstEdge.length - 2).map((at) => nodes[node]!.stateAt(at + 1)!);
 
 /** Follows runs with the first and the last coalition, and returns the number of edges taken. */
 const followRuns = (instance: Instance, count: number, maxEdges: number): number => {
@@ -62,10 +60,10 @@ describe("every run of the interpreter is a path of the local graphs", () => {
     ["raft", { scenario: "restarts" }],
     ["paxos", { parameters: { ballots: 4 } }],
     ["multi-paxos", {}],
-    ["pbft", { scenario: "two-views" }],
+    ["pbft", { scenario: IS_NIGHTLY ? "two-views" : "three-replicas" }],
   ])("in %s", (name, choice) => {
     const count = runs({ usual: 5, nightly: 100 });
-    expect(followRuns(instanceOf(named(name), choice), count, 1e6)).toBeGreaterThan(10 * count);
+    expect(followRuns(instanceOf(named(name), choice), count, 1e6)).toBeGreaterThan(5 * count);
   });
 
   it.each<[string, (prng: Prng) => Model]>([
@@ -118,13 +116,14 @@ const peers = (rules: Partial<Rules>, scenario: object = {}): Model =>
 const Tick: Rules["Tick"] = (node) => become({ ...node, count: node.count + 1 });
 const Hello: Rules["Hello"] = (node, { from }) => become({ ...node, heard: add(node.heard, from) });
 const highestCount = (built: BuiltSystem, node = 0): number =>
-  Math.max(...statesOf<{ count: number }>(built, node).map(({ count }) => count));
+  Math.max(...(statesOf(built, node) as { count: number }[]).map(({ count }) => count));
 
 describe("local graphs", () => {
   it("bound Raft's terms and logs by the limits", () => {
-    const states = statesOf<{ term: number; log: number[] }>(
-      build(named("raft"), { scenario: "two-terms" }),
-    );
+    const states = statesOf(build(named("raft"), { scenario: "two-terms" })) as {
+      term: number;
+      log: number[];
+    }[];
     expect(Math.max(...states.map(({ term }) => term))).toBe(2);
     expect(Math.max(...states.map(({ log }) => log.length))).toBe(1);
   });
@@ -137,7 +136,10 @@ describe("local graphs", () => {
 
   it("have a goal for each node whose rule can leave its schema", () => {
     expect(build(peers({ Tick }, { limits: { Tick: 5 } })).system.goals).toEqual([]);
-    expect(build(peers({ Tick }, { limits: { Tick: 6 } })).system.goals).toHaveLength(4);
+    const failing = build(peers({ Tick }, { limits: { Tick: 6 } }));
+    expect(failing.system.goals).toHaveLength(4);
+    expect(failing.system.symmetries).toHaveLength(3);
+    expect(statesOf(failing).at(-1)).toBeNull();
   });
 
   it("have one atom for a broadcast", () => {

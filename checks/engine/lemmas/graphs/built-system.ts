@@ -16,9 +16,9 @@ import type { ClassMember, NodeSwap } from "./swaps.ts";
 /** The states and events of a loyal node, renamed for it if it shares its graph. */
 export interface BuiltNode {
   readonly node: Node;
-  /** Null for vertex 0. With `countsVotes`, a state holds no votes of other nodes. */
+  /** Null for vertex 0 and the sink. With `countsVotes`, a state holds no other nodes' votes. */
   readonly stateAt: (vertex: number) => object | null;
-  /** Null for an edge from vertex 0, and for the self-loop of a rule that fails. */
+  /** Null for an edge from vertex 0, and for a rule that fails, which leads to a sink. */
   readonly eventAt: (edge: number) => {
     readonly tag: string;
     readonly event: object;
@@ -136,7 +136,8 @@ const describeNode = (calls: RuleCalls, member: Member): BuiltNode => {
   const { node, first, swap, events, outputs } = member;
   return {
     node,
-    stateAt: (vertex) => (vertex === 0 ? null : steps.state(node.index, localAt(member, vertex))),
+    stateAt: (vertex) =>
+      member.locals[vertex] === NONE ? null : steps.state(node.index, localAt(member, vertex)),
     eventAt: (edge) => {
       if (events[edge] === NONE) return null;
       const event = swap?.eventOf(first, events[edge]!) ?? events[edge]!;
@@ -150,7 +151,7 @@ const describeNode = (calls: RuleCalls, member: Member): BuiltNode => {
 const describeSymmetry = (members: readonly Member[], generator: NodeSwap): BuiltSymmetry => ({
   permutation: generator.permutation,
   vertexImage: (index, vertex) => {
-    if (vertex === 0) return 0;
+    if (members[index]!.locals[vertex] === NONE) return vertex;
     const { node, swap, vertexOf } = members[generator.permutation[index]!]!;
     const image = generator.localOf(index, localAt(members[index]!, vertex));
     return vertexOf.get(swap?.localOf(node.index, image) ?? image)!;

@@ -30,6 +30,7 @@ export type DraftEdge = readonly [trigger: number, target: number, output: numbe
 export const EDGE_WIDTH = 3;
 
 export interface DraftVertex {
+  /** `NONE` for the start, and for the sink to which rules lead that fail. */
   readonly local: number;
   /** The numbers of each `DraftEdge` in turn. The edges of one trigger are adjacent. */
   readonly edges: number[];

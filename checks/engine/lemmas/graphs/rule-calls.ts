@@ -15,7 +15,7 @@ import { initialOutcomes } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
 import { withVotes } from "../../../model/instance/votes.ts";
 import { envelopesOf } from "../../../model/sends.ts";
-import { messageEvent } from "../../../semantics/network/events.ts";
+import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { EvenSample } from "../../memos/sample.ts";
 import { RULE_COST, WORK_PER_POLL } from "../../memos/work-meter.ts";
 import type { Tables } from "../../states/tables.ts";
@@ -36,7 +36,7 @@ interface StepOutput {
 }
 
 const SILENT = 0;
-/** The output of a rule that throws or leaves its schema. The node's state stays as it was. */
+/** The output of a rule that throws or leaves its schema. Its next state is `NONE`. */
 export const FAILED_OUTPUT = 1;
 
 const REJECTED: readonly LocalEffect[] = [];
@@ -116,7 +116,7 @@ export class RuleCalls {
 
   /** Delivers matching votes in one step, as `countsVotes` does. */
   count(node: Node, local: number, votes: readonly number[]): readonly LocalEffect[] {
-    const { steps, envelopes, voteGroups, lists } = this.tables;
+    const { steps, envelopes, voteGroups } = this.tables;
     const last = votes.at(-1)!;
     if (this.#isUnwanted(node, local, last)) return REJECTED;
 
@@ -124,9 +124,13 @@ export class RuleCalls {
     const earlier = voteGroups.before(votes, last);
     const state = withVotes(steps.state(node.index, local), envelopes.type(last).votes!, earlier);
     const effects = this.fire(node, steps.internState(node.index, state), messageEvent(last)).map(
-      ({ after, output }) => ({ after: lists.votes.withoutOthersVotes(node, after), output }),
+      ({ after, output }) => ({ after: this.withoutOthersVotes(node, after), output }),
     );
     return withoutIdle(effects, local);
+  }
+
+  withoutOthersVotes(node: Node, local: number): number {
+    return local === NONE ? NONE : this.tables.lists.votes.withoutOthersVotes(node, local);
   }
 
   /** Repeats a sample of the calls, latest first, which exposes rules that share mutable state. */
@@ -191,7 +195,7 @@ export class RuleCalls {
     } catch (error) {
       if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
       this.charge(8 * RULE_COST);
-      return [{ after: local, output: FAILED_OUTPUT }];
+      return [{ after: NONE, output: FAILED_OUTPUT }];
     }
   }
 

@@ -71,17 +71,19 @@ class ImageCover {
     const { node, vertices, triggers } = this.#graph;
     const twin = calls.tables.instance.nodes[this.#swap.permutation[node.index]!]!;
     if (twin.inputs.length !== node.inputs.length) this.#refuse();
-    const vertexOf = new Int32Array(calls.tables.steps.localCount(twin.index)).fill(NONE);
-    for (let at = 1; at < vertices.length; at++) vertexOf[this.#locals[at]!] = at;
+    // The index is shifted by one, since the sink has the state -1.
+    const vertexOf = new Int32Array(calls.tables.steps.localCount(twin.index) + 1).fill(NONE);
+    for (let at = 1; at < vertices.length; at++) vertexOf[this.#locals[at]! + 1] = at;
 
     const cover = (vertex: DraftVertex, trigger: number, effects: readonly LocalEffect[]): void => {
       if (effects.length === 0 && vertex.edges[this.#offsets[trigger]!] === trigger) this.#refuse();
       for (const { after, output } of effects)
-        this.#cover(vertex, trigger, vertexOf[after] ?? NONE, this.#swap.outputOf(output));
+        this.#cover(vertex, trigger, vertexOf[after + 1] ?? NONE, this.#swap.outputOf(output));
     };
 
     cover(this.#enter(vertices[0]!), 0, calls.start(twin));
     for (let at = 1 + (twin.index % stride); at < vertices.length; at += stride) {
+      if (this.#locals[at] === NONE) continue;
       const vertex = this.#enter(vertices[at]!);
       calls.charge(triggers.length);
       for (let trigger = 1; trigger < triggers.length; trigger++)
@@ -93,8 +95,8 @@ class ImageCover {
   /** Returns whether an edge was added. */
   coverOwnImage(): boolean {
     const { vertices, vertexOf, triggerOf } = this.#graph;
-    const images = this.#locals.map((local) =>
-      local === NONE ? 0 : (vertexOf.get(local) ?? this.#refuse()),
+    const images = this.#locals.map((local, at) =>
+      at === 0 ? 0 : (vertexOf.get(local) ?? this.#refuse()),
     );
     const triggers = this.#events.map((event) => triggerOf.get(event)!);
 

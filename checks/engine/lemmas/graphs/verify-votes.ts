@@ -9,7 +9,7 @@ import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../reductions/assumptions.ts";
 import { hasStored } from "../../reductions/votes/vote-guards.ts";
 import { type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
-import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+import type { RuleCalls } from "./rule-calls.ts";
 import { canSpend } from "./spending.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 
@@ -47,7 +47,7 @@ const simulate = (
   maxSteps: number,
 ): string | null => {
   const { tables } = calls;
-  const { envelopes, steps, lists } = tables;
+  const { envelopes, steps } = tables;
   const { node, vertices, vertexOf, triggers, triggerOf } = graph;
   const singles = [...batches.carriers]
     .filter(([vote]) => envelopes.receiver(vote) === node.index)
@@ -75,12 +75,13 @@ const simulate = (
       for (const { after, output } of calls.fire(node, local, event)) {
         work++;
         const votes = vote === NONE || held.includes(vote) ? held : [...held, vote];
-        const to = vertexOf.get(lists.votes.withoutOthersVotes(node, after));
+        const to = vertexOf.get(calls.withoutOthersVotes(node, after));
         if (to === undefined || !hasPath(calls, graph, { from, to, trigger, output, votes }))
           throw new OutsideLocalGraphs(
             `${steps.handler(node, event).name} depends on more than the number of votes`,
           );
 
+        if (after === NONE) continue;
         const state = steps.state(node.index, after);
         const kept = votes.filter((one) => hasStored(tables, state, one)).toSorted((a, b) => a - b);
         if (kept.includes(vote)) storedTags.add(envelopes.tag(vote));
@@ -110,9 +111,7 @@ const quorumTagsOf = ({ tables }: RuleCalls, { vertices, triggers }: DraftGraph)
   });
 
 const hasPath = (calls: RuleCalls, graph: DraftGraph, step: SingleStep): boolean => {
-  // A failure is owed like a message, so that the graph has a goal for it.
-  const sendsOf = (output: number) =>
-    output === FAILED_OUTPUT ? [NONE] : calls.outputs[output]!.sends;
+  const sendsOf = (output: number) => calls.outputs[output]!.sends;
   const isAvailable = (trigger: number): boolean =>
     graph.triggers[trigger]!.batch?.quorums.every(
       ({ count, among }) => among.filter((vote) => step.votes.includes(vote)).length >= count,
