@@ -5,6 +5,7 @@ import { OF_DEFERRAL } from "./of-deferral.ts";
 import { OF_FLOWS } from "./of-flows.ts";
 import { OF_FORMULAS } from "./of-formulas.ts";
 import { OF_LANGUAGE } from "./of-language.ts";
+import { OF_LEMMAS } from "./of-lemmas.ts";
 import { OF_LIVENESS } from "./of-liveness.ts";
 import { OF_PROOFS } from "./of-proofs.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
@@ -31,4 +32,5 @@ export const LAWS: readonly Law[] = [
   ...OF_THREADS,
   ...OF_PROOFS,
   ...OF_FLOWS,
+  ...OF_LEMMAS,
 ];

@@ -1,0 +1,4 @@
+import { OF_LEMMAS } from "./of-lemmas.ts";
+import { testLaws } from "./test-laws.ts";
+
+testLaws(OF_LEMMAS);
