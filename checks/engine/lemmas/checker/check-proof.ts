@@ -23,9 +23,9 @@ export const flawInProof = (
   poll: () => void,
   proved?: readonly string[],
 ): string | null => {
-  const checker = new StepChecker(system);
+  const checker = new StepChecker(system, poll);
   for (const [at, step] of steps.entries()) {
-    poll();
+    if (at % 256 === 0 || step.kind === "cut" || step.kind === "loop") poll();
     if (!checker.accept(step)) return `step ${at} (${step.kind}) does not follow`;
   }
 
@@ -41,11 +41,15 @@ export const flawInProof = (
 class StepChecker {
   readonly #system: LocalSystem;
   readonly #accepted: Clause[] = [];
-  readonly #around = cached((graph: LocalGraph) =>
-    cached((atom: AtomId) => atomsAround(graph, atom)),
-  );
+  readonly #around: (graph: LocalGraph) => (atom: AtomId) => ReturnType<typeof atomsAround>;
 
-  constructor(system: LocalSystem) {
+  constructor(system: LocalSystem, poll: () => void) {
+    this.#around = cached((graph: LocalGraph) =>
+      cached((atom: AtomId) => {
+        poll();
+        return atomsAround(graph, atom);
+      }),
+    );
     this.#system = system;
   }
 

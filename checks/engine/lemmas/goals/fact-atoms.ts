@@ -4,18 +4,11 @@
  */
 import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
 import type { AtomId, AtomSource, LocalGraph, LocalSystem } from "../local-system.ts";
-import { type DescribedSystem, forEachLocalEdge } from "./described-system.ts";
+import type { DescribedSystem } from "./described-system.ts";
+import { graphWithFacts, type PathFact } from "./fact-edges.ts";
 
-/** The path visits one of some vertices, ends at one, or takes one of some steps. */
-type FactKind = "visits" | "ends" | "takes";
-
-interface PathFact {
-  readonly kind: FactKind;
-  /** Vertices, or for a step `from * vertices + to`. */
-  readonly members: ReadonlySet<number>;
-  /** The nodes that share the graph have consecutive atoms, from this one on. */
-  readonly first: AtomId;
-}
+/** Each `avoids` fact costs a copy of its graph. */
+const [MAX_COPIES, MAX_COPIED_EDGES] = [32, 400_000];
 
 export class FactAtoms {
   readonly #described: DescribedSystem;
@@ -33,7 +26,7 @@ export class FactAtoms {
   }
 
   /** The atom of a fact about a node. */
-  fact(node: number, kind: FactKind, listed: Iterable<number>): AtomId {
+  fact(node: number, kind: PathFact["kind"], listed: Iterable<number>): AtomId {
     const { graph } = this.#described.system.nodes[node]!;
     const sharers = this.#sharers.get(graph)!;
     const members = new Set(listed);
@@ -46,6 +39,14 @@ export class FactAtoms {
       return fact;
     });
     return first + sharers.indexOf(node);
+  }
+
+  /** Whether a node's graph is small enough for another `avoids` fact. */
+  canAvoid(node: number): boolean {
+    const { graph } = this.#described.system.nodes[node]!;
+    const facts = [...(this.#facts.get(graph)?.values() ?? [])];
+    const copies = 1 + facts.filter(({ kind }) => kind === "avoids").length;
+    return copies <= MAX_COPIES && copies * graph.target.length <= MAX_COPIED_EDGES;
   }
 
   /** The atom that is true once `count` of some atoms of facts are. */
@@ -75,7 +76,7 @@ export class FactAtoms {
         [renaming[first], renaming[first + rank]] = [first + rank, first];
       return {
         graph: getOrCreate(graphs, graph, () =>
-          facts.length === 0 ? graph : emitting(graph, facts),
+          facts.length === 0 ? graph : graphWithFacts(graph, facts),
         ),
         renaming: given === null && rank === 0 ? null : renaming,
       };
@@ -100,7 +101,7 @@ export class FactAtoms {
     const { node, vertices } = this.#described.images[symmetry]!(source.node);
     const size = vertices.length;
     const images = [...members].map((one) =>
-      kind === "takes"
+      kind === "takes" || kind === "avoids"
         ? vertices[Math.floor(one / size)]! * size + vertices[one % size]!
         : vertices[one]!,
     );
@@ -110,56 +111,3 @@ export class FactAtoms {
   }
 }
 
-/** For each vertex or step, the atoms of the facts of one kind that contain it. */
-const atomsByMember = (facts: readonly PathFact[], wanted: FactKind): Map<number, AtomId[]> => {
-  const atoms = new Map<number, AtomId[]>();
-  for (const { kind, members, first } of facts)
-    if (kind === wanted) for (const one of members) getOrCreate(atoms, one, () => []).push(first);
-  return atoms;
-};
-
-/** Makes a graph emit facts. A path says where it ends by a last edge to a new sink. */
-const emitting = (graph: LocalGraph, facts: readonly PathFact[]): LocalGraph => {
-  const sink = graph.firstEdge.length - 1;
-  const visits = atomsByMember(facts, "visits");
-  const ends = atomsByMember(facts, "ends");
-  const takes = atomsByMember(facts, "takes");
-
-  const emissions = [...graph.emissions];
-  const known = new Map<string, number>();
-  const extended = (emission: number, atoms: readonly AtomId[]): number =>
-    atoms.length === 0
-      ? emission
-      : getOrCreate(
-          known,
-          `${emission} ${atoms.join()}`,
-          () => emissions.push([...emissions[emission]!, ...atoms]) - 1,
-        );
-
-  const held = range(sink).map((vertex) => extended(0, visits.get(vertex) ?? []));
-  const oldEmits = graph.emits.slice();
-  forEachLocalEdge(graph, (from, to, edge) => {
-    const taken = takes.get(from * sink + to);
-    if (taken === undefined && held[from] === held[to]) return;
-    const gained = emissions[held[to]!]!.filter((atom) => !emissions[held[from]!]!.includes(atom));
-    oldEmits[edge] = extended(oldEmits[edge]!, [...gained, ...(taken ?? [])]);
-  });
-
-  const total = graph.firstEdge[sink]! + ends.size;
-  const target = new Int32Array(total);
-  const needs = new Int32Array(total);
-  const emits = new Int32Array(total);
-  const firstEdge = new Int32Array(sink + 2).fill(total);
-  for (let vertex = 0, next = 0; vertex < sink; vertex++) {
-    firstEdge[vertex] = next;
-    const [start, end] = [graph.firstEdge[vertex]!, graph.firstEdge[vertex + 1]!];
-    target.set(graph.target.subarray(start, end), next);
-    needs.set(graph.needs.subarray(start, end), next);
-    emits.set(oldEmits.subarray(start, end), next);
-    next += end - start;
-    if (!ends.has(vertex)) continue;
-    target[next] = sink;
-    emits[next++] = extended(0, ends.get(vertex)!);
-  }
-  return { firstEdge, target, needs, emits, emissions };
-};

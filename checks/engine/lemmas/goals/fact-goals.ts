@@ -40,8 +40,9 @@ export const goalsOfFacts = (context: GoalContext, name: string, claim: Claim): 
       ? subsetsOfSize(holders, count)
       : [[facts.atLeast(count, holders)]];
 
+  let calls = 0;
   const breaches = breachesAmong(claim, entries, (test, ...some) => {
-    poll();
+    if (calls++ % 1024 === 0) poll();
     return evaluatePredicate(() => test(...some), [], `property ${name}`);
   });
   for (const {

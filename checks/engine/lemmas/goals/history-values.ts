@@ -1,10 +1,6 @@
-/**
- * Explores the history variable as one more graph, in which any recorded step may follow any other.
- * A run can end with a value only if its nodes take all steps of some path to that value.
- */
+/** Explores the history variable as one more graph, in which any recorded step may follow any other. */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate, groupedBy, range } from "../../../base/collections.ts";
-import { combinations } from "../../../base/combinatorics.ts";
+import { getOrCreate, range } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import { listed } from "../../../base/text.ts";
 import { orNull } from "../../../base/values.ts";
@@ -15,23 +11,13 @@ import type { Field } from "../../../model/schema/shape.ts";
 import { NoGoals } from "./described-system.ts";
 import { FieldReads } from "./field-reads.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
+import { HistoryConditions, type HistoryGraph, historyTooLarge } from "./history-conditions.ts";
 import { countedFieldsOf, ValuesByVertex } from "./node-values.ts";
 import { recordBlindly, RecordedSteps, type StepGroup } from "./recorded-steps.ts";
 
 const MAX_EDGES = 300_000;
 const MAX_VALUES = 2_000;
-const MAX_PATHS = 50_000;
 const [WALKS, WALK_LENGTH] = [60, 16];
-
-interface HistoryGraph {
-  /** The first value is the initial one. Null stands for a recorder that has failed. */
-  readonly values: readonly (object | null)[];
-  readonly groups: readonly StepGroup[];
-  /** For each group of steps and each value, the next value. */
-  readonly next: readonly (readonly number[])[];
-  /** The fields by which values are not told apart. */
-  readonly ignored: readonly Field[];
-}
 
 interface ObservedHistory {
   readonly input: ObservedInput;
@@ -71,14 +57,14 @@ export class HistoryValues {
       const values = valuesAt(graph.values);
       if (graph.ignored.some(({ name }) => reads.has(name))) continue;
 
-      const reaching = conditionsIn(this.#context, graph);
+      const conditions = new HistoryConditions(this.#context, graph);
       const read = fields
         .filter(({ name }) => reads.has(name))
         .map(({ name }) => `history.${name}`);
       const isExact = graph.ignored.length === 0 || read.length === 0;
       return {
-        input: values.asInput("history", reaching),
-        failing: reaching(values.failing),
+        input: values.asInput("history", (ids) => conditions.endingAt(ids)),
+        failing: conditions.reaching(values.failing),
         assumption: isExact
           ? null
           : `what is recorded in ${listed(read)} depends on no other field of the history`,
@@ -147,7 +133,7 @@ export class HistoryValues {
     for (const [id, history] of values.entries()) {
       this.#context.poll();
       if (values.length > MAX_VALUES || values.length * groups.length > MAX_EDGES)
-        throw tooManyValues();
+        throw historyTooLarge();
       for (const [at, group] of groups.entries()) {
         const after = this.#after(group, history);
         next[at]!.push(after === history ? id : idOf(after));
@@ -189,53 +175,3 @@ export class HistoryValues {
   }
 }
 
-const tooManyValues = (): NoGoals =>
-  new NoGoals("reads a history with too many values; write it with facts and consistent");
-
-/** Adds a bit set to an antichain of minimal sets. Returns false if it contains one of them. */
-const addMinimal = (sets: Set<bigint>, added: bigint): boolean => {
-  for (const known of sets)
-    if ((known & added) === known) return false;
-    else if ((known & added) === added) sets.delete(known);
-  sets.add(added);
-  return true;
-};
-
-/** Returns a function that says which steps a run must take to reach one of some values. */
-const conditionsIn = ({ facts, poll }: GoalContext, { values, groups, next }: HistoryGraph) => {
-  // An effect is a set of groups that change each value alike.
-  const effects = [...groupedBy(range(groups.length), (at) => next[at]!.join()).values()];
-  const ways = values.map((_, id) => new Set(id === 0 ? [0n] : []));
-  const queue: (readonly [number, bigint])[] = [[0, 0n]];
-  for (const [id, taken] of queue) {
-    poll();
-    if (queue.length > MAX_PATHS) throw tooManyValues();
-    for (const [effect, [group]] of effects.entries()) {
-      const [to, more] = [next[group!]![id]!, taken | (1n << BigInt(effect))];
-      if (addMinimal(ways[to]!, more)) queue.push([to, more]);
-    }
-  }
-
-  const takers = new Map<readonly number[], readonly number[]>();
-  const takersOf = (effect: readonly number[]) =>
-    getOrCreate(takers, effect, () =>
-      [...groupedBy(effect, (at) => groups[at]!.node)].map(([node, own]) =>
-        facts.fact(
-          node,
-          "takes",
-          own.flatMap((at) => groups[at]!.steps),
-        ),
-      ),
-    );
-  return (ids: readonly number[]): AtomCondition => {
-    const minimal = new Set<bigint>();
-    for (const id of ids) for (const way of ways[id]!) addMinimal(minimal, way);
-    return [...minimal].flatMap((way) => {
-      const needed = effects.filter((_, at) => (way >> BigInt(at)) & 1n).map(takersOf);
-      // Naming the nodes helps the solver, but multiplies the goals.
-      return [
-        ...combinations(needed.map((atoms, at) => (at < 2 ? atoms : [facts.atLeast(1, atoms)]))),
-      ];
-    });
-  };
-};

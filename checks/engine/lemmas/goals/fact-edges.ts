@@ -1,0 +1,79 @@
+/** Rewrites a local graph so that its edges emit facts about the path. */
+import { getOrCreate, range } from "../../../base/collections.ts";
+import { type AtomId, type LocalGraph, TRUE_ATOM } from "../local-system.ts";
+
+export interface PathFact {
+  /** The path visits or ends at one of some vertices, takes one of some steps, or avoids them all. */
+  readonly kind: "visits" | "ends" | "takes" | "avoids";
+  /** Vertices, or for a step `from * vertices + to`. */
+  readonly members: ReadonlySet<number>;
+  /** The nodes that share the graph have consecutive atoms, from this one on. */
+  readonly first: AtomId;
+}
+
+/** For each vertex or step, the atoms of the facts of one kind that contain it. */
+const atomsByMember = (facts: readonly PathFact[], wanted: PathFact["kind"]): Map<number, AtomId[]> => {
+  const atoms = new Map<number, AtomId[]>();
+  for (const { kind, members, first } of facts)
+    if (kind === wanted) for (const one of members) getOrCreate(atoms, one, () => []).push(first);
+  return atoms;
+};
+
+/**
+ * A path says where it ends by a last edge to a new sink. It says which steps it avoids by a first
+ * edge into a copy of the graph without them, so a goal may have only one such fact for each node.
+ */
+export const graphWithFacts = (graph: LocalGraph, facts: readonly PathFact[]): LocalGraph => {
+  const size = graph.firstEdge.length - 1;
+  const visits = atomsByMember(facts, "visits");
+  const ends = atomsByMember(facts, "ends");
+  const takes = atomsByMember(facts, "takes");
+
+  const emissions = [...graph.emissions];
+  const known = new Map<string, number>();
+  const extended = (emission: number, atoms: readonly AtomId[]): number =>
+    atoms.length === 0
+      ? emission
+      : getOrCreate(
+          known,
+          `${emission} ${atoms.join()}`,
+          () => emissions.push([...emissions[emission]!, ...atoms]) - 1,
+        );
+
+  const held = range(size).map((vertex) => extended(0, visits.get(vertex) ?? []));
+  const emissionOf = (from: number, to: number, edge: number): number => {
+    const taken = takes.get(from * size + to);
+    if (taken === undefined && held[from] === held[to]) return graph.emits[edge]!;
+    const gained = emissions[held[to]!]!.filter((atom) => !emissions[held[from]!]!.includes(atom));
+    return extended(graph.emits[edge]!, [...gained, ...(taken ?? [])]);
+  };
+
+  const copies = [null, ...facts.filter(({ kind }) => kind === "avoids")];
+  const sink = copies.length * size;
+  const column = () => new Int32Array(copies.length * (graph.target.length + ends.size + 1));
+  const [target, needs, emits] = [column(), column(), column()];
+  let edges = 0;
+  const addEdge = (to: number, needed: AtomId, emission: number): void => {
+    target[edges] = to;
+    needs[edges] = needed;
+    emits[edges++] = emission;
+  };
+
+  const firstEdge = new Int32Array(sink + 2);
+  for (const [copy, avoided] of copies.entries())
+    if (avoided !== null) addEdge(copy * size, TRUE_ATOM, extended(0, [avoided.first]));
+  for (const [copy, avoided] of copies.entries())
+    for (let from = 0; from < size; from++) {
+      for (let edge = graph.firstEdge[from]!; edge < graph.firstEdge[from + 1]!; edge++) {
+        const to = graph.target[edge]!;
+        if (avoided?.members.has(from * size + to)) continue;
+        addEdge(copy * size + to, graph.needs[edge]!, emissionOf(from, to, edge));
+      }
+      if (ends.has(from)) addEdge(sink, TRUE_ATOM, extended(0, ends.get(from)!));
+      firstEdge[copy * size + from + 1] = edges;
+    }
+  firstEdge[sink + 1] = edges;
+
+  const used = (all: Int32Array) => all.subarray(0, edges);
+  return { firstEdge, target: used(target), needs: used(needs), emits: used(emits), emissions };
+};

@@ -1,0 +1,118 @@
+import { Schema as S } from "@effect/schema";
+import { describe, expect, it } from "vitest";
+import multiPaxos from "../../../models/consensus/multi-paxos.ts";
+import paxos from "../../../models/consensus/paxos.ts";
+import raft from "../../../models/consensus/raft.ts";
+import { add, always, alwaysStep, become, empty, int, type Model, type Property, vocabulary } from "../../../models/language/protocol.ts";
+import pbft from "../../../models/traitors/pbft.ts";
+import { provedByLemmas } from "./proved.ts";
+
+const Value = int(0, 5);
+const { model, observe, to } = vocabulary({
+  parameters: S.Struct({ followers: int(1, 12) }),
+  history: S.Struct({ offered: S.ReadonlySet(Value), sawFive: S.Boolean }),
+  roles: {
+    leader: { state: S.Struct({ value: Value }), requests: { Offer: { value: int(1, 5) }, Hint: {} } },
+    follower: { state: S.Struct({ value: Value }), durable: ["value"], receives: { Take: { value: Value } } },
+  },
+});
+
+/** A leader sends one value to all followers. `Hint` sends 1 without recording it. */
+const outcomeOf = (property: Property, followers = 2, hints = 0) =>
+  provedByLemmas(
+    model({
+      name: "offers",
+      source: "a test",
+      population: () => ({ leader: 1, follower: followers }),
+      initial: { leader: () => [become({ value: 0 })], follower: () => [become({ value: 0 })] },
+      rules: {
+        leader: {
+          Offer: (node, { value }, { nodes }) => (node.value === 0 ? become({ value }, to(nodes.follower, "Take", { value })) : null),
+          Hint: (node, _, { nodes }) => (node.value === 0 ? become({ value: 1 }, to(nodes.follower, "Take", { value: 1 })) : null),
+        },
+        follower: { Take: (_, { value }) => become({ value }) },
+      },
+      history: {
+        initial: { offered: empty, sawFive: false },
+        record: {
+          leader: { Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }) },
+          follower: (history) => (history.offered.has(5) ? { ...history, sawFive: true } : history),
+        },
+      },
+      properties: { property },
+      scenarios: { only: { parameters: { followers }, limits: { Hint: hints }, faults: { crash: 1 } } },
+    }),
+  )!;
+const isProved = (...given: Parameters<typeof outcomeOf>): boolean => outcomeOf(...given).proved.length > 0;
+
+const values = observe({ follower: ({ value }) => value });
+const pairwise = always(values, ({ follower }) => follower.every((one) => follower.every((other) => one * other === 0 || one === other)));
+const bySet = always(values, ({ follower }) => new Set(follower.filter(Boolean)).size <= 1);
+
+describe("an opaque predicate", () => {
+  it("is tabulated without an assumption if it has few tuples", () => {
+    for (const property of [pairwise, bySet])
+      expect(outcomeOf(property, 4)).toMatchObject({ proved: ["property"], assumptions: [] });
+  });
+
+  it("is read through its quantifiers if it has many, which is named as an assumption", () => {
+    expect(outcomeOf(pairwise, 9)).toMatchObject({ proved: ["property"], assumptions: [expect.stringContaining("no side effects")] });
+  });
+
+  it("is not taken to be symmetric or pairwise", () => {
+    const rare = always(values, ({ follower }) => follower.every((one, at) => at !== 8 || one !== 5 || follower.slice(0, 3).join() !== "5,0,5"));
+    expect(outcomeOf(rare, 9)).toMatchObject({ proved: [], reasons: new Map() });
+  });
+
+  it("is not read through a quantifier that has a side effect", () => {
+    const hidden = always(values, ({ follower }) => {
+      let fives = 0;
+      const count = (one: number): number => (fives += Number(one === 5));
+      return follower.every((one) => count(one) < 3);
+    });
+    expect(isProved(hidden, 9)).toBe(false);
+  });
+
+  it("is not proved if it or its observation throws in a reachable state", () => {
+    const firstOf = (value: number): string => ["a", "b"][value]!.at(0)!;
+    expect(isProved(always(values, ({ follower }) => follower.every(firstOf)))).toBe(false);
+    expect(isProved(always(observe({ follower: ({ value }) => firstOf(value) }), () => true))).toBe(false);
+  });
+
+  it("sees a crash as a step", () => {
+    const running = observe({ follower: ({ value }, { up }) => up || value > 0 });
+    expect(isProved(alwaysStep(running, (_, after) => after.follower.every(Boolean)))).toBe(false);
+  });
+
+  it("says why it has no goals", () => {
+    const idle = always(observe({ follower: (_, { inboxEmpty }) => inboxEmpty }), () => true);
+    expect(outcomeOf(idle).reasons.get("property")).toMatch(/goals.full.test.ts:\d+\) reads inboxEmpty$/);
+    expect(outcomeOf(bySet, 9).reasons.get("property")).toContain("too many combinations");
+  });
+});
+
+describe("the history variable", () => {
+  it("justifies a value only if each step that sends the value is recorded", () => {
+    const offers = observe({ follower: ({ value }) => value, history: ({ offered }) => offered });
+    const validity = always(offers, ({ follower, history }) => follower.every((one) => one === 0 || history.has(one)));
+    expect([isProved(validity), isProved(validity, 2, 1)]).toEqual([true, false]);
+  });
+
+  it("keeps a field that only affects the observed one", () => {
+    const flag = always(observe({ history: ({ sawFive }) => sawFive }), ({ history }) => !history);
+    expect(outcomeOf(flag)).toEqual({ proved: [], reasons: new Map(), assumptions: [] });
+  });
+});
+
+it.each<readonly [string, Model]>([
+  ["restarts", raft],
+  ["all-learn", paxos],
+  ["two-ballots", multiPaxos],
+  ["one-view", pbft],
+])("all invariants of the catalogue's scenario %s are proved", (scenario, protocol) => {
+  const { outOfReach = [] } = protocol.scenarios[scenario]!;
+  const properties = Object.keys(protocol.properties).filter(
+    (name) => ["always", "alwaysStep"].includes(protocol.properties[name]!.kind) || outOfReach.includes(name),
+  );
+  expect(provedByLemmas(protocol, { scenario, properties })?.proved).toEqual(properties);
+});
