@@ -36,7 +36,7 @@ const outcomeOf = (property: Property, followers = 2, hints = 0) =>
         initial: { offered: empty, sawFive: false },
         record: {
           leader: { Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }) },
-          follower: (history) => (history.offered.has(5) ? { ...history, sawFive: true } : history),
+          follower: (history) => (add(history.offered, 5) === history.offered ? { ...history, sawFive: true } : history),
         },
       },
       properties: { property },
@@ -55,8 +55,10 @@ describe("an opaque predicate", () => {
       expect(outcomeOf(property, 4)).toMatchObject({ proved: ["property"], assumptions: [] });
   });
 
-  it("is read through its quantifiers if it has many, which is named as an assumption", () => {
-    expect(outcomeOf(pairwise, 9)).toMatchObject({ proved: ["property"], assumptions: [expect.stringContaining("no side effects")] });
+  it("is read through its quantifiers if it has many, with an assumption unless they come first", () => {
+    expect(outcomeOf(pairwise, 9)).toMatchObject({ proved: ["property"], assumptions: [] });
+    const indirect = always(values, (seen) => pairwise.holds(seen));
+    expect(outcomeOf(indirect, 9)).toMatchObject({ proved: ["property"], assumptions: [expect.stringContaining("no side effects")] });
   });
 
   it("is not taken to be symmetric or pairwise", () => {
@@ -108,11 +110,11 @@ it.each<readonly [string, Model]>([
   ["restarts", raft],
   ["all-learn", paxos],
   ["two-ballots", multiPaxos],
-  ["one-view", pbft],
+  ["duplicates", pbft],
 ])("all invariants of the catalogue's scenario %s are proved", (scenario, protocol) => {
   const { outOfReach = [] } = protocol.scenarios[scenario]!;
   const properties = Object.keys(protocol.properties).filter(
     (name) => ["always", "alwaysStep"].includes(protocol.properties[name]!.kind) || outOfReach.includes(name),
   );
-  expect(provedByLemmas(protocol, { scenario, properties })?.proved).toEqual(properties);
+  expect(provedByLemmas(protocol, { scenario, properties })).toMatchObject({ proved: properties, assumptions: [] });
 });

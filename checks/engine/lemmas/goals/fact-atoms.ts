@@ -110,4 +110,3 @@ export class FactAtoms {
     return isSameFact ? first + rank : this.fact(node, kind, images);
   }
 }
-

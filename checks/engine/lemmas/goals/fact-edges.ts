@@ -12,7 +12,10 @@ export interface PathFact {
 }
 
 /** For each vertex or step, the atoms of the facts of one kind that contain it. */
-const atomsByMember = (facts: readonly PathFact[], wanted: PathFact["kind"]): Map<number, AtomId[]> => {
+const atomsByMember = (
+  facts: readonly PathFact[],
+  wanted: PathFact["kind"],
+): Map<number, AtomId[]> => {
   const atoms = new Map<number, AtomId[]>();
   for (const { kind, members, first } of facts)
     if (kind === wanted) for (const one of members) getOrCreate(atoms, one, () => []).push(first);

@@ -42,7 +42,10 @@ interface Effect {
 }
 
 const stepsByNode = (groups: readonly StepGroup[]) =>
-  [...groupedBy(groups, ({ node }) => node)].map(([node, own]) => ({ node, steps: own.flatMap(({ steps }) => steps) }));
+  [...groupedBy(groups, ({ node }) => node)].map(([node, own]) => ({
+    node,
+    steps: own.flatMap(({ steps }) => steps),
+  }));
 
 export class HistoryConditions {
   readonly #context: GoalContext;
@@ -72,10 +75,15 @@ export class HistoryConditions {
   reaching(ids: readonly number[]): AtomCondition {
     const { facts } = this.#context;
     const takersOf = (effect: Effect) =>
-      getOrCreate(this.#takers, effect, () => stepsByNode(effect.groups).map(({ node, steps }) => facts.fact(node, "takes", steps)));
+      getOrCreate(this.#takers, effect, () =>
+        stepsByNode(effect.groups).map(({ node, steps }) => facts.fact(node, "takes", steps)),
+      );
     // Naming the nodes helps the solver, but multiplies the goals.
-    const named = (atoms: readonly AtomId[], at: number) => (at < 2 ? atoms : [facts.atLeast(1, atoms)]);
-    return this.#minimal(ids.flatMap((id) => [...this.#ways[id]!])).flatMap((way) => [...combinations(way.map(takersOf).map(named))]);
+    const named = (atoms: readonly AtomId[], at: number) =>
+      at < 2 ? atoms : [facts.atLeast(1, atoms)];
+    return this.#minimal(ids.flatMap((id) => [...this.#ways[id]!])).flatMap((way) => [
+      ...combinations(way.map(takersOf).map(named)),
+    ]);
   }
 
   /** What is true of each run whose history ends with one of some values. */

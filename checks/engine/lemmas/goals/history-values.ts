@@ -1,29 +1,26 @@
 /** Explores the history variable as one more graph, in which any recorded step may follow any other. */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate, range } from "../../../base/collections.ts";
-import { Random } from "../../../base/random.ts";
-import { listed } from "../../../base/text.ts";
+import { getOrCreate } from "../../../base/collections.ts";
 import { orNull } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
 import { canonicalCopy } from "../../../model/freeze.ts";
 import { type ObserveFunction, textOf } from "../../../model/observed.ts";
 import type { Field } from "../../../model/schema/shape.ts";
+import { passesBlindly } from "./blind-recording.ts";
 import { NoGoals } from "./described-system.ts";
 import { FieldReads } from "./field-reads.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
 import { HistoryConditions, type HistoryGraph, historyTooLarge } from "./history-conditions.ts";
 import { countedFieldsOf, ValuesByVertex } from "./node-values.ts";
-import { recordBlindly, RecordedSteps, type StepGroup } from "./recorded-steps.ts";
+import { RecordedSteps, type StepGroup } from "./recorded-steps.ts";
 
 const MAX_EDGES = 300_000;
 const MAX_VALUES = 2_000;
-const [WALKS, WALK_LENGTH] = [60, 16];
 
 interface ObservedHistory {
   readonly input: ObservedInput;
   /** True of each run in which a recorder or the observation throws. */
   readonly failing: AtomCondition;
-  readonly assumption: string | null;
 }
 
 export class HistoryValues {
@@ -58,16 +55,9 @@ export class HistoryValues {
       if (graph.ignored.some(({ name }) => reads.has(name))) continue;
 
       const conditions = new HistoryConditions(this.#context, graph);
-      const read = fields
-        .filter(({ name }) => reads.has(name))
-        .map(({ name }) => `history.${name}`);
-      const isExact = graph.ignored.length === 0 || read.length === 0;
       return {
         input: values.asInput("history", (ids) => conditions.endingAt(ids)),
         failing: conditions.reaching(values.failing),
-        assumption: isExact
-          ? null
-          : `what is recorded in ${listed(read)} depends on no other field of the history`,
       };
     }
   }
@@ -92,19 +82,19 @@ export class HistoryValues {
   }
 
   #keyOf(history: object | null, ignored: readonly Field[]): string {
-    const isKept = ([key]: [string, unknown]) => !ignored.some(({ name }) => name === key);
-    return textOf(history && (Object.entries(history).filter(isKept) as Observed));
+    if (history === null) return "";
+    const kept = Object.keys(history).filter((key) => !ignored.some(({ name }) => name === key));
+    return textOf(kept.toSorted().map((key) => [key, Reflect.get(history, key) as Observed]));
   }
 
-  /** Leaves out some fields, unless they seem to affect the others. */
+  /** Leaves out some fields, unless they may affect the others. */
   #graphWithout(ignored: readonly Field[]): HistoryGraph {
     return getOrCreate(this.#graphs, ignored.map(({ name }) => name).join(), () => {
       for (;;) {
         const groups = this.#activeGroups();
         const { version } = this.#steps;
         const graph = this.#explore(groups, ignored);
-        const isIndependent =
-          ignored.length === 0 || (this.#onlyWrites(graph) && this.#predictsWalks(graph));
+        const isIndependent = this.#isIndependent(graph);
         if (version === this.#steps.version) return isIndependent ? graph : this.#graphWithout([]);
       }
     });
@@ -116,7 +106,11 @@ export class HistoryValues {
     const active = [];
     for (const node of this.#context.nodes.keys()) {
       const groups = this.#steps.groupsOf(node);
-      active.push(groups.filter((group) => recordBlindly(group, {}, this.#fields()) !== "keeps"));
+      active.push(
+        groups.filter(
+          ({ record }) => !passesBlindly({}, this.#fields(), (blind) => record(blind) === blind),
+        ),
+      );
       if (version !== this.#steps.version) return this.#activeGroups();
     }
     return active.flat();
@@ -142,36 +136,25 @@ export class HistoryValues {
     return { values, groups, next, ignored };
   }
 
-  /** Whether steps look only at those ignored fields that are sets to which they add. */
-  #onlyWrites({ values, groups, ignored }: HistoryGraph): boolean {
-    const initial = values[0]!;
-    return groups.every((group) => {
-      this.#context.poll();
-      const after = this.#after(group, initial) ?? initial;
-      const sizeIn = (history: object, name: string) =>
-        (Reflect.get(history, name) as ReadonlySet<unknown>).size;
-      const hidden = ignored.filter(
-        ({ name, shape, optional }) =>
-          optional || shape.kind !== "set" || sizeIn(after, name) <= sizeIn(initial, name),
-      );
-      return values.every(
-        (history) => history === null || recordBlindly(group, history, hidden) !== "looks",
-      );
-    });
-  }
-
-  /** Whether the graph agrees with the whole history on random sequences of steps. */
-  #predictsWalks({ values, groups, next, ignored }: HistoryGraph): boolean {
-    const random = new Random(1);
+  /** Whether each edge is right for all values of the ignored fields. */
+  #isIndependent({ values, groups, next, ignored }: HistoryGraph): boolean {
+    const { instance, poll } = this.#context;
+    // The checker adds the fields of facts, and a model's recorders do not know them.
+    const ofFacts = new Set(
+      Object.values(instance.model.properties).map(({ claim }) => claim?.field),
+    );
+    const hidden = ignored.filter(({ name }) => !ofFacts.has(name));
     const keys = values.map((history) => this.#keyOf(history, ignored));
-    return range(groups.length === 0 ? 0 : WALKS).every(() => {
-      let [history, id] = [values[0] ?? null, 0];
-      return range(WALK_LENGTH).every(() => {
-        const at = random.below(groups.length);
-        [history, id] = [this.#after(groups[at]!, history), next[at]![id]!];
-        return this.#keyOf(history, ignored) === keys[id];
-      });
+    return values.every((history, id) => {
+      if (history === null || hidden.length === 0) return true;
+      poll();
+      return groups.every(({ record }, at) =>
+        passesBlindly(
+          history,
+          hidden,
+          (blind) => this.#keyOf(record(blind), ignored) === keys[next[at]![id]!],
+        ),
+      );
     });
   }
 }
-

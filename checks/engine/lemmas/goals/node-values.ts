@@ -98,6 +98,10 @@ export const changesOfNode = (
   { found }: ValuesByVertex,
 ): ObservedInput => {
   const [{ node }, states] = [nodes[at]!, statesOf(at)];
+  // One real step may then be several edges.
+  if (countedFieldsOf(node).length > 0)
+    throw new NoGoals("is about single steps, although votes are only counted");
+
   const idsAt = states.map((): number[] => []);
   for (const [id, { vertices }] of found.entries())
     for (const one of vertices) idsAt[one]!.push(id);

@@ -14,8 +14,8 @@ import { changesOfNode, valuesOfNode } from "./node-values.ts";
 import { cubesByQuantifiers, type InputReader, readerOfTuple } from "./quantifiers.ts";
 import { cubesByTable, tupleCount } from "./truth-table.ts";
 
-/** Up to this many tuples, a table is preferred, since it assumes nothing. */
-const SMALL_TABLE = 20_000;
+/** A table is preferred to lazy evaluation if it is small, and to an assumption if it is cheap. */
+const [SMALL_TABLE, CHEAP_TABLE] = [5_000, 500_000];
 const MAX_TABLE = 2_000_000;
 const MAX_GOALS = 50_000;
 /** One call in this many is repeated, to detect hidden state. */
@@ -68,10 +68,7 @@ export class PredicateGoals {
     }
 
     if (kind === "alwaysStep") throw new NoGoals("compares the history before and after a step");
-    const { input, failing, assumption } = history.observedBy(
-      observation["history"] as ObserveFunction,
-    );
-    if (assumption !== null) this.assumptions.add(assumption);
+    const { input, failing } = history.observedBy(observation["history"] as ObserveFunction);
     return [...failures, ...failing, ...this.#goalsOver([...inputs, input])];
   }
 
@@ -93,14 +90,20 @@ export class PredicateGoals {
   #cubesOver(inputs: readonly ObservedInput[]): readonly ValueCube[] {
     const sizes = inputs.map(({ values }) => values.length);
     const violates = this.#testOver(inputs);
-    const cubes = tupleCount(sizes) > SMALL_TABLE ? cubesByQuantifiers(sizes, violates) : null;
-    if (cubes !== null) {
+    const { name, definition } = this.#property;
+    const tuples = tupleCount(sizes);
+    const lazy =
+      tuples > SMALL_TABLE
+        ? cubesByQuantifiers(sizes, violates, definition.holds.toString())
+        : null;
+    if (lazy?.isAssumed === false) return lazy.cubes;
+    if (lazy !== null && tuples > CHEAP_TABLE) {
       this.assumptions.add(
-        "the functions that properties pass to every and some have no side effects",
+        `the functions that ${name} passes to every and some have no side effects`,
       );
-      return cubes;
+      return lazy.cubes;
     }
-    if (tupleCount(sizes) > MAX_TABLE)
+    if (tuples > MAX_TABLE)
       throw new NoGoals(
         "observes too many combinations of values; observe less, or write it with every or consistent",
       );
@@ -109,7 +112,7 @@ export class PredicateGoals {
     const test = (tuple: readonly number[]): boolean => {
       const result = violates(readerOfTuple(tuple));
       if (calls++ % REPEAT_EVERY === 0 && result !== violates(readerOfTuple(tuple)))
-        throw notDeterministic({ rule: `property ${this.#property.name}` }, "calls");
+        throw notDeterministic({ rule: `property ${name}` }, "calls");
       return result;
     };
     return cubesByTable(sizes, test, this.#context.poll);
@@ -131,7 +134,7 @@ export class PredicateGoals {
         if (key !== "history") seen[key] = reader.listOf(members, read);
         else if (members.length > 0) seen[key] = read(members[0]!);
         else Object.defineProperty(seen, key, absent);
-      return seen;
+      return Object.freeze(seen);
     };
 
     const sides = definition.kind === "alwaysStep" ? ([0, 1] as const) : ([1] as const);

@@ -5,20 +5,16 @@
  * pairs of nodes is called once for each pair of values.
  *
  * This covers all violations, provided that the functions passed to `every` and `some` have no side
- * effects: they are not called for the other nodes.
+ * effects: they are not called for the other nodes. `prenex.ts` shows that for the common form.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { groupedBy } from "../../../base/collections.ts";
+import { cached, groupedBy } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import type { ValueCube } from "./goal-context.ts";
+import { isLeadingQuantifier, seemsToMutate } from "./prenex.ts";
 
 const MAX_CALLS = 400_000;
 const SAMPLES = 1_000;
-
-/** Matches code that may assign to a variable or change a collection. */
-const MUTATION =
-  /\+\+|--|[^=!<>]=(?![=>])|<<=|>>=|\bdelete\b|\.(?:add|set|push|pop|shift|unshift|splice|clear|next)\(/;
-const DECLARATION = /\b(?:const|let)\s*(?:[\w$]+|\{[^=}]*\}|\[[^=\]]*\])\s*=/g;
 
 /** Supplies the inputs of one call of a predicate. */
 export interface InputReader {
@@ -41,9 +37,12 @@ class LazyReader implements InputReader {
   readonly tuple: (number | null)[];
   /** Whether this call chose a node to settle a quantifier, which it did not. */
   isVoid = false;
+  /** The sources of the Skolemised functions, and whether each was always the first of a call. */
+  readonly skolemised = new Map<string, boolean>();
   readonly #sizes: readonly number[];
   readonly #choices: { taken: number; readonly count: number }[] = [];
-  readonly #mutates = new Map<string, boolean>();
+  readonly #mutates = cached(seemsToMutate);
+  #quantifiers = 0;
   #depth = 0;
 
   constructor(sizes: readonly number[]) {
@@ -53,7 +52,7 @@ class LazyReader implements InputReader {
 
   /** Prepares the next call; false if all have been made. */
   advance(): boolean {
-    [this.#depth, this.isVoid] = [0, false];
+    [this.#depth, this.#quantifiers, this.isVoid] = [0, 0, false];
     this.tuple.fill(null);
     for (let last; (last = this.#choices.at(-1)) !== undefined; this.#choices.pop())
       if (++last.taken < last.count) return true;
@@ -66,7 +65,10 @@ class LazyReader implements InputReader {
 
   listOf(inputs: readonly number[], read: (input: number) => Observed): readonly Observed[] {
     const quantify = (name: "every" | "some", test: ItemTest, self: unknown): boolean => {
-      if (this.#mayMutate(test)) return Array.prototype[name].call(list, test, self);
+      const [source, isFirst] = [String(test), this.#quantifiers++ === 0];
+      if (this.#mutates(source)) return Array.prototype[name].call(list, test, self);
+      this.skolemised.set(source, isFirst && this.skolemised.get(source) !== false);
+
       const settled = name === "some";
       const at = this.#choose(inputs.length + 1) - 1;
       if (at < 0) return !settled;
@@ -90,20 +92,17 @@ class LazyReader implements InputReader {
   #choose(count: number): number {
     return this.isVoid ? 0 : (this.#choices[this.#depth++] ??= { taken: 0, count }).taken;
   }
-
-  #mayMutate(test: ItemTest): boolean {
-    const source = String(test);
-    if (!this.#mutates.has(source))
-      this.#mutates.set(source, MUTATION.test(source.replaceAll(DECLARATION, "")));
-    return this.#mutates.get(source)!;
-  }
 }
 
-/** Returns null if that takes too many calls, or if a sample of tuples contradicts the result. */
+/**
+ * Returns null if that takes too many calls, or if a sample of tuples contradicts the result.
+ * @param predicate the predicate's source.
+ */
 export const cubesByQuantifiers = (
   sizes: readonly number[],
   violates: (reader: InputReader) => boolean,
-): readonly ValueCube[] | null => {
+  predicate: string,
+): { readonly cubes: readonly ValueCube[]; readonly isAssumed: boolean } | null => {
   const reader = new LazyReader(sizes);
   const found = new Map<string, ValueCube>();
   let calls = 0;
@@ -114,13 +113,18 @@ export const cubesByQuantifiers = (
         reader.tuple.join(),
         reader.tuple.map((value) => (value === null ? null : [value])),
       );
+    // A predicate that reads everything gains nothing from laziness.
+    if (reader.skolemised.size === 0 && !reader.tuple.includes(null)) return null;
   } while (reader.advance());
 
   const cubes = sizes.reduceRight(mergedAlong, [...found.values()]);
   const isRight = (tuple: readonly number[]): boolean =>
     violates(readerOfTuple(tuple)) ===
     cubes.some((cube) => cube.every((values, at) => values?.includes(tuple[at]!) ?? true));
-  return sampleTuples(sizes).every(isRight) ? cubes : null;
+  const isAssumed = [...reader.skolemised].some(
+    ([passed, isFirst]) => !isLeadingQuantifier(predicate, passed, isFirst),
+  );
+  return sampleTuples(sizes).every(isRight) ? { cubes, isAssumed } : null;
 };
 
 /** Unites the cubes that differ only in one input. */

@@ -3,11 +3,7 @@
  * stand for its group, as long as no call reads anything new.
  */
 import { cached, getOrCreate } from "../../../base/collections.ts";
-import { orNull } from "../../../base/values.ts";
-import { asModelCode } from "../../../model/apply.ts";
-import { deepFreeze } from "../../../model/freeze.ts";
 import { bindRecorder, recorderOf, roleRecorderOf } from "../../../model/recorders.ts";
-import type { Field } from "../../../model/schema/shape.ts";
 import { forEachLocalEdge } from "./described-system.ts";
 import { FieldReads } from "./field-reads.ts";
 import type { GoalContext } from "./goal-context.ts";
@@ -74,34 +70,4 @@ const classesOf = (states: readonly (object | null)[], reads: FieldReads): reado
   return states.map((state) =>
     state === null ? -1 : getOrCreate(ids, reads.keyOf(state), () => ids.size),
   );
-};
-
-/** The kinds of value that are always objects, so that code learns nothing by passing one on. */
-const STAND_INS: Readonly<Record<string, object>> = deepFreeze({
-  set: {},
-  map: {},
-  struct: {},
-  list: [],
-  tuple: [],
-});
-
-/** Runs a recorder on a history with some fields hidden, and says what it did. */
-export const recordBlindly = (
-  { record }: StepGroup,
-  history: object,
-  hidden: readonly Field[],
-): "looks" | "keeps" | "replaces" => {
-  let looks = false;
-  const look = (): undefined => void (looks = true);
-  // Any operation on a proxy looks up a trap in its handler.
-  const traps = new Proxy({}, { get: look });
-  const blind: Record<string, unknown> = { ...history };
-  for (const { name, shape, optional } of hidden)
-    if (optional) return "looks";
-    else if (shape.kind in STAND_INS) blind[name] = new Proxy(STAND_INS[shape.kind]!, traps);
-    else Object.defineProperty(blind, name, { get: look });
-
-  const result = asModelCode("history", () => orNull(() => record(Object.freeze(blind))));
-  if (looks) return "looks";
-  return result === blind ? "keeps" : "replaces";
 };
