@@ -1,7 +1,15 @@
 /** The laws of the method of lemmas: it proves nothing that the plain search refutes. */
 import { strict as assert } from "node:assert";
 import { check } from "../../checks/index.ts";
-import { always, alwaysStep, consistent, facts, int, type Model, sometimes } from "../../models/language/protocol.ts";
+import {
+  always,
+  alwaysStep,
+  consistent,
+  facts,
+  int,
+  type Model,
+  sometimes,
+} from "../../models/language/protocol.ts";
 import { provedByLemmas } from "../engine/lemmas/proved.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import { runs } from "../support/tiers.ts";
@@ -29,14 +37,24 @@ const compare = async (model: Model, parameters?: Record<string, number>) => {
   const properties = Object.keys(model.properties).filter((name) =>
     ["always", "alwaysStep", "sometimes"].includes(model.properties[name]!.kind),
   );
-  const options = { properties, ...(bug !== undefined && { bug }), ...(parameters && { parameters }) };
+  const options = {
+    properties,
+    ...(bug !== undefined && { bug }),
+    ...(parameters && { parameters }),
+  };
   const { proved } = provedByLemmas(model, { ...options, maxPolls: MAX_POLLS }) ?? {};
   if (proved === undefined) return null;
 
-  const report = await check(withoutReductions(model), { ...options, goOn: true, maxStates: MAX_STATES });
-  if (report.verdict === "invalid-model") assert.deepEqual(proved, [], JSON.stringify(report.problem));
+  const report = await check(withoutReductions(model), {
+    ...options,
+    goOn: true,
+    maxStates: MAX_STATES,
+  });
+  if (report.verdict === "invalid-model")
+    assert.deepEqual(proved, [], JSON.stringify(report.problem));
   const labels = report.properties.map(({ name, status }) => {
-    if (status !== "violated" && status !== "met") return proved.includes(name) ? "proved" : "unknown";
+    if (status !== "violated" && status !== "met")
+      return proved.includes(name) ? "proved" : "unknown";
     assert.ok(!proved.includes(name), `${name} is ${status}, but lemmas exclude that`);
     return "reached";
   });
@@ -78,8 +96,15 @@ const variedProperties = (observe: Any) => {
 };
 
 export const OF_LEMMAS = [
-  lawOf("messages", 120, (prng) => ({ ...randomMessages(prng), overwrites: prng.chance(0.5) }), (spec) => compare(messageModelOf(spec))),
-  lawOf("properties", 120, randomMessages, (spec) => compare(messageModelOf(spec, variedProperties))),
+  lawOf(
+    "messages",
+    120,
+    (prng) => ({ ...randomMessages(prng), overwrites: prng.chance(0.5) }),
+    (spec) => compare(messageModelOf(spec)),
+  ),
+  lawOf("properties", 120, randomMessages, (spec) =>
+    compare(messageModelOf(spec, variedProperties)),
+  ),
   lawOf(
     "tables",
     120,
@@ -87,7 +112,11 @@ export const OF_LEMMAS = [
       ...randomSpec(prng, ["always", "alwaysStep"]),
       nodes: prng.pick([2, 3]),
       hasCensus: true,
-      favours: { part: prng.pick(["none", "initial", "history", "node.A", "node.Pong"]), rank: prng.below(3), x: prng.below(2) },
+      favours: {
+        part: prng.pick(["none", "initial", "history", "node.A", "node.Pong"]),
+        rank: prng.below(3),
+        x: prng.below(2),
+      },
     }),
     (spec) => compare(modelOf(spec)),
   ),
@@ -96,7 +125,13 @@ export const OF_LEMMAS = [
   lawOf(
     "consensus",
     16,
-    (prng) => ({ ...randomConsensus(prng), size: prng.pick([{ nodes: 2, traitors: 0 }, { nodes: 3, traitors: 1 }]) }),
+    (prng) => ({
+      ...randomConsensus(prng),
+      size: prng.pick([
+        { nodes: 2, traitors: 0 },
+        { nodes: 3, traitors: 1 },
+      ]),
+    }),
     (spec) => compare(consensusModelOf(spec), spec.size),
   ),
 ];

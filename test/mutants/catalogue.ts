@@ -7,6 +7,7 @@ import { EXPLORATION } from "./of-exploration.ts";
 import { FAULTS } from "./of-faults.ts";
 import { FLOWS } from "./of-flows.ts";
 import { FORMULAS } from "./of-formulas.ts";
+import { LEMMAS } from "./of-lemmas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
 import { PROOFS } from "./of-proofs.ts";
@@ -43,5 +44,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...REFINEMENT,
   ...PROOFS,
   ...FLOWS,
+  ...LEMMAS,
   ...REPORTS,
 ];

@@ -6,7 +6,24 @@ import { provedByLemmas } from "./proved.ts";
 /** Beyond this budget the method gives up, which proves nothing either. */
 const maxPolls = 10_000;
 /** The nightly run tries the whole catalogue, most of whose local graphs take seconds. */
-const USUAL = new Set(["paxos", "raft", "two-phase-commit", "chang-roberts", "three-phase-commit", "majority-write"]);
+const USUAL = new Set([
+  "paxos",
+  "raft",
+  "two-phase-commit",
+  "chang-roberts",
+  "three-phase-commit",
+  "majority-write",
+  "le-lann",
+  "presumed-abort",
+  "try-confirm-cancel",
+  "saga",
+  "srikanth-toueg",
+  "binary-value-broadcast",
+  "bosco",
+  "ben-or-crash",
+  "etcd-lock",
+  "one-vote",
+]);
 
 it("lemmas prove no invariant that a bug of the catalogue breaks", () => {
   let candidates = 0;
@@ -15,11 +32,9 @@ it("lemmas prove no invariant that a bug of the catalogue breaks", () => {
       const { kind = "", forEach } = model.properties[breaks] ?? {};
       if (!["always", "alwaysStep"].includes(kind) || forEach !== undefined) continue;
       if (!isInThisRun(model, { scenario })) continue;
-      const t0=process.cpuUsage().user; //DBG
       const outcome = provedByLemmas(model, { bug, properties: [breaks], maxPolls });
-      process.stderr.write(`DBG ${(process.cpuUsage().user-t0)/1e6} ${model.name} ${bug} ${outcome&&([...outcome.reasons.values()][0]??"cand")}\n`); //DBG
       expect.soft(outcome?.proved ?? [], `${model.name} --bug ${bug}`).toEqual([]);
       if (outcome?.reasons.size === 0) candidates++;
     }
-  expect(candidates).toBeGreaterThan(15);
+  expect(candidates).toBeGreaterThan(40);
 });

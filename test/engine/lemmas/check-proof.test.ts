@@ -14,7 +14,7 @@ it("accepts the prover's proofs, but not for a goal that they leave open", () =>
   const verdicts = SEEDS.flatMap((seed) => {
     const system = randomSystem(seed);
     const prover = new LemmaProver(system, poll);
-    for (let found; (found = prover.nextCandidate()) !== null; ) prover.abandon(found.goal.property);
+    for (let found; (found = prover.nextCandidate()) !== null;) prover.abandon(found.goal.property);
     const proof = prover.proof();
     const borrowed = proof.refutations.find((step) => step !== null) ?? null;
     const claimed = { ...proof, refutations: proof.refutations.map((step) => step ?? borrowed) };
@@ -29,15 +29,22 @@ it("accepts the prover's proofs, but not for a goal that they leave open", () =>
 
 it("always requires that no rule fails", () => {
   const system = { ...randomSystem(1), goals: [{ property: null, atoms: [1] }] };
-  expect(flawInProof(system, { steps: [], refutations: [null] }, poll, [])).toBe("goal 0 (a failing rule) is not refuted");
+  expect(flawInProof(system, { steps: [], refutations: [null] }, poll, [])).toBe(
+    "goal 0 (a failing rule) is not refuted",
+  );
 });
 
 /** A step of each kind for one random clause. A reference may be to the step itself. */
 const randomSteps = (random: Random, earlier: number): readonly LemmaStep[] => {
   const atoms = (count: number) => range(count).map(() => random.below(17));
   const [premises, conclusions] = [atoms(random.below(3)), atoms(random.below(3))];
-  const clause = [...new Set([...premises.map((a) => 2 * a + 1), ...conclusions.map((a) => 2 * a)])];
-  const members = [...premises.slice(random.below(2)), ...atoms(1)].map((atom) => ({ atom, given: atoms(random.below(2)) }));
+  const clause = [
+    ...new Set([...premises.map((a) => 2 * a + 1), ...conclusions.map((a) => 2 * a)]),
+  ];
+  const members = [...premises.slice(random.below(2)), ...atoms(1)].map((atom) => ({
+    atom,
+    given: atoms(random.below(2)),
+  }));
   const step = () => random.below(earlier + 1);
   return [
     ...(["true", "implication", "exclusion", "cut"] as const).map((kind) => ({ kind, clause })),
@@ -55,8 +62,10 @@ it("accepts an arbitrary step only if its clause is true of every run", () => {
     const [outcomes, random] = [allOutcomes(system), new Random(seed, 1)];
     const earlier: LemmaStep[] = [];
     for (const step of range(80).flatMap(() => randomSteps(random, 2))) {
-      if (flawInProof(system, { steps: [...earlier, step], refutations: [] }, poll) !== null) continue;
-      const isTrueOf = (run: number) => step.clause.some((literal) => ((run >> (literal >> 1)) & 1) !== (literal & 1));
+      if (flawInProof(system, { steps: [...earlier, step], refutations: [] }, poll) !== null)
+        continue;
+      const isTrueOf = (run: number) =>
+        step.clause.some((literal) => ((run >> (literal >> 1)) & 1) !== (literal & 1));
       expect(outcomes.every(isTrueOf), `seed ${seed}: ${JSON.stringify(step)}`).toBe(true);
       kinds.add(step.kind);
       if (earlier.length < 2) earlier.push(step);

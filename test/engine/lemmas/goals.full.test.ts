@@ -3,7 +3,17 @@ import { describe, expect, it } from "vitest";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import raft from "../../../models/consensus/raft.ts";
-import { add, always, alwaysStep, become, empty, int, type Model, type Property, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  alwaysStep,
+  become,
+  empty,
+  int,
+  type Model,
+  type Property,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 import pbft from "../../../models/traitors/pbft.ts";
 import { provedByLemmas } from "./proved.ts";
 
@@ -12,8 +22,15 @@ const { model, observe, to } = vocabulary({
   parameters: S.Struct({ followers: int(1, 12) }),
   history: S.Struct({ offered: S.ReadonlySet(Value), sawFive: S.Boolean }),
   roles: {
-    leader: { state: S.Struct({ value: Value }), requests: { Offer: { value: int(1, 5) }, Hint: {} } },
-    follower: { state: S.Struct({ value: Value }), durable: ["value"], receives: { Take: { value: Value } } },
+    leader: {
+      state: S.Struct({ value: Value }),
+      requests: { Offer: { value: int(1, 5) }, Hint: {} },
+    },
+    follower: {
+      state: S.Struct({ value: Value }),
+      durable: ["value"],
+      receives: { Take: { value: Value } },
+    },
   },
 });
 
@@ -27,26 +44,38 @@ const outcomeOf = (property: Property, followers = 2, hints = 0) =>
       initial: { leader: () => [become({ value: 0 })], follower: () => [become({ value: 0 })] },
       rules: {
         leader: {
-          Offer: (node, { value }, { nodes }) => (node.value === 0 ? become({ value }, to(nodes.follower, "Take", { value })) : null),
-          Hint: (node, _, { nodes }) => (node.value === 0 ? become({ value: 1 }, to(nodes.follower, "Take", { value: 1 })) : null),
+          Offer: (node, { value }, { nodes }) =>
+            node.value === 0 ? become({ value }, to(nodes.follower, "Take", { value })) : null,
+          Hint: (node, _, { nodes }) =>
+            node.value === 0
+              ? become({ value: 1 }, to(nodes.follower, "Take", { value: 1 }))
+              : null,
         },
         follower: { Take: (_, { value }) => become({ value }) },
       },
       history: {
         initial: { offered: empty, sawFive: false },
         record: {
-          leader: { Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }) },
-          follower: (history) => (add(history.offered, 5) === history.offered ? { ...history, sawFive: true } : history),
+          leader: {
+            Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }),
+          },
+          follower: (history) =>
+            add(history.offered, 5) === history.offered ? { ...history, sawFive: true } : history,
         },
       },
       properties: { property },
-      scenarios: { only: { parameters: { followers }, limits: { Hint: hints }, faults: { crash: 1 } } },
+      scenarios: {
+        only: { parameters: { followers }, limits: { Hint: hints }, faults: { crash: 1 } },
+      },
     }),
   )!;
-const isProved = (...given: Parameters<typeof outcomeOf>): boolean => outcomeOf(...given).proved.length > 0;
+const isProved = (...given: Parameters<typeof outcomeOf>): boolean =>
+  outcomeOf(...given).proved.length > 0;
 
 const values = observe({ follower: ({ value }) => value });
-const pairwise = always(values, ({ follower }) => follower.every((one) => follower.every((other) => one * other === 0 || one === other)));
+const pairwise = always(values, ({ follower }) =>
+  follower.every((one) => follower.every((other) => one * other === 0 || one === other)),
+);
 const bySet = always(values, ({ follower }) => new Set(follower.filter(Boolean)).size <= 1);
 
 describe("an opaque predicate", () => {
@@ -58,11 +87,16 @@ describe("an opaque predicate", () => {
   it("is read through its quantifiers if it has many, with an assumption unless they come first", () => {
     expect(outcomeOf(pairwise, 9)).toMatchObject({ proved: ["property"], assumptions: [] });
     const indirect = always(values, (seen) => pairwise.holds(seen));
-    expect(outcomeOf(indirect, 9)).toMatchObject({ proved: ["property"], assumptions: [expect.stringContaining("no side effects")] });
+    expect(outcomeOf(indirect, 9)).toMatchObject({
+      proved: ["property"],
+      assumptions: [expect.stringContaining("no side effects")],
+    });
   });
 
   it("is not taken to be symmetric or pairwise", () => {
-    const rare = always(values, ({ follower }) => follower.every((one, at) => at !== 8 || one !== 5 || follower.slice(0, 3).join() !== "5,0,5"));
+    const rare = always(values, ({ follower }) =>
+      follower.every((one, at) => at !== 8 || one !== 5 || follower.slice(0, 3).join() !== "5,0,5"),
+    );
     expect(outcomeOf(rare, 9)).toMatchObject({ proved: [], reasons: new Map() });
   });
 
@@ -78,7 +112,9 @@ describe("an opaque predicate", () => {
   it("is not proved if it or its observation throws in a reachable state", () => {
     const firstOf = (value: number): string => ["a", "b"][value]!.at(0)!;
     expect(isProved(always(values, ({ follower }) => follower.every(firstOf)))).toBe(false);
-    expect(isProved(always(observe({ follower: ({ value }) => firstOf(value) }), () => true))).toBe(false);
+    expect(isProved(always(observe({ follower: ({ value }) => firstOf(value) }), () => true))).toBe(
+      false,
+    );
   });
 
   it("sees a crash as a step", () => {
@@ -88,7 +124,9 @@ describe("an opaque predicate", () => {
 
   it("says why it has no goals", () => {
     const idle = always(observe({ follower: (_, { inboxEmpty }) => inboxEmpty }), () => true);
-    expect(outcomeOf(idle).reasons.get("property")).toMatch(/goals.full.test.ts:\d+\) reads inboxEmpty$/);
+    expect(outcomeOf(idle).reasons.get("property")).toMatch(
+      /goals.full.test.ts:\d+\) reads inboxEmpty$/,
+    );
     expect(outcomeOf(bySet, 9).reasons.get("property")).toContain("too many combinations");
   });
 });
@@ -96,7 +134,9 @@ describe("an opaque predicate", () => {
 describe("the history variable", () => {
   it("justifies a value only if each step that sends the value is recorded", () => {
     const offers = observe({ follower: ({ value }) => value, history: ({ offered }) => offered });
-    const validity = always(offers, ({ follower, history }) => follower.every((one) => one === 0 || history.has(one)));
+    const validity = always(offers, ({ follower, history }) =>
+      follower.every((one) => one === 0 || history.has(one)),
+    );
     expect([isProved(validity), isProved(validity, 2, 1)]).toEqual([true, false]);
   });
 
@@ -114,7 +154,12 @@ it.each<readonly [string, Model]>([
 ])("all invariants of the catalogue's scenario %s are proved", (scenario, protocol) => {
   const { outOfReach = [] } = protocol.scenarios[scenario]!;
   const properties = Object.keys(protocol.properties).filter(
-    (name) => ["always", "alwaysStep"].includes(protocol.properties[name]!.kind) || outOfReach.includes(name),
+    (name) =>
+      ["always", "alwaysStep"].includes(protocol.properties[name]!.kind) ||
+      outOfReach.includes(name),
   );
-  expect(provedByLemmas(protocol, { scenario, properties })).toMatchObject({ proved: properties, assumptions: [] });
+  expect(provedByLemmas(protocol, { scenario, properties })).toMatchObject({
+    proved: properties,
+    assumptions: [],
+  });
 });

@@ -4,7 +4,10 @@ import { unlessThrows } from "../../../checks/base/errors.ts";
 import { flawInProof } from "../../../checks/engine/lemmas/checker/check-proof.ts";
 import { withPropertyGoals } from "../../../checks/engine/lemmas/goals/property-goals.ts";
 import { LocalSystemBuilder } from "../../../checks/engine/lemmas/graphs/builder.ts";
-import { obstacleToLocalGraphs, OutsideLocalGraphs } from "../../../checks/engine/lemmas/graphs/support.ts";
+import {
+  obstacleToLocalGraphs,
+  OutsideLocalGraphs,
+} from "../../../checks/engine/lemmas/graphs/support.ts";
 import { LemmaProver } from "../../../checks/engine/lemmas/prover/prover.ts";
 import { type Choice, instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
@@ -26,7 +29,10 @@ export const provedByLemmas = (model: Model, options: Options = {}) => {
   const poll = (): void => {
     if (polls-- < 0) throw new OutsideLocalGraphs("it takes too long");
   };
-  let open = propertiesOf(instance, options.properties, false).map((one) => ({ ...one, outOfReach: true }));
+  let open = propertiesOf(instance, options.properties, false).map((one) => ({
+    ...one,
+    outOfReach: true,
+  }));
   const names = () => open.map(({ name }) => name);
   const [reasons, assumptions] = [new Map<string, string>(), new Set<string>()];
 
@@ -38,8 +44,11 @@ export const provedByLemmas = (model: Model, options: Options = {}) => {
       for (const assumption of goals.assumptions) assumptions.add(assumption);
 
       const prover = new LemmaProver(goals.system, poll);
-      for (let found; (found = prover.nextCandidate()) !== null; ) prover.abandon(found.goal.property);
-      open = open.filter(({ name }) => !reasons.has(name) && prover.isRefuted(name) && prover.isRefuted(null));
+      for (let found; (found = prover.nextCandidate()) !== null;)
+        prover.abandon(found.goal.property);
+      open = open.filter(
+        ({ name }) => !reasons.has(name) && prover.isRefuted(name) && prover.isRefuted(null),
+      );
       if (open.length === 0) break;
       assert.equal(flawInProof(goals.system, prover.proof(), poll, names()), null);
     }

@@ -1,0 +1,60 @@
+/** Mutants that make the method of lemmas exclude a real run, or accept a wrong proof. */
+import type { Mutant } from "./mutant.ts";
+
+const GOALS = "test/engine/lemmas/goals.full.test.ts";
+const CHECKER = "test/engine/lemmas/check-proof.test.ts";
+const BUGS = "test/engine/lemmas/bugs.full.test.ts";
+
+const inLemmas = (file: string, test: string) =>
+  ({ class: "unsound verdict", file: `checks/engine/lemmas/${file}.ts`, tests: [test] }) as const;
+
+export const LEMMAS: readonly Mutant[] = [
+  {
+    name: "a-unique-fact-may-have-three-holders",
+    ...inLemmas("goals/fact-goals", BUGS),
+    find: "Math.max(2, needed)",
+    replace: "Math.max(4, needed)",
+  },
+  {
+    name: "a-quantifier-skips-the-last-node",
+    ...inLemmas("goals/quantifiers", GOALS),
+    find: "this.#choose(inputs.length + 1)",
+    replace: "this.#choose(inputs.length)",
+  },
+  {
+    name: "a-crash-is-no-step-of-a-goal",
+    ...inLemmas("goals/node-values", GOALS),
+    find: "stays.length === 0 ?",
+    replace: "stays.length >= 0 ?",
+  },
+  {
+    name: "add-never-finds-its-member-in-a-stand-in",
+    ...inLemmas("goals/blind-recording", GOALS),
+    find: "present < 2 ** most",
+    replace: "present < 1",
+  },
+  {
+    name: "an-unrecorded-step-is-avoided-with-a-recorded-one",
+    ...inLemmas("goals/history-conditions", GOALS),
+    find: "others.get(step) === 0",
+    replace: "others.has(step)",
+  },
+  {
+    name: "a-local-graph-spends-a-limit-at-once",
+    ...inLemmas("graphs/spending", BUGS),
+    find: "(spent & counter) !== counter",
+    replace: "(spent & counter) === 0",
+  },
+  {
+    name: "the-lemma-checker-propagates-a-clause-that-is-no-unit",
+    ...inLemmas("checker/check-proof", CHECKER),
+    find: "open.length > 1",
+    replace: "open.length > 2",
+  },
+  {
+    name: "the-lemma-checker-takes-any-given-of-a-loop",
+    ...inLemmas("checker/check-proof", CHECKER),
+    find: "given.every((one) => premises.includes(one))",
+    replace: "true",
+  },
+];
