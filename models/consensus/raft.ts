@@ -345,6 +345,7 @@ export default model({
     replicates: { ...three, nightly: true, limits: upTo(2, 2), expect: holds(517_395) },
     "many-restarts": {
       ...three,
+      reduce: true,
       nightly: true,
       limits: upTo(2, 2),
       faults: { crash: Infinity, restart: Infinity },

@@ -5,13 +5,14 @@ import type { CheckOptions } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
 
-/** The trial delays the report, so it is short. Its limit on work usually ends it first. */
-const TRIAL = { maxLemmaWork: 300, timeout: 3 };
+/** The trial delays the report, so it gets about a second of work, and little of a time limit. */
+const TRIAL = { work: 3_000, shareOfTimeout: 0.1 };
 
 /** Returns the report of a short check by lemmas, whose reasons name what is in their way. */
 export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> =>
   check(model, {
     ...picked(options, "scenario", "bug", "parameters", "properties", "maxMemory", "signal"),
-    ...TRIAL,
+    maxLemmaWork: TRIAL.work,
+    ...(options.timeout !== undefined && { timeout: TRIAL.shareOfTimeout * options.timeout }),
     method: "lemmas",
   });

@@ -12,6 +12,7 @@
  */
 import { host } from "../../../base/host/host.ts";
 import { picked } from "../../../base/values.ts";
+import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
@@ -23,11 +24,13 @@ type Check = (
   onSearch?: CheckContext["onSearch"],
 ) => Promise<CheckReport>;
 
-const RACE_TUNING: RaceTuning = { headStart: 2 ** 17, ownTrace: 2 ** 24, perLemmaWork: 2 ** 10 };
+const RACE_TUNING: RaceTuning = { headStart: 2 ** 19, ownTrace: 2 ** 24, perLemmaWork: 2 ** 10 };
 /** A turn starts the lemmas afresh, so each must be much longer than the one before. */
 const TURN_GROWTH = 4;
 /** Converts the option `maxStates` into a limit on the work of lemmas. */
-const TRANSITIONS_PER_STATE = 8;
+const TRANSITIONS_PER_STATE = 64;
+/** A transition under partial-order reduction takes about as long as this many plain ones. */
+const REDUCED_WEIGHT = 16;
 
 /** @param check runs one method on the model. */
 export const raceWithLemmas = (options: InternalCheckOptions, check: Check): Promise<CheckReport> =>
@@ -81,9 +84,10 @@ class Race {
     }
   }
 
-  /** The transitions of all searches of the check so far. */
+  /** The work of all searches of the check so far, in plain transitions. */
   get #transitions(): number {
-    return this.#earlierTransitions + (this.#search?.generated ?? 0);
+    const weight = this.#search instanceof ReducedSearch ? REDUCED_WEIGHT : 1;
+    return this.#earlierTransitions + weight * (this.#search?.generated ?? 0);
   }
 
   #workFor(transitions: number): number {
