@@ -344,10 +344,8 @@ export default model({
     /** With `--param servers=5 --fastest`, local lemmas decide this scenario and the next. */
     replicates: { ...three, nightly: true, limits: upTo(2, 2), expect: holds(517_395) },
     "many-restarts": {
-      ...three,
-      reduce: true,
+      ...one,
       nightly: true,
-      limits: upTo(2, 2),
       faults: { crash: Infinity, restart: Infinity },
       expect: holds(2),
     },

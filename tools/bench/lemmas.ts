@@ -14,6 +14,7 @@ const COMPARED = [
 /** The checks that no search finishes, each with its aim in seconds. */
 const TIMED = {
   "raft --scenario many-restarts --param servers=5": 10,
+  "tools/bench/restarting-raft.ts": 10,
   "paxos --scenario duel --nodes 5 --param ballots=9": 20,
   "pbft --nodes 7 --traitors 2 --property agreement --property all-execute": 60,
 };
@@ -30,7 +31,7 @@ const timeCheck = async (build: Build, command: string, timeout: number) => {
   showProgress(command);
   const args = ["check", ...command.split(" "), "--json", "--timeout", String(Math.ceil(timeout))];
   const since = performance.now();
-  const { status, stdout, stderr } = await run(process.execPath, [programOf(build), ...args]);
+  const { status, stdout, stderr } = await run(process.execPath, [programOf(build), ...args], { cwd: build.root });
   const elapsed = (performance.now() - since) / 1_000;
   const report = stdout === "" ? null : (JSON.parse(stdout) as CheckReport);
   const holds = report?.verdict === "holds-within-bounds";

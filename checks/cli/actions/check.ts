@@ -169,6 +169,7 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
   const { name, flags, model, options, report, expected, differences } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
+  const { fastest: _, ...withoutFastest } = flags;
   const replay = saved === null ? [] : [commandLine("replay", saved)];
 
   return {
@@ -198,7 +199,7 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
       commandWith: (changed) => commandWithParameters(result, changed),
       reduceCommand: commandOf(name, { ...flags, reduce: true }),
       lemmaCommand: (selected) =>
-        commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) }),
+        commandOf(name, { ...withoutFastest, method: "lemmas", ...(selected && { property: selected }) }),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
       // simulation can start only from an initial state.
       simulateCommand:
