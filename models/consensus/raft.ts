@@ -347,7 +347,7 @@ export default model({
       ...one,
       nightly: true,
       faults: { crash: Infinity, restart: Infinity },
-      expect: holds(2),
+      expect: holds(159_668),
     },
   },
   bugs: {

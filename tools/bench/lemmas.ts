@@ -31,7 +31,9 @@ const timeCheck = async (build: Build, command: string, timeout: number) => {
   showProgress(command);
   const args = ["check", ...command.split(" "), "--json", "--timeout", String(Math.ceil(timeout))];
   const since = performance.now();
-  const { status, stdout, stderr } = await run(process.execPath, [programOf(build), ...args], { cwd: build.root });
+  const { status, stdout, stderr } = await run(process.execPath, [programOf(build), ...args], {
+    cwd: build.root,
+  });
   const elapsed = (performance.now() - since) / 1_000;
   const report = stdout === "" ? null : (JSON.parse(stdout) as CheckReport);
   const holds = report?.verdict === "holds-within-bounds";

@@ -199,7 +199,11 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
       commandWith: (changed) => commandWithParameters(result, changed),
       reduceCommand: commandOf(name, { ...flags, reduce: true }),
       lemmaCommand: (selected) =>
-        commandOf(name, { ...withoutFastest, method: "lemmas", ...(selected && { property: selected }) }),
+        commandOf(name, {
+          ...withoutFastest,
+          method: "lemmas",
+          ...(selected && { property: selected }),
+        }),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
       // simulation can start only from an initial state.
       simulateCommand:

@@ -108,7 +108,12 @@ describe("the race", () => {
 
   it("ends a long search with a pass, also if the second process fails", async () => {
     const raceTuning = { ...EARLY, perLemmaWork: 8 };
-    const report = await race({ ...FIVE, maxStates: 100_000, raceTuning, checkBeside: async () => null });
+    const report = await race({
+      ...FIVE,
+      maxStates: 100_000,
+      raceTuning,
+      checkBeside: async () => null,
+    });
     expect(report).toMatchObject({ ...PASS, fastest: ["lemmas"] });
   });
 
@@ -140,7 +145,9 @@ describe("the command", () => {
   const five = "check paxos --scenario duel --nodes 5";
 
   it("races in a second process", async () => {
-    const { status, out } = await strategos(`${five} --fastest --max-states 500000 --workers 2 --json`.split(" "));
+    const { status, out } = await strategos(
+      `${five} --fastest --max-states 500000 --workers 2 --json`.split(" "),
+    );
     expect({ status, ...JSON.parse(out) }).toMatchObject({ status: 0, ...PASS });
   });
 

@@ -7,12 +7,14 @@ import { check } from "../check.ts";
 
 /** The trial delays the report, so it gets about a second of work, and little of a time limit. */
 const TRIAL = { work: 3_000, shareOfTimeout: 0.1 };
+/** Ends a trial in which a rule never returns from an unreachable state. */
+const MAX_SECONDS = 30;
 
 /** Returns the report of a short check by lemmas, whose reasons name what is in their way. */
 export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> =>
   check(model, {
     ...picked(options, "scenario", "bug", "parameters", "properties", "maxMemory", "signal"),
     maxLemmaWork: TRIAL.work,
-    ...(options.timeout !== undefined && { timeout: TRIAL.shareOfTimeout * options.timeout }),
+    timeout: Math.min(MAX_SECONDS, TRIAL.shareOfTimeout * (options.timeout ?? Infinity)),
     method: "lemmas",
   });

@@ -178,6 +178,8 @@ class LemmaCheck {
         open.find(({ name }) => name === property)!,
         reason,
       );
+    if (this.#task.options.fastest === true && goals.assumptions.length > 0)
+      throw new OutsideLocalGraphs(`--fastest may not assume that ${goals.assumptions[0]}`);
     for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
     return { built, system: goals.system };
   }

@@ -121,8 +121,10 @@ class Race {
 
   async #conclude(searched: CheckReport): Promise<CheckReport> {
     const { verdict, stopped, problem } = searched;
-    const isUndecided = verdict === "budget-exceeded" && problem === null;
     const hasFailed = verdict === "violated" || verdict === "invalid-model";
+    // Lemmas may have cut short the verification of a pass, which would then carry an assumption.
+    const isCutShort = verdict === "budget-exceeded" || this.#endSearch.signal.aborted;
+    const isUndecided = isCutShort && !hasFailed && problem === null;
 
     if (hasFailed && this.#mayTakeTrace) await this.#finishLemmas(this.#workFor(this.#transitions));
     else if (!isUndecided) return searched;
