@@ -24,7 +24,7 @@ export const findBinaryLemmas = (
   const excludes = (a: number, b: number) => !emitsWith(a, b) && !emitsWith(b, a);
   const all = range(atoms.length);
   const implied = all.map((a) => {
-    poll();
+    if (a % 32 === 0) poll();
     return emitsWith(a, a) ? all.filter((b) => b !== a && !emitsWithout(a, b)) : [];
   });
   const compare = (a: number, b: number) => implied[a]!.length - implied[b]!.length || a - b;
@@ -35,7 +35,7 @@ export const findBinaryLemmas = (
   /** The transitive reduction of the implications from later atoms to earlier ones. */
   const parents = all.map((): number[] => []);
   for (const a of order) {
-    poll();
+    if (a % 32 === 0) poll();
     if (!emitsWith(a, a)) continue;
     for (const b of implied[a]!.toSorted(compare).toReversed()) {
       if (parents[a]!.some((parent) => !emitsWithout(parent, b))) continue;

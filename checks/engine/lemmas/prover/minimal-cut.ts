@@ -18,6 +18,8 @@ const SUBMASKS = Int32Array.from(range(32), (mask) =>
   range(32).reduce((set, sub) => ((sub & mask) === sub ? set | (1 << sub) : set), 0),
 );
 
+const STEPS_PER_POLL = 32_768;
+
 const UNTRIED = 0;
 const OPEN = 1;
 const EXCLUDED = 2;
@@ -76,6 +78,7 @@ class CutSearch {
   /** The atoms that the search has met, each with the pairs of a bundle and a mask that need it. */
   readonly #met: AtomId[] = [];
   readonly #waiting: (number[] | undefined)[];
+  #steps = 0;
 
   constructor(query: CutQuery) {
     this.#query = query;
@@ -92,9 +95,7 @@ class CutSearch {
     for (const atom of this.#met) {
       if (this.#status[atom] !== UNTRIED) continue;
       this.#status[atom] = OPEN;
-      if (this.#extend(this.#waiting[atom]!)) continue;
-      this.#status[atom] = CUT;
-      this.#query.poll();
+      if (!this.#extend(this.#waiting[atom]!)) this.#status[atom] = CUT;
     }
     return this.#met.filter((atom) => this.#status[atom] === CUT);
   }
@@ -118,6 +119,7 @@ class CutSearch {
     const visited = this.#visited;
     const marked: number[] = [];
     for (let next = 0; next < queue.length; next++) {
+      if (++this.#steps % STEPS_PER_POLL === 0) this.#query.poll();
       const bundle = queue[next]! >> 5;
       const owed = queue[next]! & 31;
       if (status[needs[bundle]!] !== OPEN) continue;

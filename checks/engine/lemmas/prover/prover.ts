@@ -42,7 +42,7 @@ export class LemmaProver {
   /** @param poll is called often, and cancels by throwing. The prover is then of no further use. */
   constructor(system: LocalSystem, poll: () => void) {
     const selector = system.atoms.length;
-    const solver = new SatSolver(selector + 1);
+    const solver = new SatSolver(selector + 1, poll);
     this.#system = system;
     this.#solver = solver;
     this.#selector = selector;

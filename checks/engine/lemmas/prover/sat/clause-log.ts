@@ -6,30 +6,39 @@ export type ClauseRef = number;
 
 export const NO_CLAUSE: ClauseRef = 0;
 
+/** The offsets of a clause's header. `WATCHED` and `RESUME` belong to unit propagation. */
+const LENGTH = -1;
+/** The exclusive or of the two watched literals, so that each gives the other. */
+export const WATCHED = -2;
+/** Where the last search for a positive literal to watch has ended. */
+export const RESUME = -3;
+const REASON = -4;
+const HEADER_SIZE = 4;
+
 export class ClauseLog {
-  /** For each clause: its reason's index, its length, and its literals, which may be reordered. */
+  /** For each clause: its header, and its literals, which may be reordered. */
   arena = new Int32Array(1024);
   #size = 0;
   readonly #reasons: (LemmaReason | null)[] = [];
 
   /** @param reason null for a clause that is only assumed, on which no proof may rely. */
   append(literals: readonly AtomLiteral[], reason: LemmaReason | null): ClauseRef {
-    const clause = this.#size + 2;
+    const clause = this.#size + HEADER_SIZE;
     this.#size = clause + literals.length;
     if (this.#size > this.arena.length) {
       const old = this.arena;
       this.arena = new Int32Array(2 * this.#size);
       this.arena.set(old);
     }
-    this.arena[clause - 2] = this.#reasons.push(reason) - 1;
-    this.arena[clause - 1] = literals.length;
+    this.arena[clause + REASON] = this.#reasons.push(reason) - 1;
+    this.arena[clause + LENGTH] = literals.length;
     for (let at = 0; at < literals.length; at++) this.arena[clause + at] = literals[at]!;
     return clause;
   }
 
   /** The position after the clause's last literal. */
   end(clause: ClauseRef): number {
-    return clause + this.arena[clause - 1]!;
+    return clause + this.arena[clause + LENGTH]!;
   }
 
   literals(clause: ClauseRef): AtomLiteral[] {
@@ -50,10 +59,10 @@ export class ClauseLog {
     }
 
     const stepOfReason = new Int32Array(this.#reasons.length);
-    const stepOf = (clause: ClauseRef) => stepOfReason[this.arena[clause - 2]!]!;
+    const stepOf = (clause: ClauseRef) => stepOfReason[this.arena[clause + REASON]!]!;
     const steps = Array.from(Int32Array.from(used).toSorted(), (ref, step): LemmaStep => {
       if (step % 1024 === 1023) poll();
-      stepOfReason[this.arena[ref - 2]!] = step;
+      stepOfReason[this.arena[ref + REASON]!] = step;
       const [reason, clause] = [this.#reason(ref), this.literals(ref)];
       if (reason.kind === "image") return { clause, ...reason, of: stepOf(reason.of) };
       if (reason.kind !== "resolution") return { clause, ...reason };
@@ -63,7 +72,7 @@ export class ClauseLog {
   }
 
   #reason(clause: ClauseRef): LemmaReason {
-    const reason = this.#reasons[this.arena[clause - 2]!];
+    const reason = this.#reasons[this.arena[clause + REASON]!];
     if (!reason) throw new Error("a proof relies on a clause that was only assumed");
     return reason;
   }

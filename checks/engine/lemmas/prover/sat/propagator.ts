@@ -1,7 +1,9 @@
 /** A partial assignment, and unit propagation with two watched literals. */
 import type { AtomLiteral } from "../../lemma-proof.ts";
-import { type ClauseLog, type ClauseRef, NO_CLAUSE } from "./clause-log.ts";
+import { type ClauseLog, type ClauseRef, NO_CLAUSE, RESUME, WATCHED } from "./clause-log.ts";
 import { DecisionQueue } from "./decision-queue.ts";
+
+const NO_LITERAL = -1;
 
 export class UnitPropagator {
   /** By literal: 1 if it is true, -1 if it is false, and 0 if it is unassigned. */
@@ -61,12 +63,21 @@ export class UnitPropagator {
     this.#propagated = start;
   }
 
-  /** Watches the first two literals of a clause. */
+  /** Watches the first two literals of a clause, and then moves its negative ones to the front. */
   watch(clause: ClauseRef): void {
     const { arena } = this.#log;
     const lists = this.#log.end(clause) === clause + 2 ? this.#binaries : this.#watches;
     lists[arena[clause]!]!.push(clause, arena[clause + 1]!);
     lists[arena[clause + 1]!]!.push(clause, arena[clause]!);
+    arena[clause + WATCHED] = arena[clause]! ^ arena[clause + 1]!;
+    let front = clause;
+    for (let at = clause, end = this.#log.end(clause); at < end; at++) {
+      const literal = arena[at]!;
+      if ((literal & 1) === 0) continue;
+      arena[at] = arena[front]!;
+      arena[front++] = literal;
+    }
+    arena[clause + RESUME] = front;
   }
 
   /** Stops propagating these clauses, unless they are binary. */
@@ -78,9 +89,13 @@ export class UnitPropagator {
 
   /** Assigns all forced literals. Returns a clause that has become false, or `NO_CLAUSE`. */
   propagate(): ClauseRef {
-    while (this.#propagated < this.trail.length) {
-      const falsified = this.trail[this.#propagated++]! ^ 1;
-      const conflict = this.#visitBinaries(falsified) || this.#visitWatches(falsified);
+    const { trail } = this;
+    // Binary clauses go first: they are cheap, and satisfy many of the longer ones.
+    for (let ahead = this.#propagated; this.#propagated < trail.length; ) {
+      const conflict =
+        ahead < trail.length
+          ? this.#visitBinaries(trail[ahead++]! ^ 1)
+          : this.#visitWatches(trail[this.#propagated++]! ^ 1);
       if (conflict !== NO_CLAUSE) return conflict;
     }
     return NO_CLAUSE;
@@ -103,22 +118,17 @@ export class UnitPropagator {
       if (values[list[at + 1]!] === 1) continue;
       const { arena } = this.#log;
       const clause = list[at]!;
-      const other = arena[clause]! ^ arena[clause + 1]! ^ falsified;
+      const other = arena[clause + WATCHED]! ^ falsified;
       list[at + 1] = other;
       if (values[other] === 1) continue;
 
-      const end = this.#log.end(clause);
-      let free = clause + 2;
-      while (free < end && values[arena[free]!] === -1) free++;
-      if (free === end) {
+      const free = this.#findWatch(clause, other);
+      if (free === NO_LITERAL) {
         if (values[other] === -1) return clause;
         this.assign(other, clause);
-      } else if (values[arena[free]!] === 1) list[at + 1] = arena[free]!;
-      else {
-        this.#watches[arena[free]!]!.push(clause, other);
-        arena[clause] = other;
-        arena[clause + 1] = arena[free]!;
-        arena[free] = falsified;
+      } else {
+        this.#watches[free]!.push(clause, other);
+        arena[clause + WATCHED] = other ^ free;
         // The last watch takes the place of the one that has moved.
         list[at] = list[list.length - 2]!;
         list[at + 1] = list[list.length - 1]!;
@@ -128,6 +138,27 @@ export class UnitPropagator {
       }
     }
     return NO_CLAUSE;
+  }
+
+  /**
+   * Finds a literal besides `other` that is not false. A negative one is best: few atoms are ever
+   * true, so its watch is rarely visited. The many positive ones are searched in a circle.
+   */
+  #findWatch(clause: ClauseRef, other: AtomLiteral): AtomLiteral {
+    const { values } = this;
+    const { arena } = this.#log;
+    const end = this.#log.end(clause);
+    let start = clause;
+    for (; start < end && (arena[start]! & 1) === 1; start++)
+      if (values[arena[start]!] !== -1 && arena[start] !== other) return arena[start]!;
+    for (let at = arena[clause + RESUME]!, left = end - start; left > 0; left--) {
+      if (values[arena[at]!] !== -1 && arena[at] !== other) {
+        arena[clause + RESUME] = at;
+        return arena[at]!;
+      }
+      if (++at === end) at = start;
+    }
+    return NO_LITERAL;
   }
 
   /** Derives a literal of level 0 as a clause of its own, which later steps cite with one hint. */

@@ -16,8 +16,9 @@ type SatAnswer =
   | { readonly kind: "restart" };
 
 const CONFLICTS_PER_RESTART = 100;
+const CONFLICTS_PER_POLL = 16;
 /** Learnt clauses up to this length are offered to the caller. */
-const SHORT_CLAUSE = 2;
+const SHORT_CLAUSE = 3;
 const FIRST_CAPACITY = 4000;
 const CAPACITY_STEP = 300;
 
@@ -26,13 +27,15 @@ export class SatSolver {
   /** Short learnt clauses, for the caller to take. */
   readonly shortClauses: ClauseRef[] = [];
   conflicts = 0;
+  readonly #poll: () => void;
   readonly #state: UnitPropagator;
   readonly #analysis: ConflictAnalysis;
   /** A clause's glue is the number of decision levels among its literals. */
   #learnt: { readonly clause: ClauseRef; readonly glue: number }[] = [];
   #capacity = FIRST_CAPACITY;
 
-  constructor(variables: number) {
+  constructor(variables: number, poll: () => void) {
+ this.#poll = poll;
     this.#state = new UnitPropagator(variables, this.log);
     this.#analysis = new ConflictAnalysis(this.log, this.#state);
   }
@@ -108,7 +111,7 @@ export class SatSolver {
   #learn(conflict: ClauseRef): void {
     const state = this.#state;
     if (state.level === 0) throw contradiction();
-    this.conflicts++;
+    if (++this.conflicts % CONFLICTS_PER_POLL === 0) this.#poll();
     const literals = this.#analysis.analyse(conflict);
     const clause = this.#analysis.resolve(conflict, literals);
     const levels = literals.map((literal) => state.levels[literal >> 1]!);
