@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
+import { flawInProof } from "../../../checks/engine/lemmas/checker/check-proof.ts";
 import type { AtomSource, LocalSystem } from "../../../checks/engine/lemmas/local-system.ts";
 import { LemmaProver } from "../../../checks/engine/lemmas/prover/prover.ts";
 import { runs } from "../../support/tiers.ts";
@@ -7,11 +8,15 @@ import { allOutcomes, ALWAYS, type Edge, graphOf, randomSystem } from "./small-s
 
 const ignore = () => {};
 
-/** Gives up each property at its first candidate. */
+/** Gives up each property at its first candidate, and has the checker confirm the others. */
 const decide = (system: LocalSystem, poll = ignore) => {
   const prover = new LemmaProver(system, poll);
   for (let next = prover.nextCandidate(); next !== null; next = prover.nextCandidate())
     prover.abandon(next.goal.property);
+  const proved = system.goals
+    .map(({ property }) => property!)
+    .filter((name) => prover.isRefuted(name));
+  expect(flawInProof(system, prover.proof(), ignore, proved)).toBeNull();
   return prover;
 };
 

@@ -92,12 +92,17 @@ class CutSearch {
 
   run(): AtomId[] {
     if (!this.#extend(this.#lastBundles())) throw new Error("a path emits the premises of a cut");
-    for (const atom of this.#met) {
-      if (this.#status[atom] !== UNTRIED) continue;
-      this.#status[atom] = OPEN;
-      if (!this.#extend(this.#waiting[atom]!)) this.#status[atom] = CUT;
+    const cut = [];
+    // Opening the atoms met last keeps the direct causes in the cut, which makes it more general.
+    for (let atom = this.#met.pop(); atom !== undefined; atom = this.#met.pop()) {
+      if (this.#status[atom] === UNTRIED) {
+        this.#status[atom] = OPEN;
+        if (this.#extend(this.#waiting[atom]!)) continue;
+      }
+      this.#status[atom] = CUT;
+      cut.push(atom);
     }
-    return this.#met.filter((atom) => this.#status[atom] === CUT);
+    return cut;
   }
 
   #lastBundles(): number[] {

@@ -19,9 +19,11 @@ interface GoalCandidate {
   readonly atoms: readonly AtomId[];
 }
 
-/** How many queries a goal gets in the first pass, and how that number grows with each pass. */
-const FIRST_BUDGET = 30;
+/** The effort that a goal gets in the first pass, and how that grows with each pass. */
+const FIRST_BUDGET = 300;
 const BUDGET_GROWTH = 3;
+/** Effort is counted in conflicts. A query counts little, since its lemmas serve all goals. */
+const EFFORT_PER_QUERY = 3;
 
 const negationOf = (atoms: readonly AtomId[]) => [...new Set(atoms)].map(negativeLiteral);
 
@@ -112,7 +114,9 @@ export class LemmaProver {
     const assumptions = this.#withCandidate.has(goal)
       ? [this.#selector, ...goal.atoms]
       : goal.atoms;
-    for (let spent = 0; spent < budget && this.#open.has(goal); spent++) {
+    const effort = () => this.counts.conflicts + EFFORT_PER_QUERY * this.counts.queries;
+    const limit = effort() + budget;
+    while (effort() < limit && this.#open.has(goal)) {
       const answer = this.#solve(assumptions);
       if (answer.kind === "refuted") {
         this.#addOrbit(answer.core);

@@ -91,7 +91,7 @@ export class UnitPropagator {
   propagate(): ClauseRef {
     const { trail } = this;
     // Binary clauses go first: they are cheap, and satisfy many of the longer ones.
-    for (let ahead = this.#propagated; this.#propagated < trail.length; ) {
+    for (let ahead = this.#propagated; this.#propagated < trail.length;) {
       const conflict =
         ahead < trail.length
           ? this.#visitBinaries(trail[ahead++]! ^ 1)

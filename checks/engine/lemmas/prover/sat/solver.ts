@@ -35,7 +35,7 @@ export class SatSolver {
   #capacity = FIRST_CAPACITY;
 
   constructor(variables: number, poll: () => void) {
- this.#poll = poll;
+    this.#poll = poll;
     this.#state = new UnitPropagator(variables, this.log);
     this.#analysis = new ConflictAnalysis(this.log, this.#state);
   }
