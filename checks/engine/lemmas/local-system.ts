@@ -5,7 +5,8 @@
  *
  * Invariant: in every run of the scenario, each node follows a path of its graph, and each atom that
  * an edge needs has become true before. The converse need not hold, since the graphs forget that a
- * message is consumed, the order within a channel, and most of what the scenario's limits forbid.
+ * message is consumed, the order within a channel, and most of what the scenario's limits forbid. A
+ * message that a crash in mid-step keeps back counts as sent and lost.
  *
  * The system is plain data, so that the prover and the checker of its lemmas need no model.
  */
@@ -17,7 +18,7 @@ export type AtomId = number;
 export const TRUE_ATOM: AtomId = 0;
 
 export type AtomSource =
-  /** Only edges of this node emit the atom: a message, a broadcast, or a fact about the node. */
+  /** Only edges of `nodes[node]` emit the atom: a message, a broadcast, or a fact about the node. */
   | { readonly kind: "emitted"; readonly node: number }
   /**
    * The atom is true once `count` of the atoms `among` are, as for a quorum of votes, or for the

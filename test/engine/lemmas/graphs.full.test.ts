@@ -24,7 +24,7 @@ import { type Prng, prngOf } from "../../fuzz/prng.ts";
 import { messageModelOf, randomMessages } from "../../laws/message-models.ts";
 import { randomSignatures, signatureModelOf } from "../../laws/signature-models.ts";
 import { randomVotes, voteModelOf } from "../../laws/vote-models.ts";
-import { IS_NIGHTLY, runs } from "../../support/tiers.ts";
+import { runs } from "../../support/tiers.ts";
 import { graph } from "../../support/toys.ts";
 import { followRandomRun, hasSymmetricEdges } from "./graph-paths.ts";
 
@@ -60,7 +60,7 @@ describe("every run of the interpreter is a path of the local graphs", () => {
     ["raft", { scenario: "restarts" }],
     ["paxos", { parameters: { ballots: 4 } }],
     ["multi-paxos", {}],
-    ["pbft", { scenario: IS_NIGHTLY ? "two-views" : "three-replicas" }],
+    ["pbft", { scenario: "two-views" }],
   ])("in %s", (name, choice) => {
     const count = runs({ usual: 5, nightly: 100 });
     expect(followRuns(instanceOf(named(name), choice), count, 1e6)).toBeGreaterThan(5 * count);

@@ -1,6 +1,6 @@
 /**
  * Verifies that graphs with batches of votes simulate nodes that receive votes one by one. Each such
- * step needs a path between the same states without others' votes. The path must send at least the
+ * step needs a path between the same states without others' votes. The path must send exactly the
  * step's messages, and may need only the step's event and the votes that the node holds.
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
@@ -9,7 +9,7 @@ import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../reductions/assumptions.ts";
 import { hasStored } from "../../reductions/votes/vote-guards.ts";
 import { type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
-import type { RuleCalls } from "./rule-calls.ts";
+import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
 import { canSpend } from "./spending.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 
@@ -126,6 +126,8 @@ const hasPath = (calls: RuleCalls, graph: DraftGraph, step: SingleStep): boolean
     calls.charge(edges.length >> 2);
     for (let at = 0; at < edges.length; at += EDGE_WIDTH) {
       if (edges[at] !== unused && !isAvailable(edges[at]!)) continue;
+      const isExtra = (sent: number): boolean => !sendsOf(step.output).includes(sent);
+      if (step.output !== FAILED_OUTPUT && sendsOf(edges[at + 2]!).some(isExtra)) continue;
       const next = {
         vertex: edges[at + 1]!,
         unused: edges[at] === unused ? NONE : unused,
