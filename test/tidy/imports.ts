@@ -49,7 +49,7 @@ const LAYERS = `
   semantics/explanation semantics/traces
   engine/store engine/memos engine/rounds engine/transitions engine/symmetry engine/states engine/evaluation
   engine/chunks engine/expand engine/parallel engine/search engine/checkpoint
-  engine/composition engine/abstraction engine/shortest engine/liveness engine/reductions
+  engine/composition engine/abstraction engine/shortest engine/liveness engine/reductions engine/lemmas
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/servers sim/postgres
   sim/redis sim/redis/real sim/app sim/serial sim/world sim/redis/imitation
   sim/trace sim/search sim/library.ts

@@ -9,7 +9,7 @@ import { assumptionsOfPass, PARTLY_VERIFIED } from "../../reductions/assumptions
 import { type Tables, tablesOf } from "../../states/tables.ts";
 import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
 import { LocalExploration } from "./exploration.ts";
-import { RuleCalls } from "./rule-calls.ts";
+import { LocalRules } from "./local-rules.ts";
 import { obstacleToLocalGraphs, OutsideLocalGraphs } from "./support.ts";
 import { nodeClassesOf } from "./swaps.ts";
 import { shareGraphs } from "./shared-graphs.ts";
@@ -35,7 +35,7 @@ export class LocalSystemBuilder {
   readonly repeats: Repeats;
   readonly #tables: Tables;
   readonly #options: Options;
-  #calls: RuleCalls | undefined;
+  #calls: LocalRules | undefined;
 
   constructor(instance: Instance, options: Options) {
     this.#tables = tablesOf(instance, false);
@@ -72,7 +72,7 @@ export class LocalSystemBuilder {
   #build(traitors: ReadonlySet<number>, alike: readonly (readonly Node[])[]): BuiltSystem {
     const { instance, coalitions } = this.#tables;
     const { poll, isExhaustive = false, maxEdges = MAX_EDGES } = this.#options;
-    const calls = (this.#calls ??= new RuleCalls(this.#tables, poll));
+    const calls = (this.#calls ??= new LocalRules(this.#tables, poll));
     const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
     const classes = nodeClassesOf(calls, loyal, alike);
     const explored = new LocalExploration(calls, classes, traitors, maxEdges);

@@ -10,7 +10,7 @@ import {
   type LocalExploration,
 } from "./exploration.ts";
 import { MessageAtoms } from "./message-atoms.ts";
-import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
 import type { ClassMember, NodeSwap } from "./swaps.ts";
 
 /** The states and events of a loyal node, renamed for it if it shares its graph. */
@@ -91,7 +91,7 @@ const lookUpIn =
   (atoms) =>
     atoms.flatMap((atom) => messages.get(atom) ?? []);
 
-const pack = (calls: RuleCalls, draft: DraftGraph, atoms: MessageAtoms): Packed => {
+const pack = (calls: LocalRules, draft: DraftGraph, atoms: MessageAtoms): Packed => {
   const { node, vertices, vertexOf, triggers } = draft;
   const size = countDraftEdges(draft);
   const column = () => new Int32Array(size);
@@ -131,7 +131,7 @@ const pack = (calls: RuleCalls, draft: DraftGraph, atoms: MessageAtoms): Packed 
 const localAt = ({ first, swap, locals }: Member, vertex: number): number =>
   swap?.localOf(first.index, locals[vertex]!) ?? locals[vertex]!;
 
-const describeNode = (calls: RuleCalls, member: Member): BuiltNode => {
+const describeNode = (calls: LocalRules, member: Member): BuiltNode => {
   const { steps } = calls.tables;
   const { node, first, swap, events, outputs } = member;
   return {

@@ -9,7 +9,7 @@ import type { Node } from "../../../model/instance.ts";
 import { forgeriesBy } from "../../../semantics/adversary/signing.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { RULE_COST } from "../../memos/work-meter.ts";
-import type { LocalEffect, RuleCalls } from "./rule-calls.ts";
+import type { LocalEffect, LocalRules } from "./local-rules.ts";
 import { ALL_SPENT, canSpend, poolOfInput, spendingCountersOf, spendOne } from "./spending.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 import type { NodeClasses } from "./swaps.ts";
@@ -26,7 +26,7 @@ export interface EdgeTrigger {
   spent: number;
 }
 
-export type DraftEdge = readonly [trigger: number, target: number, output: number];
+type DraftEdge = readonly [trigger: number, target: number, output: number];
 export const EDGE_WIDTH = 3;
 
 export interface DraftVertex {
@@ -58,7 +58,7 @@ const VALUE_SIZE = 16;
 const TRIAL_SIZE = 1 / 64;
 
 export class LocalExploration {
-  readonly calls: RuleCalls;
+  readonly calls: LocalRules;
   readonly classes: NodeClasses;
   readonly traitors: ReadonlySet<number>;
   /** The graph of the first node of each class, by that node's index. */
@@ -75,7 +75,7 @@ export class LocalExploration {
 
   /** Runs the exploration to its end. @throws OutsideLocalGraphs at the size limit. */
   constructor(
-    calls: RuleCalls,
+    calls: LocalRules,
     classes: NodeClasses,
     traitors: ReadonlySet<number>,
     maxEdges: number,

@@ -12,7 +12,7 @@ import {
   type EdgeTrigger,
   type LocalExploration,
 } from "./exploration.ts";
-import { FAILED_OUTPUT } from "./rule-calls.ts";
+import { FAILED_OUTPUT } from "./local-rules.ts";
 import type { NodeSwap } from "./swaps.ts";
 
 export class MessageAtoms {

@@ -14,7 +14,7 @@ import {
   EDGE_WIDTH,
   type LocalExploration,
 } from "./exploration.ts";
-import type { LocalEffect } from "./rule-calls.ts";
+import type { LocalEffect } from "./local-rules.ts";
 import { canSpend } from "./spending.ts";
 import type { NodeSwap } from "./swaps.ts";
 

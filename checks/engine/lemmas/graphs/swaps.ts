@@ -6,14 +6,14 @@ import { textOf } from "../../../model/observed.ts";
 import { asymmetry } from "../../../model/reductions.ts";
 import { inputEvent, messageEvent } from "../../../semantics/network/events.ts";
 import { ImageMemos, Images } from "../../symmetry/images.ts";
-import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
 
 export class NodeSwap extends Images {
-  readonly #calls: RuleCalls;
+  readonly #calls: LocalRules;
   readonly #inputs: (readonly number[])[] = [];
   readonly #outputs: number[] = [];
 
-  constructor(calls: RuleCalls, first: Node, second: Node) {
+  constructor(calls: LocalRules, first: Node, second: Node) {
     const identity = calls.tables.instance.nodes.map(({ index }) => index);
     const permutation = identity.with(first.index, second.index).with(second.index, first.index);
     super(calls.tables, new ImageMemos(calls.tables), permutation, 0);
@@ -67,7 +67,7 @@ export interface NodeClasses {
 }
 
 export const nodeClassesOf = (
-  calls: RuleCalls,
+  calls: LocalRules,
   loyal: readonly Node[],
   classes: readonly (readonly Node[])[],
 ): NodeClasses => ({

@@ -9,7 +9,7 @@ import { messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../reductions/assumptions.ts";
 import { hasStored } from "../../reductions/votes/vote-guards.ts";
 import { type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
-import { FAILED_OUTPUT, type RuleCalls } from "./rule-calls.ts";
+import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
 import { canSpend } from "./spending.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 
@@ -102,7 +102,7 @@ const takeTally = (open: Tally[], seed: number): Tally => {
 };
 
 /** The types of votes on which some state acts in a batch, but not on a single one. */
-const quorumTagsOf = ({ tables }: RuleCalls, { vertices, triggers }: DraftGraph): number[] =>
+const quorumTagsOf = ({ tables }: LocalRules, { vertices, triggers }: DraftGraph): number[] =>
   vertices.flatMap(({ edges }) => {
     const used = edges.flatMap((one, at) => (at % EDGE_WIDTH === 0 && triggers[one]!.batch) || []);
     const tagOf = ({ votes }: (typeof used)[number]) => tables.envelopes.tag(votes[0]!);
@@ -110,7 +110,7 @@ const quorumTagsOf = ({ tables }: RuleCalls, { vertices, triggers }: DraftGraph)
     return used.map(tagOf).filter((tag) => !single.has(tag));
   });
 
-const hasPath = (calls: RuleCalls, graph: DraftGraph, step: SingleStep): boolean => {
+const hasPath = (calls: LocalRules, graph: DraftGraph, step: SingleStep): boolean => {
   const sendsOf = (output: number) => calls.outputs[output]!.sends;
   const isAvailable = (trigger: number): boolean =>
     graph.triggers[trigger]!.batch?.quorums.every(

@@ -25,7 +25,7 @@ import { OutsideLocalGraphs } from "./support.ts";
 /** One outcome of a rule. */
 export interface LocalEffect {
   readonly after: number;
-  /** An index into `RuleCalls.outputs`. */
+  /** An index into `LocalRules.outputs`. */
   readonly output: number;
 }
 
@@ -44,7 +44,7 @@ const REJECTED: readonly LocalEffect[] = [];
 const withoutIdle = (effects: readonly LocalEffect[], local: number): readonly LocalEffect[] =>
   effects.filter(({ after, output }) => after !== local || output !== SILENT);
 
-export class RuleCalls {
+export class LocalRules {
   readonly tables: Tables;
   readonly outputs: StepOutput[] = [];
   readonly #outputIds = new ListInterner();
