@@ -40,7 +40,7 @@ import { unusedBudgets } from "../statuses.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaFindings } from "./findings.ts";
-import { type ProposedRun, RunFinder } from "./run-finder.ts";
+import { type ProposedRun, RealRunFinder } from "./run-finder.ts";
 
 /** The number of proposals for one property that may turn out to be no runs. */
 const MAX_PROPOSALS = 4;
@@ -68,7 +68,7 @@ class LemmaCheck {
   readonly #task: CheckTask;
   readonly #findings: LemmaFindings;
   readonly #pacer: Pacer;
-  readonly #runs: RunFinder;
+  readonly #runs: RealRunFinder;
   readonly #builder: LocalSystemBuilder;
 
   constructor(task: CheckTask, findings: LemmaFindings) {
@@ -78,7 +78,7 @@ class LemmaCheck {
     this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: options.signal });
 
     const tables = tablesOf(instance, readsHistory(instance, properties));
-    this.#runs = this.#metered(() => new RunFinder(tables));
+    this.#runs = this.#metered(() => new RealRunFinder(tables));
     const isExhaustive = options.verifyReductions === true || options.fastest === true;
     this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, isExhaustive });
   }

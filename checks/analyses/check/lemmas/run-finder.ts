@@ -34,7 +34,7 @@ const MAX_STATES = 30_000;
 /** Random runs end after `most` runs, or after `stale` runs in a row that found nothing new. */
 const RUNS = { steps: 40, most: 4_000, stale: 200 };
 
-export class RunFinder {
+export class RealRunFinder {
   readonly tables: Tables;
   readonly starts: readonly Start[];
   /** For each property that was sought, a run that violates it or, for a witness, meets it. */
