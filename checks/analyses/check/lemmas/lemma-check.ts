@@ -15,7 +15,7 @@
 import { increase } from "../../../base/collections.ts";
 import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
 import { host, locateProperty } from "../../../base/host/host.ts";
-import { Pacer } from "../../../base/pacer.ts";
+import { isAborted, Pacer } from "../../../base/pacer.ts";
 import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
 import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
 import { LocalSystemBuilder } from "../../../engine/lemmas/graphs/builder.ts";
@@ -242,11 +242,11 @@ class LemmaCheck {
     const counts = { states: findings.localStates, generated: ++findings.work };
     if (counts.states > limits.maxStates || counts.generated > (options.maxLemmaWork ?? Infinity))
       findings.stopped ??= "states";
-    findings.stopped ??= pacer.poll();
 
-    if (pacer.shouldYield) {
+    // Measuring memory is slow, so the other limits are checked once in each time slice.
+    if (findings.work === 1 || pacer.shouldYield) {
       pacer.begin();
-      findings.stopped ??= pacer.exhausted(true);
+      findings.stopped ??= isAborted(options.signal) ? "interrupt" : pacer.exhausted(true);
       const usage = { seconds: pacer.seconds, memory: host.memory() };
       options.onProgress?.({ ...counts, depth: 0, frontier: 0, ...usage });
     }
