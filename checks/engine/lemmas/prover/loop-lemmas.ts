@@ -12,6 +12,8 @@ import type { LocalLemma } from "./sat/literals.ts";
 interface Obstacle {
   readonly given: readonly AtomId[];
   readonly findCauses: () => readonly AtomId[];
+  /** False atoms that would let `given` come later, and so lift the obstacle whenever they arrive. */
+  readonly findEscapes?: () => readonly AtomId[];
 }
 
 /** The obstacle to a share's atom, where `early` receives only founded atoms; null if it has none. */
@@ -23,10 +25,8 @@ const obstacleTo = (a: number, whole: NodeShare, early: NodeShare): Obstacle | n
   if (other === undefined) return null;
   return {
     given: [other],
-    findCauses: () => [
-      ...early.findCut([atom, other], true),
-      ...whole.findCut([other, atom], true),
-    ],
+    findCauses: () => early.findCut([atom, other], true),
+ findEscapes: () => whole.findCut([other, atom], true),
   };
 };
 
@@ -84,9 +84,22 @@ export const findLoopLemmas = (
     .map(closureOf)
     .reduce((best, next) => (next.length < best.length ? next : best));
 
-  const members = loop.map((atom) => ({ atom, given: unfounded.get(atom)!.given }));
+  const causes = [...new Set(loop.flatMap(causesOf))];
+  const escapes = loop.flatMap((atom) => unfounded.get(atom)!.findEscapes?.() ?? []);
+  const outside = causes.filter((atom) => !unfounded.has(atom) && !escapes.includes(atom));
+  // A false cause that itself needs one of the causes joins the loop. Otherwise the solver would
+  // close the same loop again through each variant of a message.
+  const dependents = new Set(
+    shares
+      .filter(({ atoms }) => atoms.some((atom) => loop.includes(atom)))
+      .flatMap((share) => share.findDependents([...causes, ...escapes])),
+  );
+  const members = [...loop, ...outside.filter((atom) => dependents.has(atom))].map((atom) => ({
+    atom,
+    given: unfounded.get(atom)?.given ?? [],
+  }));
   const given = members.flatMap((member) => member.given);
-  const conclusions = loop.flatMap(causesOf).filter((atom) => !unfounded.has(atom));
+  const conclusions = [...escapes, ...outside.filter((atom) => !dependents.has(atom))];
   const reason = { kind: "loop", members } as const;
   return loop.map((atom) => ({ premises: [atom, ...given], conclusions, reason }));
 };

@@ -13,7 +13,7 @@ import { findMinimalCut, MAX_CUT_PREMISES } from "./minimal-cut.ts";
 import { findPathCore } from "./path-core.ts";
 import { bundleByTarget, type BundledGraph } from "./reverse-graph.ts";
 import type { LocalLemma } from "./sat/literals.ts";
-import { type LocalSubgraph, reachableSubgraph } from "./subgraph.ts";
+import { emittedAvoiding, type LocalSubgraph, reachableSubgraph } from "./subgraph.ts";
 
 export interface PreparedNode extends LocalNode {
   readonly bundles: BundledGraph;
@@ -91,6 +91,16 @@ export class NodeShare {
   /** The same share, if the node receives only a part of the solution. */
   receiving(isTrue: Uint8Array): NodeShare {
     return new NodeShare(this.#node, this.#context, isTrue, this);
+  }
+
+  /** The node's own atoms, true or false, that it cannot emit before it receives one of these. */
+  findDependents(causes: readonly AtomId[]): readonly AtomId[] {
+    const node = this.#node;
+    const isAvoided = new Uint8Array(this.#isTrue.length);
+    for (const atom of renamed(node, causes)) isAvoided[atom] = 1;
+    this.#context.poll();
+    const emitted = emittedAvoiding(node.graph, isAvoided);
+    return renamed(node, renamed(node, node.atoms).filter((atom) => !emitted.has(atom)));
   }
 
   /** One or two atoms of the share that no path emits, or null. */

@@ -6,6 +6,23 @@ export interface LocalSubgraph extends LocalGraph {
   readonly vertices: readonly number[];
 }
 
+/** The atoms that are emitted on paths that avoid some atoms. All atoms are the graph's. */
+export const emittedAvoiding = (
+  { firstEdge, target, needs, emits, emissions }: LocalGraph,
+  isAvoided: Uint8Array,
+): Set<AtomId> => {
+  const isReached = new Uint8Array(firstEdge.length);
+  const isEmitted = new Uint8Array(emissions.length);
+  const queue = [0];
+  for (const vertex of queue)
+    for (let edge = firstEdge[vertex]!, end = firstEdge[vertex + 1]!; edge < end; edge++) {
+      if (isAvoided[needs[edge]!] === 1) continue;
+      if (isReached[target[edge]!] === 0) queue.push(target[edge]!);
+      isReached[target[edge]!] = isEmitted[emits[edge]!] = 1;
+    }
+  return new Set(emissions.filter((_, set) => isEmitted[set] === 1).flat());
+};
+
 /** @param isTrue is indexed by the system's atoms, to which `renaming` translates the graph's. */
 export const reachableSubgraph = (
   graph: LocalGraph | LocalSubgraph,
