@@ -3,10 +3,10 @@
  * prover, so a defect of the prover or its solver cannot cause a pass. It trusts the system: its
  * graphs, symmetries and goals.
  */
-import { cached } from "../../../base/collections.ts";
+import { cached, getOrCreate } from "../../../base/collections.ts";
 import type { AtomLiteral, LemmaProof, LemmaStep, LoopMember } from "../lemma-proof.ts";
 import { type AtomId, type LocalGraph, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
-import { atomsAround, hasLocalPath, type PathQuestion } from "./paths.ts";
+import { atomsAround, atomsDespite, hasLocalPath, type PathQuestion } from "./paths.ts";
 
 /** The search for a path is exponential in the number of atoms that it must emit. */
 const MAX_EMITTED = 8;
@@ -113,7 +113,21 @@ class StepChecker {
     avoided: readonly AtomId[],
   ): boolean {
     const postponed = members.map(({ atom }) => atom);
+    // Most members need no `given`, and one search answers for all of them that a node emits.
+    const early = new Map<object, ReadonlySet<AtomId>>();
+    const isNeverEarly = (atom: AtomId): boolean => {
+      const owner = this.#ownerOf([atom]);
+      if (owner === null) return false;
+      const search = () =>
+        atomsDespite(
+          owner.graph,
+          this.#system.atoms.length,
+          [...postponed, ...avoided].map(owner.rename),
+        );
+      return !getOrCreate(early, owner.node, search).has(owner.rename(atom));
+    };
     const cannotBeFirst = ({ atom, given }: LoopMember): boolean =>
+      (given.length === 0 && isNeverEarly(atom)) ||
       this.#opens(atom, (one) => !postponed.includes(one) && !avoided.includes(one)) === false ||
       (given.every((one) => premises.includes(one)) &&
         this.#hasNoPath({ emitted: [atom, ...given], avoided, postponed }));
@@ -153,6 +167,6 @@ class StepChecker {
     });
     const node = new Set(owners).size === 1 ? this.#system.nodes[owners[0]!] : undefined;
     if (node === undefined) return null;
-    return { graph: node.graph, rename: (atom: AtomId) => node.renaming?.[atom] ?? atom };
+    return { node, graph: node.graph, rename: (atom: AtomId) => node.renaming?.[atom] ?? atom };
   }
 }

@@ -44,6 +44,26 @@ export const hasLocalPath = (
   return false;
 };
 
+/** The atoms that a path can emit if no edge needs any of `avoided`. */
+export const atomsDespite = (
+  { firstEdge, target, needs, emits, emissions }: LocalGraph,
+  atoms: number,
+  avoided: readonly AtomId[],
+): ReadonlySet<AtomId> => {
+  const status = new Uint8Array(atoms);
+  for (const atom of avoided) status[atom] = AVOIDED;
+  const isUsed = new Uint8Array(emissions.length);
+  const isSeen = new Uint8Array(firstEdge.length);
+  const queue = [0];
+  for (const vertex of queue)
+    for (let edge = firstEdge[vertex]!, end = firstEdge[vertex + 1]!; edge < end; edge++) {
+      if (status[needs[edge]!] === AVOIDED) continue;
+      if (isSeen[target[edge]!] === 0) queue.push(target[edge]!);
+      isSeen[target[edge]!] = isUsed[emits[edge]!] = 1;
+    }
+  return new Set(emissions.filter((_, at) => isUsed[at] === 1).flat());
+};
+
 /** The atoms that a path can emit without ever emitting `atom`, and those with or after it. */
 export const atomsAround = ({ firstEdge, target, emits, emissions }: LocalGraph, atom: AtomId) => {
   const gains = Uint8Array.from(emissions, (all) => Number(all.includes(atom)));

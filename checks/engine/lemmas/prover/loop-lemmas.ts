@@ -26,7 +26,7 @@ const obstacleTo = (a: number, whole: NodeShare, early: NodeShare): Obstacle | n
   return {
     given: [other],
     findCauses: () => early.findCut([atom, other], true),
- findEscapes: () => whole.findCut([other, atom], true),
+    findEscapes: () => whole.findCut([other, atom], true),
   };
 };
 

@@ -100,7 +100,10 @@ export class NodeShare {
     for (const atom of renamed(node, causes)) isAvoided[atom] = 1;
     this.#context.poll();
     const emitted = emittedAvoiding(node.graph, isAvoided);
-    return renamed(node, renamed(node, node.atoms).filter((atom) => !emitted.has(atom)));
+    return renamed(
+      node,
+      renamed(node, node.atoms).filter((atom) => !emitted.has(atom)),
+    );
   }
 
   /** One or two atoms of the share that no path emits, or null. */

@@ -24,6 +24,7 @@ const FIRST_BUDGET = 300;
 const BUDGET_GROWTH = 3;
 /** Effort is counted in conflicts. A query counts little, since its lemmas serve all goals. */
 const EFFORT_PER_QUERY = 3;
+const MAX_SPLITS = 6;
 
 const negationOf = (atoms: readonly AtomId[]) => [...new Set(atoms)].map(negativeLiteral);
 
@@ -44,7 +45,7 @@ export class LemmaProver {
   /** @param poll is called often, and cancels by throwing. The prover is then of no further use. */
   constructor(system: LocalSystem, poll: () => void) {
     const selector = system.atoms.length;
-    const solver = new SatSolver(selector + 1, poll);
+    const solver = new SatSolver(selector + 1);
     this.#system = system;
     this.#solver = solver;
     this.#selector = selector;
@@ -109,19 +110,27 @@ export class LemmaProver {
     return undefined;
   }
 
-  /** Returns the atoms of a candidate; null if the goal is closed, or the budget is spent. */
+  /**
+   * Returns the atoms of a candidate; null if the goal is closed, or the budget is spent. A hard goal
+   * is split into cases, since a case's refutation is a short clause whose orbit settles others.
+   */
   #attempt(goal: AtomGoal, budget: number): AtomId[] | null {
     const assumptions = this.#withCandidate.has(goal)
       ? [this.#selector, ...goal.atoms]
       : goal.atoms;
     const effort = () => this.counts.conflicts + EFFORT_PER_QUERY * this.counts.queries;
+    const splits: AtomId[] = [];
     const limit = effort() + budget;
     while (effort() < limit && this.#open.has(goal)) {
-      const answer = this.#solve(assumptions);
+      const answer = this.#solve([...assumptions, ...splits]);
       if (answer.kind === "refuted") {
         this.#addOrbit(answer.core);
-        this.#close(goal, answer.core);
-      } else if (answer.kind === "solution") {
+        if (splits.pop() === undefined) this.#close(goal, answer.core);
+      } else if (answer.kind === "restart") {
+        const { split } = answer;
+        if (split !== null && split !== this.#selector && splits.length < MAX_SPLITS)
+          splits.push(split);
+      } else {
         const atoms = answer.atoms.filter((atom) => atom !== this.#selector);
         if (this.#refine(atoms)) continue;
         this.#withCandidate.add(goal);

@@ -7,6 +7,8 @@ import type { UnitPropagator } from "./propagator.ts";
 const MAX_DEPTH = 30;
 
 export class ConflictAnalysis {
+  /** By variable: in how many conflicts it has taken part while true. */
+  readonly activity: Float32Array;
   readonly #log: ClauseLog;
   readonly #state: UnitPropagator;
   /** By variable: `#epoch` if the current walk has seen it; `-#epoch` if it is not redundant. */
@@ -14,6 +16,7 @@ export class ConflictAnalysis {
   #epoch = 0;
 
   constructor(log: ClauseLog, state: UnitPropagator) {
+    this.activity = new Float32Array(state.levels.length);
     this.#log = log;
     this.#state = state;
     this.#marks = new Int32Array(state.levels.length);
@@ -33,6 +36,7 @@ export class ConflictAnalysis {
         if (this.#marks[variable] === epoch || levels[variable] === 0) continue;
         this.#marks[variable] = epoch;
         seen.push(variable);
+        this.activity[variable]! += arena[at]! & 1;
         if (levels[variable] === level) unresolved++;
         else earlier.push(arena[at]!);
       }

@@ -13,10 +13,10 @@ type SatAnswer =
   | { readonly kind: "solution"; readonly atoms: readonly AtomId[] }
   /** The core is a clause that negates some of the assumptions. */
   | { readonly kind: "refuted"; readonly core: ClauseRef }
-  | { readonly kind: "restart" };
+  /** The split is an atom that the assumptions leave open, and that was true in many conflicts. */
+  | { readonly kind: "restart"; readonly split: AtomId | null };
 
-const CONFLICTS_PER_RESTART = 100;
-const CONFLICTS_PER_POLL = 16;
+const CONFLICTS_PER_RESTART = 20;
 /** Learnt clauses up to this length are offered to the caller. */
 const SHORT_CLAUSE = 3;
 const FIRST_CAPACITY = 4000;
@@ -27,15 +27,13 @@ export class SatSolver {
   /** Short learnt clauses, for the caller to take. */
   readonly shortClauses: ClauseRef[] = [];
   conflicts = 0;
-  readonly #poll: () => void;
   readonly #state: UnitPropagator;
   readonly #analysis: ConflictAnalysis;
   /** A clause's glue is the number of decision levels among its literals. */
   #learnt: { readonly clause: ClauseRef; readonly glue: number }[] = [];
   #capacity = FIRST_CAPACITY;
 
-  constructor(variables: number, poll: () => void) {
-    this.#poll = poll;
+  constructor(variables: number) {
     this.#state = new UnitPropagator(variables, this.log);
     this.#analysis = new ConflictAnalysis(this.log, this.#state);
   }
@@ -66,7 +64,6 @@ export class SatSolver {
     for (const restart = this.conflicts + CONFLICTS_PER_RESTART; ;) {
       const conflict = state.propagate();
       if (conflict !== NO_CLAUSE) this.#learn(conflict);
-      else if (this.conflicts >= restart) return { kind: "restart" };
       else if (state.level < assumptions.length) {
         const atom = assumptions[state.level]!;
         if (state.values[positiveLiteral(atom)] === -1) {
@@ -74,6 +71,9 @@ export class SatSolver {
           return { kind: "refuted", core };
         }
         state.decide(positiveLiteral(atom));
+      } else if (this.conflicts >= restart) {
+        state.backtrack(assumptions.length);
+        return { kind: "restart", split: this.#chooseSplit() };
       } else {
         const variable = state.queue.next(state.values);
         if (variable === null) return { kind: "solution", atoms: this.#atomsThatAre(true) };
@@ -95,6 +95,19 @@ export class SatSolver {
     return this.#analysis.resolve(clause, [...new Set(premises.map(negativeLiteral)), ...kept]);
   }
 
+  /** Also halves all activities, so that recent conflicts count most. */
+  #chooseSplit(): AtomId | null {
+    const { activity } = this.#analysis;
+    let split = null;
+    let highest = 0;
+    for (let atom = 0; atom < activity.length; atom++) {
+      if (activity[atom]! > highest && this.#state.values[positiveLiteral(atom)] === 0)
+        [split, highest] = [atom, activity[atom]!];
+      activity[atom]! /= 2;
+    }
+    return split;
+  }
+
   #assume(premises: readonly AtomId[]): void {
     this.#state.backtrack(0);
     for (const atom of premises) this.#state.decide(positiveLiteral(atom));
@@ -111,7 +124,7 @@ export class SatSolver {
   #learn(conflict: ClauseRef): void {
     const state = this.#state;
     if (state.level === 0) throw contradiction();
-    if (++this.conflicts % CONFLICTS_PER_POLL === 0) this.#poll();
+    this.conflicts++;
     const literals = this.#analysis.analyse(conflict);
     const clause = this.#analysis.resolve(conflict, literals);
     const levels = literals.map((literal) => state.levels[literal >> 1]!);
