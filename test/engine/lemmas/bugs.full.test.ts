@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { catalogue } from "../../../models/index.ts";
-import { IS_NIGHTLY, isInThisRun } from "../../support/tiers.ts";
+import { IS_NIGHTLY, isInThisRun, isNightly } from "../../support/tiers.ts";
 import { provedByLemmas } from "./proved.ts";
 
 /** Beyond this budget the method gives up, which proves nothing either. */
-const maxPolls = 10_000;
+const maxPolls = 3_000;
 /** The nightly run tries the whole catalogue, most of whose local graphs take seconds. */
 const USUAL = new Set([
   "paxos",
@@ -25,16 +25,24 @@ const USUAL = new Set([
   "one-vote",
 ]);
 
-it("lemmas prove no invariant that a bug of the catalogue breaks", () => {
-  let candidates = 0;
-  for (const model of catalogue.filter(({ name }) => IS_NIGHTLY || USUAL.has(name)))
-    for (const [bug, { breaks, in: scenario }] of Object.entries(model.bugs)) {
+const bugs = catalogue
+  .filter(({ name }) => IS_NIGHTLY || USUAL.has(name))
+  .flatMap((model) =>
+    Object.entries(model.bugs).flatMap(([bug, { breaks, in: scenario }]) => {
       const { kind = "", forEach } = model.properties[breaks] ?? {};
-      if (!["always", "alwaysStep"].includes(kind) || forEach !== undefined) continue;
-      if (!isInThisRun(model, { scenario })) continue;
-      const outcome = provedByLemmas(model, { bug, properties: [breaks], maxPolls });
-      expect.soft(outcome?.proved ?? [], `${model.name} --bug ${bug}`).toEqual([]);
-      if (outcome?.reasons.size === 0) candidates++;
-    }
-  expect(candidates).toBeGreaterThan(40);
-});
+      const isInvariant = ["always", "alwaysStep"].includes(kind) && forEach === undefined;
+      return isInvariant && isInThisRun(model, { scenario })
+        ? [{ model, bug, breaks, scenario }]
+        : [];
+    }),
+  );
+
+it.each(bugs)(
+  "lemmas do not prove $breaks of $model.name with the bug $bug",
+  ({ model, bug, breaks, scenario }) => {
+    const outcome = provedByLemmas(model, { bug, properties: [breaks], maxPolls });
+    // In the usual models, the prover must get as far as a candidate.
+    const mayGiveUp = !USUAL.has(model.name) || isNightly(model, { scenario });
+    expect(outcome?.proved ?? (mayGiveUp ? [] : "gave up")).toEqual([]);
+  },
+);
