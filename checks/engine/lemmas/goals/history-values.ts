@@ -8,7 +8,7 @@ import { type ObserveFunction, textOf } from "../../../model/observed.ts";
 import type { Field } from "../../../model/schema/shape.ts";
 import { passesBlindly } from "./blind-recording.ts";
 import { NoGoals } from "./described-system.ts";
-import { FieldReads } from "./field-reads.ts";
+import { WatchedFields } from "./watched-fields.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
 import { HistoryConditions, type HistoryGraph, historyTooLarge } from "./history-conditions.ts";
 import { countedFieldsOf, ValuesByVertex } from "./node-values.ts";
@@ -38,7 +38,7 @@ export class HistoryValues {
     if (this.#context.nodes.some(({ node }) => countedFieldsOf(node).length > 0))
       throw new NoGoals("reads the history, although votes are only counted");
 
-    const reads = new FieldReads();
+    const reads = new WatchedFields();
     const valuesAt = (histories: readonly (object | null)[]): ValuesByVertex => {
       const values = new ValuesByVertex("history");
       for (const [at, history] of histories.entries())

@@ -7,7 +7,7 @@ import { mayBeDown, type Node } from "../../../model/instance.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
 import { type ObserveFunction, runObservationWithKey } from "../../../model/observed.ts";
 import { forEachLocalEdge, NoGoals } from "./described-system.ts";
-import { FieldReads } from "./field-reads.ts";
+import { WatchedFields } from "./watched-fields.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
 
 /** The distinct results of an observation, each with the vertices that give it. */
@@ -73,7 +73,7 @@ export const valuesOfNode = (
 
   const values = new ValuesByVertex(node.role);
   const counted = countedFieldsOf(node);
-  const fields = new FieldReads();
+  const fields = new WatchedFields();
   for (const [vertex, plain] of states.entries()) {
     if (vertex % 1024 === 0) poll();
     if (plain === null) continue;

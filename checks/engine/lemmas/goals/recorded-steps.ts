@@ -5,7 +5,7 @@
 import { cached, getOrCreate } from "../../../base/collections.ts";
 import { bindRecorder, recorderOf, roleRecorderOf } from "../../../model/recorders.ts";
 import { forEachLocalEdge } from "./described-system.ts";
-import { FieldReads } from "./field-reads.ts";
+import { WatchedFields } from "./watched-fields.ts";
 import type { GoalContext } from "./goal-context.ts";
 
 export interface StepGroup {
@@ -18,9 +18,9 @@ export interface StepGroup {
 
 export class RecordedSteps {
   readonly #context: GoalContext;
-  readonly #before = new FieldReads();
-  readonly #after = new FieldReads();
-  readonly #event = new FieldReads();
+  readonly #before = new WatchedFields();
+  readonly #after = new WatchedFields();
+  readonly #event = new WatchedFields();
 
   constructor(context: GoalContext) {
     this.#context = context;
@@ -65,7 +65,7 @@ export class RecordedSteps {
   }
 }
 
-const classesOf = (states: readonly (object | null)[], reads: FieldReads): readonly number[] => {
+const classesOf = (states: readonly (object | null)[], reads: WatchedFields): readonly number[] => {
   const ids = new Map<string, number>();
   return states.map((state) =>
     state === null ? -1 : getOrCreate(ids, reads.keyOf(state), () => ids.size),

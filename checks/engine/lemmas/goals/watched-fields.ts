@@ -5,7 +5,7 @@ import { textOf } from "../../../model/observed.ts";
 const ALL = Symbol("all fields");
 
 /** The fields that some code has read of the records that it was given. */
-export class FieldReads {
+export class WatchedFields {
   readonly #names = new Set<string | symbol>();
   readonly #traps: ProxyHandler<object> = {
     get: (target, name) => this.note(name) && Reflect.get(target, name),
