@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { range } from "../../../checks/base/collections.ts";
+import { Random } from "../../../checks/base/random.ts";
 import { flawInProof } from "../../../checks/engine/lemmas/checker/check-proof.ts";
 import type { AtomSource, LocalSystem } from "../../../checks/engine/lemmas/local-system.ts";
 import { LemmaProver } from "../../../checks/engine/lemmas/prover/prover.ts";
@@ -47,11 +48,26 @@ const election = (voters: number, count: number) =>
     })),
   );
 
+/** Each node chooses one of its atoms, and the goal is an atom of each clause. */
+const choices = (nodes: number, options: number, clauses: readonly (readonly number[])[]) => {
+  const gates = clauses.map((_, at) => nodes * options + 1 + at);
+  return systemOf(
+    range(nodes).map((node) =>
+      range(options).map((at): Edge => [1, 0, 2, node * options + 1 + at]),
+    ),
+    [gates.at(-1)! + 1],
+    [
+      ...clauses.map((among): AtomSource => ({ kind: "gate", count: 1, among })),
+      { kind: "gate", count: gates.length, among: gates },
+    ],
+  );
+};
+
 describe("the prover of local lemmas", () => {
   it("states only clauses that hold in all runs, and refutes nearly all unreachable goals", () => {
     const kinds = new Set<string>();
     let [unreachable, refuted] = [0, 0];
-    for (const seed of range(runs({ usual: 500, nightly: 20_000 }))) {
+    for (const seed of range(runs({ usual: 300, nightly: 20_000 }))) {
       const system = randomSystem(seed);
       const outcomes = allOutcomes(system);
       const prover = decide(system);
@@ -76,6 +92,36 @@ describe("the prover of local lemmas", () => {
 
   it("refutes messages that only justify each other", () => {
     expect(decide(systemOf([[[1, 2, 2, 1]], [[1, 1, 2, 2]]], [1])).isRefuted("p")).toBe(true);
+  });
+
+  it("refutes a loop through all variants of a message at once", () => {
+    const variants = range(20).map((at) => 2 + at);
+    const receiver = variants.map((atom): Edge => [1, atom, 2, 1]);
+    const sender = variants.map((atom): Edge => [1, 1, 2, atom]);
+    const { steps } = decide(systemOf([receiver, sender], [1])).proof();
+    expect(steps.filter(({ kind }) => kind === "loop")).toHaveLength(1);
+  });
+
+  it("answers random 3-SAT with a solution or a checked proof", () => {
+    const answers = range(runs({ usual: 12, nightly: 500 })).map((seed) => {
+      const random = new Random(seed);
+      const clauses = range(300).map(() => range(3).map(() => 1 + random.below(140)));
+      const system = choices(70, 2, clauses);
+      const prover = new LemmaProver(system, ignore);
+      const atoms = prover.nextCandidate()?.atoms;
+      if (atoms === undefined) return flawInProof(system, prover.proof(), ignore) ?? "refuted";
+      const holds = (atom: number) => atoms.includes(atom);
+      const isConsistent = range(70).every((node) => !holds(2 * node + 1) || !holds(2 * node + 2));
+      return isConsistent && clauses.every((clause) => clause.some(holds)) ? "solved" : "wrong";
+    });
+    expect(new Set(answers)).toEqual(new Set(["solved", "refuted"]));
+  });
+
+  it("proves the pigeonhole principle, although it forgets learnt clauses on the way", () => {
+    const pigeons = range(9).map((pigeon) => range(8).map((hole) => 9 * hole + 1 + pigeon));
+    const prover = decide(choices(8, 9, pigeons));
+    expect(prover.isRefuted("p")).toBe(true);
+    expect(prover.counts.conflicts).toBeGreaterThan(5000);
   });
 
   it("refutes three atoms of which each two share a path", () => {
