@@ -6,7 +6,13 @@
 import { cached, getOrCreate } from "../../../base/collections.ts";
 import type { AtomLiteral, LemmaProof, LemmaStep, LoopMember } from "../lemma-proof.ts";
 import { type AtomId, type LocalGraph, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
-import { atomsAround, atomsDespite, hasLocalPath, type PathQuestion } from "./paths.ts";
+import {
+  atomsAround,
+  atomsDespite,
+  hasLocalPath,
+  type PathQuestion,
+  withoutNeeds,
+} from "./paths.ts";
 
 /** The search for a path is exponential in the number of atoms that it must emit. */
 const MAX_EMITTED = 8;
@@ -44,10 +50,11 @@ class StepChecker {
   readonly #around: (graph: LocalGraph) => (atom: AtomId) => ReturnType<typeof atomsAround>;
 
   constructor(system: LocalSystem, poll: () => void) {
+    const merged = cached(withoutNeeds);
     this.#around = cached((graph: LocalGraph) =>
       cached((atom: AtomId) => {
         poll();
-        return atomsAround(graph, atom);
+        return atomsAround(merged(graph), atom);
       }),
     );
     this.#system = system;

@@ -64,8 +64,32 @@ export const atomsDespite = (
   return new Set(emissions.filter((_, at) => isUsed[at] === 1).flat());
 };
 
+type GraphWithoutNeeds = Omit<LocalGraph, "needs">;
+
+/** Merges the edges that differ only in what they need, which are most. */
+export const withoutNeeds = (graph: LocalGraph): GraphWithoutNeeds => {
+  const { emissions } = graph;
+  const firstEdge = new Int32Array(graph.firstEdge.length);
+  const [target, emits] = [graph.target.slice(), graph.emits.slice()];
+  for (let vertex = 0, kept = 0; vertex + 1 < firstEdge.length; vertex++) {
+    const seen = new Set<number>();
+    for (let edge = graph.firstEdge[vertex]!; edge < graph.firstEdge[vertex + 1]!; edge++) {
+      const key = target[edge]! * emissions.length + emits[edge]!;
+      if (seen.has(key)) continue;
+      seen.add(key);
+      target[kept] = target[edge]!;
+      emits[kept++] = emits[edge]!;
+    }
+    firstEdge[vertex + 1] = kept;
+  }
+  return { firstEdge, target, emits, emissions };
+};
+
 /** The atoms that a path can emit without ever emitting `atom`, and those with or after it. */
-export const atomsAround = ({ firstEdge, target, emits, emissions }: LocalGraph, atom: AtomId) => {
+export const atomsAround = (
+  { firstEdge, target, emits, emissions }: GraphWithoutNeeds,
+  atom: AtomId,
+) => {
   const gains = Uint8Array.from(emissions, (all) => Number(all.includes(atom)));
   const isUsed = new Uint8Array(2 * emissions.length);
   const isSeen = new Uint8Array(2 * firstEdge.length);
