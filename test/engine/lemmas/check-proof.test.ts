@@ -5,7 +5,7 @@ import { flawInProof } from "../../../checks/engine/lemmas/checker/check-proof.t
 import type { LemmaStep } from "../../../checks/engine/lemmas/lemma-proof.ts";
 import { LemmaProver } from "../../../checks/engine/lemmas/prover/prover.ts";
 import { runs } from "../../support/tiers.ts";
-import { allOutcomes, randomSystem } from "./small-systems.ts";
+import { allOutcomes, ALWAYS, graphOf, randomSystem } from "./small-systems.ts";
 
 const poll = (): void => {};
 const SEEDS = range(runs({ usual: 60, nightly: 2_000 }));
@@ -31,6 +31,21 @@ it("always requires that no rule fails", () => {
   const system = { ...randomSystem(1), goals: [{ property: null, atoms: [1] }] };
   expect(flawInProof(system, { steps: [], refutations: [null] }, poll, [])).toBe(
     "goal 0 (a failing rule) is not refuted",
+  );
+});
+
+it("propagates only unit clauses", () => {
+  // Atom 1 implies atom 2, but a run may make neither true.
+  const emitted = { kind: "emitted", node: 0 } as const;
+  const nodes = [{ graph: graphOf([[1, 0, 2, 1, 2]]), renaming: null }];
+  const system = { atoms: [ALWAYS, emitted, emitted], nodes, symmetries: [], goals: [] };
+  const steps: readonly LemmaStep[] = [
+    { kind: "implication", clause: [3, 4] },
+    { kind: "implication", clause: [2, 3] },
+    { kind: "resolution", clause: [4], hints: [1, 0] },
+  ];
+  expect(flawInProof(system, { steps, refutations: [] }, poll)).toBe(
+    "step 2 (resolution) does not follow",
   );
 });
 

@@ -119,7 +119,12 @@ describe("an opaque predicate", () => {
 
   it("sees a crash as a step", () => {
     const running = observe({ follower: ({ value }, { up }) => up || value > 0 });
-    expect(isProved(alwaysStep(running, (_, after) => after.follower.every(Boolean)))).toBe(false);
+    expect(
+      isProved(
+        alwaysStep(running, (_, after) => after.follower.every(Boolean)),
+        1,
+      ),
+    ).toBe(false);
   });
 
   it("says why it has no goals", () => {
