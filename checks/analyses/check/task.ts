@@ -38,7 +38,7 @@ export interface InternalCheckOptions extends CheckOptions {
 
 /** The rules of the race between the search and lemmas, each in transitions of the search. */
 export interface RaceTuning {
-  /** Lemmas start once the search has done this much. */
+  /** Lemmas count only once the search has done this much. */
   readonly headStart: number;
   /** A search that finds a violation with less than this always reports its own trace. */
   readonly ownTrace: number;

@@ -14,7 +14,7 @@ import { strategos } from "../../cli/strategos.ts";
 const method = "lemmas";
 const PASS = { method, verdict: "holds-within-bounds" };
 const FIVE = { scenario: "duel", parameters: { nodes: 5 } };
-const SMALL_QUORUMS = { scenario: "two-ballots", parameters: { nodes: 4, prepare: 2, accept: 2 } };
+const SMALL_QUORUMS = { scenario: "two-ballots", parameters: { prepare: 1, accept: 1 } };
 
 const statusesOf = ({ properties }: CheckReport) =>
   Object.fromEntries(properties.map(({ name, status }) => [name, status]));

@@ -6,7 +6,7 @@ import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
 
 /** The trial delays the report, so it gets about a second of work, and little of a time limit. */
-const TRIAL = { work: 3_000, shareOfTimeout: 0.1 };
+const TRIAL = { work: 1_500, shareOfTimeout: 0.1 };
 /** Ends a trial in which a rule never returns from an unreachable state. */
 const MAX_SECONDS = 30;
 

@@ -24,7 +24,12 @@ type Check = (
   onSearch?: CheckContext["onSearch"],
 ) => Promise<CheckReport>;
 
-const RACE_TUNING: RaceTuning = { headStart: 2 ** 19, ownTrace: 2 ** 24, perLemmaWork: 2 ** 10 };
+const RACE_TUNING: RaceTuning = { headStart: 2 ** 19, ownTrace: 2 ** 24, perLemmaWork: 2 ** 11 };
+/**
+ * With five nodes, the search's head start can take several seconds. The second process then starts
+ * after this time, although its result counts only once the head start is over.
+ */
+const BESIDE_AFTER_SECONDS = 1.5;
 /** A turn starts the lemmas afresh, so each must be much longer than the one before. */
 const TURN_GROWTH = 4;
 /** Converts the option `maxStates` into a limit on the work of lemmas. */
@@ -103,7 +108,14 @@ class Race {
     return !goOn && counterexamples === 1 && this.#transitions >= this.#tuning.ownTrace;
   }
 
+  get #isTurnDue(): boolean {
+    if (this.#transitions >= this.#nextTurn) return true;
+    const mayStartBeside = this.#checkBeside !== undefined && this.#nextTurn < Infinity;
+    return mayStartBeside && this.#task!.deadline.elapsedSeconds >= BESIDE_AFTER_SECONDS;
+  }
+
   get #haveLemmasWon(): boolean {
+    if (this.#transitions < this.#tuning.headStart) return false;
     if (this.#lemmas?.verdict !== "violated")
       return this.#lemmas?.verdict === "holds-within-bounds";
     return this.#mayTakeTrace && this.#lemmas.generated <= this.#workFor(this.#transitions);
@@ -116,7 +128,7 @@ class Race {
     // The memory limit covers both processes, and the search must not suffer from the race.
     if (progress.memory + this.#memoryBeside > this.#task.limits.maxMemory) this.#endLemmas.abort();
     if (this.#haveLemmasWon) this.#endSearch.abort();
-    else if (this.#transitions >= this.#nextTurn) this.#startTurn(this.#workFor(this.#transitions));
+    else if (this.#isTurnDue) this.#startTurn(this.#workFor(this.#transitions));
   };
 
   async #conclude(searched: CheckReport): Promise<CheckReport> {
@@ -181,7 +193,7 @@ class Race {
     this.#memoryBeside = 0;
     this.#checkBeside = undefined;
     // If the second process could not run the check, lemmas take turns in this one.
-    if (this.#lemmas === null) this.#nextTurn = 0;
+    if (this.#lemmas === null) this.#nextTurn = this.#tuning.headStart;
   }
 
   #lemmaOptions(maxLemmaWork: number): InternalCheckOptions {
