@@ -4,6 +4,7 @@ import { picked } from "../../../base/values.ts";
 import type { CheckOptions } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
+import type { InternalCheckOptions } from "../task.ts";
 
 /** The trial delays the report, so it gets about a second of work, and little of a time limit. */
 const TRIAL = { work: 1_500, shareOfTimeout: 0.1 };
@@ -11,10 +12,12 @@ const TRIAL = { work: 1_500, shareOfTimeout: 0.1 };
 const MAX_SECONDS = 30;
 
 /** Returns the report of a short check by lemmas, whose reasons name what is in their way. */
-export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> =>
-  check(model, {
+export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> => {
+  const trial: InternalCheckOptions = {
     ...picked(options, "scenario", "bug", "parameters", "properties", "maxMemory", "signal"),
     maxLemmaWork: TRIAL.work,
     timeout: Math.min(MAX_SECONDS, TRIAL.shareOfTimeout * (options.timeout ?? Infinity)),
     method: "lemmas",
-  });
+  };
+  return check(model, trial);
+};
