@@ -71,7 +71,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const checked = await checkWithProgress(
       session,
       model,
-      { ...threaded, ...secondProcessFor(loaded, flags), probeProperties: true },
+      { ...threaded, ...(await secondProcessFor(loaded, flags)), probeProperties: true },
       model.name,
       () => {
         if (flags.from === undefined) warnIfNightly(model, name, flags);
@@ -105,12 +105,12 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
 };
 
 /** Offers `--fastest` a second process for its lemmas, if the command may use a second core. */
-const secondProcessFor = (loaded: Loaded, { fastest, workers }: Flags<"check">) =>
-  fastest &&
-  processesFor(workers) > 1 && {
-    checkBeside: async (options: CheckOptions) =>
-      (await import("../../jobs/kinds/check-beside.ts")).checkInSecondProcess(loaded, options),
-  };
+const secondProcessFor = async (loaded: Loaded, { fastest, workers }: Flags<"check">) => {
+  if (!fastest || processesFor(workers) === 1) return {};
+  // An import takes many turns of the event loop, which would last seconds during a search.
+  const { checkInSecondProcess } = await import("../../jobs/kinds/check-beside.ts");
+  return { checkBeside: (options: CheckOptions) => checkInSecondProcess(loaded, options) };
+};
 
 /** Loads the diagnosis only for a check that needs it, so that other checks start no slower. */
 const withDiagnosis = async (

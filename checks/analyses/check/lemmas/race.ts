@@ -18,8 +18,10 @@ import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { expectsViolation } from "../search.ts";
 import type { CheckContext, CheckTask, InternalCheckOptions, RaceTuning } from "../task.ts";
+import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 
-type Check = (
+/** Checks the model by one method, and announces each search that this starts. */
+export type CheckByOneMethod = (
   options: InternalCheckOptions,
   onSearch?: CheckContext["onSearch"],
 ) => Promise<CheckReport>;
@@ -37,15 +39,9 @@ const TRANSITIONS_PER_STATE = 64;
 /** A transition under partial-order reduction takes about as long as this many plain ones. */
 const REDUCED_WEIGHT = 16;
 
-/** @param check runs one method on the model. */
-export const raceWithLemmas = (options: InternalCheckOptions, check: Check): Promise<CheckReport> =>
-  options.fastest === true && options.method === undefined && options.maxLemmaWork !== 0
-    ? new Race(options, check).run()
-    : check(options);
-
-class Race {
+export class LemmaRace {
   readonly #options: InternalCheckOptions;
-  readonly #check: Check;
+  readonly #check: CheckByOneMethod;
   readonly #tuning: RaceTuning;
   readonly #endSearch = new AbortController();
   readonly #endLemmas = new AbortController();
@@ -62,7 +58,7 @@ class Race {
   #memoryBeside = 0;
   #lemmas: CheckReport | null = null;
 
-  constructor(options: InternalCheckOptions, check: Check) {
+  constructor(options: InternalCheckOptions, check: CheckByOneMethod) {
     this.#options = options;
     this.#check = check;
     this.#tuning = options.raceTuning ?? RACE_TUNING;
@@ -167,7 +163,6 @@ class Race {
 
   async #takeTurn(work: number): Promise<void> {
     const task = this.#task!;
-    const { obstacleToLemmas, isDecidableByLemmas } = await import("./applicability.ts");
     const deciding = task.properties.filter(({ decides }) => decides);
     if (expectsViolation(task.instance) || obstacleToLemmas(task) !== null) return;
     if (!deciding.some(isDecidableByLemmas) || this.#endLemmas.signal.aborted) return;
