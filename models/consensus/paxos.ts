@@ -318,8 +318,8 @@ export default model({
       consistent(proposals, { conflict: (one, other) => one.value !== other.value }),
       voting,
     ),
-    "learns-what-is-chosen": always(chosen, ({ history, learner, client }) =>
-      [...learner, ...client].every((value) => value === null || history.includes(value)),
+    "learns-what-is-chosen": always(chosen, (seen) =>
+      [...seen.learner, ...seen.client].every((one) => one === null || seen.history.includes(one)),
     ),
     /** An acceptor's promised ballot never decreases. */
     "promises-last": alwaysStep(ballots, (before, after) =>

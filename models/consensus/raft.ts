@@ -251,9 +251,13 @@ export default model({
       server.every((one) => server.every((other) => logsMatch(one, other))),
     ),
     /** A committed entry is in the logs of the leaders of all later terms. */
-    "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),
+    "leader-completeness": always(leading, ({ server, history }) =>
+      server.every((leader) => areComplete([leader], history)),
+    ),
     /** No two servers ever apply different entries at the same index. */
-    "state-machine-safety": always(applied, ({ server, history }) => applyAlike(server, history)),
+    "state-machine-safety": always(applied, ({ server, history }) =>
+      server.every((one) => server.every((other) => applyAlike([one, other], history))),
+    ),
     "votes-once": alwaysStep(votes, (before, after) =>
       before.server.every(({ term, votedFor }, at) => {
         const now = after.server[at]!;
@@ -330,6 +334,14 @@ export default model({
       nightly: true,
       limits: upTo(4, 2),
       expect: holds(664_719),
+    },
+    /** With `--param servers=5 --fastest`, local lemmas decide this scenario and the next. */
+    replicates: { ...three, nightly: true, limits: upTo(2, 2), expect: holds(517_395) },
+    "many-restarts": {
+      ...one,
+      nightly: true,
+      faults: { crash: Infinity, restart: Infinity },
+      expect: holds(159_668),
     },
   },
   bugs: {

@@ -1,0 +1,255 @@
+/**
+ * The method `lemmas`, which stores no global states:
+ *
+ *     take random runs, to meet the witnesses and use the budgets     run-finder.ts
+ *     for each coalition of traitors:
+ *       build the nodes' local graphs                                 engine/lemmas/graphs
+ *       turn the open properties into goals                           engine/lemmas/goals
+ *       while the prover proposes the messages of a run to a goal:    engine/lemmas/prover
+ *         search among them; after a few failures, give the goal up   run-finder.ts
+ *       check the proof that refutes the other goals                  engine/lemmas/checker
+ *
+ * Invariant: a property holds only if the checker has accepted a proof for every coalition, which
+ * also shows that no rule fails. It is violated or met only by a run of the real scenario.
+ */
+import { increase } from "../../../base/collections.ts";
+import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
+import { host, locateProperty } from "../../../base/host/host.ts";
+import { isAborted, Pacer } from "../../../base/pacer.ts";
+import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
+import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
+import { LocalSystemBuilder } from "../../../engine/lemmas/graphs/builder.ts";
+import { OutsideLocalGraphs } from "../../../engine/lemmas/graphs/support.ts";
+import { LemmaProver } from "../../../engine/lemmas/prover/prover.ts";
+import { runMetered } from "../../../engine/memos/work-meter.ts";
+import { assumptionsOfPass } from "../../../engine/reductions/assumptions.ts";
+import { shrinkPath } from "../../../engine/reductions/partial-order/plain-path.ts";
+import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
+import { replayerOf } from "../../../engine/states/path-replayer.ts";
+import { tablesOf } from "../../../engine/states/tables.ts";
+import { declaredName } from "../../../model/instance/for-each.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  readsHistory,
+} from "../../../model/properties/checked-property.ts";
+import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
+import { sampledPurity } from "../caveats.ts";
+import type { InstanceResult } from "../result.ts";
+import { unusedBudgets } from "../statuses.ts";
+import { type CheckTask, searchSettingsOf } from "../task.ts";
+import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
+import { LemmaFindings } from "./findings.ts";
+import { type ProposedRun, RealRunFinder } from "./run-finder.ts";
+
+/** The number of proposals for one property that may turn out to be no runs. */
+const MAX_PROPOSALS = 4;
+
+const UNCONFIRMED =
+  "is left open by a run of the local graphs that was not found in the scenario; they forget " +
+  "shared limits, the order of messages, and that a message is consumed";
+const MAY_FAIL = "lemmas cannot show that no rule throws or leaves its schema";
+
+/** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
+export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
+  const findings = new LemmaFindings();
+  findings.obstacle = obstacleToLemmas(task);
+  try {
+    if (findings.obstacle === null) await new LemmaCheck(task, findings).run();
+  } catch (error) {
+    if (error instanceof OutsideLocalGraphs) findings.obstacle = error.message;
+    else if (error instanceof OutOfMemory) findings.stopped = "memory";
+    else if (!(error instanceof Interrupted) || findings.stopped === null) throw error;
+  }
+  return findings.resultOf(task);
+};
+
+class LemmaCheck {
+  readonly #task: CheckTask;
+  readonly #findings: LemmaFindings;
+  readonly #pacer: Pacer;
+  readonly #runs: RealRunFinder;
+  readonly #builder: LocalSystemBuilder;
+
+  constructor(task: CheckTask, findings: LemmaFindings) {
+    const { instance, properties, options } = task;
+    this.#task = task;
+    this.#findings = findings;
+    this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: options.signal });
+
+    const tables = tablesOf(instance, readsHistory(instance, properties));
+    this.#runs = this.#metered(() => new RealRunFinder(tables));
+    const isExhaustive = options.verifyReductions === true || options.fastest === true;
+    this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, isExhaustive });
+  }
+
+  async run(): Promise<void> {
+    const findings = this.#findings;
+    const { tables } = this.#runs;
+    for (const property of this.#open)
+      if (!isDecidableByLemmas(property))
+        this.#giveUp(property, `is of the kind ${property.definition.kind}, and no invariant`);
+
+    this.#metered(() => this.#simulate());
+    for (const traitors of tables.coalitions) {
+      await host.pause();
+      this.#metered(() => this.#decideFor(traitors));
+      if (this.#isOver) return;
+    }
+
+    tables.obsolete.verify(null);
+    for (const property of this.#open) findings.proved.add(property);
+    for (const text of assumptionsOfPass(tables)) findings.assumptions.add(text);
+    findings.sampled = sampledPurity({ steps: this.#builder });
+    findings.obstacle = this.#doubtOfVacuity();
+  }
+
+  /** The properties that are still to be decided. With a bug, that is only the one it targets. */
+  get #open(): readonly CheckedProperty[] {
+    const { properties, options } = this.#task;
+    return properties
+      .filter(({ decides }) => decides || options.goOn)
+      .filter(this.#findings.isOpen);
+  }
+
+  get #isOver(): boolean {
+    const { obstacle, violation } = this.#findings;
+    return obstacle !== null || (violation !== null && this.#task.options.goOn !== true);
+  }
+
+  #simulate(): void {
+    const runs = this.#runs;
+    const witnesses = this.#open.filter(isWitness);
+    runs.simulate(
+      witnesses,
+      () => runs.found.size === witnesses.length && this.#doubtOfVacuity() === null,
+    );
+    for (const witness of runs.found.keys()) this.#settle(witness);
+  }
+
+  /** Returns why a search might call the scenario vacuous, apart from its witnesses; else null. */
+  #doubtOfVacuity(): string | null {
+    const [unused] = unusedBudgets(this.#runs.tables);
+    if (unused !== undefined) return `no run was found that uses ${unused.name}`;
+    return this.#runs.hasMoved ? null : "no run was found that takes a step";
+  }
+
+  /** Afterwards, no run with these traitors violates or meets a property that is still open. */
+  #decideFor(traitors: ReadonlySet<number>): void {
+    const findings = this.#findings;
+    const { built, system } = this.#buildSystem(traitors);
+    const prover = new LemmaProver(system, this.#poll);
+    const attempts = new Map<string | null, number>();
+
+    for (let next = prover.nextCandidate(); next !== null; next = prover.nextCandidate()) {
+      const name = next.goal.property;
+      const property = this.#open.find((open) => open.name === name) ?? null;
+      this.#runs.searchAmong(property, this.#proposalOf(traitors, built.messagesOf(next.atoms)));
+      increase(attempts, name);
+
+      const isFound = property !== null && this.#runs.found.has(property);
+      if (isFound) this.#settle(property);
+      if (this.#isOver) return;
+      if (isFound || attempts.get(name) === MAX_PROPOSALS) prover.abandon(name);
+    }
+
+    for (const property of this.#open)
+      if (attempts.has(property.name)) this.#giveUp(property, UNCONFIRMED);
+    if (attempts.has(null)) throw new OutsideLocalGraphs(MAY_FAIL);
+
+    const claimed = this.#open.map(({ name }) => name);
+    const flaw = flawInProof(system, prover.proof(), this.#poll, claimed);
+    if (flaw !== null) findings.obstacle = `the checker rejects the proof: ${flaw}`;
+  }
+
+  #buildSystem(traitors: ReadonlySet<number>) {
+    const findings = this.#findings;
+    const built = this.#builder.build(traitors);
+    findings.localStates += built.localStates;
+    this.#poll();
+
+    // A witness that random runs have missed becomes a goal too: a proposal then leads to it, or a
+    // proof shows that it is never met.
+    const open = this.#open;
+    const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
+    const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll);
+    for (const { property, reason } of goals.undecided)
+      findings.reasons.set(
+        open.find(({ name }) => name === property)!,
+        reason,
+      );
+    if (this.#task.options.fastest === true && goals.assumptions.length > 0)
+      throw new OutsideLocalGraphs(`--fastest may not assume that ${goals.assumptions[0]}`);
+    for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
+    return { built, system: goals.system };
+  }
+
+  /** Traitors may send whatever they can. One delivery of counted votes stands for many senders. */
+  #proposalOf(traitors: ReadonlySet<number>, messages: readonly number[]): ProposedRun {
+    const { envelopes } = this.#runs.tables;
+    const proposed = new Set(
+      messages.map((message) => envelopes.internKey(this.#builder.envelopes.key(message))),
+    );
+    const hasMessage = (envelope: number): boolean =>
+      proposed.has(envelope) ||
+      traitors.has(envelopes.sender(envelope)) ||
+      envelopes.type(envelope).votes !== null;
+    return { traitors, hasMessage };
+  }
+
+  /** Records the run that was found for a property. A counterexample is shrunk and replayed. */
+  #settle(property: CheckedProperty): void {
+    const { properties } = this.#task;
+    const findings = this.#findings;
+    const { tables, starts, found } = this.#runs;
+    // Reductions change what is in flight, and only a search verifies that this goes unnoticed.
+    if (tables.observed.dependsOnInbox)
+      return this.#giveUp(property, "is checked with an observation of inboxEmpty");
+
+    const run = found.get(property)!;
+    const isShown = property.decides && !isWitness(property) && findings.violation === null;
+    const path = isShown ? shrinkPath(tables, run, starts[run.initial]!, property) : run;
+    confirmPath(tables, property, path);
+    if (isShown) {
+      const shown = { property, properties, minimal: false };
+      const counterexample = counterexampleOf(replayerOf(tables, properties), path, shown);
+      findings.violation = { property: property.name, counterexample };
+    }
+    findings.settled.add(property);
+  }
+
+  /** @param reason continues a sentence that starts with the property's name. */
+  #giveUp(property: CheckedProperty, reason: string): void {
+    const { model } = this.#task.instance;
+    const source = locateProperty(model, declaredName(model, property.name));
+    const subject = source === null ? property.name : `${property.name} (${source})`;
+    this.#findings.reasons.set(property, `${subject} ${reason}`);
+  }
+
+  #metered<T>(work: () => T): T {
+    return runMetered({ isOver: () => this.#countWork(), work: 0 }, work);
+  }
+
+  readonly #poll = (): void => {
+    if (this.#countWork()) throw new Interrupted("a limit was reached");
+  };
+
+  /** Counts a unit of work, reports progress, and returns whether a limit is reached. */
+  #countWork(): boolean {
+    const { limits, options } = this.#task;
+    const findings = this.#findings;
+    const pacer = this.#pacer;
+    const counts = { states: findings.localStates, generated: ++findings.work };
+    if (counts.states > limits.maxStates || counts.generated > (options.maxLemmaWork ?? Infinity))
+      findings.stopped ??= "states";
+
+    // Measuring memory is slow, so the other limits are checked once in each time slice.
+    if (findings.work === 1 || pacer.shouldYield) {
+      pacer.begin();
+      findings.stopped ??= isAborted(options.signal) ? "interrupt" : pacer.exhausted(true);
+      const usage = { seconds: pacer.seconds, memory: host.memory() };
+      options.onProgress?.({ ...counts, depth: 0, frontier: 0, ...usage });
+    }
+    return findings.stopped !== null;
+  }
+}

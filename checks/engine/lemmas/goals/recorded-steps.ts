@@ -1,0 +1,73 @@
+/**
+ * Groups the steps of all nodes by what recorders read of them. Recorders are pure, so one step can
+ * stand for its group, as long as no call reads anything new.
+ */
+import { cached, getOrCreate } from "../../../base/collections.ts";
+import { bindRecorder, recorderOf, roleRecorderOf } from "../../../model/recorders.ts";
+import { forEachLocalEdge } from "./described-system.ts";
+import { WatchedFields } from "./watched-fields.ts";
+import type { GoalContext } from "./goal-context.ts";
+
+export interface StepGroup {
+  readonly node: number;
+  /** Each step as `from * vertices + to`. */
+  readonly steps: number[];
+  /** Runs the recorder. */
+  readonly record: (history: object) => object;
+}
+
+export class RecordedSteps {
+  readonly #context: GoalContext;
+  readonly #before = new WatchedFields();
+  readonly #after = new WatchedFields();
+  readonly #event = new WatchedFields();
+
+  constructor(context: GoalContext) {
+    this.#context = context;
+  }
+
+  /** Grows whenever a recorder reads something new, which outdates all groups. */
+  get version(): number {
+    return this.#before.size + this.#after.size + this.#event.size;
+  }
+
+  groupsOf(at: number): readonly StepGroup[] {
+    const { instance, system, nodes, statesOf, poll } = this.#context;
+    const [{ node, eventAt }, states] = [nodes[at]!, statesOf(at)];
+    if (instance.model.history?.record[node.role] === undefined) return [];
+
+    const [sources, targets] = [classesOf(states, this.#before), classesOf(states, this.#after)];
+    const ignoresEvents = this.#event.size === 0 && roleRecorderOf(instance.model, node) !== null;
+    const payloadKeyOf = cached((event: object) => this.#event.keyOf(event));
+    const eventKeyAt = (edge: number): string => {
+      const step = eventAt(edge);
+      return JSON.stringify(step && [step.tag, step.choice, payloadKeyOf(step.event)]);
+    };
+
+    const groups = new Map<number | string, StepGroup>();
+    forEachLocalEdge(system.nodes[at]!.graph, (from, to, edge) => {
+      if (edge % 16_384 === 0) poll();
+      const change = sources[from]! * states.length + targets[to]!;
+      const key = ignoresEvents ? change : `${change} ${eventKeyAt(edge)}`;
+      let group = groups.get(key);
+      if (group === undefined) {
+        const step = eventAt(edge);
+        const recorder = step && recorderOf(instance.model, node.role, step.tag);
+        if (!recorder) return;
+        const [before, after] = [this.#before.watch(states[from]!), this.#after.watch(states[to]!)];
+        const watched = { ...step, node, before, after, event: this.#event.watch(step.event) };
+        const record = bindRecorder(recorder, watched, () => this.#event.note("tag"));
+        groups.set(key, (group = { node: at, steps: [], record }));
+      }
+      group.steps.push(from * states.length + to);
+    });
+    return [...groups.values()];
+  }
+}
+
+const classesOf = (states: readonly (object | null)[], reads: WatchedFields): readonly number[] => {
+  const ids = new Map<string, number>();
+  return states.map((state) =>
+    state === null ? -1 : getOrCreate(ids, reads.keyOf(state), () => ids.size),
+  );
+};
