@@ -20,9 +20,11 @@ import {
   appendAfter,
   become,
   cite,
+  consistent,
   type Context,
   each,
   empty,
+  facts,
   int,
   lastTerm,
   list,
@@ -34,6 +36,7 @@ import {
   termAt,
   vocabulary,
 } from "../language/protocol.ts";
+import { restateOverFacts } from "../language/restated-properties.ts";
 import { applyAlike, areComplete, drop, History, isDistinct, recorded } from "./shared/promises.ts";
 import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
@@ -161,6 +164,15 @@ const server = rules.server({
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
+const recording = {
+  initial: { elected: empty, committed: empty },
+  record: { server: (history, _, change) => recorded(history, change) },
+} satisfies Parameters<typeof model>[0]["history"];
+
+const termsLed = facts(
+  Term,
+  observe({ server: ({ phase, term }) => (phase === "leader" ? [term] : []) }),
+);
 const elected = observe({ history: (history) => [...history.elected].map(({ term }) => term) });
 const logs = observe({ server: ({ log }) => log });
 const leading = observe({
@@ -239,13 +251,15 @@ export default model({
         (term === node.term && node.phase !== "candidate" && index <= (node.match.get(from) ?? 9)),
     },
   },
-  history: {
-    initial: { elected: empty, committed: empty },
-    record: { server: (history, _, change) => recorded(history, change) },
-  },
+  history: recording,
   properties: {
     /** At most one leader is ever elected in a term. */
-    "election-safety": always(elected, ({ history }) => isDistinct(history)),
+    "election-safety": restateOverFacts(
+      always(elected, ({ history }) => isDistinct(history)),
+      consistent(termsLed, { unique: true }),
+      recording,
+      "states",
+    ),
     /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
       server.every((one) => server.every((other) => logsMatch(one, other))),

@@ -11,24 +11,28 @@ interface Restatement {
   readonly original: Property;
   readonly overFacts: Property;
   readonly history: object;
+  readonly records: "payloads" | "states";
 }
 
 /**
- * @param history the model's `history`, which must record the payloads of messages. A proof verifies
- * that the receiver holds each recorded payload as a fact.
+ * @param history the model's `history`.
+ * @param records what the history records for this property: facts of a node's next state, or the
+ * payloads of messages. A proof verifies that the receiver holds each such payload as a fact.
  */
 export const restateOverFacts = (
   original: Property,
   overFacts: Property,
   history: object,
-): Property => Object.assign({ [RestatementId]: { original, overFacts, history } }, original);
+  records: Restatement["records"] = "payloads",
+): Property =>
+  Object.assign({ [RestatementId]: { original, overFacts, history, records } }, original);
 
 /** Returns a property's form over facts, unless a derived model has changed it or the history. */
-export const restatementOf = (model: Model, property: Property): Property | undefined => {
+export const restatementOf = (model: Model, property: Property): Restatement | undefined => {
   const restated = Reflect.get(property, RestatementId) as Restatement | undefined;
   if (restated === undefined || restated.history !== model.history) return undefined;
   const isUnchanged = Object.entries(property).every(
     ([key, part]) => part === Reflect.get(restated.original, key),
   );
-  return isUnchanged ? restated.overFacts : undefined;
+  return isUnchanged ? restated : undefined;
 };

@@ -49,7 +49,7 @@ export const unlistedOf = (model: Model): readonly Property[] => {
   const predicateOf = (property: Property): unknown => Reflect.get(property, "holds");
   const forms = Object.values(model.properties).flatMap((one) => [
     one,
-    restatementOf(model, one) ?? one,
+    restatementOf(model, one)?.overFacts ?? one,
   ]);
   const listed = new Set(forms.map(predicateOf));
   return declarations.properties.filter((property) => !listed.has(predicateOf(property)));

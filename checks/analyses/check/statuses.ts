@@ -76,7 +76,10 @@ export const vacuityReasonsOf = (question: CheckQuestion, search: CheckingSearch
 };
 
 /** Returns the budgets that the scenario must use, but that no step on these tables has used. */
-export const unusedBudgets = ({ instance, environment: { spent } }: Tables) =>
+export const unusedBudgets = ({
+  instance,
+  environment: { spent },
+}: Tables): Instance["budgets"]["pools"] =>
   requiredBudgets(instance, (amount, at) => amount > 0 && !spent.has(at));
 
 const decidingIn = (scope: "final" | "step", properties: readonly CheckedProperty[]) =>

@@ -48,7 +48,7 @@ describe("a violation names the facts and their nodes", () => {
   });
 
   it("for quorums whose members have moved on", async () => {
-    const agreement = restatementOf(paxos, paxos.properties["agreement"]!)!;
+    const agreement = restatementOf(paxos, paxos.properties["agreement"]!)!.overFacts;
     const model = { ...paxos, properties: { ...paxos.properties, agreement } };
     const { counterexample } = await check(model, { bug: "skips-phase-1" });
     expect(counterexample!.why).toMatchObject({

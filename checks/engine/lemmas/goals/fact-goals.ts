@@ -1,5 +1,5 @@
 /** The goals of a claim about facts: one for each way to break it. */
-import type { Claim, Observed } from "../../../../models/language/protocol.ts";
+import type { Claim, Context, Observed } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
 import { choose, subsetsOfSize } from "../../../base/combinatorics.ts";
 import { breachesAmong } from "../../../model/facts/breaches.ts";
@@ -13,9 +13,16 @@ import { valuesOfNode } from "./node-values.ts";
 const MAX_NAMED_QUORUMS = 150;
 
 /** @throws InvalidModel */
-export const goalsOfFacts = (context: GoalContext, name: string, claim: Claim): AtomCondition => {
+export const goalsOfFacts = (
+  context: GoalContext,
+  name: string,
+  claim: Claim,
+  readers: ReadonlyMap<string, (state: object, context: Context) => Observed> = factReadersOf(
+    context.instance,
+    name,
+  ),
+): AtomCondition => {
   const { instance, nodes, facts, images, poll } = context;
-  const readers = factReadersOf(instance, name);
   const goals: (readonly AtomId[])[] = [];
   const held = new Map<string, { fact: Observed; places: Map<number, number[][]> }>();
   for (const [at, { node }] of nodes.entries()) {

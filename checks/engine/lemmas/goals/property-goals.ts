@@ -13,6 +13,7 @@ import { goalsOfFacts } from "./fact-goals.ts";
 import type { AtomCondition } from "./goal-context.ts";
 import { HistoryValues } from "./history-values.ts";
 import { PredicateGoals } from "./predicate-goals.ts";
+import { goalsOfRestatement } from "./restated-goals.ts";
 
 export interface SystemWithGoals {
   readonly system: LocalSystem;
@@ -41,6 +42,8 @@ export const withPropertyGoals = (
     const { claim, kind } = property.definition;
     if (!isSafetyGoal(property)) throw new NoGoals(`is ${kind}, not an invariant`);
     if (claim !== undefined) return goalsOfFacts(context, property.name, claim);
+    const restated = goalsOfRestatement(context, property.name);
+    if (restated !== null) return restated;
     const translation = new PredicateGoals(context, property);
     const condition = translation.find(history);
     for (const assumption of translation.assumptions) assumptions.add(assumption);

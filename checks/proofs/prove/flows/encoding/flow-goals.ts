@@ -61,7 +61,8 @@ export const flowGoalOf = (
 ): FlowGoal => {
   const { family, locations } = automaton;
   const written = family.model.properties[name]!;
-  const property = restatementOf(family.model, written) ?? written;
+  const restated = restatementOf(family.model, written);
+  const property = restated?.overFacts ?? written;
   const { kind, observation, forEach } = property;
   const refuse = (reason: string): never => refuseProperty(family.model, name, reason);
   if (kind !== "always" && kind !== "sometimes")
@@ -80,7 +81,7 @@ export const flowGoalOf = (
     return [{ location, role, ...running }];
   });
   if (property.claim !== undefined) {
-    if (property !== written && !recordsOnlyFacts(automaton, seen))
+    if (restated?.records === "payloads" && !recordsOnlyFacts(automaton, seen))
       refuse(
         "it reads the history variable, which records a message that its receiver does not keep",
       );
