@@ -16,7 +16,7 @@ const loadEngine = cached((file: string) => {
   const module = new Module(readFileSync(join(file, "../schema_engine_bg.wasm")));
   const { exports } = new Instance(module, { "./schema_engine_bg.js": bindings });
   bindings["__wbg_set_wasm"](exports);
-  exports["__wbindgen_start"]();
+  (exports["__wbindgen_start"] as () => void)();
   return bindings.SchemaEngine;
 });
 
