@@ -3,7 +3,7 @@
  * differing only in such messages are merged. The declarations are verified against the rules, for
  * all local states and messages that the search has seen.
  */
-import { distinctBy, range } from "../../base/collections.ts";
+import { distinctBy, getOrCreate, range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { FieldMemo } from "../../base/memory/field-memo.ts";
@@ -155,6 +155,35 @@ export class ObsoleteMessages implements Journalled {
     }
   }
 
+  /**
+   * For each of a node's predicates, returns a test of whether `verify` would reject a change between
+   * two of `locals`, given by their indices. A negative id stands for no state. @throws InvalidModel
+   */
+  refutationTests(
+    node: Node,
+    locals: readonly number[],
+    sent: readonly number[],
+  ): readonly ((from: number, to: number) => boolean)[] {
+    const { envelopes } = this.#sources;
+    const own = this.#declarations.filter((declaration) => declaration.node === node);
+    return own.map(({ tag, results }) => {
+      const received = sent.filter(
+        (one) => envelopes.receiver(one) === node.index && envelopes.tag(one) === tag,
+      );
+      for (;;) {
+        const { version } = results;
+        const messages = distinctBy(received, results.rightClass);
+        const byClass = new Map<number, readonly string[]>();
+        const statusesIn = (local: number) =>
+          getOrCreate(byClass, results.leftClass(local), () =>
+            messages.map((one) => results.result(local, one)),
+          );
+        const rows = locals.map((local) => (local < 0 ? [] : statusesIn(local)));
+        if (results.version === version) return (from, to) => isRefutedBy(rows[from]!, rows[to]!);
+      }
+    });
+  }
+
   #declarationOf(node: Node, message: MessageType, tag: number): readonly Declaration[] {
     const { obsolete, rule, name } = message;
     if (obsolete === null) return [];
@@ -263,6 +292,11 @@ export class ObsoleteMessages implements Journalled {
     });
   }
 }
+
+/** Whether a change of some messages' statuses lets a rule accept an obsolete one, or revives one. */
+const isRefutedBy = (before: readonly string[], after: readonly string[]): boolean =>
+  before !== after &&
+  after.some((now, at) => now === "taken" || (now === "matters" && before[at] === "obsolete"));
 
 /** Deduplicates ids by the pair of keys `(first(id), second(id))`, keeping the earliest id. */
 const distinctPairs = (

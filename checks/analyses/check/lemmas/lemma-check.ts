@@ -48,7 +48,8 @@ const MAX_PROPOSALS = 4;
 const UNCONFIRMED =
   "is left open by a run of the local graphs that was not found in the scenario; they forget " +
   "shared limits, the order of messages, and that a message is consumed";
-const MAY_FAIL = "lemmas cannot show that no rule throws or leaves its schema";
+const MAY_FAIL =
+  "lemmas cannot show that no rule or recorder throws, leaves its schema or contradicts obsolete";
 
 /** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
 export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
@@ -155,7 +156,10 @@ class LemmaCheck {
 
     for (const property of this.#open)
       if (attempts.has(property.name)) this.#giveUp(property, UNCONFIRMED);
-    if (attempts.has(null)) throw new OutsideLocalGraphs(MAY_FAIL);
+    if (attempts.has(null)) {
+      this.#runs.tables.obsolete.verify(null);
+      throw new OutsideLocalGraphs(MAY_FAIL);
+    }
 
     const claimed = this.#open.map(({ name }) => name);
     const flaw = flawInProof(system, prover.proof(), this.#poll, claimed);

@@ -62,6 +62,25 @@ export class HistoryValues {
     }
   }
 
+  /**
+   * Lists each node's steps whose recorder throws, or leaves its schema, even on the initial
+   * history. This needs no graph, so it also serves histories that have too many values.
+   */
+  failingSteps(): readonly (readonly number[])[] {
+    const { nodes, poll } = this.#context;
+    const initial = this.#initial();
+    const failingStepsOf = (node: number): readonly number[] => {
+      const { version } = this.#steps;
+      const failing = this.#steps.groupsOf(node).filter((group, at) => {
+        if (at % 256 === 255) poll();
+        return this.#after(group, initial) === null;
+      });
+      if (version !== this.#steps.version) return failingStepsOf(node);
+      return failing.flatMap(({ steps }) => steps);
+    };
+    return nodes.map((_, node) => failingStepsOf(node));
+  }
+
   #fields(): readonly Field[] {
     const shape = this.#context.instance.history?.shape;
     if (shape?.kind !== "struct") throw new NoGoals("reads a history that is not an S.Struct");

@@ -4,7 +4,7 @@ import { InvalidModel } from "../../../base/errors.ts";
 import { locateProperty } from "../../../base/host/host.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
-import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type CheckedProperty, readsHistory } from "../../../model/properties/checked-property.ts";
 import type { BuiltSystem } from "../graphs/built-system.ts";
 import { type AtomGoal, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
 import { describeBuiltSystem, NoGoals } from "./described-system.ts";
@@ -63,9 +63,19 @@ export const withPropertyGoals = (
       return [];
     }
   });
+  const isRecorded = instance.history !== null && readsHistory(instance, properties);
+  const failures = [
+    ...built.invalidSteps.entries(),
+    ...(isRecorded ? history.failingSteps().entries() : []),
+  ]
+    .filter(([, steps]) => steps.length > 0)
+    .map(([node, steps]) => ({
+      property: null,
+      atoms: [context.facts.fact(node, "takes", steps)],
+    }));
   const system = context.facts.extendedSystem(poll);
   return {
-    system: { ...system, goals: [...system.goals, ...goals] },
+    system: { ...system, goals: [...system.goals, ...failures, ...goals] },
     undecided,
     assumptions: [...assumptions],
   };

@@ -3,6 +3,7 @@
  * stand for its group, as long as no call reads anything new.
  */
 import { cached, getOrCreate } from "../../../base/collections.ts";
+import { canonicalCopy } from "../../../model/freeze.ts";
 import { bindRecorder, recorderOf, roleRecorderOf } from "../../../model/recorders.ts";
 import { forEachLocalEdge } from "./described-system.ts";
 import { WatchedFields } from "./watched-fields.ts";
@@ -21,6 +22,7 @@ export class RecordedSteps {
   readonly #before = new WatchedFields();
   readonly #after = new WatchedFields();
   readonly #event = new WatchedFields();
+  readonly #known: { readonly version: number; readonly groups: readonly StepGroup[] }[] = [];
 
   constructor(context: GoalContext) {
     this.#context = context;
@@ -32,6 +34,13 @@ export class RecordedSteps {
   }
 
   groupsOf(at: number): readonly StepGroup[] {
+    const { version } = this;
+    if (this.#known[at]?.version !== version)
+      this.#known[at] = { version, groups: this.#group(at) };
+    return this.#known[at].groups;
+  }
+
+  #group(at: number): readonly StepGroup[] {
     const { instance, system, nodes, statesOf, poll } = this.#context;
     const [{ node, eventAt }, states] = [nodes[at]!, statesOf(at)];
     if (instance.model.history?.record[node.role] === undefined) return [];
@@ -44,6 +53,8 @@ export class RecordedSteps {
       return JSON.stringify(step && [step.tag, step.choice, payloadKeyOf(step.event)]);
     };
 
+    // As in a search, `before` shares no object with `after`, which `===` would reveal.
+    const copyAt = cached((vertex: number) => canonicalCopy(node.state, states[vertex]!));
     const groups = new Map<number | string, StepGroup>();
     forEachLocalEdge(system.nodes[at]!.graph, (from, to, edge) => {
       if (edge % 16_384 === 0) poll();
@@ -54,7 +65,7 @@ export class RecordedSteps {
         const step = eventAt(edge);
         const recorder = step && recorderOf(instance.model, node.role, step.tag);
         if (!recorder) return;
-        const [before, after] = [this.#before.watch(states[from]!), this.#after.watch(states[to]!)];
+        const [before, after] = [this.#before.watch(copyAt(from)), this.#after.watch(states[to]!)];
         const watched = { ...step, node, before, after, event: this.#event.watch(step.event) };
         const record = bindRecorder(recorder, watched, () => this.#event.note("tag"));
         groups.set(key, (group = { node: at, steps: [], record }));

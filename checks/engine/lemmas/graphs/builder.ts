@@ -10,6 +10,7 @@ import { type Tables, tablesOf } from "../../states/tables.ts";
 import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
 import { LocalExploration } from "./exploration.ts";
 import { LocalRules } from "./local-rules.ts";
+import { stepsRefutingObsolete } from "./obsolete-steps.ts";
 import { obstacleToLocalGraphs, OutsideLocalGraphs } from "./support.ts";
 import { nodeClassesOf } from "./swaps.ts";
 import { shareGraphs } from "./shared-graphs.ts";
@@ -18,7 +19,7 @@ import { verifyVoteBatches } from "./verify-votes.ts";
 interface Options {
   /** Called after each fixed amount of work, about a millisecond. It throws to cancel. */
   readonly poll: () => void;
-  /** Whether to verify symmetry and counted votes fully, however long that takes. */
+  /** Whether to verify symmetry, counted votes and `obsolete` fully, however long that takes. */
   readonly isExhaustive?: boolean;
   /** The size at which to give up. States, messages and rejections count towards it too. */
   readonly maxEdges?: number;
@@ -87,6 +88,7 @@ export class LocalSystemBuilder {
       ...assumptionsOfPass(this.#tables),
     ]);
     calls.rerunSample();
-    return packLocalSystem(explored, [...assumptions]);
+    const invalidSteps = isExhaustive ? stepsRefutingObsolete(explored) : [];
+    return packLocalSystem(explored, [...assumptions], invalidSteps);
   }
 }

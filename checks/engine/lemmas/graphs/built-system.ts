@@ -41,6 +41,8 @@ export interface BuiltSystem {
   readonly symmetries: readonly BuiltSymmetry[];
   /** What a pass must state after "assuming that". */
   readonly assumptions: readonly string[];
+  /** By node, the steps that make the model invalid if a run takes them, as `from * vertices + to`. */
+  readonly invalidSteps: readonly (readonly number[])[];
   /** The sizes of the graphs. A shared graph counts once. */
   readonly localStates: number;
   readonly edges: number;
@@ -61,6 +63,7 @@ type Member = ClassMember & Packed;
 export const packLocalSystem = (
   explored: LocalExploration,
   assumptions: readonly string[],
+  invalidSteps: BuiltSystem["invalidSteps"],
 ): BuiltSystem => {
   const { calls, classes, graphs } = explored;
   const atoms = new MessageAtoms(explored);
@@ -79,6 +82,7 @@ export const packLocalSystem = (
     nodes: members.map((member) => describeNode(calls, member)),
     symmetries: classes.generators.map((swap) => describeSymmetry(members, swap)),
     assumptions,
+    invalidSteps,
     localStates: [...packed.values()].reduce((sum, { vertexOf }) => sum + vertexOf.size, 0),
     edges: [...packed.values()].reduce((sum, { events }) => sum + events.length, 0),
     messagesOf: lookUpIn(atoms.messages),

@@ -1,0 +1,32 @@
+/**
+ * Finds the steps of local graphs that contradict a model's `obsolete`. No proof relies on it, but a
+ * search rejects a wrong one, and the verdict of a race must not depend on which method ends first.
+ * A correct model may have such steps too, as long as no run takes them.
+ */
+import { NONE } from "../../../semantics/network/events.ts";
+import { EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+
+/** Returns each loyal node's steps as `from * vertices + to`. @throws InvalidModel */
+export const stepsRefutingObsolete = ({
+  calls,
+  classes,
+  graphs,
+  messages,
+}: LocalExploration): readonly (readonly number[])[] =>
+  classes.members.map(({ node, first, swap }) => {
+    const { vertices } = graphs.get(first.index)!;
+    const locals = vertices.map(({ local }) =>
+      local === NONE || swap === null ? local : swap.localOf(first.index, local),
+    );
+    const tests = calls.tables.obsolete.refutationTests(node, locals, [...messages.keys()]);
+    if (tests.length === 0) return [];
+
+    return vertices.flatMap(({ edges }, from) => {
+      calls.charge(edges.length >> 4);
+      const targets = new Set<number>();
+      for (let at = 0; at < edges.length; at += EDGE_WIDTH) targets.add(edges[at + 1]!);
+      return [...targets]
+        .filter((to) => tests.some((isRefuted) => isRefuted(from, to)))
+        .map((to) => from * vertices.length + to);
+    });
+  });
