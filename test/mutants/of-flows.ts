@@ -35,7 +35,7 @@ export const FLOWS: readonly Mutant[] = [
   {
     name: "all-rounds-share-a-leader",
     ...inFlows("encoding/flow-formula"),
-    find: "groupedBy(led, ({ round }) => round)",
+    find: "groupedBy(led, ({ key }) => key)",
     replace: "groupedBy(led, () => 0)",
   },
   {
