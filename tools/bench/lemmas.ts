@@ -13,7 +13,6 @@ const COMPARED = [
 ];
 /** The checks that no search finishes, each with its aim in seconds. */
 const TIMED = {
-  "raft --scenario many-restarts --param servers=5": 10,
   "tools/bench/restarting-raft.ts": 10,
   "paxos --scenario duel --nodes 5 --param ballots=9": 20,
   "pbft --nodes 7 --traitors 2 --property agreement --property all-execute": 60,
