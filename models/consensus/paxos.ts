@@ -196,7 +196,10 @@ export const chosen = observe({
 /** A proposal is chosen once a quorum has accepted it, whatever those acceptors do afterwards. */
 const proposals = facts(
   Proposal,
-  observe({ acceptor: ({ accepted }) => (accepted === null ? [] : [accepted]) }),
+  observe({
+    acceptor: ({ accepted }) =>
+      accepted === null ? [] : [{ ballot: accepted.ballot, value: accepted.value }],
+  }),
   { holders: "accept" },
 );
 const chooses = (wanted: number) =>
