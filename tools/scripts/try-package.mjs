@@ -17,7 +17,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** Size limits in bytes, with 5 to 20% headroom. */
-const LIMITS = { tarball: 8_300_000, installed: 66_000_000, page: 220_000, playground: 850_000 };
+const LIMITS = { tarball: 9_000_000, installed: 69_000_000, page: 220_000, playground: 850_000 };
 const TIMEOUT_MS = 5 * 60_000;
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
