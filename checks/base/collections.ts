@@ -81,8 +81,9 @@ export const firstFound = <T, Found>(
   return null;
 };
 
-export const areEqual = (left: readonly number[], right: readonly number[]): boolean =>
-  left.length === right.length && left.every((number, index) => number === right[index]);
+/** Whether two lists have identical items in the same order. */
+export const areEqual = <T>(left: readonly T[], right: readonly T[]): boolean =>
+  left.length === right.length && left.every((item, index) => item === right[index]);
 
 /** Compares two lists lexicographically. A prefix sorts before the longer list. */
 export const compareLists = <T>(

@@ -41,12 +41,13 @@ import type { PropertyProof, ProveOptions, ProveReport } from "../../results/pro
 import { narrowedText, refuseExceeded } from "../solver/domain.ts";
 import { and, type Formula, ge } from "../solver/formula.ts";
 import { decideReadings, type ReadingResult } from "../solver/readings.ts";
-import { type PropertyDecision, PROVED, type Refutation, unknownFor } from "./decide.ts";
+import { type PropertyDecision, PROVED, unknownFor } from "./decide.ts";
 import type { Family } from "./family.ts";
 import { OutsideFragment } from "./fragment.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
 import { ProofSession, verdictOfProofs } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
+import { bySystemSize } from "./sizes.ts";
 import { refuteBugBySearch } from "./refute-bug.ts";
 import { extendToStake } from "./stake.ts";
 
@@ -127,7 +128,9 @@ const proveExtracted = async (session: ProofSession, condition: ResilienceCondit
   const { narrowing, ambiguity } = await inspectCondition(session, condition);
 
   const decisions = await decideProperties(session, condition);
-  const [refutation] = decisions.flatMap((decision) => decision.refutation ?? []).toSorted(bySize);
+  const [refutation] = decisions
+    .flatMap((decision) => decision.refutation ?? [])
+    .toSorted(bySystemSize);
   // The assumed condition, such as `n > 3t`, may include sizes for which the model is not defined.
   // "Proved" would then claim too much, so throw an error. A violation is valid regardless.
   if (refutation === undefined)
@@ -286,5 +289,3 @@ const readingResultOf = ({ verdict, properties }: ProofResult): ReadingResult =>
       .map(({ status, reason, notReplayed }) => (status === "unknown" ? reason : notReplayed))
       .find(Boolean) ?? null,
 });
-
-const bySize = ({ size: a }: Refutation, { size: b }: Refutation): number => a.n - b.n || a.t - b.t;

@@ -60,3 +60,9 @@ export const smallestSizes = (count: number, condition: Formula): readonly Fault
     )
     .filter((size) => Family.satisfies(size, condition))
     .slice(0, count);
+
+/** Orders results by their number of nodes, and then by their number of tolerated faults. */
+export const bySystemSize = <T extends { readonly size: FaultSize }>(
+  { size: a }: T,
+  { size: b }: T,
+): number => a.n - b.n || a.t - b.t;

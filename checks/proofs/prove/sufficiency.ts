@@ -4,6 +4,7 @@ import { and, FALSE, type Formula, ge, not, TRUE } from "../solver/formula.ts";
 import { AVAILABILITY, findUnavailableSize } from "./availability.ts";
 import { type PropertyDecision, PROVED, type Refutation, unknownFor } from "./decide.ts";
 import type { ProofSession } from "./proof-session.ts";
+import { bySystemSize } from "./sizes.ts";
 import type { DerivedBound } from "./tightness.ts";
 import { boundFormula } from "./weakest-bound.ts";
 
@@ -68,7 +69,7 @@ const findSmallestFailure = async (
     if (status === "unknown") isDecided = false;
   }
 
-  const [failure] = failures.toSorted(({ size: a }, { size: b }) => a.n - b.n || a.t - b.t);
+  const [failure] = failures.toSorted(bySystemSize);
   return { failure, isDecided };
 };
 

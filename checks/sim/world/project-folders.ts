@@ -11,7 +11,10 @@ import type { Run } from "../kernel/interfaces.ts";
 
 const bySearch = new WeakMap<object, Map<string, string>>();
 
-/** Maps the name of each host that a search has moved out of `/` to its project's folder. */
+/**
+ * A host's working directory is `/`, unless the host has died there for lack of a file that its
+ * project has. Returns the project's folder for each such host, by the host's name.
+ */
 export const projectFoldersOf = ({ search }: Run): Map<string, string> =>
   getOrCreate(bySearch, search, () => new Map());
 

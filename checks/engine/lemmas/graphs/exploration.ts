@@ -22,7 +22,10 @@ export interface EdgeTrigger {
   readonly batch: VoteBatch | null;
   /** The counter of the budget that it uses; 0 if there is none. */
   readonly counter: number;
-  /** What a run has spent at least, once the message is sent. */
+  /**
+   * Lower bounds on how much of the scenario's budgets a run has used when it sends the message.
+   * `spending.ts` reads this number.
+   */
   spent: number;
 }
 
@@ -34,7 +37,10 @@ export interface DraftVertex {
   readonly local: number;
   /** The numbers of each `DraftEdge` in turn. The edges of one trigger are adjacent. */
   readonly edges: number[];
-  /** What a run has spent at least, once the node is in this state. */
+  /**
+   * Lower bounds on how much of the scenario's budgets, such as timeouts, a run has used when the
+   * node is in this state. `spending.ts` reads this number.
+   */
   spent: number;
   /** The number of triggers that were tried, and the value of `spent` at that time. */
   tried: number;

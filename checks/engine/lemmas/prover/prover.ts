@@ -22,7 +22,10 @@ interface GoalCandidate {
 /** The effort that a goal gets in the first pass, and how that grows with each pass. */
 const FIRST_BUDGET = 300;
 const BUDGET_GROWTH = 3;
-/** Effort is counted in conflicts. A query counts little, since its lemmas serve all goals. */
+/**
+ * The work on a goal is measured in conflicts of the SAT solver, and each query adds this many.
+ * The charge is small, since the lemmas from a query also help with the other goals.
+ */
 const EFFORT_PER_QUERY = 3;
 const MAX_SPLITS = 6;
 

@@ -3,9 +3,10 @@
  * each message. These conditions are necessary but not sufficient, as the over-approximation in
  * `configurations.ts` requires. Traitors are assumed to send whatever helps.
  */
-import { getOrCreate, groupedBy } from "../../../base/collections.ts";
+import { groupedBy } from "../../../base/collections.ts";
 import { minus, plus, type Term } from "../../../base/linear.ts";
 import { and, FALSE, type Formula, ge, gt, or, TRUE } from "../../solver/formula.ts";
+import { createFormulaSharer } from "../../solver/shared-formulas.ts";
 import {
   type Automaton,
   type Channel,
@@ -50,7 +51,7 @@ export class Guards {
   readonly #automaton: Automaton;
   readonly #invariants: readonly LocalInvariant[];
   readonly #sendersOf: (channel: Channel) => Senders;
-  readonly #shared = new Map<string, Formula>();
+  readonly #share = createFormulaSharer();
 
   constructor(automaton: Automaton, sendersOf: (channel: Channel) => Senders) {
     this.#automaton = automaton;
@@ -219,17 +220,6 @@ export class Guards {
           channel ? this.#hasAll(location, channel, view) : [],
         );
       });
-  }
-
-  /**
-   * Calls `build` with a new prefix for the names of its solver variables, such as `g3_`. If an
-   * earlier formula differs only in that prefix, returns the earlier formula instead, to keep
-   * queries small.
-   */
-  #share(build: (prefix: string) => Formula): Formula {
-    return getOrCreate(this.#shared, JSON.stringify(build("")), () =>
-      build(`g${this.#shared.size}_`),
-    );
   }
 
   #mayRepeat(channel: Channel): Formula {

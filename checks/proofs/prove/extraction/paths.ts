@@ -5,7 +5,7 @@
  * at all other sizes.
  */
 import { equal, type Observed } from "../../../../models/language/protocol.ts";
-import { range } from "../../../base/collections.ts";
+import { areEqual, range } from "../../../base/collections.ts";
 import { type ObserveFunction, type Seen, textOf } from "../../../model/observed.ts";
 import type { FaultSize } from "../../../results/prove-report.ts";
 import type { Atom, ConcreteMessage, LocalControl, ThresholdTest } from "../automaton.ts";
@@ -93,7 +93,7 @@ export class SymbolicModel {
     const agrees = (runner: OpaqueRunner): boolean => {
       const actual = runner.starts(role);
       const isSame = (effect: StepEffect, index: number) =>
-        areEqual(effect, starts[index]!, role, runner);
+        isSameEffect(effect, starts[index]!, role, runner);
       return actual.length === starts.length && actual.every(isSame);
     };
     this.#sizeIndependence.confirm({ part, role, data: [], agrees });
@@ -221,7 +221,7 @@ export class SymbolicModel {
     if (event.kind === "message" && runner.count(event.sender, control.role) === 0) return true;
 
     const actual = repeatPath(runner, asked, (ask) => runner.step(control, event, ask));
-    return actual !== undefined && areEqual(actual, effect, control.role, runner);
+    return actual !== undefined && isSameEffect(actual, effect, control.role, runner);
   }
 
   keyOf(control: Omit<LocalControl, "round" | "turn">): string {
@@ -265,7 +265,7 @@ const repeatPath = <Result>(
     const { atom, isMet } = expected;
     const base = atom.threshold === null ? 0 : Number(runner.parameters[atom.threshold]);
     isSame &&= known === expected.known && known - Math.ceil(threshold) === atom.offset - base;
-    isSame &&= areSame(votes, atom.votes);
+    isSame &&= areEqual(votes, atom.votes);
     return isMet;
   });
   return isSame && next === asked.length ? actual : undefined;
@@ -276,7 +276,7 @@ const repeatPath = <Result>(
  * An expected broadcast may be missing if, at the size of `runner`, no other node exists to receive
  * it.
  */
-const areEqual = (
+const isSameEffect = (
   actual: StepEffect | null,
   expected: StepEffect | null,
   role: FamilyRole,
@@ -286,16 +286,13 @@ const areEqual = (
   const sent = expected.sent.filter(({ receiver }) => runner.count(receiver, role) > 0);
   return (
     actual.stores === expected.stores &&
-    areSame(actual.sent, sent) &&
+    areEqual(actual.sent, sent) &&
     (["ownVotes", "cleared", "unread"] as const).every((part) =>
-      areSame(actual[part], expected[part]),
+      areEqual<unknown>(actual[part], expected[part]),
     ) &&
     equal(actual.state, expected.state)
   );
 };
-
-const areSame = (left: readonly unknown[], right: readonly unknown[]): boolean =>
-  left.length === right.length && left.every((item, index) => item === right[index]);
 
 /** Whether one threshold comparison implies another, for all vote counts and threshold values. */
 export const implies = (premise: Atom, conclusion: Atom): boolean =>

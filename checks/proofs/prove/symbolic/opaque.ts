@@ -122,7 +122,10 @@ export class OpaqueList extends Opaque {
  */
 export class OpaqueItems extends OpaqueList {}
 
-/** A set whose members only the oracle knows, such as a set of votes. */
+/**
+ * A symbolic set of unknown size, such as a set of votes. Interpreted code cannot list its
+ * members, and queries it only through functions of the language, such as `atLeast`.
+ */
 export abstract class OpaqueSet extends Opaque {
   /** Whether the members are node ids, so that `has` asks the same as `hasVoted`. */
   abstract readonly holdsIds: boolean;

@@ -10,7 +10,10 @@ export const NO_CLAUSE: ClauseRef = 0;
 const LENGTH = -1;
 /** The exclusive or of the two watched literals, so that each gives the other. */
 export const WATCHED = -2;
-/** Where the last search for a positive literal to watch has ended. */
+/**
+ * The offset of a field in a clause's header. It holds the position at which the solver last
+ * stopped looking for a positive literal to watch, so that the next scan resumes there.
+ */
 export const RESUME = -3;
 const REASON = -4;
 const HEADER_SIZE = 4;

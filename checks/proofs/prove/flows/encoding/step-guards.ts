@@ -5,9 +5,10 @@
  * and to whom a message was sent.
  */
 import { equal } from "../../../../../models/language/protocol.ts";
-import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { cached } from "../../../../base/collections.ts";
 import { plus, type Term, times } from "../../../../base/linear.ts";
 import { and, type Formula, ge, not, or, TRUE } from "../../../solver/formula.ts";
+import { createFormulaSharer } from "../../../solver/shared-formulas.ts";
 import {
   type CertifiedStatement,
   type CountTest,
@@ -36,7 +37,7 @@ export class StepGuards {
   readonly #automaton: FlowAutomaton;
   readonly #counters: Counters;
   readonly #checksSenders: boolean;
-  readonly #shared = new Map<string, Formula>();
+  readonly #share = createFormulaSharer();
 
   /**
    * @param checksSenders if false, a message that a traitor could send arrives even in a run
@@ -167,15 +168,5 @@ export class StepGuards {
         ? []
         : [{ value, loyal: this.#counters.emittersOf(sources), parties }];
     });
-  }
-
-  /**
-   * Calls `build` with a new prefix for its own solver variables, unless an earlier formula differs
-   * only in that prefix.
-   */
-  #share(build: (prefix: string) => Formula): Formula {
-    return getOrCreate(this.#shared, JSON.stringify(build("")), () =>
-      build(`g${this.#shared.size}_`),
-    );
   }
 }

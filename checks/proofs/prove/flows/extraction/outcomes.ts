@@ -39,7 +39,10 @@ export interface FinishedPath {
 /** A step whose next state has not yet been looked up among the locations. */
 export interface DraftStep extends Omit<FlowStep, "to"> {
   readonly state: object;
-  /** The node's own votes in each set of the next state, as far as the path knows them. */
+  /**
+   * The node's own votes in each set after the step: those that the rule has added, and those that
+   * the previous location tracks. The set may hold further, untracked votes of the node.
+   */
   readonly ownVotes: FlowLocation["ownVotes"];
   readonly evidence: StepEvidence;
 }

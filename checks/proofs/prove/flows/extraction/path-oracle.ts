@@ -7,7 +7,7 @@
  */
 import { add, equal, leaderOf, type NodeId } from "../../../../../models/language/protocol.ts";
 import { refuseAmbiguousSelector, selectsVote } from "../../../../../models/language/votes.ts";
-import { getOrCreate, groupedBy } from "../../../../base/collections.ts";
+import { areEqual, getOrCreate, groupedBy } from "../../../../base/collections.ts";
 import type { Linear } from "../../../../base/linear.ts";
 import type { Oracle } from "../../symbolic/execution.ts";
 import type { Apply } from "../../symbolic/lists.ts";
@@ -234,8 +234,8 @@ export class PathOracle implements Oracle {
         return test.isMet ? surplus >= earlier : surplus <= earlier;
       return (
         test.threshold.shift === threshold.shift &&
-        hasSameItems(test.values, selection.values) &&
-        hasSameItems(test.known, selection.known)
+        areEqual(test.values, selection.values) &&
+        areEqual(test.known, selection.known)
       );
     })?.isMet;
   }
@@ -302,9 +302,6 @@ export class PathOracle implements Oracle {
     return best?.item ?? null;
   }
 }
-
-const hasSameItems = (one: readonly unknown[], other: readonly unknown[]): boolean =>
-  one.length === other.length && one.every((item, at) => item === other[at]);
 
 const isPartOf = (part: object, whole: unknown): boolean => {
   if (!isObject(whole)) return false;

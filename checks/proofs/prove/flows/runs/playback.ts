@@ -111,7 +111,10 @@ export class Playback {
     return this.#turns;
   }
 
-  /** Drops steps, each with the later steps that it enables, until the goal needs all that are left. */
+  /**
+   * Shrinks the counterexample. It removes a step together with the later steps that depend on it,
+   * as long as the rest of the run still violates the property.
+   */
   async shorten(): Promise<void> {
     for (let length = MAX_SHORTENED + 1; this.#played.length < length;) {
       length = this.#played.length;
