@@ -20,11 +20,9 @@ import {
   appendAfter,
   become,
   cite,
-  consistent,
   type Context,
   each,
   empty,
-  facts,
   int,
   lastTerm,
   list,
@@ -36,7 +34,6 @@ import {
   termAt,
   vocabulary,
 } from "../language/protocol.ts";
-import { restateOverFacts } from "../language/restated-properties.ts";
 import { applyAlike, areComplete, drop, History, isDistinct, recorded } from "./shared/promises.ts";
 import { countVote, grantVote, isObsoleteVote, startElection } from "./shared/leader-election.ts";
 import { committable } from "./shared/progress.ts";
@@ -164,15 +161,6 @@ const server = rules.server({
 
 // ── Properties ──────────────────────────────────────────────────────────────────────────────────
 
-const recording = {
-  initial: { elected: empty, committed: empty },
-  record: { server: (history, _, change) => recorded(history, change) },
-} satisfies Parameters<typeof model>[0]["history"];
-
-const termsLed = facts(
-  Term,
-  observe({ server: ({ phase, term }) => (phase === "leader" ? [term] : []) }),
-);
 const elected = observe({ history: (history) => [...history.elected].map(({ term }) => term) });
 const logs = observe({ server: ({ log }) => log });
 const leading = observe({
@@ -251,15 +239,13 @@ export default model({
         (term === node.term && node.phase !== "candidate" && index <= (node.match.get(from) ?? 9)),
     },
   },
-  history: recording,
+  history: {
+    initial: { elected: empty, committed: empty },
+    record: { server: (history, _, change) => recorded(history, change) },
+  },
   properties: {
     /** At most one leader is ever elected in a term. */
-    "election-safety": restateOverFacts(
-      always(elected, ({ history }) => isDistinct(history)),
-      consistent(termsLed, { unique: true }),
-      recording,
-      "states",
-    ),
+    "election-safety": always(elected, ({ history }) => isDistinct(history)),
     /** If two logs have an entry with the same index and term, they are identical up to it. */
     "log-matching": always(logs, ({ server }) =>
       server.every((one) => server.every((other) => logsMatch(one, other))),

@@ -11,21 +11,18 @@ interface Restatement {
   readonly original: Property;
   readonly overFacts: Property;
   readonly history: object;
-  readonly records: "payloads" | "states";
 }
 
 /**
- * @param history the model's `history`.
- * @param records what the history records for this property: facts of a node's next state, or the
- * payloads of messages. A proof verifies that the receiver holds each such payload as a fact.
+ * The caller must test that both forms agree on every history, if each recorded message counts as
+ * a fact of its receiver. A proof verifies only that the receiver does hold that fact.
+ * @param history the model's `history`, which records the payloads of received messages.
  */
 export const restateOverFacts = (
   original: Property,
   overFacts: Property,
   history: object,
-  records: Restatement["records"] = "payloads",
-): Property =>
-  Object.assign({ [RestatementId]: { original, overFacts, history, records } }, original);
+): Property => Object.assign({ [RestatementId]: { original, overFacts, history } }, original);
 
 /** Returns a property's form over facts, unless a derived model has changed it or the history. */
 export const restatementOf = (model: Model, property: Property): Restatement | undefined => {

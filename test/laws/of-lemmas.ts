@@ -14,6 +14,7 @@ import { provedByLemmas } from "../engine/lemmas/proved.ts";
 import type { Prng } from "../fuzz/prng.ts";
 import { runs } from "../support/tiers.ts";
 import { consensusModelOf, randomConsensus } from "./consensus-models.ts";
+import { historyModelOf, randomHistories } from "./history-models.ts";
 import { law, type Law } from "./law.ts";
 import { messageModelOf, randomMessages } from "./message-models.ts";
 import { randomSignatures, signatureModelOf } from "./signature-models.ts";
@@ -120,6 +121,7 @@ export const OF_LEMMAS = [
     }),
     (spec) => compare(modelOf(spec)),
   ),
+  lawOf("histories", 100, randomHistories, (spec) => compare(historyModelOf(spec))),
   lawOf("votes", 64, randomVotes, (spec) => compare(voteModelOf(spec))),
   lawOf("signatures", 40, randomSignatures, (spec) => compare(signatureModelOf(spec, true))),
   lawOf(

@@ -30,7 +30,7 @@ export const LEMMAS: readonly Mutant[] = [
   {
     name: "add-never-finds-its-member-in-a-stand-in",
     ...inLemmas("goals/blind-recording", GOALS),
-    find: "present < 2 ** most",
+    find: "present < runs",
     replace: "present < 1",
   },
   {

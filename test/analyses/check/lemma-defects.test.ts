@@ -9,7 +9,9 @@ import {
   facts,
   int,
   list,
+  sometimes,
   vocabulary,
+  within,
 } from "../../../models/language/protocol.ts";
 
 /** One random run is too short to count this far. */
@@ -17,7 +19,7 @@ const LAST = 50;
 
 const { model, observe, to } = vocabulary({
   parameters: S.Struct({}),
-  history: S.Struct({ isMarked: S.Boolean }),
+  history: S.Struct({ isMarked: S.Boolean, steps: int(0, LAST) }),
   roles: {
     counter: {
       state: S.Struct({ count: int(0, LAST), log: list(S.Boolean, 1) }),
@@ -29,7 +31,16 @@ const { model, observe, to } = vocabulary({
 type Parts = Partial<Parameters<typeof model>[0]>;
 
 const counts = observe({ counter: ({ count }) => [count] });
-const initial = { isMarked: false };
+const initial = { isMarked: false, steps: 0 };
+const countSteps = (history: typeof initial) => ({ ...history, steps: history.steps + 1 });
+const throwAtLast = (count: number): boolean => {
+  if (count === LAST) throw new Error("too far");
+  return true;
+};
+const failing = observe({ counter: ({ count }) => throwAtLast(count) });
+const bounded = (bound: ReturnType<typeof within>): Parts => ({
+  scenarios: { only: { parameters: {}, within: bound } },
+});
 const counterWith = (parts: Parts) =>
   model({
     name: "counter",
@@ -77,11 +88,40 @@ it.for<readonly [string, Parts, string]>([
     "invalid-model",
   ],
   [
+    "a counter in the history that outgrows its schema",
+    { history: { initial, record: { counter: countSteps } } },
+    "invalid-model",
+  ],
+  [
+    "such a counter if only a witness reads the history",
+    {
+      history: { initial, record: { counter: countSteps } },
+      properties: {
+        safe: always(counts, () => true),
+        moves: sometimes(observe({ history: ({ steps }) => steps }), ({ history }) => history > 0),
+      },
+    },
+    "invalid-model",
+  ],
+  [
+    "a within that throws",
+    bounded(within(counts, ({ counter }) => throwAtLast(counter[0]![0]!))),
+    "invalid-model",
+  ],
+  ["a within whose observation throws", bounded(within(failing, () => true)), "invalid-model"],
+  [
+    "a within that only prunes",
+    bounded(within(counts, ({ counter }) => counter[0]![0]! < 9)),
+    "holds-within-bounds",
+  ],
+  [
     "a recorder that compares by identity",
     {
       history: {
         initial,
-        record: { counter: (_, __, { before, after }) => ({ isMarked: before.log !== after.log }) },
+        record: {
+          counter: (_, __, { before, after }) => ({ steps: 0, isMarked: before.log !== after.log }),
+        },
       },
       properties: {
         safe: always(observe({ history: ({ isMarked }) => isMarked }), ({ history }) => !history),
@@ -93,4 +133,20 @@ it.for<readonly [string, Parts, string]>([
   const verdictBy = async (method: "search" | "lemmas") =>
     (await check(counterWith(parts), { method, fastest: true })).verdict;
   expect([await verdictBy("search"), await verdictBy("lemmas")]).toEqual([verdict, verdict]);
+});
+
+it("lemmas do not pass a witness whose observation may throw, although a run meets it first", async () => {
+  const properties = { safe: always(counts, () => true), met: sometimes(failing, () => true) };
+  const { verdict } = await check(counterWith({ properties }), { method: "lemmas" });
+  expect(verdict).toBe("budget-exceeded");
+});
+
+it("lemmas name their assumption if the history is too large, and then leave --fastest to the search", async () => {
+  const counting = counterWith({ history: { initial, record: { counter: countSteps } } });
+  const history = S.Struct({ isMarked: S.Boolean, steps: int(0, 5_000) });
+  const large = { ...counting, vocabulary: { ...counting.vocabulary, history } };
+  expect(JSON.stringify(await check(large, { method: "lemmas" }))).toContain(
+    "no recorder of the history throws",
+  );
+  expect((await check(large, { method: "lemmas", fastest: true })).verdict).toBe("budget-exceeded");
 });

@@ -168,3 +168,13 @@ it.each<readonly [string, Model]>([
     assumptions: [],
   });
 });
+
+it("an invariant of a grow-only set is proved without trying all 32,768 subsets", () => {
+  const five = raft.scenarios["five-servers"]!;
+  const scenarios = { five: { ...five, limits: { ...five.limits, ElectionTimeout: 3 } } };
+  const properties = ["election-safety"];
+  expect(provedByLemmas({ ...raft, scenarios, bugs: {} }, { properties })).toMatchObject({
+    proved: properties,
+    assumptions: [],
+  });
+});

@@ -49,7 +49,8 @@ const UNCONFIRMED =
   "is left open by a run of the local graphs that was not found in the scenario; they forget " +
   "shared limits, the order of messages, and that a message is consumed";
 const MAY_FAIL =
-  "lemmas cannot show that no rule or recorder throws, leaves its schema or contradicts obsolete";
+  "lemmas cannot show that no rule, recorder, observation or within throws, leaves its schema " +
+  "or contradicts obsolete";
 
 /** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
 export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
@@ -176,7 +177,8 @@ class LemmaCheck {
     // proof shows that it is never met.
     const open = this.#open;
     const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
-    const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll);
+    const settled = this.#task.properties.filter((one) => !open.includes(one));
+    const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll, settled);
     for (const { property, reason } of goals.undecided)
       findings.reasons.set(
         open.find(({ name }) => name === property)!,

@@ -1,52 +1,114 @@
-/** Shows that a recorder's result does not depend on some fields, by running it on stand-ins. */
-import { OpaqueVotesId } from "../../../../models/language/protocol.ts";
-import { orNull } from "../../../base/values.ts";
-import { asModelCode } from "../../../model/apply.ts";
-import type { Field } from "../../../model/schema/shape.ts";
+/**
+ * Runs a recorder with proxies in place of some fields of the history variable. If it only passes
+ * these *hidden* fields on, or calls `add` on them, its result is right for all their values.
+ */
+import { add, OpaqueVotesId } from "../../../../models/language/protocol.ts";
+import { type Fields, orNull } from "../../../base/values.ts";
+import { callModel } from "../../../model/apply.ts";
+import { type Field, isSignedShape } from "../../../model/schema/shape.ts";
 
 /** The kinds of value that are always objects, so that code learns nothing by passing one on. */
 const OBJECT_KINDS = new Set(["set", "map", "struct", "list", "tuple"]);
+/** Each call of `add` doubles the number of runs. */
 const MAX_ADDITIONS = 5;
+const ABORT = new Error("a hidden field of the history variable was used");
 
-/**
- * Whether a test passes for all values of the hidden fields of a history. The test may pass them on
- * and `add` to them; any other use fails it, as does a throw.
- */
-export const passesBlindly = (
-  history: object,
-  hidden: readonly Field[],
-  test: (blind: object) => boolean,
-): boolean => {
-  let hasLooked = hidden.some(({ optional }) => optional);
-  const look = (): undefined => void (hasLooked = true);
+/** Whether a field is a set that stays within its schema as long as each element does. */
+export const isPlainSetField = ({ shape }: Field): boolean =>
+  shape.kind === "set" && !isSignedShape(shape);
 
-  // `add` returns the same set if it has the member. The bits of `present` try both for each call.
-  let [present, additions, most] = [0, 0, 0];
-  const standInFor = (kind: string): object => {
-    const add = () => ((present >> additions++) & 1 ? standIn : standInFor(kind));
+/** One call of a recorder. */
+class BlindCall {
+  /** A hidden field on whose value the call may depend. */
+  needed: string | undefined;
+  /** The field of each call of `add`. */
+  readonly additions: string[] = [];
+  readonly #present: number;
+  /** For each hidden field, the proxy that the recorder must return, and what that stands for. */
+  readonly #latest = new Map<string, { readonly proxy: object; readonly value: unknown }>();
+
+  /** @param present bit i says whether the i-th `add` finds its element, and returns the same set. */
+  constructor(present: number) {
+    this.#present = present;
+  }
+
+  run(record: (history: object) => object, history: object, hidden: readonly Field[]): object {
+    if (hidden.length === 0) return record(history);
+    this.additions.length = 0;
+    const blind: Record<string, unknown> = { ...history };
+    for (const field of hidden) {
+      const { name, shape, optional } = field;
+      if (optional) this.#abort(name);
+      if (OBJECT_KINDS.has(shape.kind)) {
+        const [proxy, value] = [this.#proxyFor(field), blind[name]];
+        this.#latest.set(name, { proxy, value });
+        blind[name] = proxy;
+      } else Object.defineProperty(blind, name, { enumerable: true, get: () => this.#abort(name) });
+    }
+
+    const next = record(Object.freeze(blind)) as Fields;
+    if (next === blind && this.additions.length === 0) return history;
+    const revealed = { ...next };
+    for (const { name } of hidden) {
+      const latest = this.#latest.get(name) ?? this.#abort(name);
+      revealed[name] = next[name] === latest.proxy ? latest.value : this.#abort(name);
+    }
+    return revealed;
+  }
+
+  #abort(name: string): never {
+    this.needed ??= name;
+    throw ABORT;
+  }
+
+  #proxyFor(field: Field): object {
+    const { name, shape } = field;
     const forAdd: ProxyHandler<object> = {
-      has: (_, key) => key === OpaqueVotesId || key === Symbol.iterator || Boolean(look()),
-      get: (_, key) => (key === OpaqueVotesId ? { add } : look()),
+      has: (_, key) => key === OpaqueVotesId || key === Symbol.iterator || this.#abort(name),
+      get: (_, key) =>
+        key === OpaqueVotesId
+          ? { add: (element: unknown) => this.#add(field, proxy, element) }
+          : this.#abort(name),
     };
     // Any operation on a proxy looks up a trap in its handler.
-    const traps = new Proxy(kind === "set" ? forAdd : {}, {
-      get: (known, trap) => Reflect.get(known, trap) ?? look(),
+    const traps = new Proxy(isPlainSetField(field) ? forAdd : {}, {
+      get: (known, trap) => Reflect.get(known, trap) ?? this.#abort(name),
     });
-    const standIn: object = new Proxy(kind === "list" || kind === "tuple" ? [] : {}, traps);
-    return standIn;
-  };
-
-  const blind: Record<string, unknown> = { ...history };
-  for (const { name, shape } of hidden)
-    if (OBJECT_KINDS.has(shape.kind)) blind[name] = standInFor(shape.kind);
-    else Object.defineProperty(blind, name, { enumerable: true, get: look });
-  Object.freeze(blind);
-
-  for (; present < 2 ** most; present++) {
-    additions = 0;
-    const passes = asModelCode("history", () => orNull(() => test(blind)));
-    if (!passes || hasLooked || additions > MAX_ADDITIONS) return false;
-    most = Math.max(most, additions);
+    const proxy: object = new Proxy(["list", "tuple"].includes(shape.kind) ? [] : {}, traps);
+    return proxy;
   }
-  return true;
+
+  #add(field: Field, set: object, element: unknown): object {
+    const { name } = field;
+    const latest = this.#latest.get(name)!;
+    const at = this.additions.push(name) - 1;
+    if (set !== latest.proxy || at >= MAX_ADDITIONS) this.#abort(name);
+
+    const proxy = (this.#present >> at) & 1 ? set : this.#proxyFor(field);
+    this.#latest.set(name, { proxy, value: add(latest.value as ReadonlySet<unknown>, element) });
+    return proxy;
+  }
+}
+
+/**
+ * Returns `identify` of the next history, or null if that or the recorder throws. If the result may
+ * depend on the value of a hidden field, returns that field's name instead.
+ */
+export const recordBlindly = <Id extends number | boolean>(
+  record: (history: object) => object,
+  history: object,
+  hidden: readonly Field[],
+  identify: (next: object) => Id,
+): Id | null | string => {
+  let first: Id | null = null;
+  for (let present = 0, runs = 1; present < runs; present++) {
+    const call = new BlindCall(present);
+    const run = () => orNull(() => identify(call.run(record, history, hidden)));
+    const id = orNull(() => callModel(run, { rule: "history" }));
+    if (call.needed !== undefined) return call.needed;
+    if (present === 0) first = id;
+    else if (id !== first) return call.additions[0] ?? hidden[0]!.name;
+    runs = Math.max(runs, 2 ** call.additions.length);
+  }
+  return first;
 };

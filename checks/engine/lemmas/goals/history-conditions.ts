@@ -2,9 +2,8 @@
  * Says which steps the nodes must take, and which they must avoid, for the history variable to end
  * with some values. An *effect* is a set of groups of steps that change each value alike.
  */
-import { getOrCreate, groupedBy, increase, range } from "../../../base/collections.ts";
+import { cached, getOrCreate, groupedBy, increase, range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
-import type { Field } from "../../../model/schema/shape.ts";
 import type { AtomId } from "../local-system.ts";
 import { forEachLocalEdge, NoGoals } from "./described-system.ts";
 import type { AtomCondition, GoalContext } from "./goal-context.ts";
@@ -17,10 +16,8 @@ export interface HistoryGraph {
   /** The first value is the initial one. Null stands for a recorder that has failed. */
   readonly values: readonly (object | null)[];
   readonly groups: readonly StepGroup[];
-  /** For each group of steps and each value, the next value. */
-  readonly next: readonly (readonly number[])[];
-  /** The fields by which values are not told apart. */
-  readonly ignored: readonly Field[];
+  /** For each value, the next value after each group's step; null if the graph ends there. */
+  readonly next: readonly (readonly number[] | null)[];
 }
 
 export const historyTooLarge = (): NoGoals =>
@@ -35,10 +32,17 @@ const addMinimal = (sets: Set<bigint>, added: bigint): boolean => {
   return true;
 };
 
+const minimalAmong = (sets: readonly bigint[]): readonly bigint[] => {
+  const minimal = new Set<bigint>();
+  for (const set of sets) addMinimal(minimal, set);
+  return [...minimal];
+};
+
 interface Effect {
   readonly bit: bigint;
   readonly groups: readonly StepGroup[];
-  readonly next: readonly number[];
+  /** The index of one of the groups in the rows of `HistoryGraph.next`. */
+  readonly column: number;
 }
 
 const stepsByNode = (groups: readonly StepGroup[]) =>
@@ -49,6 +53,7 @@ const stepsByNode = (groups: readonly StepGroup[]) =>
 
 export class HistoryConditions {
   readonly #context: GoalContext;
+  readonly #next: HistoryGraph["next"];
   readonly #effects: readonly Effect[];
   /** For each value, the minimal sets of effects on a path to it. */
   readonly #ways: readonly Set<bigint>[];
@@ -59,11 +64,13 @@ export class HistoryConditions {
   /** @throws NoGoals */
   constructor(context: GoalContext, { values, groups, next }: HistoryGraph) {
     this.#context = context;
-    const alike = groupedBy(range(groups.length), (at) => next[at]!.join());
+    this.#next = next;
+    const rows = next.filter((row) => row !== null);
+    const alike = groupedBy(range(groups.length), (at) => rows.map((row) => row[at]).join());
     this.#effects = [...alike.values()].map((members, at) => ({
       bit: 1n << BigInt(at),
       groups: members.map((member) => groups[member]!),
-      next: next[members[0]!]!,
+      column: members[0]!,
     }));
     this.#ways = values.map((_, id) => new Set(id === 0 ? [0n] : []));
     this.#possible = values.map(() => 0n);
@@ -73,32 +80,52 @@ export class HistoryConditions {
 
   /** What is true of each run in which the history ever has one of some values. */
   reaching(ids: readonly number[]): AtomCondition {
+    return this.#waysTo(ids).flatMap((way) => this.#taking(way));
+  }
+
+  /** What is true of each run whose history ends with one of some values. */
+  endingAt(ids: readonly number[]): AtomCondition {
+    const wanted = new Set(ids);
+    const others = this.#possible.filter((_, id) => !wanted.has(id) && this.#next[id] !== null);
+    return this.#waysTo(ids).flatMap((way) => {
+      this.#context.poll();
+      const taking = this.#taking(way);
+      const allowsWay = (possible: bigint): boolean => (possible & way) === way;
+      // Avoiding steps is costly, and needless if no run with these effects can end elsewhere.
+      if (!others.some(allowsWay)) return taking;
+
+      const possible = ids.map((id) => this.#possible[id]!).filter(allowsWay);
+      const absent = minimalAmong(possible.map((effects) => ~effects));
+      if (absent.length > MAX_WAYS_TO_AVOID) return taking;
+      return taking.flatMap((taken) => absent.map((set) => [...taken, ...this.#avoiding(set)]));
+    });
+  }
+
+  #waysTo(ids: readonly number[]): readonly bigint[] {
+    return minimalAmong(ids.flatMap((id) => [...this.#ways[id]!]));
+  }
+
+  /** What is true of each run that has all of some effects. */
+  #taking(effects: bigint): AtomCondition {
     const { facts } = this.#context;
     const takersOf = (effect: Effect) =>
       getOrCreate(this.#takers, effect, () =>
         stepsByNode(effect.groups).map(({ node, steps }) => facts.fact(node, "takes", steps)),
       );
-    // Naming the nodes helps the solver, but multiplies the goals.
+    // One goal for each node that may take a step is easier to refute, but multiplies the goals.
     const named = (atoms: readonly AtomId[], at: number) =>
       at < 2 ? atoms : [facts.atLeast(1, atoms)];
-    return this.#minimal(ids.flatMap((id) => [...this.#ways[id]!])).flatMap((way) => [
-      ...combinations(way.map(takersOf).map(named)),
-    ]);
+    return [...combinations(this.#effectsIn(effects).map(takersOf).map(named))];
   }
 
-  /** What is true of each run whose history ends with one of some values. */
-  endingAt(ids: readonly number[]): AtomCondition {
-    const reaching = this.reaching(ids);
-    const absent = this.#minimal(ids.map((id) => ~this.#possible[id]!));
-    if (absent.length > MAX_WAYS_TO_AVOID) return reaching;
-    const avoiding = absent.map((effects) => this.#avoiding(effects));
-    return reaching.flatMap((taken) => avoiding.map((avoided) => [...taken, ...avoided]));
-  }
-
-  /** Several edges may join two vertices. The step is avoided only if all of them are. */
-  #avoiding(effects: readonly Effect[]): readonly AtomId[] {
+  /**
+   * Atoms that are true of each run that has none of some effects. Several edges may join two
+   * vertices, so a step counts as avoided only if all of its edges have such an effect.
+   */
+  readonly #avoiding = cached((effects: bigint): readonly AtomId[] => {
     const { system, statesOf, facts, poll } = this.#context;
-    return stepsByNode(effects.flatMap(({ groups }) => groups)).flatMap(({ node, steps }) => {
+    const groups = this.#effectsIn(effects).flatMap((effect) => effect.groups);
+    return stepsByNode(groups).flatMap(({ node, steps }) => {
       poll();
       if (!facts.canAvoid(node)) return [];
       const size = statesOf(node).length;
@@ -110,12 +137,10 @@ export class HistoryConditions {
       const avoided = steps.filter((step) => others.get(step) === 0);
       return avoided.length === 0 ? [] : [facts.fact(node, "avoids", avoided)];
     });
-  }
+  });
 
-  #minimal(sets: readonly bigint[]): readonly (readonly Effect[])[] {
-    const minimal = new Set<bigint>();
-    for (const set of sets) addMinimal(minimal, set);
-    return [...minimal].map((set) => this.#effects.filter(({ bit }) => (set & bit) !== 0n));
+  #effectsIn(set: bigint): readonly Effect[] {
+    return this.#effects.filter(({ bit }) => (set & bit) !== 0n);
   }
 
   #findWays(): void {
@@ -123,8 +148,11 @@ export class HistoryConditions {
     for (const [at, [id, taken]] of queue.entries()) {
       if (at % 64 === 0) this.#context.poll();
       if (queue.length > MAX_PATHS) throw historyTooLarge();
-      for (const { bit, next } of this.#effects)
-        if (addMinimal(this.#ways[next[id]!]!, taken | bit)) queue.push([next[id]!, taken | bit]);
+      for (const { bit, column } of this.#effects) {
+        const to = this.#next[id]?.[column];
+        if (to === undefined) break;
+        if (addMinimal(this.#ways[to]!, taken | bit)) queue.push([to, taken | bit]);
+      }
     }
   }
 
@@ -133,8 +161,9 @@ export class HistoryConditions {
     const pending = new Set([0]);
     for (const id of pending) {
       pending.delete(id);
-      for (const { bit, next } of this.#effects) {
-        const to = next[id]!;
+      for (const { bit, column } of this.#effects) {
+        const to = this.#next[id]?.[column];
+        if (to === undefined) break;
         const more = possible[to]! | possible[id]! | bit;
         if (more !== possible[to]) pending.add(to);
         possible[to] = more;

@@ -1,179 +1,204 @@
-/** Explores the history variable as one more graph, in which any recorded step may follow any other. */
-import type { Observed } from "../../../../models/language/protocol.ts";
-import { getOrCreate } from "../../../base/collections.ts";
-import { orNull } from "../../../base/values.ts";
-import { callModel } from "../../../model/apply.ts";
+/**
+ * Finds the values that a property can observe of the history variable, and the runs in which a
+ * recorder fails. Three things keep the history's graph small:
+ * - It ends at a value that violates the property, since a run can stop at its first violation.
+ * - It leaves out the fields that neither the property nor any recorder reads.
+ * - Grow-only sets, to which recorders only `add`, get a graph without the other fields.
+ */
+import { add, type Observed } from "../../../../models/language/protocol.ts";
+import { cached, getOrCreate } from "../../../base/collections.ts";
+import { unlessThrows } from "../../../base/errors.ts";
+import { writtenRecordersOf } from "../../../model/facts/fact-records.ts";
 import { canonicalCopy } from "../../../model/freeze.ts";
 import { type ObserveFunction, textOf } from "../../../model/observed.ts";
-import type { Field } from "../../../model/schema/shape.ts";
-import { passesBlindly } from "./blind-recording.ts";
+import { type Field, structFields } from "../../../model/schema/shape.ts";
+import { isPlainSetField, recordBlindly } from "./blind-recording.ts";
 import { NoGoals } from "./described-system.ts";
-import { WatchedFields } from "./watched-fields.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
-import { HistoryConditions, type HistoryGraph, historyTooLarge } from "./history-conditions.ts";
+import { HistoryConditions, type HistoryGraph } from "./history-conditions.ts";
+import { HiddenFieldNeeded, HistoryTable } from "./history-table.ts";
 import { countedFieldsOf, ValuesByVertex } from "./node-values.ts";
 import { RecordedSteps, type StepGroup } from "./recorded-steps.ts";
-
-const MAX_EDGES = 300_000;
-const MAX_VALUES = 2_000;
+import { WatchedFields } from "./watched-fields.ts";
 
 interface ObservedHistory {
   readonly input: ObservedInput;
-  /** True of each run in which a recorder or the observation throws. */
+  /** True of each run in which the observation throws. */
   readonly failing: AtomCondition;
 }
+
+const setIn = (history: object, { name }: Field) =>
+  Reflect.get(history, name) as ReadonlySet<Observed>;
 
 export class HistoryValues {
   readonly #context: GoalContext;
   readonly #steps: RecordedSteps;
-  readonly #graphs = new Map<string, HistoryGraph>();
+  /** The fields that the model declares, and those that the checker adds to remember facts. */
+  readonly #own: readonly Field[];
+  readonly #ofFacts: readonly Field[];
+  /** The names of the fields that a recorder has been seen to read or replace. */
+  readonly #needed = new Set<string>();
+  readonly #tables = new Map<string, HistoryTable>();
+  /** A graph that covers all calls of recorders, unless an invariant is violated. */
+  #covering: HistoryGraph | null = null;
 
   constructor(context: GoalContext) {
+    const { history, model } = context.instance;
+    const fields = history === null ? [] : structFields(history.shape);
+    const added = new Set(Object.values(model.properties).map(({ claim }) => claim?.field));
     this.#context = context;
     this.#steps = new RecordedSteps(context);
-  }
-
-  /** @throws NoGoals, InvalidModel */
-  observedBy(observe: ObserveFunction): ObservedHistory {
-    if (this.#context.nodes.some(({ node }) => countedFieldsOf(node).length > 0))
-      throw new NoGoals("reads the history, although votes are only counted");
-
-    const reads = new WatchedFields();
-    const valuesAt = (histories: readonly (object | null)[]): ValuesByVertex => {
-      const values = new ValuesByVertex("history");
-      for (const [at, history] of histories.entries())
-        if (history === null) values.failing.push(at);
-        else values.add(at, () => observe(reads.watch(history), this.#context.instance.setting));
-      return values;
-    };
-
-    const fields = this.#fields();
-    valuesAt([this.#initial()]);
-    for (;;) {
-      const graph = this.#graphWithout(fields.filter(({ name }) => !reads.has(name)));
-      const values = valuesAt(graph.values);
-      if (graph.ignored.some(({ name }) => reads.has(name))) continue;
-
-      const conditions = new HistoryConditions(this.#context, graph);
-      return {
-        input: values.asInput("history", (ids) => conditions.endingAt(ids)),
-        failing: conditions.reaching(values.failing),
-      };
-    }
+    this.#own = fields.filter(({ name }) => !added.has(name));
+    this.#ofFacts = fields.filter(({ name }) => added.has(name));
   }
 
   /**
-   * Lists each node's steps whose recorder throws, or leaves its schema, even on the initial
-   * history. This needs no graph, so it also serves histories that have too many values.
+   * @param violates whether an observed value violates the property, whatever the nodes' states.
+   * @param isRequired whether the check passes only if no run reaches such a value.
+   * @throws NoGoals, InvalidModel
    */
-  failingSteps(): readonly (readonly number[])[] {
-    const { nodes, poll } = this.#context;
-    const initial = this.#initial();
-    const failingStepsOf = (node: number): readonly number[] => {
-      const { version } = this.#steps;
-      const failing = this.#steps.groupsOf(node).filter((group, at) => {
-        if (at % 256 === 255) poll();
-        return this.#after(group, initial) === null;
-      });
-      if (version !== this.#steps.version) return failingStepsOf(node);
-      return failing.flatMap(({ steps }) => steps);
+  observedBy(
+    observe: ObserveFunction,
+    violates: (value: Observed) => boolean,
+    isRequired: boolean,
+  ): ObservedHistory {
+    const { nodes, instance } = this.#context;
+    if (nodes.some(({ node }) => countedFieldsOf(node).length > 0))
+      throw new NoGoals("reads the history, although votes are only counted");
+    if (instance.history?.shape.kind !== "struct")
+      throw new NoGoals("reads a history that is not an S.Struct");
+
+    const reads = new WatchedFields();
+    const isFinal = cached(violates);
+    const observeAt = (values: ValuesByVertex, history: object, id: number): boolean => {
+      const value = values.add(id, () => observe(reads.watch(history), instance.setting));
+      return value === undefined || isFinal(value);
     };
-    return nodes.map((_, node) => failingStepsOf(node));
+    const initial = canonicalCopy(instance.history, instance.model.history!.initial);
+    observeAt(new ValuesByVertex("history"), initial, 0);
+
+    const { graph, values, isProjected } = this.#untilStable(() => {
+      const observed = [...this.#own, ...this.#ofFacts].filter(({ name }) => reads.has(name));
+      const projected = this.#tableOfGrowingSets(observed);
+      const found = new ValuesByVertex("history");
+      const table = projected ?? this.#tableWith(observed);
+      const explored = table.explore((history, id) => observeAt(found, history, id));
+      return { graph: explored, values: found, isProjected: projected !== null };
+    }, reads);
+    if (isRequired && !isProjected) this.#covering ??= graph;
+
+    const conditions = new HistoryConditions(this.#context, graph);
+    const failed = graph.values.flatMap((history, id) => (history === null ? [id] : []));
+    return {
+      input: values.asInput("history", (ids) => conditions.endingAt(ids)),
+      failing: conditions.reaching([...values.failing, ...failed]),
+    };
   }
 
-  #fields(): readonly Field[] {
-    const shape = this.#context.instance.history?.shape;
-    if (shape?.kind !== "struct") throw new NoGoals("reads a history that is not an S.Struct");
-    return shape.fields;
-  }
+  /**
+   * What is true of each run in which a recorder throws or leaves its schema. If the history has too
+   * many values, this covers only its initial one. Call it after `observedBy`, to reuse that work.
+   */
+  recorderFailures(): { readonly failing: AtomCondition; readonly isComplete: boolean } {
+    const { nodes, instance } = this.#context;
+    const failuresIn = (graph: HistoryGraph): AtomCondition => {
+      const failed = graph.values.indexOf(null);
+      return failed < 0 ? [] : new HistoryConditions(this.#context, graph).reaching([failed]);
+    };
+    const exploreUpTo = (last: number) =>
+      this.#untilStable(() => this.#tableWith([]).explore((_, id) => id > last));
 
-  #initial(): object {
-    const { history, model } = this.#context.instance;
-    return canonicalCopy(history!, model.history!.initial);
-  }
-
-  #after({ record }: StepGroup, history: object | null): object | null {
-    if (history === null) return null;
-    return orNull(() => {
-      const next = callModel(() => record(history), { rule: "history" });
-      return next === history ? history : canonicalCopy(this.#context.instance.history!, next);
+    // A step that only stores a counted vote is no edge, so its recorder is never called here.
+    const recorders = writtenRecordersOf(instance.model);
+    const missesSteps = nodes.some(({ node: { role, receives } }) => {
+      const own = recorders[role];
+      return receives.some(({ tag, votes }) => votes && (typeof own === "function" || own?.[tag]));
     });
+    const all = unlessThrows(NoGoals, () => failuresIn(this.#covering ?? exploreUpTo(Infinity)));
+    return { failing: all ?? failuresIn(exploreUpTo(0)), isComplete: all !== null && !missesSteps };
   }
 
-  #keyOf(history: object | null, ignored: readonly Field[]): string {
-    if (history === null) return "";
-    const kept = Object.keys(history).filter((key) => !ignored.some(({ name }) => name === key));
-    return textOf(kept.toSorted().map((key) => [key, Reflect.get(history, key) as Observed]));
-  }
-
-  /** Leaves out some fields, unless they may affect the others. */
-  #graphWithout(ignored: readonly Field[]): HistoryGraph {
-    return getOrCreate(this.#graphs, ignored.map(({ name }) => name).join(), () => {
-      for (;;) {
-        const groups = this.#activeGroups();
-        const { version } = this.#steps;
-        const graph = this.#explore(groups, ignored);
-        const isIndependent = this.#isIndependent(graph);
-        if (version === this.#steps.version) return isIndependent ? graph : this.#graphWithout([]);
+  /** Repeats some work until no recorder or observation reads a field that the work left out. */
+  #untilStable<T>(work: () => T, reads = new WatchedFields()): T {
+    for (;;) {
+      const before = this.#steps.version + reads.size;
+      try {
+        const result = work();
+        if (before === this.#steps.version + reads.size) return result;
+      } catch (error) {
+        if (!(error instanceof HiddenFieldNeeded)) throw error;
+        this.#needed.add(error.message);
       }
-    });
+    }
   }
 
-  /** Leaves out the steps that return any history as it is, without looking at it. */
-  #activeGroups(): readonly StepGroup[] {
-    const { version } = this.#steps;
+  /** The table that tracks some fields, and those that recorders need. */
+  #tableWith(observed: readonly Field[]): HistoryTable {
+    const groups = this.#activeGroupsAt(this.#steps.version);
+    const [hidden, ofFacts] = [this.#own, this.#ofFacts].map((fields) =>
+      fields.filter((field) => !observed.includes(field) && !this.#needed.has(field.name)),
+    );
+    const key = JSON.stringify([this.#steps.version, ...hidden!, ...ofFacts!], ["name"]);
+    const create = () => new HistoryTable(this.#context, groups, hidden, ofFacts);
+    return getOrCreate(this.#tables, key, create);
+  }
+
+  /**
+   * The table of some sets alone. Returns null unless each step adds the same elements to them,
+   * whatever the history holds.
+   */
+  #tableOfGrowingSets(sets: readonly Field[]): HistoryTable | null {
+    const onlyGrows = (field: Field) => isPlainSetField(field) && !this.#needed.has(field.name);
+    if (!sets.every(onlyGrows)) return null;
+
+    const table = this.#tableWith([]);
+    const { values } = table.explore();
+    const rows = values.flatMap((history) => (history === null ? [] : [table.resultsAt(history)]));
+    const keyOf = cached((history: object) => textOf(sets.map((set) => setIn(history, set))));
+    const merged = new Map<string, StepGroup>();
+    for (const [at, { node, steps }] of table.groups.entries()) {
+      const [result, ...others] = rows.flatMap((row) => row[at] ?? []);
+      if (result === undefined) continue;
+      if (others.some((other) => keyOf(other) !== keyOf(result))) return null;
+      if (keyOf(result) === keyOf(values[0]!)) continue;
+
+      const record = (history: object) => unitedIn(sets, history, result);
+      const group = getOrCreate(merged, `${node} ${keyOf(result)}`, () => ({
+        node,
+        steps: [],
+        record,
+      }));
+      for (const step of steps) group.steps.push(step);
+    }
+    return new HistoryTable(this.#context, [...merged.values()]);
+  }
+
+  /** Leaves out the steps whose recorder returns any history as it is, without reading it. */
+  readonly #activeGroupsAt = cached((version: number): readonly StepGroup[] => {
+    const { nodes, instance, poll } = this.#context;
+    const { initial } = instance.model.history!;
+    const fields = [...this.#own, ...this.#ofFacts];
+    const isActive = ({ record }: StepGroup, at: number): boolean => {
+      if (at % 256 === 255) poll();
+      if (fields.length === 0) return true;
+      return recordBlindly(record, initial, fields, (next) => next === initial) !== true;
+    };
+
     const active = [];
-    for (const node of this.#context.nodes.keys()) {
-      const groups = this.#steps.groupsOf(node);
-      active.push(
-        groups.filter(
-          ({ record }) => !passesBlindly({}, this.#fields(), (blind) => record(blind) === blind),
-        ),
-      );
-      if (version !== this.#steps.version) return this.#activeGroups();
+    for (const node of nodes.keys()) {
+      active.push(this.#steps.groupsOf(node).filter(isActive));
+      if (version !== this.#steps.version) return this.#activeGroupsAt(this.#steps.version);
     }
     return active.flat();
-  }
-
-  #explore(groups: readonly StepGroup[], ignored: readonly Field[]): HistoryGraph {
-    const values: (object | null)[] = [];
-    const ids = new Map<string, number>();
-    const idOf = (history: object | null): number =>
-      getOrCreate(ids, this.#keyOf(history, ignored), () => values.push(history) - 1);
-
-    const next = groups.map((): number[] => []);
-    idOf(this.#initial());
-    for (const [id, history] of values.entries()) {
-      this.#context.poll();
-      if (values.length > MAX_VALUES || values.length * groups.length > MAX_EDGES)
-        throw historyTooLarge();
-      for (const [at, group] of groups.entries()) {
-        const after = this.#after(group, history);
-        next[at]!.push(after === history ? id : idOf(after));
-      }
-    }
-    return { values, groups, next, ignored };
-  }
-
-  /** Whether each edge is right for all values of the ignored fields. */
-  #isIndependent({ values, groups, next, ignored }: HistoryGraph): boolean {
-    const { instance, poll } = this.#context;
-    // The checker adds the fields of facts, and a model's recorders do not know them.
-    const ofFacts = new Set(
-      Object.values(instance.model.properties).map(({ claim }) => claim?.field),
-    );
-    const hidden = ignored.filter(({ name }) => !ofFacts.has(name));
-    const keys = values.map((history) => this.#keyOf(history, ignored));
-    return values.every((history, id) => {
-      if (history === null || hidden.length === 0) return true;
-      poll();
-      return groups.every(({ record }, at) =>
-        passesBlindly(
-          history,
-          hidden,
-          (blind) => this.#keyOf(record(blind), ignored) === keys[next[at]![id]!],
-        ),
-      );
-    });
-  }
+  });
 }
+
+/** Returns a history in which some sets also have the elements that they have in another. */
+const unitedIn = (sets: readonly Field[], history: object, other: object): object => {
+  const unionOf = (set: Field) =>
+    [...setIn(other, set)].reduce<ReadonlySet<Observed>>(
+      (all, one) => add(all, one),
+      setIn(history, set),
+    );
+  return { ...history, ...Object.fromEntries(sets.map((set) => [set.name, unionOf(set)])) };
+};

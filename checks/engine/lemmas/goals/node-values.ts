@@ -22,8 +22,11 @@ export class ValuesByVertex {
     this.#place = { rule: `observation of ${name}` };
   }
 
-  /** @throws InvalidModel if the observation is not deterministic. */
-  add(vertex: number, observe: () => unknown): void {
+  /**
+   * Returns the observed value, or undefined if the observation throws.
+   * @throws InvalidModel if the observation is not deterministic.
+   */
+  add(vertex: number, observe: () => unknown): Observed | undefined {
     const seen = attempt(() => runObservationWithKey(observe, this.#place));
     if (seen instanceof InvalidModel) return void this.failing.push(vertex);
 
@@ -33,6 +36,7 @@ export class ValuesByVertex {
       return this.found.push({ value: deepFreeze(seen.value), vertices: [] }) - 1;
     });
     this.found[id]!.vertices.push(vertex);
+    return this.found[id]!.value;
   }
 
   /** @param endingAt what is true of a run that ends at one of some vertices. */

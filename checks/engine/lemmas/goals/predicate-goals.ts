@@ -2,6 +2,7 @@
  * The goals of a property whose predicate is opaque. A violating run can be cut off at its
  * violation, so a goal says with which observed values some nodes end.
  */
+import type { Observed } from "../../../../models/language/protocol.ts";
 import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
@@ -14,8 +15,10 @@ import { changesOfNode, valuesOfNode } from "./node-values.ts";
 import { cubesByQuantifiers, type InputReader, readerOfTuple } from "./quantifiers.ts";
 import { cubesByTable, tupleCount } from "./truth-table.ts";
 
-/** A table is preferred to lazy evaluation if it is small, and to an assumption if it is cheap. */
-const [SMALL_TABLE, CHEAP_TABLE] = [5_000, 500_000];
+/** Up to this many tuples, a truth table is quicker than loading the parser for lazy evaluation. */
+const SMALL_TABLE = 10_000;
+/** Up to this many, a truth table is preferred to a lazy evaluation that needs an assumption. */
+const CHEAP_TABLE = 500_000;
 const MAX_TABLE = 2_000_000;
 const MAX_GOALS = 50_000;
 /** One call in this many is repeated, to detect hidden state. */
@@ -24,13 +27,18 @@ const REPEAT_EVERY = 16;
 /** Thrown if a predicate reads the history, which is explored only then. */
 class HistoryNeeded extends Error {}
 
+type GivenProperty = Pick<CheckedProperty, "name" | "definition" | "decides">;
+
 export class PredicateGoals {
   /** What the goals rely on, although it was only sampled. */
   readonly assumptions = new Set<string>();
   readonly #context: GoalContext;
-  readonly #property: CheckedProperty;
+  readonly #property: GivenProperty;
+  readonly #violating: boolean | null;
 
-  constructor(context: GoalContext, property: CheckedProperty) {
+  /** @param violating the predicate's result that goals must cover; null for its failures alone. */
+  constructor(context: GoalContext, property: GivenProperty, violating: boolean | null) {
+    this.#violating = violating;
     this.#context = context;
     this.#property = property;
   }
@@ -68,8 +76,28 @@ export class PredicateGoals {
     }
 
     if (kind === "alwaysStep") throw new NoGoals("compares the history before and after a step");
-    const { input, failing } = history.observedBy(observation["history"] as ObserveFunction);
+    const { input, failing } = history.observedBy(
+      observation["history"] as ObserveFunction,
+      (value) => this.#isViolatedBy(value),
+      kind === "always" && this.#property.decides,
+    );
     return [...failures, ...failing, ...this.#goalsOver([...inputs, input])];
+  }
+
+  /** Whether the predicate rejects an observed history without reading any node. */
+  #isViolatedBy(history: Observed): boolean {
+    const { name, definition } = this.#property;
+    const seen = { history };
+    let readsNodes = false;
+    for (const role of Object.keys(definition.observation))
+      if (role !== "history")
+        Object.defineProperty(seen, role, {
+          enumerable: true,
+          get: () => void (readsNodes = true),
+        });
+    const holds = () => definition.holds(Object.freeze(seen));
+    const result = attempt(() => evaluateOnce(holds, [], `property ${name}`));
+    return !readsNodes && result === this.#violating;
   }
 
   /** @param mover the input that must change, and so is part of every goal. */
@@ -145,7 +173,7 @@ export class PredicateGoals {
       const seen = sides.map((side) => argumentOf(reader, side));
       const result = attempt(() => evaluateOnce(() => definition.holds(...seen), [], label));
       if (needsHistory) throw new HistoryNeeded();
-      return result instanceof InvalidModel || result === (definition.kind === "sometimes");
+      return result instanceof InvalidModel || result === this.#violating;
     };
   }
 }

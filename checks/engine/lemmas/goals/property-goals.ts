@@ -4,9 +4,10 @@ import { InvalidModel } from "../../../base/errors.ts";
 import { locateProperty } from "../../../base/host/host.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
-import { type CheckedProperty, readsHistory } from "../../../model/properties/checked-property.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import type { BuiltSystem } from "../graphs/built-system.ts";
 import { type AtomGoal, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
+import { goalsOfDefects } from "./defect-goals.ts";
 import { describeBuiltSystem, NoGoals } from "./described-system.ts";
 import { FactAtoms } from "./fact-atoms.ts";
 import { goalsOfFacts } from "./fact-goals.ts";
@@ -27,12 +28,16 @@ export interface SystemWithGoals {
 export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProperty): boolean =>
   kind === "always" || kind === "alwaysStep" || (kind === "sometimes" && outOfReach);
 
-/** Adds the goals of some properties to a system, whose atoms keep their numbers. */
+/**
+ * Adds the goals of some properties to a system, whose atoms keep their numbers.
+ * @param settled the check's other properties, such as witnesses that a run has already met.
+ */
 export const withPropertyGoals = (
   instance: Instance,
   built: BuiltSystem,
   properties: readonly CheckedProperty[],
   poll: () => void,
+  settled: readonly CheckedProperty[] = [],
 ): SystemWithGoals => {
   const described = describeBuiltSystem(built, poll);
   const context = { ...described, instance, facts: new FactAtoms(described), poll };
@@ -44,7 +49,7 @@ export const withPropertyGoals = (
     if (claim !== undefined) return goalsOfFacts(context, property.name, claim);
     const restated = goalsOfRestatement(context, property.name);
     if (restated !== null) return restated;
-    const translation = new PredicateGoals(context, property);
+    const translation = new PredicateGoals(context, property, kind === "sometimes");
     const condition = translation.find(history);
     for (const assumption of translation.assumptions) assumptions.add(assumption);
     return condition;
@@ -63,25 +68,20 @@ export const withPropertyGoals = (
       return [];
     }
   });
-  const isRecorded = instance.history !== null && readsHistory(instance, properties);
-  const failures = [
-    ...built.invalidSteps.entries(),
-    ...(isRecorded ? history.failingSteps().entries() : []),
-  ]
-    .filter(([, steps]) => steps.length > 0)
-    .map(([node, steps]) => ({
-      property: null,
-      atoms: [context.facts.fact(node, "takes", steps)],
-    }));
+  const defects = goalsOfDefects(context, history, properties, settled);
+  const invalid = built.invalidSteps.flatMap((steps, node) =>
+    steps.length === 0 ? [] : [[context.facts.fact(node, "takes", steps)]],
+  );
+  const failures = distinctGoals(null, [...invalid, ...defects.failing]);
   const system = context.facts.extendedSystem(poll);
   return {
     system: { ...system, goals: [...system.goals, ...failures, ...goals] },
     undecided,
-    assumptions: [...assumptions],
+    assumptions: [...assumptions, ...defects.assumptions],
   };
 };
 
-const distinctGoals = (property: string, condition: AtomCondition): readonly AtomGoal[] =>
+const distinctGoals = (property: string | null, condition: AtomCondition): readonly AtomGoal[] =>
   distinctBy(
     condition.map((atoms) => [...new Set(atoms)].toSorted((a, b) => a - b)),
     (atoms) => atoms.join(),

@@ -8,10 +8,10 @@
  * effects: they are not called for the other nodes. `prenex.ts` shows that for the common form.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { cached, groupedBy } from "../../../base/collections.ts";
+import { groupedBy } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
 import type { ValueCube } from "./goal-context.ts";
-import { isLeadingQuantifier, seemsToMutate } from "./prenex.ts";
+import { hasPureSyntax, isLeadingQuantifier } from "./prenex.ts";
 
 const MAX_CALLS = 400_000;
 const SAMPLES = 1_000;
@@ -41,7 +41,6 @@ class LazyReader implements InputReader {
   readonly skolemised = new Map<string, boolean>();
   readonly #sizes: readonly number[];
   readonly #choices: { taken: number; readonly count: number }[] = [];
-  readonly #mutates = cached(seemsToMutate);
   #quantifiers = 0;
   #depth = 0;
 
@@ -66,7 +65,7 @@ class LazyReader implements InputReader {
   listOf(inputs: readonly number[], read: (input: number) => Observed): readonly Observed[] {
     const quantify = (name: "every" | "some", test: ItemTest, self: unknown): boolean => {
       const [source, isFirst] = [String(test), this.#quantifiers++ === 0];
-      if (this.#mutates(source)) return Array.prototype[name].call(list, test, self);
+      if (!hasPureSyntax(source)) return Array.prototype[name].call(list, test, self);
       this.skolemised.set(source, isFirst && this.skolemised.get(source) !== false);
 
       const settled = name === "some";

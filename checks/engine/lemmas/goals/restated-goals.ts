@@ -22,8 +22,7 @@ export const goalsOfRestatement = (context: GoalContext, name: string): AtomCond
   const readers = new Map(
     Object.entries(claim.facts.observation).map(([role, read]) => [role, read as ObserveFunction]),
   );
-  const isFaithful = restated!.records === "states" || recordsOnlyFacts(context, readers);
-  return isFaithful ? goalsOfFacts(context, name, claim, readers) : null;
+  return recordsOnlyFacts(context, readers) ? goalsOfFacts(context, name, claim, readers) : null;
 };
 
 /** Whether a node holds the payload of each recorded step as a fact after that step. */

@@ -39,7 +39,13 @@ import { applyBinary, applyUnary } from "./operators.ts";
 import { type ScopeOrigin, Scope } from "./scope.ts";
 import { type BuiltIn, builtInOf, type Sources } from "./sources.ts";
 import { type Expressions, giveUpAt, Statements, withSite } from "./statements.ts";
-import type { CallNode, Expression, FunctionNode, Member, Spread } from "./syntax.ts";
+import type {
+  CallNode,
+  Expression,
+  FunctionNode,
+  Member,
+  Spread,
+} from "../../../base/syntax-tree.ts";
 
 type Of<Type> = Extract<Expression, { type: Type }>;
 

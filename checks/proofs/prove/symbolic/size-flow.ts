@@ -21,7 +21,7 @@ import {
   type Declaration,
   type PatternNode,
   type SyntaxNode,
-} from "./syntax.ts";
+} from "../../../base/syntax-tree.ts";
 
 /**
  * Says which parts of a value may depend on the number of nodes.

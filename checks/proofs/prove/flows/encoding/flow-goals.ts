@@ -81,7 +81,7 @@ export const flowGoalOf = (
     return [{ location, role, ...running }];
   });
   if (property.claim !== undefined) {
-    if (restated?.records === "payloads" && !recordsOnlyFacts(automaton, seen))
+    if (restated !== undefined && !recordsOnlyFacts(automaton, seen))
       refuse(
         "it reads the history variable, which records a message that its receiver does not keep",
       );

@@ -1,5 +1,5 @@
 /**
- * Types for the subset of Babel's syntax tree that the symbolic interpreter supports, and helpers
+ * Types for the subset of Babel's syntax tree that analyses of model code support, and helpers
  * that walk a tree. A parsed function may contain other node types, so a switch needs a default.
  */
 
@@ -9,7 +9,9 @@ export interface TextPosition {
 }
 
 type NodeOf<Fields> = {
-  [Type in keyof Fields]: Readonly<{ type: Type; loc: { start: TextPosition } } & Fields[Type]>;
+  [Type in keyof Fields]: Readonly<
+    { type: Type; start: number; end: number; loc: { start: TextPosition } } & Fields[Type]
+  >;
 }[keyof Fields];
 
 interface Callable {

@@ -1,0 +1,74 @@
+/**
+ * Goals for failures that no invariant depends on, but for which a search reports `invalid-model`:
+ * those of the scenario's `within`, of recorders, and of the observations of settled properties.
+ */
+import type { Property } from "../../../../models/language/protocol.ts";
+import { unlessThrows } from "../../../base/errors.ts";
+import type { ObserveFunction } from "../../../model/observed.ts";
+import { type CheckedProperty, readsHistory } from "../../../model/properties/checked-property.ts";
+import { NoGoals } from "./described-system.ts";
+import type { AtomCondition, GoalContext } from "./goal-context.ts";
+import type { HistoryValues } from "./history-values.ts";
+import { valuesOfNode } from "./node-values.ts";
+import { PredicateGoals } from "./predicate-goals.ts";
+
+interface Defects {
+  /** True of each run with such a failure, provided that the assumptions hold. */
+  readonly failing: AtomCondition;
+  readonly assumptions: readonly string[];
+}
+
+/** @param translated the properties whose own goals cover their failures. @throws InvalidModel */
+export const goalsOfDefects = (
+  context: GoalContext,
+  history: HistoryValues,
+  translated: readonly CheckedProperty[],
+  settled: readonly CheckedProperty[],
+): Defects => {
+  const { instance } = context;
+  const parts = [defectsOfWithin(context, history)];
+
+  const covered = new Set(translated.map(({ definition }) => definition.observation));
+  for (const { name, definition } of settled)
+    if (definition.claim === undefined && !covered.has(definition.observation)) {
+      covered.add(definition.observation);
+      parts.push(defectsOfObservation(context, name, definition));
+    }
+
+  if (instance.history !== null && readsHistory(instance, [...translated, ...settled])) {
+    const { failing, isComplete } = history.recorderFailures();
+    const assumptions = isComplete
+      ? []
+      : ["no recorder of the history throws or leaves its schema"];
+    parts.push({ failing, assumptions });
+  }
+  return {
+    failing: parts.flatMap(({ failing }) => failing),
+    assumptions: parts.flatMap(({ assumptions }) => assumptions),
+  };
+};
+
+/** Falls back on an assumption if some code cannot be tried on all of its inputs. */
+const findOrAssume = (subject: string, find: () => Defects): Defects =>
+  unlessThrows(NoGoals, find) ?? { failing: [], assumptions: [`${subject} never throws`] };
+
+const defectsOfWithin = (context: GoalContext, history: HistoryValues): Defects => {
+  const { within } = context.instance.scenario;
+  if (within === undefined) return { failing: [], assumptions: [] };
+  const definition = { ...within, kind: "always" } as const;
+  const goals = new PredicateGoals(context, { name: "within", definition, decides: false }, null);
+  return findOrAssume("the scenario's within", () => ({
+    failing: goals.find(history),
+    assumptions: [...goals.assumptions],
+  }));
+};
+
+const defectsOfObservation = (context: GoalContext, name: string, { observation }: Property) =>
+  findOrAssume(`the observation of ${name}`, () => ({
+    failing: context.nodes.flatMap(({ node }, at) => {
+      const observe = observation[node.role] as ObserveFunction | undefined;
+      const failing = observe === undefined ? [] : valuesOfNode(context, at, observe).failing;
+      return failing.length === 0 ? [] : [[context.facts.fact(at, "visits", failing)]];
+    }),
+    assumptions: [],
+  }));
