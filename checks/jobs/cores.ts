@@ -11,7 +11,9 @@ import type { CheckOptions } from "../results/check-options.ts";
  * @param requested by default, the number of usable cores.
  */
 export const processesFor = (requested: number | undefined): number =>
-  orNull(isCliProcess) ? (requested ?? usableCores()) : 1;
+  canForkWorkers() ? (requested ?? usableCores()) : 1;
+
+export const canForkWorkers = (): boolean => orNull(isCliProcess) === true;
 
 const isCliProcess = (): boolean =>
   realpathSync(process.argv[1] ?? "") === realpathSync(moduleFile("checks/cli/main"));

@@ -3,8 +3,10 @@
  * the two. Both the local pool and the workers of a queue use it.
  */
 import { type ChildProcess, fork } from "node:child_process";
+import { constants, setPriority } from "node:os";
 import type { Writable } from "node:stream";
 import { cacheFolder, moduleFile } from "../base/host/paths.ts";
+import { orNull } from "../base/values.ts";
 import { environmentOfWorker, type Reads } from "../io/modules/reads.ts";
 import type { Progress } from "../results/check-options.ts";
 import type { UnboundedChannel } from "../results/report.ts";
@@ -95,6 +97,12 @@ export class WorkerProcess {
     // Also signal the interrupt on the extra pipe. If the worker's main thread is stuck in a
     // model's rule, it never gets the message above, but a helper thread still reads the pipe.
     (this.#child.stdio[4] as Writable | null)?.on("error", () => {}).write("!");
+  }
+
+  /** Leaves the worker all of an idle core, but only about a tenth of a busy one. */
+  lowerPriority(): void {
+    const { pid } = this.#child;
+    if (pid !== undefined) orNull(() => setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL));
   }
 
   end(): void {

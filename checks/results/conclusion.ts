@@ -141,3 +141,9 @@ export const conclusionOfSimulation = (
   if (properties.length === 0 && notChecked.length > 0) return "vacuous";
   return isExpected ? "passed" : "failed";
 };
+
+/** Whether a report says what lemmas have decided, or why they could not. */
+export const hasLemmaFindings = ({ method, fastest = [], properties }: CheckReport): boolean =>
+  method === "lemmas" ||
+  fastest.includes("lemmas") ||
+  properties.some(({ reason }) => reason !== undefined);

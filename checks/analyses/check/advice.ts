@@ -8,6 +8,7 @@ import { picked } from "../../base/values.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import { symmetryClasses } from "../../model/instance/permutations.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
+import { hasLemmaFindings } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { check } from "./check.ts";
 import { selectionOf } from "./identity.ts";
@@ -60,9 +61,7 @@ export const adviceFor = async (
   const instance = instanceOf(model, selectionOf(options));
   if (options.from !== undefined) return NO_ADVICE;
   const needsLemmas =
-    !instance.inRounds &&
-    report.states >= MIN_STATES_FOR_LEMMAS &&
-    report.fastest?.includes("lemmas") !== true;
+    !instance.inRounds && report.states >= MIN_STATES_FOR_LEMMAS && !hasLemmaFindings(report);
   const lemmas = needsLemmas && { lemmaTrial: await tryLemmas(model, options) };
   if (options.fastest === true) return { ...NO_ADVICE, ...lemmas };
   if (instance.inRounds) {

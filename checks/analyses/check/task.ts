@@ -31,18 +31,26 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
   /** The most work of the method `lemmas`, which reports its work as `generated`. */
   readonly maxLemmaWork?: number;
-  /** Checks the same model in a second process. Resolves to null if that gives no report. */
-  readonly checkBeside?: (options: CheckOptions) => Promise<CheckReport | null>;
+  /**
+   * Checks the same model in a second process. Resolves to null if that gives no report.
+   * @param searchThreads returns the number of threads that the search uses at the moment.
+   */
+  readonly checkBeside?: (
+    options: CheckOptions,
+    searchThreads: () => number,
+  ) => Promise<CheckReport | null>;
+  /** Called once with the report of lemmas, if they have ended and the search goes on. */
+  readonly onLemmas?: (report: CheckReport) => void;
   readonly raceTuning?: RaceTuning;
 }
 
 /** The rules of the race between the search and lemmas, each in transitions of the search. */
 export interface RaceTuning {
-  /** Lemmas count only once the search has done this much. */
+  /** A search that ends with fewer transitions is reported as if lemmas had not run. */
   readonly headStart: number;
   /** A search that finds a violation with less than this always reports its own trace. */
   readonly ownTrace: number;
-  /** What counts as much as one unit of the lemmas' work. */
+  /** The transitions that take about as long as one unit of the lemmas' work. */
   readonly perLemmaWork: number;
 }
 

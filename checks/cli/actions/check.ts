@@ -4,6 +4,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { adviceFor } from "../../analyses/check/advice.ts";
+import type { InternalCheckOptions } from "../../analyses/check/task.ts";
 import {
   type Expectation,
   expectationOf,
@@ -14,9 +15,10 @@ import { commandLine } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
-import { processesFor, withThreads } from "../../jobs/cores.ts";
+import { canForkWorkers, withThreads } from "../../jobs/cores.ts";
 import { boundsOf } from "../../reports/check/bounds-text.ts";
 import { checkText, type CheckTextOptions } from "../../reports/check/check-text.ts";
+import { announceLemmas, type LemmaCommand } from "../../reports/check/lemma-advice.ts";
 import { nextAfterViolation } from "../../reports/check/next-command.ts";
 import { passRemedies } from "../../reports/check/pass-remedies.ts";
 import {
@@ -71,7 +73,7 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
     const checked = await checkWithProgress(
       session,
       model,
-      { ...threaded, ...(await secondProcessFor(loaded, flags)), probeProperties: true },
+      { ...threaded, ...(await raceOptionsOf(loaded, name, flags)), probeProperties: true },
       model.name,
       () => {
         if (flags.from === undefined) warnIfNightly(model, name, flags);
@@ -104,13 +106,27 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
   });
 };
 
-/** Offers `--fastest` a second process for its lemmas, if the command may use a second core. */
-const secondProcessFor = async (loaded: Loaded, { fastest, workers }: Flags<"check">) => {
-  if (!fastest || processesFor(workers) === 1) return {};
+/** Gives `--fastest` a second process for its lemmas, and prints their result while it searches. */
+const raceOptionsOf = async (
+  loaded: Loaded,
+  name: string,
+  flags: Flags<"check">,
+): Promise<InternalCheckOptions> => {
+  if (!flags.fastest) return {};
   // An import takes many turns of the event loop, which would last seconds during a search.
-  const { checkInSecondProcess } = await import("../../jobs/kinds/check-beside.ts");
-  return { checkBeside: (options: CheckOptions) => checkInSecondProcess(loaded, options) };
+  const { secondProcessFor } = await import("../../jobs/kinds/check-beside.ts");
+  const { referenceTo } = await import("../../jobs/kinds/model-jobs.ts");
+  const options = picked(flags, "fastest", "workers");
+  return {
+    ...(canForkWorkers() && secondProcessFor({ ...referenceTo(loaded), options })),
+    onLemmas: (report) => announceLemmas(report, lemmaCommandOf(name, flags)),
+  };
 };
+
+const lemmaCommandOf =
+  (name: string, { fastest: _, ...flags }: Flags<"check">): LemmaCommand =>
+  (selected) =>
+    commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) });
 
 /** Loads the diagnosis only for a check that needs it, so that other checks start no slower. */
 const withDiagnosis = async (
@@ -169,7 +185,6 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
   const { name, flags, model, options, report, expected, differences } = result;
   const { counterexample, others, samples } = report;
   const traces = [...(counterexample === null ? [] : [counterexample]), ...others, ...samples];
-  const { fastest: _, ...withoutFastest } = flags;
   const replay = saved === null ? [] : [commandLine("replay", saved)];
 
   return {
@@ -198,12 +213,7 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
       ...(await adviceFor(model, options, report)),
       commandWith: (changed) => commandWithParameters(result, changed),
       reduceCommand: commandOf(name, { ...flags, reduce: true }),
-      lemmaCommand: (selected) =>
-        commandOf(name, {
-          ...withoutFastest,
-          method: "lemmas",
-          ...(selected && { property: selected }),
-        }),
+      lemmaCommand: lemmaCommandOf(name, flags),
       // Do not suggest `simulate` for a check that continues a saved trace (`--from`), since a
       // simulation can start only from an initial state.
       simulateCommand:

@@ -11,9 +11,10 @@ import {
 import { cancellationBy } from "../../base/pacer.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { print } from "../../model/schema/print.ts";
-import { coresForEach, withThreads } from "../cores.ts";
+import { canForkWorkers, coresForEach, withThreads } from "../cores.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import type { JobKind, JobOf } from "../job.ts";
+import { secondProcessFor } from "./check-beside.ts";
 import { modelJobLoader, referenceTo } from "./model-jobs.ts";
 
 /**
@@ -27,7 +28,11 @@ export const checks: JobKind<JobOf<"check">, CheckOutcome> = {
   isRepeatable: false,
   load: modelJobLoader((model) => async (job, context) => {
     const { processes, signal, maxMemory: _, ...listener } = context;
-    const options = { ...withThreads(job.options, processes), ...listener };
+    const options = {
+      ...withThreads(job.options, processes),
+      ...secondProcessFor(job, processes),
+      ...listener,
+    };
     if (options.checkpoints !== undefined) {
       const { reviveCheckpoints } = await import("../checkpoint/checkpoints.ts");
       options.checkpoints = reviveCheckpoints(options.checkpoints, job.model);
@@ -57,19 +62,25 @@ export const checkRunnerFor = (
       options: { ...options, ...(workers && { workers }) },
     }));
 
+    const jobAt = (index: number): JobOf<"check"> => {
+      const { onProgress: _, onPile: __, ...options } = suite[index]!.options;
+      const loaded = subjects.find(({ model }) => model === suite[index]!.model)!;
+      return { kind: "check", ...referenceTo(loaded), options };
+    };
+
     const assumed = new Set<string>();
     const outcomes = executorFor({ jobs, queue })({
       kind: checks,
       subject: subjects.length === 1 ? referenceTo(subjects[0]!).model : null,
       count: suite.length,
-      jobAt: (index) => {
-        const { onProgress: _, onPile: __, ...options } = suite[index]!.options;
-        const loaded = subjects.find(({ model }) => model === suite[index]!.model)!;
-        return { kind: "check", ...referenceTo(loaded), options };
-      },
+      jobAt,
       runHere: (index, { processes, signal: jobSignal, onProgress }) => {
         const { model, options } = suite[index]!;
-        const shared = { ...withThreads(options, processes), ...(onProgress && { onProgress }) };
+        const shared = {
+          ...withThreads(options, processes),
+          ...(options.fastest && canForkWorkers() && secondProcessFor(jobAt(index), processes)),
+          ...(onProgress && { onProgress }),
+        };
         return runProbing({ model, options: shared }, processes, jobSignal);
       },
       unfinished: (index) => interruptedOutcome(suite[index]!),

@@ -1,29 +1,55 @@
 /** Says what the method `lemmas` has decided or could decide, and what is in its way. */
 import { listed } from "../../base/text.ts";
 import { isWitnessKind } from "../../model/kinds.ts";
+import { hasLemmaFindings } from "../../results/conclusion.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { progressLine } from "../render/progress.ts";
+import { sanitizeReport } from "../render/sanitize-report.ts";
+import { printSubjectWarning } from "./caveats.ts";
 import { adviceItem } from "./diagnosis-text.ts";
 
-/** Returns the command that checks these properties by lemmas, or with null the same as before. */
+/** Returns the command that checks these properties by lemmas; null keeps the selection. */
 export type LemmaCommand = (properties: readonly string[] | null) => string;
 
 const lemmaOptions: LemmaCommand = (properties) =>
   `method: "lemmas"${properties === null ? "" : `, properties: ${JSON.stringify(properties)}`}`;
 
-/** @param trial a short check by lemmas, if the report has none behind it. */
+/** Prints at once what lemmas have found, since the search that goes on may never end. */
+export const announceLemmas = (lemmas: CheckReport, commandOf: LemmaCommand): void => {
+  const report = sanitizeReport(lemmas);
+  const items =
+    report.verdict === "violated"
+      ? [
+          adviceItem(
+            `${report.property} is violated; for a trace that may not be the shortest`,
+            commandOf(null),
+          ),
+        ]
+      : lemmaAdvice(report, undefined, commandOf);
+  if (items.length === 0) return;
+
+  progressLine(report.model).clear();
+  printSubjectWarning(report.model, "local lemmas have ended, and the search goes on");
+  process.stderr.write(`${items.join("\n")}\n`);
+};
+
+/**
+ * Returns the items about lemmas for the section "what may help".
+ * @param trial the report of a short check by lemmas, if the check itself has not run them.
+ */
 export const lemmaAdvice = (
   report: CheckReport,
   trial: CheckReport | undefined,
   commandOf: LemmaCommand = lemmaOptions,
 ): readonly string[] => {
-  const hasUsedLemmas = report.method === "lemmas" || report.fastest?.includes("lemmas") === true;
+  const hasUsedLemmas = hasLemmaFindings(report);
   const source = hasUsedLemmas ? report : trial;
   if (source === undefined || source.problem !== null) return [];
   if (source.skipped !== undefined)
     return hasUsedLemmas ? [] : [adviceItem(`--method lemmas does not apply: ${source.skipped}`)];
 
   const { properties } = source;
-  const obstacles = properties.flatMap(({ reason }) =>
+  const obstacles = [...new Set(properties.map(({ reason }) => reason))].flatMap((reason) =>
     reason === undefined ? [] : [adviceItem(`not decided by lemmas: ${reason}`)],
   );
   const others = properties.filter(

@@ -47,7 +47,8 @@ const MAX_PROPOSALS = 4;
 
 const UNCONFIRMED =
   "is left open by a run of the local graphs that was not found in the scenario; they forget " +
-  "shared limits, the order of messages, and that a message is consumed";
+  "shared limits, the order of messages, and that a message is consumed, so count votes in a " +
+  "set of senders, and let rules ignore a repeated message";
 const MAY_FAIL =
   "lemmas cannot show that no rule, recorder, observation or within throws, leaves its schema " +
   "or contradicts obsolete";
@@ -72,6 +73,7 @@ class LemmaCheck {
   readonly #pacer: Pacer;
   readonly #runs: RealRunFinder;
   readonly #builder: LocalSystemBuilder;
+  #isPauseDue = false;
 
   constructor(task: CheckTask, findings: LemmaFindings) {
     const { instance, properties, options } = task;
@@ -90,12 +92,14 @@ class LemmaCheck {
     const { tables } = this.#runs;
     for (const property of this.#open)
       if (!isDecidableByLemmas(property))
-        this.#giveUp(property, `is of the kind ${property.definition.kind}, and no invariant`);
+        this.#giveUp(
+          property,
+          `is of the kind ${property.definition.kind}, which only a search decides`,
+        );
 
     this.#metered(() => this.#simulate());
     for (const traitors of tables.coalitions) {
-      await host.pause();
-      this.#metered(() => this.#decideFor(traitors));
+      await this.#decideFor(traitors);
       if (this.#isOver) return;
     }
 
@@ -136,21 +140,25 @@ class LemmaCheck {
     return this.#runs.hasMoved ? null : "no run was found that takes a step";
   }
 
-  /** Afterwards, no run with these traitors violates or meets a property that is still open. */
-  #decideFor(traitors: ReadonlySet<number>): void {
+  /**
+   * Settles or gives up each property that a run with these traitors may violate or meet. Unless
+   * this ends the check, the properties that stay open are proved for this coalition.
+   */
+  async #decideFor(traitors: ReadonlySet<number>): Promise<void> {
     const findings = this.#findings;
-    const { built, system } = this.#buildSystem(traitors);
-    const prover = new LemmaProver(system, this.#poll);
+    const { built, system } = await this.#buildSystem(traitors);
+    const prover = await this.#runPhase(() => new LemmaProver(system, this.#poll));
     const attempts = new Map<string | null, number>();
 
-    for (let next = prover.nextCandidate(); next !== null; next = prover.nextCandidate()) {
+    for await (const next of this.#candidatesOf(prover)) {
       const name = next.goal.property;
       const property = this.#open.find((open) => open.name === name) ?? null;
-      this.#runs.searchAmong(property, this.#proposalOf(traitors, built.messagesOf(next.atoms)));
+      const proposal = this.#proposalOf(traitors, built.messagesOf(next.atoms));
+      await this.#runPhase(() => this.#runs.searchAmong(property, proposal));
       increase(attempts, name);
 
       const isFound = property !== null && this.#runs.found.has(property);
-      if (isFound) this.#settle(property);
+      if (isFound) this.#metered(() => this.#settle(property));
       if (this.#isOver) return;
       if (isFound || attempts.get(name) === MAX_PROPOSALS) prover.abandon(name);
     }
@@ -158,18 +166,29 @@ class LemmaCheck {
     for (const property of this.#open)
       if (attempts.has(property.name)) this.#giveUp(property, UNCONFIRMED);
     if (attempts.has(null)) {
-      this.#runs.tables.obsolete.verify(null);
+      this.#metered(() => this.#runs.tables.obsolete.verify(null));
       throw new OutsideLocalGraphs(MAY_FAIL);
     }
 
     const claimed = this.#open.map(({ name }) => name);
-    const flaw = flawInProof(system, prover.proof(), this.#poll, claimed);
+    const flaw = await this.#runPhase(() =>
+      flawInProof(system, prover.proof(), this.#poll, claimed),
+    );
     if (flaw !== null) findings.obstacle = `the checker rejects the proof: ${flaw}`;
   }
 
-  #buildSystem(traitors: ReadonlySet<number>) {
+  async *#candidatesOf(prover: LemmaProver) {
+    for (;;) {
+      while (prover.advance()) if (this.#isPauseDue) await this.#pause();
+      const candidate = prover.nextCandidate();
+      if (candidate === null) return;
+      yield candidate;
+    }
+  }
+
+  async #buildSystem(traitors: ReadonlySet<number>) {
     const findings = this.#findings;
-    const built = this.#builder.build(traitors);
+    const built = await this.#runPhase(() => this.#builder.build(traitors));
     findings.localStates += built.localStates;
     this.#poll();
 
@@ -178,7 +197,9 @@ class LemmaCheck {
     const open = this.#open;
     const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
     const settled = this.#task.properties.filter((one) => !open.includes(one));
-    const goals = withPropertyGoals(this.#task.instance, built, sought, this.#poll, settled);
+    const goals = await this.#runPhase(() =>
+      withPropertyGoals(this.#task.instance, built, sought, this.#poll, settled),
+    );
     for (const { property, reason } of goals.undecided)
       findings.reasons.set(
         open.find(({ name }) => name === property)!,
@@ -190,7 +211,10 @@ class LemmaCheck {
     return { built, system: goals.system };
   }
 
-  /** Traitors may send whatever they can. One delivery of counted votes stands for many senders. */
+  /**
+   * Turns the prover's messages into a filter of deliveries. It also admits all messages of
+   * traitors, and all counted votes, since the prover does not name those individually.
+   */
   #proposalOf(traitors: ReadonlySet<number>, messages: readonly number[]): ProposedRun {
     const { envelopes } = this.#runs.tables;
     const proposed = new Set(
@@ -208,7 +232,7 @@ class LemmaCheck {
     const { properties } = this.#task;
     const findings = this.#findings;
     const { tables, starts, found } = this.#runs;
-    // Reductions change what is in flight, and only a search verifies that this goes unnoticed.
+    // Reductions drop messages in flight, so `inboxEmpty` may be true here but in no real run.
     if (tables.observed.dependsOnInbox)
       return this.#giveUp(property, "is checked with an observation of inboxEmpty");
 
@@ -232,6 +256,21 @@ class LemmaCheck {
     this.#findings.reasons.set(property, `${subject} ${reason}`);
   }
 
+  async #runPhase<T>(work: () => T): Promise<T> {
+    await this.#pause();
+    return this.#metered(work);
+  }
+
+  /** Yields to the event loop, without which no timer or message could abort the signal. */
+  async #pause(): Promise<void> {
+    this.#isPauseDue = false;
+    await host.pause();
+    if (!isAborted(this.#task.options.signal)) return;
+    this.#findings.stopped = "interrupt";
+    throw new Interrupted("the check was aborted");
+  }
+
+  /** Runs code whose calls of the model count as work, and can therefore be stopped by a limit. */
   #metered<T>(work: () => T): T {
     return runMetered({ isOver: () => this.#countWork(), work: 0 }, work);
   }
@@ -252,6 +291,7 @@ class LemmaCheck {
     // Measuring memory is slow, so the other limits are checked once in each time slice.
     if (findings.work === 1 || pacer.shouldYield) {
       pacer.begin();
+      this.#isPauseDue = true;
       findings.stopped ??= isAborted(options.signal) ? "interrupt" : pacer.exhausted(true);
       const usage = { seconds: pacer.seconds, memory: host.memory() };
       options.onProgress?.({ ...counts, depth: 0, frontier: 0, ...usage });

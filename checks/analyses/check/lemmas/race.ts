@@ -1,6 +1,6 @@
 /**
  * The option `fastest` races lemmas against a long search. They run in a second process if the
- * caller offers one, and otherwise take turns with the search.
+ * caller offers one, and otherwise take turns with the search (`turns.ts`).
  *
  * Invariant: unless time or memory runs out, the verdict and the trace depend only on counts of
  * work, and never on which method ends first.
@@ -19,6 +19,7 @@ import type { CheckReport } from "../../../results/report.ts";
 import { expectsViolation } from "../search.ts";
 import type { CheckContext, CheckTask, InternalCheckOptions, RaceTuning } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
+import { LemmaTurns } from "./turns.ts";
 
 /** Checks the model by one method, and announces each search that this starts. */
 export type CheckByOneMethod = (
@@ -28,12 +29,10 @@ export type CheckByOneMethod = (
 
 const RACE_TUNING: RaceTuning = { headStart: 2 ** 19, ownTrace: 2 ** 24, perLemmaWork: 2 ** 11 };
 /**
- * With five nodes, the search's head start can take several seconds. The second process then starts
- * after this time, although its result counts only once the head start is over.
+ * With five nodes, the search's head start can take several seconds. Lemmas then start after this
+ * time, although their result counts only once the head start is over.
  */
-const BESIDE_AFTER_SECONDS = 1.5;
-/** A turn starts the lemmas afresh, so each must be much longer than the one before. */
-const TURN_GROWTH = 4;
+const START_AFTER_SECONDS = 1.5;
 /** Converts the option `maxStates` into a limit on the work of lemmas. */
 const TRANSITIONS_PER_STATE = 64;
 /** A transition under partial-order reduction takes about as long as this many plain ones. */
@@ -45,25 +44,24 @@ export class LemmaRace {
   readonly #tuning: RaceTuning;
   readonly #endSearch = new AbortController();
   readonly #endLemmas = new AbortController();
+  readonly #turns = new LemmaTurns();
   /** The task of the first search. Later searches may check variants of the scenario. */
   #task: CheckTask | null = null;
   #search: CheckingSearch | null = null;
   #earlierTransitions = 0;
-  /** The number of transitions at which lemmas start next; infinite if they run or have ended. */
-  #nextTurn: number;
-  #turn: Promise<void> = Promise.resolve();
-  #checkBeside: InternalCheckOptions["checkBeside"];
+  #searchThreads = 1;
+  /** Resolves when the lemmas have ended; null until they start. */
+  #running: Promise<void> | null = null;
   /** The work beyond which a result of lemmas no longer counts. */
   #maxWork: number;
   #memoryBeside = 0;
   #lemmas: CheckReport | null = null;
+  #hasAnnounced = false;
 
   constructor(options: InternalCheckOptions, check: CheckByOneMethod) {
     this.#options = options;
     this.#check = check;
     this.#tuning = options.raceTuning ?? RACE_TUNING;
-    this.#nextTurn = this.#tuning.headStart;
-    this.#checkBeside = options.checkBeside;
     this.#maxWork = this.#workFor(TRANSITIONS_PER_STATE * (options.maxStates ?? Infinity));
   }
 
@@ -95,19 +93,14 @@ export class LemmaRace {
     return Math.ceil(transitions / this.#tuning.perLemmaWork);
   }
 
-  #signalOf({ signal }: AbortController): AbortSignal {
-    return AbortSignal.any([signal, this.#options.signal ?? signal]);
+  #signalOf({ signal }: AbortController, ...others: AbortSignal[]): AbortSignal {
+    return AbortSignal.any([signal, this.#options.signal ?? signal, ...others]);
   }
 
+  /** Whether the search has run so long that a trace by lemmas may replace its shorter one. */
   get #mayTakeTrace(): boolean {
     const { goOn = false, counterexamples = 1 } = this.#options;
     return !goOn && counterexamples === 1 && this.#transitions >= this.#tuning.ownTrace;
-  }
-
-  get #isTurnDue(): boolean {
-    if (this.#transitions >= this.#nextTurn) return true;
-    const mayStartBeside = this.#checkBeside !== undefined && this.#nextTurn < Infinity;
-    return mayStartBeside && this.#task!.deadline.elapsedSeconds >= BESIDE_AFTER_SECONDS;
   }
 
   get #haveLemmasWon(): boolean {
@@ -123,8 +116,17 @@ export class LemmaRace {
 
     // The memory limit covers both processes, and the search must not suffer from the race.
     if (progress.memory + this.#memoryBeside > this.#task.limits.maxMemory) this.#endLemmas.abort();
-    if (this.#haveLemmasWon) this.#endSearch.abort();
-    else if (this.#isTurnDue) this.#startTurn(this.#workFor(this.#transitions));
+    if (this.#haveLemmasWon) return this.#endSearch.abort();
+
+    const { elapsedSeconds } = this.#task.deadline;
+    const isLong = this.#transitions >= this.#tuning.headStart;
+    this.#searchThreads = progress.workers?.threads ?? 1;
+    this.#turns.advanceTo(elapsedSeconds);
+    if (isLong || elapsedSeconds >= START_AFTER_SECONDS) this.#running ??= this.#runLemmas();
+    if (isLong && this.#lemmas !== null && !this.#hasAnnounced) {
+      this.#hasAnnounced = true;
+      this.#options.onLemmas?.(this.#lemmas);
+    }
   };
 
   async #conclude(searched: CheckReport): Promise<CheckReport> {
@@ -148,68 +150,69 @@ export class LemmaRace {
   /** Waits until the lemmas have ended, or have done this much work. */
   async #finishLemmas(work: number): Promise<void> {
     this.#maxWork = Math.min(this.#maxWork, work);
-    await this.#turn;
-    while (this.#nextTurn < Infinity) {
-      this.#startTurn(this.#maxWork);
-      await this.#turn;
-    }
+    this.#turns.advanceTo(Infinity);
+    await (this.#running ?? this.#runLemmas());
   }
 
-  #startTurn(work: number): void {
-    this.#nextTurn = Infinity;
-    // Lemmas call the model in unreachable states. Whatever fails there, the search still decides.
-    this.#turn = this.#takeTurn(Math.min(work, this.#maxWork)).catch(() => {});
-  }
-
-  async #takeTurn(work: number): Promise<void> {
+  async #runLemmas(): Promise<void> {
     const task = this.#task!;
     const deciding = task.properties.filter(({ decides }) => decides);
     if (expectsViolation(task.instance) || obstacleToLemmas(task) !== null) return;
-    if (!deciding.some(isDecidableByLemmas) || this.#endLemmas.signal.aborted) return;
-    if (this.#checkBeside !== undefined) return this.#runBeside(this.#checkBeside);
-
-    // Lemmas that can neither pass nor give the trace would only delay the search.
-    const isLast = work >= this.#maxWork;
-    const isUseful = isLast || this.#mayTakeTrace || deciding.every(isDecidableByLemmas);
-    const report = isUseful ? await this.#check(this.#lemmaOptions(work)) : null;
-    if (isLast || (report !== null && report.generated <= work)) this.#lemmas = report;
-    else this.#nextTurn = TURN_GROWTH * this.#transitions;
+    if (!deciding.some(isDecidableByLemmas)) return;
+    try {
+      this.#lemmas = (await this.#runBeside()) ?? (await this.#runInTurns());
+    } catch {
+      // Lemmas call the model in unreachable states. Whatever fails there, the search decides.
+    }
   }
 
-  async #runBeside(checkBeside: NonNullable<InternalCheckOptions["checkBeside"]>): Promise<void> {
-    this.#lemmas = await checkBeside({
-      ...this.#lemmaOptions(this.#maxWork),
+  async #runBeside(): Promise<CheckReport | undefined | null> {
+    const options = {
+      ...this.#lemmaOptions(({ memory }) => (this.#memoryBeside = memory)),
       maxMemory: (this.#task!.limits.maxMemory - host.memory()) / 2 ** 20,
-      onProgress: ({ generated, memory }) => {
-        this.#memoryBeside = memory;
-        if (generated > this.#maxWork) this.#endLemmas.abort();
-      },
-    });
+    };
+    const report = await this.#options.checkBeside?.(options, () => this.#searchThreads);
     this.#memoryBeside = 0;
-    this.#checkBeside = undefined;
-    // If the second process could not run the check, lemmas take turns in this one.
-    if (this.#lemmas === null) this.#nextTurn = this.#tuning.headStart;
+    return report;
   }
 
-  #lemmaOptions(maxLemmaWork: number): InternalCheckOptions {
-    const { deadline, limits } = this.#task!;
+  async #runInTurns(): Promise<CheckReport | null> {
+    if (this.#endLemmas.signal.aborted) return null;
+    return this.#turns.run(({ signal, onProgress }) =>
+      this.#check({
+        ...this.#lemmaOptions(onProgress, signal),
+        // In one process, lemmas leave half of the remaining memory to the search.
+        maxMemory: (this.#task!.limits.maxMemory + host.memory()) / 2 / 2 ** 20,
+      }),
+    );
+  }
+
+  #lemmaOptions(
+    onProgress: (progress: Progress) => void,
+    ...signals: AbortSignal[]
+  ): InternalCheckOptions {
     return {
       ...picked(this.#options, "scenario", "bug", "parameters", "properties", "goOn", "fastest"),
       method: "lemmas",
-      maxLemmaWork,
-      timeout: deadline.remainingSeconds,
-      // In one process, lemmas leave half of the remaining memory to the search.
-      maxMemory: (limits.maxMemory + host.memory()) / 2 / 2 ** 20,
-      signal: this.#signalOf(this.#endLemmas),
+      maxLemmaWork: this.#maxWork,
+      timeout: this.#task!.deadline.remainingSeconds,
+      signal: this.#signalOf(this.#endLemmas, ...signals),
+      onProgress: (progress) => {
+        onProgress(progress);
+        if (progress.generated > this.#maxWork) this.#endLemmas.abort();
+      },
     };
   }
 }
 
 /** Adds to the report of an unfinished search what lemmas have found out about its properties. */
 const withProved = (searched: CheckReport, lemmas: CheckReport): CheckReport => {
-  const properties = searched.properties.map((entry, at) =>
-    entry.status === "unknown" ? (lemmas.properties[at] ?? entry) : entry,
-  );
+  const obstacle = lemmas.skipped !== undefined && { reason: lemmas.skipped };
+  const properties = searched.properties.map((entry, at) => {
+    if (entry.status !== "unknown") return entry;
+    const found = lemmas.properties[at] ?? entry;
+    return found.status === "unknown" ? { ...obstacle, ...found } : found;
+  });
   if (!lemmas.properties.some(({ status }) => status === "holds"))
     return { ...searched, properties };
 

@@ -10,6 +10,7 @@ import { forgeriesBy } from "../../../semantics/adversary/signing.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { RULE_COST } from "../../memos/work-meter.ts";
 import type { LocalEffect, LocalRules } from "./local-rules.ts";
+import { causeOfOversize } from "./oversize.ts";
 import { ALL_SPENT, canSpend, poolOfInput, spendingCountersOf, spendOne } from "./spending.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 import type { NodeClasses } from "./swaps.ts";
@@ -68,7 +69,7 @@ export class LocalExploration {
   readonly classes: NodeClasses;
   readonly traitors: ReadonlySet<number>;
   /** The graph of the first node of each class, by that node's index. */
-  readonly graphs: ReadonlyMap<number, DraftGraph>;
+  readonly graphs: ReadonlyMap<number, DraftGraph> = new Map();
   readonly batches: VoteBatches;
   /** Each message that can be sent or forged, with what a run has spent at least by then. */
   readonly messages = new Map<number, number>();
@@ -251,7 +252,8 @@ export class LocalExploration {
     this.#size += size;
     if (this.#size > this.#maxEdges)
       throw new OutsideLocalGraphs(
-        `its local graphs exceed the size of ${grouped(this.#maxEdges)} edges`,
+        `its local graphs exceed the size of ${grouped(this.#maxEdges)} edges: ` +
+          causeOfOversize(this.calls.tables, [...this.graphs.values()]),
       );
   }
 }

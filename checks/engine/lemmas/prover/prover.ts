@@ -43,7 +43,8 @@ export class LemmaProver {
   readonly #open: Set<AtomGoal>;
   readonly #withCandidate = new Set<AtomGoal>();
   readonly #refutations = new Map<AtomGoal, ClauseRef>();
-  readonly #candidates = this.#search();
+  readonly #steps = this.#search();
+  #pending: GoalCandidate | null = null;
 
   /** @param poll is called often, and cancels by throwing. The prover is then of no further use. */
   constructor(system: LocalSystem, poll: () => void) {
@@ -74,7 +75,18 @@ export class LemmaProver {
    * candidates contain none of its earlier ones.
    */
   nextCandidate(): GoalCandidate | null {
-    return this.#candidates.next().value ?? null;
+    while (this.advance());
+    const candidate = this.#pending;
+    this.#pending = null;
+    return candidate;
+  }
+
+  /** Does a little of the work of `nextCandidate`, and returns whether more of it is left. */
+  advance(): boolean {
+    if (this.#pending !== null) return false;
+    const { value } = this.#steps.next();
+    this.#pending = value ?? null;
+    return value === null;
   }
 
   /** Gives up the open goals of a property. */
@@ -95,7 +107,7 @@ export class LemmaProver {
   }
 
   /** A hard goal is put off, with its orbit, since each refutation is a lemma for the others. */
-  *#search(): Generator<GoalCandidate, undefined> {
+  *#search(): Generator<GoalCandidate | null, undefined> {
     const { log } = this.#solver;
     for (let budget = FIRST_BUDGET; this.#open.size > 0; budget *= BUDGET_GROWTH) {
       const postponed = new ClauseOrbits(log, this.#system.symmetries);
@@ -104,7 +116,7 @@ export class LemmaProver {
         const known = this.#orbits.find(negation);
         if (known !== null) this.#close(goal, known);
         else if (postponed.find(negation) === null) {
-          const atoms = this.#attempt(goal, budget);
+          const atoms = yield* this.#attempt(goal, budget);
           if (atoms !== null) yield { goal, atoms };
           if (this.#open.has(goal)) postponed.add(log.append(negation, null));
         }
@@ -117,7 +129,7 @@ export class LemmaProver {
    * Returns the atoms of a candidate; null if the goal is closed, or the budget is spent. A hard goal
    * is split into cases, since a case's refutation is a short clause whose orbit settles others.
    */
-  #attempt(goal: AtomGoal, budget: number): AtomId[] | null {
+  *#attempt(goal: AtomGoal, budget: number): Generator<null, AtomId[] | null> {
     const assumptions = this.#withCandidate.has(goal)
       ? [this.#selector, ...goal.atoms]
       : goal.atoms;
@@ -125,6 +137,7 @@ export class LemmaProver {
     const splits: AtomId[] = [];
     const limit = effort() + budget;
     while (effort() < limit && this.#open.has(goal)) {
+      yield null;
       const answer = this.#solve([...assumptions, ...splits]);
       if (answer.kind === "refuted") {
         this.#addOrbit(answer.core);

@@ -1,0 +1,36 @@
+/** Explains local graphs that have grown too large, so that the user knows what to bound. */
+import { grouped } from "../../../base/text.ts";
+import type { Node } from "../../../model/instance.ts";
+import { toWholeJson } from "../../../model/schema/to-json.ts";
+import { NONE } from "../../../semantics/network/events.ts";
+import type { Tables } from "../../states/tables.ts";
+
+const SAMPLED_STATES = 200;
+
+/** Names the role with the most states, and its field with the most values in a sample of them. */
+export const causeOfOversize = (
+  { steps }: Tables,
+  graphs: readonly { readonly node: Node; readonly vertices: readonly { local: number }[] }[],
+): string => {
+  const [largest] = graphs.toSorted((a, b) => b.vertices.length - a.vertices.length);
+  if (largest === undefined) return "a node has too many initial states";
+
+  const { node, vertices } = largest;
+  const stride = Math.ceil(vertices.length / SAMPLED_STATES);
+  const values = new Map<string, Set<string>>();
+  for (const { local } of vertices.filter(
+    (vertex, at) => at % stride === 0 && vertex.local !== NONE,
+  ))
+    for (const [field, value] of Object.entries(steps.state(node.index, local)))
+      values.set(
+        field,
+        (values.get(field) ?? new Set<string>()).add(JSON.stringify(toWholeJson(value))),
+      );
+
+  const [widest] = [...values].toSorted(([, a], [, b]) => b.size - a.size);
+  return (
+    `if any message may arrive any number of times, ${node.role} has at least ` +
+    `${grouped(vertices.length - 1)} states` +
+    (widest === undefined ? "" : `, which differ most in ${node.role}.${widest[0]}`)
+  );
+};
