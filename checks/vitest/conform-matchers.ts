@@ -42,8 +42,8 @@ const subject = "the implementation";
 
 /**
  * Compares an implementation with its model in the given scenario, or else in each scenario until
- * the first that does not pass. Slow scenarios, marked `nightly`, are skipped unless the option
- * `scenario` names one or the option `random` is set.
+ * the first that does not pass. Slow scenarios, marked `nightly` or with a `method`, are skipped
+ * unless the option `scenario` names one or the option `random` is set.
  */
 export const checkAdapterConforms = async (
   context: AssertionContext,
@@ -60,7 +60,10 @@ export const checkAdapterConforms = async (
     options.scenario === undefined ? Object.keys(model.scenarios) : [options.scenario];
   const skipsNightly = options.scenario === undefined && random === undefined;
   const skipped = candidates.filter((name) => skipsNightly && model.scenarios[name]!.nightly);
-  const scenarios = candidates.filter((name) => !skipped.includes(name));
+  const large = candidates.filter((name) => skipsNightly && model.scenarios[name]!.method);
+  const scenarios = candidates.filter((name) => !skipped.includes(name) && !large.includes(name));
+  if (scenarios.length === 0 && large.length > 0)
+    throw new UsageError(`${model.name} has no scenario that is quick to search: set random`);
   if (scenarios.length === 0)
     throw new UsageError(`${model.name} has no scenario that is not nightly: give a scenario`);
 
@@ -77,6 +80,8 @@ export const checkAdapterConforms = async (
   // A passing test prints no report, so warn that some scenarios were not tested.
   if (isSatisfied === true && skipped.length > 0)
     printSubjectWarning(model.name, `not compared, since nightly: ${listed(skipped)}`);
+  if (isSatisfied === true && large.length > 0)
+    printSubjectWarning(model.name, `not compared, since too large to search: ${listed(large)}`);
 
   const where = passes ? counted(results.length, "scenario") : scenario;
   const found = isVacuous

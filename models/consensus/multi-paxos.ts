@@ -351,6 +351,13 @@ export default model({
       outOfReach: ["applies-two", "fills-a-gap", "chooses-twice"],
       expect: holds(2_436),
     },
+    /** The bounds of `two-ballots` with five servers. Lemmas cannot decide `no-hole-stays`. */
+    "five-by-lemmas": {
+      ...three,
+      parameters: { ...three.parameters, servers: 5 },
+      method: "lemmas",
+      skip: ["no-hole-stays"],
+    },
   },
   bugs: {
     /** A new leader re-proposes only the last slot, and fills all earlier slots with no-ops. */

@@ -356,6 +356,8 @@ export default model({
       parameters: { proposers: 2, nodes: 4, prepare: 4, accept: 1 },
       expect: holds(782),
     },
+    /** The bounds of `duel` with five acceptors, which are too large to search. */
+    "five-by-lemmas": { ...three, parameters: { ...two, nodes: 5, ballots: 4 }, method: "lemmas" },
   },
   bugs: {
     /** Without phase 1, Paxos is a majority write in which acceptors overwrite their value. */

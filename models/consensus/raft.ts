@@ -343,6 +343,13 @@ export default model({
       faults: { crash: Infinity, restart: Infinity },
       expect: holds(159_668),
     },
+    /** The bounds of `replicates` with five servers, which are too large to search. */
+    "five-by-lemmas": {
+      ...three,
+      parameters: { servers: 5 },
+      limits: upTo(2, 2),
+      method: "lemmas",
+    },
   },
   bugs: {
     "elects-with-half": {

@@ -236,6 +236,13 @@ export interface Scenario<
    */
   readonly reduce?: true;
   /**
+   * Makes `check` prove the invariants by local lemmas, for a scenario that is too large to search,
+   * such as a quorum protocol with five nodes. `conform` skips it, except with random runs.
+   */
+  readonly method?: "lemmas";
+  /** With `method`, the properties that `check` leaves to other scenarios, such as liveness. */
+  readonly skip?: readonly PropertyName[];
+  /**
    * A condition, made by `within`, that limits the search. A state that fails it is checked against
    * `always` invariants and counted as cut off, but the search does not continue from it.
    */

@@ -26,6 +26,7 @@ import { planFastest, planSymmetryVerification } from "./fastest.ts";
 import { withOriginOfRun } from "./continue-trace.ts";
 import { reportIdentityOf, selectionOf, catchModelDefects } from "./identity.ts";
 import { raceWithLemmas } from "./lemmas/method.ts";
+import { withScenarioMethod } from "./lemmas/scenario-method.ts";
 import { type CheckPlan, initialPlan } from "./plan.ts";
 import { buildCheckReport, buildDefectReport } from "./report.ts";
 import type { InstanceResult } from "./result.ts";
@@ -48,7 +49,9 @@ import { withFailingRun } from "./traced-defect.ts";
  * @category Checking a model
  */
 export const check = async (model: Model, given: CheckOptions = {}): Promise<CheckReport> =>
-  raceWithLemmas(given, (options, onSearch) => checkByOneMethod(model, options, onSearch));
+  raceWithLemmas(withScenarioMethod(model, given), (options, onSearch) =>
+    checkByOneMethod(model, options, onSearch),
+  );
 
 const checkByOneMethod = async (
   model: Model,

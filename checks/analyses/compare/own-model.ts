@@ -26,7 +26,16 @@ const FAULT_OPTIONS = ["faults", "lossy", "down", "apart", "perfect"];
  * The scenario options that `compare` and `split-brain` ignore. They either concern the model's own
  * properties, or are reductions whose premises an injected fault may break.
  */
-const IGNORED_OPTIONS = ["expect", "outOfReach", "unused", "nightly", "symmetric", "reduce"];
+const IGNORED_OPTIONS = [
+  "expect",
+  "outOfReach",
+  "unused",
+  "nightly",
+  "symmetric",
+  "reduce",
+  "method",
+  "skip",
+];
 
 const withoutOptions = (scenario: Scenario, options: readonly string[]): Scenario => ({
   parameters: {},

@@ -58,7 +58,11 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
       results.push(result);
     }
 
-    const skipped = nightly.map((scenario) => skippedText(scenario, rerunCommandOf(scenario)));
+    const skipped = nightly.map((scenario) =>
+      model.scenarios[scenario]!.method === undefined
+        ? skippedText(scenario, "nightly", rerunCommandOf(scenario))
+        : skippedText(scenario, "too large to search", `${rerunCommandOf(scenario)} --runs 100`),
+    );
     return {
       conclusion: worstConclusion(results.map(({ verdict }) => conclusionOf(verdict))),
       document: {
@@ -104,11 +108,14 @@ const scenariosOf = (model: Model, flags: Flags<"conform">) => {
 
   // Conformance testing cannot use partial-order reduction. A scenario that is slow despite that
   // reduction (`reduce`) would take too long without it, and is skipped even with `--nightly`.
+  // So is one that needs lemmas.
   const nightly = names.filter((name) => {
     const scenario = model.scenarios[name]!;
-    return scenario.nightly && (!flags.nightly || scenario.reduce);
+    return scenario.method ?? (scenario.nightly && (!flags.nightly || scenario.reduce));
   });
   if (nightly.length === names.length) {
+    if (names.every((name) => model.scenarios[name]!.method))
+      throw new UsageError(`${model.name}: all scenarios need lemmas; --runs compares random runs`);
     const remedy = flags.nightly ? "--scenario compares one" : "--nightly compares them";
     throw new UsageError(`${model.name}: all scenarios are nightly; ${remedy}`);
   }

@@ -252,6 +252,8 @@ const scenario = record<Scenario>({
   symmetric: maybe(exactly(true)),
   countsVotes: maybe(exactly(true)),
   reduce: maybe(exactly(true)),
+  method: maybe(exactly("lemmas")),
+  skip: maybe(NAME_LIST),
   outOfReach: maybe(NAME_LIST),
   unused: maybe(NAME_LIST),
   nightly: maybe(exactly(true)),

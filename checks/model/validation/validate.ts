@@ -237,6 +237,20 @@ export const validateScenario = (model: Model, name: string): void => {
     isWitnessKind(kind) || KINDS[kind].scope === "run" || kind === "refines" ? [witness] : [],
   );
   for (const witness of outOfReach) expectKnown("witness", witness, witnesses);
+  validateMethod(model, name);
+};
+
+const validateMethod = (model: Model, name: string): void => {
+  const { method, skip = [], expect = {} } = model.scenarios[name]!;
+  const refuse = refuserIn(`scenario ${name}`);
+  if (method !== undefined && ["states", "generated", "depth"].some((count) => count in expect))
+    refuse("lemmas visit no global states, so expect cannot pin their counts");
+  if (skip.length === 0) return;
+
+  const properties = Object.keys(model.properties);
+  if (method === undefined) refuse('skip needs method: "lemmas"');
+  for (const property of skip) nameCheckerIn(`scenario ${name}`)("property", property, properties);
+  if (properties.every((property) => skip.includes(property))) refuse("skip leaves no property");
 };
 
 /**

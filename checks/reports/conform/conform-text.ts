@@ -81,9 +81,9 @@ const untakenLines = ({ untaken }: ConformResult): readonly string[] => {
   return [wrapText("    not compared  ", text)];
 };
 
-/** Renders the row of a skipped nightly scenario, with the command that runs it. */
-export const skippedText = (scenario: string, again: string): string =>
-  `  ${sanitize(`${scenario}  skipped, since it is nightly: ${again}`)}\n`;
+/** Renders the row of a skipped scenario, with the command that runs it. */
+export const skippedText = (scenario: string, reason: string, again: string): string =>
+  `  ${sanitize(`${scenario}  skipped, since it is ${reason}: ${again}`)}\n`;
 
 const rowOf = (result: ConformResult, { limits }: ConformTextOptions): string => {
   const { pairs, nodes, states, seconds, difference, random } = result;

@@ -50,6 +50,8 @@ export const warnIfNightly = (
 
 /** Returns the first scenario not marked `nightly`, preferring scenarios that should hold. */
 const quickScenarioOf = ({ scenarios }: Model): string | undefined => {
-  const quick = Object.keys(scenarios).filter((name) => !scenarios[name]!.nightly);
+  const quick = Object.keys(scenarios).filter(
+    (name) => !scenarios[name]!.nightly && !scenarios[name]!.method,
+  );
   return quick.find((name) => scenarios[name]!.expect?.verdict !== "violated") ?? quick[0];
 };

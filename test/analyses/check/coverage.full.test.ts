@@ -11,7 +11,7 @@ it.each(catalogue)(
       0,
       runs({ usual: 2, nightly: Infinity }),
     )) {
-      if (!isInThisRun(model, { scenario })) continue;
+      if (!isInThisRun(model, { scenario }) || model.scenarios[scenario]!.method) continue;
       const report = await cachedCheck(model, { scenario });
       const { coverage, generated, initial, cut, states } =
         report.method === "search"

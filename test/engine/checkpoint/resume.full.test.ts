@@ -36,7 +36,9 @@ describe("a resumed check has the report of an uninterrupted one", () => {
   const models = catalogue.filter((_, at) => IS_NIGHTLY || at % 6 === 0);
   const checks = models.flatMap((model) => {
     const some = checksOfModel(model)
-      .flatMap(({ options, isNightly }) => (isNightly ? [] : [options]))
+      .flatMap(({ name, options, isNightly }) =>
+        isNightly || model.scenarios[name.scenario]?.method ? [] : [options],
+      )
       .filter(({ scenario = "" }) => {
         const expected: { verdict?: string; states?: number } =
           model.scenarios[scenario]?.expect ?? {};

@@ -7,8 +7,8 @@ import { checkOnThreads } from "../../support/threads.ts";
 import { runs } from "../../support/tiers.ts";
 
 const checks = catalogue.flatMap((model) => {
-  const all = checksOfModel(model).flatMap(({ options, isNightly }) =>
-    isNightly ? [] : [options],
+  const all = checksOfModel(model).flatMap(({ name, options, isNightly }) =>
+    isNightly || model.scenarios[name.scenario]?.method ? [] : [options],
   );
   const small = all.filter(({ scenario = "" }) => {
     const pinned: object = model.scenarios[scenario]?.expect ?? {};

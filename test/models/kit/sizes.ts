@@ -47,12 +47,13 @@ const SLOW_CHECKS: Readonly<Record<string, readonly string[]>> = {
 export const sizeOf = (model: Model, { scenario = "", bug }: Selection): Size => {
   const planted = bug === undefined ? undefined : model.bugs[bug];
   const home = planted?.in ?? scenario;
-  const { nightly = false, expect } = model.scenarios[home]!;
+  const { nightly = false, method, expect } = model.scenarios[home]!;
   const pinned: { readonly verdict?: string; readonly states?: number; readonly length?: number } =
     expect ?? {};
 
   const isLarge =
     nightly ||
+    method !== undefined ||
     (SLOW_CHECKS[model.name] ?? []).some((name) => name === home || name === bug) ||
     (pinned.states ?? 0) > MAX_SMALL_STATES ||
     (planted?.length ?? pinned.length ?? 0) > MAX_SMALL_LENGTH;

@@ -22,7 +22,10 @@ export const rulesText = (protocol: Protocol): readonly string[] => {
   }));
   return [
     "## Rules",
-    `${INTRODUCTION}${nightlyCaveat(protocol.model)}.`,
+    `${INTRODUCTION}${nightlyCaveat(protocol.model)}.` +
+      (protocol.scenarios.some(({ report }) => report.method === "lemmas")
+        ? " Only searched scenarios count."
+        : ""),
     ...Object.entries(rules).flatMap(([role, table]) => {
       const written = Object.entries(table)
         .filter(([, rule]) => !("isGenerated" in rule))
@@ -79,7 +82,8 @@ const kindOf = (model: Model, role: string, tag: string): string => {
 };
 
 const firesText = ({ scenarios }: Protocol, rule: string): string => {
-  const all = scenarios.map(({ complete }) => complete);
+  // Lemmas do not show which rules fire.
+  const all = scenarios.map(({ complete }) => complete).filter(({ method }) => method !== "lemmas");
   const firing = all.filter(({ rules }) => rules.some((it) => it.rule === rule && it.fired));
   return inScenarios(
     firing.map(({ scenario }) => scenario),

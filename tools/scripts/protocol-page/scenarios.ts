@@ -98,12 +98,16 @@ const expectedOf = ({ expect }: Scenario, inRounds: boolean): readonly string[] 
 
 /**
  * Returns the table cells for states, transitions and depth. A compositional check counts only the
- * possible vectors of the loyal nodes' decisions.
+ * possible vectors of the loyal nodes' decisions, and lemmas visit no global states.
  */
 const countsOf = ({ method, states, generated, depth }: CheckReport): readonly string[] =>
   method === "search"
     ? [states, generated, depth].map(grouped)
-    : [`${grouped(states)} outcome vectors`, "", ""];
+    : [
+        method === "lemmas" ? "none: [lemmas](../LEMMAS.md)" : `${grouped(states)} outcome vectors`,
+        "",
+        "",
+      ];
 
 const violatedText = (protocol: Protocol, report: CheckReport): readonly string[] => {
   const { scenario, property } = report;

@@ -12,6 +12,7 @@ import type { CheckOptions } from "../../../results/check-options.ts";
 import type { SmallerScenario } from "../../../results/diagnosis-report.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
+import type { InternalCheckOptions } from "../task.ts";
 import { selectionOf } from "../identity.ts";
 import { changedParameters, linesOf, modelWith, type Variant } from "./variant.ts";
 
@@ -131,13 +132,13 @@ export class Trials {
     return { kind: "finished", states, isComplete: verdict !== "violated", scenario };
   }
 
-  #optionsWith(variant: Variant): CheckOptions {
+  #optionsWith(variant: Variant): InternalCheckOptions {
     const { options } = this;
     return {
       ...picked(options, "scenario", "bug", "properties", "seek", "from", "signal", "maxMemory"),
       ...picked(options, "method", "reduce", "fastest", "verifyReductions"),
       // A trial measures the size of a search, so lemmas must not end it.
-      ...(options.fastest && { maxLemmaWork: 0 }),
+      maxLemmaWork: 0,
       parameters: { ...options.parameters, ...changedParameters(variant) },
     };
   }

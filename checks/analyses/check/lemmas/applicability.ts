@@ -8,13 +8,12 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import { blindProperties } from "../empty-roles.ts";
 import type { CheckQuestion } from "../task.ts";
+import { needsGlobalStates } from "./scenario-method.ts";
 
 /** Returns why lemmas can decide nothing of a check, or null. */
 export const obstacleToLemmas = (question: CheckQuestion): string | null => {
   const { instance, properties, options } = question;
-  const { from, seek, samples = 0, onGraph, checkpoints, maxDepth } = options;
-  if (samples > 0 || (from ?? seek ?? onGraph ?? checkpoints ?? maxDepth) !== undefined)
-    return "an option of the check needs global states";
+  if (needsGlobalStates(options)) return "an option of the check needs global states";
   return obstacleToLocalGraphs(instance) ?? blindProperties(instance, properties)[0] ?? null;
 };
 

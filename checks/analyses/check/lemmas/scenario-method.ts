@@ -1,0 +1,29 @@
+/** Turns a scenario's fields `method` and `skip` into options of `check`. */
+import type { Model } from "../../../../models/language/protocol.ts";
+import { chosenScenario } from "../../../model/validation/named.ts";
+import { validateParts } from "../../../model/validation/parts.ts";
+import type { InternalCheckOptions } from "../task.ts";
+
+export const needsGlobalStates = (options: InternalCheckOptions): boolean => {
+  const { from, seek, samples = 0, onGraph, checkpoints, maxDepth } = options;
+  return samples > 0 || (from ?? seek ?? onGraph ?? checkpoints ?? maxDepth) !== undefined;
+};
+
+/** The caller's options take precedence, as does any option that only a search can serve. */
+export const withScenarioMethod = (
+  model: Model,
+  given: InternalCheckOptions,
+): InternalCheckOptions => {
+  validateParts(model);
+  const { method, skip = [] } = model.scenarios[chosenScenario(model, given)] ?? {};
+  if (method === undefined || (given.method ?? method) !== method) return given;
+  if (needsGlobalStates(given) || given.reduce !== undefined || given.maxLemmaWork === 0)
+    return given;
+
+  // `fastest` has nothing to add, and would refuse a pass that names an assumption.
+  const { fastest: _, ...options } = given;
+  if (skip.length === 0 || (given.properties ?? given.bug) !== undefined)
+    return { ...options, method };
+  const properties = Object.keys(model.properties).filter((name) => !skip.includes(name));
+  return { ...options, method, properties };
+};
