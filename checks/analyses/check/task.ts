@@ -41,6 +41,8 @@ export interface InternalCheckOptions extends CheckOptions {
   ) => Promise<CheckReport | null>;
   /** Called once with the report of lemmas, if they have ended and the search goes on. */
   readonly onLemmas?: (report: CheckReport) => void;
+  /** Lemmas wait for this at each pause, and pass the seconds for which they have just run. */
+  readonly awaitTurn?: (seconds: number) => Promise<void>;
   readonly raceTuning?: RaceTuning;
 }
 

@@ -123,10 +123,11 @@ const raceOptionsOf = async (
   };
 };
 
-const lemmaCommandOf =
-  (name: string, { fastest: _, ...flags }: Flags<"check">): LemmaCommand =>
-  (selected) =>
+const lemmaCommandOf = (name: string, given: Flags<"check">): LemmaCommand => {
+  const { fastest: _, ...flags } = given;
+  return (selected) =>
     commandOf(name, { ...flags, method: "lemmas", ...(selected && { property: selected }) });
+};
 
 /** Loads the diagnosis only for a check that needs it, so that other checks start no slower. */
 const withDiagnosis = async (

@@ -1,8 +1,14 @@
 /** Tests the method `lemmas` as a whole, and its race against the search. */
+import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
+import { LemmaTurns } from "../../../checks/analyses/check/lemmas/turns.ts";
 import type { InternalCheckOptions } from "../../../checks/analyses/check/task.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
+import { checkAll } from "../../../checks/analyses/suite/check-all.ts";
+import { picked } from "../../../checks/base/values.ts";
+import { LocalSystemBuilder } from "../../../checks/engine/lemmas/graphs/builder.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
 import paxos from "../../../models/consensus/paxos.ts";
@@ -25,21 +31,48 @@ const paxosWith = (change: Partial<Scenario>): Model => ({
   bugs: {},
 });
 
-describe("five nodes", () => {
-  it("pass in Paxos with four ballots", async () => {
-    expect(await check(paxos, { ...FIVE, method })).toMatchObject(PASS);
+describe("a scenario with the method lemmas", () => {
+  const small = {
+    parameters: { servers: 3, commands: 1, told: false },
+    network: "set",
+    limits: { LeaderTimeout: 1, Submit: 1 },
+  } as const;
+  const modelWith = (change: Partial<Scenario>): Model => ({
+    ...multiPaxos,
+    properties: picked(multiPaxos.properties, "agreement", "no-hole-stays"),
+    scenarios: { small: { ...small, ...change } },
+    bugs: {},
+  });
+  const skipping = modelWith({ method, skip: ["no-hole-stays"] });
+
+  it("passes in a suite, without the properties that it skips", async () => {
+    const { results } = await checkAll(skipping);
+    expect(results).toMatchObject([{ ...PASS, ok: true, properties: [{ name: "agreement" }] }]);
   });
 
-  it("pass in Raft with two terms", async () => {
-    expect(await check(raft, { scenario: "five-replicate", method })).toMatchObject(PASS);
-  });
-
-  it("keep their invariants in Multi-Paxos, whose other property prevents a pass", async () => {
-    const properties = ["agreement", "chosen-for-good", "no-hole-stays"];
-    const report = await check(multiPaxos, { scenario: "five-servers", properties, method });
+  it("is no pass if lemmas leave a property unknown", async () => {
+    const report = await check(modelWith({ method }));
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: null });
-    expect(Object.values(statusesOf(report))).toEqual(["holds", "holds", "unknown"]);
-    expect(report.properties[2]!.reason).toMatch(/multi-paxos\.ts:\d+.*atQuiescence/);
+    expect(Object.values(statusesOf(report))).toEqual(["holds", "unknown"]);
+    expect(report.properties[1]!.reason).toMatch(/multi-paxos\.ts:\d+.*atQuiescence/);
+  });
+
+  it.for([{ method: "search" }, { samples: 1 }, { reduce: false }] as const)(
+    "is searched in full with %o",
+    async (options) => {
+      const report = await check(skipping, options);
+      expect(report.method).toBe("search");
+      expect(statusesOf(report)["no-hole-stays"]).toBe("holds");
+    },
+  );
+
+  it.for([
+    [{ method, skip: ["agrement"] }, "agrement"],
+    [{ method, skip: ["agreement", "no-hole-stays"] }, "no property"],
+    [{ skip: ["agreement"] }, "skip needs method"],
+    [{ method, expect: { verdict: "holds-within-bounds", states: 1 } }, "cannot pin"],
+  ] as const)("is refused with %j", async ([change, message]) => {
+    await expect(check(modelWith(change))).rejects.toThrow(message);
   });
 });
 
@@ -93,6 +126,32 @@ describe("a check by lemmas", () => {
     expect(report).toMatchObject({ verdict: "budget-exceeded", stopped });
     expect(statusesOf(report)["agreement"]).toBe("unknown");
   });
+
+  it.for([
+    ["before", raft, 0],
+    ["after", paxos, 1],
+  ] as const)(
+    "notices an abort from the event loop %s its graphs are built",
+    async ([, model, built]) => {
+      const abort = new AbortController();
+      const report = await check(model, {
+        scenario: "five-by-lemmas",
+        properties: Object.keys(model.properties).slice(0, 1),
+        signal: abort.signal,
+        onProgress: ({ states, generated }) => {
+          if (built ? states > 0 : generated > 50) void setImmediate().then(() => abort.abort());
+        },
+      });
+      expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "interrupt" });
+      expect(Math.sign(report.states)).toBe(built);
+    },
+  );
+
+  it("names the field that makes a local graph too large", () => {
+    const instance = instanceOf(raft, { scenario: "two-terms" });
+    const builder = new LocalSystemBuilder(instance, { poll: () => {}, maxEdges: 2_000 });
+    expect(() => builder.build(new Set())).toThrow(/server has at least \d+ states.* server\.\w+/);
+  });
 });
 
 const race = (options: InternalCheckOptions, model: Model = paxos) =>
@@ -107,10 +166,10 @@ describe("the race", () => {
   });
 
   it("ends a long search with a pass, also if the second process fails", async () => {
-    const raceTuning = { ...EARLY, perLemmaWork: 8 };
+    const raceTuning = { ...EARLY, perLemmaWork: 1 };
     const report = await race({
       ...FIVE,
-      maxStates: 100_000,
+      maxStates: 2_000,
       raceTuning,
       checkBeside: async () => null,
     });
@@ -131,6 +190,29 @@ describe("the race", () => {
       const report = await race({ ...SMALL_QUORUMS, raceTuning, ...beside });
       expect(report).toMatchObject({ method: winner, verdict: "violated", counterexample });
     }
+  });
+
+  it("gives lemmas at most a tenth of one thread, until the search ends", async () => {
+    const turns = new LemmaTurns();
+    let seconds = 0;
+    const lemmas = (async () => {
+      for (; seconds < 50; seconds++) await turns.awaitTurn(1);
+    })();
+    turns.advanceTo(110);
+    await setImmediate();
+    expect(seconds).toBeGreaterThan(5);
+    expect(seconds).toBeLessThan(10);
+    turns.advanceTo(Infinity);
+    await lemmas;
+  });
+
+  it("announces what lemmas have proved while the search goes on", async () => {
+    const properties = ["agreement", "no-hole-stays"];
+    const proved = await check(multiPaxos, { properties, method });
+    const announced: CheckReport[] = [];
+    const beside = { checkBeside: async () => proved, onLemmas: announced.push.bind(announced) };
+    await race({ properties, maxStates: 500, raceTuning: EARLY, ...beside }, multiPaxos);
+    expect(announced).toEqual([proved]);
   });
 
   it("keeps what lemmas have proved if the search is stopped", async () => {

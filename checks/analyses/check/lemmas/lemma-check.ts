@@ -74,6 +74,7 @@ class LemmaCheck {
   readonly #runs: RealRunFinder;
   readonly #builder: LocalSystemBuilder;
   #isPauseDue = false;
+  #resumedAt = host.now();
 
   constructor(task: CheckTask, findings: LemmaFindings) {
     const { instance, properties, options } = task;
@@ -97,7 +98,7 @@ class LemmaCheck {
           `is of the kind ${property.definition.kind}, which only a search decides`,
         );
 
-    this.#metered(() => this.#simulate());
+    await this.#runSteps(this.#simulate());
     for (const traitors of tables.coalitions) {
       await this.#decideFor(traitors);
       if (this.#isOver) return;
@@ -123,10 +124,10 @@ class LemmaCheck {
     return obstacle !== null || (violation !== null && this.#task.options.goOn !== true);
   }
 
-  #simulate(): void {
+  *#simulate(): Generator<void, void> {
     const runs = this.#runs;
     const witnesses = this.#open.filter(isWitness);
-    runs.simulate(
+    yield* runs.simulate(
       witnesses,
       () => runs.found.size === witnesses.length && this.#doubtOfVacuity() === null,
     );
@@ -154,7 +155,7 @@ class LemmaCheck {
       const name = next.goal.property;
       const property = this.#open.find((open) => open.name === name) ?? null;
       const proposal = this.#proposalOf(traitors, built.messagesOf(next.atoms));
-      await this.#runPhase(() => this.#runs.searchAmong(property, proposal));
+      await this.#runSteps(this.#runs.searchAmong(property, proposal));
       increase(attempts, name);
 
       const isFound = property !== null && this.#runs.found.has(property);
@@ -188,7 +189,7 @@ class LemmaCheck {
 
   async #buildSystem(traitors: ReadonlySet<number>) {
     const findings = this.#findings;
-    const built = await this.#runPhase(() => this.#builder.build(traitors));
+    const built = await this.#runSteps(this.#builder.buildInSteps(traitors));
     findings.localStates += built.localStates;
     this.#poll();
 
@@ -256,6 +257,17 @@ class LemmaCheck {
     this.#findings.reasons.set(property, `${subject} ${reason}`);
   }
 
+  /** Runs a generator to its end, with a pause after each time slice. */
+  async #runSteps<T>(steps: Generator<void, T>): Promise<T> {
+    const meter = { isOver: () => this.#countWork(), work: 0 };
+    for (;;) {
+      if (this.#isPauseDue) await this.#pause();
+      const step = runMetered(meter, () => steps.next());
+      if (step.done === true) return step.value;
+    }
+  }
+
+  /** Pauses, and then runs work that cannot pause. */
   async #runPhase<T>(work: () => T): Promise<T> {
     await this.#pause();
     return this.#metered(work);
@@ -264,10 +276,11 @@ class LemmaCheck {
   /** Yields to the event loop, without which no timer or message could abort the signal. */
   async #pause(): Promise<void> {
     this.#isPauseDue = false;
+    await this.#task.options.awaitTurn?.(host.now() - this.#resumedAt);
     await host.pause();
-    if (!isAborted(this.#task.options.signal)) return;
-    this.#findings.stopped = "interrupt";
-    throw new Interrupted("the check was aborted");
+    this.#resumedAt = host.now();
+    this.#checkLimits();
+    if (this.#findings.stopped !== null) throw new Interrupted("a limit was reached");
   }
 
   /** Runs code whose calls of the model count as work, and can therefore be stopped by a limit. */
@@ -279,23 +292,38 @@ class LemmaCheck {
     if (this.#countWork()) throw new Interrupted("a limit was reached");
   };
 
-  /** Counts a unit of work, reports progress, and returns whether a limit is reached. */
+  /** Counts a unit of work, and returns whether a limit is reached. */
   #countWork(): boolean {
     const { limits, options } = this.#task;
     const findings = this.#findings;
-    const pacer = this.#pacer;
-    const counts = { states: findings.localStates, generated: ++findings.work };
-    if (counts.states > limits.maxStates || counts.generated > (options.maxLemmaWork ?? Infinity))
+    findings.work++;
+    if (
+      findings.localStates > limits.maxStates ||
+      findings.work > (options.maxLemmaWork ?? Infinity)
+    )
       findings.stopped ??= "states";
 
     // Measuring memory is slow, so the other limits are checked once in each time slice.
-    if (findings.work === 1 || pacer.shouldYield) {
-      pacer.begin();
+    if (findings.work === 1 || this.#pacer.shouldYield) {
       this.#isPauseDue = true;
-      findings.stopped ??= isAborted(options.signal) ? "interrupt" : pacer.exhausted(true);
-      const usage = { seconds: pacer.seconds, memory: host.memory() };
-      options.onProgress?.({ ...counts, depth: 0, frontier: 0, ...usage });
+      this.#checkLimits();
     }
     return findings.stopped !== null;
+  }
+
+  /** Starts a time slice: checks the signal, the time and the memory, and reports progress. */
+  #checkLimits(): void {
+    const { signal, onProgress } = this.#task.options;
+    const findings = this.#findings;
+    const pacer = this.#pacer;
+    pacer.begin();
+    findings.stopped ??= isAborted(signal) ? "interrupt" : pacer.exhausted(true);
+    const counts = {
+      states: findings.localStates,
+      generated: findings.work,
+      depth: 0,
+      frontier: 0,
+    };
+    onProgress?.({ ...counts, seconds: pacer.seconds, memory: host.memory() });
   }
 }

@@ -80,6 +80,7 @@ export class LemmaRace {
       return { ...(await this.#conclude(searched)), seconds: host.now() - since };
     } finally {
       this.#endLemmas.abort();
+      this.#turns.advanceTo(Infinity);
     }
   }
 
@@ -93,8 +94,8 @@ export class LemmaRace {
     return Math.ceil(transitions / this.#tuning.perLemmaWork);
   }
 
-  #signalOf({ signal }: AbortController, ...others: AbortSignal[]): AbortSignal {
-    return AbortSignal.any([signal, this.#options.signal ?? signal, ...others]);
+  #signalOf({ signal }: AbortController): AbortSignal {
+    return AbortSignal.any([signal, this.#options.signal ?? signal]);
   }
 
   /** Whether the search has run so long that a trace by lemmas may replace its shorter one. */
@@ -178,27 +179,23 @@ export class LemmaRace {
 
   async #runInTurns(): Promise<CheckReport | null> {
     if (this.#endLemmas.signal.aborted) return null;
-    return this.#turns.run(({ signal, onProgress }) =>
-      this.#check({
-        ...this.#lemmaOptions(onProgress, signal),
-        // In one process, lemmas leave half of the remaining memory to the search.
-        maxMemory: (this.#task!.limits.maxMemory + host.memory()) / 2 / 2 ** 20,
-      }),
-    );
+    return this.#check({
+      ...this.#lemmaOptions(),
+      // In one process, lemmas give up once half of the remaining memory is used.
+      maxMemory: (this.#task!.limits.maxMemory + host.memory()) / 2 / 2 ** 20,
+      awaitTurn: this.#turns.awaitTurn,
+    });
   }
 
-  #lemmaOptions(
-    onProgress: (progress: Progress) => void,
-    ...signals: AbortSignal[]
-  ): InternalCheckOptions {
+  #lemmaOptions(onProgress?: (progress: Progress) => void): InternalCheckOptions {
     return {
       ...picked(this.#options, "scenario", "bug", "parameters", "properties", "goOn", "fastest"),
       method: "lemmas",
       maxLemmaWork: this.#maxWork,
       timeout: this.#task!.deadline.remainingSeconds,
-      signal: this.#signalOf(this.#endLemmas, ...signals),
+      signal: this.#signalOf(this.#endLemmas),
       onProgress: (progress) => {
-        onProgress(progress);
+        onProgress?.(progress);
         if (progress.generated > this.#maxWork) this.#endLemmas.abort();
       },
     };

@@ -1,7 +1,8 @@
 /**
  * Finds real runs for the method `lemmas`, whose graphs can only show that a run does not exist.
  * Every step is a step of the whole scenario, with its limits and its network. A proposal of the
- * prover only selects among the deliveries, so a wrong proposal finds nothing.
+ * prover only selects among the deliveries, so a wrong proposal finds nothing. The searches are
+ * generators, which yield wherever the caller may pause.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
@@ -53,7 +54,7 @@ export class RealRunFinder {
   }
 
   /** Searches the runs that deliver only proposed messages: breadth first, and then at random. */
-  searchAmong(property: CheckedProperty | null, proposal: ProposedRun): void {
+  *searchAmong(property: CheckedProperty | null, proposal: ProposedRun): Generator<void, void> {
     const properties = property === null ? [] : [property];
     const isDone = (): boolean => property !== null && this.found.has(property);
     const queue = this.#begin(properties, proposal);
@@ -62,7 +63,8 @@ export class RealRunFinder {
 
     for (const end of queue) {
       if (isDone()) return;
-      if (seen.size > MAX_STATES) return this.simulate(properties, isDone, proposal);
+      if (seen.size > MAX_STATES) return yield* this.simulate(properties, isDone, proposal);
+      yield;
       for (const number of this.#listActions(end, proposal)) {
         const next = this.#step(end, number);
         if (next !== null && seen.size < seen.add(keyOf(next)).size) queue.push(next);
@@ -74,11 +76,11 @@ export class RealRunFinder {
    * Takes random runs with a fixed seed. Most continue an earlier run from where it has reached a
    * new local state or history, so that rare events build on each other.
    */
-  simulate(
+  *simulate(
     properties: readonly CheckedProperty[],
     isDone: () => boolean,
     proposal: ProposedRun | null = null,
-  ): void {
+  ): Generator<void, void> {
     const { cells } = this.tables;
     const random = new Random(1, 0);
     const starts = this.#begin(properties, proposal);
@@ -93,6 +95,7 @@ export class RealRunFinder {
 
     for (let run = 0, stale = 0; run < RUNS.most && stale < RUNS.stale; run++, stale++) {
       if (starts.length === 0 || isDone()) return;
+      yield;
       const origins = run % 4 === 0 ? starts : archive;
       const weights = new Map<number, number>();
       let end: RunEnd | null = origins[random.below(origins.length)]!;

@@ -1,19 +1,11 @@
-/**
- * Shares one thread between a search and lemmas, which get at most a tenth of the search's time.
- * Building a local graph cannot be suspended, so each turn starts afresh, with twice the time.
- */
-import type { CheckOptions } from "../../../results/check-options.ts";
+/** Shares one thread between a search and lemmas. */
 
-const FIRST_TURN_SECONDS = 0.25;
-const SHARE_OF_LEMMAS = 0.1;
-
-/** Runs the lemmas, which report their progress and stop when the signal is aborted. */
-type Turn<Result> = (
-  options: Required<Pick<CheckOptions, "signal" | "onProgress">>,
-) => Promise<Result>;
+/** Lemmas may run for this share of the search's time. The rest of a tenth is for their garbage. */
+const SHARE_OF_LEMMAS = 0.08;
 
 export class LemmaTurns {
   #elapsed = 0;
+  #spent = 0;
   #wake = (): void => {};
 
   /** @param seconds since the check began; `Infinity` once no search is left to be delayed. */
@@ -22,20 +14,10 @@ export class LemmaTurns {
     this.#wake();
   }
 
-  /** Returns the result of the first turn that ends within its time. */
-  async run<Result>(takeTurn: Turn<Result>): Promise<Result> {
-    for (let spent = 0, length = FIRST_TURN_SECONDS; ; spent += length, length *= 2) {
-      while (spent + length > SHARE_OF_LEMMAS * (this.#elapsed - spent))
-        await new Promise<void>((resolve) => (this.#wake = resolve));
-
-      const turn = new AbortController();
-      const result = await takeTurn({
-        signal: turn.signal,
-        onProgress: ({ seconds }) => {
-          if (seconds >= length && this.#elapsed < Infinity) turn.abort();
-        },
-      });
-      if (!turn.signal.aborted) return result;
-    }
-  }
+  /** Charges the seconds of the lemmas' last turn, and resolves when they may take the next. */
+  readonly awaitTurn = async (seconds: number): Promise<void> => {
+    this.#spent += seconds;
+    while (this.#spent > SHARE_OF_LEMMAS * (this.#elapsed - this.#spent))
+      await new Promise<void>((resolve) => (this.#wake = resolve));
+  };
 }

@@ -47,10 +47,19 @@ export class LocalSystemBuilder {
 
   /** @throws OutsideLocalGraphs */
   build(traitors: ReadonlySet<number>): BuiltSystem {
+    const steps = this.buildInSteps(traitors);
+    for (;;) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+    }
+  }
+
+  /** Like `build`, but yields wherever the caller may pause. */
+  *buildInSteps(traitors: ReadonlySet<number>): Generator<void, BuiltSystem> {
     const obstacle = obstacleToLocalGraphs(this.#tables.instance);
     if (obstacle !== null) throw new OutsideLocalGraphs(obstacle);
     try {
-      return this.#buildShared(traitors) ?? this.#build(traitors, []);
+      return (yield* this.#buildShared(traitors)) ?? (yield* this.#build(traitors, []));
     } catch (error) {
       if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
       throw new OutsideLocalGraphs(`it may be invalid: ${error.message}`, { cause: error });
@@ -58,28 +67,32 @@ export class LocalSystemBuilder {
   }
 
   /** Builds one graph for each class of interchangeable nodes; null if they turn out to differ. */
-  #buildShared(traitors: ReadonlySet<number>): BuiltSystem | null {
+  *#buildShared(traitors: ReadonlySet<number>): Generator<void, BuiltSystem | null> {
     const { instance } = this.#tables;
     if (traitors.size > 0 || instance.scenario.countsVotes === true) return null;
     if (instance.without.includes("symmetric")) return null;
     try {
-      return this.#build(traitors, symmetryClasses(instance));
+      return yield* this.#build(traitors, symmetryClasses(instance));
     } catch (error) {
       if (error instanceof NotReducible || error instanceof OutsideSchema) return null;
       throw error;
     }
   }
 
-  #build(traitors: ReadonlySet<number>, alike: readonly (readonly Node[])[]): BuiltSystem {
+  *#build(
+    traitors: ReadonlySet<number>,
+    alike: readonly (readonly Node[])[],
+  ): Generator<void, BuiltSystem> {
     const { instance, coalitions } = this.#tables;
     const { poll, isExhaustive = false, maxEdges = MAX_EDGES } = this.#options;
     const calls = (this.#calls ??= new LocalRules(this.#tables, poll));
     const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
     const classes = nodeClassesOf(calls, loyal, alike);
     const explored = new LocalExploration(calls, classes, traitors, maxEdges);
+    yield* explored.run();
 
     // A symmetry that the scenario does not declare must not become an assumption.
-    const isExact = shareGraphs(explored, isExhaustive || !instance.scenario.symmetric);
+    const isExact = yield* shareGraphs(explored, isExhaustive || !instance.scenario.symmetric);
     const share = MAX_VOTE_STEPS / coalitions.length / loyal.length;
     const voteSteps = isExhaustive ? Infinity : Math.max(share, MIN_VOTE_STEPS_OF_NODE);
     const assumptions = new Set([

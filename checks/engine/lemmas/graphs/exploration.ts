@@ -80,7 +80,6 @@ export class LocalExploration {
   #size = 0;
   #hasChanged = true;
 
-  /** Runs the exploration to its end. @throws OutsideLocalGraphs at the size limit. */
   constructor(
     calls: LocalRules,
     classes: NodeClasses,
@@ -94,11 +93,14 @@ export class LocalExploration {
     this.batches = new VoteBatches(calls.tables);
     const firsts = classes.members.filter(({ swap }) => swap === null);
     this.graphs = new Map(firsts.map(({ node }) => [node.index, this.#begin(node)]));
+  }
 
+  /** Explores to the end, and yields after each state. @throws OutsideLocalGraphs at the size limit. */
+  *run(): Generator<void, void> {
     for (let known = -1; known < this.revealing.size;) {
       known = this.revealing.size;
-      if (traitors.size > 0) this.#forge();
-      while (this.#hasChanged) this.#sweep();
+      if (this.traitors.size > 0) this.#forge();
+      while (this.#hasChanged) yield* this.#sweep();
     }
   }
 
@@ -132,7 +134,7 @@ export class LocalExploration {
     return graph;
   }
 
-  #sweep(): void {
+  *#sweep(): Generator<void, void> {
     this.#hasChanged = false;
     const { repeats } = this.calls.tables.steps;
     for (const graph of this.graphs.values()) {
@@ -140,6 +142,7 @@ export class LocalExploration {
       for (const vertex of graph.vertices) {
         if (vertex.local !== NONE) this.#expand(graph, vertex);
         this.#relax(graph, vertex);
+        yield;
       }
       graph.ruleCalls += repeats.runs - runs;
     }

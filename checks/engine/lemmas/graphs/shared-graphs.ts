@@ -23,14 +23,18 @@ const MAX_EXACT = 2 ** 21;
 const SAMPLING_INTERVAL = 2 ** 4;
 
 /** Returns whether all steps were verified. @throws NotReducible for an asymmetry. */
-export const shareGraphs = (explored: LocalExploration, isExhaustive: boolean): boolean => {
+export function* shareGraphs(
+  explored: LocalExploration,
+  isExhaustive: boolean,
+): Generator<void, boolean> {
   const { graphs, classes } = explored;
   const copies = classes.members.flatMap(({ first, swap }) =>
     swap === null ? [] : [{ graph: graphs.get(first.index)!, swap }],
   );
   const work = copies.reduce((sum, { graph }) => sum + graph.ruleCalls, 0);
   const stride = isExhaustive || work <= MAX_EXACT ? 1 : SAMPLING_INTERVAL;
-  for (const { graph, swap } of copies) new ImageCover(explored, graph, swap).coverTwin(stride);
+  for (const { graph, swap } of copies)
+    yield* new ImageCover(explored, graph, swap).coverTwin(stride);
 
   for (const [node, graph] of graphs) {
     const covers = classes.generators
@@ -40,7 +44,7 @@ export const shareGraphs = (explored: LocalExploration, isExhaustive: boolean): 
       hasGrown = covers.map((cover) => cover.coverOwnImage()).includes(true);
   }
   return stride === 1;
-};
+}
 
 /** Makes sure that a graph has the images of edges under one swap. */
 class ImageCover {
@@ -66,7 +70,7 @@ class ImageCover {
   }
 
   /** Runs the rules of the node's image, at the start and at every `stride`-th vertex. */
-  coverTwin(stride: number): void {
+  *coverTwin(stride: number): Generator<void, void> {
     const { calls } = this.#explored;
     const { node, vertices, triggers } = this.#graph;
     const twin = calls.tables.instance.nodes[this.#swap.permutation[node.index]!]!;
@@ -85,6 +89,7 @@ class ImageCover {
     for (let at = 1 + (twin.index % stride); at < vertices.length; at += stride) {
       if (this.#locals[at] === NONE) continue;
       const vertex = this.#enter(vertices[at]!);
+      yield;
       calls.charge(triggers.length);
       for (let trigger = 1; trigger < triggers.length; trigger++)
         if (canSpend(vertex.spent, triggers[trigger]!.counter))
