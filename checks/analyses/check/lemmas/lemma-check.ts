@@ -84,8 +84,9 @@ class LemmaCheck {
 
     const tables = tablesOf(instance, readsHistory(instance, properties));
     this.#runs = this.#metered(() => new RealRunFinder(tables));
-    const isExhaustive = options.verifyReductions === true || options.fastest === true;
-    this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, isExhaustive });
+    const limited = options.fastest === true ? "racing" : "usual";
+    const verification = options.verifyReductions === true ? "exhaustive" : limited;
+    this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, verification });
   }
 
   async run(): Promise<void> {

@@ -11,7 +11,6 @@ import {
   atomsDespite,
   hasLocalPath,
   type PathQuestion,
-  withoutNeeds,
 } from "./paths.ts";
 
 /** The search for a path is exponential in the number of atoms that it must emit. */
@@ -47,14 +46,13 @@ export const flawInProof = (
 class StepChecker {
   readonly #system: LocalSystem;
   readonly #accepted: Clause[] = [];
-  readonly #around: (graph: LocalGraph) => (atom: AtomId) => ReturnType<typeof atomsAround>;
+  readonly #around: (graph: LocalGraph) => (block: number) => ReturnType<typeof atomsAround>;
 
   constructor(system: LocalSystem, poll: () => void) {
-    const merged = cached(withoutNeeds);
     this.#around = cached((graph: LocalGraph) =>
-      cached((atom: AtomId) => {
+      cached((block: number) => {
         poll();
-        return atomsAround(merged(graph), atom);
+        return atomsAround(graph, system.atoms.length, block);
       }),
     );
     this.#system = system;
@@ -150,10 +148,10 @@ class StepChecker {
 
   #isNever(atom = TRUE_ATOM, relation: "without" | "since", other = TRUE_ATOM): boolean {
     const owner = this.#ownerOf([atom, other]);
-    return (
-      owner !== null &&
-      !this.#around(owner.graph)(owner.rename(other))[relation].has(owner.rename(atom))
-    );
+    if (owner === null) return false;
+    const own = owner.rename(other);
+    const bits = this.#around(owner.graph)(own >> 5)[relation][owner.rename(atom)]!;
+    return (bits & (1 << (own & 31))) === 0;
   }
 
   #hasNoPath({ emitted, avoided, postponed }: PathQuestion): boolean {

@@ -64,48 +64,44 @@ export const atomsDespite = (
   return new Set(emissions.filter((_, at) => isUsed[at] === 1).flat());
 };
 
-type GraphWithoutNeeds = Omit<LocalGraph, "needs">;
-
-/** Merges the edges that differ only in what they need, which are most. */
-export const withoutNeeds = (graph: LocalGraph): GraphWithoutNeeds => {
-  const { emissions } = graph;
-  const firstEdge = new Int32Array(graph.firstEdge.length);
-  const [target, emits] = [graph.target.slice(), graph.emits.slice()];
-  for (let vertex = 0, kept = 0; vertex + 1 < firstEdge.length; vertex++) {
-    const seen = new Set<number>();
-    for (let edge = graph.firstEdge[vertex]!; edge < graph.firstEdge[vertex + 1]!; edge++) {
-      const key = target[edge]! * emissions.length + emits[edge]!;
-      if (seen.has(key)) continue;
-      seen.add(key);
-      target[kept] = target[edge]!;
-      emits[kept++] = emits[edge]!;
-    }
-    firstEdge[vertex + 1] = kept;
-  }
-  return { firstEdge, target, emits, emissions };
-};
-
-/** The atoms that a path can emit without ever emitting `atom`, and those with or after it. */
+/**
+ * Relates all atoms to one *block* of 32 atoms, in which bit i stands for the atom `32 * block + i`.
+ * The bit is set in `without[a]` if a path can emit `a` and never that atom, and in `since[a]` if a
+ * path can emit `a` together with that atom or after it.
+ */
 export const atomsAround = (
-  { firstEdge, target, emits, emissions }: GraphWithoutNeeds,
-  atom: AtomId,
+  { firstEdge, target, emits, emissions }: LocalGraph,
+  atoms: number,
+  block: number,
 ) => {
-  const gains = Uint8Array.from(emissions, (all) => Number(all.includes(atom)));
-  const isUsed = new Uint8Array(2 * emissions.length);
-  const isSeen = new Uint8Array(2 * firstEdge.length);
-  const queue = [0];
-  for (const pair of queue)
-    for (let edge = firstEdge[pair >> 1]!, end = firstEdge[(pair >> 1) + 1]!; edge < end; edge++) {
-      const hasEmitted = (pair & 1) | gains[emits[edge]!]!;
-      const next = 2 * target[edge]! + hasEmitted;
-      isUsed[2 * emits[edge]! + hasEmitted] = 1;
-      if (isSeen[next] === 0) queue.push(next);
-      isSeen[next] = 1;
-    }
+  const gains = Int32Array.from(emissions, (all) =>
+    all.reduce((bits, atom) => (atom >> 5 === block ? bits | (1 << (atom & 31)) : bits), 0),
+  );
+  const bitsFor = (size: number) => ({ without: new Int32Array(size), since: new Int32Array(size) });
+  const [ofVertex, ofEmission] = [bitsFor(firstEdge.length), bitsFor(emissions.length)];
+  ofVertex.without[0] = ~0;
 
-  const [without, since] = [new Set<AtomId>(), new Set<AtomId>()];
-  for (let at = 0; at < isUsed.length; at++)
-    if (isUsed[at] === 1)
-      for (const one of emissions[at >> 1]!) (at & 1 ? since : without).add(one);
-  return { without, since };
+  const pending = new Set([0]);
+  for (const vertex of pending) {
+    pending.delete(vertex);
+    for (let edge = firstEdge[vertex]!, end = firstEdge[vertex + 1]!; edge < end; edge++) {
+      const to = target[edge]!;
+      const without = ofVertex.without[vertex]! & ~gains[emits[edge]!]!;
+      const since = ofVertex.since[vertex]! | gains[emits[edge]!]!;
+      ofEmission.without[emits[edge]!]! |= without;
+      ofEmission.since[emits[edge]!]! |= since;
+      if ((without & ~ofVertex.without[to]!) === 0 && (since & ~ofVertex.since[to]!) === 0) continue;
+      ofVertex.without[to]! |= without;
+      ofVertex.since[to]! |= since;
+      pending.add(to);
+    }
+  }
+
+  const ofAtom = bitsFor(atoms);
+  for (const [at, all] of emissions.entries())
+    for (const atom of all) {
+      ofAtom.without[atom]! |= ofEmission.without[at]!;
+      ofAtom.since[atom]! |= ofEmission.since[at]!;
+    }
+  return ofAtom;
 };

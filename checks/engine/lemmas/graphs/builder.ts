@@ -5,7 +5,7 @@ import { symmetryClasses } from "../../../model/instance/permutations.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
 import type { Repeats } from "../../memos/sample.ts";
-import { assumptionsOfPass, PARTLY_VERIFIED } from "../../reductions/assumptions.ts";
+import { assumptionsOfPass, ONLY_COUNTING, PARTLY_VERIFIED } from "../../reductions/assumptions.ts";
 import { type Tables, tablesOf } from "../../states/tables.ts";
 import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
 import { LocalExploration } from "./exploration.ts";
@@ -19,15 +19,24 @@ import { verifyVoteBatches } from "./verify-votes.ts";
 interface Options {
   /** Called after each fixed amount of work, about a millisecond. It throws to cancel. */
   readonly poll: () => void;
-  /** Whether to verify symmetry, counted votes and `obsolete` fully, however long that takes. */
-  readonly isExhaustive?: boolean;
+  /**
+   * How much to verify of the reductions that the scenario declares. A pass assumes the rest.
+   * - `usual`: as much as a short search does.
+   * - `racing`: enough to replace the verdict of a long search. That is all of symmetry and of
+   *   `obsolete`, and `countsVotes` up to a higher limit.
+   * - `exhaustive`: all, however long that takes.
+   */
+  readonly verification?: keyof typeof MAX_VOTE_STEPS;
   /** The size at which to give up. States, messages and rejections count towards it too. */
   readonly maxEdges?: number;
 }
 
 const MAX_EDGES = 10_000_000;
-/** The steps with single votes that are verified, over all nodes and coalitions. */
-const MAX_VOTE_STEPS = 2 ** 16;
+/**
+ * The most steps with which `countsVotes` is verified, over all nodes and coalitions. A search has a
+ * limit too, which reaches that of `racing` after 67 million transitions.
+ */
+const MAX_VOTE_STEPS = { usual: 2 ** 17, racing: 2 ** 22, exhaustive: Infinity };
 const MIN_VOTE_STEPS_OF_NODE = 2 ** 10;
 
 /** One builder serves all coalitions, which share the results of rules. */
@@ -37,6 +46,7 @@ export class LocalSystemBuilder {
   readonly #tables: Tables;
   readonly #options: Options;
   #calls: LocalRules | undefined;
+  #assumesCounting = false;
 
   constructor(instance: Instance, options: Options) {
     this.#tables = tablesOf(instance, false);
@@ -83,25 +93,39 @@ export class LocalSystemBuilder {
     traitors: ReadonlySet<number>,
     alike: readonly (readonly Node[])[],
   ): Generator<void, BuiltSystem> {
-    const { instance, coalitions } = this.#tables;
-    const { poll, isExhaustive = false, maxEdges = MAX_EDGES } = this.#options;
+    const { instance } = this.#tables;
+    const { poll, verification = "usual", maxEdges = MAX_EDGES } = this.#options;
     const calls = (this.#calls ??= new LocalRules(this.#tables, poll));
     const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
     const classes = nodeClassesOf(calls, loyal, alike);
     const explored = new LocalExploration(calls, classes, traitors, maxEdges);
     yield* explored.run();
 
+    const isThorough = verification !== "usual";
     // A symmetry that the scenario does not declare must not become an assumption.
-    const isExact = yield* shareGraphs(explored, isExhaustive || !instance.scenario.symmetric);
-    const share = MAX_VOTE_STEPS / coalitions.length / loyal.length;
-    const voteSteps = isExhaustive ? Infinity : Math.max(share, MIN_VOTE_STEPS_OF_NODE);
+    const isExact = yield* shareGraphs(explored, isThorough || !instance.scenario.symmetric);
     const assumptions = new Set([
       ...(isExact ? [] : [`the rules are symmetric ${PARTLY_VERIFIED}`]),
-      ...verifyVoteBatches(explored, voteSteps),
+      ...this.#verifyVotes(explored, MAX_VOTE_STEPS[verification]),
       ...assumptionsOfPass(this.#tables),
     ]);
     calls.rerunSample();
-    const invalidSteps = isExhaustive ? stepsRefutingObsolete(explored) : [];
+    const invalidSteps = isThorough ? stepsRefutingObsolete(explored) : [];
     return packLocalSystem(explored, [...assumptions], invalidSteps);
+  }
+
+  /** Verifies `countsVotes` with an equal share of steps for each node, and lists the assumptions. */
+  #verifyVotes(explored: LocalExploration, maxSteps: number): readonly string[] {
+    const counting = [...explored.graphs.values()].filter(({ triggers }) =>
+      triggers.some(({ batch }) => batch !== null),
+    );
+    const shares = this.#tables.coalitions.length * counting.length;
+    return counting.flatMap((graph) => {
+      // Once one node needs the assumption, no effort on the others can remove it from the verdict.
+      const share = (this.#assumesCounting ? MAX_VOTE_STEPS.usual : maxSteps) / shares;
+      const assumption = verifyVoteBatches(explored, graph, Math.max(share, MIN_VOTE_STEPS_OF_NODE));
+      this.#assumesCounting ||= assumption === ONLY_COUNTING;
+      return assumption ?? [];
+    });
   }
 }

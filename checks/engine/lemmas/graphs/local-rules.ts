@@ -9,7 +9,7 @@ import { FieldReads } from "../../../base/memory/field-reads.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import type { RejectionCache } from "../../../base/memory/rejection-cache.ts";
-import { callRule } from "../../../model/apply.ts";
+import { type AnyRule, callRule, type RuleResult } from "../../../model/apply.ts";
 import { uncheckedOf } from "../../../model/byzantine/forgery.ts";
 import { initialOutcomes } from "../../../model/initial.ts";
 import type { Node } from "../../../model/instance.ts";
@@ -151,52 +151,72 @@ export class LocalRules {
       const outcome = callRule(uncheckedOf(rule), watched, event, node.context, { rule: name });
       return reads.isWhole || reads.names.includes(votes!.field) ? undefined : outcome;
     });
-    if (result !== null) this.#wantedVotes.set(local, group, 1);
+    if (result === null) this.#expectSame(node, local, messageEvent(vote), REJECTED);
+    else this.#wantedVotes.set(local, group, 1);
     return result === null;
   }
 
+  /** Runs a rule on a new input. As in a search, it runs twice, to detect nondeterminism. */
   #derive(node: Node, local: number, event: number): readonly LocalEffect[] {
     const { steps } = this.tables;
-    const { rule, name } = steps.handler(node, event);
-    const effects = this.#run(node, local, event);
-    const rerun = (): void => {
-      if (!equal(effects, this.#run(node, local, event)))
-        throw new OutsideLocalGraphs(`${name} is not deterministic`);
-    };
-    if (steps.repeats.decideRepeat(true)) rerun();
-    if (this.#sample.advance()) this.#sample.keep(rerun);
+    const { rule } = steps.handler(node, event);
+    const { result, effects } = this.#run(node, local, event);
+    steps.repeats.decideRepeat(false);
+    if (result === undefined || !this.#returnsAgain(node, local, event, result))
+      this.#expectSame(node, local, event, effects);
+    if (this.#sample.advance())
+      this.#sample.keep(() => this.#expectSame(node, local, event, effects));
 
-    if (effects === REJECTED)
-      this.#rejections[node.index]!.call(local, event, (state, value) =>
-        callRule(uncheckedOf(rule), state, value, node.context, { rule: name }),
-      );
-    else
+    if (effects !== REJECTED)
       this.#overwriting[node.index]!.note(local, event, effects, (state) =>
-        this.#call(node, state, event),
+        this.#effectsOf(node, event, this.#call(rule, node, state, event)),
       );
     return effects;
   }
 
-  #call(node: Node, state: object, event: number): readonly LocalEffect[] {
+  /** Repeats a call without validating or encoding its result. A rejection is cached on the way. */
+  #returnsAgain(node: Node, local: number, event: number, result: RuleResult): boolean {
     const { steps } = this.tables;
     const { rule, name } = steps.handler(node, event);
-    const place = { rule: name };
-    const result = callRule(rule, state, steps.value(node, event), node.context, place);
-    if (result === null) return REJECTED;
-    return alternativesOf(result).map(({ outcome, label }) =>
-      this.#intern(node, outcome, label, place),
-    );
+    const call = (state: object, value: object): RuleResult =>
+      callRule(uncheckedOf(rule), state, value, node.context, { rule: name });
+    if (result === null) return this.#rejections[node.index]!.call(local, event, call) === null;
+    return equal(result, call(steps.state(node.index, local), steps.value(node, event)));
   }
 
-  #run(node: Node, local: number, event: number): readonly LocalEffect[] {
+  #expectSame(node: Node, local: number, event: number, effects: readonly LocalEffect[]): void {
+    if (equal(effects, this.#run(node, local, event).effects)) return;
+    const { name } = this.tables.steps.handler(node, event);
+    throw new OutsideLocalGraphs(`${name} is not deterministic`);
+  }
+
+  /** Calls a rule once. If it throws or leaves its schema, `result` is undefined. */
+  #run(node: Node, local: number, event: number) {
+    const { steps } = this.tables;
     this.charge(RULE_COST);
     try {
-      return this.#call(node, this.tables.steps.state(node.index, local), event);
+      const state = steps.state(node.index, local);
+      const result = this.#call(steps.handler(node, event).rule, node, state, event);
+      return { result, effects: this.#effectsOf(node, event, result) };
     } catch (error) {
       if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
       this.charge(8 * RULE_COST);
-      return [{ after: NONE, output: FAILED_OUTPUT }];
+      return { result: undefined, effects: [{ after: NONE, output: FAILED_OUTPUT }] };
     }
+  }
+
+  #call(rule: AnyRule, node: Node, state: object, event: number): RuleResult {
+    const { steps } = this.tables;
+    const place = { rule: steps.handler(node, event).name };
+    return callRule(rule, state, steps.value(node, event), node.context, place);
+  }
+
+  #effectsOf(node: Node, event: number, result: RuleResult): readonly LocalEffect[] {
+    if (result === null) return REJECTED;
+    const place = { rule: this.tables.steps.handler(node, event).name };
+    return alternativesOf(result).map(({ outcome, label }) =>
+      this.#intern(node, outcome, label, place),
+    );
   }
 
   #intern(

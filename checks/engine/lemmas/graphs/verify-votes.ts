@@ -30,18 +30,10 @@ interface SingleStep {
 }
 
 /**
- * Returns what remains assumed after `maxSteps` steps of each node.
+ * Verifies up to `maxSteps` steps of one node. Returns what a pass must assume; null if nothing.
  * @throws OutsideLocalGraphs if a node does more than count votes.
  */
 export const verifyVoteBatches = (
-  explored: LocalExploration,
-  maxSteps: number,
-): readonly string[] =>
-  [...explored.graphs.values()]
-    .filter(({ triggers }) => triggers.some(({ batch }) => batch !== null))
-    .flatMap((graph) => simulate(explored, graph, maxSteps) ?? []);
-
-const simulate = (
   { calls, batches }: LocalExploration,
   graph: DraftGraph,
   maxSteps: number,
