@@ -19,6 +19,7 @@ import { isAborted, Pacer } from "../../../base/pacer.ts";
 import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
 import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
 import { LocalSystemBuilder } from "../../../engine/lemmas/graphs/builder.ts";
+import { withHubs } from "../../../engine/lemmas/graphs/hubs.ts";
 import { OutsideLocalGraphs } from "../../../engine/lemmas/graphs/support.ts";
 import { LemmaProver } from "../../../engine/lemmas/prover/prover.ts";
 import { runMetered } from "../../../engine/memos/work-meter.ts";
@@ -210,7 +211,7 @@ class LemmaCheck {
     if (this.#task.options.fastest === true && goals.assumptions.length > 0)
       throw new OutsideLocalGraphs(`--fastest may not assume that ${goals.assumptions[0]}`);
     for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
-    return { built, system: goals.system };
+    return { built, system: withHubs(goals.system, this.#poll) };
   }
 
   /**
