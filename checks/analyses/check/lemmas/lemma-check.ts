@@ -109,7 +109,7 @@ class LemmaCheck {
     tables.obsolete.verify(null);
     for (const property of this.#open) findings.proved.add(property);
     for (const text of assumptionsOfPass(tables)) findings.assumptions.add(text);
-    findings.sampled = sampledPurity({ steps: this.#builder });
+    findings.sampled = sampledPurity(tables);
     findings.obstacle = this.#doubtOfVacuity();
   }
 

@@ -6,12 +6,7 @@
 import { cached, getOrCreate } from "../../../base/collections.ts";
 import type { AtomLiteral, LemmaProof, LemmaStep, LoopMember } from "../lemma-proof.ts";
 import { type AtomId, type LocalGraph, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
-import {
-  atomsAround,
-  atomsDespite,
-  hasLocalPath,
-  type PathQuestion,
-} from "./paths.ts";
+import { atomsAround, atomsDespite, hasLocalPath, type PathQuestion } from "./paths.ts";
 
 /** The search for a path is exponential in the number of atoms that it must emit. */
 const MAX_EMITTED = 8;

@@ -77,7 +77,10 @@ export const atomsAround = (
   const gains = Int32Array.from(emissions, (all) =>
     all.reduce((bits, atom) => (atom >> 5 === block ? bits | (1 << (atom & 31)) : bits), 0),
   );
-  const bitsFor = (size: number) => ({ without: new Int32Array(size), since: new Int32Array(size) });
+  const bitsFor = (size: number) => ({
+    without: new Int32Array(size),
+    since: new Int32Array(size),
+  });
   const [ofVertex, ofEmission] = [bitsFor(firstEdge.length), bitsFor(emissions.length)];
   ofVertex.without[0] = ~0;
 
@@ -90,7 +93,8 @@ export const atomsAround = (
       const since = ofVertex.since[vertex]! | gains[emits[edge]!]!;
       ofEmission.without[emits[edge]!]! |= without;
       ofEmission.since[emits[edge]!]! |= since;
-      if ((without & ~ofVertex.without[to]!) === 0 && (since & ~ofVertex.since[to]!) === 0) continue;
+      if ((without & ~ofVertex.without[to]!) === 0 && (since & ~ofVertex.since[to]!) === 0)
+        continue;
       ofVertex.without[to]! |= without;
       ofVertex.since[to]! |= since;
       pending.add(to);

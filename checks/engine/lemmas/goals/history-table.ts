@@ -55,7 +55,8 @@ export class HistoryTable {
       if (at % 256 === 0) this.#context.poll();
       const id = recordBlindly(record, history, this.#hidden, identify);
       if (typeof id === "string") throw new HiddenFieldNeeded(id);
-      return id === null ? null : this.#values[id]!;
+      const isDeterministic = id === recordBlindly(record, history, this.#hidden, identify);
+      return id === null || !isDeterministic ? null : this.#values[id]!;
     });
   });
 

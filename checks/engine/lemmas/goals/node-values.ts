@@ -30,11 +30,11 @@ export class ValuesByVertex {
     const seen = attempt(() => runObservationWithKey(observe, this.#place));
     if (seen instanceof InvalidModel) return void this.failing.push(vertex);
 
-    const id = getOrCreate(this.#ids, seen.text, () => {
-      if (runObservationWithKey(observe, this.#place).text !== seen.text)
-        throw notDeterministic(this.#place, "calls");
-      return this.found.push({ value: deepFreeze(seen.value), vertices: [] }) - 1;
-    });
+    if (runObservationWithKey(observe, this.#place).text !== seen.text)
+      throw notDeterministic(this.#place, "calls");
+
+    const addValue = () => this.found.push({ value: deepFreeze(seen.value), vertices: [] }) - 1;
+    const id = getOrCreate(this.#ids, seen.text, addValue);
     this.found[id]!.vertices.push(vertex);
     return this.found[id]!.value;
   }

@@ -21,8 +21,6 @@ const SMALL_TABLE = 10_000;
 const CHEAP_TABLE = 500_000;
 const MAX_TABLE = 2_000_000;
 const MAX_GOALS = 50_000;
-/** One call in this many is repeated, to detect hidden state. */
-const REPEAT_EVERY = 16;
 
 /** Thrown if a predicate reads the history, which is explored only then. */
 class HistoryNeeded extends Error {}
@@ -136,13 +134,7 @@ export class PredicateGoals {
         "observes too many combinations of values; observe less, or write it with every or consistent",
       );
 
-    let calls = 0;
-    const test = (tuple: readonly number[]): boolean => {
-      const result = violates(readerOfTuple(tuple));
-      if (calls++ % REPEAT_EVERY === 0 && result !== violates(readerOfTuple(tuple)))
-        throw notDeterministic({ rule: `property ${name}` }, "calls");
-      return result;
-    };
+    const test = (tuple: readonly number[]): boolean => violates(readerOfTuple(tuple));
     return cubesByTable(sizes, test, this.#context.poll);
   }
 
@@ -168,12 +160,18 @@ export class PredicateGoals {
     const sides = definition.kind === "alwaysStep" ? ([0, 1] as const) : ([1] as const);
     const label = `property ${name}`;
     let calls = 0;
-    return (reader) => {
+    const violates = (reader: InputReader): boolean => {
       if (calls++ % 1024 === 0) this.#context.poll();
       const seen = sides.map((side) => argumentOf(reader, side));
       const result = attempt(() => evaluateOnce(() => definition.holds(...seen), [], label));
       if (needsHistory) throw new HistoryNeeded();
       return result instanceof InvalidModel || result === this.#violating;
+    };
+    return (reader) => {
+      const result = violates(reader);
+      reader.rewind?.();
+      if (result !== violates(reader)) throw notDeterministic({ rule: label }, "calls");
+      return result;
     };
   }
 }

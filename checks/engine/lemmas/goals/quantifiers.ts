@@ -18,6 +18,8 @@ const SAMPLES = 1_000;
 
 /** Supplies the inputs of one call of a predicate. */
 export interface InputReader {
+  /** Prepares a repetition of the call, with the same inputs. */
+  readonly rewind?: () => void;
   readonly choiceOf: (input: number) => number;
   readonly listOf: (
     inputs: readonly number[],
@@ -49,10 +51,14 @@ class LazyReader implements InputReader {
     this.tuple = sizes.map(() => null);
   }
 
-  /** Prepares the next call; false if all have been made. */
-  advance(): boolean {
+  rewind(): void {
     [this.#depth, this.#quantifiers, this.isVoid] = [0, 0, false];
     this.tuple.fill(null);
+  }
+
+  /** Prepares the next call; false if all have been made. */
+  advance(): boolean {
+    this.rewind();
     for (let last; (last = this.#choices.at(-1)) !== undefined; this.#choices.pop())
       if (++last.taken < last.count) return true;
     return false;

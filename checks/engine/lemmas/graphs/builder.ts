@@ -4,7 +4,6 @@ import type { Instance, Node } from "../../../model/instance.ts";
 import { symmetryClasses } from "../../../model/instance/permutations.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
-import type { Repeats } from "../../memos/sample.ts";
 import { assumptionsOfPass, ONLY_COUNTING, PARTLY_VERIFIED } from "../../reductions/assumptions.ts";
 import { type Tables, tablesOf } from "../../states/tables.ts";
 import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
@@ -42,7 +41,6 @@ const MIN_VOTE_STEPS_OF_NODE = 2 ** 10;
 /** One builder serves all coalitions, which share the results of rules. */
 export class LocalSystemBuilder {
   readonly envelopes: EnvelopeTable;
-  readonly repeats: Repeats;
   readonly #tables: Tables;
   readonly #options: Options;
   #calls: LocalRules | undefined;
@@ -52,7 +50,6 @@ export class LocalSystemBuilder {
     this.#tables = tablesOf(instance, false);
     this.#options = options;
     this.envelopes = this.#tables.envelopes;
-    this.repeats = this.#tables.steps.repeats;
   }
 
   /** @throws OutsideLocalGraphs */
@@ -123,7 +120,11 @@ export class LocalSystemBuilder {
     return counting.flatMap((graph) => {
       // Once one node needs the assumption, no effort on the others can remove it from the verdict.
       const share = (this.#assumesCounting ? MAX_VOTE_STEPS.usual : maxSteps) / shares;
-      const assumption = verifyVoteBatches(explored, graph, Math.max(share, MIN_VOTE_STEPS_OF_NODE));
+      const assumption = verifyVoteBatches(
+        explored,
+        graph,
+        Math.max(share, MIN_VOTE_STEPS_OF_NODE),
+      );
       this.#assumesCounting ||= assumption === ONLY_COUNTING;
       return assumption ?? [];
     });

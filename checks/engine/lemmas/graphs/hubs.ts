@@ -35,7 +35,9 @@ const partitionLabels = ({ firstEdge, target, needs, emits }: LocalGraph, poll: 
       const action = actionIds.intern(needs[edge]!, emits[edge]!, edge);
       // The prover has a shortcut for self-loops, so each gets a label of its own and stays.
       const isLoop = target[edge] === vertex;
-      labelOf[edge] = isLoop ? labels.length : labelIds.intern(action, target[edge]!, labels.length);
+      labelOf[edge] = isLoop
+        ? labels.length
+        : labelIds.intern(action, target[edge]!, labels.length);
       const label = (labels[labelOf[edge]!] ??= { edge, block: unseen });
       const { block } = label;
       if (block.lastSource === vertex) continue;

@@ -21,12 +21,18 @@ export const stepsRefutingObsolete = ({
     const tests = calls.tables.obsolete.refutationTests(node, locals, [...messages.keys()]);
     if (tests.length === 0) return [];
 
-    return vertices.flatMap(({ edges }, from) => {
+    const refuting: number[] = [];
+    // Many edges join the same two vertices, and need only one test.
+    const lastSourceOf = new Int32Array(vertices.length).fill(NONE);
+    for (const [from, { edges }] of vertices.entries()) {
       calls.charge(edges.length >> 4);
-      const targets = new Set<number>();
-      for (let at = 0; at < edges.length; at += EDGE_WIDTH) targets.add(edges[at + 1]!);
-      return [...targets]
-        .filter((to) => tests.some((isRefuted) => isRefuted(from, to)))
-        .map((to) => from * vertices.length + to);
-    });
+      for (let at = 0; at < edges.length; at += EDGE_WIDTH) {
+        const to = edges[at + 1]!;
+        if (lastSourceOf[to] === from) continue;
+        lastSourceOf[to] = from;
+        if (tests.some((isRefuted) => isRefuted(from, to)))
+          refuting.push(from * vertices.length + to);
+      }
+    }
+    return refuting;
   });

@@ -6,6 +6,7 @@
  * the rule is run once more, on stand-ins that throw when they are used.
  */
 import { equal } from "../../../../models/language/protocol.ts";
+import { growArray } from "../../../base/memory/capacity.ts";
 import { FieldClasses, FieldReads } from "../../../base/memory/field-reads.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import { withoutStackTraces } from "../../../base/errors.ts";
@@ -14,15 +15,22 @@ import type { Node } from "../../../model/instance.ts";
 import type { Shape } from "../../../model/schema/shape.ts";
 import type { StepMemo } from "../../memos/steps.ts";
 
-/** A memo entry below this counts calls. Most classes are too small to be worth the extra call. */
-const TRIED = 3;
+/**
+ * Stand-ins are tried once this many states of a class have handled an event. Most classes are too
+ * small to be worth the extra call.
+ */
+const CALLS_BEFORE_TRIAL = 3;
 
 export class OverwritingCalls<Result> {
+  /** States are in one class if they agree in all fields that have no stand-in. */
   readonly #classes: FieldClasses;
   readonly #standIns: Record<string, object> = {};
-  /** Maps a class of states and an event to a count, or above `TRIED` to a place in `#results`. */
-  readonly #memo = new PairMap();
-  readonly #results: Result[] = [];
+  /** The number of calls for each class and event. */
+  readonly #calls = new PairMap();
+  /** The shared results, with a row for each class and a column for each event that has any. */
+  readonly #results: (Result[] | undefined)[] = [];
+  #columns = new Int32Array(0);
+  #columnCount = 0;
   readonly #stateOf: (local: number) => object;
   #uses = 0;
 
@@ -47,8 +55,8 @@ export class OverwritingCalls<Result> {
   }
 
   get(local: number, event: number): Result | undefined {
-    const entry = this.#memo.get(this.#classes.classOf(local), event);
-    return entry > TRIED ? this.#results[entry - TRIED - 1] : undefined;
+    const column = this.#columns[event] ?? -1;
+    return column < 0 ? undefined : this.#results[this.#classes.classOf(local)]?.[column];
   }
 
   /**
@@ -57,16 +65,17 @@ export class OverwritingCalls<Result> {
    */
   note(local: number, event: number, result: Result, run: (state: object) => Result): void {
     const group = this.#classes.classOf(local);
-    const calls = Math.max(0, this.#memo.get(group, event)) + 1;
-    if (calls > TRIED) return;
-    this.#memo.set(group, event, calls);
-    if (calls < TRIED) return;
+    const calls = Math.max(0, this.#calls.get(group, event)) + 1;
+    this.#calls.set(group, event, calls);
+    if (calls !== CALLS_BEFORE_TRIAL) return;
 
     const uses = this.#uses;
     const state = Object.freeze({ ...this.#stateOf(local), ...this.#standIns });
     const repeated = withoutStackTraces(() => orNull(() => run(state)));
-    if (this.#uses === uses && equal(result, repeated))
-      this.#memo.set(group, event, TRIED + this.#results.push(result));
+    if (this.#uses !== uses || !equal(result, repeated)) return;
+    if (event >= this.#columns.length) this.#columns = growArray(this.#columns, event + 1, -1);
+    if (this.#columns[event] === -1) this.#columns[event] = this.#columnCount++;
+    (this.#results[group] ??= [])[this.#columns[event]!] = result;
   }
 }
 
