@@ -96,8 +96,9 @@ describe("a function that is impure on one late input", () => {
         history: {
           initial: { isMarked: false },
           record: {
-            peer: (history, _, { after }) =>
-              after.count === LAST && flips() ? { isMarked: !history.isMarked } : history,
+            peer: (history, _, { after }) => ({
+              isMarked: history.isMarked || (after.count === LAST && flips()),
+            }),
           },
         },
         properties: {
@@ -108,7 +109,7 @@ describe("a function that is impure on one late input", () => {
         },
       }),
     ],
-  ])("prevents a pass if it is a %s", async ([, size, partsWith]) => {
+  ])("prevents a pass: %s", async ([, size, partsWith]) => {
     const checkBy = (method: "search" | "lemmas") => {
       let calls = 0;
       return check(
@@ -127,7 +128,7 @@ describe("a function that is impure on one late input", () => {
 });
 
 describe.for([{}, { fastest: true }, { verifyReductions: true }])(
-  "with %j, a wrong symmetric",
+  "with %j, declared symmetry",
   (options) => {
     const scenarios = { only: { parameters: {}, symmetric: true } } as const;
     it.for<readonly [string, Parts]>([

@@ -5,6 +5,7 @@ import { Interrupted, unlessThrows, UsageError } from "../../../checks/base/erro
 import { LocalSystemBuilder } from "../../../checks/engine/lemmas/graphs/builder.ts";
 import type { BuiltSystem } from "../../../checks/engine/lemmas/graphs/built-system.ts";
 import { OutsideLocalGraphs } from "../../../checks/engine/lemmas/graphs/support.ts";
+import { ONLY_COUNTING } from "../../../checks/engine/reductions/assumptions.ts";
 import { type Choice, type Instance, instanceOf } from "../../../checks/model/instance.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
@@ -187,6 +188,13 @@ describe("local graphs", () => {
     expect(() => build(counting((voters) => voters.join() === "peer2,peer4"))).toThrow(
       "peer.Hello depends on more than the number of votes",
     );
+  });
+
+  it("assume that nodes only count votes if there are too many tallies, even in a race", () => {
+    const parameters = { nodes: 7, traitors: 2, views: 1 };
+    const instance = instanceOf(named("pbft"), { parameters });
+    const builder = new LocalSystemBuilder(instance, { poll, verification: "racing" });
+    expect(builder.build(new Set([0, 1])).assumptions).toContain(ONLY_COUNTING);
   });
 
   it("are refused for an impure rule, for joint steps, and beyond their size limit", () => {

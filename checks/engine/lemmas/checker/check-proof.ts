@@ -113,7 +113,8 @@ class StepChecker {
     avoided: readonly AtomId[],
   ): boolean {
     const postponed = members.map(({ atom }) => atom);
-    // Most members need no `given`, and one search answers for all of them that a node emits.
+    // For each node, the atoms that it can emit without receiving a member of the loop or an avoided
+    // atom. This one search settles most of the node's members.
     const early = new Map<object, ReadonlySet<AtomId>>();
     const isNeverEarly = (atom: AtomId): boolean => {
       const owner = this.#ownerOf([atom]);

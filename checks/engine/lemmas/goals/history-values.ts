@@ -181,9 +181,7 @@ export class HistoryValues {
     const isActive = ({ record }: StepGroup, at: number): boolean => {
       if (at % 256 === 255) poll();
       if (fields.length === 0) return true;
-      const isIdle = () => recordBlindly(record, initial, fields, (next) => next === initial);
-      // The second call exposes a recorder that is not deterministic.
-      return isIdle() !== true || isIdle() !== true;
+      return recordBlindly(record, initial, fields, (next) => next === initial) !== true;
     };
 
     const active = [];

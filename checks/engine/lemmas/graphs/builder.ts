@@ -26,7 +26,7 @@ interface Options {
    * - `exhaustive`: all, however long that takes.
    */
   readonly verification?: keyof typeof MAX_VOTE_STEPS;
-  /** The size at which to give up. States, messages and rejections count towards it too. */
+  /** The number of edges at which to give up. States, messages and rejected events count too. */
   readonly maxEdges?: number;
 }
 
@@ -38,7 +38,7 @@ const MAX_EDGES = 10_000_000;
 const MAX_VOTE_STEPS = { usual: 2 ** 17, racing: 2 ** 22, exhaustive: Infinity };
 const MIN_VOTE_STEPS_OF_NODE = 2 ** 10;
 
-/** One builder serves all coalitions, which share the results of rules. */
+/** Use one builder for all coalitions of traitors, so that it can reuse the results of rules. */
 export class LocalSystemBuilder {
   readonly envelopes: EnvelopeTable;
   readonly #tables: Tables;

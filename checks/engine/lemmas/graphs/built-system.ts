@@ -16,7 +16,10 @@ import type { ClassMember, NodeSwap } from "./swaps.ts";
 /** The states and events of a loyal node, renamed for it if it shares its graph. */
 export interface BuiltNode {
   readonly node: Node;
-  /** Null for vertex 0 and the sink. With `countsVotes`, a state holds no other nodes' votes. */
+  /**
+   * Returns null before the initial states, and after a rule has failed. With `countsVotes`, a
+   * state holds no other nodes' votes.
+   */
   readonly stateAt: (vertex: number) => object | null;
   /** Null for an edge from vertex 0, and for a rule that fails, which leads to a sink. */
   readonly eventAt: (edge: number) => {
@@ -33,7 +36,7 @@ interface BuiltSymmetry {
 }
 
 export interface BuiltSystem {
-  /** Its only goals are the failures of rules. */
+  /** The system so far has only the goals that a rule throws or leaves its schema. */
   readonly system: LocalSystem;
   /** In the order of `system.nodes`. */
   readonly nodes: readonly BuiltNode[];
@@ -89,7 +92,7 @@ export const packLocalSystem = (
   };
 };
 
-/** This closure is made apart, so that it does not keep the exploration in memory. */
+/** A closure inside `packLocalSystem` would keep the whole exploration in memory. */
 const lookUpIn =
   (messages: MessageAtoms["messages"]): BuiltSystem["messagesOf"] =>
   (atoms) =>

@@ -18,10 +18,10 @@ import { type VoteBatch, VoteBatches } from "./vote-batches.ts";
 
 /** What makes a node take a step. */
 export interface EdgeTrigger {
-  /** `NONE` for the start, and the last vote for a batch. */
+  /** The event's id. It is `NONE` for the node's initialisation, and the last vote for a batch. */
   readonly event: number;
   readonly batch: VoteBatch | null;
-  /** The counter of the budget that it uses; 0 if there is none. */
+  /** The bits of `spent` that count the budget which this event uses; 0 if it is unlimited. */
   readonly counter: number;
   /**
    * Lower bounds on how much of the scenario's budgets a run has used when it sends the message.
@@ -34,9 +34,12 @@ type DraftEdge = readonly [trigger: number, target: number, output: number];
 export const EDGE_WIDTH = 3;
 
 export interface DraftVertex {
-  /** `NONE` for the start, and for the sink to which rules lead that fail. */
+  /**
+   * The id of the node's state. Two vertices have `NONE`: the one before the initial states, and
+   * the one to which a rule leads if it throws or leaves its schema.
+   */
   readonly local: number;
-  /** The numbers of each `DraftEdge` in turn. The edges of one trigger are adjacent. */
+  /** The outgoing edges, as flattened `DraftEdge` triples. Edges of one trigger are adjacent. */
   readonly edges: number[];
   /**
    * Lower bounds on how much of the scenario's budgets, such as timeouts, a run has used when the
@@ -48,7 +51,10 @@ export interface DraftVertex {
   spentWhenTried: number;
 }
 
-/** A node's graph in terms of messages. Vertex 0 and trigger 0 are those of the start. */
+/**
+ * A node's graph under construction, whose edges still refer to messages instead of atoms. The
+ * edges to the initial states leave vertex 0, and have trigger 0.
+ */
 export interface DraftGraph {
   readonly node: Node;
   readonly vertices: DraftVertex[];
@@ -56,11 +62,13 @@ export interface DraftGraph {
   readonly triggers: EdgeTrigger[];
   /** Maps each event, other than a counted vote, to the index of its trigger. */
   readonly triggerOf: Map<number, number>;
-  /** The rule calls that it has taken. */
+  /** The number of rule calls that building this graph has taken. */
   ruleCalls: number;
 }
 
-/** Against the size limit, a state or message counts as this many edges, and a rejection as less. */
+/**
+ * The size limit is in edges. These are the sizes of a state or message, and of trying an event.
+ */
 const VALUE_SIZE = 16;
 const TRIAL_SIZE = 1 / 64;
 
@@ -71,7 +79,7 @@ export class LocalExploration {
   /** The graph of the first node of each class, by that node's index. */
   readonly graphs: ReadonlyMap<number, DraftGraph> = new Map();
   readonly batches: VoteBatches;
-  /** Each message that can be sent or forged, with what a run has spent at least by then. */
+  /** Maps each message that can be sent or forged to lower bounds on the budgets used by then. */
   readonly messages = new Map<number, number>();
   /** Maps each signed value that traitors can learn to the messages that reveal it. */
   readonly revealing = new Map<number, number[]>();
@@ -104,7 +112,10 @@ export class LocalExploration {
     }
   }
 
-  /** Whether the fixed point would remain one with this edge: it adds nothing, and lowers no bound. */
+  /**
+   * Whether an edge can be added without exploring further: its target and its messages are known
+   * already, and it reaches none of them with less use of a budget.
+   */
   admits(
     { vertices, triggers }: DraftGraph,
     from: DraftVertex,
@@ -148,7 +159,7 @@ export class LocalExploration {
     }
   }
 
-  /** Tries the triggers that are new, or that the vertex could not afford before. */
+  /** Adds edges for the triggers that are new, or whose budget seemed used up at the last visit. */
   #expand(graph: DraftGraph, vertex: DraftVertex): void {
     const { node, triggers } = graph;
     const { local, spent, tried, spentWhenTried } = vertex;
@@ -185,7 +196,9 @@ export class LocalExploration {
     this.#grow(effects.length);
   }
 
-  /** Passes a vertex's bound on to the targets and messages of its edges. */
+  /**
+   * Propagates the budgets used at a vertex to its successors, and to the messages that it sends.
+   */
   #relax({ vertices, triggers }: DraftGraph, { edges, spent: before }: DraftVertex): void {
     this.calls.charge(edges.length >> 4);
     for (let at = 0; at < edges.length; at += EDGE_WIDTH) {
@@ -205,7 +218,10 @@ export class LocalExploration {
     }
   }
 
-  /** Makes a message and all its images available, or lowers their bounds. */
+  /**
+   * Lets nodes receive a message, and its variants with interchangeable nodes renamed. If it is
+   * known already, this only lowers the bounds on the budgets that sending it takes.
+   */
   #send(sent: number, spent: number): void {
     const orbit = [sent];
     for (const envelope of orbit) {

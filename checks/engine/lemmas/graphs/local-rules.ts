@@ -1,6 +1,7 @@
 /**
- * Calls rules on interned states and events. Unlike the step memo of a search, it expects inputs that
- * no run reaches, so a rule that throws has a result. It also leaves storing results to the graphs.
+ * Calls a model's rules on interned states and events, to build local graphs. Those graphs include
+ * inputs that no run reaches. So a rule that throws does not make the model invalid here, as it
+ * does in a search: it gets a special outcome, which the proof must show to be unreachable.
  */
 import { alternativesOf } from "../../../../models/language/one-of.ts";
 import { equal, type Outcome } from "../../../../models/language/protocol.ts";
@@ -24,6 +25,7 @@ import { OutsideLocalGraphs } from "./support.ts";
 
 /** One outcome of a rule. */
 export interface LocalEffect {
+  /** The id of the node's next state. */
   readonly after: number;
   /** An index into `LocalRules.outputs`. */
   readonly output: number;
@@ -35,6 +37,7 @@ interface StepOutput {
   readonly choice: string | undefined;
 }
 
+/** The output of a step that sends nothing, and is no outcome of `oneOf`. */
 const SILENT = 0;
 /** The output of a rule that throws or leaves its schema. Its next state is `NONE`. */
 export const FAILED_OUTPUT = 1;
@@ -51,11 +54,14 @@ export class LocalRules {
   readonly #labels: (string | undefined)[] = [undefined];
   readonly #rejections: readonly RejectionCache[];
   readonly #overwriting: readonly OverwritingCalls<readonly LocalEffect[]>[];
-  /** The votes that a node rejects without reading those that it holds. */
+  /** Caches the votes that a node rejects whichever votes it has stored, as for an old view. */
   readonly #unwantedVotes: readonly RejectionCache[];
-  /** The pairs of a state and a group of votes for which a node has read those that it holds. */
+  /** The pairs of a state and a group of matching votes that are known not to be rejected so. */
   readonly #wantedVotes = new PairMap();
-  /** With traitors, maps a node's state and event to an index into `#results`, for all coalitions. */
+  /**
+   * For each node, maps a state and an event to an index into `#results`. Only scenarios with
+   * traitors have this memo, since they build the graphs again for each coalition.
+   */
   readonly #memos: readonly PairMap[];
   readonly #results: (readonly LocalEffect[])[] = [];
   readonly #sample = new EvenSample<() => void>();
@@ -95,7 +101,10 @@ export class LocalRules {
     return this.#starts[node.index]!.map((one) => this.#intern(node, one, undefined, place));
   }
 
-  /** Runs the rule for an event. Outcomes that not even a recorder could see are left out. */
+  /**
+   * Runs the rule for an event. Outcomes that change and send nothing are left out, unless the model
+   * has a history variable, which may record them.
+   */
   fire(node: Node, local: number, event: number): readonly LocalEffect[] {
     const effects =
       this.#overwriting[node.index]!.get(local, event) ?? this.#lookUp(node, local, event);
@@ -151,7 +160,7 @@ export class LocalRules {
       const outcome = callRule(uncheckedOf(rule), watched, event, node.context, { rule: name });
       return reads.isWhole || reads.names.includes(votes!.field) ? undefined : outcome;
     });
-    if (result === null) this.#expectSame(node, local, messageEvent(vote), REJECTED);
+    if (result === null) this.#rerun(node, local, messageEvent(vote), REJECTED);
     else this.#wantedVotes.set(local, group, 1);
     return result === null;
   }
@@ -162,10 +171,11 @@ export class LocalRules {
     const { rule } = steps.handler(node, event);
     const { result, effects } = this.#run(node, local, event);
     steps.repeats.decideRepeat(false);
-    if (result === undefined || !this.#returnsAgain(node, local, event, result))
-      this.#expectSame(node, local, event, effects);
-    if (this.#sample.advance())
-      this.#sample.keep(() => this.#expectSame(node, local, event, effects));
+    const repeated = result === undefined ? undefined : this.#repeat(node, local, event, result);
+    if (repeated === undefined) this.#rerun(node, local, event, effects);
+    else if (!equal(result, repeated))
+      this.#expectSame(node, event, effects, this.#effectsOf(node, event, repeated));
+    if (this.#sample.advance()) this.#sample.keep(() => this.#rerun(node, local, event, effects));
 
     if (effects !== REJECTED)
       this.#overwriting[node.index]!.note(local, event, effects, (state) =>
@@ -174,18 +184,30 @@ export class LocalRules {
     return effects;
   }
 
-  /** Repeats a call without validating or encoding its result. A rejection is cached on the way. */
-  #returnsAgain(node: Node, local: number, event: number, result: RuleResult): boolean {
+  /**
+   * Repeats a call without encoding its result. After a rejection, it tracks what the rule reads, so
+   * as to cache that rejection, and returns undefined if the rule throws on the tracking proxies.
+   */
+  #repeat(node: Node, local: number, event: number, result: RuleResult): RuleResult | undefined {
     const { steps } = this.tables;
     const { rule, name } = steps.handler(node, event);
     const call = (state: object, value: object): RuleResult =>
       callRule(uncheckedOf(rule), state, value, node.context, { rule: name });
-    if (result === null) return this.#rejections[node.index]!.call(local, event, call) === null;
-    return equal(result, call(steps.state(node.index, local), steps.value(node, event)));
+    if (result === null) return this.#rejections[node.index]!.call(local, event, call);
+    return call(steps.state(node.index, local), steps.value(node, event));
   }
 
-  #expectSame(node: Node, local: number, event: number, effects: readonly LocalEffect[]): void {
-    if (equal(effects, this.#run(node, local, event).effects)) return;
+  #rerun(node: Node, local: number, event: number, effects: readonly LocalEffect[]): void {
+    this.#expectSame(node, event, effects, this.#run(node, local, event).effects);
+  }
+
+  #expectSame(
+    node: Node,
+    event: number,
+    first: readonly LocalEffect[],
+    second: readonly LocalEffect[],
+  ): void {
+    if (equal(first, second)) return;
     const { name } = this.tables.steps.handler(node, event);
     throw new OutsideLocalGraphs(`${name} is not deterministic`);
   }

@@ -66,7 +66,10 @@ export class MessageAtoms {
     return [...new Set(atoms)].toSorted((a, b) => a - b);
   }
 
-  /** Gates need no images, since graphs with traitors or counted votes are not shared. */
+  /**
+   * Maps each atom to the one with two nodes exchanged. There are no gates to map, since symmetry
+   * is not used with traitors or counted votes.
+   */
   renamingOf(swap: NodeSwap): AtomRenaming {
     const renaming = Int32Array.from(this.sources.keys());
     for (const [atom, [sent]] of this.messages)
@@ -103,7 +106,10 @@ export class MessageAtoms {
     });
   }
 
-  /** Counts the signers of a certificate. That each of its contents needs its own is ignored. */
+  /**
+   * An atom that is true once traitors have signatures of enough nodes for a certificate. It over-
+   * approximates: if the certificate mixes several values, not each need have a signer.
+   */
   #assembled({ votes, needed, isMixed }: Certificate, value: object): AtomId {
     const contents = isMixed ? [...(value as ReadonlySet<object>)] : [value];
     const signers = this.#explored.calls.tables.instance.nodes.map(({ id: by }) =>

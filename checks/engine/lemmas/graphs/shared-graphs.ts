@@ -1,10 +1,12 @@
 /**
- * Verifies that interchangeable nodes may share one graph. The graph must have the image of each step
- * of the other nodes, and be its own image under the swaps that fix its node.
+ * Verifies that interchangeable nodes may share the graph of the first of them. The *image* of a
+ * step is that step with two nodes exchanged. The graph must contain the image of each step of the
+ * other nodes, and the image of each of its own steps when two other nodes are exchanged.
  *
- * Symmetric rules may break a tie by the order of nodes if no run has that tie, as between two values
- * of one ballot. Graphs do have such states. So in a scenario that declares symmetry, an enabled rule
- * gets the outcomes of all orders, which only adds paths.
+ * A symmetric model may break a tie by the order of nodes, as long as no run has that tie: Paxos
+ * never sees two values for one ballot. But local graphs include such unreachable states. So if the
+ * scenario declares symmetry, the missing outcomes of an enabled rule are added. That is sound,
+ * since it only adds paths.
  */
 import { asymmetry } from "../../../model/reductions.ts";
 import { NONE } from "../../../semantics/network/events.ts";
@@ -54,7 +56,10 @@ class ImageCover {
   /** The images of the graph's states and events. */
   readonly #locals: readonly number[];
   readonly #events: readonly number[];
-  /** Where each trigger's edges begin in the current vertex; stale if it has none. */
+  /**
+   * For each trigger, the offset of its first edge in the vertex last passed to `#enter`. If that
+   * vertex has no such edge, the entry is left over from another vertex.
+   */
   readonly #offsets: Int32Array;
 
   constructor(explored: LocalExploration, graph: DraftGraph, swap: NodeSwap) {
@@ -75,7 +80,7 @@ class ImageCover {
     const { node, vertices, triggers } = this.#graph;
     const twin = calls.tables.instance.nodes[this.#swap.permutation[node.index]!]!;
     if (twin.inputs.length !== node.inputs.length) this.#refuse();
-    // The index is shifted by one, since the sink has the state -1.
+    // Maps the twin's states to vertices. Ids are shifted by one, since a failed rule leads to -1.
     const vertexOf = new Int32Array(calls.tables.steps.localCount(twin.index) + 1).fill(NONE);
     for (let at = 1; at < vertices.length; at++) vertexOf[this.#locals[at]! + 1] = at;
 
@@ -97,7 +102,9 @@ class ImageCover {
     }
   }
 
-  /** Returns whether an edge was added. */
+  /**
+   * Makes sure that the graph has the image of each of its edges. Returns whether one was added.
+   */
   coverOwnImage(): boolean {
     const { vertices, vertexOf, triggerOf } = this.#graph;
     const images = this.#locals.map((local, at) =>

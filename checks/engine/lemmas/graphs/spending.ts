@@ -10,7 +10,7 @@ import type { Input } from "../../../model/instance/inputs.ts";
 
 const BITS = 30;
 
-/** The bound of what has no derivation yet. */
+/** The initial bound of a state or message, before any way to it is known. */
 export const ALL_SPENT: number = 2 ** BITS - 1;
 
 /** The index of the budget that an input uses; -1 if there is none. */

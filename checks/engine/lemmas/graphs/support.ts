@@ -8,7 +8,10 @@ export class OutsideLocalGraphs extends Error {
   override readonly name = "OutsideLocalGraphs";
 }
 
-/** A restart is an edge. The other faults only withhold, repeat or enable what the graphs allow. */
+/**
+ * The faults that local graphs cover. A restart is an edge. The others add no paths, since a graph
+ * lets any event happen at any time, repeatedly or never.
+ */
 const COVERED_FAULTS: ReadonlySet<string> = new Set(
   "drop duplicate crash crashMidStep restart suspect partition oneWay pause".split(" "),
 );

@@ -34,7 +34,10 @@ export class NodeSwap extends Images {
     ));
   }
 
-  /** Pairs each input of a node with one of its image. Restarts look alike, and pair in order. */
+  /**
+   * Maps each timer, request and restart of a node to that of the node which takes its place.
+   * Inputs with equal tags and payloads, such as several restarts, are matched in order.
+   */
   #inputsOf(node: Node): readonly number[] {
     const { instance } = this.#calls.tables;
     const { inputs } = instance.nodes[this.permutation[node.index]!]!;
@@ -62,7 +65,10 @@ export interface ClassMember {
 export interface NodeClasses {
   /** The loyal nodes, in order. */
   readonly members: readonly ClassMember[];
-  /** The swaps of neighbours in a class. Those that fix its first node generate all that do. */
+  /**
+   * The swaps of consecutive nodes in each class, which generate all its permutations. Those that
+   * do not move the first node generate all permutations of the others.
+   */
   readonly generators: readonly NodeSwap[];
 }
 

@@ -1,7 +1,9 @@
 /**
- * Verifies that graphs with batches of votes simulate nodes that receive votes one by one. Each such
- * step needs a path between the same states without others' votes. The path must send exactly the
- * step's messages, and may need only the step's event and the votes that the node holds.
+ * Verifies the reduction `countsVotes` for a local graph, which receives a quorum of votes in one
+ * edge and stores no votes of other nodes. The graph must simulate the real node, which receives
+ * votes one by one. So each real step needs a path between the corresponding vertices. That path
+ * must send exactly the step's messages, and may use only the step's event and the votes that the
+ * node has stored.
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { fmix32 } from "../../../base/random.ts";
@@ -86,7 +88,10 @@ export const verifyVoteBatches = (
   return quorumTagsOf(calls, graph).every((tag) => storedTags.has(tag)) ? null : VOTES_AS_GUARDS;
 };
 
-/** Mostly takes a recent state, so that even a partial verification gets as far as quorums. */
+/**
+ * Removes the next state to explore. The order is random but mostly depth first, so that even a
+ * partial verification collects enough votes for a quorum.
+ */
 const takeTally = (open: Tally[], seed: number): Tally => {
   const random = fmix32(seed) >>> 0;
   const among = random % 16 === 0 ? open.length : Math.min(open.length, 8);
