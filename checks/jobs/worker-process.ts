@@ -3,6 +3,7 @@
  * the two. Both the local pool and the workers of a queue use it.
  */
 import { type ChildProcess, fork } from "node:child_process";
+import { readdirSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import type { Writable } from "node:stream";
 import { cacheFolder, moduleFile } from "../base/host/paths.ts";
@@ -55,6 +56,7 @@ export class WorkerProcess {
     // process exits, which lets the worker notice.
     stdio: ["ignore", 2, 2, "ipc", "pipe"],
   });
+  #hasLowPriority = false;
   #listener: JobListener = {};
   #resolveReply: (reply: WorkerReply) => void = () => {};
   /**
@@ -102,7 +104,11 @@ export class WorkerProcess {
   /** Leaves the worker all of an idle core, but only about a tenth of a busy one. */
   lowerPriority(): void {
     const { pid } = this.#child;
-    if (pid !== undefined) orNull(() => setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL));
+    if (pid === undefined || this.#hasLowPriority) return;
+    this.#hasLowPriority = true;
+    // On Linux, each thread has its own priority, and V8 collects garbage on several.
+    for (const thread of orNull(() => readdirSync(`/proc/${pid}/task`)) ?? [pid])
+      orNull(() => setPriority(Number(thread), constants.priority.PRIORITY_BELOW_NORMAL));
   }
 
   end(): void {

@@ -39,7 +39,7 @@ const excerpts: Readonly<Record<string, number>> = {
   "docs/STORE.md": 2,
   "docs/THRESHOLDS.md": 1,
   "docs/UNFINISHED.md": 2,
-  "docs/LEMMAS.md": 1,
+  "docs/LEMMAS.md": 2,
   "docs/SCENARIOS.md": 4,
   "docs/PROPERTIES.md": 10,
   "docs/BYZANTINE.md": 5,

@@ -16,6 +16,7 @@ import raft from "../../../models/consensus/raft.ts";
 import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { strategos } from "../../cli/strategos.ts";
+import { project } from "../../jobs/cache/project.ts";
 
 const method = "lemmas";
 const PASS = { method, verdict: "holds-within-bounds" };
@@ -231,6 +232,38 @@ describe("the command", () => {
       `${five} --fastest --max-states 500000 --workers 2 --json`.split(" "),
     );
     expect({ status, ...JSON.parse(out) }).toMatchObject({ status: 0, ...PASS });
+  });
+
+  it("stops lemmas at Ctrl-C", async () => {
+    const cwd = project({
+      "endless.mjs": `
+        import { always, become, int, Schema as S, vocabulary } from "strategos/model";
+        const { model, observe } = vocabulary({
+          parameters: S.Struct({}),
+          roles: { node: { state: S.Struct({ count: int(0, 1e9) }), timers: { Tick: {} } } },
+        });
+        let calls = 0;
+        const Tick = ({ count }) => {
+          if (++calls === 5000) process.kill(process.pid, "SIGINT");
+          return become({ count: count + 1 });
+        };
+        export default model({
+          name: "endless",
+          source: "a test",
+          population: () => ({ node: 1 }),
+          initial: { node: () => [become({ count: 0 })] },
+          rules: { node: { Tick } },
+          properties: { up: always(observe({ node: (n) => n.count }), ({ node }) => node[0] >= 0) },
+          scenarios: { one: { parameters: {}, method: "lemmas" } },
+        });`,
+    });
+    const { out } = await strategos(["check", "endless.mjs", "--json"], { cwd });
+    expect(JSON.parse(out)).toMatchObject({ method, stopped: "interrupt", problem: null });
+  });
+
+  it("conform skips a scenario that needs lemmas", async () => {
+    const { out } = await strategos("conform paxos --max-states 1".split(" "));
+    expect(out).toMatch(/five-by-lemmas +skipped.* --runs/);
   });
 
   it("suggests lemmas for a search that runs out of budget", async () => {
