@@ -34,6 +34,18 @@ export const LEMMAS: readonly Mutant[] = [
     replace: "present < 1",
   },
   {
+    name: "a-set-grows-alike-whatever-the-history-holds",
+    ...inLemmas("goals/history-values", GOALS),
+    find: "keyOf(other) !== keyOf(result)",
+    replace: "keyOf(other) !== keyOf(other)",
+  },
+  {
+    name: "a-recorder-fails-only-on-the-initial-history",
+    ...inLemmas("goals/history-values", "test/analyses/check/lemma-defects.test.ts"),
+    find: "exploreUpTo(Infinity)",
+    replace: "exploreUpTo(0)",
+  },
+  {
     name: "an-unrecorded-step-is-avoided-with-a-recorded-one",
     ...inLemmas("goals/history-conditions", GOALS),
     find: "others.get(step) === 0",

@@ -1,5 +1,8 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
+import { recordBlindly } from "../../../checks/engine/lemmas/goals/blind-recording.ts";
+import { instanceOf } from "../../../checks/model/instance.ts";
+import { structFields } from "../../../checks/model/schema/shape.ts";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
 import paxos from "../../../models/consensus/paxos.ts";
 import raft from "../../../models/consensus/raft.ts";
@@ -20,7 +23,11 @@ import { provedByLemmas } from "./proved.ts";
 const Value = int(0, 5);
 const { model, observe, to } = vocabulary({
   parameters: S.Struct({ followers: int(1, 12) }),
-  history: S.Struct({ offered: S.ReadonlySet(Value), sawFive: S.Boolean }),
+  history: S.Struct({
+    offered: S.ReadonlySet(Value),
+    repeated: S.ReadonlySet(Value),
+    sawFive: S.Boolean,
+  }),
   roles: {
     leader: {
       state: S.Struct({ value: Value }),
@@ -54,13 +61,19 @@ const outcomeOf = (property: Property, followers = 2, hints = 0) =>
         follower: { Take: (_, { value }) => become({ value }) },
       },
       history: {
-        initial: { offered: empty, sawFive: false },
+        initial: { offered: empty, repeated: empty, sawFive: false },
         record: {
           leader: {
             Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }),
           },
-          follower: (history) =>
-            add(history.offered, 5) === history.offered ? { ...history, sawFive: true } : history,
+          follower: (history, _, { after }) => {
+            const offered = add(history.offered, 5);
+            if (offered !== history.offered) return history;
+            const repeated = history.sawFive
+              ? add(history.repeated, after.value)
+              : history.repeated;
+            return { offered, repeated, sawFive: true };
+          },
         },
       },
       properties: { property },
@@ -143,6 +156,23 @@ describe("the history variable", () => {
       follower.every((one) => one === 0 || history.has(one)),
     );
     expect([isProved(validity), isProved(validity, 2, 1)]).toEqual([true, false]);
+  });
+
+  it("finds an element that a step adds only after other steps", () => {
+    const sizes = observe({ history: ({ repeated }) => repeated.size });
+    const atMost = (most: number) => isProved(always(sizes, ({ history }) => history <= most));
+    expect([atMost(0), atMost(1)]).toEqual([false, true]);
+  });
+
+  it("tries a recorder both with and without the element that it adds", () => {
+    const { shape } = instanceOf(paxos, {}).history!;
+    const record = (history: object) => {
+      const { votes } = history as { votes: ReadonlySet<number> };
+      const more = add(votes, 1);
+      return { votes: more, ...(more === votes && { isRepeat: true }) };
+    };
+    const isRepeat = (next: object) => "isRepeat" in next;
+    expect(recordBlindly(record, { votes: empty }, structFields(shape), isRepeat)).toBe("votes");
   });
 
   it("keeps a field that only affects the observed one", () => {

@@ -56,11 +56,11 @@ export class FactAtoms {
     return getOrCreate(this.#gates, `${count} ${among.join()}`, add);
   }
 
-  /** The system whose edges also emit the facts, and all their images. */
+  /** Returns the system with edges that also emit the facts, and their symmetric images. */
   extendedSystem(poll: () => void): LocalSystem {
     const { system } = this.#described;
     const symmetries = system.symmetries.map((symmetry) => [...symmetry]);
-    // An image may be a new atom, which the loop then reaches too.
+    // The image of a fact may be a new atom, so the list grows during this loop.
     for (let atom = system.atoms.length; atom < this.#atoms.length; atom++) {
       poll();
       for (const [at, images] of symmetries.entries()) images.push(this.#imageOf(atom, at, images));

@@ -23,8 +23,9 @@ const atomsByMember = (
 };
 
 /**
- * A path says where it ends by a last edge to a new sink. It says which steps it avoids by a first
- * edge into a copy of the graph without them, so a goal may have only one such fact for each node.
+ * An `ends` fact is emitted by an extra edge to a new sink. An `avoids` fact is emitted by an extra
+ * edge from vertex 0 into a copy of the graph without the avoided steps. A path enters only one
+ * copy, so a goal may have only one `avoids` fact for each node.
  */
 export const graphWithFacts = (graph: LocalGraph, facts: readonly PathFact[]): LocalGraph => {
   const size = graph.firstEdge.length - 1;

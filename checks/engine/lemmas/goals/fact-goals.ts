@@ -9,7 +9,10 @@ import type { AtomId } from "../local-system.ts";
 import type { AtomCondition, GoalContext } from "./goal-context.ts";
 import { valuesOfNode } from "./node-values.ts";
 
-/** Naming a fact's holders breaks the symmetry for the solver, but multiplies the goals. */
+/**
+ * Up to this many quorums of a fact's holders each get their own goal. The prover then refutes one,
+ * and the others by symmetry, which is easier than refuting "any quorum" at once.
+ */
 const MAX_NAMED_QUORUMS = 150;
 
 /** @throws InvalidModel */

@@ -66,15 +66,19 @@ export class HistoryTable {
    */
   explore(isFinal: (history: object, id: number) => boolean = () => false): HistoryGraph {
     const values: (object | null)[] = [];
-    const idOf = cached((history: object | null) => values.push(history) - 1);
-    const next: (readonly number[] | null)[] = [];
-    let explored = 0;
-    idOf(this.#values[0]!);
-    for (const [id, history] of values.entries())
-      if (history === null || isFinal(history, id)) next.push(null);
-      else if (explored >= MAX_VALUES || explored++ * this.groups.length > MAX_EDGES)
+    const open = new Set<object>();
+    const idOf = cached((history: object | null) => {
+      if (history !== null && !isFinal(history, values.length)) open.add(history);
+      if (open.size > MAX_VALUES || open.size * this.groups.length > MAX_EDGES)
         throw historyTooLarge();
-      else next.push(this.resultsAt(history).map((one) => idOf(one && this.#trackedPartOf(one))));
+      return values.push(history) - 1;
+    });
+    const rowAt = (history: object) =>
+      this.resultsAt(history).map((result) => idOf(result && this.#trackedPartOf(result)));
+
+    const next: (readonly number[] | null)[] = [];
+    idOf(this.#values[0]!);
+    for (const history of values) next.push(history && open.has(history) ? rowAt(history) : null);
     return { values, groups: this.groups, next };
   }
 

@@ -115,7 +115,8 @@ export class HistoryValues {
       return receives.some(({ tag, votes }) => votes && (typeof own === "function" || own?.[tag]));
     });
     const all = unlessThrows(NoGoals, () => failuresIn(this.#covering ?? exploreUpTo(Infinity)));
-    return { failing: all ?? failuresIn(exploreUpTo(0)), isComplete: all !== null && !missesSteps };
+    const failing = all ?? unlessThrows(NoGoals, () => failuresIn(exploreUpTo(0))) ?? [];
+    return { failing, isComplete: all !== null && !missesSteps };
   }
 
   /** Repeats some work until no recorder or observation reads a field that the work left out. */

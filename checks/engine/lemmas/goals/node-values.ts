@@ -13,7 +13,7 @@ import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.t
 /** The distinct results of an observation, each with the vertices that give it. */
 export class ValuesByVertex {
   readonly found: { readonly value: Observed; readonly vertices: number[] }[] = [];
-  /** The vertices at which the observation throws. No run need reach them. */
+  /** The vertices at which the observation throws, which matters only if a run reaches one. */
   readonly failing: number[] = [];
   readonly #ids = new Map<string, number>();
   readonly #place: { readonly rule: string };
@@ -102,7 +102,7 @@ export const changesOfNode = (
   { found }: ValuesByVertex,
 ): ObservedInput => {
   const [{ node }, states] = [nodes[at]!, statesOf(at)];
-  // One real step may then be several edges.
+  // With counted votes, one step of a run may be several edges of the graph.
   if (countedFieldsOf(node).length > 0)
     throw new NoGoals("is about single steps, although votes are only counted");
 
@@ -131,7 +131,7 @@ export const changesOfNode = (
     ]),
     conditionOf: (ids) => {
       const all = ids.flatMap((id) => steps[id]!);
-      // A crash keeps the state, and is no edge.
+      // A crash changes `up` but has no edge, so its goal is that the path ends at that vertex.
       const stays = all.map((step) => step / (states.length + 1)).filter(Number.isInteger);
       const moves = [facts.fact(at, "takes", all)];
       return stays.length === 0 ? [moves] : [moves, [facts.fact(at, "ends", stays)]];

@@ -1,5 +1,5 @@
 /**
- * The goals of a property whose predicate is opaque. A violating run can be cut off at its
+ * The goals of an ordinary predicate, found by calling it. A violating run can be cut off at its
  * violation, so a goal says with which observed values some nodes end.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
@@ -22,7 +22,7 @@ const CHEAP_TABLE = 500_000;
 const MAX_TABLE = 2_000_000;
 const MAX_GOALS = 50_000;
 
-/** Thrown if a predicate reads the history, which is explored only then. */
+/** Thrown when a predicate first reads the history, whose values are costly to list. */
 class HistoryNeeded extends Error {}
 
 type GivenProperty = Pick<CheckedProperty, "name" | "definition" | "decides">;
@@ -98,7 +98,7 @@ export class PredicateGoals {
     return !readsNodes && result === this.#violating;
   }
 
-  /** @param mover the input that must change, and so is part of every goal. */
+  /** @param mover for `alwaysStep`, the input of the node that steps. Every goal includes it. */
   #goalsOver(inputs: readonly ObservedInput[], mover = -1): AtomCondition {
     const goals = [];
     for (const cube of this.#cubesOver(inputs)) {
@@ -138,7 +138,7 @@ export class PredicateGoals {
     return cubesByTable(sizes, test, this.#context.poll);
   }
 
-  /** A call that throws counts as a violation: no run need reach its values. */
+  /** A call that throws counts as a violation, so the prover must show that no run makes it. */
   #testOver(inputs: readonly ObservedInput[]): (reader: InputReader) => boolean {
     const { name, definition } = this.#property;
     const groups = Object.keys(definition.observation).map((key) => ({

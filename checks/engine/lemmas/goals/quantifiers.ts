@@ -37,9 +37,9 @@ type ItemTest = (value: Observed, at: number, list: readonly Observed[]) => unkn
 /** A depth-first search over the choices of a predicate's calls, each replayed from its start. */
 class LazyReader implements InputReader {
   readonly tuple: (number | null)[];
-  /** Whether this call chose a node to settle a quantifier, which it did not. */
+  /** Whether this call must be discarded, because a guessed node does not settle its quantifier. */
   isVoid = false;
-  /** The sources of the Skolemised functions, and whether each was always the first of a call. */
+  /** The source of each callback of `every` or `some`, and whether it was always passed first. */
   readonly skolemised = new Map<string, boolean>();
   readonly #sizes: readonly number[];
   readonly #choices: { taken: number; readonly count: number }[] = [];
@@ -100,7 +100,8 @@ class LazyReader implements InputReader {
 }
 
 /**
- * Returns null if that takes too many calls, or if a sample of tuples contradicts the result.
+ * Covers the violating tuples by cubes. Returns null if that takes too many calls, or if a sample
+ * of tuples contradicts the result.
  * @param predicate the predicate's source.
  */
 export const cubesByQuantifiers = (
@@ -140,7 +141,7 @@ const mergedAlong = (cubes: readonly ValueCube[], size: number, at: number): Val
     return group[0]!.with(at, isFree ? null : [...values].toSorted((a, b) => a - b));
   });
 
-/** Most uniform tuples violate an invariant, so these favour initial and repeated values. */
+/** Favours initial and repeated values, since nearly all random tuples violate an invariant. */
 const sampleTuples = (sizes: readonly number[]): readonly (readonly number[])[] => {
   const random = new Random(1);
   return Array.from({ length: SAMPLES }, (_, sample) => {

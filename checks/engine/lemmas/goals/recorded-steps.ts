@@ -53,7 +53,7 @@ export class RecordedSteps {
       return JSON.stringify(step && [step.tag, step.choice, payloadKeyOf(step.event)]);
     };
 
-    // As in a search, `before` shares no object with `after`, which `===` would reveal.
+    // A search gives a recorder a fresh copy as `before`. Do the same, so that `===` agrees.
     const copyAt = cached((vertex: number) => canonicalCopy(node.state, states[vertex]!));
     const groups = new Map<number | string, StepGroup>();
     forEachLocalEdge(system.nodes[at]!.graph, (from, to, edge) => {

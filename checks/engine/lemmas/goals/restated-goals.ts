@@ -34,7 +34,7 @@ const recordsOnlyFacts = (
     if (model.history!.record[node.role] === undefined) return true;
     poll();
     const states = statesOf(at);
-    // A step that only stores a counted vote is no edge.
+    // A step that only stores a counted vote has no edge, so it could not be verified below.
     let isKept = countedFieldsOf(node).length === 0;
     forEachLocalEdge(system.nodes[at]!.graph, (_, to, edge) => {
       const step = eventAt(edge);
