@@ -2,6 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
+import { range } from "../../../checks/base/collections.ts";
 import { ONLY_COUNTING } from "../../../checks/engine/reductions/assumptions.ts";
 import {
   add,
@@ -182,5 +183,36 @@ describe("countsVotes", () => {
     expect(await assumptionsWith(4, {})).toEqual([]);
     expect(await assumptionsWith(14, {})).toEqual([ONLY_COUNTING]);
     expect(await assumptionsWith(14, { fastest: true })).toEqual([]);
+  });
+
+  it("is assumed in a race only if the search, which could verify it, is stopped", async () => {
+    // Local graphs also have the votes of the nodes that are down.
+    const down = range(13).map((at) => `peer${at + 4}`);
+    const voting = peers(16, {
+      votes: { peer: { Hello: "heard" } },
+      rules: {
+        peer: {
+          ...countingWhile(() => false).peer,
+          Tick: (node, _, { self, peers: others }) => {
+            const sends = node.count === 0 && self !== "peer1" ? [to(others[0]!, "Hello")] : [];
+            return node.count < 30 ? become({ ...node, count: node.count + 1 }, ...sends) : null;
+          },
+        },
+      },
+      scenarios: { only: { parameters: {}, countsVotes: true, down } },
+    });
+    const lemmas = await check(voting, { method: "lemmas" });
+    const racing = {
+      fastest: true,
+      reduce: false,
+      raceTuning: { headStart: 1, ownTrace: Infinity, perLemmaWork: 0.001 },
+      checkBeside: async () => lemmas,
+    };
+    const { method, verdict, assumptions = [] } = await check(voting, racing);
+    expect([method, verdict, assumptions]).toEqual(["search", PASS, []]);
+    expect(await check(voting, { ...racing, maxStates: 100 })).toMatchObject({
+      verdict: PASS,
+      assumptions: [ONLY_COUNTING],
+    });
   });
 });

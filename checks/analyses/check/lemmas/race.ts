@@ -5,13 +5,15 @@
  * Invariant: unless time or memory runs out, the verdict and the trace depend only on counts of
  * work, and never on which method ends first.
  * - A search that ends within its head start is reported as if there were no lemmas.
- * - A pass by lemmas ends the race at once, since the search could only agree.
+ * - A pass by lemmas ends the race at once, since the search could only agree. But if it assumes
+ *   just that nodes only count votes, the search goes on, since it may pass with no assumption.
  * - The search finds shorter traces. So a violation by lemmas wins only against a very long search,
  *   and only if it took less work than that search. If the search ends first, it waits to see that.
  * - If a limit stops the search, the report takes over what the lemmas have decided.
  */
 import { host } from "../../../base/host/host.ts";
 import { picked } from "../../../base/values.ts";
+import { ONLY_COUNTING } from "../../../engine/reductions/assumptions.ts";
 import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Progress } from "../../../results/check-options.ts";
@@ -111,13 +113,22 @@ export class LemmaRace {
     return this.#mayTakeTrace && this.#lemmas.generated <= this.#workFor(this.#transitions);
   }
 
+  /**
+   * Whether the search may verify all that the lemmas assume. It tries only the votes of real runs,
+   * and its limit for that grows with its size.
+   */
+  get #mayPassUnconditionally(): boolean {
+    const assumptions = this.#lemmas?.assumptions ?? [];
+    return assumptions.length === 1 && assumptions[0] === ONLY_COUNTING;
+  }
+
   readonly #onProgress = (progress: Progress): void => {
     this.#options.onProgress?.(progress);
     if (this.#task === null) return;
 
     // The memory limit covers both processes, and the search must not suffer from the race.
     if (progress.memory + this.#memoryBeside > this.#task.limits.maxMemory) this.#endLemmas.abort();
-    if (this.#haveLemmasWon) return this.#endSearch.abort();
+    if (this.#haveLemmasWon && !this.#mayPassUnconditionally) return this.#endSearch.abort();
 
     const { elapsedSeconds } = this.#task.deadline;
     const isLong = this.#transitions >= this.#tuning.headStart;
