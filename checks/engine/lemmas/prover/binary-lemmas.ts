@@ -8,9 +8,9 @@ const IMPLICATION = { kind: "implication" } as const;
 const EXCLUSION = { kind: "exclusion" } as const;
 
 interface BinaryLemmas {
-  /** Without those that follow from the others by unit propagation. */
+  /** Omits each lemma that follows from the others by unit propagation. */
   readonly lemmas: readonly LocalLemma[];
-  /** The atoms, by how many others they imply. A lemma about an earlier one is more general. */
+  /** The atoms, with those that imply few others first. Lemmas about those are more general. */
   readonly order: readonly AtomId[];
 }
 

@@ -37,8 +37,9 @@ export const relateEmissions = (
 };
 
 /**
- * Returns, for each set of emissions, the union of the bits after its edges. All bits start as in
- * `initial`, and an edge gives those of its mask the opposite value.
+ * Propagates one bit for each atom along all paths, up to a fixed point. Each bit starts as in
+ * `initial`, and takes the opposite value once an edge emits its atom. Returns, for each set of
+ * emissions, the union of the bit vectors directly after the edges that emit this set.
  */
 const flow = (
   { firstEdge, target, emits }: LocalGraph,

@@ -25,7 +25,10 @@ export function* gateDefinitions(atoms: readonly AtomSource[]): Generator<LocalL
   }
 }
 
-/** False inputs of which a gate needs one; null if enough inputs are true, or it is no gate. */
+/**
+ * Returns false inputs of a gate, of which at least one must be true for the gate to be true.
+ * Returns null if enough inputs are true already, or if the atom is no gate.
+ */
 export const missingInputs = (source: AtomSource, isTrue: Uint8Array): AtomId[] | null => {
   if (source.kind !== "gate") return null;
   const missing = source.among.filter((atom) => isTrue[atom] === 0);

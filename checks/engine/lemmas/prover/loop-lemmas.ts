@@ -8,15 +8,21 @@ import { missingInputs } from "./gate-lemmas.ts";
 import type { NodeShare } from "./node-share.ts";
 import type { LocalLemma } from "./sat/literals.ts";
 
-/** Why an atom is unfounded: with `given`, it needs one of some false or unfounded causes. */
+/**
+ * Why an atom is unfounded: on a path that also emits `given`, its node must first receive one of
+ * the causes, and each cause is false or unfounded itself.
+ */
 interface Obstacle {
   readonly given: readonly AtomId[];
   readonly findCauses: () => readonly AtomId[];
-  /** False atoms that would let `given` come later, and so lift the obstacle whenever they arrive. */
+  /** False atoms with which the node could emit `given` after the atom, without such a cause. */
   readonly findEscapes?: () => readonly AtomId[];
 }
 
-/** The obstacle to a share's atom, where `early` receives only founded atoms; null if it has none. */
+/**
+ * Returns the obstacle to `whole.atoms[a]`, or null if that atom is founded. `early` is the same
+ * node's share if it receives only the atoms that are known to be founded.
+ */
 const obstacleTo = (a: number, whole: NodeShare, early: NodeShare): Obstacle | null => {
   const atom = whole.atoms[a]!;
   if (!early.emitsWith(a, a)) return { given: [], findCauses: () => early.findCut([atom]) };
@@ -30,7 +36,7 @@ const obstacleTo = (a: number, whole: NodeShare, early: NodeShare): Obstacle | n
   };
 };
 
-/** The greatest unfounded set: what remains of a solution beyond the least fixed point. */
+/** Returns the atoms of a solution that no chain of causes derives from the initial states. */
 const findUnfounded = (
   sources: readonly AtomSource[],
   solution: readonly AtomId[],

@@ -1,9 +1,10 @@
 /**
- * Finds a minimal set of false atoms of which a node needs one to emit some premises.
- *
- * The search runs backwards from the edges that emit a premise, over pairs of a vertex and the mask
- * of premises that a path to it still *owes*. It opens the atoms that it meets, one at a time. An
- * atom that would connect it to the start is closed again, and joins the cut.
+ * Explains why a node cannot emit some atoms (the *premises*) in a proposal. The *cut* is a minimal
+ * set of atoms that are false in the proposal, and of which the node would have to receive one. The
+ * search runs backwards from the edges that emit a premise. It visits pairs of a vertex and the
+ * mask of premises that a path to this vertex must still emit. It *opens* the false atoms that it
+ * meets, one at a time, by treating them as true. If that completes a path from the start, the atom
+ * is closed again, and joins the cut.
  */
 import { range } from "../../../base/collections.ts";
 import type { AtomId, LocalGraph } from "../local-system.ts";
@@ -25,17 +26,17 @@ const OPEN = 1;
 const EXCLUDED = 2;
 const CUT = 3;
 
-/** All atoms are the graph's. */
+/** Atoms are numbered as in the shared graph, before the node's `renaming`. */
 interface CutQuery {
   readonly graph: LocalGraph;
   readonly bundles: BundledGraph;
   readonly isTrue: Uint8Array;
-  /** What the true atoms reach. None of its paths emits the premises. */
+  /** The part of the graph whose edges need only true atoms. No path in it emits all premises. */
   readonly reachable: LocalSubgraph;
   readonly premises: readonly AtomId[];
   /** Whether only those paths count that end by emitting the first premise. */
   readonly isOrdered: boolean;
-  /** False atoms that cost nothing in a cut, and so are never opened. */
+  /** Atoms that the premises rule out. They join the cut untried, since the solver removes them. */
   readonly excluded: readonly AtomId[];
   readonly poll: () => void;
 }
@@ -117,7 +118,10 @@ class CutSearch {
     return pairs;
   }
 
-  /** Continues from pairs of a bundle and a mask. If that connects the start, undoes it and fails. */
+  /**
+   * Continues the backward search from pairs of a bundle and a mask. If that completes a path from
+   * the start, it forgets the new visits and returns false.
+   */
   #extend(queue: number[]): boolean {
     const { firstBundle, needs, emits, firstSource, sources } = this.#query.bundles;
     const status = this.#status;

@@ -1,4 +1,7 @@
-/** What one node can emit of a solution. This module translates between its atoms and its graph's. */
+/**
+ * A node's *share* of a solution is the true atoms that this node would have to emit. This module
+ * asks the node's graph whether it can, and translates atoms through the node's `renaming`.
+ */
 import { getOrCreate, range } from "../../../base/collections.ts";
 import {
   type AtomId,
@@ -93,7 +96,7 @@ export class NodeShare {
     return new NodeShare(this.#node, this.#context, isTrue, this);
   }
 
-  /** The node's own atoms, true or false, that it cannot emit before it receives one of these. */
+  /** Returns the node's atoms, true or false, that it cannot emit without one of the causes. */
   findDependents(causes: readonly AtomId[]): readonly AtomId[] {
     const node = this.#node;
     const isAvoided = new Uint8Array(this.#isTrue.length);
@@ -122,7 +125,10 @@ export class NodeShare {
     return core === null || core.length > MAX_CUT_PREMISES ? null : renamed(this.#node, core);
   }
 
-  /** False atoms of which the node needs one to emit the premises; if ordered, the first one last. */
+  /**
+   * Returns false atoms, of which the node must receive one in order to emit all premises. With
+   * `isOrdered`, only those paths count that emit the first premise last.
+   */
   findCut(premises: readonly AtomId[], isOrdered = false): readonly AtomId[] {
     const node = this.#node;
     const { graph, bundles, renaming } = node;

@@ -4,7 +4,10 @@ import type { AtomLiteral } from "../lemma-proof.ts";
 import type { AtomRenaming } from "../local-system.ts";
 import type { ClauseLog, ClauseRef } from "./sat/clause-log.ts";
 
-/** An orbit can have n! clauses. One that is left out is found again if it is needed. */
+/**
+ * The most clauses that are added for an orbit, which can have n! of them. The prover derives an
+ * omitted clause itself if it needs it.
+ */
 const MAX_ORBIT = 1000;
 
 /** A hash of 52 bits that ignores the order of the literals. */
@@ -29,7 +32,7 @@ export class ClauseOrbits {
     this.#symmetries = symmetries;
   }
 
-  /** A known clause that has no other literals than these, if it is found by their hash. */
+  /** Returns the known clause with these literals, or null. */
   find(literals: readonly AtomLiteral[]): ClauseRef | null {
     const clause = this.#known.get(hashOf(literals));
     if (clause === undefined) return null;

@@ -1,10 +1,16 @@
 /** Finds atoms that no single path emits together, even if each two of them share a path. */
 import type { AtomId, LocalGraph } from "../local-system.ts";
 
-/** The problem is NP-hard, so the search gives up. That can only leave a spurious candidate. */
+/**
+ * The most incomparable sets of atoms that are kept for a vertex. The problem is NP-hard, so the
+ * search gives up beyond this. That may leave a property unknown, but never proves it.
+ */
 const MAX_ANTICHAIN = 500;
 
-/** Returns a minimal such subset, preferring early atoms; null if none is found. */
+/**
+ * Returns a minimal subset of `atoms` that no path emits, preferring those early in the list.
+ * Returns null if a path emits them all, or if the search gives up.
+ */
 export const findPathCore = (
   graph: LocalGraph,
   atoms: readonly AtomId[],
@@ -23,7 +29,10 @@ export const findPathCore = (
 const covers = (masks: readonly bigint[], mask: bigint) =>
   masks.some((one) => (one & mask) === mask);
 
-/** The maximal masks that paths emit; null if one is `all`, or if there are too many. */
+/**
+ * Returns the maximal sets of atoms that paths emit, as bit masks. Returns null if a path emits
+ * `all`, or if there are too many sets.
+ */
 const maximalMasks = (
   { firstEdge, target, emits }: LocalGraph,
   masks: readonly bigint[],

@@ -106,7 +106,10 @@ export class LemmaProver {
     return this.#solver.log.proofOf(refutations, this.#context.poll);
   }
 
-  /** A hard goal is put off, with its orbit, since each refutation is a lemma for the others. */
+  /**
+   * Tries the open goals in passes, with a growing budget. A hard goal and its symmetric images
+   * wait for the next pass, since the refutations of easier goals serve as lemmas for them.
+   */
   *#search(): Generator<GoalCandidate | null, undefined> {
     const { log } = this.#solver;
     for (let budget = FIRST_BUDGET; this.#open.size > 0; budget *= BUDGET_GROWTH) {

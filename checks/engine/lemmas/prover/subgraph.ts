@@ -6,7 +6,10 @@ export interface LocalSubgraph extends LocalGraph {
   readonly vertices: readonly number[];
 }
 
-/** The atoms that are emitted on paths that avoid some atoms. All atoms are the graph's. */
+/**
+ * Returns the atoms that are emitted on paths that need no avoided atom. Atoms are numbered as in
+ * the graph, before any node's `renaming`.
+ */
 export const emittedAvoiding = (
   { firstEdge, target, needs, emits, emissions }: LocalGraph,
   isAvoided: Uint8Array,

@@ -8,7 +8,7 @@ import type { LocalLemma } from "./sat/literals.ts";
 const cutLemmas = (share: NodeShare, premises: readonly AtomId[] | null): LocalLemma[] =>
   premises ? [{ premises, conclusions: share.findCut(premises), reason: { kind: "cut" } }] : [];
 
-/** Returns no lemma if the solution is a candidate. */
+/** Returns lemmas that rule the solution out. If there are none, it may be a real run. */
 export const findViolatedLemmas = (
   sources: readonly AtomSource[],
   nodes: readonly PreparedNode[],

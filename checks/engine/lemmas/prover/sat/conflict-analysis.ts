@@ -84,7 +84,7 @@ export class ConflictAnalysis {
     return this.#log.append(literals, { kind: "resolution", hints });
   }
 
-  /** Whether the marked variables force this one. */
+  /** Whether the variables of the learnt clause imply this variable, which is then redundant. */
   #isRedundant(variable: number, depth: number): boolean {
     const clause = this.#state.antecedents[variable]!;
     if (clause === NO_CLAUSE || depth > MAX_DEPTH) return false;

@@ -95,7 +95,10 @@ export class SatSolver {
     return this.#analysis.resolve(clause, [...new Set(premises.map(negativeLiteral)), ...kept]);
   }
 
-  /** Also halves all activities, so that recent conflicts count most. */
+  /**
+   * Returns the unassigned atom that was true in the most conflicts. Halves all counts afterwards,
+   * so that recent conflicts weigh most.
+   */
   #chooseSplit(): AtomId | null {
     const { activity } = this.#analysis;
     let split = null;
