@@ -3,6 +3,7 @@ import type { Mutant } from "./mutant.ts";
 
 const GOALS = "test/engine/lemmas/goals.full.test.ts";
 const CHECKER = "test/engine/lemmas/check-proof.test.ts";
+const PROVER = "test/engine/lemmas/prover.full.test.ts";
 const BUGS = "test/engine/lemmas/bugs.full.test.ts";
 
 const inLemmas = (file: string, test: string) =>
@@ -68,5 +69,71 @@ export const LEMMAS: readonly Mutant[] = [
     ...inLemmas("checker/check-proof", CHECKER),
     find: "given.every((one) => premises.includes(one))",
     replace: "true",
+  },
+  {
+    name: "a-gate-needs-one-input-too-many",
+    ...inLemmas("prover/gate-lemmas", PROVER),
+    find: "subsetsIfFew(among, among.length - count + 1)",
+    replace: "subsetsIfFew(among, Math.max(1, among.length - count))",
+  },
+  {
+    name: "atoms-exclude-each-other-in-one-order",
+    ...inLemmas("prover/binary-lemmas", PROVER),
+    find: "!emitsWith(a, b) && !emitsWith(b, a)",
+    replace: "!emitsWith(a, b) || !emitsWith(b, a)",
+  },
+  {
+    name: "a-cut-loses-an-atom",
+    ...inLemmas("prover/minimal-cut", PROVER),
+    find: "return cut;",
+    replace: "return cut.slice(1);",
+  },
+  {
+    name: "a-loop-formula-omits-its-escapes",
+    ...inLemmas("prover/loop-lemmas", PROVER),
+    find: "const conclusions = [...escapes, ",
+    replace: "const conclusions = [",
+  },
+  {
+    name: "a-loop-formula-omits-its-given",
+    ...inLemmas("prover/loop-lemmas", PROVER),
+    find: "premises: [atom, ...given]",
+    replace: "premises: [atom]",
+  },
+  {
+    name: "blocked-candidates-refute-a-goal",
+    ...inLemmas("prover/prover", PROVER),
+    find: "if (!this.#withCandidate.has(goal)) this.#refutations",
+    replace: "this.#refutations",
+  },
+  {
+    name: "one-case-refutes-a-split-goal",
+    ...inLemmas("prover/prover", PROVER),
+    find: "splits.pop() === undefined",
+    replace: "splits.pop() !== null",
+  },
+  {
+    name: "the-lemma-checker-takes-any-image",
+    ...inLemmas("checker/check-proof", CHECKER),
+    find: "original.every((literal)",
+    replace: "original.some((literal)",
+  },
+  {
+    name: "the-lemma-checker-excludes-in-one-order",
+    ...inLemmas("checker/check-proof", CHECKER),
+    find: '"since", premises[1]) &&',
+    replace: '"since", premises[1]) ||',
+  },
+  {
+    name: "the-lemma-checker-joins-two-nodes",
+    ...inLemmas("checker/check-proof", CHECKER),
+    find: "new Set(owners).size === 1",
+    replace: "owners.length > 0",
+  },
+  {
+    name: "the-lemma-checker-takes-any-refutation",
+    ...inLemmas("checker/check-proof", CHECKER),
+    find: " && atoms.includes(literal >> 1)",
+    replace: "",
   },
 ];
