@@ -1,5 +1,5 @@
 /** Runs child processes, and terminates them when this process is interrupted. */
-import { spawn } from "node:child_process";
+import { spawn, type SpawnOptions } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
 interface ProcessResult {
@@ -28,7 +28,7 @@ export const abortOnSignals = (): void => {
 export const run = (
   command: string,
   args: readonly string[],
-  options: { readonly cwd?: string; readonly killSignal?: NodeJS.Signals } = {},
+  options: Pick<SpawnOptions, "cwd" | "killSignal" | "timeout"> = {},
 ): Promise<ProcessResult> =>
   new Promise((resolve, reject) => {
     const child = spawn(command, args, {

@@ -1,24 +1,33 @@
 /** Measures the method `lemmas` against the fastest search, as whole commands. */
+import { join } from "node:path";
 import type { CheckReport } from "../../checks/results/report.ts";
 import { catalogue } from "../../models/index.ts";
-import { aimText, type Benchmark, showProgress } from "./benchmark.ts";
+import { aimText, type Benchmark, medianOf, showProgress } from "./benchmark.ts";
 import { run } from "./command.ts";
-import { type Build, programOf } from "./program.ts";
+import { type Build, programOf, withFolder } from "./program.ts";
+import { FIVE_NODES } from "./protocols.ts";
+import * as spin from "./spin.ts";
 
+/** How many times as fast as the best search `--fastest` should decide the checks `FIVE_NODES`. */
 const SPEED_UP = 20;
-/** The checks that `--fastest` should decide `SPEED_UP` times as fast as a search. */
-const COMPARED = [
-  "paxos --scenario duel --nodes 5",
-  "raft --scenario replicates --param servers=5",
-];
-/** The checks that no search finishes, each with its aim in seconds. */
+/** A search is stopped once it has shown the speed-up with this margin. */
+const MARGIN = 1.1;
+/** SPIN runs on one core, and its time is divided by this, as if a second core doubled its speed. */
+const SPIN_CORES = 2;
+/** The number of states for which SPIN's hash table is sized. */
+const SPIN_STATES = 2 ** 26;
+
+const RAFT = "tools/bench/large-raft.ts --scenario";
+/** Larger checks, each with its aim in seconds. */
 const TIMED = {
-  "tools/bench/restarting-raft.ts": 10,
+  [`${RAFT} restarts`]: 10,
+  [`${RAFT} three-terms`]: 5,
   "paxos --scenario duel --nodes 5 --param ballots=9": 20,
   "pbft --nodes 7 --traitors 2 --property agreement --property all-execute": 60,
 };
-/** A check that lemmas leave to the search, which the race should hardly slow down. */
-const UNDECIDED = "zab --scenario broken-link-two-epochs";
+const LARGEST = `${RAFT} three-terms-two-commands`;
+/** Checks that lemmas leave to the search, which the race should hardly slow down. */
+const UNDECIDED = ["zab --scenario broken-link-two-epochs", "raft --scenario four-terms"];
 const TINY = "paxos --scenario two-ballots";
 
 const SEARCH = "--fastest --method search";
@@ -45,28 +54,63 @@ const timeCheck = async (build: Build, command: string, timeout: number) => {
   return { report, holds, seconds, text, toVerdict: holds ? seconds : Infinity };
 };
 
-export const measureLemmas: Benchmark = async ({ build, smoke }) => {
-  const lines = [];
-  for (const command of smoke ? [TINY] : COMPARED) {
-    const raced = await timeCheck(build, `${command} --fastest`, TIMEOUT.aims);
-    const timeout = Math.min(TIMEOUT.aims, 1.5 * SPEED_UP * raced.seconds);
-    const searched = await timeCheck(build, `${command} ${SEARCH}`, timeout);
-    lines.push(
-      `${command}: ${raced.text} by ${raced.report.method}; search alone ${searched.text}`,
-      aimText("times as fast", searched.seconds / raced.toVerdict, "at least", SPEED_UP),
-    );
-  }
-  if (smoke) return lines;
+type FiveNodes = (typeof FIVE_NODES)[number];
 
+const timeSpin = ({ name, full }: FiveNodes, timeout: number) =>
+  withFolder(async (folder) => {
+    showProgress(`SPIN: ${name}`);
+    const file = join(spin.PROMELA_FOLDER, `${name}.pml`);
+    const size = { ...full, states: SPIN_STATES };
+    const { search } = await spin.verifierOf(folder, file, size, spin.HASH_COMPACT);
+    const found = await search(SPIN_CORES * timeout);
+    if (found === null || found.verdict === "violated") throw new Error(`SPIN fails on ${name}`);
+
+    const { verdict, seconds, states } = found;
+    const text = `${verdict} after ${seconds.toFixed(1)} s on one core, with ${states} states`;
+    return { seconds: seconds / SPIN_CORES, text };
+  });
+
+const compareWithSearches = async (build: Build, protocol: FiveNodes) => {
+  const { name, scenario, full } = protocol;
+  const options = Object.entries(full.parameters!).map((entry) => `--param ${entry.join("=")}`);
+  const command = [name, "--scenario", scenario, ...options].join(" ");
+
+  const raced = await timeCheck(build, `${command} --fastest`, TIMEOUT.aims);
+  const timeout = Math.min(TIMEOUT.aims, MARGIN * SPEED_UP * raced.seconds);
+  const searched = await timeCheck(build, `${command} ${SEARCH}`, timeout);
+  const rival = (await spin.hasSpin()) ? await timeSpin(protocol, timeout) : null;
+  const best = Math.min(searched.seconds, rival?.seconds ?? Infinity);
+  return [
+    `${command}: ${raced.text} by ${raced.report.method}`,
+    `  search: ${searched.text}, with ${searched.report.states} states`,
+    `  SPIN: ${rival?.text ?? "not measured; it needs the Debian packages spin and gcc"}`,
+    aimText("times as fast", best / raced.toVerdict, "at least", SPEED_UP),
+  ];
+};
+
+const measureCostOfRace = async (build: Build, command: string, rounds: number) => {
+  const ratios = [];
+  for (let round = 0; round < rounds; round++) {
+    const raced = await timeCheck(build, `${command} --fastest`, TIMEOUT.aims);
+    const searched = await timeCheck(build, `${command} ${SEARCH}`, TIMEOUT.aims);
+    ratios.push(raced.toVerdict / searched.toVerdict);
+  }
+  return aimText(`time with the race for ${command}`, medianOf(ratios), "at most", 1.1);
+};
+
+export const measureLemmas: Benchmark = async ({ build, smoke, rounds }) => {
+  if (smoke) return [await measureCostOfRace(build, TINY, 1)];
+
+  const lines = [];
+  for (const protocol of FIVE_NODES) lines.push(...(await compareWithSearches(build, protocol)));
   for (const [command, aim] of Object.entries(TIMED)) {
     const { toVerdict } = await timeCheck(build, `${command} --fastest`, TIMEOUT.aims);
     lines.push(aimText(`seconds for ${command}`, toVerdict, "at most", aim));
   }
-
-  const raced = await timeCheck(build, `${UNDECIDED} --fastest`, TIMEOUT.aims);
-  const searched = await timeCheck(build, `${UNDECIDED} ${SEARCH}`, TIMEOUT.aims);
-  const cost = raced.toVerdict / searched.toVerdict;
-  return [...lines, aimText(`time with the race for ${UNDECIDED}`, cost, "at most", 1.1)];
+  const largest = await timeCheck(build, `${LARGEST} --fastest`, TIMEOUT.aims);
+  lines.push(`${LARGEST}: ${largest.report.verdict} after ${largest.text}`);
+  for (const command of UNDECIDED) lines.push(await measureCostOfRace(build, command, rounds));
+  return lines;
 };
 
 /** Says for each large scenario of the catalogue whether lemmas apply, and what they gain. */

@@ -3,7 +3,7 @@
  * on verdicts and counts, never on speed.
  *
  *     --only NAMES    these benchmarks, separated by commas; see below
- *     --rounds N      medians of N rounds in `protocols` and `commands`; default: 3
+ *     --rounds N      medians of N rounds in `protocols`, `commands` and `lemmas`; default: 3
  *     --baseline REV  the earlier revision; default: 8442776. If given, `protocols` measures it too
  *     --spin-all      SPIN also tries its partial-order reduction and its parallel BFS
  *     --smoke         everything at a tiny size, without SPIN and the default baseline
@@ -22,6 +22,7 @@
  *     clusters        writes a second of `strategos cluster`, beside etcd
  *     lemmas          only by name, since searches run for minutes: five nodes by local lemmas
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
+ *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
  *     simulate        only by name: time that guided simulation takes for each bug
  *     service         only by name, since it installs packages: the first race of a NestJS service
  *     service-heap    only by name: the heap over 1,000 runs of that service
@@ -71,6 +72,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
     process.platform === "linux" ? clusterTexts(await measureClusters(ROOT, smoke)) : [],
   lemmas: measureLemmas,
   "lemmas-survey": surveyLemmas,
+  "lemma-solvers": script("lemma-solvers"),
   simulate: measureSimulation,
   service: measureService,
   "service-heap": measureServiceHeap,
@@ -80,6 +82,7 @@ const NAMES = ["protocols", ...Object.keys(BENCHMARKS), ...PROTOCOLS.map(({ name
 const ONLY_BY_NAME = new Set([
   "lemmas",
   "lemmas-survey",
+  "lemma-solvers",
   "simulate",
   "service",
   "service-heap",

@@ -43,11 +43,13 @@ export const PROTOCOLS: readonly Protocol[] = [
       "votes-once",
     ],
     full: {
+      parameters: { servers: 3 },
       limits: { ElectionTimeout: 3, Command: 2, Replicate: 3 },
       states: 9_673_514,
       generated: 38_960_503,
     },
     tiny: {
+      parameters: { servers: 3 },
       limits: { ElectionTimeout: 2, Command: 1, Replicate: 2 },
       states: 21_325,
       generated: 80_455,
@@ -114,6 +116,35 @@ export const PROTOCOLS: readonly Protocol[] = [
       limits: { Timeout: 0 },
       states: 49_410,
       generated: 345_326,
+    },
+  },
+];
+
+/** Checks of five nodes, which SPIN does not finish. The benchmark of lemmas stops it. */
+export const FIVE_NODES: readonly (Omit<Protocol, "full"> & { readonly full: Bounds })[] = [
+  {
+    name: "paxos",
+    folder: "consensus",
+    scenario: "duel",
+    properties: ["agreement"],
+    full: { parameters: { nodes: 5, ballots: 4 }, limits: {} },
+    tiny: {
+      parameters: { nodes: 5, ballots: 2 },
+      limits: {},
+      states: 525_185,
+      generated: 2_685_091,
+    },
+  },
+  {
+    ...PROTOCOLS[0]!,
+    scenario: "replicates",
+    // The Promela model holds only three AppendEntries, so SPIN searches a part of the scenario.
+    full: { parameters: { servers: 5 }, limits: { ElectionTimeout: 2, Command: 2, Replicate: 3 } },
+    tiny: {
+      parameters: { servers: 5 },
+      limits: { ElectionTimeout: 1, Command: 1, Replicate: 2 },
+      states: 14_541,
+      generated: 88_481,
     },
   },
 ];

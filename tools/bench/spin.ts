@@ -46,6 +46,12 @@ export const PARALLEL_BFS: Variant = {
   verifier: [`-u${CORES}`],
 };
 
+/** Stores only hashes, so that a search of minutes fits into memory. It may miss a few states. */
+export const HASH_COMPACT: Variant = {
+  name: "-DHC4",
+  gcc: ["-DNOREDUCE", "-DHC4", "-UMEMLIM", "-DMEMLIM=8192"],
+};
+
 export const hasSpin = async (): Promise<boolean> =>
   (await run("spin", ["-V"])).status === 0 && (await run("gcc", ["--version"])).status === 0;
 
@@ -67,14 +73,14 @@ export interface Verifier {
   /** The elapsed time of spin and gcc. */
   readonly compileSeconds: number;
   /** Null if the verifier fails, as for lack of shared memory. */
-  readonly search: () => Promise<SpinRun | null>;
+  readonly search: (maxSeconds?: number) => Promise<SpinRun | null>;
 }
 
 /** @param folder a temporary folder, in which the verifier gets its own. */
 export const verifierOf = async (
   folder: string,
   promelaFile: string,
-  size: Size,
+  size: Omit<Size, "generated">,
   variant: Variant,
 ): Promise<Verifier> => {
   const cwd = mkdtempSync(join(folder, "spin-"));
@@ -89,10 +95,11 @@ export const verifierOf = async (
   // Three to six slots for each state are fastest. -n and -E mute unreached code and end states.
   const table = `-w${Math.ceil(Math.log2(3 * size.states))}`;
   const args = [table, "-m1000", "-n", "-E", ...(variant.verifier ?? [])];
-  const search = async (): Promise<SpinRun | null> => {
+  const search = async (maxSeconds = 0): Promise<SpinRun | null> => {
     const since = performance.now();
     // Only on SIGINT does a multi-core verifier release its shared memory.
-    const { status, stdout } = await run(join(cwd, "pan"), args, { cwd, killSignal: "SIGINT" });
+    const options = { cwd, killSignal: "SIGINT", timeout: Math.ceil(1_000 * maxSeconds) } as const;
+    const { status, stdout } = await run(join(cwd, "pan"), args, options);
     const seconds = (performance.now() - since) / 1_000;
     return status === 0 ? { ...searchIn(stdout), seconds } : null;
   };

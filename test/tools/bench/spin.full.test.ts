@@ -1,7 +1,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { PROTOCOLS, unreduced } from "../../../tools/bench/protocols.ts";
+import { FIVE_NODES, PROTOCOLS, unreduced } from "../../../tools/bench/protocols.ts";
 import * as spin from "../../../tools/bench/spin.ts";
 import { check } from "../../../checks/index.ts";
 import { catalogue } from "../../../models/index.ts";
@@ -76,3 +76,36 @@ describe.skipIf(!hasSpin).each(PROTOCOLS)("the Promela model of $name", (protoco
     expect(await search(folder, spin.ONE_CORE)).toMatchObject({ verdict: "violated" });
   });
 });
+
+describe.skipIf(!hasSpin).each(FIVE_NODES)(
+  "the Promela model of $name with five nodes",
+  (protocol) => {
+    const { name, tiny, full } = protocol;
+    const verifierFor = (size: typeof tiny) => {
+      const quick = { ...spin.ONE_CORE, gcc: [...spin.ONE_CORE.gcc, "-O0"] };
+      return spin.verifierOf(
+        temporaryFolder(),
+        join(spin.PROMELA_FOLDER, `${name}.pml`),
+        size,
+        quick,
+      );
+    };
+
+    it("has the engine's counts", async () => {
+      const counts = { states: tiny.states, generated: tiny.generated };
+      const model = catalogue.find((one) => one.name === name)!;
+      expect(await check(unreduced(model, { ...protocol, full: tiny }, tiny))).toMatchObject(
+        counts,
+      );
+      expect(await (await verifierFor(tiny)).search()).toMatchObject({
+        verdict: "holds",
+        ...counts,
+      });
+    });
+
+    it("is no pass if it is stopped", async () => {
+      const { search } = await verifierFor({ ...tiny, ...full });
+      expect((await search(0.5))?.verdict).not.toBe("holds");
+    });
+  },
+);

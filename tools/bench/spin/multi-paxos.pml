@@ -2,6 +2,7 @@
  * models/consensus/multi-paxos.ts with three servers. Parameters: commands (at most 2) and told.
  * Limits: LeaderTimeout (at most 2) and Submit (at most 3), which also bounds the slots.
  */
+#define NODES 3
 #include "common.pml"
 
 #define FOLLOWER 0
@@ -171,5 +172,4 @@ inline learn(self, s, command) {
   ALWAYS(EVERY_PAIR(SAME_ORDER)) /* same-order */ \
   ALWAYS(EVERY(ONCE)) /* exactly-once */
 
-#define NODES 3
 #include "system.pml"

@@ -2,6 +2,7 @@
  * models/traitors/pbft.ts with four loyal replicas, two views and one slot, so without checkpoints.
  * Parameter: requests (at most 2). Limit: Timeout.
  */
+#define NODES 4
 #include "common.pml"
 
 #define QUORUM 3
@@ -129,5 +130,4 @@ inline enter(self) {
 #define INVARIANTS \
   ALWAYS(AT_MOST_ONE((EXECUTED(0) | EXECUTED(1) | EXECUTED(2) | EXECUTED(3)) >> 1)) /* agreement */
 
-#define NODES 4
 #include "system.pml"

@@ -1,7 +1,8 @@
 /*
- * models/consensus/raft.ts with three servers and no heartbeats.
+ * models/consensus/raft.ts without heartbeats. Parameter: servers (3 or 5).
  * Limits: ElectionTimeout (at most 3), Command (at most 2) and Replicate (at most 3).
  */
+#define NODES servers
 #include "common.pml"
 
 #define FOLLOWER 0
@@ -19,38 +20,43 @@ typedef Server {
   unsigned phase : 2;
   unsigned term : 2;
   /* votedFor + 1, or 0. */
-  unsigned voted : 2;
-  unsigned votes : 3;
+  unsigned voted : 3;
+  unsigned votes : NODES;
   unsigned log : 4;
   unsigned commit : 2;
-  byte next[2];
-  byte match[2]
+  byte next[PEERS];
+  byte match[PEERS]
 };
-Server server[3];
+Server server[NODES];
 #define me server[self]
 unsigned elections : 2;
 unsigned commands : 2;
 unsigned replications : 2;
 
 /* RequestVote, by candidate and term: LAST(log) + 1. */
-byte requests[9];
-#define REQUEST(p, t) requests[3 * (t - 1) + p]
+byte requests[3 * NODES];
+#define REQUEST(p, t) requests[NODES * (t - 1) + p]
 /* The replies of server p to its peer d in term t. */
-byte replies[18];
-#define REPLIES(p, d, t) replies[6 * (t - 1) + 2 * p + d]
-#define RECEIVED(d, reply) (REPLIES(PEER(d), 1 - d, me.term) & reply)
+byte replies[3 * NODES * PEERS];
+#define REPLIES(p, d, t) replies[NODES * PEERS * (t - 1) + PEERS * p + d]
+#define RECEIVED(d, reply) (REPLIES(PEER(d), BACK(d), me.term) & reply)
 #define APPENDED(index) BIT(index)
 #define REFUSED(index) BIT(3 + index)
 #define VOTE BIT(6)
+#if NODES == 3
+#define MESSAGE short
+#else
+#define MESSAGE int
+#endif
 /* AppendEntries, sorted, so that equal sets are equal arrays. */
-short appends[3];
-#define TO(m) GET(m, 2, 0)
-#define FROM_PEER(m) GET(m, 1, 2)
-#define TERM(m) GET(m >> 3, 2, 0)
-#define PREV_INDEX(m) GET(m >> 3, 2, 1)
-#define PREV_TERM(m) GET(m >> 3, 2, 2)
-#define COMMIT(m) GET(m >> 3, 2, 3)
-#define ENTRIES(m) (m >> 11)
+MESSAGE appends[3];
+#define TERM(m) GET(m, 2, 0)
+#define PREV_INDEX(m) GET(m, 2, 1)
+#define PREV_TERM(m) GET(m, 2, 2)
+#define COMMIT(m) GET(m, 2, 3)
+#define ENTRIES(m) GET(m, 4, 2)
+#define TO(m) ((m >> 12) / PEERS)
+#define FROM_PEER(m) ((m >> 12) % PEERS)
 
 /* History: the leaders of each term, and the term in which each entry was first committed. */
 short elected;
@@ -59,12 +65,13 @@ short committed;
 #define COMMITTED_IN(index, t) GET(committed, 2, ENTRY(index, t))
 
 /* Temporaries, which are 0 between steps. */
-short message, other;
+MESSAGE message, other;
 byte i, oldTerm, oldVote;
 
+#define RESET(d) me.next[d] = 0; me.match[d] = 0;
 inline follow(self) {
   me.phase = FOLLOWER; me.votes = 0;
-  me.next[0] = 0; me.next[1] = 0; me.match[0] = 0; me.match[1] = 0
+  EACH_PEER(RESET)
 }
 
 inline hear(self, t) {
@@ -76,8 +83,8 @@ inline hear(self, t) {
 
 inline replicate(self, d) {
   i = me.next[d] - 1;
-  message = (PEER(d) | (1 - d) << 2 | me.term << 3 | i << 5 | TERM_AT(me.log, i) << 7
-    | me.commit << 9 | (me.log >> 2 * i) << 11);
+  message = (me.term | i << 2 | TERM_AT(me.log, i) << 4 | me.commit << 6
+    | (me.log >> 2 * i) << 8 | (PEERS * PEER(d) + BACK(d)) << 12);
   i = 0;
   do
   :: message == 0 || message == appends[i] -> break
@@ -107,7 +114,9 @@ inline append(self, m) {
   fi
 }
 
-#define HOLDERS(index) (4 | (me.match[0] >= index) | (me.match[1] >= index) << 1)
+#define HOLDS_1(d) | (me.match[d] >= 1) << d
+#define HOLDS_2(d) | (me.match[d] >= 2) << d
+#define HOLDERS(index) (BIT(PEERS) EACH_PEER(HOLDS_##index))
 #define MAY_COMMIT(index) (TERM_AT(me.log, index) == me.term && IS_MAJORITY(HOLDERS(index)))
 inline advanceCommit(self) {
   do
@@ -149,6 +158,9 @@ inline advanceCommit(self) {
        me.match[d] = index; me.next[d] = index + 1; advanceCommit(self); skip \
      }
 
+#define START_AFTER_LOG(d) me.next[d] = LENGTH(me.log) + 1;
+inline start(self) { EACH_PEER(START_AFTER_LOG) }
+
 #define WITH_PEER(d) \
   ON_REQUEST_VOTE(d, 1) ON_REQUEST_VOTE(d, 2) ON_REQUEST_VOTE(d, 3) \
   ON_APPENDED(d, 1) ON_APPENDED(d, 2) \
@@ -158,8 +170,8 @@ inline advanceCommit(self) {
        if \
        :: IS_MAJORITY(me.votes) -> \
           me.phase = LEADER; me.votes = 0; \
-          me.next[0] = LENGTH(me.log) + 1; me.next[1] = me.next[0]; \
-          ADD(elected, BIT(3 * (me.term - 1) + self)) \
+          start(self); \
+          ADD(elected, BIT(NODES * (me.term - 1) + self)) \
        :: else \
        fi \
      } \
@@ -177,10 +189,10 @@ inline advanceCommit(self) {
        me.phase == LEADER && commands < Command -> \
        commands++; ADD(me.log, me.term << 2 * LENGTH(me.log)) \
      } \
-  WITH_PEER(0) WITH_PEER(1) \
+  EACH_PEER(WITH_PEER) \
   ON_APPEND_ENTRIES(0) ON_APPEND_ENTRIES(1) ON_APPEND_ENTRIES(2)
 
-#define ONE_LEADER(t) AT_MOST_ONE(GET(elected, 3, t))
+#define ONE_LEADER(t) AT_MOST_ONE(GET(elected, NODES, t))
 #define LOGS_MATCH(p, q) \
   (!TERM_AT(server[p].log, 2) || TERM_AT(server[p].log, 2) != TERM_AT(server[q].log, 2) \
     || server[p].log == server[q].log)
@@ -192,10 +204,9 @@ inline advanceCommit(self) {
 #define APPLY_ALIKE(p, q) (!UP_TO(server[p].log ^ server[q].log, MIN(server[p].commit, server[q].commit)))
 
 #define INVARIANTS \
-  ALWAYS(EVERY(ONE_LEADER)) /* election-safety */ \
+  ALWAYS(ONE_LEADER(0) && ONE_LEADER(1) && ONE_LEADER(2)) /* election-safety */ \
   ALWAYS(EVERY_PAIR(LOGS_MATCH)) /* log-matching */ \
   ALWAYS(EVERY(IS_COMPLETE)) /* leader-completeness */ \
   ALWAYS(ONE_ENTRY(1) && ONE_ENTRY(2) && EVERY_PAIR(APPLY_ALIKE)) /* state-machine-safety */
 
-#define NODES 3
 #include "system.pml"

@@ -26,6 +26,11 @@ active proctype system() {
 #define self 3
   STEPS
 #endif
+#if NODES > 4
+#undef self
+#define self 4
+  STEPS
+#endif
   od
 }
 

@@ -2,6 +2,7 @@
  * models/consensus/zab.ts with three servers.
  * Limits: Lead (at most 3), Timeout, Write (at most 2) and LinkBroken.
  */
+#define NODES 3
 #include "common.pml"
 
 #define LOOKING 0
@@ -300,5 +301,4 @@ inline fromFollower(self, d) {
   ALWAYS(EVERY(ONE_LEADER)) /* one-leader */ \
   ALWAYS(EVERY(RUNS)) /* commits-in-order */
 
-#define NODES 3
 #include "system.pml"
