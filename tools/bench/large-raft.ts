@@ -1,20 +1,20 @@
-/** Raft with five servers, at the sizes that the benchmark of lemmas adds to the catalogue's. */
-import raft from "../../models/consensus/raft.ts";
+/** Raft with five servers, at the sizes that the benchmarks of lemmas add to the catalogue's. */
+import type { Model } from "../../models/language/protocol.ts";
 
-const { expect: _, ...replicates } = raft.scenarios["replicates"]!;
-
-const fiveServers = (terms: number, commands: number) => ({
-  ...replicates,
-  parameters: { servers: 5 },
-  limits: { ...replicates.limits, ElectionTimeout: terms, Command: commands },
-});
-
-export default {
-  ...raft,
-  scenarios: {
-    restarts: { ...fiveServers(2, 2), faults: { crash: Infinity, restart: Infinity } },
-    "three-terms": { ...fiveServers(3, 1), outOfReach: ["commits-for-another"] },
-    "three-terms-two-commands": fiveServers(3, 2),
-  },
-  bugs: {},
+/** @param raft the catalogue's model, from the sources or from a build. */
+export const largeRaft = (raft: Model): Model => {
+  const { method: _, ...five } = raft.scenarios["five-by-lemmas"]!;
+  const threeTerms = (commands: number) => ({
+    ...five,
+    limits: { ...five.limits, ElectionTimeout: 3, Command: commands },
+  });
+  return {
+    ...raft,
+    scenarios: {
+      restarts: { ...five, faults: { crash: Infinity, restart: Infinity } },
+      "three-terms": { ...threeTerms(1), outOfReach: ["commits-for-another"] },
+      "three-terms-two-commands": threeTerms(2),
+    },
+    bugs: {},
+  };
 };

@@ -28,7 +28,8 @@ import { findViolatedLemmas } from "../../checks/engine/lemmas/prover/violated-l
 import { type Instance, instanceOf } from "../../checks/model/instance.ts";
 import { isWitness, propertiesOf } from "../../checks/model/properties/checked-property.ts";
 import paxos from "../../models/consensus/paxos.ts";
-import raft from "./large-raft.ts";
+import catalogueRaft from "../../models/consensus/raft.ts";
+import { largeRaft } from "./large-raft.ts";
 
 const MAX_SECONDS = 240;
 /** As in `LemmaProver`, a hard goal waits for the next pass, which allows more conflicts. */
@@ -131,6 +132,7 @@ const proveWithZ3 = async (system: LocalSystem): Promise<boolean> => {
   return true;
 };
 
+const raft = largeRaft(catalogueRaft);
 const CHECKS = process.argv.includes("--smoke")
   ? { "Paxos, 2 ballots": instanceOf(paxos, { scenario: "two-ballots" }) }
   : {

@@ -1,10 +1,11 @@
 /** Measures the method `lemmas` against the fastest search, as whole commands. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckReport } from "../../checks/results/report.ts";
 import { catalogue } from "../../models/index.ts";
 import { aimText, type Benchmark, medianOf, showProgress } from "./benchmark.ts";
 import { run } from "./command.ts";
-import { type Build, programOf, withFolder } from "./program.ts";
+import { type Build, COMPILED, programOf, withFolder } from "./program.ts";
 import { FIVE_NODES } from "./protocols.ts";
 import * as spin from "./spin.ts";
 
@@ -17,7 +18,13 @@ const SPIN_CORES = 2;
 /** The number of states for which SPIN's hash table is sized. */
 const SPIN_STATES = 2 ** 26;
 
-const RAFT = "tools/bench/large-raft.ts --scenario";
+/** A module that varies the built Raft, as a user's file would. */
+const RAFT_FILE = `${COMPILED}/raft.mjs`;
+const RAFT_MODULE = `import raft from "../../dist/models/consensus/raft.js";
+import { largeRaft } from "./tools/bench/large-raft.js";
+export default largeRaft(raft);
+`;
+const RAFT = `${RAFT_FILE} --scenario`;
 /** Larger checks, each with its aim in seconds. */
 const TIMED = {
   [`${RAFT} restarts`]: 10,
@@ -101,6 +108,7 @@ const measureCostOfRace = async (build: Build, command: string, rounds: number) 
 export const measureLemmas: Benchmark = async ({ build, smoke, rounds }) => {
   if (smoke) return [await measureCostOfRace(build, TINY, 1)];
 
+  writeFileSync(join(build.root, RAFT_FILE), RAFT_MODULE);
   const lines = [];
   for (const protocol of FIVE_NODES) lines.push(...(await compareWithSearches(build, protocol)));
   for (const [command, aim] of Object.entries(TIMED)) {
