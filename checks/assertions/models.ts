@@ -19,6 +19,7 @@ import { bugText } from "../reports/check/titles.ts";
 import {
   assumingText,
   caveatNotes,
+  qualifiersOf,
   printSubjectWarning,
   warnOfCaveats,
 } from "../reports/check/caveats.ts";
@@ -160,9 +161,12 @@ const allPropertiesHold = (report: CheckReport): boolean | null => {
  * checked (such as kinds that synchronous models do not support), left undecided, or violated. A
  * violation can accompany this verdict if a bug is injected, since only the property that the bug
  * should violate then decides the verdict.
+ * A pass by lemmas leaves unchecked only what its scenario lists in `skip`, which a test accepts.
  */
-const uncoveredProperties = ({ properties }: CheckReport): readonly PropertyReport[] =>
-  properties.filter(({ status }) => ["not-judged", "undecided", "violated"].includes(status));
+const uncoveredProperties = ({ properties, method }: CheckReport): readonly PropertyReport[] =>
+  properties.filter(({ status }) =>
+    status === "not-judged" ? method !== "lemmas" : ["undecided", "violated"].includes(status),
+  );
 
 /**
  * Whether a counterexample or witness of at most `within` steps exists; null if unknown. If the
@@ -217,7 +221,7 @@ const foundText = (checked: CompletedCheck): string => {
       if (options.seek !== undefined) return "it is unreachable within these bounds";
       const names = uncoveredProperties(report).map(({ name, status }) => `${name} (${status})`);
       return names.length === 0
-        ? `it holds within these bounds${assumingText(report)}`
+        ? `it holds within these bounds${qualifiersOf(report)}`
         : `the verdict does not cover ${names.join(", ")}; select with the option "properties"`;
     }
     case "budget-exceeded":

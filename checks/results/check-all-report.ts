@@ -67,7 +67,7 @@ const checkResultFields = {
       ...ruleFields,
       firesLater: optional(
         S.Literal(true),
-        "Set if the rule fires in no check, but would if this one went on beyond its violation.",
+        "Set if the rule fires in no check, but would if this one went on beyond its violation, or does in a random run of a scenario with lemmas.",
       ),
       source: optional(
         S.String,

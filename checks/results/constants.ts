@@ -93,7 +93,7 @@ export const STATUSES = [
   ...(["holds", "violated", "met", "not-met", "out-of-reach", "unknown"] as const),
   /** Runs leave the scenario's bounds, or hit a limit, before a liveness property is decided. */
   "undecided",
-  /** The checker does not support this kind of property for this model. */
+  /** The checker does not support this kind of property for this model, or the scenario skips it. */
   "not-judged",
 ] as const;
 

@@ -5,8 +5,8 @@
  */
 import type { Tables } from "../../engine/states/tables.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
 import { type CheckedProperty, propertiesOf } from "../../model/properties/checked-property.ts";
-import type { CheckOptions } from "../../results/check-options.ts";
 import type { RejectedReduction } from "./fallback.ts";
 import type { CheckQuestion, InternalCheckOptions } from "./task.ts";
 
@@ -36,11 +36,14 @@ export const initialPlan = (instance: Instance, options: InternalCheckOptions): 
 
 const selectProperties = (
   instance: Instance,
-  options: CheckOptions,
+  options: InternalCheckOptions,
 ): readonly CheckedProperty[] => {
-  const { seek, properties, parameters = {} } = options;
+  const { seek, properties, parameters = {}, skip = [] } = options;
   const hasOverrides = Object.keys(parameters).length > 0;
-  if (seek === undefined) return propertiesOf(instance, properties, hasOverrides);
+  if (seek === undefined)
+    return propertiesOf(instance, properties, hasOverrides).filter(
+      ({ name }) => !skip.includes(declaredName(instance.model, name)),
+    );
 
   // Declare the goal that `seek` names unreachable. Reaching it then counts as a violation, for
   // which the check builds a trace.

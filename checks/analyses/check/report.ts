@@ -38,7 +38,7 @@ export const buildCheckReport = (
     ...identity,
     parameters: toJsonRecord(instance.parameters),
     ...fields,
-    properties: withUnchecked(model, selected, result.properties),
+    properties: withUnchecked(model, selected, result.properties, options.skip),
     ...collectWarnings(instance, result),
     ...(options.fastest && { fastest: speedUpsUsed(instance, result) }),
     ...(assumptions.length > 0 && { assumptions }),

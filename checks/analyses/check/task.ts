@@ -29,6 +29,8 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly versions?: "normalised" | "real";
   readonly searchTuning?: SearchTuning;
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
+  /** The properties that the scenario leaves out. The report lists them as not checked. */
+  readonly skip?: readonly string[];
   /** The most work of the method `lemmas`, which reports its work as `generated`. */
   readonly maxLemmaWork?: number;
   /**

@@ -67,7 +67,7 @@ export const findCover = async (model: Model, options: CoverOptions): Promise<Fo
   const all = options.bug === undefined ? undefined : Object.keys(model.properties);
   const properties = options.properties ?? all;
   const checked = await check(model, { ...options, ...withoutUndefined({ timeout, properties }) });
-  const report = reportWithoutRuns(checked, skippedProperties(model, options));
+  const report = reportWithoutRuns(checked, skippedProperties(model, options, checked));
   const isWrong = checked.verdict === "violated" || checked.problem !== null;
   const hasNoStates = checked.verdict === "vacuous" && checked.states === 0;
   if (isWrong || hasNoStates || checked.stopped === "interrupt") return { report, traces: [] };
@@ -83,8 +83,16 @@ export const findCover = async (model: Model, options: CoverOptions): Promise<Fo
   );
 };
 
-const skippedProperties = (model: Model, { properties }: CoverOptions): readonly string[] =>
-  Object.keys(model.properties).filter((name) => properties?.includes(name) === false);
+const skippedProperties = (
+  model: Model,
+  { properties }: CoverOptions,
+  checked: CheckReport,
+): readonly string[] =>
+  Object.keys(model.properties).filter(
+    (name) =>
+      properties?.includes(name) === false ||
+      checked.properties.some((one) => one.name === name && one.status === "not-judged"),
+  );
 
 const reportWithoutRuns = (checked: CheckReport, skipped: readonly string[]): CoverReport => {
   const { version, model, digest, scenario, bug, parameters } = checked;

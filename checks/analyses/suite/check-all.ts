@@ -200,6 +200,8 @@ const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions)
     ...others
   } = options;
   const { onProgress, onPile, ...limits } = others;
+  // Lemmas have no depth, and a limit on it would force a search in their place.
+  const { maxDepth: _maxDepth, ...lemmaLimits } = limits;
 
   const planned = subjects.flatMap(({ model, checks }) =>
     checks.map((check) => ({ model, ...check })),
@@ -210,7 +212,7 @@ const checksOf = (subjects: readonly PlannedSubject[], options: CheckAllOptions)
     return {
       model,
       options: {
-        ...limits,
+        ...(model.scenarios[name.scenario]?.method ? lemmaLimits : limits),
         ...selection,
         ...(onProgress && {
           onProgress: (progress) => onProgress(withPinnedSize(progress, expected), running),

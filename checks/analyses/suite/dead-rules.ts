@@ -12,7 +12,8 @@ export const deadRulesText = (rules: string): string => `vacuous: no scenario fi
 /**
  * Returns the rules that fire in none of a model's checks. Returns an empty list if a check may
  * have missed a firing. That happens if a search was incomplete, or if the option `fastest` turned
- * on the reduction `deadMessages`, which skips deliveries that change nothing.
+ * on the reduction `deadMessages`, which skips deliveries that change nothing, or let lemmas end a
+ * search.
  */
 export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);
@@ -20,8 +21,7 @@ export const findDeadRules = (results: readonly CheckResult[]): readonly SilentR
     return [];
   if (results.some(({ fastest, reduced }) => fastest && reduced?.includes("deadMessages")))
     return [];
-  // Lemmas do not show which rules fire.
-  if (results.some(({ method }) => method === "lemmas")) return [];
+  if (results.some(({ fastest }) => fastest?.includes("lemmas"))) return [];
   // Unexpected violations stop searches early, so rule coverage is meaningless until they are
   // fixed.
   if (scenarioResults.every(({ verdict, ok }) => verdict === "violated" && !ok)) return [];
@@ -59,9 +59,13 @@ export const withRuleSources = (
     results.flatMap(({ rules }) => rules.flatMap(({ rule, fired }) => (fired ? [rule] : []))),
   );
 
+  // A check by lemmas lists only the rules that fire in no search.
+  const rulesOf = ({ method, rules }: CheckResult) =>
+    rules.filter(({ rule }) => method !== "lemmas" || !firing.has(rule));
+
   return results.map((result) => ({
     ...result,
-    rules: result.rules.map(({ rule, fired, times, depth, declined, outcomes, firesLater }) => {
+    rules: rulesOf(result).map(({ rule, fired, times, depth, declined, outcomes, firesLater }) => {
       const source = result.bug === null ? (sources.get(rule) ?? null) : null;
       // The flag `firesLater` marks a rule that never fired only because this check stopped at a
       // violation. When checks are split into shards, each shard sets the flag from its own checks.

@@ -2,13 +2,15 @@
  * Finds rules that fire only after a violation, so that they are not reported as dead. A search
  * stops at its first violation, and may miss a rule that only a bug needs, such as the handler of
  * the very message that violates the property. If some rule has fired in no check, such searches
- * are repeated and continued past the violation.
+ * are repeated and continued past the violation. Lemmas do not show which rules fire, so their
+ * scenarios are simulated.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { picked } from "../../base/values.ts";
 import type { CheckResult } from "../../results/check-all-report.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { check } from "../check/check.ts";
+import { simulate } from "../simulate/simulate.ts";
 import type { ShardChoice } from "./shards.ts";
 
 /**
@@ -67,7 +69,32 @@ export const markLateRules = async (
     );
     marked[at] = { ...result, rules };
   }
+
+  for (const [at, result] of results.entries()) {
+    if (result.method !== "lemmas" || result.fastest !== undefined || !result.ok) continue;
+    const fired = firedRulesOf(marked);
+    const isMissing = marked.some(({ rules }) => rules.some(({ rule }) => !fired.has(rule)));
+    // A shard cannot know which rules the other shards miss.
+    if (isMissing || options.shard !== undefined)
+      marked[at] = { ...result, rules: await simulateRules(model, result, limits) };
+  }
   return marked;
+};
+
+/** Lists the rules that fire in random runs of a check's scenario. */
+const simulateRules = async (
+  model: Model,
+  { scenario, bug }: CheckResult,
+  limits: CheckOptions,
+): Promise<CheckResult["rules"]> => {
+  const { coverage } = await simulate(model, {
+    ...picked(limits, "timeout", "signal"),
+    scenario,
+    ...(bug !== null && { bug }),
+    properties: [],
+  });
+  const late = { fired: false, times: 0, depth: null, declined: 0, firesLater: true } as const;
+  return coverage.rules.flatMap(({ rule, times }) => (times > 0 ? [{ rule, ...late }] : []));
 };
 
 /** Repeats a check past its violation, and returns which of the `missing` rules fire. */

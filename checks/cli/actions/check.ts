@@ -11,7 +11,7 @@ import {
   unmetExpectations,
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
-import { commandLine, listed, sanitize } from "../../base/text.ts";
+import { commandLine } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { famousBugsOf } from "../../io/loaders/famous-bugs.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
@@ -201,7 +201,7 @@ const textOptionsOf = async (result: CheckRun, saved: string | null): Promise<Ch
     isPinned: isPinned(result),
     decidesAll: flags.continue === true,
     asExpected: `as expected${expected.of}`,
-    hints: [...skippedHint(result), ...otherScenariosHint(result), ...famousBugHints(result)],
+    hints: [...otherScenariosHint(result), ...famousBugHints(result)],
     limits: limitsFromFlags(flags),
     ...(expected.counts.states !== undefined && { pinnedStates: expected.counts.states }),
     hasAllCoverage: flags.coverage === true,
@@ -250,14 +250,6 @@ const otherScenariosHint = ({ name, flags, model, expected }: CheckRun): readonl
   const isChosen = [scenario, bug, from].some((choice) => choice !== undefined);
   if (isChosen || length < 2 || expected.of === "") return [];
   return [`one of ${length} scenarios; ${commandLine("check", ...allFlags, name)} checks them all`];
-};
-
-/** Names the properties that the verdict does not cover, because the scenario lists them in `skip`. */
-const skippedHint = ({ model, options, report }: CheckRun): readonly string[] => {
-  const { skip = [] } = model.scenarios[report.scenario] ?? {};
-  const hasSkipped =
-    report.method === "lemmas" && (options.properties ?? options.bug) === undefined;
-  return hasSkipped && skip.length > 0 ? [`this scenario skips ${sanitize(listed(skip))}`] : [];
 };
 
 /** Hints on how to enable a protocol's published bugs, shown when the model holds without them. */

@@ -22,6 +22,7 @@ import {
 } from "../../io/modules/source-digest.ts";
 import { print } from "../../model/schema/print.ts";
 import type { Checkpoints } from "../../results/checkpoints.ts";
+import { chosenScenario } from "../../model/validation/named.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import { findUnrecordedInput } from "../cache/unknown-inputs.ts";
 import { formatOf } from "./file.ts";
@@ -56,6 +57,9 @@ export const withSubfolders =
   (checks, signal) =>
     runner(
       checks.map(({ model, options }) => {
+        // Lemmas store no global states, and checkpoints would force a search in their place.
+        if (model.scenarios[chosenScenario(model, options)]?.method) return { model, options };
+
         const { bug, scenario = "" } = options;
         const words = [model.name, ...(bug === undefined ? [scenario] : ["bug", bug])];
         const folder = join(flags.checkpoint!, words.map(encodeURIComponent).join("+"));

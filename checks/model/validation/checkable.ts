@@ -37,18 +37,19 @@ export const assertCheckable = (model: Model, name: string): void => {
 };
 
 /**
- * Adds a report with status `not-judged` (not checked) for each selected but unsupported property,
- * in declaration order.
+ * Adds a report with status `not-judged` (not checked) for each selected property that is
+ * unsupported or skipped, in declaration order.
  */
 export const withUnchecked = (
   model: Model,
   chosen: readonly string[] | undefined,
   checked: readonly PropertyReport[],
+  skipped: readonly string[] = [],
 ): readonly PropertyReport[] =>
   Object.entries(model.properties).flatMap(([name, property]): readonly PropertyReport[] => {
     const reports = checked.filter((report) => declaredName(model, report.name) === name);
     if (reports.length > 0) return reports;
     const isSelected = chosen?.some((choice) => declaredName(model, choice) === name) ?? true;
-    if (!isSelected || isSupported(model, property)) return [];
+    if (!isSelected || (isSupported(model, property) && !skipped.includes(name))) return [];
     return [{ name, kind: property.kind, status: "not-judged", depth: null }];
   });

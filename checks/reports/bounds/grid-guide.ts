@@ -24,7 +24,9 @@ export const gridGuideOf = (grid: Grid, model: Model, source: string): GridGuide
   // List only the properties that decide the verdicts, since the others would seem to hold.
   const properties = Object.entries(model.properties).filter(
     ([name, property]) =>
-      isSupported(model, property) && (bug === null || model.bugs[bug]?.breaks === name),
+      isSupported(model, property) &&
+      !cells.some(({ unchecked }) => unchecked?.includes(name)) &&
+      (bug === null || model.bugs[bug]?.breaks === name),
   );
   const requirements = properties.filter(([, { kind }]) => !KINDS[kind].isWitness);
   const witnesses = properties.filter(([, { kind }]) => KINDS[kind].isWitness);

@@ -37,14 +37,15 @@ export const qualifiersOf = (
 };
 
 /**
- * Prints the assumptions of a verdict to standard error. If the check passed, also prints its
+ * Prints the qualifiers of a verdict to standard error. If the check passed, also prints its
  * warnings and the parts of the model that it never exercised. This serves callers that do not
  * print the whole report, where the caveats would otherwise go unnoticed.
  */
 export const warnOfCaveats = (report: CheckReport): void => {
-  const { model, scenario, verdict, assumptions, warnings } = report;
+  const { model, scenario, verdict, warnings } = report;
   const subject = `${model}, ${scenario}`;
-  if (assumptions !== undefined) printSubjectWarning(subject, verdict + assumingText(report));
+  const qualifiers = qualifiersOf(report);
+  if (qualifiers !== "") printSubjectWarning(subject, verdict + qualifiers);
   if (verdict !== "holds-within-bounds") return;
 
   for (const warning of warnings) printSubjectWarning(subject, `warning: ${warning}`);

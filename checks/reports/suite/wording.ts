@@ -84,16 +84,22 @@ const PER_SCENARIO_KINDS: ReadonlySet<Unexercised["kind"]> = new Set([
  * note is shown only if it applies to all passing checks of the model. The exceptions are the notes
  * on a scenario's own faults (`PER_SCENARIO_KINDS`).
  */
-export const noteTexts = ({ results }: CheckAllReport): readonly string[] => {
+export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[] => {
   const passes = results.filter(({ verdict }) => verdict === "holds-within-bounds");
   const notes = [...groupedBy(passes, ({ model }) => model).values()].flatMap((modelPasses) => {
+    // Lemmas do not notice what a run never does, so they must not cancel the notes of searches.
+    const searched = modelPasses.filter(({ method, fastest }) => method !== "lemmas" || fastest);
     const isShown = (entry: Unexercised): boolean =>
       PER_SCENARIO_KINDS.has(entry.kind) ||
-      modelPasses.every(({ unexercised }) => unexercised?.some((other) => equal(other, entry)));
+      searched.every(({ unexercised }) => unexercised?.some((other) => equal(other, entry)));
     const entries = modelPasses.flatMap((result) => {
       const unexercised = (result.unexercised ?? []).filter(isShown);
       return unexercisedNotes({ ...result, unexercised }).map((text) => ({ result, text }));
     });
+    const result = modelPasses[0]!;
+    const own = results.filter(({ model, bug }) => model === result.model && bug === null);
+    if (shard === undefined && own.every(({ method }) => method === "lemmas"))
+      entries.push({ result, text: "no scenario was searched, so dead rules go unnoticed" });
     return distinctBy(entries, ({ text }) => text);
   });
   return notes.map(({ result, text }) => sanitize(`${checkNameOf(result)}  ${text}`));

@@ -8,6 +8,7 @@ import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { checkAll } from "../../../checks/analyses/suite/check-all.ts";
 import { picked } from "../../../checks/base/values.ts";
 import { LocalSystemBuilder } from "../../../checks/engine/lemmas/graphs/builder.ts";
+import { assertHolds } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import type { CheckReport } from "../../../checks/results/report.ts";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
@@ -48,7 +49,29 @@ describe("a scenario with the method lemmas", () => {
 
   it("passes in a suite, without the properties that it skips", async () => {
     const { results } = await checkAll(skipping);
-    expect(results).toMatchObject([{ ...PASS, ok: true, properties: [{ name: "agreement" }] }]);
+    const properties = [{ status: "holds" }, { name: "no-hole-stays", status: "not-judged" }];
+    expect(results).toMatchObject([{ ...PASS, ok: true, properties }]);
+  });
+
+  it("skips nothing in a race, since the search does not", async () => {
+    const report = await race(
+      {
+        reduce: false,
+        maxStates: 10,
+        raceTuning: { headStart: 1, ownTrace: 1, perLemmaWork: 1 / 64 },
+        checkBeside: (options) => check(skipping, options),
+      },
+      skipping,
+    );
+    expect(report.verdict).toBe("budget-exceeded");
+    expect(Object.values(statusesOf(report))).toEqual(["holds", "unknown"]);
+  });
+
+  it("satisfies an assertion, unless that names a skipped property", async () => {
+    await assertHolds(skipping);
+    await expect(assertHolds(skipping, { properties: ["no-hole-stays"] })).rejects.toThrow(
+      "unknown",
+    );
   });
 
   it("is no pass if lemmas leave a property unknown", async () => {

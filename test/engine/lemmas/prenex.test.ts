@@ -31,3 +31,8 @@ it.each([
   "(one) => { for (last of one) {} }",
   "function () { [native code] }",
 ])("%s is not known to be pure", (source) => expect(hasPureSyntax(source)).toBe(false));
+
+it("a named callback leads only on an observed list, since a helper's `every` could keep state", () => {
+  expect(isLeadingQuantifier("({ server }) => !server.some(isBad)", TEST, true)).toBe(true);
+  expect(isLeadingQuantifier("({ server }) => pairs.every(server)", TEST, true)).toBe(false);
+});

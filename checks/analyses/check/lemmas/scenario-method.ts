@@ -17,13 +17,11 @@ export const withScenarioMethod = (
   validateParts(model);
   const { method, skip = [] } = model.scenarios[chosenScenario(model, given)] ?? {};
   if (method === undefined || (given.method ?? method) !== method) return given;
-  if (needsGlobalStates(given) || given.reduce !== undefined || given.maxLemmaWork === 0)
-    return given;
+  if (needsGlobalStates(given) || given.reduce !== undefined) return given;
+  // A race or a trial sets this limit, and must cover the same properties as its search.
+  if (given.maxLemmaWork !== undefined) return given;
 
   // `fastest` has nothing to add, and would refuse a pass that names an assumption.
   const { fastest: _, ...options } = given;
-  if (skip.length === 0 || (given.properties ?? given.bug) !== undefined)
-    return { ...options, method };
-  const properties = Object.keys(model.properties).filter((name) => !skip.includes(name));
-  return { ...options, method, properties };
+  return { ...options, method, ...((given.properties ?? given.bug) === undefined && { skip }) };
 };

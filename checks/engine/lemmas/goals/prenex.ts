@@ -8,7 +8,12 @@
  */
 import { cached } from "../../../base/collections.ts";
 import { loadParser } from "../../../base/host/host.ts";
-import { descendantsOf, isFunctionNode, type SyntaxNode } from "../../../base/syntax-tree.ts";
+import {
+  descendantsOf,
+  type FunctionNode,
+  isFunctionNode,
+  type SyntaxNode,
+} from "../../../base/syntax-tree.ts";
 import { orNull } from "../../../base/values.ts";
 
 const setOf = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
@@ -94,6 +99,14 @@ const leadingCallbacksIn = (node: SyntaxNode | null): readonly SyntaxNode[] => {
     : [];
 };
 
+/** Whether an arrow function's result starts with one of its parameters, unlike `helpers.every(x)`. */
+const startsWithParameter = (arrow: SyntaxNode): boolean => {
+  const namesIn = (node: object) =>
+    descendantsOf(node).flatMap((one) => (one.type === "Identifier" ? [one.name] : []));
+  const { params } = arrow as FunctionNode;
+  return namesIn({ params }).includes(namesIn(resultOf(arrow)!)[0]!);
+};
+
 /**
  * Whether a function that a predicate has passed to `every` or `some` is that of a leading quantifier.
  * Both are given by their source.
@@ -107,7 +120,7 @@ export const isLeadingQuantifier = (
   const root = parsePure(predicate);
   if (root === null) return false;
   const outermost = callbackOf(resultOf(root));
-  if (outermost !== null && isPath(outermost)) return isFirst;
+  if (outermost !== null && isPath(outermost)) return isFirst && startsWithParameter(root);
 
   // The same text may occur twice, with different variables in scope.
   const leading = leadingCallbacksIn(resultOf(root));
