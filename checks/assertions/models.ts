@@ -161,11 +161,12 @@ const allPropertiesHold = (report: CheckReport): boolean | null => {
  * checked (such as kinds that synchronous models do not support), left undecided, or violated. A
  * violation can accompany this verdict if a bug is injected, since only the property that the bug
  * should violate then decides the verdict.
- * A pass by lemmas leaves unchecked only what its scenario lists in `skip`, which a test accepts.
+ * Lemmas leave those other properties `unknown`. Their status `not-judged` means that the scenario
+ * lists the property in `skip`, which a test accepts.
  */
 const uncoveredProperties = ({ properties, method }: CheckReport): readonly PropertyReport[] =>
   properties.filter(({ status }) =>
-    status === "not-judged" ? method !== "lemmas" : ["undecided", "violated"].includes(status),
+    [method === "lemmas" ? "unknown" : "not-judged", "undecided", "violated"].includes(status),
   );
 
 /**

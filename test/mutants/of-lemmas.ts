@@ -4,6 +4,8 @@ import type { Mutant } from "./mutant.ts";
 const GOALS = "test/engine/lemmas/goals.full.test.ts";
 const CHECKER = "test/engine/lemmas/check-proof.test.ts";
 const PROVER = "test/engine/lemmas/prover.full.test.ts";
+const GRAPHS = "test/engine/lemmas/graphs.full.test.ts";
+const HUBS = "test/engine/lemmas/hubs.test.ts";
 const BUGS = "test/engine/lemmas/bugs.full.test.ts";
 
 const inLemmas = (file: string, test: string) =>
@@ -135,5 +137,59 @@ export const LEMMAS: readonly Mutant[] = [
     ...inLemmas("checker/check-proof", CHECKER),
     find: " && atoms.includes(literal >> 1)",
     replace: "",
+  },
+  {
+    name: "a-hub-merges-edges-that-emit-differently",
+    ...inLemmas("graphs/hubs", HUBS),
+    find: "intern(needs[edge]!, emits[edge]!, edge)",
+    replace: "intern(needs[edge]!, 0, edge)",
+  },
+  {
+    name: "only-one-vertex-reaches-a-hub",
+    ...inLemmas("graphs/hubs", HUBS),
+    find: "lastLinked[block.hub - size] !== vertex",
+    replace: "lastLinked[block.hub - size] === undefined",
+  },
+  {
+    name: "a-batch-of-votes-may-omit-a-message",
+    ...inLemmas("graphs/verify-votes", GRAPHS),
+    find: " && next.owed.length === 0",
+    replace: "",
+  },
+  {
+    name: "a-vote-that-only-sends-needs-no-edge",
+    ...inLemmas("graphs/verify-votes", GRAPHS),
+    find: " && queue[0]!.owed.length === 0",
+    replace: "",
+  },
+  {
+    name: "a-batch-stands-for-fewer-votes-than-it-needs",
+    ...inLemmas("graphs/verify-votes", GRAPHS),
+    find: ".length >= count",
+    replace: ".length >= count - 1",
+  },
+  {
+    name: "partly-verified-batches-need-no-assumption",
+    ...inLemmas("graphs/verify-votes", GRAPHS),
+    find: "return ONLY_COUNTING;",
+    replace: "return null;",
+  },
+  {
+    name: "nodes-that-send-differently-share-a-graph",
+    ...inLemmas("graphs/shared-graphs", GRAPHS),
+    find: " && edges[at + 2] === output",
+    replace: "",
+  },
+  {
+    name: "nodes-that-start-differently-share-a-graph",
+    ...inLemmas("graphs/shared-graphs", GRAPHS),
+    find: "0, calls.start(twin))",
+    replace: "0, calls.start(twin).slice(0, 1))",
+  },
+  {
+    name: "a-shared-graph-may-favour-a-peer",
+    ...inLemmas("graphs/shared-graphs", GRAPHS),
+    find: "let hasGrown = true;",
+    replace: "let hasGrown = false;",
   },
 ];

@@ -31,6 +31,11 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
   /** The properties that the scenario leaves out. The report lists them as not checked. */
   readonly skip?: readonly string[];
+  /**
+   * If false, only the option `method` selects lemmas: the scenario's `method` and `skip` are
+   * ignored, and `fastest` starts no race.
+   */
+  readonly implicitLemmas?: false;
   /** The most work of the method `lemmas`, which reports its work as `generated`. */
   readonly maxLemmaWork?: number;
   /**

@@ -18,9 +18,15 @@ import type {
 } from "../../results/check-all-report.ts";
 import type { LimitOptions, CheckOptions, Progress } from "../../results/check-options.ts";
 import type { CheckReport, UnboundedChannel } from "../../results/report.ts";
-import { findDeadRules, locateDeadRules, withRuleSources, markVacuous } from "./dead-rules.ts";
+import {
+  findDeadRules,
+  locateDeadRules,
+  withRuleSources,
+  markVacuous,
+  mayHideDeadRules,
+} from "./dead-rules.ts";
 import { unmetExpectations, expectationOf, predictedOf, withPinnedSize } from "./expectation.ts";
-import { markLateRules } from "./late-rules.ts";
+import { isWonByLemmas, markLateRules } from "./late-rules.ts";
 import { checksOfModel, checkNameOf, type ModelCheck } from "./model-checks.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
 import { assertShard, isInShard, type ShardChoice } from "./shards.ts";
@@ -132,7 +138,11 @@ export const checkSubjects = async (
       // A rule that never fired here may fire in another shard, or in a skipped or nightly check.
       const hasRunAllChecks = (): boolean => !isInterrupted() && subject.leftOut.length === 0;
       const marked = hasRunAllChecks()
-        ? await markLateRules(subject.model, accepted, options)
+        ? await repeatEndedSearches(
+            subject,
+            await markLateRules(subject.model, accepted, options),
+            options,
+          )
         : accepted;
       const located = withRuleSources(marked, locateDeadRules(subject.model, marked));
       const deadRules = shard === null && hasRunAllChecks() ? findDeadRules(located) : [];
@@ -238,6 +248,28 @@ const collectResults = async (
     results.push(result);
   }
   return results;
+};
+
+/**
+ * Random runs may miss a rule that fires rarely. So while a rule looks dead, the searches that
+ * lemmas have ended are repeated in full. If one reaches a limit, the result by lemmas stays.
+ */
+const repeatEndedSearches = async (
+  subject: PlannedSubject,
+  results: readonly CheckResult[],
+  options: CheckAllOptions,
+): Promise<readonly CheckResult[]> => {
+  const repeated = [...results];
+  for (const [at, result] of results.entries()) {
+    if (!isWonByLemmas(result) || !mayHideDeadRules(repeated)) continue;
+    const raced = checksOf([subject], options)[at]!;
+    const search: SuiteCheck = { ...raced, options: { ...raced.options, method: "search" } };
+    for await (const outcome of runSequentially([search], options.signal)) {
+      if (outcome.report.verdict === "budget-exceeded") return repeated;
+      repeated[at] = resultOf(subject, subject.checks[at]!.options, outcome);
+    }
+  }
+  return repeated;
 };
 
 const resultOf = (

@@ -5,7 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "../../base/host/host.ts";
 import type { CheckResult, SilentRule } from "../../results/check-all-report.ts";
-import { firedRulesOf } from "./late-rules.ts";
+import { firedRulesOf, isWonByLemmas } from "./late-rules.ts";
 
 export const deadRulesText = (rules: string): string => `vacuous: no scenario fires ${rules}`;
 
@@ -15,13 +15,19 @@ export const deadRulesText = (rules: string): string => `vacuous: no scenario fi
  * on the reduction `deadMessages`, which skips deliveries that change nothing, or let lemmas end a
  * search.
  */
-export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
+export const findDeadRules = (results: readonly CheckResult[]): readonly SilentRule[] =>
+  results.some(isWonByLemmas) ? [] : findUnfiredRules(results);
+
+/** Whether a rule looks dead, but may fire in a search that lemmas have ended. */
+export const mayHideDeadRules = (results: readonly CheckResult[]): boolean =>
+  results.some(isWonByLemmas) && findUnfiredRules(results).length > 0;
+
+const findUnfiredRules = (results: readonly CheckResult[]): readonly SilentRule[] => {
   const scenarioResults = results.filter(({ bug }) => bug === null);
   if (results.some(({ verdict }) => verdict === "budget-exceeded" || verdict === "invalid-model"))
     return [];
   if (results.some(({ fastest, reduced }) => fastest && reduced?.includes("deadMessages")))
     return [];
-  if (results.some(({ fastest }) => fastest?.includes("lemmas"))) return [];
   // Unexpected violations stop searches early, so rule coverage is meaningless until they are
   // fixed.
   if (scenarioResults.every(({ verdict, ok }) => verdict === "violated" && !ok)) return [];

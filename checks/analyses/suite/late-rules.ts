@@ -32,6 +32,10 @@ const MAX_STATES_IN_SHARD = 5_000;
  */
 const FURTHER_LEVELS = [1, 2, 4, 8, 16, Infinity];
 
+/** Whether lemmas have ended the check's search, under the option `fastest`. */
+export const isWonByLemmas = ({ method, fastest }: CheckResult): boolean =>
+  method === "lemmas" && fastest !== undefined;
+
 /** Returns the names of the rules that fire in some check, before or after its violation. */
 export const firedRulesOf = (results: readonly CheckResult[]): ReadonlySet<string> =>
   new Set(
@@ -71,30 +75,40 @@ export const markLateRules = async (
   }
 
   for (const [at, result] of results.entries()) {
-    if (result.method !== "lemmas" || result.fastest !== undefined || !result.ok) continue;
+    if (result.method !== "lemmas" || !result.ok) continue;
     const fired = firedRulesOf(marked);
     const isMissing = marked.some(({ rules }) => rules.some(({ rule }) => !fired.has(rule)));
     // A shard cannot know which rules the other shards miss.
-    if (isMissing || options.shard !== undefined)
+    if (isMissing || isWonByLemmas(result) || options.shard !== undefined)
       marked[at] = { ...result, rules: await simulateRules(model, result, limits) };
   }
   return marked;
 };
 
-/** Lists the rules that fire in random runs of a check's scenario. */
+/**
+ * Lists the rules that fire in random runs of a check's scenario. If lemmas have ended its search,
+ * the other rules are listed too, as that search would have done.
+ */
 const simulateRules = async (
   model: Model,
-  { scenario, bug }: CheckResult,
+  result: CheckResult,
   limits: CheckOptions,
 ): Promise<CheckResult["rules"]> => {
+  const { scenario, bug } = result;
   const { coverage } = await simulate(model, {
     ...picked(limits, "timeout", "signal"),
     scenario,
     ...(bug !== null && { bug }),
     properties: [],
   });
-  const late = { fired: false, times: 0, depth: null, declined: 0, firesLater: true } as const;
-  return coverage.rules.flatMap(({ rule, times }) => (times > 0 ? [{ rule, ...late }] : []));
+  const unfired = { fired: false, times: 0, depth: null, declined: 0 };
+  return coverage.rules
+    .filter(({ times }) => times > 0 || isWonByLemmas(result))
+    .map(({ rule, times }) => ({
+      rule,
+      ...unfired,
+      ...(times > 0 && { firesLater: true as const }),
+    }));
 };
 
 /** Repeats a check past its violation, and returns which of the `missing` rules fire. */

@@ -32,7 +32,9 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
 
   const { model } = await loadModel(name);
   const { adapter, impl } = await loadAdapter(model.name, flags.impl);
-  const { compared, nightly } = scenariosOf(model, flags);
+  const { compared, skipped } = scenariosOf(model, flags);
+  const tooLarge = skipped.filter((scenario) => model.scenarios[scenario]!.method !== undefined);
+  const nightly = skipped.filter((scenario) => !tooLarge.includes(scenario));
   const assignments = assignmentsOf(flags);
   const parameters = assignments.length > 0 && { parameters: chosenParameters(model, assignments) };
   const rerunCommandOf = (scenario: string, seed = flags.seed): string => {
@@ -58,8 +60,8 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
       results.push(result);
     }
 
-    const skipped = nightly.map((scenario) =>
-      model.scenarios[scenario]!.method === undefined
+    const skippedLines = skipped.map((scenario) =>
+      nightly.includes(scenario)
         ? skippedText(scenario, "nightly", rerunCommandOf(scenario))
         : skippedText(scenario, "too large to search", `${rerunCommandOf(scenario)} --runs 100`),
     );
@@ -70,9 +72,10 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
         model: model.name,
         impl,
         ...(nightly.length > 0 && { nightly }),
+        ...(tooLarge.length > 0 && { tooLarge }),
         results,
       },
-      text: () => skipped.join("") + conformEnd(results),
+      text: () => skippedLines.join("") + conformEnd(results),
       files: () => ({ schema: "conform", texts: {} }),
       errors: results.flatMap(({ scenario, problem }) =>
         problem === null ? [] : [`${model.name}, ${scenario}: ${problemLine(problem)}`],
@@ -96,30 +99,30 @@ const assertRandomRunFlags = (flags: Flags<"conform">): void => {
  * Selects the scenarios for conformance testing: all by default, but only the first if parameters
  * are overridden. Random runs include the slow `nightly` scenarios, which take no longer to sample.
  * @returns the names of the scenarios to test (`compared`), and of the scenarios that are skipped
- * because they are slow to search (`nightly`).
+ * because they are slow to search (`skipped`).
  */
 const scenariosOf = (model: Model, flags: Flags<"conform">) => {
   const names = Object.keys(model.scenarios);
   if (names.length === 0)
     throw new UsageError(`${model.name} has no scenario, so its node count is unknown`);
-  if (flags.scenario !== undefined) return { compared: [flags.scenario], nightly: [] };
-  if (assignmentsOf(flags).length > 0) return { compared: names.slice(0, 1), nightly: [] };
-  if (flags.runs !== undefined) return { compared: names, nightly: [] };
+  if (flags.scenario !== undefined) return { compared: [flags.scenario], skipped: [] };
+  if (assignmentsOf(flags).length > 0) return { compared: names.slice(0, 1), skipped: [] };
+  if (flags.runs !== undefined) return { compared: names, skipped: [] };
 
   // Conformance testing cannot use partial-order reduction. A scenario that is slow despite that
   // reduction (`reduce`) would take too long without it, and is skipped even with `--nightly`.
   // So is one that needs lemmas.
-  const nightly = names.filter((name) => {
+  const skipped = names.filter((name) => {
     const scenario = model.scenarios[name]!;
     return scenario.method ?? (scenario.nightly && (!flags.nightly || scenario.reduce));
   });
-  if (nightly.length === names.length) {
+  if (skipped.length === names.length) {
     if (names.every((name) => model.scenarios[name]!.method))
       throw new UsageError(`${model.name}: all scenarios need lemmas; --runs compares random runs`);
     const remedy = flags.nightly ? "--scenario compares one" : "--nightly compares them";
     throw new UsageError(`${model.name}: all scenarios are nightly; ${remedy}`);
   }
-  return { compared: names.filter((name) => !nightly.includes(name)), nightly };
+  return { compared: names.filter((name) => !skipped.includes(name)), skipped };
 };
 
 /**

@@ -44,7 +44,7 @@ export const refuseProperty = (model: Model, name: string, reason: string): neve
  */
 const SUPPORTED_OPTIONS: readonly string[] = [
   ...(["parameters", "expect", "nightly", "outOfReach", "unused", "reduce"] as const),
-  ...(["symmetric", "countsVotes", "unfair", "stronglyFair", "faults"] as const),
+  ...(["symmetric", "countsVotes", "unfair", "stronglyFair", "faults", "method", "skip"] as const),
 ] satisfies (keyof Scenario)[];
 
 /** Rejects a scenario with an option that neither every proof supports, nor is in `supported`. */

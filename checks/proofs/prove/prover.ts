@@ -18,6 +18,7 @@ import type { CheckReport } from "../../results/report.ts";
 import { and, eq, type Formula, ge, gt, or } from "../solver/formula.ts";
 import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
+import type { InternalCheckOptions } from "../../analyses/check/task.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
 import { simulate } from "../../analyses/simulate/simulate.ts";
 import type { ProofAbstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
@@ -301,11 +302,13 @@ export class Prover {
     if (size.n > MAX_SEARCHED_NODES) return null;
 
     this.#options.onStage?.(`searching ${faultSizeText(size)}`);
-    const report = await check(model, {
+    const bySearch: InternalCheckOptions = {
       ...this.#optionsAt(size),
       maxStates: Math.round(MAX_STATES * Math.min(1, (4 / size.n) ** 2)),
       ...options,
-    }).catch(nullIfMisused);
+      implicitLemmas: false,
+    };
+    const report = await check(model, bySearch).catch(nullIfMisused);
 
     if (report?.stopped === "time" || report?.stopped === "interrupt")
       throw new Undecided(report.stopped, "");

@@ -3,6 +3,7 @@
  * slots. One violation refutes a claim about all sizes, so a search at the scenario's size suffices.
  */
 import { check } from "../../analyses/check/check.ts";
+import type { InternalCheckOptions } from "../../analyses/check/task.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
 import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";
@@ -28,13 +29,15 @@ export const refuteBugBySearch = async (
     throw refusal;
 
   const { signal, timeout = PROOF_TIMEOUT } = options;
-  const violation = await check(model, {
+  const bySearch: InternalCheckOptions = {
     ...selectionOf({ ...options, parameters: family.overridesAt(size) }),
     properties: family.properties,
     maxStates: MAX_STATES,
     ...(signal && { signal }),
     ...(timeout < Infinity && { timeout }),
-  });
+    implicitLemmas: false,
+  };
+  const violation = await check(model, bySearch);
   if (violation.verdict !== "violated") throw refusal;
 
   const reason = `only the scenario's size was searched, because of ${refusal.message}`;

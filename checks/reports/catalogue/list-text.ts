@@ -100,8 +100,13 @@ const scenarioRow = (scenario: ModelEntry["scenarios"][number]): readonly string
   const { resetsLinks, ...others } = scenario;
   const clauses = boundsText({ ...others, ...(resetsLinks && { resetsLinks: true as const }) });
   const bounds = [...given, ...clauses].join("; ");
-  return [scenario.name, `${bounds}: ${expectText(scenario)}${nightlyText(scenario)}`];
+  const marks = methodText(scenario) + nightlyText(scenario);
+  return [scenario.name, `${bounds}: ${expectText(scenario)}${marks}`];
 };
+
+const methodText = ({ method, skip = [] }: ModelEntry["scenarios"][number]): string =>
+  (method === undefined ? "" : `; by ${method}`) +
+  (skip.length === 0 ? "" : `; skips ${skip.join(", ")}`);
 
 const expectText = ({ expect, pinned, network }: ModelEntry["scenarios"][number]): string => {
   if (!pinned) return "no expected result is pinned";

@@ -68,6 +68,8 @@ export const ListDocument = S.Struct({
           caps: Limits,
           limits: Limits,
           outOfReach: Texts,
+          method: optional(S.Literal("lemmas"), "The method that checks the scenario by default."),
+          skip: optional(Texts, "The properties that this method leaves unchecked."),
           nightly,
           pinned: S.Boolean,
           expect: S.Union(

@@ -101,7 +101,8 @@ export const PathDocument = documentOf({ ...fileFields, ...followedFields });
 export const ConformDocument = versioned({
   model: S.String,
   impl: described(Text, "Path of the adapter file; null for a built-in adapter."),
-  nightly: S.optional(described(Texts, "Skipped scenarios, which are nightly or need lemmas.")),
+  nightly: S.optional(described(Texts, "Nightly scenarios that were skipped.")),
+  tooLarge: optional(Texts, "Scenarios that were skipped because they need lemmas."),
   results: S.Array(ConformResultSchema),
   reproduction: optional(ReproductionSchema, "In place of results, for --trace, --path and --bug."),
 });

@@ -2,6 +2,7 @@
  * Words the results of `check --all` for all its output formats: verdicts, reasons for failure,
  * counterexamples, warnings and the final totals.
  */
+import { mayHideDeadRules } from "../../analyses/suite/dead-rules.ts";
 import { posix } from "node:path";
 import { equal } from "../../../models/language/protocol.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
@@ -97,8 +98,14 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
       return unexercisedNotes({ ...result, unexercised }).map((text) => ({ result, text }));
     });
     const result = modelPasses[0]!;
-    const own = results.filter(({ model, bug }) => model === result.model && bug === null);
-    if (shard === undefined && own.every(({ method }) => method === "lemmas"))
+    const own = results.filter(({ model }) => model === result.model);
+    const scenarios = own.filter(({ bug }) => bug === null);
+    if (shard === undefined && mayHideDeadRules(own))
+      entries.push({ result, text: "lemmas ended a search, so dead rules go unnoticed" });
+    if (
+      shard === undefined &&
+      scenarios.every(({ method, fastest }) => method === "lemmas" && !fastest)
+    )
       entries.push({ result, text: "no scenario was searched, so dead rules go unnoticed" });
     return distinctBy(entries, ({ text }) => text);
   });

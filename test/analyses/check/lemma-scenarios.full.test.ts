@@ -40,6 +40,7 @@ it.for([
   ["check jumps.mjs", "with ends-low not checked"],
   ["check jumps.mjs --all --format junit", "with ends-low not checked"],
   ["bounds jumps.mjs --param nodes=1..2", "not checked in this scenario: ends-low"],
+  ["list jumps.mjs", "by lemmas; skips ends-low"],
   ["cover jumps.mjs", "not checked: ends-low"],
 ] as const)("%s names the skipped property", async ([command, text]) => {
   expect((await runOn(modelText(2))(command)).out).toContain(text);

@@ -287,6 +287,10 @@ describe("the command", () => {
   it("conform skips a scenario that needs lemmas", async () => {
     const { out } = await strategos("conform paxos --max-states 1".split(" "));
     expect(out).toMatch(/five-by-lemmas +skipped.* --runs/);
+    const json = await strategos("conform paxos --max-states 1 --json".split(" "));
+    const { tooLarge, nightly = [] } = JSON.parse(json.out);
+    expect(tooLarge).toEqual(["five-by-lemmas"]);
+    expect(nightly).not.toContain("five-by-lemmas");
   });
 
   it("suggests lemmas for a search that runs out of budget", async () => {

@@ -190,6 +190,53 @@ describe("local graphs", () => {
     );
   });
 
+  describe("notice one node that is treated differently:", () => {
+    type Reaction = (
+      heard: ReadonlySet<NodeId>,
+      isFavoured: boolean,
+    ) => readonly [count: number, sends: boolean];
+
+    it.each<[string, Reaction]>([
+      ["its vote makes a quorum send", ({ size }, isFavoured) => [size >= 2 ? 1 : 0, isFavoured]],
+      ["its vote sends without a quorum", (_, isFavoured) => [0, isFavoured]],
+      [
+        "its vote counts twice",
+        ({ size }, isFavoured) => [size === 3 || isFavoured ? 1 : 0, false],
+      ],
+    ])("%s", (_, react) => {
+      const tally: Rules["Hello"] = (node, { from }, context) => {
+        if (node.count === 1 || node.heard.has(from)) return null;
+        const heard = add(node.heard, from);
+        const [count, sends] = react(heard, [...heard].toSorted().join() === "peer2,peer4");
+        return become({ count, heard }, toy.to(sends ? context.peers : [], "Hello"));
+      };
+      expect(() => build(peers({ Hello: tally }, { countsVotes: true }))).toThrow(
+        "more than the number of votes",
+      );
+    });
+
+    it("it alone sends", () => {
+      const Idle: Rules["Idle"] = (node, _, { self, everyone, peers: others }) =>
+        node.count > 0
+          ? null
+          : become({ ...node, count: 1 }, toy.to(self === everyone.at(-1) ? others : [], "Hello"));
+      expect(build(peers({ Idle })).system.symmetries).toEqual([]);
+    });
+
+    it("it has a second initial state", () => {
+      const peer = ({ self }: { readonly self: string }) =>
+        range(self === "peer4" ? 2 : 1).map((count) => become({ count, heard: empty }));
+      expect(highestCount(build({ ...peers({}), initial: { peer } }), 3)).toBe(1);
+    });
+
+    it("it alone is heard", () => {
+      // Exchanging the first node with any other preserves this rule, but exchanging two others does not.
+      const ofOne: Rules["Hello"] = (node, { from }, { self, everyone }) =>
+        from === everyone[self === everyone[1] ? 0 : 1] ? become({ ...node, count: 1 }) : null;
+      expect(build(peers({ Hello: ofOne })).system.symmetries).toEqual([]);
+    });
+  });
+
   it("assume that nodes only count votes if there are too many tallies, even in a race", () => {
     const parameters = { nodes: 7, traitors: 2, views: 1 };
     const instance = instanceOf(named("pbft"), { parameters });

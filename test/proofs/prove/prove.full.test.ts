@@ -41,6 +41,17 @@ describe("prove", () => {
     ]);
   });
 
+  it("ignores a scenario's method and skip", async () => {
+    const only = {
+      ...Object.values(relay.scenarios)[0]!,
+      expect: { verdict: "holds-within-bounds" },
+      method: "lemmas",
+      skip: ["together"],
+    } as const;
+    const report = await prove({ ...relay, scenarios: { only }, bugs: {} }, { assume: "n >= 3t" });
+    expect(report.violation).toMatchObject({ method: "search", property: "together" });
+  });
+
   it("writes a minimal violation at the least size, which replay accepts, and the queries", async () => {
     const out = join(temporaryFolder(), "out");
     const found = await strategosHere(["prove", FILE, "--assume", "n >= 3t", "--out", out]);

@@ -138,7 +138,7 @@ export class Trials {
       ...picked(options, "scenario", "bug", "properties", "seek", "from", "signal", "maxMemory"),
       ...picked(options, "method", "reduce", "fastest", "verifyReductions"),
       // A trial measures the size of a search, so lemmas must not end it.
-      maxLemmaWork: 0,
+      implicitLemmas: false,
       parameters: { ...options.parameters, ...changedParameters(variant) },
     };
   }

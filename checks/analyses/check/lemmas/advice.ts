@@ -18,6 +18,7 @@ export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckRep
     maxLemmaWork: TRIAL.work,
     timeout: Math.min(MAX_SECONDS, TRIAL.shareOfTimeout * (options.timeout ?? Infinity)),
     method: "lemmas",
+    implicitLemmas: false,
   };
   return check(model, trial);
 };

@@ -12,8 +12,8 @@ export const raceWithLemmas = async (
   options: InternalCheckOptions,
   check: CheckByOneMethod,
 ): Promise<CheckReport> => {
-  const { fastest = false, method, maxLemmaWork } = options;
-  if (!fastest || method !== undefined || maxLemmaWork === 0) return check(options);
+  const { fastest = false, method, implicitLemmas } = options;
+  if (!fastest || method !== undefined || implicitLemmas === false) return check(options);
 
   const { LemmaRace } = await import("./race.ts");
   return new LemmaRace(options, check).run();

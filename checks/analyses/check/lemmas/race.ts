@@ -108,8 +108,10 @@ export class LemmaRace {
 
   get #haveLemmasWon(): boolean {
     if (this.#transitions < this.#tuning.headStart) return false;
-    if (this.#lemmas?.verdict !== "violated")
-      return this.#lemmas?.verdict === "holds-within-bounds";
+    // With a bug, lemmas pass on its target alone, whereas a search also reports the other properties.
+    if (this.#lemmas?.verdict === "holds-within-bounds")
+      return this.#lemmas.properties.every(({ status }) => status !== "unknown");
+    if (this.#lemmas?.verdict !== "violated") return false;
     return this.#mayTakeTrace && this.#lemmas.generated <= this.#workFor(this.#transitions);
   }
 
@@ -201,7 +203,10 @@ export class LemmaRace {
   #lemmaOptions(onProgress?: (progress: Progress) => void): InternalCheckOptions {
     return {
       ...picked(this.#options, "scenario", "bug", "parameters", "properties", "goOn", "fastest"),
+      ...picked(this.#options, "verifyReductions"),
       method: "lemmas",
+      // The search does not leave out what the scenario lists in `skip`, so lemmas must not either.
+      implicitLemmas: false,
       maxLemmaWork: this.#maxWork,
       timeout: this.#task!.deadline.remainingSeconds,
       signal: this.#signalOf(this.#endLemmas),

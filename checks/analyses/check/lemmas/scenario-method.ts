@@ -18,8 +18,7 @@ export const withScenarioMethod = (
   const { method, skip = [] } = model.scenarios[chosenScenario(model, given)] ?? {};
   if (method === undefined || (given.method ?? method) !== method) return given;
   if (needsGlobalStates(given) || given.reduce !== undefined) return given;
-  // A race or a trial sets this limit, and must cover the same properties as its search.
-  if (given.maxLemmaWork !== undefined) return given;
+  if (given.implicitLemmas === false) return given;
 
   // `fastest` has nothing to add, and would refuse a pass that names an assumption.
   const { fastest: _, ...options } = given;

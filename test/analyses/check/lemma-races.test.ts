@@ -1,0 +1,88 @@
+/** Tests that lemmas which end a search lose none of its findings. */
+import { Schema as S } from "@effect/schema";
+import { expect, it } from "vitest";
+import { check } from "../../../checks/analyses/check/check.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/task.ts";
+import { type CheckAllOptions, checkSubjects } from "../../../checks/analyses/suite/check-all.ts";
+import { runSequentially } from "../../../checks/analyses/suite/runner.ts";
+import { assertHolds } from "../../../checks/index.ts";
+import { noteTexts } from "../../../checks/reports/suite/wording.ts";
+import { always, become, int, type Model, vocabulary } from "../../../models/language/protocol.ts";
+
+const TOP = 300;
+const HOLDS = "holds-within-bounds";
+/** The search stops at once, so the race waits for the lemmas. */
+const LEMMAS_FIRST: InternalCheckOptions = {
+  fastest: true,
+  maxStates: 5,
+  raceTuning: { headStart: 1, ownTrace: 1, perLemmaWork: 0.001 },
+};
+
+const { model, observe } = vocabulary({
+  parameters: S.Struct({}),
+  roles: { node: { state: S.Struct({ count: int(0, TOP + 2) }), timers: { Tick: {}, Reset: {} } } },
+});
+const counts = observe({ node: ({ count }) => count });
+const tickTo =
+  (top: number) =>
+  ({ count }: { readonly count: number }) =>
+    count < top ? become({ count: count + 1 }) : null;
+
+/** Counts to `TOP`, which is further than a random run goes. */
+const counter = (resetsAt: number): Model =>
+  model({
+    name: "counter",
+    source: "a test",
+    population: () => ({ node: 1 }),
+    initial: { node: () => [become({ count: 0 })] },
+    rules: {
+      node: {
+        Tick: tickTo(TOP),
+        Reset: ({ count }) => (count === resetsAt ? become({ count: 0 }) : null),
+      },
+    },
+    properties: {
+      tight: always(counts, ({ node }) => node.every((count) => count <= TOP)),
+      loose: always(counts, ({ node }) => node.every((count) => count <= TOP + 1)),
+    },
+    scenarios: { only: { parameters: {} } },
+    bugs: {
+      overshoots: { in: "only", breaks: "loose", rules: { node: { Tick: tickTo(TOP + 1) } } },
+    },
+  });
+
+const raceAll = (resetsAt: number, limits: CheckAllOptions = {}) =>
+  checkSubjects(
+    [{ model: { ...counter(resetsAt), bugs: {} }, module: null }],
+    { fastest: true, ...limits },
+    {},
+    (checks, signal) =>
+      runSequentially(
+        checks.map((one) => ({ ...one, options: { ...one.options, ...LEMMAS_FIRST } })),
+        signal,
+      ),
+  );
+
+it.for([
+  ["in random runs", 1, { method: "lemmas", verdict: HOLDS, ok: true }],
+  ["only in a search", TOP, { method: "search", verdict: HOLDS, ok: true }],
+  ["never", TOP + 1, { verdict: "vacuous", ok: false }],
+] as const)("a suite has the search's verdict if a rule fires %s", async ([, resetsAt, result]) => {
+  const report = await raceAll(resetsAt);
+  expect(report.results).toMatchObject([result]);
+  expect(noteTexts(report).join()).not.toContain("dead rules");
+});
+
+it("a suite says so if a limit leaves open whether a rule is dead", async () => {
+  const report = await raceAll(TOP, { maxStates: 5 });
+  expect(report.results).toMatchObject([{ method: "lemmas", ok: true }]);
+  expect(noteTexts(report).join()).toContain("dead rules go unnoticed");
+});
+
+it("a proof of a bug's target alone neither wins a race nor satisfies an assertion", async () => {
+  const bug = "overshoots";
+  expect((await check(counter(1), { ...LEMMAS_FIRST, bug })).verdict).toBe("budget-exceeded");
+  await expect(assertHolds(counter(1), { bug, method: "lemmas" })).rejects.toThrow(
+    "tight (unknown)",
+  );
+});
