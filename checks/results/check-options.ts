@@ -144,6 +144,8 @@ export interface Progress {
   readonly estimate?: SizeEstimate;
   /** Statistics of the worker threads; absent while the search runs on one thread. */
   readonly workers?: WorkerUsage;
+  /** What the method `lemmas` is doing, in words that may change; absent for other methods. */
+  readonly phase?: string;
   /** @deprecated Always absent. Rules always run on the caller's thread. */
   readonly supplied?: number;
 }

@@ -43,6 +43,13 @@ describe("the remedy of a bound", () => {
     expect(remediesOf(bounds)).toContain(remedy);
   });
 
+  it.each(["bag", "fifo"] as const)("is left out for a %s network that lemmas cover", (network) => {
+    const pass = { scenario: "only", parameters, method: "lemmas" } as const;
+    const text = passRemedies(modelWith({ network }), pass).flat().join();
+    expect(text).not.toMatch(/network|duplicate|drop/);
+    expect(text).toContain("restart: 1");
+  });
+
   it("is left out if the bound excludes nothing", () => {
     expect(remediesOf({ network: "set", limits: { Begin: Infinity } })).not.toMatch(
       /network|limits/,

@@ -119,6 +119,12 @@ export class ListStepper {
     );
   }
 
+  /** The messages that an action's rule sends; none if it fires no rule of a single node. */
+  sends(number: number): readonly number[] {
+    const step = this.#word(number, 2);
+    return step < 0 ? [] : this.#tables.steps.sends(step);
+  }
+
   /** The id of the rule that an action fires; -1 if it fires none. */
   rule(number: number): number {
     const step = this.#word(number, 2);

@@ -15,7 +15,8 @@ import { limitsText, resolutionOf } from "./bounds-text.ts";
 import { faultBudgetsText } from "./fault-budgets-text.ts";
 import { storeRemedies } from "./store-bounds-text.ts";
 
-type Pass = Pick<CheckReport, "scenario" | "parameters" | "assumptions" | "normalisedVersions">;
+type Pass = Pick<CheckReport, "scenario" | "parameters" | "assumptions" | "normalisedVersions"> &
+  Partial<Pick<CheckReport, "method">>;
 
 /** Returns a row for each kind of bound and for each assumption: its name, and what to do. */
 export const passRemedies = (model: Model, pass: Pass): readonly Row[] => {
@@ -23,10 +24,12 @@ export const passRemedies = (model: Model, pass: Pass): readonly Row[] => {
   if (scenario === undefined) return [];
 
   const { synchronous } = model.vocabulary;
+  // A proof by lemmas already lets each message arrive in any order, repeatedly or never.
+  const boundsNetwork = hasMessages(model) && pass.method !== "lemmas";
   return filledRows([
     ["parameters", parametersRemedy(pass.parameters)],
-    ["network", !synchronous && hasMessages(model) && networkRemedy(scenario)],
-    ["faults", !synchronous && faultsRemedy(model, scenario)],
+    ["network", !synchronous && boundsNetwork && networkRemedy(scenario)],
+    ["faults", !synchronous && faultsRemedy(model, scenario, boundsNetwork)],
     ...timeRemedies(model, scenario),
     ...pruningRemedies(scenario),
     ...environmentRemedies(model, scenario),
@@ -62,14 +65,18 @@ const networkRemedy = ({ network = "bag", faults = {}, countsVotes }: Scenario):
     : null;
 };
 
-const faultsRemedy = (model: Model, { faults = {}, lossy, countsVotes }: Scenario): string => {
+const faultsRemedy = (
+  model: Model,
+  { faults = {}, lossy, countsVotes }: Scenario,
+  boundsNetwork: boolean,
+): string => {
   if (!faultBudgetsText(faults).includes("no faults"))
     return "raise a budget in the scenario's faults, or add another kind";
 
   const { roles } = model.vocabulary;
   // A `lossy` scenario loses messages already, and `countsVotes` allows no faults of messages.
   const examples = nonEmptyTexts([
-    hasMessages(model) && !lossy && !countsVotes && "drop: 1",
+    boundsNetwork && !lossy && !countsVotes && "drop: 1",
     storesOf(model.vocabulary).length > 0 && "lostReply: 1",
     "crash: 1",
     Object.values(roles).some(({ durable }) => durable !== undefined) && "restart: 1",

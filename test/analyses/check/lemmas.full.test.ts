@@ -152,22 +152,23 @@ describe("a check by lemmas", () => {
   });
 
   it.for([
-    ["before", raft, 0],
-    ["after", paxos, 1],
+    ["building the local graphs", raft, /stopped while building .* differ most in server\.\w+$/],
+    ["searching for a proof", paxos, /stopped while (searching for a|checking the) proof$/],
   ] as const)(
-    "notices an abort from the event loop %s its graphs are built",
-    async ([, model, built]) => {
+    "notices an abort from the event loop while %s, and says so",
+    async ([awaited, model, reason]) => {
       const abort = new AbortController();
       const report = await check(model, {
         scenario: "five-by-lemmas",
         properties: Object.keys(model.properties).slice(0, 1),
         signal: abort.signal,
-        onProgress: ({ states, generated }) => {
-          if (built ? states > 0 : generated > 50) void setImmediate().then(() => abort.abort());
+        onProgress: ({ states, phase }) => {
+          if (phase === awaited && states > 0) void setImmediate().then(() => abort.abort());
         },
       });
       expect(report).toMatchObject({ verdict: "budget-exceeded", stopped: "interrupt" });
-      expect(Math.sign(report.states)).toBe(built);
+      expect(report.states).toBeGreaterThan(0);
+      expect(report.properties[0]!.reason).toMatch(reason);
     },
   );
 
@@ -237,6 +238,22 @@ describe("the race", () => {
     const beside = { checkBeside: async () => proved, onLemmas: announced.push.bind(announced) };
     await race({ properties, maxStates: 500, raceTuning: EARLY, ...beside }, multiPaxos);
     expect(announced).toEqual([proved]);
+  });
+
+  it("says how far lemmas got if both methods are stopped", async () => {
+    const abort = new AbortController();
+    const checkBeside: InternalCheckOptions["checkBeside"] = (options) =>
+      check(paxos, {
+        ...options,
+        onProgress: (progress) => {
+          options.onProgress?.(progress);
+          if (progress.states > 0) abort.abort();
+        },
+      });
+    const report = await race({ ...FIVE, raceTuning: EARLY, signal: abort.signal, checkBeside });
+    expect(report.properties[0]!.reason).toMatch(
+      /beside the search.* [1-9][\d,]* local states? while \w+ing /,
+    );
   });
 
   it("keeps what lemmas have proved if the search is stopped", async () => {

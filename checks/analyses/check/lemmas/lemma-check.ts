@@ -16,6 +16,7 @@ import { increase } from "../../../base/collections.ts";
 import { Interrupted, OutOfMemory } from "../../../base/errors.ts";
 import { host, locateProperty } from "../../../base/host/host.ts";
 import { isAborted, Pacer } from "../../../base/pacer.ts";
+import { grouped } from "../../../base/text.ts";
 import { flawInProof } from "../../../engine/lemmas/checker/check-proof.ts";
 import { withPropertyGoals } from "../../../engine/lemmas/goals/property-goals.ts";
 import { LocalSystemBuilder } from "../../../engine/lemmas/graphs/builder.ts";
@@ -41,15 +42,16 @@ import { unusedBudgets } from "../statuses.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaFindings } from "./findings.ts";
-import { type ProposedRun, RealRunFinder } from "./run-finder.ts";
+import { proposedRunOf } from "./proposal.ts";
+import { RealRunFinder } from "./run-finder.ts";
 
 /** The number of proposals for one property that may turn out to be no runs. */
 const MAX_PROPOSALS = 4;
 
 const UNCONFIRMED =
-  "is left open by a run of the local graphs that was not found in the scenario; they forget " +
-  "shared limits, the order of messages, and that a message is consumed, so count votes in a " +
-  "set of senders, and let rules ignore a repeated message";
+  "lemmas cannot rule that out, but no such run was found. Check it with smaller parameters, " +
+  "also by a search. If that finds none either, the protocol may rely on what lemmas forget: " +
+  "shared limits, the order of messages, and that each arrives only once";
 const MAY_FAIL =
   "lemmas cannot show that no rule, recorder, observation or within throws, leaves its schema " +
   "or contradicts obsolete";
@@ -68,12 +70,18 @@ export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> =
   return findings.resultOf(task);
 };
 
+const aimOf = (property: CheckedProperty | null): string =>
+  property === null
+    ? "makes the model invalid"
+    : `${isWitness(property) ? "meets" : "violates"} ${property.name}`;
+
 class LemmaCheck {
   readonly #task: CheckTask;
   readonly #findings: LemmaFindings;
   readonly #pacer: Pacer;
   readonly #runs: RealRunFinder;
   readonly #builder: LocalSystemBuilder;
+  #phase = "taking random runs";
   #isPauseDue = false;
   #resumedAt = host.now();
 
@@ -84,13 +92,37 @@ class LemmaCheck {
     this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: options.signal });
 
     const tables = tablesOf(instance, readsHistory(instance, properties));
-    this.#runs = this.#metered(() => new RealRunFinder(tables));
     const limited = options.fastest === true ? "racing" : "usual";
     const verification = options.verifyReductions === true ? "exhaustive" : limited;
     this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, verification });
+    this.#runs = this.#metered(() => new RealRunFinder(tables));
   }
 
   async run(): Promise<void> {
+    try {
+      await this.#decide();
+    } finally {
+      this.#findings.localStates += this.#builder.unfinishedStates;
+      // A race or a trial sets this limit. Its user has not asked for lemmas, and gets other advice.
+      if (this.#task.options.maxLemmaWork === undefined) this.#explainOpenProperties();
+    }
+  }
+
+  #explainOpenProperties(): void {
+    const { stopped, violation, reasons, isOpen } = this.#findings;
+    const open = this.#open;
+    if (stopped !== null) {
+      const growth = this.#builder.describeGrowth();
+      const reason = `they were stopped while ${this.#phase}${growth === null ? "" : `; ${growth}`}`;
+      for (const property of open) reasons.set(property, reason);
+    }
+    if (violation !== null) return;
+    for (const property of this.#task.properties.filter(isOpen))
+      if (!open.includes(property))
+        this.#giveUp(property, "is not the target of the bug; --continue checks it too");
+  }
+
+  async #decide(): Promise<void> {
     const findings = this.#findings;
     const { tables } = this.#runs;
     for (const property of this.#open)
@@ -149,14 +181,18 @@ class LemmaCheck {
    */
   async #decideFor(traitors: ReadonlySet<number>): Promise<void> {
     const findings = this.#findings;
-    const { built, system } = await this.#buildSystem(traitors);
+    const { system, ...graphs } = await this.#buildSystem(traitors);
+    this.#enter("searching for a proof", traitors);
     const prover = await this.#runPhase(() => new LemmaProver(system, this.#poll));
     const attempts = new Map<string | null, number>();
 
     for await (const next of this.#candidatesOf(prover)) {
       const name = next.goal.property;
       const property = this.#open.find((open) => open.name === name) ?? null;
-      const proposal = this.#proposalOf(traitors, built.messagesOf(next.atoms));
+      this.#enter(`searching for a run that ${aimOf(property)}`, traitors);
+      const proposal = await this.#runPhase(() =>
+        proposedRunOf(this.#runs.tables, graphs, next.atoms),
+      );
       await this.#runSteps(this.#runs.searchAmong(property, proposal));
       increase(attempts, name);
 
@@ -164,15 +200,21 @@ class LemmaCheck {
       if (isFound) this.#metered(() => this.#settle(property));
       if (this.#isOver) return;
       if (isFound || attempts.get(name) === MAX_PROPOSALS) prover.abandon(name);
+      this.#enter("searching for a proof", traitors);
     }
 
     for (const property of this.#open)
-      if (attempts.has(property.name)) this.#giveUp(property, UNCONFIRMED);
+      if (attempts.has(property.name))
+        this.#giveUp(
+          property,
+          `may really be ${isWitness(property) ? "met" : "violated"}: ${UNCONFIRMED}`,
+        );
     if (attempts.has(null)) {
       this.#metered(() => this.#runs.tables.obsolete.verify(null));
       throw new OutsideLocalGraphs(MAY_FAIL);
     }
 
+    this.#enter("checking the proof", traitors);
     const claimed = this.#open.map(({ name }) => name);
     const flaw = await this.#runPhase(() =>
       flawInProof(system, prover.proof(), this.#poll, claimed),
@@ -191,10 +233,12 @@ class LemmaCheck {
 
   async #buildSystem(traitors: ReadonlySet<number>) {
     const findings = this.#findings;
+    this.#enter("building the local graphs", traitors);
     const built = await this.#runSteps(this.#builder.buildInSteps(traitors));
     findings.localStates += built.localStates;
     this.#poll();
 
+    this.#enter("evaluating the properties on local states", traitors);
     // A witness that random runs have missed becomes a goal too: a proposal then leads to it, or a
     // proof shows that it is never met.
     const open = this.#open;
@@ -211,23 +255,15 @@ class LemmaCheck {
     if (this.#task.options.fastest === true && goals.assumptions.length > 0)
       throw new OutsideLocalGraphs(`--fastest may not assume that ${goals.assumptions[0]}`);
     for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
-    return { built, system: withHubs(goals.system, this.#poll) };
+    const system = withHubs(goals.system, this.#poll);
+    return { traitors, built, withGoals: goals.system, envelopes: this.#builder.envelopes, system };
   }
 
-  /**
-   * Turns the prover's messages into a filter of deliveries. It also admits all messages of
-   * traitors, and all counted votes, since the prover does not name those individually.
-   */
-  #proposalOf(traitors: ReadonlySet<number>, messages: readonly number[]): ProposedRun {
-    const { envelopes } = this.#runs.tables;
-    const proposed = new Set(
-      messages.map((message) => envelopes.internKey(this.#builder.envelopes.key(message))),
-    );
-    const hasMessage = (envelope: number): boolean =>
-      proposed.has(envelope) ||
-      traitors.has(envelopes.sender(envelope)) ||
-      envelopes.type(envelope).votes !== null;
-    return { traitors, hasMessage };
+  /** Names the phase that begins, for the case that a limit stops it. */
+  #enter(activity: string, traitors: ReadonlySet<number>): void {
+    const { coalitions } = this.#runs.tables;
+    const position = `${grouped(coalitions.indexOf(traitors) + 1)} of ${grouped(coalitions.length)}`;
+    this.#phase = coalitions.length > 1 ? `${activity}, for coalition ${position}` : activity;
   }
 
   /** Records the run that was found for a property. A counterexample is shrunk and replayed. */
@@ -321,7 +357,8 @@ class LemmaCheck {
     pacer.begin();
     findings.stopped ??= isAborted(signal) ? "interrupt" : pacer.exhausted(true);
     const counts = {
-      states: findings.localStates,
+      states: findings.localStates + this.#builder.unfinishedStates,
+      phase: this.#phase,
       generated: findings.work,
       depth: 0,
       frontier: 0,

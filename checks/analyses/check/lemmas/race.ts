@@ -4,7 +4,7 @@
  *
  * Invariant: unless time or memory runs out, the verdict and the trace depend only on counts of
  * work, and never on which method ends first.
- * - A search that ends within its head start is reported as if there were no lemmas.
+ * - A search that ends in time and within its head start is reported as if there were no lemmas.
  * - A pass by lemmas ends the race at once, since the search could only agree. But if it assumes
  *   just that nodes only count votes, the search goes on, since it may pass with no assumption.
  * - The search finds shorter traces. So a violation by lemmas wins only against a very long search,
@@ -12,6 +12,7 @@
  * - If a limit stops the search, the report takes over what the lemmas have decided.
  */
 import { host } from "../../../base/host/host.ts";
+import { counted } from "../../../base/text.ts";
 import { picked } from "../../../base/values.ts";
 import { ONLY_COUNTING } from "../../../engine/reductions/assumptions.ts";
 import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
@@ -58,6 +59,7 @@ export class LemmaRace {
   #maxWork: number;
   #memoryBeside = 0;
   #lemmas: CheckReport | null = null;
+  #lemmaProgress: Progress | null = null;
   #hasAnnounced = false;
 
   constructor(options: InternalCheckOptions, check: CheckByOneMethod) {
@@ -78,7 +80,8 @@ export class LemmaRace {
           this.#search = search;
         },
       );
-      if (this.#transitions < this.#tuning.headStart) return searched;
+      if (this.#transitions < this.#tuning.headStart && searched.stopped !== "time")
+        return searched;
       return { ...(await this.#conclude(searched)), seconds: host.now() - since };
     } finally {
       this.#endLemmas.abort();
@@ -155,10 +158,30 @@ export class LemmaRace {
     else if (stopped === "states") await this.#finishLemmas(Infinity);
 
     const lemmas = this.#lemmas;
-    if (lemmas === null) return searched;
-    const isViolated = lemmas.verdict === "violated";
+    const isViolated = lemmas?.verdict === "violated";
     if (!isUndecided) return isViolated && this.#haveLemmasWon ? lemmas : searched;
-    return isViolated || this.#haveLemmasWon ? lemmas : withProved(searched, lemmas);
+    if (lemmas !== null && (isViolated || this.#haveLemmasWon)) return lemmas;
+
+    const report = lemmas === null ? searched : withProved(searched, lemmas);
+    // The last progress depends on timing, which must not show in a report of `maxStates`.
+    const isUnfinished = lemmas?.stopped !== null && stopped !== "states";
+    return isUnfinished ? this.#withLemmaProgress(report) : report;
+  }
+
+  /** Says how far the lemmas got, for each property that they might have decided. */
+  #withLemmaProgress(report: CheckReport): CheckReport {
+    if (this.#lemmaProgress === null) return report;
+    const { phase, states } = this.#lemmaProgress;
+    const reason =
+      `they ran beside the search, and were stopped at ${counted(states, "local state")} while ` +
+      `${phase}; --method lemmas gives them all the time and memory`;
+    const names = new Set(
+      this.#task!.properties.filter(isDecidableByLemmas).map(({ name }) => name),
+    );
+    const properties = report.properties.map((entry) =>
+      entry.status === "unknown" && names.has(entry.name) ? { reason, ...entry } : entry,
+    );
+    return { ...report, properties };
   }
 
   /** Waits until the lemmas have ended, or have done this much work. */
@@ -211,6 +234,7 @@ export class LemmaRace {
       timeout: this.#task!.deadline.remainingSeconds,
       signal: this.#signalOf(this.#endLemmas),
       onProgress: (progress) => {
+        this.#lemmaProgress = progress;
         onProgress?.(progress);
         if (progress.generated > this.#maxWork) this.#endLemmas.abort();
       },

@@ -1,7 +1,7 @@
 /**
  * Finds real runs for the method `lemmas`, whose graphs can only show that a run does not exist.
  * Every step is a step of the whole scenario, with its limits and its network. A proposal of the
- * prover only selects among the deliveries, so a wrong proposal finds nothing. The searches are
+ * prover only selects among the steps, so a wrong proposal finds nothing. The searches are
  * generators, which yield wherever the caller may pause.
  */
 import { getOrCreate } from "../../../base/collections.ts";
@@ -16,11 +16,14 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { isInOrder } from "../../../model/instance/network-kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { kindIndexOf } from "../../../semantics/actions.ts";
+import { type Waypoint, waypointAfter } from "./waypoints.ts";
 
 /** The traitors and the messages of a run that the prover could not refute. */
 export interface ProposedRun {
   readonly traitors: ReadonlySet<number>;
   readonly hasMessage: (envelope: number) => boolean;
+  /** By a node's index, its first waypoint; null if the node may take any step. */
+  readonly waypoints: readonly (Waypoint | null)[];
 }
 
 /** The end of a run. `number` is the index of its last action, or else of its initial state. */
@@ -30,7 +33,7 @@ interface RunEnd {
   readonly number: number;
 }
 
-/** The most states of the breadth-first search among the messages of one proposal. */
+/** The most states of each search among the messages of one proposal. */
 const MAX_STATES = 30_000;
 /** Random runs end after `most` runs, or after `stale` runs in a row that found nothing new. */
 const RUNS = { steps: 40, most: 4_000, stale: 200 };
@@ -53,11 +56,16 @@ export class RealRunFinder {
     this.#bounds = new StateChecker(tables, []);
   }
 
-  /** Searches the runs that deliver only proposed messages: breadth first, and then at random. */
+  /**
+   * Searches the runs that deliver only proposed messages. It follows the waypoints first. A real
+   * run may differ from the proposed one, so it then searches breadth first, and at last at random.
+   */
   *searchAmong(property: CheckedProperty | null, proposal: ProposedRun): Generator<void, void> {
     const properties = property === null ? [] : [property];
     const isDone = (): boolean => property !== null && this.found.has(property);
     const queue = this.#begin(properties, proposal);
+    yield* this.#followWaypoints(queue, proposal, isDone);
+
     const keyOf = this.#keyFunctionOf(proposal);
     const seen = new Set(queue.map(keyOf));
 
@@ -68,6 +76,49 @@ export class RealRunFinder {
       for (const number of this.#listActions(end, proposal)) {
         const next = this.#step(end, number);
         if (next !== null && seen.size < seen.add(keyOf(next)).size) queue.push(next);
+      }
+    }
+  }
+
+  /** A greedy best-first search, by the sum of the distances of the nodes' waypoints. */
+  *#followWaypoints(
+    starts: readonly RunEnd[],
+    proposal: ProposedRun,
+    isDone: () => boolean,
+  ): Generator<void, void> {
+    const { cells } = this.tables;
+    const stepper = this.#stepper;
+    const keyOf = this.#keyFunctionOf(proposal);
+    const seen = new Set<string>();
+    const byDistance: ([RunEnd, ProposedRun["waypoints"]][] | undefined)[] = [];
+    const enqueue = (end: RunEnd, before: ProposedRun["waypoints"]): void => {
+      const isInitial = end.before === null;
+      const waypoints = before.map((from, node) => {
+        if (from === null || !(isInitial || node === stepper.actor(end.number))) return from;
+        const [table, cell] = [cells[node]!, end.columns[node]!];
+        const to = waypointAfter(
+          from,
+          table.local(cell),
+          isInitial ? null : stepper.sends(end.number),
+        );
+        // A local graph has one edge for a crash and the restart after it.
+        return to ?? (table.isUp(cell) ? undefined : from);
+      });
+      if (!waypoints.every((one) => one !== undefined)) return;
+      const distance = waypoints.reduce((sum, one) => sum + (one?.distance ?? 0), 0);
+      if (seen.size < seen.add(`${keyOf(end)} ${distance}`).size)
+        (byDistance[distance] ??= []).push([end, waypoints]);
+    };
+
+    for (const start of starts) enqueue(start, proposal.waypoints);
+    while (!isDone() && seen.size <= MAX_STATES) {
+      const nearest = byDistance.find((ends) => ends?.[0] !== undefined)?.shift();
+      if (nearest === undefined) return;
+      yield;
+      const [end, waypoints] = nearest;
+      for (const number of this.#listActions(end, proposal)) {
+        const next = this.#step(end, number);
+        if (next !== null) enqueue(next, waypoints);
       }
     }
   }

@@ -7,9 +7,10 @@ import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
 import { assumptionsOfPass, ONLY_COUNTING, PARTLY_VERIFIED } from "../../reductions/assumptions.ts";
 import { type Tables, tablesOf } from "../../states/tables.ts";
 import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
-import { LocalExploration } from "./exploration.ts";
+import { type DraftGraph, LocalExploration } from "./exploration.ts";
 import { LocalRules } from "./local-rules.ts";
 import { stepsRefutingObsolete } from "./obsolete-steps.ts";
+import { causeOfOversize } from "./oversize.ts";
 import { obstacleToLocalGraphs, OutsideLocalGraphs } from "./support.ts";
 import { nodeClassesOf } from "./swaps.ts";
 import { shareGraphs } from "./shared-graphs.ts";
@@ -45,11 +46,22 @@ export class LocalSystemBuilder {
   readonly #options: Options;
   #calls: LocalRules | undefined;
   #assumesCounting = false;
+  #unfinished: readonly DraftGraph[] = [];
 
   constructor(instance: Instance, options: Options) {
     this.#tables = tablesOf(instance, false);
     this.#options = options;
     this.envelopes = this.#tables.envelopes;
+  }
+
+  /** The number of local states in the graphs that are still being built. */
+  get unfinishedStates(): number {
+    return this.#unfinished.reduce((sum, { vertexOf }) => sum + vertexOf.size, 0);
+  }
+
+  /** Names the role and the field that grow most; null unless graphs are being built. */
+  describeGrowth(): string | null {
+    return this.#unfinished.length === 0 ? null : causeOfOversize(this.#tables, this.#unfinished);
   }
 
   /** @throws OutsideLocalGraphs */
@@ -96,6 +108,7 @@ export class LocalSystemBuilder {
     const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
     const classes = nodeClassesOf(calls, loyal, alike);
     const explored = new LocalExploration(calls, classes, traitors, maxEdges);
+    this.#unfinished = [...explored.graphs.values()];
     yield* explored.run();
 
     const isThorough = verification !== "usual";
@@ -108,7 +121,9 @@ export class LocalSystemBuilder {
     ]);
     calls.rerunSample();
     const invalidSteps = isThorough ? stepsRefutingObsolete(explored) : [];
-    return packLocalSystem(explored, [...assumptions], invalidSteps);
+    const built = packLocalSystem(explored, [...assumptions], invalidSteps);
+    this.#unfinished = [];
+    return built;
   }
 
   /** Verifies `countsVotes` with an equal share of steps for each node, and lists the assumptions. */

@@ -1,0 +1,120 @@
+/**
+ * Guides the search for a run that the prover has proposed. A proposal names what each node must
+ * emit, but not the timers, requests and other sends on the way, which are too many to try blindly.
+ * Each node's local graph shows which steps lead there, and how many are left.
+ */
+import { cached, getOrCreate } from "../../../base/collections.ts";
+import { type AtomId, type LocalSystem, TRUE_ATOM } from "../../../engine/lemmas/local-system.ts";
+import { charge } from "../../../engine/memos/work-meter.ts";
+
+/** A node's state, together with those of its proposed atoms that it has emitted so far. */
+export interface Waypoint {
+  /** The id of the state; null at a vertex that has none, as before the initial states. */
+  local: number | null;
+  /** The fewest edges after which the node has emitted all its proposed atoms. */
+  distance: number;
+  /** The edges after which it still can, nearest first, with the proposed messages that they add. */
+  readonly edges: { readonly to: Waypoint; readonly sends: readonly number[] }[];
+}
+
+/** Translates vertices and atoms into the ids of states and messages that the search uses. */
+interface Translation {
+  readonly localAt: (vertex: number) => number | null;
+  readonly messagesOf: (atoms: readonly AtomId[]) => readonly number[];
+}
+
+interface Draft {
+  readonly vertex: number;
+  /** One bit for each of the node's proposed atoms that is still to be emitted. */
+  readonly missing: bigint;
+  readonly predecessors: Set<Draft>;
+  readonly waypoint: Waypoint;
+}
+
+const MAX_WAYPOINTS = 50_000;
+
+/**
+ * Returns the waypoint before the initial states of `system.nodes[node]`. Returns null if the node
+ * has too many waypoints, or cannot emit its atoms.
+ */
+export const firstWaypointOf = (
+  system: LocalSystem,
+  node: number,
+  proposed: readonly AtomId[],
+  { localAt, messagesOf }: Translation,
+): Waypoint | null => {
+  const own = proposed.filter((atom) => {
+    const source = system.atoms[atom]!;
+    return source.kind === "emitted" && source.node === node;
+  });
+  const drafts = exploreProduct(system.nodes[node]!, new Set([TRUE_ATOM, ...proposed]), own);
+  const sendsOf = cached((bits: bigint) => messagesOf(own.filter((_, at) => bits & bitAt(at))));
+
+  const queue = drafts.filter(({ missing }) => missing === 0n);
+  for (const { waypoint } of queue) waypoint.distance = 0;
+  for (const { vertex, missing, predecessors, waypoint } of queue) {
+    charge(predecessors.size);
+    waypoint.local = localAt(vertex);
+    for (const before of predecessors) {
+      before.waypoint.edges.push({ to: waypoint, sends: sendsOf(before.missing ^ missing) });
+      if (before.waypoint.distance < Infinity) continue;
+      before.waypoint.distance = waypoint.distance + 1;
+      queue.push(before);
+    }
+  }
+  return queue.length === 0 ? null : drafts[0]!.waypoint;
+};
+
+const bitAt = (position: number): bigint => 1n << BigInt(position);
+
+/** Lists what a node reaches if it receives only proposed atoms; nothing if that is too much. */
+const exploreProduct = (
+  { graph, renaming }: LocalSystem["nodes"][number],
+  proposed: ReadonlySet<AtomId>,
+  own: readonly AtomId[],
+): readonly Draft[] => {
+  const renamed = (atom: AtomId): AtomId => renaming?.[atom] ?? atom;
+  const bits = new Map(own.map((atom, at) => [renamed(atom), bitAt(at)]));
+  const bitsOf = cached((emission: number) =>
+    graph.emissions[emission]!.reduce((all, atom) => all | (bits.get(atom) ?? 0n), 0n),
+  );
+  const drafts = new Map<string, Draft>();
+  const draftOf = (vertex: number, missing: bigint): Draft =>
+    getOrCreate(drafts, `${vertex} ${missing}`, () => ({
+      vertex,
+      missing,
+      predecessors: new Set<Draft>(),
+      waypoint: { local: null, distance: Infinity, edges: [] },
+    }));
+
+  draftOf(0, bitAt(own.length) - 1n);
+  for (const from of drafts.values()) {
+    if (drafts.size > MAX_WAYPOINTS) return [];
+    const [first, end] = [graph.firstEdge[from.vertex]!, graph.firstEdge[from.vertex + 1]!];
+    charge(end - first);
+    for (let edge = first; edge < end; edge++) {
+      if (!proposed.has(renamed(graph.needs[edge]!))) continue;
+      const missing = from.missing & ~bitsOf(graph.emits[edge]!);
+      draftOf(graph.target[edge]!, missing).predecessors.add(from);
+    }
+  }
+  return [...drafts.values()];
+};
+
+/**
+ * Follows a node's real step to the state `local`. Returns undefined if the node can then no longer
+ * emit its proposed atoms.
+ * @param sent the step's messages; null if they are not known, as for an initial state.
+ */
+export const waypointAfter = (
+  from: Waypoint,
+  local: number,
+  sent: readonly number[] | null,
+): Waypoint | undefined => {
+  for (const { to, sends } of from.edges) {
+    if (sent !== null && !sends.every((message) => sent.includes(message))) continue;
+    const next = to.local === null ? waypointAfter(to, local, sent) : to;
+    if (next?.local === local) return next;
+  }
+  return from.local === local ? from : undefined;
+};
