@@ -38,7 +38,7 @@ const UNDECIDED = ["zab --scenario broken-link-two-epochs", "raft --scenario fou
 const TINY = "paxos --scenario two-ballots";
 
 const SEARCH = "--fastest --method search";
-const TIMEOUT = { aims: 300, survey: 60 };
+const TIMEOUT = { aims: 300, survey: 30 };
 const MIN_SURVEYED_STATES = 100_000;
 
 /** @throws unless the check passes or is undecided, since all measured models are correct. */

@@ -35,7 +35,7 @@ const RACE_TUNING: RaceTuning = { headStart: 2 ** 19, ownTrace: 2 ** 24, perLemm
  * With five nodes, the search's head start can take several seconds. Lemmas then start after this
  * time, although their result counts only once the head start is over.
  */
-const START_AFTER_SECONDS = 1.5;
+const START_AFTER_SECONDS = 0.5;
 /** Converts the option `maxStates` into a limit on the work of lemmas. */
 const TRANSITIONS_PER_STATE = 64;
 /** A transition under partial-order reduction takes about as long as this many plain ones. */
