@@ -145,7 +145,7 @@ export const surveyLemmas: Benchmark = async ({ build, smoke }) => {
     const decided = properties.filter(({ status }) => status === "holds").map(({ name }) => name);
     lines.push(
       `${command}: no verdict in ${proved.text}; ${skipped ?? `proved: ${decided.join(", ") || "nothing"}`}`,
-      ...properties.flatMap(({ reason }) => (reason ? [`  ${reason}`] : [])),
+      ...new Set(properties.flatMap(({ reason }) => (reason ? [`  ${reason}`] : []))),
     );
   }
   return lines;

@@ -113,7 +113,7 @@ class LemmaCheck {
     const open = this.#open;
     if (stopped !== null) {
       const growth = this.#builder.describeGrowth();
-      const reason = `they were stopped while ${this.#phase}${growth === null ? "" : `; ${growth}`}`;
+      const reason = `the proof was stopped while ${this.#phase}${growth === null ? "" : `; ${growth}`}`;
       for (const property of open) reasons.set(property, reason);
     }
     if (violation !== null) return;

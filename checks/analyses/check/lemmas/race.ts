@@ -173,7 +173,7 @@ export class LemmaRace {
     if (this.#lemmaProgress === null) return report;
     const { phase, states } = this.#lemmaProgress;
     const reason =
-      `they ran beside the search, and were stopped at ${counted(states, "local state")} while ` +
+      `the proof ran beside the search, and was stopped at ${counted(states, "local state")} while ` +
       `${phase}; --method lemmas gives them all the time and memory`;
     const names = new Set(
       this.#task!.properties.filter(isDecidableByLemmas).map(({ name }) => name),
