@@ -28,16 +28,19 @@ const MORE_SCRIPTS = {
   "shard channels": "a SSUBSCRIBE x; b PUBSUB SHARDCHANNELS; b SPUBLISH x 1; a; a RESET; a GET k",
 };
 
-/** No reply depends on the clock: an entry is idle for long, or for next to no time. */
+/**
+ * No reply depends on the clock: an entry is idle for long, or for next to no time.
+ * Nor does any depend on chance, since random members are asked only of missing keys and of a string.
+ */
 const TRANSLATED = oneOf(`
   xadd s1|s1|k1 1-1|2-1|3-1|4-1|5-1|6-1 M V; xgroup create s1 g 0 mkstream; xdel s1 1-1|3-1; xack s1 g 2-1|4-1
   xreadgroup group g c|d count 1|2 streams s1 >|>|0; xreadgroup group g c streams s1 >; xpending s1 g
   xclaim s1 g c|d 0|0|900000|x 1-1|2-1|3-1 4-1|2-1? justid? force?; xclaim s1 g c 0 1-1|2-1|4-1 idle 2000000
   xautoclaim s1 g c|d 0|900000|900000 0|3|x count 1|2 justid?; xpending s1 g idle 3000000|x - + 9
-  sadd T M M M; sinter|sunion|sdiff T T; sort T alpha; srandmember t3|k1 N?; set k1 V; pubsub numpat
+  sadd T M M M; sinter|sunion|sdiff T T; sort T alpha; srandmember t3|text N?; set k1|text V; pubsub numpat
   set K V ex|px 900000|0|x|007 get?; set K V ex 900 px|ex 900; getex K ex|px|exat 1000000|0 persist?; persist K
   expire|pexpire K 0|-1|x|9223372036854775807|09; psetex K 900000|0 V; ttl none K?; time x; exists K
-  hset H M V; hscan H 0|x; zadd Z F M; zscan Z 0; hrandfield h3|k1 N withvalues?; scan 0 match k1 count 99|0`);
+  hset H M V; hscan H 0|x; zadd Z F M; zscan Z 0; hrandfield h3|text N withvalues?; scan 0 match k1 count 99|0`);
 
 describe("Redis in a world answers as a plain server does", () => {
   const real = plainServer();
