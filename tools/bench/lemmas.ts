@@ -112,8 +112,10 @@ export const measureLemmas: Benchmark = async ({ build, smoke, rounds }) => {
   const lines = [];
   for (const protocol of FIVE_NODES) lines.push(...(await compareWithSearches(build, protocol)));
   for (const [command, aim] of Object.entries(TIMED)) {
-    const { toVerdict } = await timeCheck(build, `${command} --fastest`, TIMEOUT.aims);
-    lines.push(aimText(`seconds for ${command}`, toVerdict, "at most", aim));
+    for (const method of ["--fastest", "--method lemmas"]) {
+      const { toVerdict } = await timeCheck(build, `${command} ${method}`, TIMEOUT.aims);
+      lines.push(aimText(`seconds for ${command} ${method}`, toVerdict, "at most", aim));
+    }
   }
   const largest = await timeCheck(build, `${LARGEST} --fastest`, TIMEOUT.aims);
   lines.push(`${LARGEST}: ${largest.report.verdict} after ${largest.text}`);

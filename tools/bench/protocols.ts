@@ -138,8 +138,8 @@ export const FIVE_NODES: readonly (Omit<Protocol, "full"> & { readonly full: Bou
   {
     ...PROTOCOLS[0]!,
     scenario: "replicates",
-    // The Promela model holds only three AppendEntries, so SPIN searches a part of the scenario.
-    full: { parameters: { servers: 5 }, limits: { ElectionTimeout: 2, Command: 2, Replicate: 3 } },
+    // The Promela model holds only five AppendEntries, so SPIN searches a part of the scenario.
+    full: { parameters: { servers: 5 }, limits: { ElectionTimeout: 2, Command: 2, Replicate: 5 } },
     tiny: {
       parameters: { servers: 5 },
       limits: { ElectionTimeout: 1, Command: 1, Replicate: 2 },

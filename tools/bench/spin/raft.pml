@@ -1,6 +1,6 @@
 /*
  * models/consensus/raft.ts without heartbeats. Parameter: servers (3 or 5).
- * Limits: ElectionTimeout (at most 3), Command (at most 2) and Replicate (at most 3).
+ * Limits: ElectionTimeout (at most 3), Command (at most 2) and Replicate (at most NODES).
  */
 #define NODES servers
 #include "common.pml"
@@ -31,7 +31,7 @@ Server server[NODES];
 #define me server[self]
 unsigned elections : 2;
 unsigned commands : 2;
-unsigned replications : 2;
+unsigned replications : 3;
 
 /* RequestVote, by candidate and term: LAST(log) + 1. */
 byte requests[3 * NODES];
@@ -49,7 +49,7 @@ byte replies[3 * NODES * PEERS];
 #define MESSAGE int
 #endif
 /* AppendEntries, sorted, so that equal sets are equal arrays. */
-MESSAGE appends[3];
+MESSAGE appends[NODES];
 #define TERM(m) GET(m, 2, 0)
 #define PREV_INDEX(m) GET(m, 2, 1)
 #define PREV_TERM(m) GET(m, 2, 2)
@@ -190,7 +190,7 @@ inline start(self) { EACH_PEER(START_AFTER_LOG) }
        commands++; ADD(me.log, me.term << 2 * LENGTH(me.log)) \
      } \
   EACH_PEER(WITH_PEER) \
-  ON_APPEND_ENTRIES(0) ON_APPEND_ENTRIES(1) ON_APPEND_ENTRIES(2)
+  EACH_PEER(ON_APPEND_ENTRIES) ON_APPEND_ENTRIES(PEERS)
 
 #define ONE_LEADER(t) AT_MOST_ONE(GET(elected, NODES, t))
 #define LOGS_MATCH(p, q) \
