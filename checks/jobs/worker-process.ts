@@ -56,7 +56,6 @@ export class WorkerProcess {
     // process exits, which lets the worker notice.
     stdio: ["ignore", 2, 2, "ipc", "pipe"],
   });
-  #hasLowPriority = false;
   #listener: JobListener = {};
   #resolveReply: (reply: WorkerReply) => void = () => {};
   /**
@@ -104,8 +103,7 @@ export class WorkerProcess {
   /** Leaves the worker all of an idle core, but only about a tenth of a busy one. */
   lowerPriority(): void {
     const { pid } = this.#child;
-    if (pid === undefined || this.#hasLowPriority) return;
-    this.#hasLowPriority = true;
+    if (pid === undefined) return;
     // On Linux, each thread has its own priority, and V8 collects garbage on several.
     for (const thread of orNull(() => readdirSync(`/proc/${pid}/task`)) ?? [pid])
       orNull(() => setPriority(Number(thread), constants.priority.PRIORITY_BELOW_NORMAL));

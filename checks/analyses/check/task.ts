@@ -38,14 +38,8 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly implicitLemmas?: false;
   /** The most work of the method `lemmas`, which reports its work as `generated`. */
   readonly maxLemmaWork?: number;
-  /**
-   * Checks the same model in a second process. Resolves to null if that gives no report.
-   * @param searchThreads returns the number of threads that the search uses at the moment.
-   */
-  readonly checkBeside?: (
-    options: CheckOptions,
-    searchThreads: () => number,
-  ) => Promise<CheckReport | null>;
+  /** Checks the same model in a second process. Resolves to null if that gives no report. */
+  readonly checkBeside?: (options: CheckOptions) => Promise<CheckReport | null>;
   /** Called once with the report of lemmas, if they have ended and the search goes on. */
   readonly onLemmas?: (report: CheckReport) => void;
   /** Lemmas wait for this at each pause, and pass the seconds for which they have just run. */
@@ -53,8 +47,10 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly raceTuning?: RaceTuning;
 }
 
-/** The rules of the race between the search and lemmas, each in transitions of the search. */
+/** The rules of the race between the search and lemmas. */
 export interface RaceTuning {
+  /** The seconds before lemmas start. Until then, V8 needs the second core to compile the search. */
+  readonly delay: number;
   /** A search that ends with fewer transitions is reported as if lemmas had not run. */
   readonly headStart: number;
   /** A search that finds a violation with less than this always reports its own trace. */

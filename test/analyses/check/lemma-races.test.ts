@@ -15,7 +15,7 @@ const HOLDS = "holds-within-bounds";
 const LEMMAS_FIRST: InternalCheckOptions = {
   fastest: true,
   maxStates: 5,
-  raceTuning: { headStart: 1, ownTrace: 1, perLemmaWork: 0.001 },
+  raceTuning: { delay: 0, headStart: 1, ownTrace: 1, perLemmaWork: 0.001 },
 };
 
 const { model, observe } = vocabulary({

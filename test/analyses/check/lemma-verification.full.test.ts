@@ -205,7 +205,7 @@ describe("countsVotes", () => {
     const racing = {
       fastest: true,
       reduce: false,
-      raceTuning: { headStart: 1, ownTrace: Infinity, perLemmaWork: 0.001 },
+      raceTuning: { delay: 0, headStart: 1, ownTrace: Infinity, perLemmaWork: 0.001 },
       checkBeside: async () => lemmas,
     };
     const { method, verdict, assumptions = [] } = await check(voting, racing);

@@ -58,7 +58,7 @@ describe("a scenario with the method lemmas", () => {
       {
         reduce: false,
         maxStates: 10,
-        raceTuning: { headStart: 1, ownTrace: 1, perLemmaWork: 1 / 64 },
+        raceTuning: { delay: 0, headStart: 1, ownTrace: 1, perLemmaWork: 1 / 64 },
         checkBeside: (options) => check(skipping, options),
       },
       skipping,
@@ -183,7 +183,7 @@ const race = (options: InternalCheckOptions, model: Model = paxos) =>
   check(model, { ...options, fastest: true });
 
 describe("the race", () => {
-  const EARLY = { headStart: 1, ownTrace: Infinity, perLemmaWork: 1e-3 };
+  const EARLY = { delay: 0, headStart: 1, ownTrace: Infinity, perLemmaWork: 1e-3 };
 
   it("leaves the report of a short search as it is", async () => {
     const alone = await race({ scenario: "two-ballots", method: "search" });

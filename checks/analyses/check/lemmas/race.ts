@@ -30,12 +30,12 @@ export type CheckByOneMethod = (
   onSearch?: CheckContext["onSearch"],
 ) => Promise<CheckReport>;
 
-const RACE_TUNING: RaceTuning = { headStart: 2 ** 19, ownTrace: 2 ** 24, perLemmaWork: 2 ** 11 };
-/**
- * With five nodes, the search's head start can take several seconds. Lemmas then start after this
- * time, although their result counts only once the head start is over.
- */
-const START_AFTER_SECONDS = 0.5;
+const RACE_TUNING: RaceTuning = {
+  delay: 1.5,
+  headStart: 2 ** 19,
+  ownTrace: 2 ** 24,
+  perLemmaWork: 2 ** 11,
+};
 /** Converts the option `maxStates` into a limit on the work of lemmas. */
 const TRANSITIONS_PER_STATE = 64;
 /** A transition under partial-order reduction takes about as long as this many plain ones. */
@@ -52,7 +52,6 @@ export class LemmaRace {
   #task: CheckTask | null = null;
   #search: CheckingSearch | null = null;
   #earlierTransitions = 0;
-  #searchThreads = 1;
   /** Resolves when the lemmas have ended; null until they start. */
   #running: Promise<void> | null = null;
   /** The work beyond which a result of lemmas no longer counts. */
@@ -137,9 +136,8 @@ export class LemmaRace {
 
     const { elapsedSeconds } = this.#task.deadline;
     const isLong = this.#transitions >= this.#tuning.headStart;
-    this.#searchThreads = progress.workers?.threads ?? 1;
     this.#turns.advanceTo(elapsedSeconds);
-    if (isLong || elapsedSeconds >= START_AFTER_SECONDS) this.#running ??= this.#runLemmas();
+    if (elapsedSeconds >= this.#tuning.delay) this.#running ??= this.#runLemmas();
     if (isLong && this.#lemmas !== null && !this.#hasAnnounced) {
       this.#hasAnnounced = true;
       this.#options.onLemmas?.(this.#lemmas);
@@ -208,7 +206,7 @@ export class LemmaRace {
       ...this.#lemmaOptions(({ memory }) => (this.#memoryBeside = memory)),
       maxMemory: (this.#task!.limits.maxMemory - host.memory()) / 2 ** 20,
     };
-    const report = await this.#options.checkBeside?.(options, () => this.#searchThreads);
+    const report = await this.#options.checkBeside?.(options);
     this.#memoryBeside = 0;
     return report;
   }
