@@ -14,8 +14,11 @@ import { holds } from "./shared/expected.ts";
 const two = { proposers: 2, nodes: 3 };
 const three = { parameters: two, network: "set", symmetric: true } as const;
 
+// The defaults of `prove` name properties of Paxos that this model replaces.
+const { proof: _, ...protocol } = paxos;
+
 const refinement: Model = {
-  ...paxos,
+  ...protocol,
   name: "paxos-refinement",
   properties: {
     /** Every step is a step of `consensus`, or chooses no new value. */

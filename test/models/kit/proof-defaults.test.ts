@@ -1,0 +1,9 @@
+import { expect, it } from "vitest";
+import { catalogue } from "../../../models/index.ts";
+
+it("no model inherits defaults of `prove` for properties that it lacks", () => {
+  const missing = catalogue.flatMap(({ name, proof, properties }) =>
+    (proof?.properties ?? []).filter((one) => !(one in properties)).map((one) => `${name}: ${one}`),
+  );
+  expect(missing).toEqual([]);
+});
