@@ -305,7 +305,7 @@ class LemmaCheck {
     }
   }
 
-  /** Pauses, and then runs work that cannot pause. */
+  /** Yields to the event loop, and then runs synchronous work, which a limit can still stop. */
   async #runPhase<T>(work: () => T): Promise<T> {
     await this.#pause();
     return this.#metered(work);

@@ -9,7 +9,10 @@ export const needsGlobalStates = (options: InternalCheckOptions): boolean => {
   return samples > 0 || (from ?? seek ?? onGraph ?? checkpoints ?? maxDepth) !== undefined;
 };
 
-/** The caller's options take precedence, as does any option that only a search can serve. */
+/**
+ * Adds the scenario's `method` and `skip` to the options of a check, unless the caller has chosen
+ * another method, or an option that needs a search.
+ */
 export const withScenarioMethod = (
   model: Model,
   given: InternalCheckOptions,

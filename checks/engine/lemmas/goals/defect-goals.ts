@@ -18,7 +18,11 @@ interface Defects {
   readonly assumptions: readonly string[];
 }
 
-/** @param translated the properties whose own goals cover their failures. @throws InvalidModel */
+/**
+ * Finds the goals that a proof must refute to show that no run makes the model invalid.
+ * @param translated the properties that have goals already, which also cover a call that throws.
+ * @throws InvalidModel
+ */
 export const goalsOfDefects = (
   context: GoalContext,
   history: HistoryValues,

@@ -105,7 +105,7 @@ export class HistoryConditions {
     return minimalAmong(ids.flatMap((id) => [...this.#ways[id]!]));
   }
 
-  /** What is true of each run that has all of some effects. */
+  /** A condition that holds in each run whose steps have all these effects on the history. */
   #taking(effects: bigint): AtomCondition {
     const { facts } = this.#context;
     const takersOf = (effect: Effect) =>

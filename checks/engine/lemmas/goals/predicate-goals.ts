@@ -17,7 +17,10 @@ import { cubesByTable, tupleCount } from "./truth-table.ts";
 
 /** Up to this many tuples, a truth table is quicker than loading the parser for lazy evaluation. */
 const SMALL_TABLE = 10_000;
-/** Up to this many, a truth table is preferred to a lazy evaluation that needs an assumption. */
+/**
+ * Up to this many combinations of observed values, a predicate is tried on them all, if evaluating
+ * its quantifiers lazily would add an assumption to the verdict.
+ */
 const CHEAP_TABLE = 500_000;
 const MAX_TABLE = 2_000_000;
 const MAX_GOALS = 50_000;

@@ -133,7 +133,8 @@ export class LocalSystemBuilder {
     );
     const shares = this.#tables.coalitions.length * counting.length;
     return counting.flatMap((graph) => {
-      // Once one node needs the assumption, no effort on the others can remove it from the verdict.
+      // If any node is verified only in part, the verdict assumes that nodes only count votes.
+      // More steps for the remaining nodes could not change that.
       const share = (this.#assumesCounting ? MAX_VOTE_STEPS.usual : maxSteps) / shares;
       const assumption = verifyVoteBatches(
         explored,
