@@ -4,6 +4,7 @@ import { createContext, Script } from "node:vm";
 import { locateSite } from "./locate.ts";
 import { packageRoot } from "./paths.ts";
 import { isUserCode, scriptPath, sitesBelow } from "./stack.ts";
+import { heartbeat } from "./watchdog/calls.ts";
 
 const MAX_FRAMES = 12;
 const LANGUAGE = join(packageRoot, "models", "language") + sep;
@@ -32,11 +33,15 @@ let sandbox: object | undefined;
 export const runAtMost = (seconds: number, run: () => void): void => {
   sandbox ??= createContext();
   Reflect.set(sandbox, "run", run);
+  // The watchdog must see no running call. A timeout that expired while the watchdog inspects the
+  // stack would terminate only that inspection, and `run` would go on forever.
+  const beat = Atomics.exchange(heartbeat, 0, 0);
   try {
     new Script("run()").runInContext(sandbox, { timeout: seconds * 1000 });
   } catch (error) {
     if (Reflect.get(Object(error), "code") !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
   } finally {
+    Atomics.store(heartbeat, 0, beat);
     Reflect.set(sandbox, "run", null);
   }
 };
