@@ -86,3 +86,17 @@ it("a proof of a bug's target alone neither wins a race nor satisfies an asserti
     "tight (unknown)",
   );
 });
+
+it("a race asks its lemmas for the same verification as its search", async () => {
+  const raced = counter(1);
+  const asked: unknown[] = [];
+  const report = await check(raced, {
+    ...LEMMAS_FIRST,
+    verifyReductions: true,
+    checkBeside: (options) => {
+      asked.push(options.verifyReductions);
+      return check(raced, options);
+    },
+  });
+  expect([report.method, asked]).toEqual(["lemmas", [true]]);
+});
