@@ -2,15 +2,18 @@
  * A proof that no run of a `LocalSystem` reaches some goals. Each step states a clause that holds
  * at the end of every run, with a reason that can be confirmed without a solver.
  *
- * A *path* starts at vertex 0 of a node's graph. It *avoids* the atoms that none of its edges needs.
- * All atoms are the system's, so they pass through the node's `renaming`.
+ * A *path* starts at vertex 0 of a node's graph. It *avoids* the atoms that none of its edges
+ * needs. All atoms are the system's, so they pass through the node's `renaming`.
  */
 import type { AtomId } from "./local-system.ts";
 
 /** `2 * atom` says that the atom is true, and `2 * atom + 1` that it is false. */
 export type AtomLiteral = number;
 
-/** An atom of a loop, with the premises of its own node that its case relies on. */
+/**
+ * A member of an unfounded set. The argument that `atom` cannot become true first covers only the
+ * paths that also emit `given`, which are premises of the clause and atoms of the same node.
+ */
 export interface LoopMember {
   readonly atom: AtomId;
   readonly given: readonly AtomId[];
@@ -28,7 +31,7 @@ export type LemmaReason<Step = number> =
    * a conclusion, and at least `count` entries of `among` are premises.
    */
   | { readonly kind: "gate"; readonly gate: AtomId }
-  /** One premise and one conclusion of one node: each path that emits the first emits the second. */
+  /** One premise and one conclusion of one node: each path that emits the premise emits both. */
   | { readonly kind: "implication" }
   /** Two premises of one node, and no conclusion: no path emits both. */
   | { readonly kind: "exclusion" }
@@ -44,8 +47,8 @@ export type LemmaReason<Step = number> =
   /** The image of an earlier clause under `LocalSystem.symmetries[symmetry]`. */
   | { readonly kind: "image"; readonly of: Step; readonly symmetry: number }
   /**
-   * Reverse unit propagation with hints, as in LRAT. Make all literals of the clause false. Each
-   * hint in turn then has at most one literal that is not false, which becomes true; one has none.
+   * Reverse unit propagation with hints, as in LRAT. Once all literals of the clause are made
+   * false, each hint in turn is a unit clause and is propagated, until a hint is a conflict.
    */
   | { readonly kind: "resolution"; readonly hints: readonly Step[] };
 

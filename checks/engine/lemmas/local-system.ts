@@ -3,10 +3,10 @@
  * An atom is something that has happened by the end of a run, such as "server1 has sent its vote in
  * term 2 to server3". An edge needs at most one atom, and emits any number of them.
  *
- * Invariant: in every run of the scenario, each node follows a path of its graph, and each atom that
- * an edge needs has become true before. The converse need not hold, since the graphs forget that a
- * message is consumed, the order within a channel, and most of what the scenario's limits forbid. A
- * message that a crash in mid-step keeps back counts as sent and lost.
+ * Invariant: in every run of the scenario, each node follows a path of its graph, and each atom
+ * that an edge needs has become true before. The converse need not hold, since the graphs forget
+ * that a message is consumed, the order within a channel, and most of what the scenario's limits
+ * forbid. A message that a crash in mid-step keeps back counts as sent and lost.
  *
  * The system is plain data, so that the prover and the checker of its lemmas need no model.
  */
@@ -18,7 +18,7 @@ export type AtomId = number;
 export const TRUE_ATOM: AtomId = 0;
 
 export type AtomSource =
-  /** Only edges of `nodes[node]` emit the atom: a message, a broadcast, or a fact about the node. */
+  /** Only edges of `nodes[node]` emit the atom: a message, a broadcast or a fact about the node. */
   | { readonly kind: "emitted"; readonly node: number }
   /**
    * The atom is true once `count` of the atoms `among` are, as for a quorum of votes, or for the
@@ -50,7 +50,10 @@ export interface LocalNode {
 
 /** A run can violate a property only if it makes all atoms of one of the property's goals true. */
 export interface AtomGoal {
-  /** Null for a rule that throws or leaves its schema, which every pass must rule out. */
+  /**
+   * Null if reaching the goal makes the model invalid, as when a rule throws or leaves its schema.
+   * Every pass must refute these goals.
+   */
   readonly property: string | null;
   readonly atoms: readonly AtomId[];
 }

@@ -6,12 +6,12 @@ import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
 import type { InternalCheckOptions } from "../task.ts";
 
-/** The trial delays the report, so it gets about a second of work, and little of a time limit. */
+/** The trial delays the report, so it gets about a second of work, and a share of `timeout`. */
 const TRIAL = { work: 1_500, shareOfTimeout: 0.1 };
 /** Ends a trial in which a rule never returns from an unreachable state. */
 const MAX_SECONDS = 30;
 
-/** Returns the report of a short check by lemmas, whose reasons name what is in their way. */
+/** Runs a short check by lemmas. Its report shows what they decide, and any obstacle they meet. */
 export const tryLemmas = (model: Model, options: CheckOptions): Promise<CheckReport> => {
   const trial: InternalCheckOptions = {
     ...picked(options, "scenario", "bug", "parameters", "properties", "maxMemory", "signal"),

@@ -19,7 +19,7 @@ export class LemmaFindings {
   readonly reasons = new Map<CheckedProperty, string>();
   readonly assumptions = new Set<string>();
   violation: { readonly property: string; readonly counterexample: Counterexample } | null = null;
-  /** Why the check is no pass, whatever the properties' statuses are. */
+  /** Why the check cannot pass, even if every property is proved. */
   obstacle: string | null = null;
   stopped: CheckReport["stopped"] = null;
   sampled: Pick<CheckReport, "sampled"> = {};

@@ -45,7 +45,7 @@ import { LemmaFindings } from "./findings.ts";
 import { proposedRunOf } from "./proposal.ts";
 import { RealRunFinder } from "./run-finder.ts";
 
-/** The number of proposals for one property that may turn out to be no runs. */
+/** A property is given up after this many proposals for which no real run is found. */
 const MAX_PROPOSALS = 4;
 
 const UNCONFIRMED =
@@ -103,7 +103,8 @@ class LemmaCheck {
       await this.#decide();
     } finally {
       this.#findings.localStates += this.#builder.unfinishedStates;
-      // A race or a trial sets this limit. Its user has not asked for lemmas, and gets other advice.
+      // `--fastest` and `tryLemmas` set this limit. Their user has not asked for lemmas, and gets
+      // other advice.
       if (this.#task.options.maxLemmaWork === undefined) this.#explainOpenProperties();
     }
   }
@@ -145,7 +146,7 @@ class LemmaCheck {
     findings.obstacle = this.#doubtOfVacuity();
   }
 
-  /** The properties that are still to be decided. With a bug, that is only the one it targets. */
+  /** The properties still to be decided. With a bug, only its target counts, unless `goOn`. */
   get #open(): readonly CheckedProperty[] {
     const { properties, options } = this.#task;
     return properties
@@ -259,7 +260,7 @@ class LemmaCheck {
     return { traitors, built, withGoals: goals.system, envelopes: this.#builder.envelopes, system };
   }
 
-  /** Names the phase that begins, for the case that a limit stops it. */
+  /** Names the phase that begins, for progress reports and in case a limit stops the check. */
   #enter(activity: string, traitors: ReadonlySet<number>): void {
     const { coalitions } = this.#runs.tables;
     const position = `${grouped(coalitions.indexOf(traitors) + 1)} of ${grouped(coalitions.length)}`;

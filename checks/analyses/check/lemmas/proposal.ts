@@ -1,4 +1,4 @@
-/** Translates the atoms that the prover proposes into the terms of a search for a real run. */
+/** Translates the prover's proposed atoms into messages and waypoints for `RealRunFinder`. */
 import { cached } from "../../../base/collections.ts";
 import type { BuiltSystem } from "../../../engine/lemmas/graphs/built-system.ts";
 import type { AtomId, LocalSystem } from "../../../engine/lemmas/local-system.ts";
@@ -17,8 +17,8 @@ interface Graphs {
 }
 
 /**
- * The proposal also admits all messages of traitors, and all counted votes, since the prover does
- * not name those individually.
+ * Besides the atoms' messages, the result admits all messages of traitors and all counted votes,
+ * since the prover does not name these messages individually.
  */
 export const proposedRunOf = (
   { instance, envelopes, steps }: Tables,
@@ -39,7 +39,8 @@ export const proposedRunOf = (
     const at = built.nodes.findIndex(({ node }) => node.index === index);
     const size = built.system.nodes[at]!.graph.firstEdge.length - 1;
     const localAt = cached((vertex: number) => {
-      // Facts append whole copies of the graph, and then a sink, which has no state, like vertex 0.
+      // `graphWithFacts` appends copies of the graph and then a sink. The remainder maps a copied
+      // vertex to its original, and the sink to vertex 0, which has no state either.
       const state = built.nodes[at]!.stateAt(vertex % size);
       return state && steps.internState(index, state);
     });

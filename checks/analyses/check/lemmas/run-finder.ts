@@ -26,14 +26,17 @@ export interface ProposedRun {
   readonly waypoints: readonly (Waypoint | null)[];
 }
 
-/** The end of a run. `number` is the index of its last action, or else of its initial state. */
+/**
+ * A run's last state, linked to its predecessor. `number` is the index of the action that led here
+ * or, if `before` is null, of the initial state.
+ */
 interface RunEnd {
   readonly columns: readonly number[];
   readonly before: RunEnd | null;
   readonly number: number;
 }
 
-/** The most states of each search among the messages of one proposal. */
+/** The limit on states for each of a proposal's searches, best-first and breadth-first. */
 const MAX_STATES = 30_000;
 /** Random runs end after `most` runs, or after `stale` runs in a row that found nothing new. */
 const RUNS = { steps: 40, most: 4_000, stale: 200 };
@@ -57,8 +60,9 @@ export class RealRunFinder {
   }
 
   /**
-   * Searches the runs that deliver only proposed messages. It follows the waypoints first. A real
-   * run may differ from the proposed one, so it then searches breadth first, and at last at random.
+   * Searches the runs that deliver only proposed messages, and records a success in `found`. It
+   * follows the waypoints first. A real run may differ from the proposal, so it then searches
+   * breadth first and, beyond `MAX_STATES`, at random.
    */
   *searchAmong(property: CheckedProperty | null, proposal: ProposedRun): Generator<void, void> {
     const properties = property === null ? [] : [property];
@@ -185,7 +189,10 @@ export class RealRunFinder {
     return null;
   }
 
-  /** Starts to seek some properties, and returns the initial states from which runs go on. */
+  /**
+   * Sets the properties to search for. Returns the initial states that are within the bounds, and
+   * have no traitors beyond the proposal's.
+   */
   #begin(properties: readonly CheckedProperty[], proposal: ProposedRun | null): RunEnd[] {
     this.#sought = properties.map((property) => new PropertyChecker(this.tables, property));
     return this.starts.flatMap(({ columns, traitors }, number) => {
@@ -209,7 +216,7 @@ export class RealRunFinder {
     return numbers;
   }
 
-  /** A message of an ordered channel may always arrive, since it would block those behind it. */
+  /** On a FIFO channel even an unproposed message may arrive, or it would block later messages. */
   #mayArrive(envelope: number, { hasMessage }: ProposedRun): boolean {
     return isInOrder(this.tables.envelopes.kind(envelope)) || hasMessage(envelope);
   }

@@ -7,13 +7,16 @@ import { cached, getOrCreate } from "../../../base/collections.ts";
 import { type AtomId, type LocalSystem, TRUE_ATOM } from "../../../engine/lemmas/local-system.ts";
 import { charge } from "../../../engine/memos/work-meter.ts";
 
-/** A node's state, together with those of its proposed atoms that it has emitted so far. */
+/** A node's state, paired with the subset of its proposed atoms that it has emitted so far. */
 export interface Waypoint {
   /** The id of the state; null at a vertex that has none, as before the initial states. */
   local: number | null;
   /** The fewest edges after which the node has emitted all its proposed atoms. */
   distance: number;
-  /** The edges after which it still can, nearest first, with the proposed messages that they add. */
+  /**
+   * The edges after which the node can still emit all its proposed atoms, by ascending distance.
+   * `sends` has the proposed messages that the edge sends for the first time.
+   */
   readonly edges: { readonly to: Waypoint; readonly sends: readonly number[] }[];
 }
 
@@ -67,7 +70,10 @@ export const firstWaypointOf = (
 
 const bitAt = (position: number): bigint => 1n << BigInt(position);
 
-/** Lists what a node reaches if it receives only proposed atoms; nothing if that is too much. */
+/**
+ * Explores the product of a node's graph and the subsets of `own`, along the edges that need only
+ * proposed atoms. Returns an empty list beyond `MAX_WAYPOINTS`.
+ */
 const exploreProduct = (
   { graph, renaming }: LocalSystem["nodes"][number],
   proposed: ReadonlySet<AtomId>,

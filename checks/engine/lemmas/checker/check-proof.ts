@@ -15,7 +15,8 @@ type Clause = readonly AtomLiteral[];
 
 /**
  * Says what is wrong with a proof; null if each step is valid and each goal is refuted.
- * @param proved the properties whose goals count; all by default. Those of failing rules always do.
+ * @param proved the properties whose goals must be refuted; all by default. Goals without a
+ * property, such as a failing rule, must always be refuted.
  */
 export const flawInProof = (
   system: LocalSystem,
@@ -113,8 +114,8 @@ class StepChecker {
     avoided: readonly AtomId[],
   ): boolean {
     const postponed = members.map(({ atom }) => atom);
-    // For each node, the atoms that it can emit without receiving a member of the loop or an avoided
-    // atom. This one search settles most of the node's members.
+    // For each node, the atoms that it can emit without receiving a member of the loop or an
+    // avoided atom. This one search settles most of the node's members.
     const early = new Map<object, ReadonlySet<AtomId>>();
     const isNeverEarly = (atom: AtomId): boolean => {
       const owner = this.#ownerOf([atom]);
@@ -160,7 +161,7 @@ class StepChecker {
     });
   }
 
-  /** The one node that emits all of some atoms, or null. */
+  /** Returns the node that emits all the atoms; null if their nodes differ or any is a gate. */
   #ownerOf(atoms: readonly AtomId[]) {
     const owners = atoms.map((atom) => {
       const source = this.#system.atoms[atom];

@@ -1,7 +1,7 @@
 /** Answers questions about the paths of one local graph, by plain forward searches. */
 import type { AtomId, LocalGraph } from "../local-system.ts";
 
-/** Asks for a path from vertex 0. All atoms are the graph's own. */
+/** Constraints on a path from vertex 0. Atoms are numbered as in the graph, before `renaming`. */
 export interface PathQuestion {
   /** The path emits all of these. */
   readonly emitted: readonly AtomId[];
@@ -13,7 +13,10 @@ export interface PathQuestion {
 
 const [POSTPONED, AVOIDED] = [1, 2];
 
-/** Searches the pairs of a vertex and the subset of `emitted` that a path to it has emitted. */
+/**
+ * Whether some path meets the constraints. The search visits pairs of a vertex and the subset of
+ * `emitted` that a path to the vertex has emitted.
+ */
 export const hasLocalPath = (
   { firstEdge, target, needs, emits, emissions }: LocalGraph,
   atoms: number,
@@ -65,9 +68,9 @@ export const atomsDespite = (
 };
 
 /**
- * Relates all atoms to one *block* of 32 atoms, in which bit i stands for the atom `32 * block + i`.
- * The bit is set in `without[a]` if a path can emit `a` and never that atom, and in `since[a]` if a
- * path can emit `a` together with that atom or after it.
+ * A bit-vector data-flow analysis for a *block* of 32 atoms, in which bit i stands for the atom
+ * `b = 32 * block + i`. The bit is set in `without[a]` if a path emits `a` but not `b`, and in
+ * `since[a]` if a path emits `a` together with `b` or after `b`.
  */
 export const atomsAround = (
   { firstEdge, target, emits, emissions }: LocalGraph,

@@ -7,9 +7,9 @@ import { type Fields, orNull } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
 import { type Field, isSignedShape } from "../../../model/schema/shape.ts";
 
-/** The kinds of value that are always objects, so that code learns nothing by passing one on. */
+/** The kinds of value that are always objects, so that a proxy can take their place. */
 const OBJECT_KINDS = new Set(["set", "map", "struct", "list", "tuple"]);
-/** Each call of `add` doubles the number of runs. */
+/** The most calls of `add` in a recorder. Each doubles the runs: its element is new or present. */
 const MAX_ADDITIONS = 5;
 const ABORT = new Error("a hidden field of the history variable was used");
 
@@ -24,10 +24,10 @@ class BlindCall {
   /** The field of each call of `add`. */
   readonly additions: string[] = [];
   readonly #present: number;
-  /** For each hidden field, the proxy that the recorder must return, and what that stands for. */
+  /** For each hidden field, the proxy that the recorder must return, and the value behind it. */
   readonly #latest = new Map<string, { readonly proxy: object; readonly value: unknown }>();
 
-  /** @param present bit i says whether the i-th `add` finds its element, and returns the same set. */
+  /** @param present has bit i set if the i-th `add` acts as if its set had the element already. */
   constructor(present: number) {
     this.#present = present;
   }
@@ -70,7 +70,7 @@ class BlindCall {
           ? { add: (element: unknown) => this.#add(field, proxy, element) }
           : this.#abort(name),
     };
-    // Any operation on a proxy looks up a trap in its handler.
+    // The handler is a proxy too, so that every operation without a trap aborts the call.
     const traps = new Proxy(isPlainSetField(field) ? forAdd : {}, {
       get: (known, trap) => Reflect.get(known, trap) ?? this.#abort(name),
     });
@@ -91,8 +91,8 @@ class BlindCall {
 }
 
 /**
- * Returns `identify` of the next history, or null if that or the recorder throws. If the result may
- * depend on the value of a hidden field, returns that field's name instead.
+ * Returns the id of the next history, or null if the recorder or `identify` throws. If the result
+ * may depend on the value of a hidden field, returns that field's name instead.
  */
 export const recordBlindly = <Id extends number | boolean>(
   record: (history: object) => object,

@@ -1,6 +1,6 @@
 /**
- * Goals for failures that no invariant depends on, but for which a search reports `invalid-model`:
- * those of the scenario's `within`, of recorders, and of the observations of settled properties.
+ * Goals for failures that no invariant depends on, but for which a search reports `invalid-model`.
+ * They occur in the scenario's `within`, in recorders, and in observations of settled properties.
  */
 import type { Property } from "../../../../models/language/protocol.ts";
 import { unlessThrows } from "../../../base/errors.ts";
@@ -13,7 +13,7 @@ import { valuesOfNode } from "./node-values.ts";
 import { PredicateGoals } from "./predicate-goals.ts";
 
 interface Defects {
-  /** True of each run with such a failure, provided that the assumptions hold. */
+  /** Holds in each run in which the model's code fails, provided that the assumptions hold. */
   readonly failing: AtomCondition;
   readonly assumptions: readonly string[];
 }

@@ -7,9 +7,9 @@ import type { LocalGraph, LocalSystem } from "../local-system.ts";
 export interface DescribedSystem {
   readonly system: LocalSystem;
   readonly nodes: readonly BuiltNode[];
-  /** The state at each vertex of a node; null for vertex 0. */
+  /** The state at each vertex of a node; null for vertex 0, and after a rule has failed. */
   readonly statesOf: (node: number) => readonly (object | null)[];
-  /** For each symmetry, where it takes a node and each of its vertices. */
+  /** For each symmetry, the image of a node and of each of its vertices. */
   readonly images: readonly ((node: number) => { node: number; vertices: readonly number[] })[];
 }
 
@@ -48,5 +48,5 @@ export const forEachLocalEdge = (
       visit(from, target[edge]!, edge);
 };
 
-/** Says why a property has no goals. The message continues "the property ...". */
+/** Thrown if a property cannot be turned into goals. The message continues "the property ...". */
 export class NoGoals extends Error {}

@@ -25,7 +25,7 @@ export class FactAtoms {
     this.#sharers = groupedBy(range(nodes.length), (node) => nodes[node]!.graph);
   }
 
-  /** The atom of a fact about a node. */
+  /** Interns a fact about a node's path. `listed` has its vertices or steps, as in `PathFact`. */
   fact(node: number, kind: PathFact["kind"], listed: Iterable<number>): AtomId {
     const { graph } = this.#described.system.nodes[node]!;
     const sharers = this.#sharers.get(graph)!;
@@ -49,7 +49,7 @@ export class FactAtoms {
     return copies <= MAX_COPIES && copies * graph.target.length <= MAX_COPIED_EDGES;
   }
 
-  /** The atom that is true once `count` of some atoms of facts are. */
+  /** Interns a gate that is true once at least `count` of the atoms are. */
   atLeast(count: number, atoms: readonly AtomId[]): AtomId {
     const among = atoms.toSorted((a, b) => a - b);
     const add = () => this.#atoms.push({ kind: "gate", count, among }) - 1;

@@ -3,11 +3,11 @@ import { getOrCreate, range } from "../../../base/collections.ts";
 import { type AtomId, type LocalGraph, TRUE_ATOM } from "../local-system.ts";
 
 export interface PathFact {
-  /** The path visits or ends at one of some vertices, takes one of some steps, or avoids them all. */
+  /** Whether the path visits, ends at or takes any of the `members`, or avoids them all. */
   readonly kind: "visits" | "ends" | "takes" | "avoids";
-  /** Vertices, or for a step `from * vertices + to`. */
+  /** Vertices for `visits` and `ends`; otherwise steps, as `from * vertices + to`. */
   readonly members: ReadonlySet<number>;
-  /** The nodes that share the graph have consecutive atoms, from this one on. */
+  /** The fact's atom for the first node that has the graph. The other nodes' atoms follow it. */
   readonly first: AtomId;
 }
 

@@ -1,4 +1,4 @@
-/** The goals of a claim about facts: one for each way to break it. */
+/** Translates an invariant over facts into goals: a goal for each way to violate it. */
 import type { Claim, Context, Observed } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
 import { choose, subsetsOfSize } from "../../../base/combinatorics.ts";
@@ -10,8 +10,8 @@ import type { AtomCondition, GoalContext } from "./goal-context.ts";
 import { valuesOfNode } from "./node-values.ts";
 
 /**
- * Up to this many quorums of a fact's holders each get their own goal. The prover then refutes one,
- * and the others by symmetry, which is easier than refuting "any quorum" at once.
+ * If a fact's holders form at most this many quorums, each quorum gets its own goal. Refuting one
+ * goal, and the others by symmetry, is easier than refuting "any quorum" at once.
  */
 const MAX_NAMED_QUORUMS = 150;
 

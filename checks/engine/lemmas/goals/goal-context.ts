@@ -1,4 +1,4 @@
-/** What the translations of all kinds of property share. */
+/** The types that all translations of properties into goals share. */
 import type { Observed } from "../../../../models/language/protocol.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { AtomId } from "../local-system.ts";
@@ -19,11 +19,14 @@ export type AtomCondition = readonly (readonly AtomId[])[];
 export interface ObservedInput {
   /** The node's role, or `history`. */
   readonly name: string;
-  /** Each possibility, as the values before and after the run's last step. */
+  /**
+   * The input's domain: pairs of the observed values before and after the run's last step. The two
+   * differ only for the node that steps in an `alwaysStep`.
+   */
   readonly values: readonly (readonly [before: Observed, after: Observed])[];
-  /** What is true of each run that ends with one of some possibilities. */
+  /** Returns a condition that holds in each run ending with any of these indices into `values`. */
   readonly conditionOf: (values: readonly number[]) => AtomCondition;
 }
 
-/** A product of sets: for each input some of its possibilities, or null for all. */
+/** A Cartesian product: for each input, indices into its `values`, or null for "don't care". */
 export type ValueCube = readonly (readonly number[] | null)[];

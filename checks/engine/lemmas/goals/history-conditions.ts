@@ -1,6 +1,7 @@
 /**
  * Says which steps the nodes must take, and which they must avoid, for the history variable to end
- * with some values. An *effect* is a set of groups of steps that change each value alike.
+ * with given values. An *effect* is a class of steps with the same transition function on
+ * histories.
  */
 import { cached, getOrCreate, groupedBy, increase, range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
@@ -23,7 +24,7 @@ export interface HistoryGraph {
 export const historyTooLarge = (): NoGoals =>
   new NoGoals("reads a history with too many values; write it with facts and consistent");
 
-/** Adds a bit set to an antichain of minimal sets. Returns false if it contains one of them. */
+/** Adds a bit set to an antichain of minimal sets. Returns false if a member subsumes it. */
 const addMinimal = (sets: Set<bigint>, added: bigint): boolean => {
   for (const known of sets)
     if ((known & added) === known) return false;
@@ -57,7 +58,7 @@ export class HistoryConditions {
   readonly #effects: readonly Effect[];
   /** For each value, the minimal sets of effects on a path to it. */
   readonly #ways: readonly Set<bigint>[];
-  /** For each value, the effects on any path to it. */
+  /** For each value, the union of the effects on all paths to it. */
   readonly #possible: bigint[];
   readonly #takers = new Map<Effect, readonly AtomId[]>();
 
@@ -78,12 +79,12 @@ export class HistoryConditions {
     this.#findPossible();
   }
 
-  /** What is true of each run in which the history ever has one of some values. */
+  /** Returns a condition that holds in each run whose history ever has any of these values. */
   reaching(ids: readonly number[]): AtomCondition {
     return this.#waysTo(ids).flatMap((way) => this.#taking(way));
   }
 
-  /** What is true of each run whose history ends with one of some values. */
+  /** Returns a condition that holds in each run whose history ends with any of these values. */
   endingAt(ids: readonly number[]): AtomCondition {
     const wanted = new Set(ids);
     const others = this.#possible.filter((_, id) => !wanted.has(id) && this.#next[id] !== null);
@@ -91,7 +92,7 @@ export class HistoryConditions {
       this.#context.poll();
       const taking = this.#taking(way);
       const allowsWay = (possible: bigint): boolean => (possible & way) === way;
-      // Avoiding steps is costly, and needless if no run with these effects can end elsewhere.
+      // `avoids` facts copy graphs, and are needless if these effects lead only to wanted values.
       if (!others.some(allowsWay)) return taking;
 
       const possible = ids.map((id) => this.#possible[id]!).filter(allowsWay);
@@ -112,15 +113,16 @@ export class HistoryConditions {
       getOrCreate(this.#takers, effect, () =>
         stepsByNode(effect.groups).map(({ node, steps }) => facts.fact(node, "takes", steps)),
       );
-    // One goal for each node that may take a step is easier to refute, but multiplies the goals.
+    // A goal that names the node which takes a step is easier to refute, but naming multiplies the
+    // goals. So only the first two effects are split by node, and the others get a gate.
     const named = (atoms: readonly AtomId[], at: number) =>
       at < 2 ? atoms : [facts.atLeast(1, atoms)];
     return [...combinations(this.#effectsIn(effects).map(takersOf).map(named))];
   }
 
   /**
-   * Atoms that are true of each run that has none of some effects. Several edges may join two
-   * vertices, so a step counts as avoided only if all of its edges have such an effect.
+   * Returns atoms that are true in each run that has none of these effects. Several edges may join
+   * two vertices, so a step counts as avoided only if all of its edges have such an effect.
    */
   readonly #avoiding = cached((effects: bigint): readonly AtomId[] => {
     const { system, statesOf, facts, poll } = this.#context;

@@ -14,7 +14,7 @@ import type { StepGroup } from "./recorded-steps.ts";
 /** These limits count only the values whose successors are explored. */
 const [MAX_VALUES, MAX_EDGES] = [2_000, 300_000];
 
-/** Thrown if a recorder uses the hidden field that the message names. */
+/** Thrown if a recorder may depend on a hidden field. The error's message is the field's name. */
 export class HiddenFieldNeeded extends Error {}
 
 export class HistoryTable {

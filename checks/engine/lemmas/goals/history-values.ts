@@ -39,7 +39,10 @@ export class HistoryValues {
   /** The names of the fields that a recorder has been seen to read or replace. */
   readonly #needed = new Set<string>();
   readonly #tables = new Map<string, HistoryTable>();
-  /** A graph that covers all calls of recorders, unless an invariant is violated. */
+  /**
+   * A history graph that `recorderFailures` can reuse. It covers every call of a recorder in the
+   * runs that violate no invariant.
+   */
   #covering: HistoryGraph | null = null;
 
   constructor(context: GoalContext) {
@@ -96,8 +99,9 @@ export class HistoryValues {
   }
 
   /**
-   * What is true of each run in which a recorder throws or leaves its schema. If the history has too
-   * many values, this covers only its initial one. Call it after `observedBy`, to reuse that work.
+   * Returns a condition that holds in each run in which a recorder throws or leaves its schema.
+   * Unless `isComplete`, it may miss some such runs, as when the history has too many values. Call
+   * this after `observedBy`, whose graph it can reuse.
    */
   recorderFailures(): { readonly failing: AtomCondition; readonly isComplete: boolean } {
     const { nodes, instance } = this.#context;
@@ -133,7 +137,7 @@ export class HistoryValues {
     }
   }
 
-  /** The table that tracks some fields, and those that recorders need. */
+  /** Returns the table that tracks the observed fields, and the fields that recorders need. */
   #tableWith(observed: readonly Field[]): HistoryTable {
     const groups = this.#activeGroupsAt(this.#steps.version);
     const [hidden, ofFacts] = [this.#own, this.#ofFacts].map((fields) =>
@@ -145,8 +149,8 @@ export class HistoryValues {
   }
 
   /**
-   * The table of some sets alone. Returns null unless each step adds the same elements to them,
-   * whatever the history holds.
+   * Returns the table of the history's projection onto grow-only sets. Returns null unless all of
+   * `sets` only grow, and the elements that a step adds do not depend on the history.
    */
   #tableOfGrowingSets(sets: readonly Field[]): HistoryTable | null {
     const onlyGrows = (field: Field) => isPlainSetField(field) && !this.#needed.has(field.name);
@@ -174,7 +178,10 @@ export class HistoryValues {
     return new HistoryTable(this.#context, [...merged.values()]);
   }
 
-  /** Leaves out the steps whose recorder returns any history as it is, without reading it. */
+  /**
+   * Lists the groups of steps that may change the history. A group is left out if its recorder
+   * returns the history unread and unchanged.
+   */
   readonly #activeGroupsAt = cached((version: number): readonly StepGroup[] => {
     const { nodes, instance, poll } = this.#context;
     const { initial } = instance.model.history!;
@@ -194,7 +201,7 @@ export class HistoryValues {
   });
 }
 
-/** Returns a history in which some sets also have the elements that they have in another. */
+/** Returns `history` with each of `sets` united with the same field of `other`. */
 const unitedIn = (sets: readonly Field[], history: object, other: object): object => {
   const unionOf = (set: Field) =>
     [...setIn(other, set)].reduce<ReadonlySet<Observed>>(

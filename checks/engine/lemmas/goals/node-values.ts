@@ -13,7 +13,7 @@ import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.t
 /** The distinct results of an observation, each with the vertices that give it. */
 export class ValuesByVertex {
   readonly found: { readonly value: Observed; readonly vertices: number[] }[] = [];
-  /** The vertices at which the observation throws, which matters only if a run reaches one. */
+  /** The vertices at which the observation throws. A proof must show that no run visits them. */
   readonly failing: number[] = [];
   readonly #ids = new Map<string, number>();
   readonly #place: { readonly rule: string };
@@ -39,7 +39,7 @@ export class ValuesByVertex {
     return this.found[id]!.value;
   }
 
-  /** @param endingAt what is true of a run that ends at one of some vertices. */
+  /** @param endingAt returns a condition that holds in each run ending at any of the vertices. */
   asInput(name: string, endingAt: (vertices: number[]) => AtomCondition): ObservedInput {
     const known = new Map<string, AtomCondition>();
     return {

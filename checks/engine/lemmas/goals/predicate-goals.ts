@@ -1,6 +1,6 @@
 /**
- * The goals of an ordinary predicate, found by calling it. A violating run can be cut off at its
- * violation, so a goal says with which observed values some nodes end.
+ * Finds the goals of a predicate that is not stated over facts, by calling it. A run can be
+ * truncated at its violation, so a goal constrains the values observed in the final state.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
 import { range } from "../../../base/collections.ts";
@@ -31,13 +31,16 @@ class HistoryNeeded extends Error {}
 type GivenProperty = Pick<CheckedProperty, "name" | "definition" | "decides">;
 
 export class PredicateGoals {
-  /** What the goals rely on, although it was only sampled. */
+  /** The unverified assumptions of the goals, as phrases that continue "assuming that". */
   readonly assumptions = new Set<string>();
   readonly #context: GoalContext;
   readonly #property: GivenProperty;
   readonly #violating: boolean | null;
 
-  /** @param violating the predicate's result that goals must cover; null for its failures alone. */
+  /**
+   * @param violating the predicate's result that the goals must cover: false for an invariant, true
+   * for a witness. With null, they cover only the calls that throw.
+   */
   constructor(context: GoalContext, property: GivenProperty, violating: boolean | null) {
     this.#violating = violating;
     this.#context = context;
@@ -141,7 +144,10 @@ export class PredicateGoals {
     return cubesByTable(sizes, test, this.#context.poll);
   }
 
-  /** A call that throws counts as a violation, so the prover must show that no run makes it. */
+  /**
+   * Returns a test of whether input values violate the property. A predicate that throws counts as
+   * violated, so the prover must show that those values are unreachable.
+   */
   #testOver(inputs: readonly ObservedInput[]): (reader: InputReader) => boolean {
     const { name, definition } = this.#property;
     const groups = Object.keys(definition.observation).map((key) => ({

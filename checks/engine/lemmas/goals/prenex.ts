@@ -18,7 +18,10 @@ import { orNull } from "../../../base/values.ts";
 
 const setOf = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
 
-/** A default value or a rest element could bind a new object, which a helper might then change. */
+/**
+ * The syntax allowed in parameters. Default values and rest elements are excluded: they could bind
+ * a new object, which a helper might then mutate.
+ */
 const PLAIN_PATTERNS = setOf("Identifier ObjectPattern ObjectProperty ArrayPattern StringLiteral");
 const PURE_SYNTAX = setOf(`
   NumericLiteral StringLiteral BooleanLiteral NullLiteral TemplateLiteral TemplateElement
@@ -52,14 +55,14 @@ const isPureNode = (node: SyntaxNode): boolean => {
   return method === null || PURE_METHODS.has(method);
 };
 
-/** Parses a function. Returns null unless all of its syntax is known to change nothing. */
+/** Parses a function. Returns null unless all of its syntax is known to have no side effects. */
 const parsePure = cached((source: string): SyntaxNode | null => {
   const program = orNull(() => loadParser()(`(${source})`));
   const root = program && descendantsOf(program).find(isFunctionNode);
   return root && descendantsOf(root).every(isPureNode) ? root : null;
 });
 
-/** Whether a function changes nothing itself. This does not examine the functions that it calls. */
+/** Whether a function's own code has no side effects. Its callees are not examined. */
 export const hasPureSyntax = cached(
   (source: string): boolean => source === String(Boolean) || parsePure(source) !== null,
 );
@@ -88,7 +91,7 @@ const callbackOf = (node: SyntaxNode | null): SyntaxNode | null => {
   return isQuantifier && callback.type !== "SpreadElement" ? callback : null;
 };
 
-/** The arrow functions of the quantifiers that only connectives and other quantifiers enclose. */
+/** Lists the inline callbacks of quantifiers enclosed only by connectives and other quantifiers. */
 const leadingCallbacksIn = (node: SyntaxNode | null): readonly SyntaxNode[] => {
   if (node?.type === "UnaryExpression") return leadingCallbacksIn(node.argument);
   if (node?.type === "LogicalExpression")
@@ -99,7 +102,7 @@ const leadingCallbacksIn = (node: SyntaxNode | null): readonly SyntaxNode[] => {
     : [];
 };
 
-/** Whether an arrow function's result starts with one of its parameters, unlike `helpers.every(x)`. */
+/** Whether an arrow function's result starts with a parameter, unlike `helpers.every(x)`. */
 const startsWithParameter = (arrow: SyntaxNode): boolean => {
   const namesIn = (node: object) =>
     descendantsOf(node).flatMap((one) => (one.type === "Identifier" ? [one.name] : []));
@@ -108,9 +111,10 @@ const startsWithParameter = (arrow: SyntaxNode): boolean => {
 };
 
 /**
- * Whether a function that a predicate has passed to `every` or `some` is that of a leading quantifier.
- * Both are given by their source.
- * @param isFirst whether it was always the first one passed, which identifies a named callback.
+ * Whether `passed`, a callback of `every` or `some`, belongs to a leading quantifier of
+ * `predicate`. Both arguments are source text.
+ * @param isFirst whether the callback's quantifier was always evaluated first. This identifies a
+ * callback that is passed by name, whose source is not in the predicate.
  */
 export const isLeadingQuantifier = (
   predicate: string,

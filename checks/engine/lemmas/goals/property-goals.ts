@@ -18,9 +18,9 @@ import { goalsOfRestatement } from "./restated-goals.ts";
 
 export interface SystemWithGoals {
   readonly system: LocalSystem;
-  /** The properties that could not be translated. That they have no goals proves nothing. */
+  /** The properties that could not be translated. They have no goals, but are not proved. */
   readonly undecided: readonly { readonly property: string; readonly reason: string }[];
-  /** What was only sampled, as clauses that continue "assuming that". */
+  /** The unverified assumptions of the goals, as phrases that continue "assuming that". */
   readonly assumptions: readonly string[];
 }
 

@@ -39,7 +39,10 @@ class LazyReader implements InputReader {
   readonly tuple: (number | null)[];
   /** Whether this call must be discarded, because a guessed node does not settle its quantifier. */
   isVoid = false;
-  /** The source of each callback of `every` or `some`, and whether it was always passed first. */
+  /**
+   * Maps the source of each Skolemised callback of `every` or `some` to whether its quantifier was
+   * always the first that the predicate evaluated.
+   */
   readonly skolemised = new Map<string, boolean>();
   readonly #sizes: readonly number[];
   readonly #choices: { taken: number; readonly count: number }[] = [];
@@ -56,7 +59,7 @@ class LazyReader implements InputReader {
     this.tuple.fill(null);
   }
 
-  /** Prepares the next call; false if all have been made. */
+  /** Backtracks to the next sequence of choices; returns false if all have been tried. */
   advance(): boolean {
     this.rewind();
     for (let last; (last = this.#choices.at(-1)) !== undefined; this.#choices.pop())
@@ -100,8 +103,9 @@ class LazyReader implements InputReader {
 }
 
 /**
- * Covers the violating tuples by cubes. Returns null if that takes too many calls, or if a sample
- * of tuples contradicts the result.
+ * Covers the violating tuples by cubes. Returns null if laziness gains nothing or takes too many
+ * calls, or if a sample of tuples contradicts the cubes. `isAssumed` says that the syntax does not
+ * show the callbacks to be free of side effects.
  * @param predicate the predicate's source.
  */
 export const cubesByQuantifiers = (
@@ -141,7 +145,10 @@ const mergedAlong = (cubes: readonly ValueCube[], size: number, at: number): Val
     return group[0]!.with(at, isFree ? null : [...values].toSorted((a, b) => a - b));
   });
 
-/** Favours initial and repeated values, since nearly all random tuples violate an invariant. */
+/**
+ * Draws tuples with which to cross-check the cubes. It favours initial and repeated values, since
+ * nearly all uniformly random tuples violate an invariant.
+ */
 const sampleTuples = (sizes: readonly number[]): readonly (readonly number[])[] => {
   const random = new Random(1);
   return Array.from({ length: SAMPLES }, (_, sample) => {

@@ -13,7 +13,7 @@ export interface StepGroup {
   readonly node: number;
   /** Each step as `from * vertices + to`. */
   readonly steps: number[];
-  /** Runs the recorder. */
+  /** Returns the history after any step of the group, by running the recorder on the first. */
   readonly record: (history: object) => object;
 }
 

@@ -11,7 +11,10 @@ import { countedFieldsOf } from "./node-values.ts";
 
 type Readers = ReadonlyMap<string, ObserveFunction>;
 
-/** Returns null if the property has no such form, or the history records more than its facts. */
+/**
+ * Returns the goals of a property's restatement over facts. Returns null if it has no restatement,
+ * or if the history may record a value that its node does not hold as a fact.
+ */
 export const goalsOfRestatement = (context: GoalContext, name: string): AtomCondition | null => {
   const { model } = context.instance;
   const written = model.properties[name];

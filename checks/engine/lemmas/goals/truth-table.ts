@@ -1,4 +1,4 @@
-/** Tests all tuples, and covers exactly the violating ones by prime implicants, found greedily. */
+/** Builds a predicate's truth table, and covers its violations greedily by prime implicants. */
 import { range } from "../../../base/collections.ts";
 import type { ValueCube } from "./goal-context.ts";
 
@@ -6,7 +6,10 @@ const [HOLDS, VIOLATES, COVERED] = [0, 1, 2];
 
 export const tupleCount = (sizes: readonly number[]): number => sizes.reduce((a, b) => a * b, 1);
 
-/** @param sizes the number of possibilities of each input. */
+/**
+ * Returns cubes whose union is exactly the set of violating tuples.
+ * @param sizes the number of values of each input.
+ */
 export const cubesByTable = (
   sizes: readonly number[],
   violates: (tuple: readonly number[]) => boolean,
@@ -22,7 +25,7 @@ export const cubesByTable = (
     const tuple = tupleAt(start);
     const cube: (readonly number[] | null)[] = tuple.map((value) => [value]);
     let rows = [start];
-    // Inputs are dropped before any is widened, so that a goal is about few nodes.
+    // Make inputs "don't care" before widening the rest, so that a goal mentions few nodes.
     for (const mustDrop of [true, false])
       for (const [at, size] of sizes.entries()) {
         if (cube[at] === null) continue;

@@ -4,7 +4,7 @@ import { textOf } from "../../../model/observed.ts";
 
 const ALL = Symbol("all fields");
 
-/** The fields that some code has read of the records that it was given. */
+/** Collects the names of the fields that are read from any record returned by `watch`. */
 export class WatchedFields {
   readonly #names = new Set<string | symbol>();
   readonly #traps: ProxyHandler<object> = {
@@ -33,7 +33,7 @@ export class WatchedFields {
     return this.note(ALL) && record;
   }
 
-  /** A text that two records share only if they agree on all that was read. */
+  /** Returns a key that two records share only if they agree on all fields read so far. */
   keyOf(record: object): string {
     if (this.#names.has(ALL)) return textOf(record as Observed);
     let key = "";

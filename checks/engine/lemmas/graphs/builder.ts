@@ -1,4 +1,4 @@
-/** Builds the `LocalSystem` of an instance from its rules, and verifies what that relies on. */
+/** Builds the `LocalSystem` of an instance from its rules, and verifies the reductions it uses. */
 import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { symmetryClasses } from "../../../model/instance/permutations.ts";
@@ -33,8 +33,8 @@ interface Options {
 
 const MAX_EDGES = 10_000_000;
 /**
- * The most steps with which `countsVotes` is verified, over all nodes and coalitions. A search has a
- * limit too, which reaches that of `racing` after 67 million transitions.
+ * The most steps with which `countsVotes` is verified, over all nodes and coalitions. A search's
+ * limit grows with its length, and equals the limit for `racing` after 67 million transitions.
  */
 const MAX_VOTE_STEPS = { usual: 2 ** 17, racing: 2 ** 22, exhaustive: Infinity };
 const MIN_VOTE_STEPS_OF_NODE = 2 ** 10;
@@ -85,7 +85,10 @@ export class LocalSystemBuilder {
     }
   }
 
-  /** Builds one graph for each class of interchangeable nodes; null if they turn out to differ. */
+  /**
+   * Builds one graph for each class of interchangeable nodes. Returns null if symmetry does not
+   * apply to the scenario, or if the rules turn out to be asymmetric.
+   */
   *#buildShared(traitors: ReadonlySet<number>): Generator<void, BuiltSystem | null> {
     const { instance } = this.#tables;
     if (traitors.size > 0 || instance.scenario.countsVotes === true) return null;
@@ -126,7 +129,7 @@ export class LocalSystemBuilder {
     return built;
   }
 
-  /** Verifies `countsVotes` with an equal share of steps for each node, and lists the assumptions. */
+  /** Verifies `countsVotes` with equally many steps for each node, and lists the assumptions. */
   #verifyVotes(explored: LocalExploration, maxSteps: number): readonly string[] {
     const counting = [...explored.graphs.values()].filter(({ triggers }) =>
       triggers.some(({ batch }) => batch !== null),

@@ -1,4 +1,4 @@
-/** Packs explored graphs into a `LocalSystem`, and keeps what its vertices, edges and atoms mean. */
+/** Packs explored graphs into a `LocalSystem`, with maps back to states, events and messages. */
 import type { Node } from "../../../model/instance.ts";
 import type { Permutation } from "../../../model/instance/permutations.ts";
 import { NONE } from "../../../semantics/network/events.ts";
@@ -21,7 +21,7 @@ export interface BuiltNode {
    * state holds no other nodes' votes.
    */
   readonly stateAt: (vertex: number) => object | null;
-  /** Null for an edge from vertex 0, and for a rule that fails, which leads to a sink. */
+  /** Returns an edge's event; null if the edge leaves vertex 0, or if its rule fails. */
   readonly eventAt: (edge: number) => {
     readonly tag: string;
     readonly event: object;
@@ -36,15 +36,18 @@ interface BuiltSymmetry {
 }
 
 export interface BuiltSystem {
-  /** The system so far has only the goals that a rule throws or leaves its schema. */
+  /** The system without the properties' goals. Its only goals are failures of rules. */
   readonly system: LocalSystem;
   /** In the order of `system.nodes`. */
   readonly nodes: readonly BuiltNode[];
   /** In the order of `system.symmetries`. */
   readonly symmetries: readonly BuiltSymmetry[];
-  /** What a pass must state after "assuming that". */
+  /** The assumptions that a pass must report, as phrases that continue "assuming that". */
   readonly assumptions: readonly string[];
-  /** By node, the steps that make the model invalid if a run takes them, as `from * vertices + to`. */
+  /**
+   * For each node, the steps that contradict `obsolete`, as `from * vertices + to`. The model is
+   * invalid if a run takes such a step.
+   */
   readonly invalidSteps: readonly (readonly number[])[];
   /** The sizes of the graphs. A shared graph counts once. */
   readonly localStates: number;
@@ -92,7 +95,7 @@ export const packLocalSystem = (
   };
 };
 
-/** A closure inside `packLocalSystem` would keep the whole exploration in memory. */
+/** Is defined outside `packLocalSystem`, where a closure would keep the exploration in memory. */
 const lookUpIn =
   (messages: MessageAtoms["messages"]): BuiltSystem["messagesOf"] =>
   (atoms) =>
@@ -154,7 +157,7 @@ const describeNode = (calls: LocalRules, member: Member): BuiltNode => {
   };
 };
 
-/** Only systems without traitors have symmetries, so a node's index is also that of its member. */
+/** Node indices also index `members`, since only systems without traitors have symmetries. */
 const describeSymmetry = (members: readonly Member[], generator: NodeSwap): BuiltSymmetry => ({
   permutation: generator.permutation,
   vertexImage: (index, vertex) => {

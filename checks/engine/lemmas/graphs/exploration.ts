@@ -1,7 +1,7 @@
 /**
  * Explores the local states of each node, when it may receive any message that any node can send or
- * traitors can forge, any number of times. This is a least fixed point: new states send new messages,
- * and a cheaper way to a state (`spending.ts`) allows it more timers and requests.
+ * traitors can forge, any number of times. This is a least fixed point: new states send new
+ * messages, and a cheaper way to a state (`spending.ts`) allows it more timers and requests.
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { grouped } from "../../../base/text.ts";
@@ -67,7 +67,8 @@ export interface DraftGraph {
 }
 
 /**
- * The size limit is in edges. These are the sizes of a state or message, and of trying an event.
+ * The size limit counts edges. A state or message weighs `VALUE_SIZE` edges, and trying an event in
+ * a state weighs `TRIAL_SIZE`, even if the rule rejects the event.
  */
 const VALUE_SIZE = 16;
 const TRIAL_SIZE = 1 / 64;
@@ -103,7 +104,10 @@ export class LocalExploration {
     this.graphs = new Map(firsts.map(({ node }) => [node.index, this.#begin(node)]));
   }
 
-  /** Explores to the end, and yields after each state. @throws OutsideLocalGraphs at the size limit. */
+  /**
+   * Explores up to the fixed point, and yields after each state.
+   * @throws OutsideLocalGraphs at the size limit.
+   */
   *run(): Generator<void, void> {
     for (let known = -1; known < this.revealing.size;) {
       known = this.revealing.size;

@@ -33,7 +33,7 @@ const partitionLabels = ({ firstEdge, target, needs, emits }: LocalGraph, poll: 
     if (vertex % VERTICES_PER_POLL === VERTICES_PER_POLL - 1) poll();
     for (let edge = firstEdge[vertex]!; edge < firstEdge[vertex + 1]!; edge++) {
       const action = actionIds.intern(needs[edge]!, emits[edge]!, edge);
-      // The prover has a shortcut for self-loops, so each gets a label of its own and stays.
+      // `findPathCore` has a shortcut for self-loops, so a unique label keeps each out of hubs.
       const isLoop = target[edge] === vertex;
       labelOf[edge] = isLoop
         ? labels.length
@@ -53,7 +53,7 @@ interface Block {
   /** The number of vertices that have the block's labels, and the last of them. */
   readonly sources: number;
   readonly lastSource: number;
-  /** The latest block to which some of its labels have moved. */
+  /** The block that was most recently split off from this block. */
   split: Block | null;
   /** One edge for each label; null until the partition is final. */
   edges: number[] | null;

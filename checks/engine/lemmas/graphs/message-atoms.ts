@@ -19,7 +19,7 @@ export class MessageAtoms {
   readonly sources: AtomSource[] = [{ kind: "gate", count: 0, among: [] }];
   /** The messages of loyal nodes that each atom stands for. */
   readonly messages = new Map<AtomId, readonly number[]>();
-  /** By a node's index, the atom which says that one of its rules has failed, if one can. */
+  /** Maps the index of each node whose rules can fail to the atom "a rule has failed". */
   readonly failures = new Map<number, AtomId>();
   readonly #explored: LocalExploration;
   readonly #ofMessage = new Map<number, AtomId>();
@@ -67,8 +67,8 @@ export class MessageAtoms {
   }
 
   /**
-   * Maps each atom to the one with two nodes exchanged. There are no gates to map, since symmetry
-   * is not used with traitors or counted votes.
+   * Maps each atom to its image under a swap of two nodes. There are no gates to map, since
+   * symmetry is not used with traitors or counted votes.
    */
   renamingOf(swap: NodeSwap): AtomRenaming {
     const renaming = Int32Array.from(this.sources.keys());
@@ -79,7 +79,10 @@ export class MessageAtoms {
     return renaming;
   }
 
-  /** A message that no loyal node sends is forged, and needs all the signatures in it. */
+  /**
+   * Returns the atom that a message's delivery needs. A message that no loyal node sends is forged,
+   * so its atom is true once the traitors can present all the signatures in it.
+   */
   readonly #atomOf = (envelope: number): AtomId =>
     getOrCreate(this.#ofMessage, envelope, () => {
       const { calls } = this.#explored;
@@ -90,7 +93,7 @@ export class MessageAtoms {
       return this.#all(signed.map((one) => this.#forgeable(one)));
     });
 
-  /** An atom that is true whenever `Signatures.canMake` lets the traitors present a signed value. */
+  /** An atom that is true whenever `Signatures.canMake` lets traitors present a signed value. */
   #forgeable(signed: SignedValue): AtomId {
     if (signed.isUnchecked) return TRUE_ATOM;
     const { calls, traitors } = this.#explored;
@@ -107,8 +110,8 @@ export class MessageAtoms {
   }
 
   /**
-   * An atom that is true once traitors have signatures of enough nodes for a certificate. It over-
-   * approximates: if the certificate mixes several values, not each need have a signer.
+   * An atom that is true once traitors have signatures of enough nodes for a certificate. For a
+   * certificate of several values it over-approximates, since it allows a value without a signer.
    */
   #assembled({ votes, needed, isMixed }: Certificate, value: object): AtomId {
     const contents = isMixed ? [...(value as ReadonlySet<object>)] : [value];

@@ -1,12 +1,15 @@
 /**
- * Finds the steps of local graphs that contradict a model's `obsolete`. No proof relies on it, but a
- * search rejects a wrong one, and the verdict of a race must not depend on which method ends first.
- * A correct model may have such steps too, as long as no run takes them.
+ * Finds the steps of local graphs that contradict a model's `obsolete` declaration. No proof relies
+ * on `obsolete`, but a search rejects a wrong declaration, and the verdict of `--fastest` must not
+ * depend on which method ends first. A valid model may have such steps if no run takes them.
  */
 import { NONE } from "../../../semantics/network/events.ts";
 import { EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
 
-/** Returns each loyal node's steps as `from * vertices + to`. @throws InvalidModel */
+/**
+ * Returns each loyal node's steps that contradict `obsolete`, as `from * vertices + to`.
+ * @throws InvalidModel
+ */
 export const stepsRefutingObsolete = ({
   calls,
   classes,

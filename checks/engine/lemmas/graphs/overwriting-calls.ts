@@ -60,7 +60,8 @@ export class OverwritingCalls<Result> {
   }
 
   /**
-   * Notes the result of a call that `get` did not know.
+   * Counts a call that missed the cache. At `CALLS_BEFORE_TRIAL` calls, the result is cached for
+   * the state's whole class if the rule gives the same result without using the stand-ins.
    * @param run repeats the call on another state, and encodes all that the rule returns.
    */
   note(local: number, event: number, result: Result, run: (state: object) => Result): void {
@@ -79,6 +80,9 @@ export class OverwritingCalls<Result> {
   }
 }
 
-/** Arrays and records do not qualify: `Array.isArray` and `Object.keys` would pass unnoticed. */
+/**
+ * Whether a field can have a stand-in. Arrays and records cannot, since the proxy would not notice
+ * `Array.isArray` or `Object.keys`.
+ */
 const isCollection = (shape: Shape): boolean =>
   shape.kind === "set" || (shape.kind === "map" && !shape.record);

@@ -1,6 +1,7 @@
 /**
- * Lower bounds on what a run has spent of the scenario's limits and restarts. They make local graphs
- * finite: if each way to term 2 takes two timeouts, a limit of two allows no timeout in that term.
+ * Lower bounds on what a run has spent of the scenario's limits and restarts. They make local
+ * graphs finite: if each way to term 2 takes two timeouts, a limit of two allows no timeout in that
+ * term.
  *
  * A bound has a unary counter for each budget, all in one integer. So the maximum of two bounds is
  * `a | b`, and their minimum is `a & b`.
@@ -10,14 +11,17 @@ import type { Input } from "../../../model/instance/inputs.ts";
 
 const BITS = 30;
 
-/** The initial bound of a state or message, before any way to it is known. */
+/** The initial bound of a state or message. Each path that is found to it can only lower this. */
 export const ALL_SPENT: number = 2 ** BITS - 1;
 
 /** The index of the budget that an input uses; -1 if there is none. */
 export const poolOfInput = ({ faults }: Node, { kind, budget }: Input): number =>
   kind === "restart" ? faults.restart : budget;
 
-/** Maps budgets to the bits of their counters. A budget that does not fit counts as unlimited. */
+/**
+ * Maps each budget to the bit mask of its counter. A budget that does not fit into `BITS` bits gets
+ * no counter and counts as unlimited, which over-approximates the runs.
+ */
 export const spendingCountersOf = ({ nodes, budgets }: Instance): ReadonlyMap<number, number> => {
   const used = new Set(nodes.flatMap((node) => node.inputs.map((one) => poolOfInput(node, one))));
   const pools = [...budgets.pools.entries()]
@@ -33,7 +37,7 @@ export const spendingCountersOf = ({ nodes, budgets }: Instance): ReadonlyMap<nu
   return counters;
 };
 
-/** Whether a budget may have something left. The counter 0 is that of an unlimited budget. */
+/** Whether a budget may have something left. `counter` is its bit mask; 0 means unlimited. */
 export const canSpend = (spent: number, counter: number): boolean =>
   counter === 0 || (spent & counter) !== counter;
 

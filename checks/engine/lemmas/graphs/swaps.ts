@@ -35,8 +35,8 @@ export class NodeSwap extends Images {
   }
 
   /**
-   * Maps each timer, request and restart of a node to that of the node which takes its place.
-   * Inputs with equal tags and payloads, such as several restarts, are matched in order.
+   * Maps each input (timer, request or restart) of a node to the matching input of the node's
+   * image. Inputs with equal tags and payloads, such as several restarts, are matched in order.
    */
   #inputsOf(node: Node): readonly number[] {
     const { instance } = this.#calls.tables;
@@ -54,11 +54,11 @@ export class NodeSwap extends Images {
 
 const keyOf = (tag: string, payload: object): string => `${tag} ${textOf(payload as Observed)}`;
 
-/** A node, and the first node of its class, whose graph it shares. */
+/** A node, and the first node of its symmetry class, whose graph it shares. */
 export interface ClassMember {
   readonly node: Node;
   readonly first: Node;
-  /** Exchanges the two; null if they are the same. */
+  /** Exchanges `node` and `first`; null if they are the same node. */
   readonly swap: NodeSwap | null;
 }
 
@@ -66,8 +66,8 @@ export interface NodeClasses {
   /** The loyal nodes, in order. */
   readonly members: readonly ClassMember[];
   /**
-   * The swaps of consecutive nodes in each class, which generate all its permutations. Those that
-   * do not move the first node generate all permutations of the others.
+   * The swaps of consecutive nodes in each symmetry class, which generate all its permutations. The
+   * swaps that fix the class's first node generate that node's stabiliser.
    */
   readonly generators: readonly NodeSwap[];
 }

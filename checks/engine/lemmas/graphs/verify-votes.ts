@@ -98,7 +98,7 @@ const takeTally = (open: Tally[], seed: number): Tally => {
   return open.splice(open.length - 1 - ((random >>> 4) % among), 1)[0]!;
 };
 
-/** The types of votes on which some state acts in a batch, but not on a single one. */
+/** The tags of votes that need a quorum: some state acts on a batch, but not on a single vote. */
 const quorumTagsOf = ({ tables }: LocalRules, { vertices, triggers }: DraftGraph): number[] =>
   vertices.flatMap(({ edges }) => {
     const used = edges.flatMap((one, at) => (at % EDGE_WIDTH === 0 && triggers[one]!.batch) || []);

@@ -1,6 +1,6 @@
 /**
- * The batches in which a node receives matching votes under `countsVotes`. A batch stands for all
- * that have as many voters of each *kind*: a role, or the receiver itself.
+ * The batches in which a node receives matching votes under `countsVotes`. A batch represents all
+ * sets of votes with the same number of voters of each *kind*: a role, or the receiver itself.
  */
 import { getOrCreate, range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
@@ -8,12 +8,12 @@ import type { Tables } from "../../states/tables.ts";
 
 export interface VoteBatch {
   readonly votes: readonly number[];
-  /** The batch needs `count` of the votes `among`, for each kind. The lists grow as votes appear. */
+  /** For each kind, the batch needs `count` of the votes `among`, which grows as votes appear. */
   readonly quorums: readonly { readonly count: number; readonly among: readonly number[] }[];
 }
 
 export class VoteBatches {
-  /** For each vote as its voter sends it, all messages that carry it, also from traitors. */
+  /** Maps a vote, as sent by its voter, to all messages that carry it, including traitors'. */
   readonly carriers = new Map<number, number[]>();
   readonly #groups = new Map<number, Map<string | null, number[]>>();
   readonly #tables: Tables;
@@ -22,7 +22,10 @@ export class VoteBatches {
     this.#tables = tables;
   }
 
-  /** Notes a new message with a vote, and returns a batch of each size that ends with that vote. */
+  /**
+   * Registers a message that carries a vote. If the vote is new, returns a batch that ends with
+   * this vote for each combination of voter counts.
+   */
   add(envelope: number): readonly VoteBatch[] {
     const { voteGroups, envelopes, instance } = this.#tables;
     const vote = voteGroups.direct(envelope);

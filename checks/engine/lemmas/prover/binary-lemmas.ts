@@ -10,7 +10,7 @@ const EXCLUSION = { kind: "exclusion" } as const;
 interface BinaryLemmas {
   /** Omits each lemma that follows from the others by unit propagation. */
   readonly lemmas: readonly LocalLemma[];
-  /** The atoms, with those that imply few others first. Lemmas about those are more general. */
+  /** The atoms, sorted by how many atoms each implies. Earlier atoms give more general lemmas. */
   readonly order: readonly AtomId[];
 }
 

@@ -1,4 +1,4 @@
-/** The clauses of threshold gates. Those of a large gate are stated only once they are violated. */
+/** Encodes threshold gates as clauses. A large gate's clauses are added lazily, once violated. */
 import { choose, subsetsOfSize } from "../../../base/combinatorics.ts";
 import { type AtomId, type AtomSource, TRUE_ATOM } from "../local-system.ts";
 import type { LocalLemma } from "./sat/literals.ts";

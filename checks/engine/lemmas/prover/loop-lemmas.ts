@@ -15,7 +15,10 @@ import type { LocalLemma } from "./sat/literals.ts";
 interface Obstacle {
   readonly given: readonly AtomId[];
   readonly findCauses: () => readonly AtomId[];
-  /** False atoms with which the node could emit `given` after the atom, without such a cause. */
+  /**
+   * Returns false atoms, of which the node must receive at least one to emit `given` after the
+   * unfounded atom. Such a path may avoid the causes, so these atoms become conclusions too.
+   */
   readonly findEscapes?: () => readonly AtomId[];
 }
 
@@ -26,7 +29,7 @@ interface Obstacle {
 const obstacleTo = (a: number, whole: NodeShare, early: NodeShare): Obstacle | null => {
   const atom = whole.atoms[a]!;
   if (!early.emitsWith(a, a)) return { given: [], findCauses: () => early.findCut([atom]) };
-  // An atom that cannot follow this one must precede it.
+  // If no path emits another atom after `atom`, a founded path must emit that atom first.
   const other = whole.atoms.find((_, b) => !whole.emitsWith(b, a) && !early.emitsWith(a, b));
   if (other === undefined) return null;
   return {

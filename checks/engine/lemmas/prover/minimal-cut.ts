@@ -11,7 +11,10 @@ import type { AtomId, LocalGraph } from "../local-system.ts";
 import type { BundledGraph } from "./reverse-graph.ts";
 import type { LocalSubgraph } from "./subgraph.ts";
 
-/** Five premises have 32 masks, so a set of masks fits one word, and a pair is `32 * index + mask`. */
+/**
+ * Five premises have 32 subsets (masks), so a set of masks fits into a 32-bit word. A vertex or
+ * bundle is packed with a mask as `32 * index + mask`.
+ */
 export const MAX_CUT_PREMISES = 5;
 
 /** For each mask, the set of its submasks. */
@@ -36,7 +39,10 @@ interface CutQuery {
   readonly premises: readonly AtomId[];
   /** Whether only those paths count that end by emitting the first premise. */
   readonly isOrdered: boolean;
-  /** Atoms that the premises rule out. They join the cut untried, since the solver removes them. */
+  /**
+   * Atoms that the premises imply to be false. The search never opens them, since
+   * `SatSolver.strengthen` removes them from the lemma anyway.
+   */
   readonly excluded: readonly AtomId[];
   readonly poll: () => void;
 }
@@ -53,7 +59,10 @@ const masksOf = ({ emissions }: LocalGraph, premises: readonly AtomId[]): Uint8A
   return masks;
 };
 
-/** For each vertex of the whole graph, the masks that some path of true atoms to it emits. */
+/**
+ * For each vertex of the whole graph, the bit set of the masks of premises that a path to the
+ * vertex can emit if it needs only true atoms. Each set is closed under submasks.
+ */
 const searchForwards = ({ graph, reachable, premises }: CutQuery): Int32Array => {
   const { firstEdge, target, emits, vertices } = reachable;
   const masks = masksOf(reachable, premises);
@@ -76,7 +85,10 @@ class CutSearch {
   readonly #masks: Uint8Array;
   readonly #reached: Int32Array;
   readonly #visited: Int32Array;
-  /** The atoms that the search has met, each with the pairs of a bundle and a mask that need it. */
+  /**
+   * The false atoms that have blocked the search. For each, `#waiting` has the pairs of a bundle
+   * and a mask from which the search resumes if the atom is opened.
+   */
   readonly #met: AtomId[] = [];
   readonly #waiting: (number[] | undefined)[];
   #steps = 0;

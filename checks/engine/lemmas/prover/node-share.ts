@@ -20,13 +20,13 @@ import { emittedAvoiding, type LocalSubgraph, reachableSubgraph } from "./subgra
 
 export interface PreparedNode extends LocalNode {
   readonly bundles: BundledGraph;
-  /** The node's own atoms, the most general first. */
+  /** The atoms that the node emits. Atoms that imply few others come first. */
   readonly atoms: readonly AtomId[];
 }
 
 /** What the search for lemmas needs of the prover. */
 export interface LemmaContext {
-  /** The atoms that are known to be false whenever these are true. */
+  /** Returns atoms that are known to be false whenever all premises are true. */
   readonly excludedBy: (premises: readonly AtomId[]) => readonly AtomId[];
   readonly poll: () => void;
 }
@@ -91,7 +91,7 @@ export class NodeShare {
     );
   }
 
-  /** The same share, if the node receives only a part of the solution. */
+  /** Returns this share with the graph restricted to `isTrue`, a subset of the solution. */
   receiving(isTrue: Uint8Array): NodeShare {
     return new NodeShare(this.#node, this.#context, isTrue, this);
   }
@@ -109,7 +109,7 @@ export class NodeShare {
     );
   }
 
-  /** One or two atoms of the share that no path emits, or null. */
+  /** Returns one or two atoms of the share that no path enabled by the solution emits, or null. */
   findSmallCore(): readonly AtomId[] | null {
     const { atoms, emitsWith } = this;
     for (let a = 0; a < atoms.length; a++) if (!emitsWith(a, a)) return [atoms[a]!];
@@ -119,7 +119,7 @@ export class NodeShare {
     return null;
   }
 
-  /** Up to five atoms of the share that no path emits, or null. */
+  /** Like `findSmallCore`, for up to five atoms. It may give up, so null proves nothing. */
   findLargeCore(): readonly AtomId[] | null {
     const core = findPathCore(this.#reachable, renamed(this.#node, this.atoms), this.#context.poll);
     return core === null || core.length > MAX_CUT_PREMISES ? null : renamed(this.#node, core);

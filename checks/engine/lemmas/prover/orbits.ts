@@ -21,7 +21,10 @@ const hashOf = (literals: readonly AtomLiteral[]): number => {
   return (high >>> 12) * 2 ** 32 + (low >>> 0);
 };
 
-/** A set of orbits. It knows clauses by their hashes, so a collision only loses an image. */
+/**
+ * A set of clauses with their symmetric images, keyed by hash. A collision is sound: it only loses
+ * an image.
+ */
 export class ClauseOrbits {
   readonly #log: ClauseLog;
   readonly #symmetries: readonly AtomRenaming[];
@@ -49,7 +52,7 @@ export class ClauseOrbits {
       if (orbit.length >= MAX_ORBIT) break;
       const literals = this.#log.literals(of);
       this.#symmetries.forEach((renaming, symmetry) => {
-        // A variable that is no atom is its own image.
+        // The prover's selector variable is no atom, and maps to itself.
         const image = literals.map((one) => 2 * (renaming[one >> 1] ?? one >> 1) + (one & 1));
         const hash = hashOf(image);
         if (this.#known.has(hash)) return;

@@ -1,4 +1,4 @@
-/** Finds atoms that no single path emits together, even if each two of them share a path. */
+/** Finds a set of atoms that no single path emits, even if some path emits each pair of them. */
 import type { AtomId, LocalGraph } from "../local-system.ts";
 
 /**

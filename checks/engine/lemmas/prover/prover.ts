@@ -1,7 +1,7 @@
 /**
- * Refutes the goals of a `LocalSystem` by lazy clause generation. A SAT solver proposes the atoms of
- * a run that reaches a goal, and the nodes answer with lemmas that the proposal violates. This ends
- * when no proposal is left, or with a candidate: a proposal against which no lemma is found.
+ * Refutes the goals of a `LocalSystem` by lazy clause generation. A SAT solver proposes the atoms
+ * of a run that reaches a goal, and the nodes answer with lemmas that the proposal violates. This
+ * ends when no proposal is left, or with a candidate: a proposal against which no lemma is found.
  */
 import type { LemmaProof } from "../lemma-proof.ts";
 import { type AtomGoal, type AtomId, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
@@ -13,13 +13,13 @@ import { clauseOfLemma, type LocalLemma, negativeLiteral } from "./sat/literals.
 import { SatSolver } from "./sat/solver.ts";
 import { findViolatedLemmas } from "./violated-lemmas.ts";
 
-/** The true atoms of what may be a run to a goal. Only a search can confirm it. */
+/** A solution that reaches a goal and violates no lemma found. Only a search can confirm it. */
 interface GoalCandidate {
   readonly goal: AtomGoal;
   readonly atoms: readonly AtomId[];
 }
 
-/** The effort that a goal gets in the first pass, and how that grows with each pass. */
+/** A goal's budget of conflicts in the first pass over the goals, and its factor for each pass. */
 const FIRST_BUDGET = 300;
 const BUDGET_GROWTH = 3;
 /**
@@ -71,8 +71,8 @@ export class LemmaProver {
   }
 
   /**
-   * Works on the open goals up to the next candidate; null once none is open. A goal's later
-   * candidates contain none of its earlier ones.
+   * Works on the open goals until a candidate is found; returns null once no goal is open. A
+   * candidate's atoms are never a superset of an earlier candidate's atoms for the same goal.
    */
   nextCandidate(): GoalCandidate | null {
     while (this.advance());
@@ -129,8 +129,9 @@ export class LemmaProver {
   }
 
   /**
-   * Returns the atoms of a candidate; null if the goal is closed, or the budget is spent. A hard goal
-   * is split into cases, since a case's refutation is a short clause whose orbit settles others.
+   * Returns the atoms of a candidate; null if the goal is closed, or the budget is spent. A hard
+   * goal is split into cases, since refuting a case gives a short clause whose symmetric images
+   * refute other cases.
    */
   *#attempt(goal: AtomGoal, budget: number): Generator<null, AtomId[] | null> {
     const assumptions = this.#withCandidate.has(goal)
@@ -175,7 +176,7 @@ export class LemmaProver {
   #refine(solution: readonly AtomId[]): boolean {
     const solver = this.#solver;
     const lemmas = findViolatedLemmas(this.#system.atoms, this.#nodes, solution, this.#context);
-    // All are strengthened before any is added, while the solution still satisfies the formula.
+    // Strengthen all lemmas before adding any: `strengthen` needs premises that are satisfiable.
     const clauses = lemmas.map((lemma) =>
       solver.strengthen(solver.log.append(clauseOfLemma(lemma), lemma.reason), lemma.premises),
     );
@@ -188,7 +189,10 @@ export class LemmaProver {
     for (const image of this.#orbits.add(clause)) this.#solver.add(image);
   }
 
-  /** Closes a goal that has no further solution, which refutes it unless candidates were blocked. */
+  /**
+   * Closes a goal that has no further solution. A goal that has had a candidate is not refuted,
+   * since the candidate was only blocked.
+   */
   #close(goal: AtomGoal, core: ClauseRef): void {
     this.#open.delete(goal);
     if (!this.#withCandidate.has(goal)) this.#refutations.set(goal, core);

@@ -32,7 +32,7 @@ export const reachableSubgraph = (
   isTrue: Uint8Array,
   renaming: AtomRenaming | null,
 ): LocalSubgraph => {
-  // Vertices and emissions are renumbered. 0 keeps its number, and otherwise means "not met yet".
+  // These map old numbers to new numbers. Index 0 maps to 0; elsewhere, 0 means "not visited".
   const vertexIds = new Int32Array(graph.firstEdge.length);
   const emissionIds = new Int32Array(graph.emissions.length);
   const vertices = [0];

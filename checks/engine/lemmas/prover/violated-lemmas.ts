@@ -24,7 +24,7 @@ export const findViolatedLemmas = (
   }
 
   const shares: NodeShare[] = [];
-  // Nodes that share a graph would often find images of one lemma.
+  // One cut for each graph is enough: nodes that share it would often find symmetric lemmas.
   const refuting = new Set<LocalGraph>();
   for (const node of nodes) {
     if (refuting.has(node.graph) || !node.atoms.some((atom) => isTrue[atom] === 1)) continue;

@@ -1,4 +1,4 @@
-/** Every clause that was ever stated or derived, with its reason. The proof is a part of this log. */
+/** Logs every stated or derived clause with its reason. The proof is extracted from this log. */
 import type { AtomLiteral, LemmaProof, LemmaReason, LemmaStep } from "../../lemma-proof.ts";
 
 /** The position of a clause's first literal in `ClauseLog.arena`. */
@@ -6,9 +6,9 @@ export type ClauseRef = number;
 
 export const NO_CLAUSE: ClauseRef = 0;
 
-/** The offsets of a clause's header. `WATCHED` and `RESUME` belong to unit propagation. */
+/** Header fields are offsets from a `ClauseRef`. `UnitPropagator` owns `WATCHED` and `RESUME`. */
 const LENGTH = -1;
-/** The exclusive or of the two watched literals, so that each gives the other. */
+/** The header field with the XOR of the two watched literals, so that either gives the other. */
 export const WATCHED = -2;
 /**
  * The offset of a field in a clause's header. It holds the position at which the solver last
@@ -50,7 +50,7 @@ export class ClauseLog {
     return literals;
   }
 
-  /** Extracts the given clauses, and all that they rely on. */
+  /** Trims the log to a proof: the refutations, and all clauses from which they are derived. */
   proofOf(refutations: readonly (ClauseRef | null)[], poll: () => void): LemmaProof {
     const used = new Set(refutations.filter((clause) => clause !== null));
     let visits = 0;

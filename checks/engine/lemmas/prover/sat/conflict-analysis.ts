@@ -22,7 +22,10 @@ export class ConflictAnalysis {
     this.#marks = new Int32Array(state.levels.length);
   }
 
-  /** Returns the minimised first-UIP clause, by falling decision level, and bumps its causes. */
+  /**
+   * Returns the minimised first-UIP clause, sorted by descending decision level, and bumps the
+   * variables that took part in the conflict.
+   */
   analyse(conflict: ClauseRef): AtomLiteral[] {
     const { trail, levels, antecedents, level, queue } = this.#state;
     const { arena } = this.#log;
@@ -51,8 +54,8 @@ export class ConflictAnalysis {
   }
 
   /**
-   * Resolves a clause with antecedents until only the `kept` literals and negated decisions remain,
-   * and logs the result. Its other literals must be false.
+   * Resolves `start` with antecedents until only the `kept` literals and negated decisions remain,
+   * and logs the resolvent. All literals of `start` over other variables than `kept` must be false.
    */
   resolve(start: ClauseRef, kept: readonly AtomLiteral[]): ClauseRef {
     const { arena } = this.#log;
@@ -60,7 +63,7 @@ export class ConflictAnalysis {
     const literals = [...kept];
     for (const literal of kept) this.#marks[literal >> 1] = epoch;
 
-    // In depth-first post-order, each hint follows those that make it a unit.
+    // In depth-first post-order, each hint follows the hints that make it a unit clause.
     const hints: ClauseRef[] = [];
     const clauses = [start];
     const cursors = [start];

@@ -10,7 +10,7 @@ export class DecisionQueue {
   readonly #newer: Int32Array;
   readonly #time: Float64Array;
   #newest: number;
-  /** All variables that are newer than this one are assigned. */
+  /** Invariant: all variables that are newer than the cursor are assigned. */
   #cursor: number;
 
   constructor(length: number) {

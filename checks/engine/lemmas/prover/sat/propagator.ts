@@ -36,7 +36,7 @@ export class UnitPropagator {
     return this.#levelStarts.length;
   }
 
-  /** Opens a decision level, in which a literal that is not false is true. */
+  /** Opens a decision level and makes the literal true. The literal must not be false. */
   decide(literal: AtomLiteral): void {
     this.#levelStarts.push(this.trail.length);
     if (this.values[literal] === 0) this.assign(literal, NO_CLAUSE);
@@ -63,7 +63,10 @@ export class UnitPropagator {
     this.#propagated = start;
   }
 
-  /** Watches the first two literals of a clause, and then moves its negative ones to the front. */
+  /**
+   * Watches the first two literals of a clause. Then moves its negative literals to the front,
+   * where `#findWatch` expects them.
+   */
   watch(clause: ClauseRef): void {
     const { arena } = this.#log;
     const lists = this.#log.end(clause) === clause + 2 ? this.#binaries : this.#watches;
@@ -129,7 +132,7 @@ export class UnitPropagator {
       } else {
         this.#watches[free]!.push(clause, other);
         arena[clause + WATCHED] = other ^ free;
-        // The last watch takes the place of the one that has moved.
+        // Remove this watch by overwriting it with the list's last watch.
         list[at] = list[list.length - 2]!;
         list[at + 1] = list[list.length - 1]!;
         list.pop();
@@ -141,8 +144,9 @@ export class UnitPropagator {
   }
 
   /**
-   * Finds a literal besides `other` that is not false. A negative one is best: few atoms are ever
-   * true, so its watch is rarely visited. The many positive ones are searched in a circle.
+   * Finds a literal to watch that is neither false nor `other`. Negative literals are preferred:
+   * few atoms are ever true, so such a watch is rarely visited. The many positive literals are
+   * scanned circularly from the saved position.
    */
   #findWatch(clause: ClauseRef, other: AtomLiteral): AtomLiteral {
     const { values } = this;
@@ -161,7 +165,7 @@ export class UnitPropagator {
     return NO_LITERAL;
   }
 
-  /** Derives a literal of level 0 as a clause of its own, which later steps cite with one hint. */
+  /** Logs a literal of level 0 as a unit clause, so that later steps need only one hint for it. */
   #logUnit(literal: AtomLiteral, antecedent: ClauseRef): ClauseRef {
     const others = this.#log.literals(antecedent).filter((other) => other !== literal);
     if (others.length === 0) return antecedent;

@@ -13,23 +13,23 @@ type SatAnswer =
   | { readonly kind: "solution"; readonly atoms: readonly AtomId[] }
   /** The core is a clause that negates some of the assumptions. */
   | { readonly kind: "refuted"; readonly core: ClauseRef }
-  /** The split is an atom that the assumptions leave open, and that was true in many conflicts. */
+  /** `split` suggests a case split: an unassigned atom that was true in many conflicts. */
   | { readonly kind: "restart"; readonly split: AtomId | null };
 
 const CONFLICTS_PER_RESTART = 20;
-/** Learnt clauses up to this length are offered to the caller. */
+/** Learnt clauses up to this length go into `shortClauses`, and are never deleted. */
 const SHORT_CLAUSE = 3;
 const FIRST_CAPACITY = 4000;
 const CAPACITY_STEP = 300;
 
 export class SatSolver {
   readonly log = new ClauseLog();
-  /** Short learnt clauses, for the caller to take. */
+  /** Short learnt clauses. The prover drains this list to add their symmetric images. */
   readonly shortClauses: ClauseRef[] = [];
   conflicts = 0;
   readonly #state: UnitPropagator;
   readonly #analysis: ConflictAnalysis;
-  /** A clause's glue is the number of decision levels among its literals. */
+  /** The learnt clauses that may be deleted. Glue (LBD) counts a clause's decision levels. */
   #learnt: { readonly clause: ClauseRef; readonly glue: number }[] = [];
   #capacity = FIRST_CAPACITY;
 
@@ -82,13 +82,19 @@ export class SatSolver {
     }
   }
 
-  /** The atoms that unit propagation makes false, given premises that are true in a solution. */
+  /**
+   * Returns the atoms that unit propagation from the premises makes false. The premises must all be
+   * true in some solution.
+   */
   excludedBy(premises: readonly AtomId[]): AtomId[] {
     this.#assume(premises);
     return this.#atomsThatAre(false);
   }
 
-  /** Derives a clause without the literals that its premises, true in a solution, make false. */
+  /**
+   * Derives a lemma's clause without the conclusions that unit propagation from its premises makes
+   * false. The premises must all be true in some solution.
+   */
   strengthen(clause: ClauseRef, premises: readonly AtomId[]): ClauseRef {
     this.#assume(premises);
     const kept = this.log.literals(clause).filter((one) => this.#state.values[one] !== -1);
