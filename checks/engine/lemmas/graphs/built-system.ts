@@ -49,9 +49,8 @@ export interface BuiltSystem {
    * invalid if a run takes such a step.
    */
   readonly invalidSteps: readonly (readonly number[])[];
-  /** The sizes of the graphs. A shared graph counts once. */
+  /** The number of states in all graphs. A shared graph counts once. */
   readonly localStates: number;
-  readonly edges: number;
   /** The envelopes of loyal nodes that atoms stand for. */
   readonly messagesOf: (atoms: readonly AtomId[]) => readonly number[];
 }
@@ -90,7 +89,6 @@ export const packLocalSystem = (
     assumptions,
     invalidSteps,
     localStates: [...packed.values()].reduce((sum, { vertexOf }) => sum + vertexOf.size, 0),
-    edges: [...packed.values()].reduce((sum, { events }) => sum + events.length, 0),
     messagesOf: lookUpIn(atoms.messages),
   };
 };

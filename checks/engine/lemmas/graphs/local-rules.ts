@@ -102,8 +102,8 @@ export class LocalRules {
   }
 
   /**
-   * Runs the rule for an event. Outcomes that change and send nothing are left out, unless the model
-   * has a history variable, which may record them.
+   * Runs the rule for an event. Outcomes that change and send nothing are left out, unless the
+   * model has a history variable, which may record them.
    */
   fire(node: Node, local: number, event: number): readonly LocalEffect[] {
     const effects =
@@ -185,8 +185,8 @@ export class LocalRules {
   }
 
   /**
-   * Repeats a call without encoding its result. After a rejection, it tracks what the rule reads, so
-   * as to cache that rejection, and returns undefined if the rule throws on the tracking proxies.
+   * Repeats a call without encoding its result. After a rejection, it tracks what the rule reads,
+   * so as to cache that rejection. Returns undefined if the rule throws on the tracking proxies.
    */
   #repeat(node: Node, local: number, event: number, result: RuleResult): RuleResult | undefined {
     const { steps } = this.tables;

@@ -32,7 +32,7 @@ const MAX_SPLITS = 6;
 const negationOf = (atoms: readonly AtomId[]) => [...new Set(atoms)].map(negativeLiteral);
 
 export class LemmaProver {
-  readonly counts = { lemmas: 0, queries: 0, conflicts: 0 };
+  readonly counts = { queries: 0, conflicts: 0 };
   readonly #system: LocalSystem;
   readonly #solver: SatSolver;
   readonly #orbits: ClauseOrbits;
@@ -181,7 +181,6 @@ export class LemmaProver {
       solver.strengthen(solver.log.append(clauseOfLemma(lemma), lemma.reason), lemma.premises),
     );
     for (const clause of clauses) this.#addOrbit(clause);
-    this.counts.lemmas += lemmas.length;
     return lemmas.length > 0;
   }
 
