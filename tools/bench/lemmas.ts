@@ -83,7 +83,7 @@ const compareWithSearches = async (build: Build, protocol: FiveNodes) => {
   const command = [name, "--scenario", scenario, ...options].join(" ");
 
   const raced = await timeCheck(build, `${command} --fastest`, TIMEOUT.aims);
-  const timeout = Math.min(TIMEOUT.aims, MARGIN * SPEED_UP * raced.seconds);
+  const timeout = raced.holds ? MARGIN * SPEED_UP * raced.seconds : TIMEOUT.aims;
   const searched = await timeCheck(build, `${command} ${SEARCH}`, timeout);
   const rival = (await spin.hasSpin()) ? await timeSpin(protocol, timeout) : null;
   const best = Math.min(searched.seconds, rival?.seconds ?? Infinity);
