@@ -25,12 +25,12 @@ const MAX_LOCALS = 5_000;
 /**
  * Lists the safety properties that may hold trivially: they seem unable to fail, or the value that
  * they read from a role's nodes is the same in every local state.
- * @param mayProbe whether properties may be called on states that no run reaches.
+ * @param mayProbe whether the next property may be called on states that no run reaches.
  */
 export const weakProperties = (
   tables: Tables,
   properties: readonly CheckedProperty[],
-  mayProbe: boolean,
+  mayProbe: () => boolean,
 ): readonly Unexercised[] => {
   const { model } = tables.instance;
   const safety = properties.filter(
@@ -44,7 +44,7 @@ export const weakProperties = (
   const names = new Set(safety.map(({ name }) => declaredName(model, name)));
   return [...names].flatMap((name): readonly Unexercised[] => {
     const instances = safety.filter((property) => declaredName(model, property.name) === name);
-    if (mayProbe && instances.every((property) => seemsAlwaysTrue(tables, property)))
+    if (instances.every((property) => mayProbe() && seemsAlwaysTrue(tables, property)))
       return [{ kind: "always-true", name }];
 
     const { observation } = model.properties[name]!;

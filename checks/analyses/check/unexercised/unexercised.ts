@@ -3,13 +3,14 @@
  * the very runs that have the bug, and shows up here: as a fault that never happens to a role, a
  * message that is never sent, or a field that never changes.
  */
+import { isAborted } from "../../../base/pacer.ts";
 import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { writtenModelOf } from "../../../model/store-clients.ts";
 import type { CheckReport, Unexercised } from "../../../results/report.ts";
 import { type InstanceResult, isCompleteWithoutViolation } from "../result.ts";
-import type { CheckQuestion } from "../task.ts";
+import type { CheckTask } from "../task.ts";
 import { inactiveParts } from "./activity.ts";
 import { discardedValuesOf } from "./discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "./faults.ts";
@@ -24,7 +25,7 @@ import { jointCalls, sampledCalls } from "./rule-calls.ts";
  */
 export const withUnexercised = (
   result: InstanceResult,
-  { instance, properties, options }: CheckQuestion,
+  { instance, properties, options, deadline }: CheckTask,
   tables: Tables,
   search: CheckingSearch | null,
 ): InstanceResult => {
@@ -36,11 +37,14 @@ export const withUnexercised = (
   const unfired = new Set(counts?.rules.filter(({ fired }) => !fired).map(({ rule }) => rule));
   const calls = [...sampledCalls(tables), ...(search ? jointCalls(tables, search.found) : [])];
   const discarded = discardedValuesOf(tables, calls);
+  // A probe can take seconds. After a timeout or Ctrl-C, the watchdog would discard the pass.
+  const mayProbe = (): boolean =>
+    options.probeProperties === true && deadline.remainingSeconds > 0 && !isAborted(options.signal);
   const unexercised: readonly Unexercised[] = [
     ...sparedByFaults(instance, counts?.coverage?.actions ?? null),
     ...inactiveParts(tables, (rule) => !unfired.has(rule)),
     ...discarded.unexercised,
-    ...weakProperties(tables, properties, options.probeProperties === true),
+    ...weakProperties(tables, properties, mayProbe),
     ...(options.properties === undefined
       ? missingProperties(writtenModelOf(instance.model), properties)
       : []),
