@@ -90,13 +90,14 @@ it("a proof of a bug's target alone neither wins a race nor satisfies an asserti
 it("a race asks its lemmas for the same verification as its search", async () => {
   const raced = counter(1);
   const asked: unknown[] = [];
-  const report = await check(raced, {
+  const racing: InternalCheckOptions = {
     ...LEMMAS_FIRST,
     verifyReductions: true,
     checkBeside: (options) => {
       asked.push(options.verifyReductions);
       return check(raced, options);
     },
-  });
+  };
+  const report = await check(raced, racing);
   expect([report.method, asked]).toEqual(["lemmas", [true]]);
 });
