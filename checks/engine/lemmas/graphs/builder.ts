@@ -87,7 +87,7 @@ export class LocalSystemBuilder {
 
   /**
    * Builds one graph for each class of interchangeable nodes. Returns null if symmetry does not
-   * apply to the scenario, or if the rules turn out to be asymmetric.
+   * apply to the scenario, or if the rules or schemas turn out to be asymmetric.
    */
   *#buildShared(traitors: ReadonlySet<number>): Generator<void, BuiltSystem | null> {
     const { instance } = this.#tables;

@@ -46,7 +46,7 @@ export interface BuiltSystem {
   readonly assumptions: readonly string[];
   /**
    * For each node, the steps that contradict `obsolete`, as `from * vertices + to`. The model is
-   * invalid if a run takes such a step.
+   * invalid if a run takes such a step. The list is empty under the verification `usual`.
    */
   readonly invalidSteps: readonly (readonly number[])[];
   /** The number of states in all graphs. A shared graph counts once. */

@@ -29,7 +29,7 @@ interface Obstacle {
 const obstacleTo = (a: number, whole: NodeShare, early: NodeShare): Obstacle | null => {
   const atom = whole.atoms[a]!;
   if (!early.emitsWith(a, a)) return { given: [], findCauses: () => early.findCut([atom]) };
-  // If no path emits another atom after `atom`, a founded path must emit that atom first.
+  // If no enabled path emits `other` after `atom`, a founded path must emit `other` first.
   const other = whole.atoms.find((_, b) => !whole.emitsWith(b, a) && !early.emitsWith(a, b));
   if (other === undefined) return null;
   return {

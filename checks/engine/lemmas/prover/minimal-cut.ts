@@ -40,8 +40,8 @@ interface CutQuery {
   /** Whether only those paths count that end by emitting the first premise. */
   readonly isOrdered: boolean;
   /**
-   * Atoms that the premises imply to be false. The search never opens them, since
-   * `SatSolver.strengthen` removes them from the lemma anyway.
+   * Atoms that the premises imply to be false. They join the cut untried, which costs nothing,
+   * since `SatSolver.strengthen` then removes them from the lemma.
    */
   readonly excluded: readonly AtomId[];
   readonly poll: () => void;

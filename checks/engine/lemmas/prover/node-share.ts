@@ -109,7 +109,7 @@ export class NodeShare {
     );
   }
 
-  /** Returns one or two atoms of the share that no path enabled by the solution emits, or null. */
+  /** Returns one or two atoms of the share that no enabled path emits together, or null. */
   findSmallCore(): readonly AtomId[] | null {
     const { atoms, emitsWith } = this;
     for (let a = 0; a < atoms.length; a++) if (!emitsWith(a, a)) return [atoms[a]!];
