@@ -38,8 +38,17 @@ const randomLocal = (prng: Prng): MessageSpec => {
   };
 };
 
-/** Checks a model with properties that hold, and that note each state, step and end that they see. */
-const censusOf = async (model: Model, seesEnds: boolean, options: CheckOptions) => {
+/**
+ * Checks a model with properties that note each state, step and end that they see.
+ * @param real what the full search has seen. Any other end violates its property, and is not noted:
+ * an attempt that drops a message wrongly sees spurious ends, but must then be abandoned.
+ */
+const censusOf = async (
+  model: Model,
+  seesEnds: boolean,
+  options: CheckOptions,
+  real?: ReadonlySet<string>,
+) => {
   const { roles, history } = model.vocabulary;
   const seen = new Set<string>();
   const noting = (kind: "always" | "alwaysStep" | "atQuiescence"): Property => {
@@ -48,9 +57,12 @@ const censusOf = async (model: Model, seesEnds: boolean, options: CheckOptions) 
       (state: Any, { up }: Any) => print([state, up]),
     ]);
     const observation = { ...Object.fromEntries(ofNodes), ...(history && { history: print }) };
-    return (language as Any)[kind](observation, (...all: object[]) =>
-      Boolean(seen.add(`${kind} ${JSON.stringify(all)}`)),
-    );
+    return (language as Any)[kind](observation, (...all: object[]) => {
+      const text = `${kind} ${JSON.stringify(all)}`;
+      if (kind === "atQuiescence" && real?.has(text) === false) return false;
+      seen.add(text);
+      return true;
+    });
   };
   const ends = seesEnds ? { ends: noting("atQuiescence") } : {};
   const properties = { states: noting("always"), steps: noting("alwaysStep"), ...ends };
@@ -70,8 +82,9 @@ export const comparedProducts = async (model: Model, seesEnds: boolean) => {
   const plain = await censusOf(model, seesEnds, {});
   const { stopped, problem, states } = plain.report;
   if (stopped !== null || problem !== null || states < 3) return null;
-  const { report, seen } = await censusOf(model, seesEnds, { reduce: true });
+  const { report, seen } = await censusOf(model, seesEnds, { reduce: true }, new Set(plain.seen));
   assert.deepEqual(seen, plain.seen);
+  assert.equal(report.verdict, plain.report.verdict);
   assert.deepEqual(report.vacuity, plain.report.vacuity);
   if (!isDeferred(report)) return ["fell back"];
   const [{ symmetric, perfect = [] }] = Object.values(model.scenarios) as [Scenario];

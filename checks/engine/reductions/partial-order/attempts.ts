@@ -9,7 +9,7 @@
  */
 import { InvalidModel } from "../../../base/errors.ts";
 import type { Platform } from "../../../base/host/host.ts";
-import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type CheckedProperty, isTerminal } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { SearchHooks } from "../../search/hooks.ts";
 import type { SearchRunOptions, SearchSettings } from "../../search/settings.ts";
@@ -193,11 +193,15 @@ const verifyAttempt = async (
 ): Promise<void> => {
   const { stopped, monitor, states, tables, applicability } = search;
   if (stopped === null || monitor.hasSeenEnough) verifyClaims(inferred, states);
-  else if (monitor.settled.size > 0 && mayHaveSpuriousRuns(tables.instance, applicability)) {
+  else {
     // The search has hit a limit, so it cannot start again. It has deleted messages that seemed to
-    // have no effect. If that guess was wrong, it may have followed impossible runs, so discard the
-    // violations and witnesses that it found.
-    if (!inferred.dead.verify(states)) monitor.settled.clear();
+    // have no effect. If that guess was wrong, a state may wrongly have looked like the end of a
+    // run, and with delays whole runs may be impossible. Discard what the search has found there.
+    const doubtful = [...monitor.settled.keys()].filter(
+      (property) => isTerminal(property) || mayHaveSpuriousRuns(tables.instance, applicability),
+    );
+    if (doubtful.length > 0 && !inferred.dead.verify(states))
+      for (const property of doubtful) monitor.settled.delete(property);
   }
 
   assertInboxUnread(inferred);

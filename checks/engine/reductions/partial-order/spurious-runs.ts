@@ -1,9 +1,9 @@
 /**
  * Partial-order reduction drops the messages that it infers to be dead (never again of any effect),
  * and abandons its search if the inference proves false. Without time, a wrong drop equals never
- * delivering the message, which is a real run. With a `delay`, the message must be delivered in
- * time, so dropping it gives *spurious* runs, which the model lacks. This file keeps what an
- * abandoned search has found in such runs out of the report.
+ * delivering the message, which is a prefix of a real run. With a `delay`, the message must be
+ * delivered in time, so dropping it gives *spurious* runs, which the model lacks. This file keeps
+ * what an abandoned search has found in such runs out of the report.
  */
 import type { Instance } from "../../../model/instance.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
