@@ -145,7 +145,10 @@ const findAcceptedRun = async (
     asViolation: async () => {
       if (tables.symmetry !== null)
         return inconclusive("symmetric", property, "its counterexample must tell nodes apart");
-      const origins = { starts, levelOf: () => 1, mayVisit: product.isReached };
+      // The exploration stops at the first accepted prefix, and is not breadth-first. A shorter
+      // prefix may pass through vertices that it has not reached.
+      const mayVisit = product.acceptsPrefix ? product.hasMoves : product.isReached;
+      const origins = { starts, levelOf: () => 1, mayVisit };
       const targets = { canStutter, components, isFailing: () => true, alsoEnabled };
       const lasso = projectLasso(await buildLasso(product, origins, targets, isOver), rowOf);
       const run = product.acceptsPrefix ? { badPrefix: lasso.prefix } : { lasso };

@@ -77,6 +77,9 @@ export class BuchiProduct implements FairGraph {
     return this.#automaton.moves(vertex % this.#automaton.size, this.#letters[this.rowOf(vertex)]!);
   }
 
+  /** Whether the automaton has a transition for the model's state, so that a run can go on. */
+  readonly hasMoves = (vertex: number): boolean => this.#movesAt(vertex).length > 0;
+
   readonly isReached = (vertex: number): boolean => this.#has(vertex, REACHED);
 
   /**
@@ -153,7 +156,7 @@ export class BuchiProduct implements FairGraph {
   }
 
   #markReached(vertex: number): boolean {
-    if (this.isReached(vertex) || this.#movesAt(vertex).length === 0) return false;
+    if (this.isReached(vertex) || !this.hasMoves(vertex)) return false;
 
     const mayCycle = this.#automaton.isPending(vertex % this.#automaton.size);
     this.#marks[vertex] = REACHED | QUEUED;
