@@ -85,6 +85,7 @@ export const comparedProducts = async (model: Model, seesEnds: boolean) => {
   const { report, seen } = await censusOf(model, seesEnds, { reduce: true }, new Set(plain.seen));
   assert.deepEqual(seen, plain.seen);
   assert.equal(report.verdict, plain.report.verdict);
+  for (const { reason } of report.fallbacks ?? []) assert.doesNotMatch(reason, /reconstructed/);
   assert.deepEqual(report.vacuity, plain.report.vacuity);
   if (!isDeferred(report)) return ["fell back"];
   const [{ symmetric, perfect = [] }] = Object.values(model.scenarios) as [Scenario];

@@ -75,3 +75,12 @@ it.for([
     }
   },
 );
+
+it("a predicate that throws at a spurious end does not make the model invalid", async () => {
+  const ends = atQuiescence(phases, ({ node }) => {
+    if (node[0] === READY) throw new Error("no run ends here");
+    return true;
+  });
+  const { verdict } = await check({ ...lateReceiver, properties: { ends }, bugs: {} });
+  expect(verdict).toBe("holds-within-bounds");
+});

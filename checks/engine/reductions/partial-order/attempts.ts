@@ -85,11 +85,12 @@ export const searchReduced = async (
   } catch (error) {
     forgetFirings(tables, properties);
 
-    // A rule has thrown, but perhaps only because of the reduction. The reduced search may have
-    // reached a state that the model cannot reach. It also evaluates postponed steps ahead of the
-    // BFS order, where a plain search might stop at a violation first. So search again without the
-    // reduction.
-    if (error instanceof InvalidModel && (applicability.defers || mayBeSpurious)) {
+    // The model has thrown, but perhaps only because of the reduction. The reduced search may have
+    // reached a state that the model cannot reach, or mistaken a state for the end of a run. It
+    // also evaluates postponed steps ahead of the BFS order, where a plain search might stop at a
+    // violation first. So search again without the reduction.
+    const mayEndEarly = applicability.messages.deadMessages.size > 0 && properties.some(isTerminal);
+    if (error instanceof InvalidModel && (applicability.defers || mayBeSpurious || mayEndEarly)) {
       const reason = `the reduced search met an error of ${error.rule}`;
       return { kind: "needs-full-search", reason, canReuseMemos: false };
     }
