@@ -37,7 +37,8 @@ export const withUnexercised = (
   const unfired = new Set(counts?.rules.filter(({ fired }) => !fired).map(({ rule }) => rule));
   const calls = [...sampledCalls(tables), ...(search ? jointCalls(tables, search.found) : [])];
   const discarded = discardedValuesOf(tables, calls);
-  // A probe can take seconds. After a timeout or Ctrl-C, the watchdog would discard the pass.
+  // Trying a property on made-up states can take seconds. If that went on after a timeout or
+  // Ctrl-C, the watchdog would end the check, and its pass would be lost.
   const mayProbe = (): boolean =>
     options.probeProperties === true && deadline.remainingSeconds > 0 && !isAborted(options.signal);
   const unexercised: readonly Unexercised[] = [

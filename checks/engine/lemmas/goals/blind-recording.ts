@@ -9,7 +9,10 @@ import { type Field, isSignedShape } from "../../../model/schema/shape.ts";
 
 /** The kinds of value that are always objects, so that a proxy can take their place. */
 const OBJECT_KINDS = new Set(["set", "map", "struct", "list", "tuple"]);
-/** The most calls of `add` in a recorder. Each doubles the runs: its element is new or present. */
+/**
+ * The most calls of `add` in a recorder. Each call doubles how often the recorder must be run,
+ * since the added element may be new or already present.
+ */
 const MAX_ADDITIONS = 5;
 const ABORT = new Error("a hidden field of the history variable was used");
 

@@ -102,7 +102,10 @@ const leadingCallbacksIn = (node: SyntaxNode | null): readonly SyntaxNode[] => {
     : [];
 };
 
-/** Whether an arrow function's result starts with a parameter, unlike `helpers.every(x)`. */
+/**
+ * Whether the first identifier in an arrow function's result is among its parameters. That holds
+ * for `({ server }) => server.every(isUp)`, but not for `(seen) => helpers.every(seen)`.
+ */
 const startsWithParameter = (arrow: SyntaxNode): boolean => {
   const namesIn = (node: object) =>
     descendantsOf(node).flatMap((one) => (one.type === "Identifier" ? [one.name] : []));

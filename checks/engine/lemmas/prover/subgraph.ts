@@ -32,7 +32,8 @@ export const reachableSubgraph = (
   isTrue: Uint8Array,
   renaming: AtomRenaming | null,
 ): LocalSubgraph => {
-  // These map old numbers to new numbers. Index 0 maps to 0; elsewhere, 0 means "not visited".
+  // For each vertex and each list of emitted atoms in `graph`, its index in the subgraph. Index 0
+  // stays 0; for any other index, 0 means "not in the subgraph yet".
   const vertexIds = new Int32Array(graph.firstEdge.length);
   const emissionIds = new Int32Array(graph.emissions.length);
   const vertices = [0];
