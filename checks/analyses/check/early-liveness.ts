@@ -204,8 +204,9 @@ export class EarlyLivenessCheck {
       const fallbacks: LivenessFallback[] = [];
       let search = first;
       while (!this.violations.has(property)) {
-        const { found, tables, continuesTrace } = search;
-        const graph = { found: found.prefix(rows), tables, continuesTrace };
+        const { found, tables, continuesTrace, isComplete } = search;
+        // A trace from a complete search is reported as minimal, so it is sought in all its states.
+        const graph = { found: isComplete ? found : found.prefix(rows), tables, continuesTrace };
         const result = await seekViolation(graph, property, allowance.isOver);
         if (result === null) break;
         if (result.status === "violated") {
