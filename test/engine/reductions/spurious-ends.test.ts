@@ -84,3 +84,13 @@ it("a predicate that throws at a spurious end does not make the model invalid", 
   const { verdict } = await check({ ...lateReceiver, properties: { ends }, bugs: {} });
   expect(verdict).toBe("holds-within-bounds");
 });
+
+it("a predicate that throws at a spuriously empty inbox does not make the model invalid", async () => {
+  const starves = observe({ node: ({ phase }, { inboxEmpty }) => phase === READY && inboxEmpty });
+  const fed = always(starves, ({ node }) => {
+    if (node[0]) throw new Error("Finish is still in flight");
+    return true;
+  });
+  const { verdict } = await check({ ...lateReceiver, properties: { fed }, bugs: {} });
+  expect(verdict).toBe("holds-within-bounds");
+});

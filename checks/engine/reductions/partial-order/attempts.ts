@@ -9,7 +9,7 @@
  */
 import { InvalidModel } from "../../../base/errors.ts";
 import type { Platform } from "../../../base/host/host.ts";
-import { type CheckedProperty, isTerminal } from "../../../model/properties/checked-property.ts";
+import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 import type { SearchHooks } from "../../search/hooks.ts";
 import type { SearchRunOptions, SearchSettings } from "../../search/settings.ts";
@@ -30,7 +30,7 @@ import {
 } from "./inference-state.ts";
 import { dropSlowReductions } from "./payoff.ts";
 import { ReducedSearch } from "./reduced-search.ts";
-import { forgetFirings, mayHaveSpuriousRuns } from "./spurious-runs.ts";
+import { forgetFirings, mayHaveSpuriousRuns, maySeeSpuriousEnd } from "./spurious-runs.ts";
 import { EndlessUrgentSteps } from "./urgent-steps.ts";
 
 interface ReducedSearchSetup {
@@ -86,11 +86,14 @@ export const searchReduced = async (
     forgetFirings(tables, properties);
 
     // The model has thrown, but perhaps only because of the reduction. The reduced search may have
-    // reached a state that the model cannot reach, or mistaken a state for the end of a run. It
-    // also evaluates postponed steps ahead of the BFS order, where a plain search might stop at a
+    // shown it a state, an end of a run or an empty inbox that the model cannot reach. It also
+    // evaluates postponed steps ahead of the BFS order, where a plain search might stop at a
     // violation first. So search again without the reduction.
-    const mayEndEarly = applicability.messages.deadMessages.size > 0 && properties.some(isTerminal);
-    if (error instanceof InvalidModel && (applicability.defers || mayBeSpurious || mayEndEarly)) {
+    const mayBeMisled =
+      mayBeSpurious ||
+      tables.observed.dependsOnInbox ||
+      properties.some((property) => maySeeSpuriousEnd(property, applicability));
+    if (error instanceof InvalidModel && (mayBeMisled || applicability.defers)) {
       const reason = `the reduced search met an error of ${error.rule}`;
       return { kind: "needs-full-search", reason, canReuseMemos: false };
     }
@@ -199,7 +202,9 @@ const verifyAttempt = async (
     // have no effect. If that guess was wrong, a state may wrongly have looked like the end of a
     // run, and with delays whole runs may be impossible. Discard what the search has found there.
     const doubtful = [...monitor.settled.keys()].filter(
-      (property) => isTerminal(property) || mayHaveSpuriousRuns(tables.instance, applicability),
+      (property) =>
+        maySeeSpuriousEnd(property, applicability) ||
+        mayHaveSpuriousRuns(tables.instance, applicability),
     );
     if (doubtful.length > 0 && !inferred.dead.verify(states))
       for (const property of doubtful) monitor.settled.delete(property);

@@ -6,12 +6,18 @@
  * what an abandoned search has found in such runs out of the report.
  */
 import type { Instance } from "../../../model/instance.ts";
-import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type CheckedProperty, isTerminal } from "../../../model/properties/checked-property.ts";
 import type { Tables } from "../../states/tables.ts";
 import type { Applicability } from "./applicability.ts";
 
 export const mayHaveSpuriousRuns = ({ scenario }: Instance, { messages }: Applicability): boolean =>
   scenario.delay !== undefined && messages.deadMessages.size > 0;
+
+/** Whether a property may be evaluated in a state that is quiescent only after a wrong drop. */
+export const maySeeSpuriousEnd = (
+  property: CheckedProperty,
+  { messages }: Applicability,
+): boolean => isTerminal(property) && messages.deadMessages.size > 0;
 
 /**
  * Forgets which budgets were spent and which rules have fired, including the rules of refined
