@@ -147,8 +147,7 @@ const findAcceptedRun = async (
         return inconclusive("symmetric", property, "its counterexample must tell nodes apart");
       // The exploration stops at the first accepted prefix, and is not breadth-first. A shorter
       // prefix may pass through vertices that it has not reached.
-      const mayVisit = product.acceptsPrefix ? product.hasMoves : product.isReached;
-      const origins = { starts, levelOf: () => 1, mayVisit };
+      const origins = { starts, levelOf: () => 1, mayVisit: product.hasMoves };
       const targets = { canStutter, components, isFailing: () => true, alsoEnabled };
       const lasso = projectLasso(await buildLasso(product, origins, targets, isOver), rowOf);
       const run = product.acceptsPrefix ? { badPrefix: lasso.prefix } : { lasso };

@@ -80,8 +80,6 @@ export class BuchiProduct implements FairGraph {
   /** Whether the automaton has a transition for the model's state, so that a run can go on. */
   readonly hasMoves = (vertex: number): boolean => this.#movesAt(vertex).length > 0;
 
-  readonly isReached = (vertex: number): boolean => this.#has(vertex, REACHED);
-
   /**
    * Whether the Büchi automaton accepts every continuation from `vertex`, a pair (model state,
    * automaton state). For "eventually p", that is so once p holds.
@@ -156,7 +154,7 @@ export class BuchiProduct implements FairGraph {
   }
 
   #markReached(vertex: number): boolean {
-    if (this.isReached(vertex) || !this.hasMoves(vertex)) return false;
+    if (this.#has(vertex, REACHED) || !this.hasMoves(vertex)) return false;
 
     const mayCycle = this.#automaton.isPending(vertex % this.#automaton.size);
     this.#marks[vertex] = REACHED | QUEUED;
