@@ -7,16 +7,17 @@ const PROVER = "test/engine/lemmas/prover.full.test.ts";
 const GRAPHS = "test/engine/lemmas/graphs.full.test.ts";
 const HUBS = "test/engine/lemmas/hubs.test.ts";
 const BUGS = "test/engine/lemmas/bugs.full.test.ts";
+const LAWS = "test/laws/lemmas.full.test.ts";
 
 const inLemmas = (file: string, test: string) =>
   ({ class: "unsound verdict", file: `checks/engine/lemmas/${file}.ts`, tests: [test] }) as const;
 
 export const LEMMAS: readonly Mutant[] = [
   {
-    name: "a-unique-fact-may-have-three-holders",
-    ...inLemmas("goals/fact-goals", BUGS),
+    name: "a-unique-fact-may-have-two-holders",
+    ...inLemmas("goals/fact-goals", LAWS),
     find: "Math.max(2, needed)",
-    replace: "Math.max(4, needed)",
+    replace: "Math.max(3, needed)",
   },
   {
     name: "a-quantifier-skips-the-last-node",
