@@ -33,7 +33,7 @@ export interface Mutant {
   /** The text to replace, which must occur exactly once in the file. May include context lines. */
   readonly find: string;
   readonly replace: string;
-  /** The test files most likely to kill the mutant, in the order in which they run. */
+  /** The test files that should kill the mutant, in their order. They must not need the build. */
   readonly tests: readonly string[];
 }
 

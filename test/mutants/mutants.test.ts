@@ -137,7 +137,6 @@ describe("npm run mutants", () => {
       test: "a store holds",
       in: "test/a.test.ts",
       late: false,
-      elsewhere: false,
       why: null,
       seconds: 1.23,
     };
@@ -146,7 +145,7 @@ describe("npm run mutants", () => {
     expect(lineOf({ ...killed, late: true })).toContain('by a timeout of "a store holds"');
     const lives: MutantResult = { ...killed, outcome: "survived", test: null, in: null };
     expect(lineOf(lives)).toBe(
-      `survived  ${line}  no test detects it; it is in checks/a.ts, 1.2 s`,
+      `survived  ${line}  none of its tests detects it; it is in checks/a.ts, 1.2 s`,
     );
     expect(summary([killed, lives])).toBe("1 of 2 mutants killed");
   });

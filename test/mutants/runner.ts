@@ -14,23 +14,9 @@ export interface MutantResult {
   readonly in: string | null;
   /** Whether the killing test failed by timeout. */
   readonly late: boolean;
-  /** Whether the mutant survived its listed tests, so that all engine tests were run. */
-  readonly elsewhere: boolean;
   readonly why: string | null;
   readonly seconds: number;
 }
-
-/** All engine tests, excluding those that need the build or inspect the repository. */
-const EVERYTHING = [
-  "test/base/",
-  "test/model/",
-  "test/semantics/",
-  "test/engine/",
-  "test/analyses/check/",
-  "test/analyses/scenes/scenes.full.test.ts",
-  "test/models/",
-  "test/fuzz/",
-];
 
 /** The test timeout with a mutant: `factor` times the baseline duration, plus `seconds`. */
 const SLOWDOWN = { factor: 3, seconds: 30 };
@@ -42,7 +28,7 @@ interface Baseline {
 
 export class MutantRunner {
   readonly #copy: SourceCopy;
-  /** Memo of baseline runs (without a mutant), keyed by the list of test files. */
+  /** Memo of baseline runs (without a mutant), keyed by test file. */
   readonly #baselines = new Map<string, Baseline>();
 
   constructor(copy: SourceCopy) {
@@ -52,7 +38,7 @@ export class MutantRunner {
   async try(mutant: Mutant): Promise<MutantResult> {
     const since = performance.now();
     const { name, class: kind, file } = mutant;
-    const [outcome, elsewhere] = await this.#outcomeOf(mutant);
+    const outcome = await this.#outcomeOf(mutant);
     return {
       name,
       class: kind,
@@ -61,39 +47,40 @@ export class MutantRunner {
       test: outcome.kind === "failed" ? outcome.test : null,
       in: outcome.kind === "failed" ? outcome.file : null,
       late: outcome.kind === "failed" && outcome.late,
-      elsewhere,
       why: outcome.kind === "broken" ? outcome.why : null,
       seconds: secondsSince(since),
     };
   }
 
-  async #outcomeOf(mutant: Mutant): Promise<readonly [Outcome, boolean]> {
+  async #outcomeOf(mutant: Mutant): Promise<Outcome> {
+    let tests = 0;
     // Run one file at a time, so that the reported killing test does not depend on timing.
     for (const file of mutant.tests) {
-      const outcome = await this.#runWith(mutant, [file]);
-      if (outcome.kind !== "passed") return [outcome, false];
+      const outcome = await this.#runWith(mutant, file);
+      if (outcome.kind !== "passed") return outcome;
+      tests += outcome.tests;
     }
-    return [await this.#runWith(mutant, EVERYTHING), true];
+    return { kind: "passed", tests };
   }
 
   /** Runs tests against a mutant. The outcome is `broken` if they also fail without it. */
-  async #runWith(mutant: Mutant, files: readonly string[]): Promise<Outcome> {
-    const { outcome, seconds } = await this.#baselineOf(files);
+  async #runWith(mutant: Mutant, file: string): Promise<Outcome> {
+    const { outcome, seconds } = await this.#baselineOf(file);
     if (outcome.kind !== "passed") {
       const what = outcome.kind === "failed" ? `"${outcome.test}" in ${outcome.file}` : outcome.why;
       return { kind: "broken", why: `the tests do not pass without a mutant: ${what}` };
     }
     const limit = Math.ceil(SLOWDOWN.factor * seconds + SLOWDOWN.seconds);
-    return this.#copy.withMutant(mutant, () => runTests(this.#copy.folder, files, limit));
+    return this.#copy.withMutant(mutant, () => runTests(this.#copy.folder, file, limit));
   }
 
-  async #baselineOf(files: readonly string[]): Promise<Baseline> {
-    const [key, since] = [files.join(), performance.now()];
-    const baseline = this.#baselines.get(key) ?? {
-      outcome: await runTests(this.#copy.folder, files),
+  async #baselineOf(file: string): Promise<Baseline> {
+    const since = performance.now();
+    const baseline = this.#baselines.get(file) ?? {
+      outcome: await runTests(this.#copy.folder, file),
       seconds: secondsSince(since),
     };
-    this.#baselines.set(key, baseline);
+    this.#baselines.set(file, baseline);
     return baseline;
   }
 }

@@ -36,7 +36,7 @@ export interface VitestReport {
  */
 export const runTests = async (
   folder: string,
-  files: readonly string[],
+  file: string,
   seconds = Infinity,
 ): Promise<Outcome> => {
   const report = join(folder, "report.json");
@@ -44,7 +44,7 @@ export const runTests = async (
   const vitest = join(folder, "node_modules/vitest/vitest.mjs");
   const options = ["--no-cache", "--bail=1", "--reporter=json", `--outputFile=${report}`];
   const limit = seconds === Infinity ? [] : [`--testTimeout=${seconds * 1_000}`];
-  const { status, err } = await runNode([vitest, "run", ...files, ...options, ...limit], {
+  const { status, err } = await runNode([vitest, "run", file, ...options, ...limit], {
     cwd: folder,
     env: { ...process.env, STRATEGOS_MUTANTS: "1" },
     stdio: ["ignore", "ignore", "pipe"],

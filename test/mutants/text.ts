@@ -27,11 +27,10 @@ export const lineOf = (trial: MutantResult): string => {
 };
 
 const endOf = (trial: MutantResult): string => {
-  const { outcome, test, late, elsewhere, why, file } = trial;
+  const { outcome, test, late, why, file } = trial;
   if (outcome === "error") return `${why}; it is in ${file}`;
-  if (outcome === "survived") return `no test detects it; it is in ${file}`;
-  const note = elsewhere ? ", which the mutant does not list" : "";
-  return `by ${late ? "a timeout of " : ""}"${test}" in ${trial.in}${note}`;
+  if (outcome === "survived") return `none of its tests detects it; it is in ${file}`;
+  return `by ${late ? "a timeout of " : ""}"${test}" in ${trial.in}`;
 };
 
 export const summary = (trials: readonly MutantResult[]): string =>
