@@ -27,8 +27,10 @@ export default defineConfig(({ mode }) => {
     env: {
       // Output is compared without colours, whatever the terminal supports.
       FORCE_COLOR: "0",
-      // Tests need no certificate authority, and a bundle of them adds 0.1 s to each start of Node.
+      // A bundle of certificate authorities adds 0.1 s to each start of Node. Only a test that
+      // installs packages needs the bundle, and restores it from the second variable.
       NODE_EXTRA_CA_CERTS: "",
+      STRATEGOS_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "",
       STRATEGOS_TIER: mode === "nightly" ? "nightly" : "usual",
     },
     // Long enough to catch only hangs, even on a busy machine.

@@ -8,13 +8,15 @@ import { Project } from "./project.ts";
 const PATH = "docs/TUTORIAL.md";
 const tutorial = pageAt(PATH);
 
-// It needs the registry.
+/** The tutorial needs the registry, which a proxy may serve with a certificate of its own. */
+const RESTORE_CA_CERTS = 'export NODE_EXTRA_CA_CERTS="$STRATEGOS_CA_CERTS"';
+
 it("the tutorial works in an empty folder, and ends with the commands of its workflow", async () => {
   const project = new Project({ isEmpty: true });
   const packed = temporaryFolder();
   const pack = `(cd '${inject("installed")}' && npm pack --ignore-scripts --pack-destination '${packed}')`;
   const setUp = textsOf(tutorial, "sh")[0]!.replace("path/to", `'${packed}'`).trim().split("\n");
-  const printed = await project.run([pack, ...setUp]);
+  const printed = await project.run([pack, RESTORE_CA_CERTS, ...setUp]);
   expect(printed.filter(({ status }) => status !== 0)).toEqual([]);
 
   await expect(await executePage(tutorial, project)).toMatchFileSnapshot(join(root, PATH));
