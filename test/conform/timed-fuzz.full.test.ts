@@ -171,4 +171,4 @@ it("a random timed model conforms to itself and reproduces its violation, and a 
     }
   }
   expect(compared).toBeGreaterThanOrEqual(count / 4);
-}, 600_000);
+});

@@ -163,4 +163,4 @@ it("explains every run, however much its lines omit, and rejects many that are c
   expect(Math.min(...Object.values(rejected))).toBeGreaterThanOrEqual(
     runs({ usual: 3, nightly: 150 }),
   );
-}, 600_000);
+});

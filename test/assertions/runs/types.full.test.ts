@@ -81,4 +81,4 @@ it("the compiler accepts correct steps, and reports one error for each mistake",
   expect(errors).toEqual(
     MISTAKES.map((_, at) => expect.stringContaining(`run.mts(${first + at},`)),
   );
-}, 120_000);
+});

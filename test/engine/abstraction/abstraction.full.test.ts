@@ -152,7 +152,7 @@ describe("a check by abstraction", () => {
     await expect(abstracted(twoPhaseCommit)).rejects.toThrow("does not run in synchronous rounds");
   });
 
-  it("answers the large cells of a grid", { timeout: 120_000 }, async () => {
+  it("answers the large cells of a grid", async () => {
     const small = await bounds(signedMessages, { nodes: 4, traitors: 2 });
     const large = await bounds(signedMessages, { nodes: 7, traitors: 3 });
     expect([...small.cells, ...large.cells]).toMatchObject([

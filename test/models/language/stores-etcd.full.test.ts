@@ -26,7 +26,7 @@ beforeAll(async () => {
     "--unsafe-no-fsync",
   ]);
   await server.until(async () => (await fetch(`${url}/health`)).ok);
-}, 150_000);
+});
 afterAll(server.stop);
 
 // ── etcd, through its JSON gateway ──────────────────────────────────────────────────────────────

@@ -152,7 +152,7 @@ describe("a protocol with leaders", () => {
       forksOf(model).map((bug) => [model.name, bug, model] as const),
     ),
   });
-  it.each(bugs)("is refuted by prove: %s, %s", { timeout: 600_000 }, async (_, bug, model) => {
+  it.each(bugs)("is refuted by prove: %s, %s", async (_, bug, model) => {
     const { verdict, violation } = await prove(model, { bug });
     expect(verdict).toBe("violated");
     expect(replay(model, violation as Trace).outcome).toBe("violates");

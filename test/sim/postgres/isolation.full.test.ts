@@ -91,7 +91,7 @@ it("on PGlite the next world sees nothing of a schema", async () => {
   const second = await seenIn({ embedded: true, hosts });
 
   expect(valuesOf([...first, ...second])).toEqual([`${Object.keys(LOCAL_CHANGES).length}`, "0"]);
-}, 300_000);
+});
 
 const TENANTS = `CREATE TABLE seats (tenant text); INSERT INTO seats VALUES ('a'), ('b');
   ALTER TABLE seats ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
@@ -221,7 +221,7 @@ describe("row-level security that a host enables", () => {
       },
     ],
     ["on PGlite", { embedded: true, hosts: { a: saying("BEGIN", ENABLE, "COMMIT") } }],
-  ])("%s is named if the login bypasses it", { timeout: 300_000 }, async ([, scene]) => {
+  ])("%s is named if the login bypasses it", async ([, scene]) => {
     expect(await notesOf(scene)).toEqual([
       "the application's login bypasses row-level security on t, as it does here",
     ]);
