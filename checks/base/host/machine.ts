@@ -68,9 +68,22 @@ const COLLECT_RATIO = 0.85;
 
 const isHeapFull = (): boolean => {
   const filled = (): number => getHeapStatistics().used_heap_size / heapLimit();
-  if (filled() < COLLECT_RATIO) return false;
+  const ratio = filled();
+  if (ratio > FULL_RATIO) tolerateSlowCollections();
+  if (ratio < COLLECT_RATIO) return false;
   collectGarbage();
   return filled() > FULL_RATIO;
+};
+
+let toleratesSlowCollections = false;
+
+/**
+ * V8 aborts the process after a few slow collections that leave 80 % of the heap in use. That can
+ * happen before `COLLECT_RATIO` is reached, and the partial result would be lost.
+ */
+const tolerateSlowCollections = (): void => {
+  if (!toleratesSlowCollections) setFlagsFromString("--no-detect-ineffective-gcs-near-heap-limit");
+  toleratesSlowCollections = true;
 };
 
 /** Forces a full garbage collection. Takes about 20 ms or more. */
