@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
-import { fileNamed, fileShownAs, packageRoot } from "./paths.ts";
+import { fileNamed, fileShownAs, packageRoot, shownPath } from "./paths.ts";
 import { sourceShownAs } from "./sources.ts";
 
 /**
@@ -30,7 +30,8 @@ export const locateProperty = ({ properties, population }: Model, name: string):
 
 const fileOfPlace = (place: string): string => place.replace(/:\d+$/, "");
 
-const LANGUAGE = join(packageRoot, "models", "language") + sep;
+const MODELS = join(packageRoot, "models");
+const LANGUAGE = join(MODELS, "language") + sep;
 
 const isBuiltIn = (place: string): boolean =>
   fileShownAs(fileOfPlace(place))?.startsWith(LANGUAGE) === true;
@@ -52,20 +53,37 @@ export const lineOfEntry = (text: string, name: string): number | null => {
   return text.slice(0, table + entry.index).split("\n").length;
 };
 
+/** The absolute path of the module from which a model was loaded, if a command has loaded it. */
+export const loadedFrom = new WeakMap<Model, string>();
+
 /**
  * The command-line argument for a model: its name if it is in the catalogue, otherwise its file;
- * null if unknown. The file is where the `population` function is defined, since rules may be
- * shared between models. If the model has a refinement mapping, the mapping's file is used instead,
- * since such a model often imports everything else.
+ * null if unknown.
  */
-export const fileOf = ({ name, population, properties }: Model): string | null => {
-  const refinement = Object.values(properties).find((property) => property.kind === "refines");
-  const [place = null] = locateRules([refinement?.mapping ?? population]);
-  if (place === null) return null;
+export const fileOf = (model: Model): string | null => {
+  const catalogueFile = fileNamed(`${model.name}.ts`, MODELS);
+  const loaded = loadedFrom.get(model);
+  if (loaded !== undefined) return loaded === catalogueFile ? model.name : shownPath(loaded);
 
-  const file = fileOfPlace(place);
+  const file = probableFileOf(model);
+  if (file === null) return null;
+
   const found = [process.cwd(), packageRoot]
     .map((folder) => resolve(folder, file))
     .find((path) => existsSync(path));
-  return found === fileNamed(`${name}.ts`, join(packageRoot, "models")) ? name : file;
+  if (!found?.startsWith(MODELS + sep)) return file;
+  // A variant such as `{ ...raft, name: "mine" }` shares its functions with the catalogue's model,
+  // whose file would name the wrong model.
+  return existsSync(catalogueFile) ? model.name : null;
+};
+
+/**
+ * The file in which a model's `population` function is defined, since rules may be shared between
+ * models. If the model has a refinement mapping, the mapping's file is used instead, since such a
+ * model often imports everything else.
+ */
+const probableFileOf = ({ population, properties }: Model): string | null => {
+  const refinement = Object.values(properties).find((property) => property.kind === "refines");
+  const [place = null] = locateRules([refinement?.mapping ?? population]);
+  return place === null ? null : fileOfPlace(place);
 };

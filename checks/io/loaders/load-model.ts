@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { SCHEMA_IMPORT, UsageError } from "../../base/errors.ts";
+import { loadedFrom } from "../../base/host/locate-model.ts";
 import { implFiles, isFile, moduleFile, readManifest, shownPath } from "../../base/host/paths.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { watchLoading } from "../../base/host/watchdog/stuck-calls.ts";
@@ -72,6 +73,7 @@ export const modelIn = async (exports: unknown, path: string): Promise<Loaded | 
   const [{ isModel }, { validateParts }] = await importValidators();
   if (!isModel(model)) return null;
   validateParts(model);
+  loadedFrom.set(model, resolve(path));
   return { model, module: relative("", resolve(path)) };
 };
 
