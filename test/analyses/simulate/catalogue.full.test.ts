@@ -59,6 +59,7 @@ const NOT_FOUND: ReadonlySet<string> = new Set([
   "zab-open leads-behind-others",
   "zab-open commits-before-it-syncs",
   "redis-cluster forgets-its-vote",
+  "redis-cluster counts-old-votes",
   "kafka-isr answers-any-epoch",
   "kafka-isr ignores-epochs",
   "zookeeper-new-leader enters-before-it-writes",
