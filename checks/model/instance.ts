@@ -6,6 +6,7 @@
  */
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
 import { type DefectLocation, rewordUsageError, UsageError } from "../base/errors.ts";
+import { inheritFile } from "../base/host/host.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
@@ -150,6 +151,7 @@ export const instanceOf = (
 ): Instance => {
   validateModel(writtenModel);
   const model = withStoreClients(withFactRecords(writtenModel));
+  inheritFile(model, writtenModel);
 
   const bug =
     choice.bug === undefined ? null : lookUpModelPart("bug", model.bugs, choice.bug, model);

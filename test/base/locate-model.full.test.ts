@@ -1,4 +1,4 @@
-/** A suggested command must name the model itself, even if it shares all functions with another. */
+/** Tests which model a suggested command names, if a variant shares its functions with its base. */
 import { expect, it } from "vitest";
 import { fileOf } from "../../checks/base/host/locate-model.ts";
 import paxos from "../../models/consensus/paxos.ts";
@@ -9,8 +9,8 @@ it("names each model of the catalogue by its own name", () => {
   expect(catalogue.map(fileOf)).toEqual(catalogue.map(({ name }) => name));
 });
 
-it("does not give a variant the file of the catalogue's model", () => {
-  expect(fileOf({ ...paxos, name: "mine" })).toBeNull();
+it.each(["mine", "election", "consensus"])("knows no file of a variant called %s", (name) => {
+  expect(fileOf({ ...paxos, name })).toBeNull();
 });
 
 it.each(["mine", "paxos"])("names the file of a loaded variant that is called %s", async (name) => {
@@ -23,4 +23,6 @@ it.each(["mine", "paxos"])("names the file of a loaded variant that is called %s
   );
   const { err } = await strategos(["bounds", "variant.ts"], { cwd });
   expect(err).toContain("try npx strategos bounds variant.ts --nodes");
+  const unknown = await strategos(["check", "variant.ts", "--scenario", "none"], { cwd });
+  expect(unknown.err).toContain("strategos list variant.ts");
 });

@@ -5,7 +5,7 @@
 export { closedOver, globalScope } from "./closures.ts";
 export { captureCallee, locateRules, locateWithin } from "./locate.ts";
 export { collectGarbage, digestOf, host, type Platform } from "./machine.ts";
-export { fileOf, locateProperty } from "./locate-model.ts";
+export { fileOf, inheritFile, locateProperty } from "./locate-model.ts";
 export { throwLocation } from "./stack.ts";
 export { loadParser } from "./syntax.ts";
 export { borrowThread, type Thread } from "./threads.ts";

@@ -1,9 +1,9 @@
 /** Finds where a model is declared: its file, and the lines of its properties. */
-import { existsSync } from "node:fs";
-import { join, resolve, sep } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, join, relative, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
 import { locateRules } from "./locate.ts";
-import { fileNamed, fileShownAs, packageRoot, shownPath } from "./paths.ts";
+import { fileNamed, fileShownAs, packageRoot } from "./paths.ts";
 import { sourceShownAs } from "./sources.ts";
 
 /**
@@ -56,14 +56,21 @@ export const lineOfEntry = (text: string, name: string): number | null => {
 /** The absolute path of the module from which a model was loaded, if a command has loaded it. */
 export const loadedFrom = new WeakMap<Model, string>();
 
+/** Lets a copy that the checker has made of a model keep the model's file. */
+export const inheritFile = (copy: Model, model: Model): void => {
+  const file = loadedFrom.get(model);
+  if (file !== undefined) loadedFrom.set(copy, file);
+};
+
 /**
  * The command-line argument for a model: its name if it is in the catalogue, otherwise its file;
- * null if unknown.
+ * null if unknown. Unless a command has loaded the model, this is a guess, which can mistake a
+ * variant such as `{ ...base, rules }` for its base.
  */
 export const fileOf = (model: Model): string | null => {
   const catalogueFile = fileNamed(`${model.name}.ts`, MODELS);
   const loaded = loadedFrom.get(model);
-  if (loaded !== undefined) return loaded === catalogueFile ? model.name : shownPath(loaded);
+  if (loaded !== undefined) return loaded === catalogueFile ? model.name : relative("", loaded);
 
   const file = probableFileOf(model);
   if (file === null) return null;
@@ -72,9 +79,12 @@ export const fileOf = (model: Model): string | null => {
     .map((folder) => resolve(folder, file))
     .find((path) => existsSync(path));
   if (!found?.startsWith(MODELS + sep)) return file;
-  // A variant such as `{ ...raft, name: "mine" }` shares its functions with the catalogue's model,
-  // whose file would name the wrong model.
-  return existsSync(catalogueFile) ? model.name : null;
+  if (found === catalogueFile) return model.name;
+
+  // The model is a renamed variant of a model in the catalogue, so `file` names the wrong model.
+  // The variant is in the catalogue too if a file of its name imports the base.
+  const source = existsSync(catalogueFile) ? readFileSync(catalogueFile, "utf8") : "";
+  return source.includes(`/${basename(found)}"`) ? model.name : null;
 };
 
 /**

@@ -79,7 +79,8 @@ let toleratesSlowCollections = false;
 
 /**
  * V8 aborts the process after a few slow collections that leave 80 % of the heap in use. That can
- * happen before `COLLECT_RATIO` is reached, and the partial result would be lost.
+ * happen before `COLLECT_RATIO` is reached, and the partial result would be lost. The flag stays
+ * set for the whole process, whose heap limit still applies.
  */
 const tolerateSlowCollections = (): void => {
   if (!toleratesSlowCollections) setFlagsFromString("--no-detect-ineffective-gcs-near-heap-limit");
