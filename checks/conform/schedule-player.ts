@@ -348,9 +348,19 @@ export class SchedulePlayer {
 
   #evaluateProperty(before?: GlobalState): void {
     if (propertyScope(this.#property) === "run") return;
-    if (this.#isAborted && isTerminal(this.#property)) return;
+    if (isTerminal(this.#property) && (this.#isAborted || this.#awaitsRestart())) return;
     const earlier = before && this.#interpreter.snapshot(before);
     this.#isViolated = settles(this.#interpreter.snapshot(this.#world), this.#property, earlier);
+  }
+
+  /** Whether the schedule still restarts a node that is down, so that the run has not ended. */
+  #awaitsRestart(): boolean {
+    const { indexOf } = this.#interpreter.instance;
+    return this.#recorded.steps
+      .slice(this.#step)
+      .some(
+        ({ action, node }) => action === "restart" && this.#world.up[indexOf.get(node!)!] === false,
+      );
   }
 
   #compareStart(): void {

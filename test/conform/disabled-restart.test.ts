@@ -1,6 +1,6 @@
 /** Tests `reproduce` on a node whose `Restart` rule is disabled, which an adapter cannot express. */
 import { expect, it } from "vitest";
-import { reproduce } from "../../checks/index.ts";
+import { check, reproduce } from "../../checks/index.ts";
 import type { RunningNode } from "../../impl/adapter.ts";
 import {
   always,
@@ -40,4 +40,11 @@ it.for([
 ] as const)("reproduces %s", async ([, options]) => {
   const reproduction = await reproduce(retired, { roles: { node: start } }, options);
   expect(reproduction).toMatchObject({ verdict: "violated", departure: null });
+});
+
+it("plays a restart that only a bug enables before it judges the end of the run", async () => {
+  const report = await check(retired, { bug: "returns" });
+  const trace = { ...report, property: "recovers" };
+  const reproduction = await reproduce(retired, { roles: { node: start } }, { trace });
+  expect(reproduction).toMatchObject({ verdict: "unknown", trace: { length: 1 } });
 });
