@@ -353,7 +353,10 @@ export class SchedulePlayer {
     this.#isViolated = settles(this.#interpreter.snapshot(this.#world), this.#property, earlier);
   }
 
-  /** Whether the schedule still restarts a node that is down, so that the run has not ended. */
+  /**
+   * Whether a later step of the counterexample restarts a node that is now down. The run has then
+   * not ended, even if the model without its bug disables that restart.
+   */
   #awaitsRestart(): boolean {
     const { indexOf } = this.#interpreter.instance;
     return this.#recorded.steps

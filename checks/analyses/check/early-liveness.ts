@@ -205,7 +205,8 @@ export class EarlyLivenessCheck {
       let search = first;
       while (!this.violations.has(property)) {
         const { found, tables, continuesTrace, isComplete } = search;
-        // A trace from a complete search is reported as minimal, so it is sought in all its states.
+        // The report calls a counterexample minimal if its search is complete. A shorter trace may
+        // pass through states beyond the first `rows`, so examine the whole graph in that case.
         const graph = { found: isComplete ? found : found.prefix(rows), tables, continuesTrace };
         const result = await seekViolation(graph, property, allowance.isOver);
         if (result === null) break;

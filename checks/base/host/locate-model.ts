@@ -56,7 +56,7 @@ export const lineOfEntry = (text: string, name: string): number | null => {
 /** The absolute path of the module from which a model was loaded, if a command has loaded it. */
 export const loadedFrom = new WeakMap<Model, string>();
 
-/** Lets a copy that the checker has made of a model keep the model's file. */
+/** Call this after copying a model, so that suggested commands still name the file it came from. */
 export const inheritFile = (copy: Model, model: Model): void => {
   const file = loadedFrom.get(model);
   if (file !== undefined) loadedFrom.set(copy, file);
@@ -81,8 +81,8 @@ export const fileOf = (model: Model): string | null => {
   if (!found?.startsWith(MODELS + sep)) return file;
   if (found === catalogueFile) return model.name;
 
-  // The model is a renamed variant of a model in the catalogue, so `file` names the wrong model.
-  // The variant is in the catalogue too if a file of its name imports the base.
+  // The model is a variant such as `{ ...raftReads, name: "consul" }`, and `found` is the file of
+  // its base. The name is a valid argument only if the catalogue's `consul.ts` imports that file.
   const source = existsSync(catalogueFile) ? readFileSync(catalogueFile, "utf8") : "";
   return source.includes(`/${basename(found)}"`) ? model.name : null;
 };

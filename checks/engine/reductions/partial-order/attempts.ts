@@ -86,7 +86,7 @@ export const searchReduced = async (
     forgetFirings(tables, properties);
 
     // The model has thrown, but perhaps only because of the reduction. The reduced search may have
-    // shown it a state, an end of a run or an empty inbox that the model cannot reach. It also
+    // produced a state, an end of a run or an empty inbox that the model cannot reach. It also
     // evaluates postponed steps ahead of the BFS order, where a plain search might stop at a
     // violation first. So search again without the reduction.
     const mayBeMisled =

@@ -13,7 +13,10 @@ import type { Applicability } from "./applicability.ts";
 export const mayHaveSpuriousRuns = ({ scenario }: Instance, { messages }: Applicability): boolean =>
   scenario.delay !== undefined && messages.deadMessages.size > 0;
 
-/** Whether a property may be evaluated in a state that is quiescent only after a wrong drop. */
+/**
+ * Whether a property about the ends of runs, such as `atQuiescence`, may see a false end: a state
+ * that looks quiescent because the search has dropped a message that could still have an effect.
+ */
 export const maySeeSpuriousEnd = (
   property: CheckedProperty,
   { messages }: Applicability,
