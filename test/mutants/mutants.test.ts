@@ -103,7 +103,7 @@ describe("the outcome of a Vitest report", () => {
     expect(
       outcomeOf({ ...dead, testResults: [], numPassedTests: 0, success: true }, "/copy", ""),
     ).toEqual({ kind: "broken", why: "no test ran" });
-    expect(outcome({ ...dead, success: true })).toEqual({ kind: "passed", tests: 1 });
+    expect(outcome({ ...dead, success: true })).toEqual({ kind: "passed" });
   });
 });
 

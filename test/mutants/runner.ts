@@ -53,14 +53,12 @@ export class MutantRunner {
   }
 
   async #outcomeOf(mutant: Mutant): Promise<Outcome> {
-    let tests = 0;
     // Run one file at a time, so that the reported killing test does not depend on timing.
     for (const file of mutant.tests) {
       const outcome = await this.#runWith(mutant, file);
       if (outcome.kind !== "passed") return outcome;
-      tests += outcome.tests;
     }
-    return { kind: "passed", tests };
+    return { kind: "passed" };
   }
 
   /** Runs tests against a mutant. The outcome is `broken` if they also fail without it. */

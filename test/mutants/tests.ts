@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runNode } from "../support/processes.ts";
 
 export type Outcome =
-  | { readonly kind: "passed"; readonly tests: number }
+  | { readonly kind: "passed" }
   | {
       readonly kind: "failed";
       readonly test: string;
@@ -70,8 +70,7 @@ export const outcomeOf = (json: VitestReport, folder: string, stderrLine: string
       }
   const broken = json.testResults.find(({ status }) => status === "failed");
   if (broken !== undefined) return { kind: "broken", why: firstLine(broken.message) };
-  if (json.success && json.numPassedTests > 0)
-    return { kind: "passed", tests: json.numPassedTests };
+  if (json.success && json.numPassedTests > 0) return { kind: "passed" };
   return { kind: "broken", why: stderrLine === "" ? "no test ran" : stderrLine };
 };
 
