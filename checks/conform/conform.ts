@@ -15,6 +15,7 @@
 import type { Adapter } from "../../impl/adapter.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
+import { inheritFile } from "../base/host/host.ts";
 import { host } from "../base/host/host.ts";
 import { replayerOf } from "../engine/states/path-replayer.ts";
 import { pathFrom } from "../engine/states/path.ts";
@@ -112,7 +113,8 @@ export const conform = async (
 
   let resolvedParameters = {};
   const testScenario = async (): Promise<ConformResult> => {
-    const testedModel = options.random === undefined ? model : withoutReductions(model, scenario);
+    const testedModel =
+      options.random === undefined ? model : inheritFile(withoutReductions(model, scenario), model);
     // A model may crash a node between two file operations within one rule. Turn that off, since
     // the test could not crash the implementation at the corresponding point.
     const instance = withAtomicRules(

@@ -7,6 +7,7 @@
 import type { Adapter } from "../../impl/adapter.ts";
 import { equal, type Model } from "../../models/language/protocol.ts";
 import { catchError, UsageError } from "../base/errors.ts";
+import { inheritFile } from "../base/host/host.ts";
 import { isListOf, isText, type Rule, enforceOptionRules } from "../base/options.ts";
 import { isRecord, picked } from "../base/values.ts";
 import { withAtomicRules } from "../model/faults/file-crashes.ts";
@@ -96,7 +97,9 @@ export const reproduce = async (
   // react to them. The exception is a counterexample that ends in a cycle, where leftover messages
   // could keep the run from returning to the same state.
   const testedModel =
-    model.obsolete && stored.loop === undefined ? { ...model, obsolete: {} } : model;
+    model.obsolete && stored.loop === undefined
+      ? inheritFile({ ...model, obsolete: {} }, model)
+      : model;
   const instance = withAtomicRules(instanceOf(testedModel, { scenario, parameters }, stored));
   const recorded = migrateCounterexample(instance, stored);
   const property = propertiesOf(instance, [name], false).find(

@@ -150,8 +150,7 @@ export const instanceOf = (
   trace: Pick<Choice, "without" | "timing"> = choice,
 ): Instance => {
   validateModel(writtenModel);
-  const model = withStoreClients(withFactRecords(writtenModel));
-  inheritFile(model, writtenModel);
+  const model = inheritFile(withStoreClients(withFactRecords(writtenModel)), writtenModel);
 
   const bug =
     choice.bug === undefined ? null : lookUpModelPart("bug", model.bugs, choice.bug, model);

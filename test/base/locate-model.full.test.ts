@@ -23,6 +23,12 @@ it.each(["mine", "paxos"])("names the file of a loaded variant that is called %s
   );
   const { err } = await strategos(["bounds", "variant.ts"], { cwd });
   expect(err).toContain("try npx strategos bounds variant.ts --nodes");
-  const unknown = await strategos(["check", "variant.ts", "--scenario", "none"], { cwd });
-  expect(unknown.err).toContain("strategos list variant.ts");
+  write(cwd, "adapter.ts", "export default { roles: {} };");
+  for (const command of [
+    ["check", "variant.ts"],
+    ["conform", "variant.ts", "--impl", "adapter.ts", "--runs", "1"],
+  ]) {
+    const unknown = await strategos([...command, "--scenario", "none"], { cwd });
+    expect(unknown.err).toContain("strategos list variant.ts");
+  }
 });

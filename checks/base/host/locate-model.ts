@@ -56,10 +56,11 @@ export const lineOfEntry = (text: string, name: string): number | null => {
 /** The absolute path of the module from which a model was loaded, if a command has loaded it. */
 export const loadedFrom = new WeakMap<Model, string>();
 
-/** Call this after copying a model, so that suggested commands still name the file it came from. */
-export const inheritFile = (copy: Model, model: Model): void => {
+/** Gives a copy of a model the model's file, for suggested commands, and returns the copy. */
+export const inheritFile = (copy: Model, model: Model): Model => {
   const file = loadedFrom.get(model);
   if (file !== undefined) loadedFrom.set(copy, file);
+  return copy;
 };
 
 /**

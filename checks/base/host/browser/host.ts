@@ -19,7 +19,7 @@ export const closedOver: typeof node.closedOver = () => new Map();
 export const collectGarbage: typeof node.collectGarbage = () => {};
 export const digestOf: typeof node.digestOf = () => "";
 export const fileOf: typeof node.fileOf = () => null;
-export const inheritFile: typeof node.inheritFile = () => {};
+export const inheritFile: typeof node.inheritFile = (copy) => copy;
 export const globalScope: typeof node.globalScope = {};
 export const loadParser: typeof node.loadParser = () => () => ({});
 export const loadZ3: typeof node.loadZ3 = () => null;
