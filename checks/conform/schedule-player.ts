@@ -150,6 +150,7 @@ export class SchedulePlayer {
     );
 
     if (sends instanceof NotEnabled) {
+      if (action === "restart") return this.#departByRestart(node!, "may not restart");
       this.#deliverIgnored(step);
       const state = toJson(this.#world.states[this.#interpreter.instance.indexOf.get(node!)!]);
       const expected = { state: step.state, sends: step.sends };
@@ -311,7 +312,7 @@ export class SchedulePlayer {
     // In the repeating part of a liveness counterexample, skip the events that the implementation
     // ignores. Delivering one would count as a firing of its rule, so a cycle that starves the rule
     // could look fair.
-    if (this.#step > loop || action.kind === "restart" || !this.#comparer.isCompared(node)) return;
+    if (this.#step > loop || !this.#comparer.isCompared(node)) return;
     const ignored = this.#interpreter.markIgnored(action);
     this.#world = this.#interpreter.take(this.#world, ignored).world;
     this.#path.actions.push(ignored);
@@ -348,22 +349,9 @@ export class SchedulePlayer {
 
   #evaluateProperty(before?: GlobalState): void {
     if (propertyScope(this.#property) === "run") return;
-    if (isTerminal(this.#property) && (this.#isAborted || this.#awaitsRestart())) return;
+    if (isTerminal(this.#property) && this.#isAborted) return;
     const earlier = before && this.#interpreter.snapshot(before);
     this.#isViolated = settles(this.#interpreter.snapshot(this.#world), this.#property, earlier);
-  }
-
-  /**
-   * Whether a later step of the counterexample restarts a node that is now down. The run has then
-   * not ended, even if the model without its bug disables that restart.
-   */
-  #awaitsRestart(): boolean {
-    const { indexOf } = this.#interpreter.instance;
-    return this.#recorded.steps
-      .slice(this.#step)
-      .some(
-        ({ action, node }) => action === "restart" && this.#world.up[indexOf.get(node!)!] === false,
-      );
   }
 
   #compareStart(): void {
@@ -403,7 +391,8 @@ export class SchedulePlayer {
     const scope = propertyScope(this.#property);
     if (this.#departure !== null || scope === "state" || scope === "step") return;
 
-    for (const action of interpreter.enabled.faultFree(this.#world)) {
+    const actions = [...interpreter.enabled.faultFree(this.#world)];
+    for (const action of actions.filter(({ kind }) => kind !== "restart")) {
       const event = eventOfAction(action);
       if (event === null || isOptionalAction(action, interpreter.envelopes)) continue;
       if (!this.#reacts(action.node, event, action.choice)) continue;
@@ -414,6 +403,22 @@ export class SchedulePlayer {
         `goes on with ${eventOf(interpreter, action)!.tag}, where the run ends`,
       );
     }
+
+    const restart = actions.find(({ kind }) => kind === "restart");
+    if (restart === undefined) return;
+    this.#step++;
+    const { id } = interpreter.instance.nodes[restart.node]!;
+    this.#departByRestart(id, "may restart, where the run ends");
+  }
+
+  /**
+   * Records that a node restarts in only one of the two runs. An adapter can neither cause nor
+   * refuse a restart, so if this is the first difference, the implementation was not tested.
+   */
+  #departByRestart(node: string, how: string): void {
+    if (this.#departure !== null) return;
+    this.#untestedReason ??= `the model decides whether ${node} restarts, so the code is not tested`;
+    this.#recordDeparture(node, how);
   }
 
   #recordDeparture(node: string | null, how: string, reactions: Partial<Departure> = {}): void {

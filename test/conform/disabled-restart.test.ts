@@ -1,50 +1,68 @@
 /** Tests `reproduce` on a node whose `Restart` rule is disabled, which an adapter cannot express. */
 import { expect, it } from "vitest";
-import { check, reproduce } from "../../checks/index.ts";
+import { reproduce } from "../../checks/index.ts";
 import type { RunningNode } from "../../impl/adapter.ts";
 import {
   always,
   atQuiescence,
   become,
+  eventually,
   Schema as S,
   vocabulary,
 } from "../../models/language/protocol.ts";
 
 const { model, observe } = vocabulary({
   parameters: S.Struct({}),
-  roles: { node: { state: S.Struct({}), durable: [] } },
+  roles: { node: { state: S.Struct({ isBack: S.Boolean }), durable: [] } },
 });
-const running = observe({ node: (_, { up }) => up });
+const back = observe({ node: ({ isBack }) => isBack });
+const RETURNS = { node: { Restart: () => become({ isBack: true }) } };
+const RETIRES = { node: { Restart: () => null } };
 
-const retired = model({
-  name: "retired",
-  source: "a test",
-  population: () => ({ node: 1 }),
-  initial: { node: () => [become({})] },
-  rules: { node: { Restart: () => null } },
-  properties: {
-    recovers: atQuiescence(running, ({ node }) => node[0]!),
-    "stays-down": always(running, ({ node }) => !node[0]),
-  },
-  scenarios: { only: { parameters: {}, down: ["node"], faults: { restart: 1 } } },
-  bugs: {
-    returns: { in: "only", breaks: "stays-down", rules: { node: { Restart: () => become({}) } } },
-  },
+const modelWith = (rules: typeof RETURNS | typeof RETIRES) =>
+  model({
+    name: "restarts",
+    source: "a test",
+    population: () => ({ node: 1 }),
+    initial: { node: () => [become({ isBack: false })] },
+    rules,
+    properties: {
+      "ends-up": atQuiescence(back, ({ node }) => node[0]!),
+      recovers: eventually(back, ({ node }) => node[0]!),
+      "stays-down": always(back, ({ node }) => !node[0]),
+    },
+    scenarios: { only: { parameters: {}, down: ["node"], faults: { restart: 1 } } },
+    bugs: {
+      returns: { in: "only", breaks: "stays-down", rules: RETURNS },
+      "ends-down": { in: "only", breaks: "ends-up", rules: RETIRES },
+      "never-recovers": { in: "only", breaks: "recovers", rules: RETIRES },
+    },
+  });
+
+const running = (isBack: boolean): RunningNode => ({
+  state: () => ({ isBack }),
+  take: () => [],
+  restarted: () => running(true),
 });
-
-const start = (): RunningNode => ({ state: () => ({}), take: () => [], restarted: start });
+const adapter = { roles: { node: () => running(false) } };
 
 it.for([
-  ["a run that ends because the node may not restart", { properties: ["recovers"] }],
-  ["a restart that only a bug enables", { bug: "returns" }],
-] as const)("reproduces %s", async ([, options]) => {
-  const reproduction = await reproduce(retired, { roles: { node: start } }, options);
+  ["ends-up", RETIRES],
+  ["recovers", RETIRES],
+  ["stays-down", RETURNS],
+] as const)("reproduces the model's own violation of %s", async ([property, rules]) => {
+  const reproduction = await reproduce(modelWith(rules), adapter, { properties: [property] });
   expect(reproduction).toMatchObject({ verdict: "violated", departure: null });
 });
 
-it("plays a restart that only a bug enables before it judges the end of the run", async () => {
-  const report = await check(retired, { bug: "returns" });
-  const trace = { ...report, property: "recovers" };
-  const reproduction = await reproduce(retired, { roles: { node: start } }, { trace });
-  expect(reproduction).toMatchObject({ verdict: "unknown", trace: { length: 1 } });
+it.for([
+  ["returns", RETIRES],
+  ["ends-down", RETURNS],
+  ["never-recovers", RETURNS],
+] as const)("has no verdict on the bug %s, which is in a restart's guard", async ([bug, rules]) => {
+  expect(await reproduce(modelWith(rules), adapter, { bug })).toMatchObject({
+    verdict: "unknown",
+    reason: expect.stringMatching(/^the model decides whether \S+ restarts/),
+    departure: { step: 1 },
+  });
 });
