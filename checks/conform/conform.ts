@@ -15,8 +15,7 @@
 import type { Adapter } from "../../impl/adapter.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import { UsageError } from "../base/errors.ts";
-import { inheritFile } from "../base/host/host.ts";
-import { host } from "../base/host/host.ts";
+import { host, inheritFile } from "../base/host/host.ts";
 import { replayerOf } from "../engine/states/path-replayer.ts";
 import { pathFrom } from "../engine/states/path.ts";
 import { startFrom } from "../engine/states/starts.ts";

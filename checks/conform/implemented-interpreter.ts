@@ -123,8 +123,9 @@ class Probes {
         outcomesOfRule(rule, state, event, context, { rule: name }),
       );
       if (offered?.[0]?.label !== undefined) return implementedChoice(offered, reactionTo);
-      // Code cannot refuse a restart, so the model decides whether a restart is enabled.
-      if (isRestart && offered?.length === 0) return null;
+      // Code cannot refuse a restart, so the model decides whether a restart is enabled. A recorded
+      // restart is played regardless, since the counterexample's bug may have enabled it.
+      if (isRestart && offered?.length === 0 && this.currentAction?.kind !== "restart") return null;
 
       const outcome = reactionTo();
       if (outcome !== null && (isRestart || !isNoOpOutcome(state, outcome))) return outcome;

@@ -150,7 +150,6 @@ export class SchedulePlayer {
     );
 
     if (sends instanceof NotEnabled) {
-      if (action === "restart") return this.#departByRestart(node!, "may not restart");
       this.#deliverIgnored(step);
       const state = toJson(this.#world.states[this.#interpreter.instance.indexOf.get(node!)!]);
       const expected = { state: step.state, sends: step.sends };
@@ -312,7 +311,7 @@ export class SchedulePlayer {
     // In the repeating part of a liveness counterexample, skip the events that the implementation
     // ignores. Delivering one would count as a firing of its rule, so a cycle that starves the rule
     // could look fair.
-    if (this.#step > loop || !this.#comparer.isCompared(node)) return;
+    if (this.#step > loop || action.kind === "restart" || !this.#comparer.isCompared(node)) return;
     const ignored = this.#interpreter.markIgnored(action);
     this.#world = this.#interpreter.take(this.#world, ignored).world;
     this.#path.actions.push(ignored);
@@ -349,9 +348,22 @@ export class SchedulePlayer {
 
   #evaluateProperty(before?: GlobalState): void {
     if (propertyScope(this.#property) === "run") return;
-    if (isTerminal(this.#property) && this.#isAborted) return;
+    if (isTerminal(this.#property) && (this.#isAborted || this.#awaitsRestart())) return;
     const earlier = before && this.#interpreter.snapshot(before);
     this.#isViolated = settles(this.#interpreter.snapshot(this.#world), this.#property, earlier);
+  }
+
+  /**
+   * Whether a later step of the counterexample restarts a node that is now down. The run has then
+   * not ended, even if the model without its bug disables that restart.
+   */
+  #awaitsRestart(): boolean {
+    const { indexOf } = this.#interpreter.instance;
+    return this.#recorded.steps
+      .slice(this.#step)
+      .some(
+        ({ action, node }) => action === "restart" && this.#world.up[indexOf.get(node!)!] === false,
+      );
   }
 
   #compareStart(): void {
@@ -404,21 +416,14 @@ export class SchedulePlayer {
       );
     }
 
+    // An adapter cannot show whether a node would restart by itself. So if only a restart continues
+    // the run, the model has avoided the violation, and the implementation was not tested.
     const restart = actions.find(({ kind }) => kind === "restart");
     if (restart === undefined) return;
-    this.#step++;
     const { id } = interpreter.instance.nodes[restart.node]!;
-    this.#departByRestart(id, "may restart, where the run ends");
-  }
-
-  /**
-   * Records that a node restarts in only one of the two runs. An adapter can neither cause nor
-   * refuse a restart, so if this is the first difference, the implementation was not tested.
-   */
-  #departByRestart(node: string, how: string): void {
-    if (this.#departure !== null) return;
-    this.#untestedReason ??= `the model decides whether ${node} restarts, so the code is not tested`;
-    this.#recordDeparture(node, how);
+    this.#step++;
+    this.#recordDeparture(id, "is restarted by the model, where the run ends");
+    this.#untestedReason ??= `the violation needs ${id} to stay down, which an adapter cannot test`;
   }
 
   #recordDeparture(node: string | null, how: string, reactions: Partial<Departure> = {}): void {

@@ -1,6 +1,6 @@
-/** Tests `reproduce` on a node whose `Restart` rule is disabled, which an adapter cannot express. */
+/** Tests `reproduce` on a node whose `Restart` rule is disabled, in the model or by its bug. */
 import { expect, it } from "vitest";
-import { reproduce } from "../../checks/index.ts";
+import { check, reproduce } from "../../checks/index.ts";
 import type { RunningNode } from "../../impl/adapter.ts";
 import {
   always,
@@ -13,23 +13,26 @@ import {
 
 const { model, observe } = vocabulary({
   parameters: S.Struct({}),
-  roles: { node: { state: S.Struct({ isBack: S.Boolean }), durable: [] } },
+  roles: {
+    node: { state: S.Struct({ status: S.Literal("down", "idle", "serving") }), durable: [] },
+    lamp: { state: S.Struct({ isOn: S.Boolean }), timers: { Switch: {} } },
+  },
 });
-const back = observe({ node: ({ isBack }) => isBack });
-const RETURNS = { node: { Restart: () => become({ isBack: true }) } };
+const serving = observe({ node: ({ status }) => status === "serving" });
+const RETURNS = { node: { Restart: () => become({ status: "serving" as const }) } };
 const RETIRES = { node: { Restart: () => null } };
 
 const modelWith = (rules: typeof RETURNS | typeof RETIRES) =>
   model({
     name: "restarts",
     source: "a test",
-    population: () => ({ node: 1 }),
-    initial: { node: () => [become({ isBack: false })] },
-    rules,
+    population: () => ({ node: 1, lamp: 1 }),
+    initial: { node: () => [become({ status: "down" })], lamp: () => [become({ isOn: false })] },
+    rules: { ...rules, lamp: { Switch: ({ isOn }) => (isOn ? null : become({ isOn: true })) } },
     properties: {
-      "ends-up": atQuiescence(back, ({ node }) => node[0]!),
-      recovers: eventually(back, ({ node }) => node[0]!),
-      "stays-down": always(back, ({ node }) => !node[0]),
+      "ends-up": atQuiescence(serving, ({ node }) => node[0]!),
+      recovers: eventually(serving, ({ node }) => node[0]!),
+      "stays-down": always(serving, ({ node }) => !node[0]),
     },
     scenarios: { only: { parameters: {}, down: ["node"], faults: { restart: 1 } } },
     bugs: {
@@ -39,12 +42,27 @@ const modelWith = (rules: typeof RETURNS | typeof RETIRES) =>
     },
   });
 
-const running = (isBack: boolean): RunningNode => ({
-  state: () => ({ isBack }),
+const running = (status: string): RunningNode => ({
+  state: () => ({ status }),
   take: () => [],
-  restarted: () => running(true),
+  restarted: () => running("serving"),
 });
-const adapter = { roles: { node: () => running(false) } };
+const adapter = { roles: { node: () => running("down"), lamp: "model" } } as const;
+
+/** A node that refuses to serve after a restart. */
+const inert = (): RunningNode => ({ ...running("down"), restarted: () => running("idle") });
+
+/** A lamp that, unlike the model's, never stops switching. */
+const blinking = (): RunningNode => {
+  let isOn = false;
+  return {
+    state: () => ({ isOn }),
+    take: () => {
+      isOn = !isOn;
+      return [];
+    },
+  };
+};
 
 it.for([
   ["ends-up", RETIRES],
@@ -56,13 +74,28 @@ it.for([
 });
 
 it.for([
-  ["returns", RETIRES],
-  ["ends-down", RETURNS],
-  ["never-recovers", RETURNS],
-] as const)("has no verdict on the bug %s, which is in a restart's guard", async ([bug, rules]) => {
-  expect(await reproduce(modelWith(rules), adapter, { bug })).toMatchObject({
-    verdict: "unknown",
-    reason: expect.stringMatching(/^the model decides whether \S+ restarts/),
-    departure: { step: 1 },
+  ["violated", adapter.roles.node],
+  ["nothing-found", inert],
+] as const)("plays a restart that only a bug enables: %s", async ([verdict, node]) => {
+  const roles = { ...adapter.roles, node };
+  expect(await reproduce(modelWith(RETIRES), { roles }, { bug: "returns" })).toMatchObject({
+    verdict,
   });
+});
+
+it("plays a restart that only a bug enables before it judges the end of the run", async () => {
+  const retired = { ...modelWith(RETIRES), population: () => ({ node: 1, lamp: 0 }) };
+  const trace = { ...(await check(retired, { bug: "returns" })), property: "ends-up" };
+  const reproduction = await reproduce(retired, adapter, { trace });
+  expect(reproduction).toMatchObject({ verdict: "unknown", trace: { length: 1 } });
+});
+
+it.for(["ends-down", "never-recovers"])("cannot test %s, which disables a restart", async (bug) => {
+  for (const lamp of ["model", blinking] as const) {
+    const roles = { ...adapter.roles, lamp };
+    expect(await reproduce(modelWith(RETURNS), { roles }, { bug })).toMatchObject({
+      verdict: "unknown",
+      reason: "the violation needs node to stay down, which an adapter cannot test",
+    });
+  }
 });
