@@ -265,5 +265,5 @@ const whyInconclusive = (
   if (step === 0) return `${node} does not start as in the run`;
   if (modelDeparture !== null && modelDeparture.step !== step)
     return `it leaves the run at step ${step}, but the model without the bug at step ${modelDeparture.step}`;
-  return hasReacted ? null : "it ignores every event of the run";
+  return hasReacted || isAfterEnd ? null : "it ignores every event of the run";
 };

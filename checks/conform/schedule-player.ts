@@ -404,14 +404,16 @@ export class SchedulePlayer {
     if (this.#departure !== null || scope === "state" || scope === "step") return;
 
     const actions = [...interpreter.enabled.faultFree(this.#world)];
+    let modelContinues = false;
     for (const action of actions.filter(({ kind }) => kind !== "restart")) {
       const event = eventOfAction(action);
       if (event === null || isOptionalAction(action, interpreter.envelopes)) continue;
+      const node = interpreter.instance.nodes[action.node]!;
+      modelContinues ||= !this.#comparer.isCompared(node);
       if (!this.#reacts(action.node, event, action.choice)) continue;
       this.#step++;
-      const { id } = interpreter.instance.nodes[action.node]!;
       return this.#recordDeparture(
-        id,
+        node.id,
         `goes on with ${eventOf(interpreter, action)!.tag}, where the run ends`,
       );
     }
@@ -419,7 +421,7 @@ export class SchedulePlayer {
     // An adapter cannot show whether a node would restart by itself. So if only a restart continues
     // the run, the model has avoided the violation, and the implementation was not tested.
     const restart = actions.find(({ kind }) => kind === "restart");
-    if (restart === undefined) return;
+    if (restart === undefined || modelContinues) return;
     const { id } = interpreter.instance.nodes[restart.node]!;
     this.#step++;
     this.#recordDeparture(id, "is restarted by the model, where the run ends");

@@ -99,3 +99,19 @@ it.for(["ends-down", "never-recovers"])("cannot test %s, which disables a restar
     });
   }
 });
+
+it("passes code that continues the run, although an unrelated node could restart", async () => {
+  const base = modelWith(RETURNS);
+  const stuckLamp = {
+    ...base,
+    properties: {
+      lights: eventually(observe({ lamp: ({ isOn }) => isOn }), ({ lamp }) => lamp[0]!),
+    },
+    scenarios: { only: { ...base.scenarios["only"]!, unfair: ["restart"] } },
+    bugs: { stuck: { in: "only", breaks: "lights", rules: { lamp: { Switch: () => null } } } },
+  };
+  const roles = { ...adapter.roles, lamp: blinking };
+  expect(await reproduce(stuckLamp, { roles }, { bug: "stuck" })).toMatchObject({
+    verdict: "nothing-found",
+  });
+});
