@@ -46,12 +46,8 @@ export const comparisonTexts = (rows: readonly Row[]): readonly string[] =>
     const columns = cells.map((one, index) => [rows[index]!.name, ...Object.values(one)]);
     return [
       ...alignColumns(transpose([[build, ...Object.keys(cells[0]!)], ...columns])),
-      aimText("equal states, the least ratio", Math.min(...all("equal")), "at least", 1),
-      aimText("equal states, the geometric mean", geometricMean(all("equal")), "at least", 2),
       aimText("verdict, the least ratio", Math.min(...all("verdict")), "at least", 3),
       aimText("verdict, the geometric mean", geometricMean(all("verdict")), "at least", 10),
-      aimText("two threads, the least speed-up", Math.min(...all("threads")), "at least", 1.7),
-      aimText("the largest serial share, in %", Math.max(...all("serial")), "at most", 15),
       aimText("bytes a state over SPIN's, the largest", Math.max(...all("bytes")), "at most", 1),
       "",
     ];

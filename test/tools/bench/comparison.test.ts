@@ -33,19 +33,22 @@ const aimsOf = (...rows: readonly Row[]) =>
 
 it("judges the aims by the worst protocol or the mean, against SPIN's fastest options", () => {
   expect(aimsOf(rowOf("fast", 1.5), rowOf("slow", 24))).toEqual([
-    "aim: equal states, the least ratio, at least 1: 0.50, NOT met",
-    "aim: equal states, the geometric mean, at least 2: 2.00, met",
     "aim: verdict, the least ratio, at least 3: 4.00, met",
     "aim: verdict, the geometric mean, at least 10: 16.00, met",
-    "aim: two threads, the least speed-up, at least 1.7: 2.00, met",
-    "aim: the largest serial share, in %, at most 15: 24.00, NOT met",
     "aim: bytes a state over SPIN's, the largest, at most 1: 1.20, NOT met",
   ]);
 });
 
+it("reports the ratios for equal states and for threads", () => {
+  const text = comparisonTexts([rowOf("fast", 1.5), rowOf("slow", 24)]).join("\n");
+  expect(text).toMatch(/one thread: times as fast as SPIN +8\.00 +0\.50/);
+  expect(text).toMatch(/times as fast as one +2\.00 +2\.00/);
+  expect(text).toMatch(/serial share, % +2 +24/);
+});
+
 it("meets no aim that needs SPIN without it", () => {
   const aims = aimsOf({ ...rowOf("alone", 1), spin: undefined });
-  expect(aims.filter((line) => line.endsWith("not measured"))).toHaveLength(5);
+  expect(aims.filter((line) => line.endsWith("not measured"))).toHaveLength(3);
 });
 
 it.each([
