@@ -3,7 +3,7 @@ import { strict as assert } from "node:assert";
 import type { Prng } from "../fuzz/prng.ts";
 import * as edges from "./edges.ts";
 import { law } from "./law.ts";
-import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
+import { assumptionsOf, checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
 import { KINDS, modelOf, randomSpec, type Spec } from "./table-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
 import { randomMessages, messageModelOf } from "./message-models.ts";
@@ -145,7 +145,7 @@ const obsolete = law({
     if (plain === null || plain.cut > 0) return null;
     const reduced = await checked(varied(modelOf({ ...spec, obsoleteAt }), more));
     if (reduced.problem?.rule.startsWith("obsolete.")) return ["refused"];
-    if (reduced.assumptions?.some((one) => one.includes("obsolete"))) return ["assumed"];
+    if (assumptionsOf(reduced).some((one) => one.includes("obsolete"))) return ["assumed"];
     return [...expectSame(reduced, plain), ...(reduced.states < plain.states ? ["smaller"] : [])];
   },
   covers: ["refused", "assumed", "smaller"],

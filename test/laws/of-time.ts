@@ -11,6 +11,7 @@ import { systemOf } from "../fuzz/semantics.ts";
 import { law } from "./law.ts";
 import { comparedWithReduce } from "./of-reductions.ts";
 import {
+  assumptionsOf,
   checked,
   expectSame,
   expectStillViolated,
@@ -222,7 +223,7 @@ const untimed = law({
 /** Asserts that what holds without an assumption is not violated in another check. */
 const expectNoWrongPass = (passing: CheckReport, other: CheckReport): readonly string[] => {
   if (passing.problem !== null || other.problem !== null) return [];
-  const isPlain = passing.assumptions === undefined;
+  const isPlain = assumptionsOf(passing).length === 0;
   return passing.properties.flatMap(({ name, status }, at) => {
     if (status !== "holds" || !isPlain) return status === "violated" ? [status] : [];
     assert.notEqual(other.properties[at]!.status, "violated", name);
@@ -328,7 +329,7 @@ const timedReductions = law({
     const lean = Object.keys(spec.caps).length === 0 && withObsolete(model, MAX_STATES / 2);
     const pruned = lean && (await checked(lean));
     if (!pruned || pruned.problem?.rule.startsWith("obsolete.")) return labels;
-    if (pruned.assumptions?.some((one) => one.includes("obsolete"))) return labels;
+    if (assumptionsOf(pruned).some((one) => one.includes("obsolete"))) return labels;
     return [...expectSame(pruned, plain), ...(pruned.states < plain.states ? ["smaller"] : [])];
   },
   covers: [...VERDICTS, "smaller"],

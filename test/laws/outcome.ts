@@ -40,6 +40,12 @@ export const reference = async (model: Model, options: CheckOptions = {}) => {
   return report.stopped === null && report.problem === null ? report : null;
 };
 
+/** The assumptions of a verdict, and of the properties that hold beside a violated property. */
+export const assumptionsOf = ({ assumptions = [], holdingAssumptions = [] }: CheckReport) => [
+  ...assumptions,
+  ...holdingAssumptions,
+];
+
 export const statusesOf = ({ properties, problem }: CheckReport): readonly string[] =>
   problem === null
     ? properties.map(({ name, status }) => `${name} ${status}`)
