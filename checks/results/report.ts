@@ -450,13 +450,13 @@ export const reportFields = {
   ),
   ...caveatFields,
   /**
-   * Unverified assumptions behind the properties that are reported to hold, when the overall
+   * Unverified assumptions behind the statuses of individual properties, when the overall
    * verdict does not need them. For example, property A is violated whatever is assumed, while
    * property B holds only if the model is symmetric.
    */
   holdingAssumptions: optional(
     Texts,
-    "Unverified assumptions of the properties that hold, where the verdict does not rest on them.",
+    "Unverified assumptions of individual properties, where the verdict does not rest on them.",
   ),
   /**
    * Present if the option `fastest` was given: the techniques that it used to speed up the check.

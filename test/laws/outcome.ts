@@ -40,7 +40,7 @@ export const reference = async (model: Model, options: CheckOptions = {}) => {
   return report.stopped === null && report.problem === null ? report : null;
 };
 
-/** The assumptions of a verdict, and of the properties that hold beside a violated property. */
+/** The assumptions of a verdict, and those on which only individual properties rely. */
 export const assumptionsOf = ({ assumptions = [], holdingAssumptions = [] }: CheckReport) => [
   ...assumptions,
   ...holdingAssumptions,

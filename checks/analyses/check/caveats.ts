@@ -12,7 +12,7 @@ import { writtenRecordersOf } from "../../model/facts/fact-records.ts";
 import type { Instance } from "../../model/instance.ts";
 import { isLiveness } from "../../model/kinds.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { CheckReport } from "../../results/report.ts";
+import type { CheckReport, PropertyReport } from "../../results/report.ts";
 import type { InstanceResult } from "./result.ts";
 
 /** Adds assumptions that a report does not have yet. */
@@ -25,15 +25,18 @@ export const withAssumptions = <Report extends Pick<CheckReport, "assumptions">>
   return added.length === 0 ? report : { ...report, assumptions: [...assumptions, ...added] };
 };
 
-/**
- * Whether the verdict or any single property is reported as holding. Such a claim is about all
- * runs, so a run that the search did not cover could refute it.
- */
-export const claimsAbsence = ({ verdict, properties }: InstanceResult): boolean =>
-  verdict === "holds-within-bounds" || properties.some(({ status }) => status === "holds");
+const isAboutAllRuns = ({ status }: PropertyReport): boolean =>
+  status === "holds" || status === "not-met" || status === "out-of-reach";
 
 /**
- * Adds an assumption that was needed to show that properties hold. Does nothing if none holds.
+ * Whether a result says that a property holds, or that a witness is unreachable. Such a claim is
+ * about all runs, so a run that the search did not cover could refute it.
+ */
+export const claimsAbsence = ({ verdict, properties }: InstanceResult): boolean =>
+  verdict === "holds-within-bounds" || properties.some(isAboutAllRuns);
+
+/**
+ * Adds an assumption behind a result's claims about all runs. Does nothing if it makes none.
  * If the verdict is a pass or vacuous, the assumption qualifies the verdict, and goes into
  * `assumptions`. Otherwise it goes into `holdingAssumptions`: a violation of property A is real,
  * whatever was assumed to show that property B holds.
@@ -64,7 +67,6 @@ export const assumptionsOfSearch = (
 ): Pick<InstanceResult, "assumptions" | "holdingAssumptions"> => {
   const { tables, stopped } = search;
   const holds = violated === undefined && stopped === null;
-  const holdsAny = reports.some(({ status }) => status === "holds");
 
   const violationAssumptions =
     violated === undefined
@@ -75,7 +77,7 @@ export const assumptionsOfSearch = (
         ];
 
   const holdingAssumptions =
-    holds || holdsAny
+    holds || reports.some(isAboutAllRuns)
       ? [
           ...unverified,
           ...assumedFairness(tables.instance, reports),
@@ -90,7 +92,15 @@ export const assumptionsOfSearch = (
 
   if (holds) return { assumptions: holdingAssumptions };
 
-  const others = holdingAssumptions.filter((text) => !violationAssumptions.includes(text));
+  // Dropping obsolete messages can also be the reason why another property is violated or met.
+  const reached = reports.filter(({ status }) => status === "violated" || status === "met");
+  const reachedAssumptions = properties
+    .filter(({ name }) => name !== violated?.name && reached.some((report) => report.name === name))
+    .flatMap((property) => assumptionsOfObsolete(tables, properties, property));
+
+  const others = [...holdingAssumptions, ...reachedAssumptions].filter(
+    (text) => !violationAssumptions.includes(text),
+  );
   return { assumptions: violationAssumptions, holdingAssumptions: [...new Set(others)] };
 };
 

@@ -140,7 +140,7 @@ const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean =
  * - Failure detectors and `inboxEmpty` depend on whether a message is in flight.
  * - A step that only sends obsolete messages no longer changes the state, which affects quiescence,
  *   deadlock and liveness.
- * @param violated the violated property that determines the verdict, if any.
+ * @param violated the property whose counterexample or witness is in question; none for a pass.
  */
 export const assumptionsOfObsolete = (
   tables: Tables,

@@ -118,7 +118,7 @@ const FALLBACK_TEXTS = {
 };
 
 /**
- * Returns the notes below a verdict: the assumptions under which properties hold, which state-space
+ * Returns the notes below a verdict: the assumptions of individual properties, which state-space
  * reductions were used or disabled, and what was verified on a sample only.
  */
 export const caveatNotes = ({
@@ -128,7 +128,7 @@ export const caveatNotes = ({
   sampled = [],
   holdingAssumptions: assumptions,
 }: Caveats): readonly string[] => [
-  ...(assumptions ? [`the properties that hold do so${assumingText({ assumptions })}`] : []),
+  ...(assumptions ? [`some properties were decided${assumingText({ assumptions })}`] : []),
   ...(fastest ? [`--fastest uses ${fastest.length === 0 ? "no reduction" : listed(fastest)}`] : []),
   ...(reduced
     ? [

@@ -283,8 +283,6 @@ describe("the assumptions of a violation", () => {
 
     const { out, text } = await runOn(source, "check", "--continue");
     expect(out).toMatch(/^violated: once$/m);
-    expect(text).toContain(
-      "note: the properties that hold do so, assuming that fairness is strong",
-    );
+    expect(text).toContain("note: some properties were decided, assuming that fairness is strong");
   });
 });
