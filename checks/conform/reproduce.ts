@@ -257,7 +257,6 @@ const whyInconclusive = (
     return `the run changes first at ${node}, which the model plays`;
 
   const modelRun = playModel();
-  if (modelRun.isAfterEnd && modelRun.error !== null) return modelRun.error;
   if (modelRun.violation === null && modelRun.departure === null && !isAfterEnd)
     return `it leaves the run at step ${step}, but the model follows all of it without a violation`;
   const modelDeparture = modelRun.violation === null ? modelRun.departure : null;

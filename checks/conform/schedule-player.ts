@@ -19,6 +19,7 @@ import { actsOnMessage } from "../results/constants.ts";
 import { isFaultOn } from "../results/faults.ts";
 import type { Counterexample, Json, Message, Step } from "../results/report.ts";
 import { type Action, isOptionalAction, withChoice } from "../semantics/actions.ts";
+import { Fairness } from "../semantics/fairness.ts";
 import { Interpreter } from "../semantics/interpreter/interpreter.ts";
 import { type GlobalState, Impossible, NotEnabled } from "../semantics/interpreter/world.ts";
 import { messageEvent } from "../semantics/network/events.ts";
@@ -403,29 +404,31 @@ export class SchedulePlayer {
     const scope = propertyScope(this.#property);
     if (this.#departure !== null || scope === "state" || scope === "step") return;
 
+    // An adapter cannot show whether a node would restart by itself. If the model restarts a node,
+    // that alone avoids the violation, whatever the implementation does.
     const actions = [...interpreter.enabled.faultFree(this.#world)];
-    let modelContinues = false;
+    const fairness = new Fairness(interpreter.instance, interpreter.envelopes);
+    const restart = actions.find(
+      (action) =>
+        action.kind === "restart" && !(scope === "run" && fairness.isListedUnfair(action)),
+    );
+    if (restart !== undefined) {
+      const { id } = interpreter.instance.nodes[restart.node]!;
+      this.#untestedReason ??= `the run needs ${id} to stay down, which an adapter cannot test`;
+      return;
+    }
+
     for (const action of actions.filter(({ kind }) => kind !== "restart")) {
       const event = eventOfAction(action);
       if (event === null || isOptionalAction(action, interpreter.envelopes)) continue;
-      const node = interpreter.instance.nodes[action.node]!;
-      modelContinues ||= !this.#comparer.isCompared(node);
       if (!this.#reacts(action.node, event, action.choice)) continue;
       this.#step++;
+      const { id } = interpreter.instance.nodes[action.node]!;
       return this.#recordDeparture(
-        node.id,
+        id,
         `goes on with ${eventOf(interpreter, action)!.tag}, where the run ends`,
       );
     }
-
-    // An adapter cannot show whether a node would restart by itself. So if only a restart continues
-    // the run, the model has avoided the violation, and the implementation was not tested.
-    const restart = actions.find(({ kind }) => kind === "restart");
-    if (restart === undefined || modelContinues) return;
-    const { id } = interpreter.instance.nodes[restart.node]!;
-    this.#step++;
-    this.#recordDeparture(id, "is restarted by the model, where the run ends");
-    this.#untestedReason ??= `the violation needs ${id} to stay down, which an adapter cannot test`;
   }
 
   #recordDeparture(node: string | null, how: string, reactions: Partial<Departure> = {}): void {

@@ -39,6 +39,11 @@ const modelWith = (rules: typeof RETURNS | typeof RETIRES) =>
       returns: { in: "only", breaks: "stays-down", rules: RETURNS },
       "ends-down": { in: "only", breaks: "ends-up", rules: RETIRES },
       "never-recovers": { in: "only", breaks: "recovers", rules: RETIRES },
+      "all-stop": {
+        in: "only",
+        breaks: "recovers",
+        rules: { ...RETIRES, lamp: { Switch: () => null } },
+      },
     },
   });
 
@@ -90,15 +95,18 @@ it("plays a restart that only a bug enables before it judges the end of the run"
   expect(reproduction).toMatchObject({ verdict: "unknown", trace: { length: 1 } });
 });
 
-it.for(["ends-down", "never-recovers"])("cannot test %s, which disables a restart", async (bug) => {
-  for (const lamp of ["model", blinking] as const) {
-    const roles = { ...adapter.roles, lamp };
-    expect(await reproduce(modelWith(RETURNS), { roles }, { bug })).toMatchObject({
-      verdict: "unknown",
-      reason: "the violation needs node to stay down, which an adapter cannot test",
-    });
-  }
-});
+it.for(["ends-down", "never-recovers", "all-stop"])(
+  "cannot test %s, which disables a restart",
+  async (bug) => {
+    for (const lamp of ["model", blinking] as const) {
+      const roles = { ...adapter.roles, lamp };
+      expect(await reproduce(modelWith(RETURNS), { roles }, { bug })).toMatchObject({
+        verdict: "unknown",
+        reason: "the run needs node to stay down, which an adapter cannot test",
+      });
+    }
+  },
+);
 
 it("passes code that continues the run, although an unrelated node could restart", async () => {
   const base = modelWith(RETURNS);
