@@ -1,4 +1,5 @@
 /** The caveats on a verdict: assumptions, abandoned reductions, and sampled checks. */
+import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { grouped } from "../../base/text.ts";
 import { View } from "../../engine/evaluation/view.ts";
 import {
@@ -25,12 +26,13 @@ export const withAssumptions = <Report extends Pick<CheckReport, "assumptions">>
   return added.length === 0 ? report : { ...report, assumptions: [...assumptions, ...added] };
 };
 
-const isAboutAllRuns = ({ status }: PropertyReport): boolean =>
+/** Whether a property holds, or a witness is unreachable. */
+export const isAboutAllRuns = ({ status }: PropertyReport): boolean =>
   status === "holds" || status === "not-met" || status === "out-of-reach";
 
 /**
- * Whether a result says that a property holds, or that a witness is unreachable. Such a claim is
- * about all runs, so a run that the search did not cover could refute it.
+ * Whether the verdict or the status of any property is a claim about all runs, which a run that the
+ * search did not cover could refute.
  */
 export const claimsAbsence = ({ verdict, properties }: InstanceResult): boolean =>
   verdict === "holds-within-bounds" || properties.some(isAboutAllRuns);
@@ -96,7 +98,9 @@ export const assumptionsOfSearch = (
   const reached = reports.filter(({ status }) => status === "violated" || status === "met");
   const reachedAssumptions = properties
     .filter(({ name }) => name !== violated?.name && reached.some((report) => report.name === name))
-    .flatMap((property) => assumptionsOfObsolete(tables, properties, property));
+    .flatMap((property) =>
+      assumptionsOfObsolete(tablesObservedBy(property, search), properties, property),
+    );
 
   const others = [...holdingAssumptions, ...reachedAssumptions].filter(
     (text) => !violationAssumptions.includes(text),
@@ -120,9 +124,13 @@ const tablesObservedBy = (
 
   const isolated = { ...tables, observed: { dependsOnInbox: false } };
   const { within } = tables.instance.scenario;
-  for (const { observation } of within === undefined ? [definition] : [definition, within])
-    found.eachHolding(new View(isolated, observation, []), found.size, () => {});
-  return isolated;
+  const observeAll = (): Tables => {
+    for (const { observation } of within === undefined ? [definition] : [definition, within])
+      found.eachHolding(new View(isolated, observation, []), found.size, () => {});
+    return isolated;
+  };
+  // An observation may throw in states that the search reached after its property was decided.
+  return unlessThrows(InvalidModel, observeAll) ?? tables;
 };
 
 /**

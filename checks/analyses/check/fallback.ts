@@ -12,7 +12,7 @@ import { KINDS, type PropertyKind } from "../../model/kinds.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import type { Fallback } from "../../results/report.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
-import { assuming } from "./caveats.ts";
+import { assuming, isAboutAllRuns } from "./caveats.ts";
 import type { InstanceResult } from "./result.ts";
 import type { CheckQuestion } from "./task.ts";
 
@@ -137,9 +137,7 @@ const qualifyPasses = (
   model: Model,
   { reduction, violated }: RejectedReduction,
 ): InstanceResult => {
-  const holding = result.properties
-    .filter(({ status }) => status === "holds")
-    .map(({ name }) => name);
+  const holding = result.properties.filter(isAboutAllRuns).map(({ name }) => name);
   const assumption = ASSUMED_WITHOUT[reduction];
   if (assumption === undefined || holding.length === 0) return result;
 

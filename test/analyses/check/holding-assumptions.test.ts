@@ -19,15 +19,22 @@ const sent = observe({ node: ({ hasSent }) => hasSent });
 const note = observe({
   node: ({ hasSent }, { inboxEmpty }) => (!hasSent ? "unsent" : inboxEmpty ? "gone" : "in flight"),
 });
+const onlyAtStart = observe({
+  node: ({ hasSent }, { inboxEmpty }) => {
+    if (hasSent) throw new Error("the witness is met before this state");
+    return inboxEmpty;
+  },
+});
 const inFlight = sometimes(note, ({ node }) => node[0] === "in flight");
 
 it.for([
   ["not-met", inFlight],
   ["out-of-reach", inFlight],
   ["met", sometimes(note, ({ node }) => node[0] === "gone")],
+  ["met", sometimes(onlyAtStart, ({ node }) => node[0]!)],
   ["holds", always(note, ({ node }) => node[0] !== "in flight")],
   ["violated", always(note, ({ node }) => node[0] !== "gone")],
-] as const)("names the dropped messages that cause the status %s", async ([status, other]) => {
+] as const)("names dropped messages as an assumption of the status %s", async ([status, other]) => {
   const unread = model({
     name: "unread",
     source: "a test",

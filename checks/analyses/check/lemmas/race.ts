@@ -19,6 +19,7 @@ import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
+import { isAboutAllRuns } from "../caveats.ts";
 import { expectsViolation } from "../search.ts";
 import type { CheckContext, CheckTask, InternalCheckOptions, RaceTuning } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
@@ -248,8 +249,7 @@ const withProved = (searched: CheckReport, lemmas: CheckReport): CheckReport => 
     const found = lemmas.properties[at] ?? entry;
     return found.status === "unknown" ? { ...obstacle, ...found } : found;
   });
-  if (!lemmas.properties.some(({ status }) => status === "holds"))
-    return { ...searched, properties };
+  if (!lemmas.properties.some(isAboutAllRuns)) return { ...searched, properties };
 
   const lists = [searched.holdingAssumptions, lemmas.holdingAssumptions, lemmas.assumptions];
   const holdingAssumptions = [...new Set(lists.flatMap((list) => list ?? []))];
