@@ -26,7 +26,7 @@ export const withAssumptions = <Report extends Pick<CheckReport, "assumptions">>
   return added.length === 0 ? report : { ...report, assumptions: [...assumptions, ...added] };
 };
 
-/** Whether a property holds, or a witness is unreachable. */
+/** Whether a status says that no run violates the property, or that none meets its `sometimes`. */
 export const isAboutAllRuns = ({ status }: PropertyReport): boolean =>
   status === "holds" || status === "not-met" || status === "out-of-reach";
 
@@ -94,7 +94,8 @@ export const assumptionsOfSearch = (
 
   if (holds) return { assumptions: holdingAssumptions };
 
-  // Dropping obsolete messages can also be the reason why another property is violated or met.
+  // The search drops messages that the model declares `obsolete`, which can empty an inbox early.
+  // So every violated property and met witness may need that assumption, not only the verdict.
   const reached = reports.filter(({ status }) => status === "violated" || status === "met");
   const reachedAssumptions = properties
     .filter(({ name }) => name !== violated?.name && reached.some((report) => report.name === name))
@@ -129,7 +130,8 @@ const tablesObservedBy = (
       found.eachHolding(new View(isolated, observation, []), found.size, () => {});
     return isolated;
   };
-  // An observation may throw in states that the search reached after its property was decided.
+  // The search stops evaluating a property once it is decided, so its observation may throw in a
+  // later state. In that case, assume that the property depends on `inboxEmpty`.
   return unlessThrows(InvalidModel, observeAll) ?? tables;
 };
 

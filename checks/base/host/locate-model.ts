@@ -56,7 +56,10 @@ export const lineOfEntry = (text: string, name: string): number | null => {
 /** The absolute path of the module from which a model was loaded, if a command has loaded it. */
 export const loadedFrom = new WeakMap<Model, string>();
 
-/** Gives a copy of a model the model's file, for suggested commands, and returns the copy. */
+/**
+ * Records that `copy` comes from the same file as `model`, and returns `copy`. Error messages need
+ * that file to suggest a command, such as `strategos list FILE`.
+ */
 export const inheritFile = (copy: Model, model: Model): Model => {
   const file = loadedFrom.get(model);
   if (file !== undefined) loadedFrom.set(copy, file);
