@@ -402,21 +402,17 @@ export class SchedulePlayer {
   #compareEnd(): void {
     const interpreter = this.#interpreter;
     const scope = propertyScope(this.#property);
-    if (this.#departure !== null || scope === "state" || scope === "step") return;
+    if (scope === "state" || scope === "step") return;
+    if (this.#isAborted || interpreter.failure !== null) return;
 
-    // An adapter cannot show whether a node would restart by itself. If the model restarts a node,
-    // that alone avoids the violation, whatever the implementation does.
     const actions = [...interpreter.enabled.faultFree(this.#world)];
-    const fairness = new Fairness(interpreter.instance, interpreter.envelopes);
-    const restart = actions.find(
-      (action) =>
-        action.kind === "restart" && !(scope === "run" && fairness.isListedUnfair(action)),
-    );
+    const restart = actions.find((action) => this.#isRestartByModel(action));
     if (restart !== undefined) {
       const { id } = interpreter.instance.nodes[restart.node]!;
       this.#untestedReason ??= `the run needs ${id} to stay down, which an adapter cannot test`;
       return;
     }
+    if (this.#departure !== null) return;
 
     for (const action of actions.filter(({ kind }) => kind !== "restart")) {
       const event = eventOfAction(action);
@@ -429,6 +425,22 @@ export class SchedulePlayer {
         `goes on with ${eventOf(interpreter, action)!.tag}, where the run ends`,
       );
     }
+  }
+
+  /**
+   * Whether `action` restarts a node that the counterexample leaves down, in the same state. Such a
+   * restart avoids the violation whatever the implementation does, and an adapter cannot show
+   * whether a real node would restart. A restart that the scenario lists as `unfair` need not
+   * happen, so it avoids no violation of liveness.
+   */
+  #isRestartByModel(action: Action): boolean {
+    if (action.kind !== "restart") return false;
+    const { instance, envelopes } = this.#interpreter;
+    const isUnfair = new Fairness(instance, envelopes).isListedUnfair(action);
+    if (isUnfair && propertyScope(this.#property) === "run") return false;
+
+    const recorded = this.#expected[instance.nodes[action.node]!.id] ?? null;
+    return changedFields(recorded, toJson(this.#world.states[action.node])).length === 0;
   }
 
   #recordDeparture(node: string | null, how: string, reactions: Partial<Departure> = {}): void {

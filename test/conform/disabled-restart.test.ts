@@ -108,6 +108,22 @@ it.for(["ends-down", "never-recovers", "all-stop"])(
   },
 );
 
+it("cannot test a disabled restart, although the code departs from the run elsewhere", async () => {
+  const base = modelWith(RETURNS);
+  const darkLamp = {
+    ...base,
+    rules: { ...base.rules, lamp: { Switch: () => null } },
+    bugs: { lit: { in: "only", breaks: "recovers", rules: { ...base.rules, ...RETIRES } } },
+  };
+  const lamp = (): RunningNode => ({ state: () => ({ isOn: false }), take: () => [] });
+  const roles = { ...adapter.roles, lamp };
+  expect(await reproduce(darkLamp, { roles }, { bug: "lit" })).toMatchObject({
+    verdict: "unknown",
+    departure: { node: "lamp" },
+    reason: "the run needs node to stay down, which an adapter cannot test",
+  });
+});
+
 it("passes code that continues the run, although an unrelated node could restart", async () => {
   const base = modelWith(RETURNS);
   const stuckLamp = {
