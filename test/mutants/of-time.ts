@@ -73,7 +73,7 @@ export const TIME: readonly Mutant[] = [
     file: "checks/analyses/check/time/dense-time.ts",
     find: "const regions = await",
     replace:
-      "const regions = this.#task.options.reduce === false ? { tables, isViolated: false } : await",
+      "const regions = this.#task.options.reduce === false ? { tables, isRefuted: false } : await",
     tests: DENSE,
   },
   {

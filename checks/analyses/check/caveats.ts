@@ -71,12 +71,7 @@ export const assumptionsOfSearch = (
   const holds = violated === undefined && stopped === null;
 
   const violationAssumptions =
-    violated === undefined
-      ? []
-      : [
-          ...unverified.filter((text) => text === VOTES_AS_GUARDS),
-          ...assumptionsOfObsolete(tablesObservedBy(violated, search), properties, violated),
-        ];
+    violated === undefined ? [] : assumptionsOfRuns([violated], search, unverified);
 
   const holdingAssumptions =
     holds || reports.some(isAboutAllRuns)
@@ -94,19 +89,37 @@ export const assumptionsOfSearch = (
 
   if (holds) return { assumptions: holdingAssumptions };
 
-  // The search drops messages that the model declares `obsolete`, which can empty an inbox early.
-  // So every violated property and met witness may need that assumption, not only the verdict.
   const reached = reports.filter(({ status }) => status === "violated" || status === "met");
-  const reachedAssumptions = properties
-    .filter(({ name }) => name !== violated?.name && reached.some((report) => report.name === name))
-    .flatMap((property) =>
-      assumptionsOfObsolete(tablesObservedBy(property, search), properties, property),
-    );
+  const alsoReached = properties.filter(
+    ({ name }) => name !== violated?.name && reached.some((report) => report.name === name),
+  );
+  const reachedAssumptions = assumptionsOfRuns(alsoReached, search, unverified);
 
   const others = [...holdingAssumptions, ...reachedAssumptions].filter(
     (text) => !violationAssumptions.includes(text),
   );
   return { assumptions: violationAssumptions, holdingAssumptions: [...new Set(others)] };
+};
+
+/**
+ * Returns what the counterexamples and witnesses of the `reached` properties assume. Two reductions
+ * can add runs to a model: `countsVotes` delivers a whole quorum at once, and `obsolete` drops
+ * messages, which can empty an inbox early.
+ */
+const assumptionsOfRuns = (
+  reached: readonly CheckedProperty[],
+  search: CheckingSearch,
+  unverified: readonly string[],
+): readonly string[] => {
+  if (reached.length === 0) return [];
+
+  const ofVotes = unverified.filter((text) => text === VOTES_AS_GUARDS);
+  // `obsolete` has a single assumption, so the first property that needs it ends the scan.
+  for (const property of reached) {
+    const ofObsolete = assumptionsOfObsolete(tablesObservedBy(property, search), [], property);
+    if (ofObsolete.length > 0) return [...ofVotes, ...ofObsolete];
+  }
+  return ofVotes;
 };
 
 /**

@@ -126,8 +126,8 @@ const ASSUMED_WITHOUT: Partial<Readonly<Record<RejectedReduction["reduction"], s
 };
 
 /**
- * Adds "assuming that ..." to a result in which a property may hold only because `reduction` was
- * switched off. That is suspected in two cases:
+ * Adds "assuming that ..." to a result in which a property may hold, or a witness may be missed,
+ * only because `reduction` was switched off. That is suspected in two cases:
  * - the earlier search, with the reduction, found the property violated;
  * - the reduction is `countsVotes`, which delivers a whole quorum at once, and a rule rejects every
  *   vote now that votes arrive singly.

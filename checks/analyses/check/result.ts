@@ -5,7 +5,12 @@
 import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
-import type { CheckReport, Counterexample, ReportSubject } from "../../results/report.ts";
+import type {
+  CheckReport,
+  Counterexample,
+  PropertyReport,
+  ReportSubject,
+} from "../../results/report.ts";
 import { unfiredRules } from "./coverage.ts";
 
 /**
@@ -67,3 +72,23 @@ export const unexploredResult = (
 
 export const isCompleteWithoutViolation = ({ verdict }: InstanceResult): boolean =>
   verdict === "holds-within-bounds" || verdict === "vacuous";
+
+export const statusIn = (
+  { properties }: Pick<InstanceResult, "properties">,
+  name: string,
+): PropertyReport["status"] | undefined =>
+  properties.find((report) => report.name === name)?.status;
+
+/**
+ * Returns the names of the `sometimes` properties that a vacuous result reports as never met,
+ * although `wider`, the result of a search with more runs, meets them.
+ */
+export const witnessesMissedBy = (
+  { verdict, properties }: InstanceResult,
+  wider: Pick<InstanceResult, "properties">,
+): readonly string[] => {
+  if (verdict !== "vacuous") return [];
+  return properties
+    .filter(({ name, status }) => status === "not-met" && statusIn(wider, name) === "met")
+    .map(({ name }) => name);
+};

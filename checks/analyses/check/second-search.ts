@@ -5,12 +5,12 @@
  * counts which a scenario expects do not depend on the second.
  */
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
-import { grouped } from "../../base/text.ts";
+import { grouped, listed } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Fallback } from "../../results/report.ts";
 import { assuming } from "./caveats.ts";
 import { withEarlierFallback } from "./fallback.ts";
-import { type InstanceResult, isCompleteWithoutViolation } from "./result.ts";
+import { type InstanceResult, isCompleteWithoutViolation, witnessesMissedBy } from "./result.ts";
 import type { CheckContext, CheckTask, InternalCheckOptions } from "./task.ts";
 
 interface SecondSearch {
@@ -35,7 +35,7 @@ export type SecondSearchOutcome =
       readonly kind: "confirmed";
       readonly result: InstanceResult;
       readonly states: number;
-      /** Whether the second search's pass rests on an assumption that the first did not need. */
+      /** Whether `result` has an assumption that the first search's result did not have. */
       readonly assumesMore: boolean;
     };
 
@@ -70,6 +70,9 @@ export const verifyBySecondSearch = async (
 
   const { assumptions = [], states } = second;
   const added = assumptions.filter((text) => first.assumptions?.includes(text) !== true);
+  const missed = witnessesMissedBy(first, second);
+  if (missed.length > 0) added.push(`${assumption} (otherwise a run meets ${listed(missed)})`);
+
   const result = added.reduce(assuming, kept);
   return { kind: "confirmed", result, states, assumesMore: added.length > 0 };
 };

@@ -32,8 +32,8 @@ export const VOTES_AS_GUARDS = "nodes only count votes, and count those in fligh
 
 /**
  * Lists the assumptions of random simulation, which applies a scenario's reductions unverified.
- * @param isViolated whether a run violates a property. Then only `countsVotes` is listed, because
- *   no other reduction can add runs that the model lacks.
+ * @param isViolated whether a run violates a property. Then only `countsVotes` is listed, because it
+ *   can add runs that the model lacks. So can `obsolete`, but a trace shows the dropped messages.
  */
 export const assumptionsOfSchedules = (
   instance: Instance,
@@ -140,12 +140,12 @@ const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean =
  * - Failure detectors and `inboxEmpty` depend on whether a message is in flight.
  * - A step that only sends obsolete messages no longer changes the state, which affects quiescence,
  *   deadlock and liveness.
- * @param violated the property whose counterexample or witness is in question; none for a pass.
+ * @param reached the property whose counterexample or witness is in question; none for a pass.
  */
 export const assumptionsOfObsolete = (
   tables: Tables,
   properties: readonly CheckedProperty[],
-  violated: CheckedProperty | undefined,
+  reached: CheckedProperty | undefined,
 ): readonly string[] => {
   const { instance, observed, obsolete } = tables;
   if (!obsolete.hasDropped) return [];
@@ -156,9 +156,9 @@ export const assumptionsOfObsolete = (
       receives.some((message) => message.obsolete !== null),
   );
   const seesStuttering =
-    violated === undefined
+    reached === undefined
       ? properties.some((property) => propertyScope(property) === "run")
-      : ["final", "deadlock", "run"].includes(propertyScope(violated));
+      : ["final", "deadlock", "run"].includes(propertyScope(reached));
   return isSeenByDetector ||
     observed.dependsOnInbox ||
     (seesStuttering && mayOnlySendObsolete(tables))

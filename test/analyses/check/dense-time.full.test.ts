@@ -12,6 +12,7 @@ import {
   int,
   NodeId,
   Schema as S,
+  sometimes,
   timeout,
   vocabulary,
   type Model,
@@ -100,23 +101,32 @@ describe("Fischer's protocol", () => {
 });
 
 /** A node that may act once, and must not do so at certain times left of its lease. */
-const acting = (isWrong: Guard): Model => {
+const acting = (isWrong: Guard, asWitness = false): Model => {
   const { model, observe, rules } = vocabulary({
     parameters: NONE,
     roles: {
       holder: { state: S.Struct({ left: countdown(30), wrong: S.Boolean }), requests: { Act: {} } },
     },
   });
+  const wrong = observe({ holder: (node) => node.wrong });
   return model({
     ...head,
     population: () => ({ holder: 1 }),
     initial: { holder: () => [become({ left: 30, wrong: false })] },
     rules: { holder: rules.holder({ Act: ({ left }) => become({ left, wrong: isWrong(left) }) }) },
-    properties: {
-      right: always(observe({ holder: ({ wrong }) => wrong }), ({ holder }) => !holder[0]),
-    },
+    properties: asWitness
+      ? { wrong: sometimes(wrong, ({ holder }) => holder[0]!) }
+      : { right: always(wrong, ({ holder }) => !holder[0]) },
   });
 };
+
+it.for<[string, Guard, RegExp]>([
+  ["at a threshold between units", (left) => left === 15, /^vacuous,time .* a run meets wrong\)$/],
+  ["only between units", (left) => left > 10 && left < 20, /^vacuous,time .* may depend$/],
+  ["never", (left) => left > 30, /^vacuous$/],
+])("says what a missed witness assumes if it is met %s", async ([, isWrong, outcome]) => {
+  expect((await outcomeOf(acting(isWrong, true), { resolution: 10 })).join()).toMatch(outcome);
+});
 
 it("searches clock regions afresh after partial-order reduction has fallen back", async () => {
   const state = S.Struct({ left: countdown(3), wrong: S.Boolean });

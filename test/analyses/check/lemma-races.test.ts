@@ -7,7 +7,14 @@ import { type CheckAllOptions, checkSubjects } from "../../../checks/analyses/su
 import { runSequentially } from "../../../checks/analyses/suite/runner.ts";
 import { assertHolds } from "../../../checks/index.ts";
 import { noteTexts } from "../../../checks/reports/suite/wording.ts";
-import { always, become, int, type Model, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  int,
+  type Model,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
 const TOP = 300;
 const HOLDS = "holds-within-bounds";
@@ -85,6 +92,13 @@ it("a proof of a bug's target alone neither wins a race nor satisfies an asserti
   await expect(assertHolds(counter(1), { bug, method: "lemmas" })).rejects.toThrow(
     "tight (unknown)",
   );
+});
+
+it("a stopped search credits the lemmas with a witness that is never met", async () => {
+  const beyond = sometimes(counts, ({ node }) => node[0]! > TOP);
+  const report = await check({ ...counter(1), properties: { beyond }, bugs: {} }, LEMMAS_FIRST);
+  expect(report).toMatchObject({ verdict: "budget-exceeded", properties: [{ status: "not-met" }] });
+  expect(report.fastest).toContain("lemmas");
 });
 
 it("a race asks its lemmas for the same verification as its search", async () => {

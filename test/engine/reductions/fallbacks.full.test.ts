@@ -105,6 +105,16 @@ describe.each(["declines", "discards"] as const)(
       expect([storing.assumptions, storing.warnings]).toEqual([undefined, []]);
     });
 
+    it("names the assumption for a witness of an unfinished search", async () => {
+      const decides = sometimes(decided, ({ learner }) => learner.some((value) => value !== null));
+      const options = { parameters: { traitors: 0 }, maxStates: 12 };
+      expect(await checked(counting(below, { agreed, decides }), options)).toMatchObject({
+        verdict: "budget-exceeded",
+        properties: [{ status: "unknown" }, { status: "met" }],
+        holdingAssumptions: [VOTES_AS_GUARDS],
+      });
+    });
+
     const inbox = observe({ learner: (_, { inboxEmpty }) => inboxEmpty });
     it.each([
       [
@@ -124,6 +134,20 @@ describe.each(["declines", "discards"] as const)(
     });
   },
 );
+
+it("says that a missed witness assumes single votes if a rule accepts none", async () => {
+  // Reading `inboxEmpty` switches `countsVotes` off.
+  const inbox = observe({ learner: (_, { inboxEmpty }) => inboxEmpty });
+  const stores = counting("stores", {
+    busy: sometimes(inbox, ({ learner }) => !learner[0]),
+    decides: sometimes(decided, allDecide),
+  });
+  const deaf = { ...stores, rules: { ...stores.rules, learner: { Vote: () => null } } };
+  expect(await checked(deaf, { parameters: { traitors: 0 } })).toMatchObject({
+    verdict: "vacuous",
+    assumptions: ["votes arrive one by one (none is accepted by learner.Vote)"],
+  });
+});
 
 describe("a fallback that clears a violation names it", () => {
   it("for counted votes", async () => {

@@ -37,7 +37,7 @@ import type { Fallback } from "../../../results/report.ts";
 import { assuming } from "../caveats.ts";
 import { decideStatuses } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
-import type { InstanceResult } from "../result.ts";
+import { type InstanceResult, statusIn, witnessesMissedBy } from "../result.ts";
 import { searchAllInterleavings } from "../search.ts";
 import { secondSearchOptions, verifyBySecondSearch } from "../second-search.ts";
 import { type CheckTask, createCheckTask } from "../task.ts";
@@ -62,7 +62,7 @@ const HALVES: FractionLimits = { finestFraction: 1 / 2, maxStates: Infinity };
 const QUARTERS_IF_SMALL: FractionLimits = { finestFraction: 1 / 4, maxStates: 5_000 };
 /**
  * Tries time steps down to 1/16 of a unit, with no limit on states. This effort is spent when a
- * search of clock regions, which yields no traces, has shown that a violation exists.
+ * search of clock regions, which yields no traces, has found a violation or a missed witness.
  */
 const SIXTEENTHS: FractionLimits = { finestFraction: 1 / 16, maxStates: Infinity };
 
@@ -173,7 +173,7 @@ class DenseTimeVerifier {
     // step.
     const thresholds = await this.#findThresholds(regions.tables);
     if (thresholds.unit < this.#unit) return this.#refineUnit(thresholds);
-    if (regions.isViolated) return this.#searchFractions(reader, SIXTEENTHS);
+    if (regions.isRefuted) return this.#searchFractions(reader, SIXTEENTHS);
 
     const isExact =
       thresholds.isThorough &&
@@ -233,7 +233,7 @@ class DenseTimeVerifier {
    * finitely many classes of equivalent countdown values. Returns null if the result is
    * inconclusive, or if regions cannot represent the scenario, as with clock drift or traitors.
    */
-  async #searchRegions(): Promise<{ tables: Tables; isViolated: boolean } | null> {
+  async #searchRegions(): Promise<{ tables: Tables; isRefuted: boolean } | null> {
     const { instance, properties, options } = this.#task;
     if (driftsOf(instance.scenario).length + instance.traitors > 0 || options.from !== undefined)
       return null;
@@ -256,10 +256,12 @@ class DenseTimeVerifier {
       });
 
       const { tables } = explored.search;
-      const isViolated = changed.some(({ name }) => statusIn(fields, name) === "violated");
+      const isRefuted =
+        changed.some(({ name }) => statusIn(fields, name) === "violated") ||
+        witnessesMissedBy(this.#first, fields).length > 0;
       const doubts = changed.length + unverified.length + stoppingTimers(tables).length;
       const isConfirmed = fields.stopped === null && doubts === 0;
-      return isViolated || isConfirmed ? { tables, isViolated } : null;
+      return isRefuted || isConfirmed ? { tables, isRefuted } : null;
     } catch (error) {
       // A valid model can fail at fractional times, as when it copies a countdown to an integer
       // field.
@@ -304,11 +306,6 @@ class DenseTimeVerifier {
     return `${resolutionText(this.#unit)}, on which ${reader} may depend`;
   }
 }
-
-const statusIn = (
-  { properties }: Pick<InstanceResult, "properties">,
-  name: string,
-): string | undefined => properties.find((report) => report.name === name)?.status;
 
 const SETTLED: ReadonlySet<unknown> = new Set(["violated", "met"]);
 
