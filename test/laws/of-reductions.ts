@@ -168,8 +168,11 @@ const comparedWith = async (plain: CheckReport, model: Model): Promise<readonly 
   const labels = expectSame(reduced, plain);
   for (const [at, { rule, fired }] of reduced.rules.entries())
     assert.ok(!fired || plain.rules[at]!.fired, rule);
+  // If two violations are equally short, either may give the verdict. The other violation's
+  // assumptions are then in `holdingAssumptions`.
+  const named = reduced.property === plain.property ? reduced.assumptions : assumptionsOf(reduced);
   // More room may have completed a verification.
-  if (reduced.assumptions === undefined && plain.assumptions !== undefined)
+  if (!named?.length && plain.assumptions !== undefined)
     assert.ok(!(await checked(model, { maxStates: 4 * MAX_STATES, reduce: false })).assumptions);
   assert.equal(reduced.counterexample?.length, plain.counterexample?.length);
   if (reduced.states + reduced.cut >= plain.states + plain.cut) return labels;
