@@ -397,7 +397,8 @@ export class SchedulePlayer {
   /**
    * Some counterexamples, such as deadlocks, depend on nothing happening after their last step. If
    * a node of the implementation can still react to an event at that point, records that the
-   * implementation departs from the counterexample.
+   * implementation departs from the counterexample. If the model restarts a node there, records
+   * that the run is untested.
    */
   #compareEnd(): void {
     const interpreter = this.#interpreter;
@@ -405,15 +406,12 @@ export class SchedulePlayer {
     if (scope === "state" || scope === "step") return;
     if (this.#isAborted || interpreter.failure !== null) return;
 
-    const actions = [...interpreter.enabled.faultFree(this.#world)];
-    const restart = actions.find((action) => this.#isRestartByModel(action));
-    if (restart !== undefined) {
-      const { id } = interpreter.instance.nodes[restart.node]!;
-      this.#untestedReason ??= `the run needs ${id} to stay down, which an adapter cannot test`;
-      return;
-    }
-    if (this.#departure !== null) return;
+    const restarted = interpreter.instance.nodes.find((node) => this.#isRestartedByModel(node));
+    if (restarted !== undefined)
+      this.#untestedReason ??= `the run needs ${restarted.id} to stay down, which an adapter cannot test`;
+    if (restarted !== undefined || this.#departure !== null) return;
 
+    const actions = [...interpreter.enabled.faultFree(this.#world)];
     for (const action of actions.filter(({ kind }) => kind !== "restart")) {
       const event = eventOfAction(action);
       if (event === null || isOptionalAction(action, interpreter.envelopes)) continue;
@@ -428,19 +426,28 @@ export class SchedulePlayer {
   }
 
   /**
-   * Whether `action` restarts a node that the counterexample leaves down, in the same state. Such a
-   * restart avoids the violation whatever the implementation does, and an adapter cannot show
-   * whether a real node would restart. A restart that the scenario lists as `unfair` need not
-   * happen, so it avoids no violation of liveness.
+   * Whether the model avoids the violation by restarting `node` where the counterexample ends. That
+   * happens if the bug disables the node's `Restart` rule. An adapter cannot show whether a real
+   * node would restart.
    */
-  #isRestartByModel(action: Action): boolean {
-    if (action.kind !== "restart") return false;
-    const { instance, envelopes } = this.#interpreter;
-    const isUnfair = new Fairness(instance, envelopes).isListedUnfair(action);
-    if (isUnfair && propertyScope(this.#property) === "run") return false;
+  #isRestartedByModel(node: Node): boolean {
+    const { instance, envelopes, enabled } = this.#interpreter;
+    const { steps, loop } = this.#recorded;
+    const isAboutRuns = propertyScope(this.#property) === "run";
+    // No later step can repair a bad prefix of a temporal formula.
+    if (isAboutRuns && loop === undefined) return false;
 
-    const recorded = this.#expected[instance.nodes[action.node]!.id] ?? null;
-    return changedFields(recorded, toJson(this.#world.states[action.node])).length === 0;
+    // The implementation may have enabled the restart itself: by leaving the node in another state
+    // than the counterexample does, or by using less of the budget of restarts.
+    const state = toJson(this.#world.states[node.index]);
+    if (changedFields(this.#expected[node.id] ?? null, state).length > 0) return false;
+    const played = this.#path.actions.filter(({ kind }) => kind === "restart");
+    if (played.length < steps.filter(({ action }) => action === "restart").length) return false;
+
+    const fairness = new Fairness(instance, envelopes);
+    return enabled
+      .restarts(this.#world, node)
+      .some((restart) => !(isAboutRuns && fairness.isListedUnfair(restart)));
   }
 
   #recordDeparture(node: string | null, how: string, reactions: Partial<Departure> = {}): void {

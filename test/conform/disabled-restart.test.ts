@@ -8,6 +8,7 @@ import {
   become,
   eventually,
   Schema as S,
+  temporal,
   vocabulary,
 } from "../../models/language/protocol.ts";
 
@@ -108,21 +109,30 @@ it.for(["ends-down", "never-recovers", "all-stop"])(
   },
 );
 
-it("cannot test a disabled restart, although the code departs from the run elsewhere", async () => {
-  const base = modelWith(RETURNS);
-  const darkLamp = {
-    ...base,
-    rules: { ...base.rules, lamp: { Switch: () => null } },
-    bugs: { lit: { in: "only", breaks: "recovers", rules: { ...base.rules, ...RETIRES } } },
-  };
-  const lamp = (): RunningNode => ({ state: () => ({ isOn: false }), take: () => [] });
-  const roles = { ...adapter.roles, lamp };
-  expect(await reproduce(darkLamp, { roles }, { bug: "lit" })).toMatchObject({
-    verdict: "unknown",
-    departure: { node: "lamp" },
-    reason: "the run needs node to stay down, which an adapter cannot test",
-  });
-});
+it.for([
+  ["recovers", "unknown", "the run needs node to stay down, which an adapter cannot test"],
+  ["stays-dark", "nothing-found", null],
+] as const)(
+  "judges %s after a departure at another node: %s",
+  async ([breaks, verdict, reason]) => {
+    const base = modelWith(RETURNS);
+    const isOn = observe({ lamp: (lamp) => lamp.isOn });
+    const staysDark = temporal(isOn, "[]dark", { dark: ({ lamp }) => !lamp[0] });
+    const darkLamp = {
+      ...base,
+      rules: { ...base.rules, lamp: { Switch: () => null } },
+      properties: { ...base.properties, "stays-dark": staysDark },
+      bugs: { lit: { in: "only", breaks, rules: { ...base.rules, ...RETIRES } } },
+    };
+    const lamp = (): RunningNode => ({ state: () => ({ isOn: false }), take: () => [] });
+    const roles = { ...adapter.roles, lamp };
+    expect(await reproduce(darkLamp, { roles }, { bug: "lit" })).toMatchObject({
+      verdict,
+      departure: { node: "lamp" },
+      reason,
+    });
+  },
+);
 
 it("passes code that continues the run, although an unrelated node could restart", async () => {
   const base = modelWith(RETURNS);

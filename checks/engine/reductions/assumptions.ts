@@ -32,8 +32,9 @@ export const VOTES_AS_GUARDS = "nodes only count votes, and count those in fligh
 
 /**
  * Lists the assumptions of random simulation, which applies a scenario's reductions unverified.
- * @param isViolated whether a run violates a property. Then only `countsVotes` is listed, because it
- *   can add runs that the model lacks. So can `obsolete`, but a trace shows the dropped messages.
+ * @param isViolated whether a run violates a property. Then only `countsVotes` is listed, because
+ *   it can add runs that the model lacks. `obsolete` can add runs too, but the trace shows each
+ *   message that it drops.
  */
 export const assumptionsOfSchedules = (
   instance: Instance,

@@ -119,6 +119,11 @@ export class EnabledActions {
     yield* this.time.passing(world);
   }
 
+  /** Lists the enabled restarts of a node, without calling any of its other rules. */
+  restarts(world: GlobalState, node: Node): readonly Action[] {
+    return world.up[node.index] ? [] : [...this.#inputs(world, node)];
+  }
+
   /**
    * Lists the events that may reach a running node but whose rule is not enabled: messages, then
    * timers and requests, regardless of their limits.

@@ -232,6 +232,7 @@ class DenseTimeVerifier {
    * Checks the properties for all real-valued times, by searching Alur and Dill's clock regions:
    * finitely many classes of equivalent countdown values. Returns null if the result is
    * inconclusive, or if regions cannot represent the scenario, as with clock drift or traitors.
+   * `isRefuted` says that regions violate a property, or meet a witness, and whole units did not.
    */
   async #searchRegions(): Promise<{ tables: Tables; isRefuted: boolean } | null> {
     const { instance, properties, options } = this.#task;
