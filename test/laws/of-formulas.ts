@@ -73,6 +73,9 @@ const patterns = law({
     const fixed = await reference(model);
     if (fixed === null) return null;
     const general = await checked(withFormulas(model, ({ kind }) => PATTERNS[kind]));
+    // A formula may need a search without `lossy`, which can have too many states.
+    const isWithoutLossy = general.fallbacks?.some(({ reduction }) => reduction === "lossy");
+    if (isWithoutLossy && general.stopped === "states") return null;
     // Without `countsVotes`, there may be too many states, or rules that cannot take single votes.
     if (family === "votes" && (general.stopped ?? general.problem) !== null) return null;
     assert.deepEqual(statusesOf(general), statusesOf(fixed));
