@@ -114,18 +114,21 @@ const acting = (isWrong: Guard, asWitness = false): Model => {
     population: () => ({ holder: 1 }),
     initial: { holder: () => [become({ left: 30, wrong: false })] },
     rules: { holder: rules.holder({ Act: ({ left }) => become({ left, wrong: isWrong(left) }) }) },
-    properties: asWitness
-      ? { wrong: sometimes(wrong, ({ holder }) => holder[0]!) }
-      : { right: always(wrong, ({ holder }) => !holder[0]) },
+    properties: {
+      act: asWitness
+        ? sometimes(wrong, ({ holder }) => holder[0]!)
+        : always(wrong, ({ holder }) => !holder[0]),
+    },
   });
 };
 
 it.for<[string, Guard, RegExp]>([
-  ["at a threshold between units", (left) => left === 15, /^vacuous,time .* a run meets wrong\)$/],
+  ["at a threshold between units", (left) => left === 15, /^vacuous,time .* a run meets act\)$/],
   ["only between units", (left) => left > 10 && left < 20, /^vacuous,time .* may depend$/],
   ["never", (left) => left > 30, /^vacuous$/],
 ])("says what a missed witness assumes if it is met %s", async ([, isWrong, outcome]) => {
-  expect((await outcomeOf(acting(isWrong, true), { resolution: 10 })).join()).toMatch(outcome);
+  const { verdict, assumptions = [] } = await checked(acting(isWrong, true), { resolution: 10 });
+  expect([verdict, ...assumptions].join()).toMatch(outcome);
 });
 
 it("searches clock regions afresh after partial-order reduction has fallen back", async () => {
