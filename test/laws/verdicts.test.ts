@@ -268,6 +268,16 @@ describe("counted votes", () => {
     expect([verdict, fallbacks?.[0]?.reduction]).toEqual([plain.verdict, "countsVotes"]);
   });
 
+  it.for([false, true])("trigger no leadsTo by counting twice (reduce: %s)", async (reduce) => {
+    const spec = { voters: 2, learners: 2, quorum: 2, values: 1, kinds: ["leadsTo"] } as const;
+    const model = counted({ ...spec, hazards: ["starts anew after a quorum"] });
+    expect(await checked(model, { ...limits, reduce })).toMatchObject({
+      verdict: "vacuous",
+      vacuity: ["leadsTo is never triggered"],
+      fallbacks: expect.arrayContaining([expect.objectContaining({ reduction: "countsVotes" })]),
+    });
+  });
+
   it("are forwarded by a traitor if they are signed", async () => {
     const spec = { holds: "signed", voters: 2, learners: 3, quorum: 3, values: 1 } as const;
     const model = counted({ ...spec, hazards: ["a voter addresses one learner"] });

@@ -4,7 +4,9 @@
  * A reduction that could be verified only in part becomes an assumption of the verdict.
  */
 import { violatingRunOf } from "../../engine/liveness/counterexample.ts";
+import { predicateView } from "../../engine/liveness/marks.ts";
 import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../engine/reductions/assumptions.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
 import { verifyCountedVotes } from "../../engine/reductions/votes/counted-votes.ts";
 import { verifyLossy } from "../../engine/reductions/lossy.ts";
@@ -162,6 +164,7 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
     for (const property of monitor.settled.keys())
       confirmPath(tables, property, search.pathSettling(property));
     for (const { property, search: other, result } of liveness) {
+      if (result?.status === "holds" && other.isComplete) confirmTrigger(other, property);
       if (result?.status !== "violated") continue;
       const { path, loop } = violatingRunOf(other, result);
       confirmPath(other.tables, property, path, loop);
@@ -172,4 +175,29 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
       return false;
     throw error;
   }
+};
+
+/**
+ * Confirms that a run with single votes triggers a `leadsTo` property. The reduction `countsVotes`
+ * can add runs, and if only those runs trigger the property, its pass is vacuous.
+ * @throws NotReducible if the shortest run to the trigger cannot be replayed with single votes.
+ */
+const confirmTrigger = (search: CheckingSearch, property: CheckedProperty): void => {
+  const { tables, found } = search;
+  const { definition } = property;
+  if (definition.kind !== "leadsTo" || tables.instance.scenario.countsVotes !== true) return;
+
+  const holds = (seen: object): boolean => definition.due(seen);
+  const trigger: CheckedProperty = {
+    ...property,
+    definition: { kind: "sometimes", observation: definition.observation, holds },
+  };
+  let first: number | undefined;
+  found.eachHolding(predicateView(tables, trigger), found.size, (row, bits) => {
+    if (bits !== 0) first ??= row;
+  });
+  if (first !== undefined) return confirmPath(tables, trigger, search.pathTo(first));
+  // Partial-order reduction can see a trigger in a state that it does not store.
+  if (search instanceof ReducedSearch)
+    throw new NotReducible("reduce", `no stored state triggers ${property.name}`);
 };
