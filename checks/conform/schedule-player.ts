@@ -434,7 +434,8 @@ export class SchedulePlayer {
     const { instance, envelopes, enabled } = this.#interpreter;
     const { steps, loop } = this.#recorded;
     const isAboutRuns = propertyScope(this.#property) === "run";
-    // No later step can repair a bad prefix of a temporal formula.
+    // A counterexample without a loop violates its temporal formula however the run continues, as
+    // when `[]p` meets a state without p. A later restart cannot avoid that violation.
     if (isAboutRuns && loop === undefined) return false;
 
     // The implementation may have enabled the restart itself: by leaving the node in another state

@@ -114,7 +114,8 @@ const assumptionsOfRuns = (
   if (reached.length === 0) return [];
 
   const ofVotes = unverified.filter((text) => text === VOTES_AS_GUARDS);
-  // `obsolete` has a single assumption, so the first property that needs it ends the scan.
+  // Testing a property may scan all states. `assumptionsOfObsolete` has only one possible text, so
+  // stop at the first property that needs it.
   for (const property of reached) {
     const ofObsolete = assumptionsOfObsolete(tablesObservedBy(property, search), [], property);
     if (ofObsolete.length > 0) return [...ofVotes, ...ofObsolete];

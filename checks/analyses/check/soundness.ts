@@ -178,8 +178,8 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
 };
 
 /**
- * Confirms that a run with single votes triggers a `leadsTo` property. The reduction `countsVotes`
- * can add runs, and if only those runs trigger the property, its pass is vacuous.
+ * Confirms that the trigger P of a property `P ~> Q` is reachable if votes arrive one by one. The
+ * reduction `countsVotes` can add runs, and if only those runs reach P, the pass is vacuous.
  * @throws NotReducible if the shortest run to the trigger cannot be replayed with single votes.
  */
 const confirmTrigger = (search: CheckingSearch, property: CheckedProperty): void => {
@@ -197,7 +197,8 @@ const confirmTrigger = (search: CheckingSearch, property: CheckedProperty): void
     if (bits !== 0) first ??= row;
   });
   if (first !== undefined) return confirmPath(tables, trigger, search.pathTo(first));
-  // Partial-order reduction can see a trigger in a state that it does not store.
+  // With partial-order reduction, the P of `P ~> Q` may hold only in states that were not stored.
+  // Then there is no path to replay, so the check is repeated without that reduction.
   if (search instanceof ReducedSearch)
     throw new NotReducible("reduce", `no stored state triggers ${property.name}`);
 };

@@ -232,7 +232,8 @@ class DenseTimeVerifier {
    * Checks the properties for all real-valued times, by searching Alur and Dill's clock regions:
    * finitely many classes of equivalent countdown values. Returns null if the result is
    * inconclusive, or if regions cannot represent the scenario, as with clock drift or traitors.
-   * `isRefuted` says that regions violate a property, or meet a witness, and whole units did not.
+   * `isRefuted` is true if this search finds a violation or a witness that the search in whole
+   * units of time has missed.
    */
   async #searchRegions(): Promise<{ tables: Tables; isRefuted: boolean } | null> {
     const { instance, properties, options } = this.#task;
