@@ -142,8 +142,8 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "obsolete-is-never-an-assumption",
     class: "unsound verdict",
     file: "checks/engine/reductions/assumptions.ts",
-    find: "if (!obsolete.hasDropped) return [];",
-    replace: "if (obsolete.hasDropped) return [];",
+    find: "if (!obsolete.hasDropped) return false;",
+    replace: "if (obsolete.hasDropped) return false;",
     tests: reductions,
   },
   {

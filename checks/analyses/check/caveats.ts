@@ -4,7 +4,9 @@ import { grouped } from "../../base/text.ts";
 import { View } from "../../engine/evaluation/view.ts";
 import {
   assumptionsOfPass,
-  assumptionsOfObsolete,
+  OBSOLETE_NOT_IN_FLIGHT,
+  passReliesOnObsolete,
+  runReliesOnObsolete,
   VOTES_AS_GUARDS,
 } from "../../engine/reductions/assumptions.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
@@ -83,7 +85,7 @@ export const assumptionsOfSearch = (
             ? ["inboxEmpty is false at the end of a broken connection until it has reconnected"]
             : []),
           ...assumptionsOfPass(tables),
-          ...assumptionsOfObsolete(tables, properties, undefined),
+          ...(passReliesOnObsolete(tables, properties) ? [OBSOLETE_NOT_IN_FLIGHT] : []),
         ]
       : [];
 
@@ -114,13 +116,10 @@ const assumptionsOfRuns = (
   if (reached.length === 0) return [];
 
   const ofVotes = unverified.filter((text) => text === VOTES_AS_GUARDS);
-  // Testing a property may scan all states. `assumptionsOfObsolete` has only one possible text, so
-  // stop at the first property that needs it.
-  for (const property of reached) {
-    const ofObsolete = assumptionsOfObsolete(tablesObservedBy(property, search), [], property);
-    if (ofObsolete.length > 0) return [...ofVotes, ...ofObsolete];
-  }
-  return ofVotes;
+  const reliesOnObsolete = reached.some((property) =>
+    runReliesOnObsolete(tablesObservedBy(property, search), property),
+  );
+  return reliesOnObsolete ? [...ofVotes, OBSOLETE_NOT_IN_FLIGHT] : ofVotes;
 };
 
 /**

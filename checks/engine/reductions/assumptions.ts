@@ -135,36 +135,46 @@ const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean =
   return nodes.some(({ receives }) => receives.some(({ shape }) => containsVote(shape)));
 };
 
-/**
- * The search deletes messages that the model declares `obsolete`, such as votes of an old term.
- * Returns the assumptions that the verdict must state if the deletion may have changed the result:
- * - Failure detectors and `inboxEmpty` depend on whether a message is in flight.
- * - A step that only sends obsolete messages no longer changes the state, which affects quiescence,
- *   deadlock and liveness.
- * @param reached the property whose counterexample or witness is in question; none for a pass.
- */
-export const assumptionsOfObsolete = (
+/** What a result assumes if deleting the messages that are declared `obsolete` may change it. */
+export const OBSOLETE_NOT_IN_FLIGHT = "obsolete messages are no longer in flight";
+
+/** Whether these properties may hold only because the search has deleted obsolete messages. */
+export const passReliesOnObsolete = (
   tables: Tables,
   properties: readonly CheckedProperty[],
-  reached: CheckedProperty | undefined,
-): readonly string[] => {
+): boolean =>
+  isDeletionVisible(
+    tables,
+    properties.some((property) => propertyScope(property) === "run"),
+  );
+
+/**
+ * Whether a property's counterexample or witness may exist only because the search has deleted
+ * obsolete messages.
+ */
+export const runReliesOnObsolete = (tables: Tables, property: CheckedProperty): boolean =>
+  isDeletionVisible(tables, ["final", "deadlock", "run"].includes(propertyScope(property)));
+
+/**
+ * The search deletes messages that the model declares `obsolete`, such as votes of an old term.
+ * Returns whether the deletion may have changed a result:
+ * - Failure detectors and `inboxEmpty` depend on whether a message is in flight.
+ * - A step that only sends obsolete messages no longer changes the state.
+ * @param seesStuttering whether the result depends on which steps change the state, as quiescence
+ *   does.
+ */
+const isDeletionVisible = (tables: Tables, seesStuttering: boolean): boolean => {
   const { instance, observed, obsolete } = tables;
-  if (!obsolete.hasDropped) return [];
+  if (!obsolete.hasDropped) return false;
 
   const isSeenByDetector = instance.nodes.some(
     ({ inputs, receives }) =>
       inputs.some(({ detects }) => detects !== null) &&
       receives.some((message) => message.obsolete !== null),
   );
-  const seesStuttering =
-    reached === undefined
-      ? properties.some((property) => propertyScope(property) === "run")
-      : ["final", "deadlock", "run"].includes(propertyScope(reached));
-  return isSeenByDetector ||
-    observed.dependsOnInbox ||
-    (seesStuttering && mayOnlySendObsolete(tables))
-    ? ["obsolete messages are no longer in flight"]
-    : [];
+  return (
+    isSeenByDetector || observed.dependsOnInbox || (seesStuttering && mayOnlySendObsolete(tables))
+  );
 };
 
 /**
