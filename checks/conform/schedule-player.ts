@@ -426,9 +426,9 @@ export class SchedulePlayer {
   }
 
   /**
-   * Whether the model avoids the violation by restarting `node` where the counterexample ends. That
-   * happens if the bug disables the node's `Restart` rule. An adapter cannot show whether a real
-   * node would restart.
+   * Whether the model may avoid the violation by restarting `node` where the counterexample ends.
+   * That happens if the bug disables the node's `Restart` rule. An adapter cannot show whether a
+   * real node would restart.
    */
   #isRestartedByModel(node: Node): boolean {
     const { instance, envelopes, enabled } = this.#interpreter;
