@@ -109,7 +109,9 @@ const countedVotes = law({
     const plain = await reference(model, limits);
     if (plain === null) return null;
     const more = { countsVotes: true, ...(spec.isSymmetric && { symmetric: true }) };
-    return expectSame(await checked(varied(model, more), { maxStates: Infinity }), plain);
+    const counted = await checked(varied(model, more), { maxStates: Infinity });
+    assert.equal(counted.verdict, plain.verdict);
+    return expectSame(counted, plain);
   },
   covers: ["reduced", "fell back", "violated", "holds-within-bounds"],
   quickModels: 200,

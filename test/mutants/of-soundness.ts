@@ -227,6 +227,14 @@ export const SOUNDNESS: readonly Mutant[] = [
     tests: reductions,
   },
   {
+    name: "recounted-votes-exercise-a-property",
+    class: "unsound verdict",
+    file: "checks/analyses/check/soundness.ts",
+    find: "if (holds && search.isComplete)",
+    replace: "if (!holds && search.isComplete)",
+    tests: ["test/engine/reductions/recounted-votes.test.ts"],
+  },
+  {
     name: "only-required-steps-serve-a-node",
     class: "unsound verdict",
     file: "checks/semantics/fairness.ts",

@@ -105,6 +105,7 @@ const checkByOneMethod = async (
  * - partial-order reduction searches again when it learns more (`partial-order/attempts.ts`);
  * - a liveness property or a minimal trace may need a search without a reduction (`liveness.ts`,
  *   `early-liveness.ts`, `minimise.ts`), or a search for the fewest lies (`counterexamples.ts`);
+ * - a pass under `countsVotes` needs a run that exercises each property (`confirm-exercised.ts`);
  * - dense time may need a search of clock regions (`time/dense-time.ts`).
  */
 const searchWithFallbacks = async (
@@ -112,7 +113,12 @@ const searchWithFallbacks = async (
   context: CheckContext,
 ): Promise<InstanceResult> => {
   let attempt = await runPlan(plan, context);
-  while (attempt.kind === "retry") attempt = await runPlan(attempt.fallbackPlan, context);
+  while (attempt.kind === "retry") {
+    // A `refines` property records which rules of its specification were taken. The abandoned search
+    // may have taken some in runs that the model lacks.
+    for (const { refinement } of attempt.fallbackPlan.properties) refinement?.taken.clear();
+    attempt = await runPlan(attempt.fallbackPlan, context);
+  }
 
   return recordFallbacks(attempt.result, attempt.plan.instance.model, attempt.plan.rejected);
 };

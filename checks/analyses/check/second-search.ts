@@ -82,7 +82,11 @@ const leaveAssumed = (result: InstanceResult, assumption: string): SecondSearchO
   result: assuming(result, assumption),
 });
 
-const limitText = ({ stopped, states }: InstanceResult): string =>
+/** Says which limit has ended a second search, for the parentheses after an assumption. */
+export const limitText = ({
+  stopped,
+  states,
+}: Pick<InstanceResult, "stopped" | "states">): string =>
   stopped === "states"
     ? `partly verified, in ${grouped(states)} states; check --verify-reductions verifies it fully`
     : `its verification reached the ${stopped} limit`;
@@ -108,7 +112,7 @@ export const runSecondSearch = (
  * checkpoints, state graph or sample traces.
  */
 export const secondSearchOptions = (
-  first: InstanceResult,
+  first: Pick<InstanceResult, "states">,
   options: InternalCheckOptions,
 ): InternalCheckOptions => {
   const { checkpoints: _checkpoints, onGraph: _onGraph, onPile: _onPile, ...rest } = options;

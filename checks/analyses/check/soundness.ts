@@ -3,10 +3,9 @@
  * of the unreduced model. A reduction that may not have is rejected, so that the check falls back.
  * A reduction that could be verified only in part becomes an assumption of the verdict.
  */
+import { distinctBy } from "../../base/collections.ts";
 import { violatingRunOf } from "../../engine/liveness/counterexample.ts";
-import { predicateView } from "../../engine/liveness/marks.ts";
 import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../engine/reductions/assumptions.ts";
-import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
 import { verifyCountedVotes } from "../../engine/reductions/votes/counted-votes.ts";
 import { verifyLossy } from "../../engine/reductions/lossy.ts";
@@ -22,11 +21,12 @@ import type { MessageType } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { warn } from "../../model/warnings.ts";
+import { confirmExercised } from "./confirm-exercised.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import type { LivenessOutcome } from "./liveness.ts";
-import type { CheckQuestion } from "./task.ts";
+import type { CheckTask } from "./task.ts";
 
-interface Findings extends CheckQuestion {
+interface Findings extends CheckTask {
   readonly search: CheckingSearch;
   readonly liveness: readonly LivenessOutcome[];
   /**
@@ -53,13 +53,13 @@ const accept = (...assumptions: readonly string[]): Soundness => ({
  * whole quorum of votes at once.
  */
 export const verifyReductions = async (
-  question: CheckQuestion,
+  task: CheckTask,
   search: CheckingSearch,
   liveness: readonly LivenessOutcome[],
 ): Promise<Soundness> => {
   const { tables } = search;
   const guard = tables.instance.scenario.countsVotes === true ? findVoteGuard(tables) : null;
-  const findings = { ...question, search, liveness, guard };
+  const findings = { ...task, search, liveness, guard };
 
   const soundness = await verifyDeliveries(findings).catch((error: unknown) => {
     if (!(error instanceof NotReducible)) throw error;
@@ -68,7 +68,7 @@ export const verifyReductions = async (
   const rejection = soundness.kind === "rejected" ? soundness : findHiddenViolation(findings);
   if (rejection === null) return soundness;
 
-  const violated = question.properties
+  const violated = task.properties
     .filter((property) => isViolation(property) && isSettled(findings, property))
     .map(({ name }) => name);
   const isNeeded = guard !== null && rejection.reduction === "countsVotes";
@@ -142,7 +142,11 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
       (await runRequiredPass(search, options, (isOver) =>
         verifyCountedVotes(search, properties, depth, isOver),
       )));
-  if (guard === null) return isVerified === false ? accept(ONLY_COUNTING) : accept();
+  if (guard === null)
+    return accept(
+      ...(isVerified === false ? [ONLY_COUNTING] : []),
+      ...(await confirmPasses(findings)),
+    );
 
   warn(search.tables.instance.parameters, guard.rule, `${guard.name} ${guardAdvice(guard)}`);
   // `guard` is a type of vote whose rule expects a whole quorum at once, and stores no single
@@ -164,7 +168,6 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
     for (const property of monitor.settled.keys())
       confirmPath(tables, property, search.pathSettling(property));
     for (const { property, search: other, result } of liveness) {
-      if (result?.status === "holds" && other.isComplete) confirmTrigger(other, property);
       if (result?.status !== "violated") continue;
       const { path, loop } = violatingRunOf(other, result);
       confirmPath(other.tables, property, path, loop);
@@ -178,27 +181,29 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
 };
 
 /**
- * Confirms that the trigger P of a property `P ~> Q` is reachable if votes arrive one by one. The
- * reduction `countsVotes` can add runs, and if only those runs reach P, the pass is vacuous.
- * @throws NotReducible if the shortest run to the trigger cannot be replayed with single votes.
+ * Confirms that runs with single votes exercise each property that holds, and returns what remains
+ * assumed. Does nothing where vacuity has no effect on the verdict: beside a violation, and in a
+ * check that continues a trace.
+ * @throws NotReducible if a property is exercised only in runs that `countsVotes` adds.
  */
-const confirmTrigger = (search: CheckingSearch, property: CheckedProperty): void => {
-  const { tables, found } = search;
-  const { definition } = property;
-  if (definition.kind !== "leadsTo" || tables.instance.scenario.countsVotes !== true) return;
+const confirmPasses = async (findings: Findings): Promise<readonly string[]> => {
+  const deciding = findings.properties.filter(({ decides }) => decides);
+  const isViolated = deciding.some(
+    (property) => isViolation(property) && isSettled(findings, property),
+  );
+  if (isViolated || findings.options.from !== undefined) return [];
 
-  const holds = (seen: object): boolean => definition.due(seen);
-  const trigger: CheckedProperty = {
-    ...property,
-    definition: { kind: "sometimes", observation: definition.observation, holds },
-  };
-  let first: number | undefined;
-  found.eachHolding(predicateView(tables, trigger), found.size, (row, bits) => {
-    if (bits !== 0) first ??= row;
-  });
-  if (first !== undefined) return confirmPath(tables, trigger, search.pathTo(first));
-  // With partial-order reduction, the P of `P ~> Q` may hold only in states that were not stored.
-  // Then there is no path to replay, so the check is repeated without that reduction.
-  if (search instanceof ReducedSearch)
-    throw new NotReducible("reduce", `no stored state triggers ${property.name}`);
+  // One quiescent run exercises all `atQuiescence` properties.
+  const distinct = distinctBy(deciding, (property) =>
+    property.definition.kind === "atQuiescence" ? null : property,
+  );
+  const assumptions: string[] = [];
+  for (const property of distinct) {
+    const outcome = findings.liveness.find((candidate) => candidate.property === property);
+    const { search } = outcome ?? findings;
+    const holds = outcome === undefined || outcome.result?.status === "holds";
+    if (holds && search.isComplete)
+      assumptions.push(...(await confirmExercised(findings, search, property)));
+  }
+  return assumptions;
 };

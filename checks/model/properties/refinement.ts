@@ -94,6 +94,13 @@ export class RefinementChecker {
     return rules !== undefined;
   };
 
+  /** Whether the observations before and after a step map to the same abstract state. */
+  readonly stutters = (...seen: readonly object[]): boolean => {
+    const [before, after] = seen.map((observed) => this.mapped(observed));
+    const isInvalid = before instanceof OutsideSchema || after instanceof OutsideSchema;
+    return !isInvalid && abstractStateKey(before!) === abstractStateKey(after!);
+  };
+
   /**
    * Applies the refinement mapping to the values observed in a state. Returns the abstract state,
    * or the schema error if the result violates the specification's schemas.

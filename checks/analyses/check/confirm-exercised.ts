@@ -1,0 +1,87 @@
+/**
+ * Confirms that a pass under `countsVotes` is not vacuous if votes arrive one by one. The reduction
+ * can add runs, as when a node counts the same quorum twice, and a property must not pass if only
+ * those runs exercise it. A run exercises `leadsTo` by reaching the trigger, `atQuiescence` by
+ * becoming quiescent, and `refines` by changing the state of the specification.
+ *
+ * Such a run is found as the counterexample of a *trap property*, such as "P never holds" for
+ * P ~> Q.
+ */
+import type { Property } from "../../../models/language/protocol.ts";
+import { catchError } from "../../base/errors.ts";
+import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { type Instance, instanceWithout } from "../../model/instance.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { NotReducible } from "../../model/reductions.ts";
+import { searchAllInterleavings, searchStates } from "./search.ts";
+import { limitText, secondSearchOptions } from "./second-search.ts";
+import { type CheckTask, createCheckTask, type InternalCheckOptions } from "./task.ts";
+
+/**
+ * Looks for a run with single votes that exercises a property. Returns what the verdict must assume:
+ * nothing, unless a limit ends the search for that run.
+ * @param search the complete search in which the property holds. An interrupt marks it as stopped.
+ * @throws NotReducible if there is no such run.
+ */
+export const confirmExercised = async (
+  task: CheckTask,
+  search: CheckingSearch,
+  property: CheckedProperty,
+): Promise<readonly string[]> => {
+  const { instance } = search.tables;
+  const definition = trapOf(property, search);
+  if (definition === null || instance.scenario.countsVotes !== true) return [];
+
+  const { name } = property;
+  const trap = { name, definition, decides: true, outOfReach: false };
+  const options = secondSearchOptions(search, task.options);
+  if (hasRealCounterexample(await searchTrap(task, instance, trap, options), trap)) return [];
+
+  // The first run that was found needs the reduction, but a longer run may not.
+  const unreduced = instanceWithout(instance, [...instance.without, "countsVotes"]);
+  const second = await searchTrap(task, unreduced, trap, options);
+  if (second.monitor.settled.has(trap)) return [];
+  if (second.stopped === null)
+    throw new NotReducible("countsVotes", `${name} is never exercised if votes arrive one by one`);
+  if (second.stopped === "interrupt") search.budget.stop("interrupt");
+  return [`a run with single votes exercises ${name} (${limitText(second)})`];
+};
+
+/** Returns a property's trap; null if its kind needs none, or if `search` has not exercised it. */
+const trapOf = (
+  { definition, refinement }: CheckedProperty,
+  { monitor, tables }: CheckingSearch,
+): Property | null => {
+  const { observation } = definition;
+  if (definition.kind === "leadsTo")
+    return { kind: "always", observation, holds: (seen: object) => !definition.due(seen) };
+  if (refinement?.hasMoved === true)
+    return { kind: "alwaysStep", observation, holds: refinement.stutters };
+  if (definition.kind !== "atQuiescence" || !monitor.sawQuiescence) return null;
+
+  // A step that changes only the history variable prevents quiescence. A search stores that variable
+  // only if a property observes it.
+  const ofHistory = tables.history.isKept ? { history: () => null } : {};
+  return { kind: "atQuiescence", observation: ofHistory, holds: () => false };
+};
+
+/** Searches until a trap property is violated, without reporting progress. */
+const searchTrap = async (
+  { deadline, checkVariant }: CheckTask,
+  instance: Instance,
+  trap: CheckedProperty,
+  { onProgress: _onProgress, ...options }: InternalCheckOptions,
+): Promise<CheckingSearch> => {
+  const question = { instance, properties: [trap], options: { ...options, goOn: false } };
+  const trapTask = createCheckTask(question, { deadline, checkVariant });
+  const attempt = await searchStates(trapTask);
+  return (attempt.kind === "searched" ? attempt : await searchAllInterleavings(trapTask)).search;
+};
+
+/** Whether a search has violated a trap property in a run that replays with single votes. */
+const hasRealCounterexample = (search: CheckingSearch, trap: CheckedProperty): boolean => {
+  if (!search.monitor.settled.has(trap)) return false;
+  const replay = (): void => confirmPath(search.tables, trap, search.pathSettling(trap));
+  return !(catchError(NotReducible, replay) instanceof NotReducible);
+};
