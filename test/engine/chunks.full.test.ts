@@ -2,10 +2,13 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { host } from "../../checks/base/host/host.ts";
+import { checkLivenessProperty } from "../../checks/engine/liveness/check.ts";
 import { CheckingSearch } from "../../checks/engine/search/checking-search.ts";
+import { runRequiredPass } from "../../checks/engine/search/graph-passes.ts";
 import { isSplit } from "../../checks/engine/store/layout.ts";
 import { limitsOf } from "../../checks/engine/search/limits.ts";
 import { instanceOf } from "../../checks/model/instance.ts";
+import { propertiesOf } from "../../checks/model/properties/checked-property.ts";
 import {
   always,
   alwaysPossible,
@@ -132,10 +135,19 @@ it.each([2, 3])("%i threads find the first state that violates each invariant", 
 });
 
 it("workers find the edges of a liveness check", async () => {
-  const [live, safe] = [PROPERTIES.liveness, {}].map((some) => gossip(some, SCENARIOS["a bag"]!));
-  const counts = async (checked: Model) =>
-    (await expectSameOnThreads(checked, { workers: 2 }, { chunkBits: 4 })).expanded;
-  expect(await counts(live!)).toBeGreaterThan(await counts(safe!));
+  const live = gossip(PROPERTIES.liveness, SCENARIOS["a bag"]!);
+  await expectSameOnThreads(live, { workers: 2 }, { chunkBits: 4 });
+
+  // A quick liveness check reports no progress, so read the workers' count from the search itself.
+  const instance = instanceOf(live, {});
+  const properties = propertiesOf(instance, ["told"], false);
+  const settings = { ...limitsOf({}, host), tuning: tunedOptions({ chunkBits: 4 }).searchTuning };
+  const search = new CheckingSearch(instance, properties, settings, host);
+  await search.run({ workers: 1 });
+  await runRequiredPass(search, { workers: 2 }, (isOver) =>
+    checkLivenessProperty(search, properties[0]!, isOver),
+  );
+  expect(search.threading.usage?.expanded).toBeGreaterThan(0);
 });
 
 it("workers expand states in which a recorder ignores a step that has no effect", async () => {
