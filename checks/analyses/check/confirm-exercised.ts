@@ -8,7 +8,7 @@
  * P ~> Q.
  */
 import type { Property } from "../../../models/language/protocol.ts";
-import { catchError } from "../../base/errors.ts";
+import { unlessThrows } from "../../base/errors.ts";
 import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
@@ -19,8 +19,9 @@ import { limitText, secondSearchOptions } from "./second-search.ts";
 import { type CheckTask, createCheckTask, type InternalCheckOptions } from "./task.ts";
 
 /**
- * Looks for a run with single votes that exercises a property. Returns what the verdict must assume:
- * nothing, unless a limit ends the search for that run.
+ * Looks for a run in which votes arrive one by one, and which shows that a property does not hold
+ * vacuously: for P ~> Q, a run that reaches P. Returns what the verdict must assume: nothing,
+ * unless a limit ends the search for that run.
  * @param search the complete search in which the property holds. An interrupt marks it as stopped.
  * @throws NotReducible if there is no such run.
  */
@@ -38,7 +39,8 @@ export const confirmExercised = async (
   const options = secondSearchOptions(search, task.options);
   if (hasRealCounterexample(await searchTrap(task, instance, trap, options), trap)) return [];
 
-  // The first run that was found needs the reduction, but a longer run may not.
+  // The search with `countsVotes` has given no run that is possible if votes arrive one by one. It
+  // stops at its first candidate, so a search without that reduction may still find such a run.
   const unreduced = instanceWithout(instance, [...instance.without, "countsVotes"]);
   const second = await searchTrap(task, unreduced, trap, options);
   if (second.monitor.settled.has(trap)) return [];
@@ -48,7 +50,11 @@ export const confirmExercised = async (
   return [`a run with single votes exercises ${name} (${limitText(second)})`];
 };
 
-/** Returns a property's trap; null if its kind needs none, or if `search` has not exercised it. */
+/**
+ * Returns a safety property whose counterexamples show that the given property does not hold
+ * vacuously. For P ~> Q, it is "P never holds". Returns null for kinds other than `leadsTo`,
+ * `refines` and `atQuiescence`, and for the last two if the search has already found them vacuous.
+ */
 const trapOf = (
   { definition, refinement }: CheckedProperty,
   { monitor, tables }: CheckingSearch,
@@ -66,7 +72,10 @@ const trapOf = (
   return { kind: "atQuiescence", observation: ofHistory, holds: () => false };
 };
 
-/** Searches until a trap property is violated, without reporting progress. */
+/**
+ * Searches `instance` for the first counterexample to the safety property `trap`. It reports no
+ * progress, since its counts would be taken for those of the check's main search.
+ */
 const searchTrap = async (
   { deadline, checkVariant }: CheckTask,
   instance: Instance,
@@ -79,9 +88,12 @@ const searchTrap = async (
   return (attempt.kind === "searched" ? attempt : await searchAllInterleavings(trapTask)).search;
 };
 
-/** Whether a search has violated a trap property in a run that replays with single votes. */
+/**
+ * Whether a search with `countsVotes`, which delivers a whole quorum at once, has found a
+ * counterexample to `trap` that is also possible if votes arrive one by one.
+ */
 const hasRealCounterexample = (search: CheckingSearch, trap: CheckedProperty): boolean => {
   if (!search.monitor.settled.has(trap)) return false;
   const replay = (): void => confirmPath(search.tables, trap, search.pathSettling(trap));
-  return !(catchError(NotReducible, replay) instanceof NotReducible);
+  return unlessThrows(NotReducible, replay) !== null;
 };

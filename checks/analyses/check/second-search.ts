@@ -82,7 +82,10 @@ const leaveAssumed = (result: InstanceResult, assumption: string): SecondSearchO
   result: assuming(result, assumption),
 });
 
-/** Says which limit has ended a second search, for the parentheses after an assumption. */
+/**
+ * Explains why a search that should verify an assumption did not finish, as in "its verification
+ * reached the time limit". The verdict prints this text after the assumption.
+ */
 export const limitText = ({
   stopped,
   states,

@@ -181,9 +181,9 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
 };
 
 /**
- * Confirms that runs with single votes exercise each property that holds, and returns what remains
- * assumed. Does nothing where vacuity has no effect on the verdict: beside a violation, and in a
- * check that continues a trace.
+ * Confirms that no property holds only vacuously if votes arrive one by one, and returns what
+ * remains assumed. Does nothing where vacuity has no effect on the verdict: beside a violation, and
+ * in a check that continues a trace.
  * @throws NotReducible if a property is exercised only in runs that `countsVotes` adds.
  */
 const confirmPasses = async (findings: Findings): Promise<readonly string[]> => {
@@ -193,7 +193,8 @@ const confirmPasses = async (findings: Findings): Promise<readonly string[]> => 
   );
   if (isViolated || findings.options.from !== undefined) return [];
 
-  // One quiescent run exercises all `atQuiescence` properties.
+  // An `atQuiescence` property is vacuous if no quiescent state is reachable. That does not depend
+  // on its predicate, so it suffices to confirm one property of this kind.
   const distinct = distinctBy(deciding, (property) =>
     property.definition.kind === "atQuiescence" ? null : property,
   );
