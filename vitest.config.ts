@@ -47,6 +47,7 @@ export default defineConfig(({ mode }) => {
           test: {
             ...shared,
             name: "fast",
+            setupFiles: "test/support/fast-setup.ts",
             include: ["test/**/*.test.ts"],
             exclude: [FULL_FILES, ...EXCLUDED],
           },

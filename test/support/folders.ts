@@ -8,12 +8,15 @@ import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TestProject } from "vitest/node";
+import { linkBaseTools } from "./bare-machine.mjs";
 
 declare module "vitest" {
   interface ProvidedContext {
     folders: string;
     /** The path of the installed package, in a `node_modules` with its dependencies. */
     installed: string;
+    /** The only folder on the `PATH` of the fast tests. */
+    baseTools: string;
   }
 }
 
@@ -39,6 +42,8 @@ export default ({ provide }: TestProject): (() => Promise<void>) => {
   // Mutation tests run in a copy of the sources that has no `dist`.
   for (const part of PARTS.filter((name) => existsSync(name)))
     cpSync(part, join(modules, "strategos", part), { recursive: true });
+  linkBaseTools(join(folders, "bin"));
+  provide("baseTools", join(folders, "bin"));
   provide("folders", folders);
   provide("installed", join(modules, "strategos"));
   // Removing synced files can take long. If it blocked, Vitest would miss its last worker's exit.

@@ -27,12 +27,12 @@ export const NOT_FOUND =
  * @returns {string | null}
  */
 export function findChromium(environment = process.env) {
-  const { CHROMIUM_PATH, CHROME_PATH, PATH = "" } = environment;
+  const { CHROMIUM_PATH, CHROME_PATH, PATH = "", STRATEGOS_PATH_ONLY } = environment;
   const named = [CHROMIUM_PATH, CHROME_PATH].filter((path) => path !== undefined && path !== "");
   const folders = PATH.split(delimiter).filter((folder) => folder !== "");
   const usual = [
     ...NAMES.flatMap((name) => folders.map((folder) => join(folder, name))),
-    ...(process.platform === "darwin" ? ON_MACOS : []),
+    ...(process.platform === "darwin" && STRATEGOS_PATH_ONLY !== "1" ? ON_MACOS : []),
   ];
   return (named.length > 0 ? named : usual).find((path) => isProgram(path ?? "")) ?? null;
 }

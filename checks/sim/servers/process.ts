@@ -23,6 +23,12 @@ const MAX_PARENT_LENGTH = 60;
 const MAX_LOG_LENGTH = 2_000;
 const START = { timeout: 120_000, interval: 10 };
 
+/** The folders in which to look for a program. `STRATEGOS_PATH_ONLY=1` leaves out `others`. */
+const searchPath = (others: readonly string[]): readonly string[] => [
+  ...(process.env["PATH"] ?? "").split(delimiter),
+  ...(process.env["STRATEGOS_PATH_ONLY"] === "1" ? [] : others),
+];
+
 /**
  * Finds the folder that holds a program, first on `PATH` and then in `others`; null if none does.
  */
@@ -35,7 +41,7 @@ export const folderOfProgram = (program: string, others: readonly string[] = [])
       return false;
     }
   };
-  return [...(process.env["PATH"] ?? "").split(delimiter), ...others].find(hasProgram) ?? null;
+  return searchPath(others).find(hasProgram) ?? null;
 };
 
 const ENTER = 0o1;
@@ -82,9 +88,9 @@ export const startProgram = async (program: ServerProgram) => {
       ${command.map(quoted).join(" ")} </dev/null &
     fi
     exec >/dev/null 2>&1
-    read -r _; kill -${signal} $!; wait; rm -rf ${quoted(folder)}`;
+    read -r _; kill -${signal} $!; wait; PATH=$PATH:/usr/bin:/bin; rm -rf ${quoted(folder)}`;
   // The server must not inherit variables such as PGPORT, or a locale that is not installed.
-  const env = { PATH: `${process.env["PATH"] ?? ""}:/usr/bin:/bin`, LC_ALL: "C" };
+  const env = { PATH: searchPath(["/usr/bin", "/bin"]).join(delimiter), LC_ALL: "C" };
   const child = spawn("/bin/sh", ["-c", `exec 2>&1; ${script}`], {
     cwd: folder,
     env,

@@ -27,11 +27,11 @@ describe("the Chromium for browser tests", () => {
     expect(findChromium({ PATH, CHROMIUM_PATH: "/nowhere/chromium" })).toBe(null);
   });
 
-  it.skipIf(process.platform === "darwin")("must be an executable file", () => {
+  it("must be an executable file", () => {
     const { folder } = chrome;
     write(folder, "chromium", "a text");
     expect(findChromium({ PATH: folder })).toBe(chrome.path);
-    expect(findChromium({ PATH: "" })).toBe(null);
+    expect(findChromium({ PATH: "", STRATEGOS_PATH_ONLY: "1" })).toBe(null);
     expect(findChromium({ CHROMIUM_PATH: folder })).toBe(null);
   });
 });
