@@ -1,6 +1,6 @@
 // Records the public surface of a release, which `test/released` then holds all later commits to:
 //
-//     npx tsx tools/scripts/record-release.mjs CHECKOUT
+//     node --import tsx/esm tools/scripts/record-release.mjs CHECKOUT
 //
 // CHECKOUT is a clone at the released commit, after `npm ci`. Its file gets what earlier releases
 // lack, so record releases in their order, and only once.
@@ -17,7 +17,7 @@ import {
 
 const [checkout] = process.argv.slice(2);
 if (checkout === undefined) {
-  console.error("usage: npx tsx tools/scripts/record-release.mjs CHECKOUT");
+  console.error("usage: node --import tsx/esm tools/scripts/record-release.mjs CHECKOUT");
   process.exit(2);
 }
 

@@ -166,7 +166,7 @@ export default { ...base, name: "own-commit"${changes} };
     return strategos(["check", "a.ts", ...RESUME], { cwd });
   };
 
-  it.each(["14abad7d", "1fe86137"])("is resumed if %s wrote it", async (commit) => {
+  it.each(["14abad7d", "1fe86137", "1d6136cc"])("is resumed if %s wrote it", async (commit) => {
     const { status, out, err } = await resumeFrom(commit, derived(""));
 
     expect(err).toContain("resuming from 100 states");
