@@ -21,8 +21,20 @@ export default defineConfig(({ mode }) => ({
     modulePreload: false,
   },
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  plugins: [viteSingleFile({ removeViteModuleLoader: true }), contentSecurityPolicy(mode)],
+  plugins: [
+    printBundledFiles(),
+    viteSingleFile({ removeViteModuleLoader: true }),
+    contentSecurityPolicy(mode),
+  ],
 }));
+
+/** The build reads this list, and appends the licences of these files to the page. */
+function printBundledFiles(): Plugin {
+  return {
+    name: "print-bundled-files",
+    renderChunk: (_, { moduleIds }) => console.log(moduleIds.join("\n")),
+  };
+}
 
 /**
  * Adds a content security policy: nothing is fetched, and only the built script runs, whatever text

@@ -3,6 +3,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
+  appendFileSync,
   chmodSync,
   existsSync,
   readdirSync,
@@ -13,6 +14,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { licencesOf } from "./licences.mjs";
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
 const STAMP = "dist/.inputs";
@@ -23,10 +25,19 @@ const INPUTS = [
   "tools/scripts/build.mjs",
   "tools/scripts/bundle.mjs",
   "tools/scripts/bundle-checker.mjs",
+  "tools/scripts/licences.mjs",
   "package.json",
   "package-lock.json",
   "tsconfig.json",
   "tsconfig.build.json",
+];
+
+/** The entry points with a CommonJS build, besides the models. */
+const TYPED_FOR_COMMONJS = [
+  "checks/index",
+  "checks/sim",
+  "impl/adapter",
+  "models/language/protocol",
 ];
 
 const COMPILER = "node_modules/typescript/bin/tsc";
@@ -41,14 +52,20 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== inputs) {
   if (![COMPILER, PAGES, "node_modules/rolldown"].every((tool) => existsSync(tool)))
     exitWithoutTools();
   rmSync("dist", { recursive: true, force: true });
-  await Promise.all([
+  const [, programs, checker, report, playground] = await Promise.all([
     run(COMPILER, "-p", "tsconfig.build.json"),
     run("tools/scripts/bundle.mjs"),
     run("tools/scripts/bundle-checker.mjs"),
     run(PAGES, "build", "--config", "checks/pages/vite.config.ts"),
     run(PAGES, "build", "--config", "checks/pages/vite.config.ts", "--mode", "explore"),
   ]);
+  writeLicences({ programs, checker, report, playground });
   for (const [name, file] of modules) if (file !== `${name}.ts`) writeReExport(name, file);
+  for (const name of [
+    ...TYPED_FOR_COMMONJS,
+    ...modules.map(([path]) => path).filter((path) => path.startsWith("models")),
+  ])
+    writeCommonJsTypes(name);
   const program = "dist/checks/cli/main.js";
   // npm sets the executable bit only when it links a program for the first time.
   chmodSync(program, 0o755);
@@ -70,6 +87,24 @@ function exitWithoutTools() {
   }
   console.error("strategos is not built: run npm ci without --omit=dev to install the build tools");
   process.exit(["ci", "install"].includes(process.env.npm_command ?? "") ? 0 : 1);
+}
+
+/**
+ * Writes the notices of all bundles to one file. Users pass the pages on without that file, so each
+ * bundle for the browser also ends with its own notices.
+ *
+ * @param {Record<"programs" | "checker" | "report" | "playground", string>} bundles the files of
+ * each bundle, one on each line.
+ */
+function writeLicences(bundles) {
+  /** @param {string} files */
+  const notices = (files) => licencesOf(files.split("\n"));
+  writeFileSync("dist/LICENSES.txt", notices(Object.values(bundles).join("\n")));
+  appendFileSync("dist/pages/index.html", `<!--\n${notices(bundles.report)}-->\n`);
+  appendFileSync("dist/pages/explore/checker.js", `\n/*!\n${notices(bundles.checker)}*/\n`);
+  // The playground embeds the checker in compressed form, in which no notice can be read.
+  const ofPlayground = notices(bundles.playground + bundles.checker);
+  appendFileSync("dist/pages/explore/index.html", `<!--\n${ofPlayground}-->\n`);
 }
 
 /**
@@ -127,6 +162,20 @@ function writeReExport(name, file) {
     );
 }
 
+/**
+ * With `"module": "node16"`, TypeScript forbids a CommonJS file to import the types of an ES module.
+ * This re-export takes that error on itself and suppresses it, so both builds share one set of types.
+ *
+ * @param {string} name
+ */
+function writeCommonJsTypes(name) {
+  const hasDefault = /^export (?:\{ )?default/m.test(readFileSync(`dist/${name}.d.ts`, "utf8"));
+  const lines = ["*", ...(hasDefault ? ["{ default }"] : [])].map(
+    (names) => `// @ts-ignore\nexport ${names} from "./${basename(name)}.js";\n`,
+  );
+  writeFileSync(`dist/${name}.d.cts`, lines.join(""));
+}
+
 /** @param {readonly string[]} paths files and folders */
 function digestOf(paths) {
   const hash = createHash("sha256");
@@ -153,7 +202,7 @@ function run(...args) {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
     let printed = "";
-    child.stdout.on("data", (chunk) => (printed += chunk));
+    child.stdout.setEncoding("utf8").on("data", (chunk) => (printed += chunk));
     child.on("close", (status) => {
       if (status === 0) return resolve(printed);
       process.stderr.write(printed);

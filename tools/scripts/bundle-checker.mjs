@@ -1,5 +1,6 @@
 // Bundles the worker of the playground: the checker, and all that a model may import from this
 // package. A module is evaluated only when it is imported, since the catalogue takes long to load.
+// Prints the bundled files, whose licences build.mjs collects.
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -58,3 +59,4 @@ const folder = join(root, "dist/pages/explore");
 mkdirSync(folder, { recursive: true });
 writeFileSync(join(folder, "checker.js"), output[0].code);
 writeFileSync(join(folder, "provided.json"), JSON.stringify(Object.keys(provided)));
+console.log(output[0].moduleIds.join("\n"));

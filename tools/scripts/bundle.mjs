@@ -1,6 +1,6 @@
 // Bundles the programs of `dist`: a few chunks instead of a thousand files, so that each command
-// loads only what it needs. Libraries are included; their licences are in dist/LICENSES.txt.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+// loads only what it needs. Prints the bundled files, whose licences build.mjs collects.
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "rolldown";
@@ -59,7 +59,7 @@ const chunks = await bundle(entries, [EFFECT_CHUNK, ...STARTUP_CHUNKS], {
 });
 // Jest cannot `require` an ES module. Node can, and takes the export `module-sync`. This copy is
 // exported under `node-addons`, a condition that Jest sets, but TypeScript and bundlers do not.
-await bundle(required, [EFFECT_CHUNK], {
+const commonJsChunks = await bundle(required, [EFFECT_CHUNK], {
   format: "cjs",
   entryFileNames: "cjs/[name].cjs",
   chunkFileNames: "cjs/chunks/[name].cjs",
@@ -77,7 +77,8 @@ const thread = await build({
   write: false,
 });
 write("checks/jobs/search-thread.js", thread.output[0].code);
-write("LICENSES.txt", licencesOf(chunks.flatMap(({ moduleIds }) => moduleIds)));
+for (const { moduleIds } of [...chunks, ...commonJsChunks, thread.output[0]])
+  console.log(moduleIds.join("\n"));
 
 /**
  * @param {readonly string[]} inputs
@@ -132,29 +133,4 @@ async function minified(code) {
   const keepNames = { function: true, class: true };
   const options = { compress: { keepNames }, mangle: { toplevel: true, keepNames } };
   return (await minify("effect.js", code, options)).code;
-}
-
-/** @param {readonly string[]} modules */
-function licencesOf(modules) {
-  const packages = modules.flatMap(
-    (id) => /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id) ?? [],
-  );
-  const libraries = [...new Set(packages)].toSorted().map(libraryIn);
-  const texts = libraries.map(({ name, version, license, text }) => {
-    // The Apache licence names no copyright holder, so one library's text serves for another.
-    const isApache = license === "Apache-2.0";
-    const shared = libraries.find((other) => isApache && other.license === license && other.text);
-    if (text === null && shared === undefined)
-      throw new Error(`${name} ${version} comes without a licence`);
-    return `${name} ${version}\n\n${text ?? `${license}: see the text of ${shared?.name}.`}\n`;
-  });
-  return texts.join(`\n${"-".repeat(80)}\n\n`);
-}
-
-/** @param {string} folder */
-function libraryIn(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
-  const text = file === undefined ? null : readFileSync(join(folder, file), "utf8").trim();
-  return { name, version, license, text };
 }
