@@ -1,7 +1,7 @@
 /** Starts a cluster node as a supervised child process, and extracts the reason if it exits. */
+import { assertPlatformRuns } from "../base/host/platform-support.ts";
 import type { Supervisor } from "../harness/processes/supervisor.ts";
 import { once } from "node:events";
-import { UsageError } from "../base/errors.ts";
 import { moduleFile } from "../base/host/paths.ts";
 import { Lines } from "../harness/processes/lines.ts";
 import type { ServeOptions } from "./serve-node.ts";
@@ -37,8 +37,7 @@ export const startNodeProcess = async (
   node: string,
   launch: NodeLaunchOptions,
 ) => {
-  if (process.platform === "win32")
-    throw new UsageError("a local cluster needs process groups, which Windows lacks: use WSL");
+  assertPlatformRuns("a local cluster");
 
   const options = process.execArgv.filter((word) => !word.startsWith("--inspect"));
   const program = [moduleFile("checks/cluster/node-program"), JSON.stringify(launch)];

@@ -5,6 +5,8 @@
  */
 import { syncBuiltinESMExports } from "node:module";
 import process from "node:process";
+import { pruneCompileCaches } from "../base/host/cache-folders.ts";
+import { assertPlatformRuns } from "../base/host/platform-support.ts";
 import { patchClocks } from "./builtins/clock.ts";
 import { patchConsole } from "./builtins/console.ts";
 import { patchCrypto } from "./builtins/crypto.ts";
@@ -49,13 +51,14 @@ const contexts = new Set<Realm>();
  * before.
  * @param stepTimeout the CPU seconds after which a step counts as an infinite loop.
  * @param code any function of the user. If it comes from a `vm` context, that is patched too.
- * @throws UsageError if fake timers are installed.
+ * @throws UsageError if fake timers are installed, or the runtime is not Node.
  */
 export const inSession = async <T>(
   work: () => Promise<T>,
   stepTimeout = STEP_TIMEOUT,
   code: Function = work,
 ): Promise<T> => {
+  assertPlatformRuns("the simulator");
   const realm = realmOf(code);
   assertRealGlobals(realm);
 
@@ -73,6 +76,7 @@ export const inSession = async <T>(
 };
 
 const install = (): void => {
+  pruneCompileCaches();
   // Named imports of Node's modules see a patch, or its removal, only after a call of
   // `syncBuiltinESMExports`. Patches are undone in reverse order, so registering that call first
   // makes it run after all removals.

@@ -41,7 +41,7 @@ const DOCUMENTS = /^checks\/reports\/documents\//;
 /** The layers of `checks`, lowest first: each may import those before it. */
 const LAYERS = `
   effect.ts
-  base/values.ts base/host base base/memory
+  base/values.ts base/errors.ts base/host base base/memory
   results
   histories histories/formats histories/transactions
   model/schema model model/properties
@@ -52,7 +52,7 @@ const LAYERS = `
   engine/composition engine/abstraction engine/shortest engine/liveness engine/reductions engine/lemmas
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/servers sim/postgres
   sim/redis sim/redis/real sim/app sim/serial sim/world sim/redis/imitation
-  sim/trace sim/search sim/library.ts
+  sim/trace sim/secrets sim/search sim/library.ts
   analyses/check analyses/diagram analyses/cover analyses/scenes analyses/simulate analyses/play analyses/suite analyses/compare
   conform validate
   proofs/solver proofs/prove proofs/synthesize proofs/quorums bounds

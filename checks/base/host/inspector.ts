@@ -4,12 +4,16 @@
  */
 import { type Runtime, Session } from "node:inspector";
 import { mainGlobal } from "./main-realm.ts";
+import { runsOn } from "./platform-support.ts";
 
 /**
  * Runs a query in a short-lived inspector session, since an attached debugger slows V8 down.
  * Returns null if the inspector is unavailable or the query throws.
  */
 export const withInspector = <T>(query: (session: Session) => T): T | null => {
+  // Deno calls back only later, when the session is closed.
+  if (runsOn("Deno")) return null;
+
   let session: Session | undefined;
   try {
     session = new Session();

@@ -5,6 +5,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { orNull } from "../values.ts";
+import { runsOn } from "./platform-support.ts";
 
 export interface Platform {
   /** Monotonic time in seconds. */
@@ -67,6 +68,9 @@ const FULL_RATIO = 0.75;
 const COLLECT_RATIO = 0.85;
 
 const isHeapFull = (): boolean => {
+  // Bun has no V8, and reports a heap limit that it does not enforce.
+  if (runsOn("Bun")) return false;
+
   const filled = (): number => getHeapStatistics().used_heap_size / heapLimit();
   const ratio = filled();
   if (ratio > FULL_RATIO) tolerateSlowCollections();

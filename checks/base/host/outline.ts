@@ -6,6 +6,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "../values.ts";
+import { pruneCompileCaches } from "./cache-folders.ts";
 import { digestOf } from "./machine.ts";
 import { cacheFolder } from "./paths.ts";
 import {
@@ -72,6 +73,7 @@ const readOrParse = (cacheFile: string, text: string): SourceOutline | null => {
 
   const module = parseModule(text);
   const outline = module === null ? null : buildOutline(module);
+  pruneCompileCaches();
   try {
     mkdirSync(FOLDER, { recursive: true });
     writeFileSync(cacheFile, JSON.stringify({ version, outline }));

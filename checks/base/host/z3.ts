@@ -37,20 +37,23 @@ export const loadZ3 = (): Promise<Z3> | null => {
   const require = requireOfZ3();
   if (require === undefined) return null;
 
-  loaded ??= (require(PACKAGE) as typeof Package).init().then(({ Z3: api }) => {
-    // Select Z3's older, simplex-based arithmetic solver. It is several times faster on the
-    // prover's queries, which count nodes and votes.
-    api.global_param_set("smt.arith.solver", "2");
-    // Queries are chained, because the package can run only one at a time.
-    let last: Promise<unknown> = Promise.resolve();
-    return {
-      check: (...query) => {
-        const answer = last.then(() => checkWith(api, ...query));
-        last = answer.catch(() => {});
-        return answer;
-      },
-    };
-  });
+  // By default Z3 takes the path of the main script as its name, and aborts unless that is Latin-1.
+  loaded ??= (require(PACKAGE) as typeof Package)
+    .init({ thisProgram: "z3" })
+    .then(({ Z3: api }) => {
+      // Select Z3's older, simplex-based arithmetic solver. It is several times faster on the
+      // prover's queries, which count nodes and votes.
+      api.global_param_set("smt.arith.solver", "2");
+      // Queries are chained, because the package can run only one at a time.
+      let last: Promise<unknown> = Promise.resolve();
+      return {
+        check: (...query) => {
+          const answer = last.then(() => checkWith(api, ...query));
+          last = answer.catch(() => {});
+          return answer;
+        },
+      };
+    });
   return loaded;
 };
 

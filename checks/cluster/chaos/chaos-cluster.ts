@@ -5,6 +5,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterConfig } from "../../../impl/runtime.ts";
+import { assertPlatformRuns } from "../../base/host/platform-support.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { type Disturbance, type NemesisTarget, pick } from "../../harness/nemesis/faults.ts";
 import type { FaultRandom, Injected } from "../../harness/nemesis/schedule.ts";
@@ -50,6 +51,7 @@ export class ChaosCluster implements NemesisTarget {
   #stopping: Promise<void> | null = null;
 
   constructor(options: ChaosClusterOptions) {
+    assertPlatformRuns("a cluster under faults");
     this.#options = options;
     this.config = options.config;
     this.names = this.config.nodes.map((_, node) => nodeName(node));

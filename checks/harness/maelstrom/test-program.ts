@@ -1,6 +1,6 @@
 /** Tests a program that speaks Maelstrom's protocol: runs a workload on a cluster of it. */
 import { range } from "../../base/collections.ts";
-import { UsageError } from "../../base/errors.ts";
+import { assertPlatformRuns } from "../../base/host/platform-support.ts";
 import { Random } from "../../base/random.ts";
 import { stableLatencies } from "../../histories/invariants/elements.ts";
 import { faultNames, type FaultOf } from "../../results/faults.ts";
@@ -42,8 +42,7 @@ export interface ProgramOptions
  * Writes `history.jsonl`, `messages.jsonl`, `node-logs/` and `nodes/` in `options.folder`.
  */
 export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> => {
-  if (process.platform === "win32")
-    throw new UsageError("testing a program needs process groups, which Windows lacks: use WSL");
+  assertPlatformRuns("the test of a program");
 
   const { program, folder, nodeCount, seed = randomSeed() } = options;
   const { names = range(nodeCount).map(nodeName) } = options;

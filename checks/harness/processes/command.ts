@@ -2,7 +2,6 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 import { isFile } from "../../base/host/paths.ts";
-import { orNull } from "../../base/values.ts";
 
 /**
  * Makes the paths in a command line absolute, since each node runs in a folder of its own. An
@@ -61,8 +60,14 @@ const locate = (name: string): string | null => {
   return files.find((file) => permits(file, constants.X_OK)) ?? files[0] ?? null;
 };
 
-const permits = (path: string, mode: number): boolean =>
-  orNull(() => accessSync(path, mode)) !== null;
+const permits = (path: string, mode: number): boolean => {
+  try {
+    accessSync(path, mode);
+    return true;
+  } catch {
+    return false;
+  }
+};
 
 const headOf = (path: string): string => {
   const descriptor = openSync(path, "r");

@@ -48,7 +48,7 @@ export const prepareDestination = (
   };
 
   orDiscard(() => {
-    createFolders(resolve(folder), created);
+    ensureFolder(resolve(folder), created);
     accessSync(folder, constants.W_OK | constants.X_OK);
   });
 
@@ -80,13 +80,19 @@ const refuseOccupied = (file: string, force: boolean, option: string): void => {
 /**
  * Creates a folder and its ancestors one by one, since Node's recursive `mkdir` hangs where nothing
  * can be created, as in /proc.
+ * @param created receives the folders that did not exist.
  */
-const createFolders = (folder: string, created: string[]): void => {
+export const ensureFolder = (folder: string, created: string[] = []): void => {
   if (existsSync(folder)) {
     if (!statSync(folder).isDirectory()) throw new Error(`${folder} is a file, not a folder`);
     return;
   }
-  createFolders(dirname(folder), created);
-  mkdirSync(folder);
-  created.push(folder);
+  ensureFolder(dirname(folder), created);
+  try {
+    mkdirSync(folder);
+    created.push(folder);
+  } catch (error) {
+    // Another process may have created the folder meanwhile.
+    if (!existsSync(folder)) throw error;
+  }
 };

@@ -2,6 +2,7 @@
 import { isAscii, isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
+import { encodingOf } from "../../base/host/encoding.ts";
 import { orNull } from "../../base/values.ts";
 import { inPath } from "./errors.ts";
 
@@ -14,16 +15,6 @@ export const readText = (file: string): string =>
 
 /** The text of a file that may be deleted or replaced at any time; null if it cannot be read. */
 export const textAt = (file: string): string | null => orNull(() => readFileSync(file, "utf8"));
-
-/**
- * Detects UTF-16, which PowerShell writes with `>`. Without a byte-order mark, it is recognised by
- * a zero byte in the first character, since JSON and source files begin with ASCII.
- */
-export const encodingOf = ([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" => {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return "utf-16be";
-  return "utf-8";
-};
 
 /** Thrown if a file without a byte-order mark turns out not to be UTF-8. */
 export class NotUtf8 extends Error {}

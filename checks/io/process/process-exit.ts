@@ -4,6 +4,7 @@
  */
 import { writeSync } from "node:fs";
 import { UsageError } from "../../base/errors.ts";
+import { platformRefusal } from "../../base/host/platform-support.ts";
 import { throwLocation } from "../../base/host/stack.ts";
 import { describeValue } from "../../model/schema/print.ts";
 import { sanitize } from "../../base/text.ts";
@@ -50,8 +51,8 @@ const exitOnUncaught = (reason: unknown): void => {
 };
 
 /**
- * The message and exit status for an uncaught error: one line if a user's module threw it,
- * otherwise a stack trace for a bug report.
+ * The message and exit status for an uncaught error: one line if a user's module threw it or the
+ * platform is not supported, otherwise a stack trace for a bug report.
  * @param suffix a suffix for the one-line message.
  */
 const describeUncaught = (reason: unknown, suffix = "") => {
@@ -61,6 +62,9 @@ const describeUncaught = (reason: unknown, suffix = "") => {
     const line = `${place ?? "a module"}: ${error.name}: ${error.message}${suffix}`;
     return { text: lineOf(line), status: USER_ERROR };
   }
+  const refusal = platformRefusal(`this command (${error.message.split(/\n|\. /)[0]})`);
+  if (refusal !== null) return { text: lineOf(refusal), status: USER_ERROR };
+
   const stack = (error.stack ?? error.message).split("\n").map(sanitize).join("\n");
   return { text: `${lineOf(INTERNAL_BUG)}${stack}\n`, status: INTERNAL_ERROR };
 };

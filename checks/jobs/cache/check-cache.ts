@@ -14,7 +14,7 @@ import { isPath } from "../../io/loaders/load-model.ts";
 import { changeTimeOf, wasSavedSinceStart, trackUnchanged } from "../../io/modules/watch-files.ts";
 import { describeRead, readsSoFar } from "../../io/modules/reads.ts";
 import { type ModuleSources, readEngine, readSources } from "../../io/modules/source-digest.ts";
-import { printError } from "../../io/process/print-error.ts";
+import { printWarning } from "../../io/process/print-error.ts";
 import { EntryFolder } from "./entry-folder.ts";
 import { findUnknownInput } from "./unknown-inputs.ts";
 
@@ -49,6 +49,7 @@ export const openCache = (path: string, name: string | null, isDeferred: boolean
     return key && key + JSON.stringify(options);
   };
 
+  let hasWarned = false;
   /**
    * Stores a check's outcome. Returns null on success, and otherwise the reason for the failure.
    */
@@ -58,7 +59,11 @@ export const openCache = (path: string, name: string | null, isDeferred: boolean
       return null;
     } catch (error) {
       // Cut the system's error message at its first comma, since the rest names a temporary file.
-      return `cannot write to ${path}: ${(error as Error).message.split(",")[0]}`;
+      const failure = `cannot write to ${path}: ${(error as Error).message.split(",")[0]}`;
+      // The report has the failure too, but may go to a file that nobody reads after a pass.
+      if (!hasWarned) printWarning(`warning: --cache: ${failure}`);
+      hasWarned = true;
+      return failure;
     }
   };
 
@@ -92,8 +97,7 @@ export const openCache = (path: string, name: string | null, isDeferred: boolean
         }
       } finally {
         await fresh?.return();
-        const failure = [...deferred].map((entry) => write(...entry)).find(Boolean);
-        if (failure) printError(`not cached: ${failure}`);
+        for (const entry of deferred) write(...entry);
         if (fresh !== undefined) entries.prune();
       }
     };

@@ -3,22 +3,15 @@
  * an entry appears atomically, and an entry that vanishes or fails its checksum is a cache miss.
  */
 import { createHash, randomUUID } from "node:crypto";
-import {
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-} from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { UsageError } from "../../base/errors.ts";
+import { evictOldest } from "../../base/host/cache-folders.ts";
 import { isFile } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 import { createFile } from "../../io/files/atomic-files.ts";
+import { ensureFolder } from "../../io/files/destination.ts";
 
 /**
  * Starts the first line of each entry. A checksum of the entry's key and body completes the line.
@@ -27,8 +20,6 @@ const FORMAT = "strategos-cache 1";
 /** Matches the names of cache entries and their temporary files. Pruning deletes no other file. */
 const ENTRY_NAME = /^[\da-f]{64}(?:\.[\da-f-]{36})?\.strategos-cache$/;
 const MAX_BYTES = 64 * 2 ** 20;
-/** The assumed size of a disk block. Even the smallest cache entry occupies this much space. */
-const BLOCK_BYTES = 4096;
 
 export class EntryFolder<Value> {
   readonly #folder: string;
@@ -62,7 +53,7 @@ export class EntryFolder<Value> {
   write(key: string, value: Value): void {
     const file = this.#fileOf(key);
     const draft = this.#fileOf(key, `.${randomUUID()}`);
-    mkdirSync(this.#folder, { recursive: true });
+    ensureFolder(this.#folder);
     createFile(draft, entryOf(key, serialize(value)));
     try {
       renameSync(draft, file);
@@ -78,17 +69,8 @@ export class EntryFolder<Value> {
   prune(maxBytes = MAX_BYTES): void {
     const entries = (orNull(() => readdirSync(this.#folder)) ?? [])
       .filter((name) => ENTRY_NAME.test(name))
-      .map((name) => join(this.#folder, name))
-      .flatMap((file) => {
-        const stats = orNull(() => lstatSync(file));
-        return stats?.isFile() === true ? [{ file, size: stats.size, time: stats.mtimeMs }] : [];
-      });
-
-    let total = 0;
-    for (const { file, size } of entries.toSorted((a, b) => b.time - a.time)) {
-      total += Math.max(size, BLOCK_BYTES);
-      if (total > maxBytes && !this.#used.has(file)) orNull(() => rmSync(file));
-    }
+      .map((name) => join(this.#folder, name));
+    evictOldest(entries, maxBytes, this.#used);
   }
 
   #fileOf(key: string, draft = ""): string {

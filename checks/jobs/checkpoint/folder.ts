@@ -7,10 +7,11 @@
  * when it is complete, and is never changed. Each file also holds its predecessor's checksum, so a
  * search resumes from the longest intact chain.
  */
-import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, linkSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
+import { ensureFolder } from "../../io/files/destination.ts";
 import { reachableDigestOf } from "../../io/modules/reachable-digest.ts";
 import { readsSoFar } from "../../io/modules/reads.ts";
 import { printWarning } from "../../io/process/print-error.ts";
@@ -99,7 +100,7 @@ class FileLog implements CheckpointLog {
     this.#lockFile = join(folder, `${search}.lock`);
 
     try {
-      mkdirSync(folder, { recursive: true });
+      ensureFolder(folder);
       const holder = tryLockFile(this.#lockFile);
       if (holder !== null) throw this.#error(`it is in use by process ${holder}`);
       for (const draft of this.#files(".draft")) rmSync(draft, { force: true });

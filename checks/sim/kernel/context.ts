@@ -4,7 +4,8 @@
  * except the continuation of a promise, which belongs to the host that awaited it. V8's promise
  * hooks cost a fraction of `AsyncLocalStorage`, and also reveal promises that hosts share.
  */
-import { promiseHooks } from "node:v8";
+// Deno lacks `promiseHooks`, so a named import would keep the whole library from loading.
+import v8 from "node:v8";
 import { deepStack } from "./log.ts";
 import type { Incarnation, Run, RunProblem } from "./interfaces.ts";
 
@@ -83,7 +84,7 @@ export const tracesPromises = (incarnation: Incarnation): boolean =>
  * recording.
  */
 export const trackPromises = (): (() => void) =>
-  promiseHooks.createHook({
+  v8.promiseHooks.createHook({
     init: (promise: OwnedPromise, parent?: OwnedPromise) => {
       if (current === null) return;
       promise[OWNER] = current;

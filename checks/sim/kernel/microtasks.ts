@@ -8,7 +8,7 @@
  */
 import { createHook } from "node:async_hooks";
 import process from "node:process";
-import { promiseHooks } from "node:v8";
+import v8 from "node:v8";
 
 /** The real function, saved before the simulator's patches or a test's fake timers replace it. */
 const enqueue = queueMicrotask;
@@ -51,7 +51,7 @@ const followTurns = (start: () => void, maxTurns: number, onEnd: (turns: number)
   let hasRun = false;
   let isQueuingMarker = false;
 
-  const stopPromiseHook = promiseHooks.onBefore(() => (hasRun = true)) as () => void;
+  const stopPromiseHook = v8.promiseHooks.onBefore(() => (hasRun = true)) as () => void;
   const hook = createHook({
     init: (id, type) => {
       if (!isQueuingMarker && (type === "TickObject" || type === "Microtask"))

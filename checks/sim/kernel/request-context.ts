@@ -4,7 +4,7 @@
  * the events of a socket, since a pooled connection outlives the request that opened it.
  */
 import { createHook, executionAsyncResource } from "node:async_hooks";
-import { promiseHooks } from "node:v8";
+import v8 from "node:v8";
 
 export interface HandledRequest {
   /** Counts the requests of a run from 1, in the order of their arrival. */
@@ -60,7 +60,7 @@ export class RequestContext {
     }).enable();
 
     const records = new WeakMap<object, TrackedPromise>();
-    const stopPromises = promiseHooks.createHook({
+    const stopPromises = v8.promiseHooks.createHook({
       init: (promise, parent?: Promise<unknown>) => {
         if (parent !== undefined) return;
         const record = {

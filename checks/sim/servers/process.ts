@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
+import { assertPlatformRuns } from "../../base/host/platform-support.ts";
 import { quoted } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import type { ServerProgram } from "./driver.ts";
@@ -75,6 +76,7 @@ const parentFolder = (): string => {
  * SIGKILL, and the shell then stops the server and removes the folder.
  */
 export const startProgram = async (program: ServerProgram) => {
+  assertPlatformRuns("a temporary server");
   const { setup = ["true"], signal = "KILL" } = program;
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
   const parent = parentFolder();
@@ -134,6 +136,8 @@ export class ServerPool {
 
   /** Takes an idle server, or starts a new one. Returns its folder, which identifies it. */
   async take(): Promise<string> {
+    // The refusal must precede `#program`, which would advise installing the server.
+    assertPlatformRuns("a temporary server");
     return this.#idle.pop() ?? (await startProgram(this.#program())).folder;
   }
 
