@@ -62,7 +62,9 @@ export const migrationOf = (
     const relay = new MigratorRelay(target, earlier.length);
     const print = (text: string): void => void failedOutputs.set(run.search, { key, text });
     recordings[key] = {
-      refusals: await runMigrator(step, context, relay, print),
+      refusals: await run.runAbortably((signal) =>
+        runMigrator(step, context, relay, print, signal),
+      ),
       events: relay.events,
     };
   };

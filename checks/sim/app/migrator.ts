@@ -1,14 +1,7 @@
 /** Runs an application's migrator as a real command, which can reach only the scratch database. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  appendFileSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { appendFileSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
@@ -16,6 +9,7 @@ import process from "node:process";
 import { ancestorsOf } from "../../base/host/paths.ts";
 import { POSTGRES_PORT } from "../postgres/login.ts";
 import { quoteComplaint, suggestRemedies } from "./diagnosis.ts";
+import { createMigratorFolder } from "./migrator-folder.ts";
 import { guardSource, type GuardSettings } from "./migrator-guard.ts";
 import type { MigratorRelay } from "./migrator-relay.ts";
 import { copyProject } from "./project-copy.ts";
@@ -53,30 +47,32 @@ const SCRIPT_RUNNER = `#!/usr/bin/env node
 /**
  * Runs a migration command, and returns its refused actions, such as `connect to example.com:443`.
  * @param print receives the output of a command that has failed.
- * @throws if the command fails, or never uses the database.
+ * @throws if the command fails or never uses the database, or if `signal` is aborted.
  */
 export const runMigrator = async (
   command: string,
   context: MigratorContext,
   relay: MigratorRelay,
   print: (output: string) => void,
+  signal: AbortSignal,
 ): Promise<string[]> => {
-  // The path of a Unix socket is limited to about 100 bytes, which `TMPDIR` may exceed.
-  const folder = realpathSync(mkdtempSync("/tmp/strategos-migrator-"));
+  const folder = await createMigratorFolder();
   const sessions: Promise<void>[] = [];
   const server = createServer((socket) => void sessions.push(relay.serve(socket)));
-  const guard = writeGuard(folder, context.host);
+  const guard = writeGuard(folder.path, context.host);
   const heartbeat = setInterval(() => {
     if (relay.isIdle) appendFileSync(guard.heartbeat.file, ".");
   }, HEARTBEAT_INTERVAL);
   try {
     await once(server.listen(guard.socket), "listening");
-    const { code, output } = await runGuarded(command, context, guard);
+    const child = startGuarded(command, context, guard);
+    if (child.pid !== undefined) folder.adopt(child.pid);
+    const { code, output } = await resultOf(child, copyRootOf(guard), signal);
     await Promise.all(sessions);
 
     const refusals = [
       ...new Set(
-        readFileSync(guard.refusals, "utf8").replaceAll(join(folder, "copy"), "").match(/.+/g),
+        readFileSync(guard.refusals, "utf8").replaceAll(copyRootOf(guard), "").match(/.+/g),
       ),
     ];
     const hasWorked = relay.events.some(({ kind }) => kind === "request");
@@ -93,7 +89,7 @@ export const runMigrator = async (
   } finally {
     clearInterval(heartbeat);
     server.close();
-    rmSync(folder, { recursive: true, force: true });
+    await folder.remove();
   }
 };
 
@@ -133,16 +129,22 @@ const writeGuard = (folder: string, host: string): GuardSettings => {
   return settings;
 };
 
-const runGuarded = async (command: string, { cwd, env }: MigratorContext, guard: GuardSettings) => {
-  const root = join(guard.folder, "copy");
+/** The folder below which the project is copied, at its full path. */
+const copyRootOf = ({ folder }: GuardSettings): string => join(folder, "copy");
+
+const startGuarded = (command: string, { cwd, env }: MigratorContext, guard: GuardSettings) => {
+  const root = copyRootOf(guard);
   const copy = join(root, realpathSync(cwd));
   copyProject(realpathSync(cwd), root);
 
   for (const name of ["pnpm", "yarn"])
     writeFileSync(join(guard.folder, name), SCRIPT_RUNNER, { mode: 0o755 });
   const programs = ancestorsOf(cwd).map((folder) => join(folder, "node_modules", ".bin"));
-  const child = spawn(process.execPath, ["--eval", LAUNCHER, "--", command], {
+  return spawn(process.execPath, ["--eval", LAUNCHER, "--", command], {
     cwd: copy,
+    // In a process group of its own, the command does not get the terminal's Ctrl-C, whose effect
+    // would look like a failed migration.
+    detached: true,
     // The variables of this process may name real servers, so the command does not inherit them.
     env: {
       HOME: guard.folder,
@@ -161,13 +163,20 @@ const runGuarded = async (command: string, { cwd, env }: MigratorContext, guard:
     },
     stdio: ["ignore", "pipe", "pipe"],
   });
+};
 
+/** Waits for a command. Paths in its output lose the prefix `root`, so they name the user's files. */
+const resultOf = async (
+  child: ReturnType<typeof startGuarded>,
+  root: string,
+  signal: AbortSignal,
+) => {
   const output: string[] = [];
   for (const pipe of [child.stdout, child.stderr])
     pipe.setEncoding("utf8").on("data", (text: string) => output.push(text));
-  const [code, signal] = await once(child, "close");
+  const [code, killer] = await once(child, "close", { signal });
   return {
-    code: (code ?? signal) as number | string,
+    code: (code ?? killer) as number | string,
     output: output.join("").replaceAll(root, ""),
   };
 };

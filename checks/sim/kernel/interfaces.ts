@@ -34,6 +34,11 @@ export interface Run extends Extensible {
   readonly log: RunLog | null;
   /** Identifies the search that this run belongs to. It serves only as a key of maps. */
   readonly search: object;
+  /**
+   * Runs long work outside the simulation, such as a migrator, with a signal that a timeout or an
+   * interrupt aborts. An error after the abort is not blamed on the world.
+   */
+  runAbortably: <T>(work: (signal: AbortSignal) => Promise<T>) => Promise<T>;
 
   /** Virtual time since the start of the run, in milliseconds. */
   now: number;

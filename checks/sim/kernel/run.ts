@@ -64,6 +64,7 @@ export class KernelRun extends Extensible implements Run {
   readonly onEnd: (() => void)[] = [];
   readonly outside: (() => Promise<void>)[] = [];
   onMidStepCrash: (host: string) => void = () => {};
+  runAbortably: Run["runAbortably"] = (work) => work(new AbortController().signal);
   onStep: Run["onStep"] = null;
   onPrint: Run["onPrint"] = null;
 

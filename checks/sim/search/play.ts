@@ -129,6 +129,8 @@ export const play = async (
   let scheduler: Scheduler | null = null;
   let cancellation = null as Cancellation | null;
   let endAudit = (): void => {};
+  let abortedBy = null as Cancellation | null;
+  run.runAbortably = (work) => withStopSignal(() => (abortedBy ??= stopped()), work);
   try {
     await drive(run, () => {
       if (scheduler !== null) {
@@ -170,6 +172,7 @@ export const play = async (
   };
   const property = run.problem === null ? violated : null;
   const result = { run, stage, schedule, property, recording };
+  if (abortedBy !== null) throw new RunStopped(abortedBy, subject, result);
   if (cancellation !== null && run.problem === null)
     throw new RunStopped(cancellation, subject, result);
   return isComplete && property === null && stage.checksRaces ? judgeRace(subject, result) : result;
