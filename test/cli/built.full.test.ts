@@ -102,7 +102,24 @@ describe("the built program", () => {
       .flatMap((source) => /(?<=.*node_modules\/)(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
     expect(bundled).toContain("commander");
     // Minified and inlined code does not name its sources.
-    const unnamed = ["effect", "fast-check", "fastest-levenshtein"];
+    const unnamed = [
+      "dotenv",
+      "effect",
+      "fast-check",
+      "fastest-levenshtein",
+      "preact",
+      "@dagrejs/graphlib",
+    ];
     expect(new Set(names)).toEqual(new Set([...bundled, ...unnamed]));
+  });
+
+  it.for([
+    ["index.html", "preact"],
+    ["explore/index.html", "preact"],
+    ["explore/index.html", "ts-pattern"],
+    ["explore/checker.js", "@effect/schema"],
+  ])("has in %s the licence of %s", ([page, library]) => {
+    const licence = readFileSync(join(root, "node_modules", library!, "LICENSE"), "utf8").trim();
+    expect(readFileSync(join(root, "dist/pages", page!), "utf8").includes(licence)).toBe(true);
   });
 });

@@ -1,11 +1,11 @@
 /** Finds an application's files on the real disk. */
 import { dirname, resolve } from "node:path";
-import { parseEnv } from "node:util";
 import { getOrCreate } from "../../base/collections.ts";
 import { UsageError } from "../../base/errors.ts";
+import { readEnvFile } from "../../base/host/env-file.ts";
 import { orNull } from "../../base/values.ts";
 import { within } from "../kernel/context.ts";
-import { packageOf, readRealText, resolveFile } from "../modules/resolve.ts";
+import { packageOf, resolveFile } from "../modules/resolve.ts";
 import { translateMigrator } from "./native-migrators.ts";
 import type { AppOptions } from "./options.ts";
 
@@ -41,8 +41,8 @@ const readProject = (entry: string, from: string, options: AppOptions<unknown>) 
 
     const cwd = resolve(dirname(from), options.cwd ?? packageOf(file).root);
     const { envFile } = options;
-    const text = envFile === undefined ? "" : orNull(() => readRealText(resolve(cwd, envFile)));
-    if (text === null) throw new UsageError(`envFile: there is no file ${envFile} in ${cwd}`);
+    const env = envFile === undefined ? {} : orNull(() => readEnvFile(resolve(cwd, envFile)));
+    if (env === null) throw new UsageError(`envFile: there is no file ${envFile} in ${cwd}`);
     const steps = [options.migrate ?? []].flat().flatMap((step) => translateMigrator(step, cwd));
-    return { file, cwd, steps, env: parseEnv(text) as Record<string, string> };
+    return { file, cwd, steps, env };
   });

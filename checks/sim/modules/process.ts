@@ -165,6 +165,7 @@ class HostProcess extends EventEmitter {
     super();
     this.#incarnation = incarnation;
     this.env = { ...incarnation.machine.env };
+    incarnation.run.extension(processEnvironments).push(this.env);
     this.pid = pidOf(incarnation);
     Object.assign(this, REFUSED);
     Object.defineProperties(this, HostProcess.#STREAMS);
@@ -211,3 +212,6 @@ const createStandardStream = (incarnation: Incarnation, fd: number): object =>
 const createProcess = (incarnation: Incarnation): object => new HostProcess(incarnation);
 
 export const processOf = (incarnation: Incarnation): object => incarnation.extension(createProcess);
+
+/** Creates a run's list of the `process.env` of each process, including those that have crashed. */
+export const processEnvironments = (): Readonly<Record<string, unknown>>[] => [];

@@ -1,5 +1,5 @@
 /** Runs a known schedule again: to check determinism, and to trace it. */
-import { listed } from "../../base/text.ts";
+import { listed, truncated } from "../../base/text.ts";
 import { replayStrategy, type RunSchedule } from "../kernel/choices.ts";
 import type { RunLogEntry } from "../kernel/log.ts";
 import { changedBuiltInNames } from "../modules/shared-objects.ts";
@@ -92,7 +92,7 @@ const entryText = (entry: RunLogEntry | undefined): string => {
   if (entry === undefined) return "the end";
   const { time, host, label, notes } = entry;
   const text = `${host ?? "the network"} at ${Math.floor(time)} ms: ${[label, ...notes].join(", ")}`;
-  return JSON.stringify(text.slice(0, 200));
+  return JSON.stringify(truncated(text, 200));
 };
 
 /**

@@ -4,6 +4,7 @@ import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
+import { maskReport } from "../secrets/mask-report.ts";
 import { joinInterleavingAssumptions } from "../servers/preemption.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
@@ -41,6 +42,12 @@ export interface SearchResult {
 }
 
 export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
+  const { baseline, violation, shown } = result;
+  const runs = [baseline, violation?.traced, shown].flatMap((played) => played?.run ?? []);
+  return maskReport(assembleReport(result, seconds), runs);
+};
+
+const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
   const { subject, baseline, totals, search, violation = null, shown } = result;
   const { settings, menus, world } = subject;
   const { found } = totals;
