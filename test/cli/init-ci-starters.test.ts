@@ -8,14 +8,16 @@ const CHECK = "npx strategos check --all models/lock.js --cache .strategos-cache
 const installing = (packages: string): string =>
   `sudo apt-get update && sudo apt-get install -y ${packages}`;
 
-/** Writes the workflow, and returns its commands after `npm ci`. */
+/** Writes the workflow, and returns its commands other than `npm ci`. */
 const commandsIn = async (project: Project): Promise<readonly string[]> => {
   const { status, err } = await strategosHere(["init", "--ci"], { cwd: project.folder });
   expect({ status, err }).toEqual({ status: 0, err: "" });
 
   const workflow = project.read(".github/workflows/strategos.yml");
   expect(workflow).toMatch(/^ {4}timeout-minutes: \d+$/m);
-  return [...workflow.matchAll(/- run: (.*)/g)].map(([, command]) => command!).slice(1);
+  return [...workflow.matchAll(/- run: (.*)/g)]
+    .map(([, scalar = ""]): string => (scalar.startsWith('"') ? JSON.parse(scalar) : scalar))
+    .filter((command) => command !== "npm ci");
 };
 
 it.for<[string[], string[]]>([
@@ -38,7 +40,7 @@ it("a world without a test is simulated, and tests of another runner are run by 
   const project = new Project();
   const header = 'import { world } from "strategos/sim";\n';
   project.write("src/queue.world.js", `${header}export default world((w) => w.redis());`);
-  project.write("src/shop.test.js", `${header}import { test } from "node:test";`);
+  project.write("src/shop.test.js", `${header}test("sells", () => {});`);
   project.write("dist/old.world.js", `${header}export default world((w) => w.postgres());`);
 
   expect(await commandsIn(project)).toEqual([
@@ -46,4 +48,62 @@ it("a world without a test is simulated, and tests of another runner are run by 
     "npx strategos simulate src/queue.world.js",
     "npm test",
   ]);
+});
+
+/** The workflow's commands after `init --app`, without the installation of PostgreSQL. */
+const commandsForApp = async (manifest: object, files: Record<string, string> = {}) => {
+  const project = new Project();
+  project.write(".git/HEAD", "");
+  project.write("package.json", JSON.stringify(manifest));
+  for (const [name, text] of Object.entries(files)) project.write(name, text);
+  await strategosHere(["init", "--app"], { cwd: project.folder });
+  return (await commandsIn(project)).filter((command) => command !== installing("postgresql"));
+};
+
+it.for<[string, object, string]>([
+  ["mocha", { test: "mocha spec" }, "npm run test:races"],
+  ["jest", { test: "jest" }, "npm run test:races"],
+  ["vitest", {}, VITEST],
+  ["mocha", { "test:races": "mocha horses" }, "node --test test/races.test.mjs"],
+  ["mocha", { lint: "eslint test/races.test.mjs" }, "npm run test:races"],
+  ["mocha", { dev: "node --test --watch test/races.test.mjs" }, "npm run test:races"],
+  ["mocha", { try: "node --test test/races.test.mjs || true" }, "npm run test:races"],
+])("the race test runs beside %s with the scripts %j", async ([runner, scripts, command]) => {
+  expect(await commandsForApp({ scripts, devDependencies: { [runner]: "*" } })).toEqual([command]);
+});
+
+it("the race test runs by its path if Vitest's configuration may exclude it", async () => {
+  const commands = await commandsForApp(
+    { devDependencies: { vitest: "*" } },
+    { "vitest.config.js": "" },
+  );
+  expect(commands).toEqual([VITEST, "npm run test:races"]);
+});
+
+it.for<[string | undefined, Record<string, string>, string, string]>([
+  ["pnpm@9.1.0+sha512.abc", { "yarn.lock": "" }, "pnpm@9.1.0", "pnpm install --frozen-lockfile"],
+  [
+    undefined,
+    { "pnpm-lock.yaml": "lockfileVersion: '6.0'" },
+    "pnpm@8",
+    "pnpm install --frozen-lockfile",
+  ],
+  [undefined, { "yarn.lock": "# yarn lockfile v1" }, "yarn@1", "yarn install --frozen-lockfile"],
+  [undefined, { "yarn.lock": "__metadata:" }, "@yarnpkg/cli-dist", "yarn install --immutable"],
+  ["yarn@4.5.0", {}, "corepack", "yarn install --immutable"],
+  [undefined, { "bun.lock": "" }, "bun@1", "bun install --frozen-lockfile"],
+])("the workflow installs with %s and %j", async ([packageManager, files, provider, install]) => {
+  expect(await commandsForApp({ packageManager }, files)).toEqual([
+    expect.stringContaining(provider),
+    install,
+    `${install.split(" ")[0]} run test:races`,
+  ]);
+});
+
+it("a package of a workspace uses the package manager of the workspace", async () => {
+  const project = new Project();
+  project.write("pnpm-lock.yaml", "");
+  project.write("shop/package.json", "{}");
+  const { out } = await strategosHere(["init", "--postgres"], { cwd: `${project.folder}/shop` });
+  expect(out).toContain("  pnpm add pg\n  pnpm exec vitest run\n");
 });

@@ -1,80 +1,18 @@
 // Tests the package as users get it: packs it, installs the tarball into empty projects outside
 // this repository, and runs a user's first steps. Fails if the package exceeds the size limits
-// below. With `--pack-only` it stops after packing, and so needs no registry.
-import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+// below. Arguments choose among `PARTS`. With only `--pack-only` it stops after packing, and so
+// needs no registry.
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { expectIn, projectCalled, run, runExpecting, work } from "./try-package/projects.mjs";
+import { tryCommonJs, tryFolders } from "./try-package/toolchains.mjs";
+import { tryWorkflows } from "./try-package/workflows.mjs";
 
 /** Size limits in bytes, with 5 to 20% headroom. */
 const LIMITS = { tarball: 9_000_000, installed: 69_000_000, page: 220_000, playground: 850_000 };
-const TIMEOUT_MS = 5 * 60_000;
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const work = mkdtempSync(join(tmpdir(), "strategos-package-"));
-
-/**
- * @param {string} folder
- * @param {string} command
- * @param {string[]} args
- */
-function run(folder, command, ...args) {
-  return runExpecting(0, folder, command, args);
-}
-
-/**
- * @param {number} expected exit status
- * @param {string} folder
- * @param {string} command
- * @param {string[]} args
- */
-function runExpecting(expected, folder, command, args) {
-  console.log(`$ ${[command, ...args].join(" ")}`);
-  const { status, signal, error, stdout } = spawnSync(command, args, {
-    cwd: folder,
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", expected === 0 ? "inherit" : "pipe"],
-    env: { ...process.env, NO_COLOR: "1", npm_config_loglevel: "error" },
-    timeout: TIMEOUT_MS,
-  });
-  if (status === expected) return stdout;
-  process.stdout.write(stdout ?? "");
-  throw new Error(
-    `${command} did not exit with ${expected}: ` +
-      (error?.message ?? signal ?? `exit status ${status}`),
-  );
-}
-
-/**
- * @param {string} text
- * @param {RegExp} pattern
- * @returns {string} the first capture group, or the whole match
- */
-function expectIn(text, pattern) {
-  const found = pattern.exec(text);
-  if (found !== null) return found[1] ?? found[0];
-  process.stdout.write(text);
-  throw new Error(`expected ${pattern} in the output`);
-}
-
-/** @param {string} name */
-function projectCalled(name) {
-  const folder = join(work, name);
-  mkdirSync(folder);
-  run(folder, "npm", "init", "-y");
-  run(folder, "npm", "pkg", "set", "type=module");
-  return folder;
-}
 
 /**
  * @param {string} path
@@ -307,13 +245,26 @@ function tryInstalled(tarball) {
   console.log("the package works in a TypeScript and a JavaScript project, in Jest and node:test");
 }
 
+const PARTS = {
+  starters: tryInstalled,
+  folders: tryFolders,
+  commonjs: tryCommonJs,
+  workflows: tryWorkflows,
+};
+
 try {
+  const chosen = process.argv.slice(2);
+  const unknown = chosen.find((word) => word !== "--pack-only" && !Object.hasOwn(PARTS, word));
+  if (unknown !== undefined)
+    throw new Error(`expected one of ${Object.keys(PARTS).join(", ")}, actual "${unknown}"`);
+
   run(root, "npm", "pack", "--pack-destination", work);
   const name = readdirSync(work).find((file) => file.endsWith(".tgz")) ?? "";
   const tarball = join(work, name);
   assertSize("the tarball", statSync(tarball).size, LIMITS.tarball);
   expectIn(run(work, "tar", "-tzf", name), /^package\/templates\/models\/lock\.ts$/m);
-  if (!process.argv.includes("--pack-only")) tryInstalled(tarball);
+  for (const [part, tryPart] of Object.entries(PARTS))
+    if (chosen.length === 0 || chosen.includes(part)) tryPart(tarball);
 } finally {
   rmSync(work, { recursive: true, force: true });
 }

@@ -6,6 +6,7 @@ import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
 import { adapterFor } from "../init/adapter.ts";
 import { appTestOf } from "../init/app.ts";
+import { withManager } from "../init/package-manager.ts";
 import {
   type ProjectAddition,
   type ModuleExtension,
@@ -56,7 +57,7 @@ const additionOf = async (name: string | undefined, flags: Flags<"init">, projec
 };
 
 const applyAddition = (addition: ProjectAddition, project: Project): CommandOutcome => {
-  const { script = null, dependencies = [], devDependencies, next, advice } = addition;
+  const { script = null, dependencies = [], devDependencies, advice } = addition;
   const files = addition.files.map(({ file }) => file);
   const existing = files.find((file) => existsSync(file));
   if (existing !== undefined)
@@ -66,14 +67,18 @@ const applyAddition = (addition: ProjectAddition, project: Project): CommandOutc
   const scripts = isNew ? { [script.name]: script.line } : {};
   writeAll(addition.files, project, scripts);
 
-  const missing = {
-    dependencies: dependencies.filter(isPackageMissing),
-    devDependencies: devDependencies.filter(isPackageMissing),
+  const { manifest, folder, isModule, manager } = project;
+  const installing = (command: string, packages: readonly string[]): readonly string[] => {
+    const missing = packages.filter((name) => isPackageMissing(name, project));
+    return missing.length === 0 ? [] : [`${command} ${missing.join(" ")}`];
   };
-  const { manifest, folder, isModule } = project;
+  const next = [
+    ...installing(manager.add, dependencies),
+    ...installing(manager.addDev, devDependencies),
+    ...addition.next.map((command) => withManager(command, manager)),
+  ];
   return {
     document: { version: 1, files, scripts },
-    text: () =>
-      initText({ files, script, isNew, missing, next, advice, manifest, folder, isModule }),
+    text: () => initText({ files, script, isNew, next, advice, manifest, folder, isModule }),
   };
 };

@@ -1,11 +1,11 @@
 /** Guesses from a project's files how its application starts. It runs none of the project's code. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
-import { parseEnv } from "node:util";
+import { readEnvFile } from "../../base/host/env-file.ts";
 import { readText } from "../../io/files/text.ts";
 import { guessValue, neededVariables, variablesSetBy } from "./app-variables.ts";
 import type { Project } from "./project.ts";
-import { modulesIn } from "./test-sources.ts";
+import { modulesIn, readForSearch } from "./test-sources.ts";
 
 /** All paths are relative to the folder of package.json. */
 export interface AppSurvey {
@@ -83,13 +83,14 @@ export const surveyApp = (project: Project): AppSurvey => ({
 
 const findVariables = (project: Project) => {
   const { root } = project;
-  const read = (file = ""): string => (isFile(join(root, file)) ? readText(join(root, file)) : "");
+  const read = (file: string): string =>
+    isFile(join(root, file)) ? readForSearch(join(root, file)) : "";
   const start = startScriptOf(project);
   const envFiles = [
     ...ENV_FILES.flatMap((pattern) => readdirSync(root).filter((name) => pattern.test(name))),
     ENV_FILE_OPTION.exec(start)?.[1] ?? "",
   ].filter((name) => isFile(join(root, name)));
-  const sources = modulesIn(root).map((file) => readText(file));
+  const sources = modulesIn(root).map(readForSearch);
   const text = [...envFiles.map((file) => read(file)), start, ...sources].join("\n");
 
   const variables = new Map<string, string>();
@@ -101,7 +102,7 @@ const findVariables = (project: Project) => {
   for (const [name, value] of variablesSetBy(start)) offer(name, JSON.stringify(value));
 
   const [envFile] = envFiles;
-  const given = parseEnv(read(envFile));
+  const given = envFile === undefined ? {} : readEnvFile(join(root, envFile));
   const needed = neededVariables(sources, given);
   const unset = [...new Set([...Object.keys(given), ...needed.keys()])].filter(
     (name) => !given[name] && !variables.has(name),

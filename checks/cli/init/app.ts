@@ -37,7 +37,7 @@ export const appTestOf = (
     );
   if (survey.prismaAdapter !== undefined)
     advice.push(
-      `Prisma's native engine is not simulated. For its WebAssembly build, run: npm install --save-dev @prisma/adapter-pg@${survey.prismaAdapter} pg`,
+      `Prisma's native engine is not simulated. For its WebAssembly build, run: ${project.manager.addDev} @prisma/adapter-pg@${survey.prismaAdapter} pg`,
     );
   if (project.declares("@prisma/client"))
     advice.push("Generate Prisma's client before the test: npx prisma generate");
@@ -57,7 +57,7 @@ export const appTestOf = (
     files: [{ file, text: testText(survey, hasVitest) }],
     script,
     devDependencies: ["strategos", ...(hasVitest ? ["vitest"] : [])],
-    next: [`npm run ${script.name}`],
+    next: [`${project.manager.name} run ${script.name}`],
     advice,
   };
 };

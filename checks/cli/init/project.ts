@@ -7,6 +7,7 @@ import { isRecord } from "../../base/values.ts";
 import { createFile, replaceFile } from "../../io/files/atomic-files.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { readText } from "../../io/files/text.ts";
+import { findPackageManager, type PackageManager } from "./package-manager.ts";
 
 export interface NewFile {
   /** The path of the new file, relative to the current folder. */
@@ -72,6 +73,7 @@ export interface Project {
   readonly isModule: boolean;
   /** The field `main` of package.json. */
   readonly main: unknown;
+  readonly manager: PackageManager;
 }
 
 /**
@@ -105,7 +107,17 @@ export const findProject = (): Project => {
   const declares = (name: string): boolean =>
     ["dependencies", "devDependencies"].some((list) => name in Object(fields[list]));
   const isModule = fields["type"] === "module";
-  return { root, manifest, folder, scripts, withScripts, declares, isModule, main: fields["main"] };
+  return {
+    root,
+    manifest,
+    folder,
+    scripts,
+    withScripts,
+    declares,
+    isModule,
+    main: fields["main"],
+    manager: findPackageManager(root),
+  };
 };
 
 /** Whether the file exists in the current folder or any ancestor, where Node and compilers look. */
@@ -113,5 +125,8 @@ export const isHereOrAbove = (name: string): boolean => folderWith(name, resolve
 
 const firstLineOf = (error: unknown): string => String(Object(error).message).split("\n")[0]!;
 
-export const isPackageMissing = (name: string): boolean =>
-  !isHereOrAbove(join("node_modules", name, "package.json"));
+/** Yarn's Plug'n'Play has no `node_modules`, so there a declared package counts as installed. */
+export const isPackageMissing = (name: string, { declares }: Project): boolean =>
+  isHereOrAbove(".pnp.cjs")
+    ? !declares(name)
+    : !isHereOrAbove(join("node_modules", name, "package.json"));

@@ -10,8 +10,10 @@ import { commandLine, listed } from "../../base/text.ts";
 import { forOption } from "../../io/files/errors.ts";
 import { readText } from "../../io/files/text.ts";
 import { importUserModule, isModule, modelIn } from "../../io/loaders/load-model.ts";
+import { type PackageManager, withManager } from "./package-manager.ts";
 import { type ProjectAddition, isHereOrAbove, type Project } from "./project.ts";
-import { type TestSources, testSourcesIn } from "./test-sources.ts";
+import { testCommandsOf } from "./test-commands.ts";
+import { testSourcesIn } from "./test-sources.ts";
 
 const CACHE_FOLDER = ".strategos-cache";
 const MODEL_PATTERN = /strategos\/model|export default model\(/;
@@ -21,6 +23,7 @@ const TIMEOUT_MINUTES = 30;
 interface Job {
   /** The folder of package.json, from the root of the repository. */
   readonly folder: string;
+  readonly manager: PackageManager;
   /** The Debian packages that the job installs before it runs the commands. */
   readonly packages: readonly string[];
   /** Whether a command has `--cache`, so that the job must restore and save the cache folder. */
@@ -33,18 +36,18 @@ interface Job {
  * @throws UsageError if there is nothing to run, or a model does not load.
  */
 export const workflowOf = async (name: string, project: Project): Promise<ProjectAddition> => {
-  const { root, declares } = project;
+  const { root, declares, manager } = project;
   const models = (await findModelFiles()).map((file) => pathFrom(root, file));
-  const { runner, untestedWorlds, serverPackages } = testSourcesIn(root);
-  const worlds = untestedWorlds.map((file) => pathFrom(root, file));
-  if (models.length === 0 && worlds.length === 0 && runner === null)
+  const { tests, untestedWorlds: worlds, serverPackages } = testSourcesIn(root);
+  if (models.length === 0 && worlds.length === 0 && tests.length === 0)
     throw new UsageError(
       "there is no model in the folder models, and no world or test that imports strategos; " +
         `${commandLine("init")} writes one`,
     );
 
-  const tests = testCommand(runner, project);
+  const { commands: testCommands, unconfirmed } = testCommandsOf(tests, project);
   const commands = [
+    ...(declares("prisma") && declares("@prisma/client") ? ["npx prisma generate"] : []),
     ...models.map((file) =>
       commandLine("check", "--all", file, "--cache", CACHE_FOLDER, "--format", "github"),
     ),
@@ -53,8 +56,8 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
     ...(declares("typescript") && existsSync(join(root, "tsconfig.json"))
       ? ["npx tsc --noEmit"]
       : []),
-    ...(tests === null ? [] : [tests]),
-  ];
+    ...testCommands,
+  ].map((command) => withManager(command, manager));
 
   // GitHub reads workflows only at the root of the repository.
   const repository = folderWith(".git", root) ?? root;
@@ -62,28 +65,32 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
   const folder = pathFrom(repository, root);
   const text = workflowText({
     folder,
+    manager,
     packages: serverPackages,
     isCached: models.length > 0,
     commands,
   });
 
-  const subjects = [...models, ...worlds, ...(tests === null ? [] : ["the tests"])];
+  const subjects = [...models, ...worlds, ...(testCommands.length === 0 ? [] : ["the tests"])];
   const installs = serverPackages.length > 0 ? `installs ${listed(serverPackages)}, and ` : "";
-  const lacksLockfile = !isHereOrAbove("package-lock.json");
+  const lacksLockfile = !isHereOrAbove(manager.lockfile);
   return {
     files: [{ file, text }],
-    devDependencies: ["strategos", ...(runner === "vitest" ? ["vitest"] : [])],
+    devDependencies: [
+      "strategos",
+      ...(tests.some(({ runner }) => runner === "vitest") ? ["vitest"] : []),
+    ],
     next: [`git add ${file}`],
     advice: [
       `It ${installs}runs ${listed(subjects)}. Add a step for each model or server that you add later.`,
-      ...(lacksLockfile ? ["It installs with npm ci, which needs a package-lock.json."] : []),
+      ...(lacksLockfile
+        ? [`It installs with ${manager.install}, which needs a ${manager.lockfile}.`]
+        : []),
+      ...(unconfirmed.length > 0
+        ? [`Check that the configuration of your test runner includes ${listed(unconfirmed)}.`]
+        : []),
     ],
   };
-};
-
-const testCommand = (runner: TestSources["runner"], { declares }: Project): string | null => {
-  if (runner === "vitest" || declares("vitest")) return "npx vitest run";
-  return runner === null ? null : "npm test";
 };
 
 const pathFrom = (folder: string, file: string): string => withSlashes(relative(folder, file));
@@ -111,15 +118,26 @@ const findModelFiles = async (): Promise<readonly string[]> => {
  */
 const yamlScalar = (text: string): string => {
   if (text.includes("${{")) throw new UsageError(`${text}: a workflow cannot have this path`);
-  return /^\w[\w ./-]*$|^\.\w/.test(text) && !/[#:]/.test(text) ? text : JSON.stringify(text);
+  return /^\w[\w ./:-]*$|^\.\w/.test(text) && !/#|:(?![a-z])/.test(text)
+    ? text
+    : JSON.stringify(text);
 };
 
-const workflowText = ({ folder, packages, isCached, commands }: Job): string => {
+const workflowText = ({ folder, manager, packages, isCached, commands }: Job): string => {
   const cache = yamlScalar(posix.join(folder, CACHE_FOLDER));
   const defaults = `
     defaults:
       run:
         working-directory: ${yamlScalar(folder)}`;
+  // `setup-node` can cache only for a package manager that is already installed.
+  const managerSetUp =
+    manager.setUp === null
+      ? `
+          cache: npm
+          cache-dependency-path: "**/${manager.lockfile}"`
+      : `
+          package-manager-cache: false
+      - run: ${manager.setUp}`;
   const install = `
       - run: sudo apt-get update && sudo apt-get install -y ${packages.join(" ")}`;
   const restore = `
@@ -163,9 +181,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${Number.parseInt(process.versions.node)}
-          cache: npm
-          cache-dependency-path: "**/package-lock.json"
-      - run: npm ci${steps.join("")}
+          node-version: ${Number.parseInt(process.versions.node)}${managerSetUp}
+      - run: ${manager.install}${steps.join("")}
 `;
 };

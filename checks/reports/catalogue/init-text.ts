@@ -11,9 +11,7 @@ interface InitResult {
   readonly script: { readonly name: string; readonly line: string } | null;
   /** Whether the script was added to package.json, which may already define a different one. */
   readonly isNew: boolean;
-  /** Required packages that are not installed yet. */
-  readonly missing: Readonly<Record<"dependencies" | "devDependencies", readonly string[]>>;
-  /** The commands that the user should try once the missing packages are installed. */
+  /** The commands that the user should run next. */
   readonly next: readonly string[];
   /** Paragraphs of advice to print at the end of the output. */
   readonly advice: readonly string[];
@@ -26,7 +24,7 @@ interface InitResult {
 }
 
 export const initText = (result: InitResult): string => {
-  const { files, missing, advice, manifest, folder } = result;
+  const { files, next, advice, manifest, folder } = result;
   const notes = nonEmptyTexts([
     folder !== "" &&
       !files[0]!.startsWith("..") &&
@@ -37,16 +35,9 @@ export const initText = (result: InitResult): string => {
     scriptNote(result),
   ]);
 
-  const { dependencies, devDependencies } = missing;
-  const next = nonEmptyTexts([
-    dependencies.length > 0 && `  npm install ${dependencies.join(" ")}`,
-    devDependencies.length > 0 && `  npm install --save-dev ${devDependencies.join(" ")}`,
-    ...result.next.map((command) => `  ${command}`),
-  ]);
-
   return `${paragraphs([
     [...files.map((file) => paint("good", `wrote ${file}`)), ...notes],
-    ["next:", ...next],
+    ["next:", ...next.map((command) => `  ${command}`)],
     ...advice.map((text) => [wrapText("", text)]),
   ])}\n`;
 };

@@ -1,0 +1,88 @@
+// Tries the package in folders and with compilers that differ from this repository's.
+import { renameSync } from "node:fs";
+import { join } from "node:path";
+import { expectIn, projectCalled, run, runExpecting, work, writeFiles } from "./projects.mjs";
+
+const PROOF = `import { prove } from "strategos";
+import model from "strategos/models/reliable-broadcast";
+console.log((await prove(model)).verdict);`;
+
+/**
+ * Checks, simulates and proves in folders whose names are not Latin-1.
+ *
+ * @param {string} tarball
+ */
+export function tryFolders(tarball) {
+  let project = projectCalled("renamed");
+  /** @type {(status: number, ...args: string[]) => string} */
+  const strategos = (status, ...args) =>
+    runExpecting(status, project, "npx", ["--no-install", "strategos", ...args]);
+  run(project, "npm", "install", tarball, "z3-solver");
+  writeFiles(project, { "proof.js": PROOF });
+  strategos(0, "init");
+  strategos(0, "init", "--sim");
+
+  for (const name of ["项目", "moje źródła"]) {
+    renameSync(project, join(work, name));
+    project = join(work, name);
+    expectIn(strategos(0, "check", "models/lock.js", "--bug", "no-fence"), / models\/lock\.js:\d+/);
+    expectIn(strategos(1, "simulate", "sim/shop.world.js"), /violated: never oversold/);
+    expectIn(strategos(0, "prove", "reliable-broadcast"), /^proved/m);
+    expectIn(run(project, process.execPath, "proof.js"), /^proved$/m);
+  }
+  console.log("the package works in folders with Chinese and Polish names");
+}
+
+/** The expected errors show that the imports have real types, and are not `any`. */
+const TYPED_TEST = `import { check } from "strategos";
+import type { Adapter } from "strategos/adapter";
+import { int, Schema } from "strategos/model";
+import model from "strategos/models/two-phase-commit";
+import { assertViolates, world } from "strategos/sim";
+
+const State = Schema.Struct({ count: int(0, 1) });
+// @ts-expect-error
+export const state: typeof State.Type = { count: "one" };
+// @ts-expect-error
+export const adapter: Adapter = 1;
+// @ts-expect-error
+export const modelName: number = model.name;
+
+test("a model", async () => {
+  expect((await check(model, { scenario: "nobody-crashes" })).verdict).toBe("holds-within-bounds");
+});
+test("a world", async () => {
+  await assertViolates(world((w) => w.host("a", () => JSON.parse("{"))), "no uncaught error");
+});`;
+
+/**
+ * Compiles a CommonJS project with TypeScript 5 under each resolution, and tests it with ts-jest.
+ *
+ * @param {string} tarball
+ */
+export function tryCommonJs(tarball) {
+  const project = join(work, "commonjs");
+  const compilerOptions = {
+    module: "commonjs",
+    target: "es2021",
+    strict: true,
+    skipLibCheck: true,
+  };
+  writeFiles(project, {
+    "package.json": { jest: { preset: "ts-jest", testTimeout: 60_000 } },
+    "tsconfig.json": { compilerOptions },
+    "typed.test.ts": TYPED_TEST,
+  });
+  const tools = ["typescript@^5", "jest@^30", "ts-jest@^29", "@types/jest@^30", "@types/node@^20"];
+  run(project, "npm", "install", tarball, ...tools);
+
+  for (const module of ["commonjs", "node16", "nodenext", "preserve"])
+    run(project, "npx", "--no-install", "tsc", "--noEmit", "--module", module);
+  expectIn(run(project, "npx", "--no-install", "jest", "--json"), /"numPassedTests":2,/);
+
+  // The workflow of `init --ci` type-checks the starters with the project's own options.
+  run(project, "npm", "install", "vitest@^4");
+  run(project, "npx", "--no-install", "strategos", "init");
+  run(project, "npx", "--no-install", "tsc", "--noEmit");
+  console.log("the package works with TypeScript 5 in CommonJS, and with ts-jest");
+}
