@@ -8,6 +8,8 @@ import twoPhaseAdapter from "../../impl/adapters/commit/two-phase-commit.ts";
 import oralAdapter from "../../impl/adapters/traitors/oral-messages.ts";
 import twoPhase from "../../models/commit/two-phase-commit.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
+import { callInChild } from "../support/child-call.ts";
+import { conformEndlessNode } from "./endless-node.ts";
 import { keepers } from "./keepers.ts";
 import { type LeaseBug, leases, leaseServer } from "./leases.ts";
 import { askers, differenceIn, questions, withBug } from "./toys.ts";
@@ -147,16 +149,9 @@ describe("a loss of power", () => {
 });
 
 it("reports an infinite loop", async () => {
-  const server: StartAsyncNode = () => ({
-    take: () => {
-      for (let count = 0; count >= 0;) count = (count + 1) % 2;
-    },
-    state: () => ({ holder: null }),
-  });
-  const adapter = asyncAdapter({ roles: { client: "model", server }, stepTimeout: 1 });
-  await expect(conform(leases(), adapter)).rejects.toThrow(
-    /server, given Expire: a step has not ended after 1 s/,
-  );
+  expect(
+    await callInChild(new URL("endless-node.ts", import.meta.url), conformEndlessNode),
+  ).toMatch(/server, given Expire: a step has not ended after 1 s/);
 });
 
 it("reports a node that never becomes quiescent", async () => {

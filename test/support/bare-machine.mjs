@@ -7,7 +7,8 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
 /** npm, and the POSIX utilities that Linux, macOS and BusyBox all have. */
-const TOOLS = `npm npx sh basename cat chmod cp dirname echo env false grep head ln ls mkdir mkfifo mv
+const TOOLS =
+  `npm npx sh basename cat chmod cp dirname echo env false grep head ln ls mkdir mkfifo mv
   printf rm sed sleep tail test touch true uname`.split(/\s+/);
 
 /**
