@@ -1,7 +1,7 @@
-/** The table of the comparison with SPIN, and its aims. */
+/** The table of the comparison with SPIN, and a summary of its ratios. */
 import { grouped } from "../../checks/base/text.ts";
 import { alignColumns, transpose } from "../../checks/reports/render/terminal.ts";
-import { aimText, figureText } from "./benchmark.ts";
+import { figureText } from "./benchmark.ts";
 
 /** `cpuSeconds` and `bytes` are of the whole process, on one thread and without reductions. */
 export interface SpinFigures {
@@ -46,12 +46,15 @@ export const comparisonTexts = (rows: readonly Row[]): readonly string[] =>
     const columns = cells.map((one, index) => [rows[index]!.name, ...Object.values(one)]);
     return [
       ...alignColumns(transpose([[build, ...Object.keys(cells[0]!)], ...columns])),
-      aimText("verdict, the least ratio", Math.min(...all("verdict")), "at least", 3),
-      aimText("verdict, the geometric mean", geometricMean(all("verdict")), "at least", 10),
-      aimText("bytes a state over SPIN's, the largest", Math.max(...all("bytes")), "at most", 1),
+      `verdict, the least ratio: ${ratioText(Math.min(...all("verdict")))}`,
+      `verdict, the geometric mean: ${ratioText(geometricMean(all("verdict")))}`,
+      `bytes a state over SPIN's, the largest: ${ratioText(Math.max(...all("bytes")))}`,
       "",
     ];
   });
+
+const ratioText = (ratio: number): string =>
+  Number.isNaN(ratio) ? "not measured" : figureText(ratio);
 
 const geometricMean = (ratios: readonly number[]): number =>
   ratios.reduce((product, ratio) => product * ratio, 1) ** (1 / ratios.length);

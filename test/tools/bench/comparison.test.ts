@@ -28,14 +28,13 @@ const rowOf = (name: string, seconds: number): Row => ({
     },
   ],
 });
-const aimsOf = (...rows: readonly Row[]) =>
-  comparisonTexts(rows).filter((line) => line.startsWith("aim"));
+const summaryOf = (...rows: readonly Row[]) => comparisonTexts(rows).slice(-4, -1);
 
-it("judges the aims by the worst protocol or the mean, against SPIN's fastest options", () => {
-  expect(aimsOf(rowOf("fast", 1.5), rowOf("slow", 24))).toEqual([
-    "aim: verdict, the least ratio, at least 3: 4.00, met",
-    "aim: verdict, the geometric mean, at least 10: 16.00, met",
-    "aim: bytes a state over SPIN's, the largest, at most 1: 1.20, NOT met",
+it("sums up by the worst protocol and the mean, against SPIN's fastest options", () => {
+  expect(summaryOf(rowOf("fast", 1.5), rowOf("slow", 24))).toEqual([
+    "verdict, the least ratio: 4.00",
+    "verdict, the geometric mean: 16.00",
+    "bytes a state over SPIN's, the largest: 1.20",
   ]);
 });
 
@@ -46,9 +45,9 @@ it("reports the ratios for equal states and for threads", () => {
   expect(text).toMatch(/serial share, % +2 +24/);
 });
 
-it("meets no aim that needs SPIN without it", () => {
-  const aims = aimsOf({ ...rowOf("alone", 1), spin: undefined });
-  expect(aims.filter((line) => line.endsWith("not measured"))).toHaveLength(3);
+it("gives no ratio that needs SPIN without it", () => {
+  const summary = summaryOf({ ...rowOf("alone", 1), spin: undefined });
+  expect(summary.filter((line) => line.endsWith("not measured"))).toHaveLength(3);
 });
 
 it.each([
