@@ -14,31 +14,45 @@ concurrency:
 
 jobs:
   check:
-    name: Node ${{ matrix.node }} on ${{ matrix.os }}
+    name: ${{ matrix.part }}, Node ${{ matrix.node }} on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 90
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: ubuntu-latest, node: 20, flags: "" }
-          - { os: ubuntu-latest, node: 22, flags: --tests-only }
-          - { os: ubuntu-latest, node: 24, flags: --tests-only }
-          - { os: macos-latest, node: 20, flags: --tests-only }
+        part: [static, fast, engine, impl, models, analyses, sim, rest, browser]
+        os: [ubuntu-latest, macos-latest]
+        node: [20, 22, 24]
+        exclude:
+          - { os: macos-latest, node: 22 }
+          - { os: macos-latest, node: 24 }
+          # The static checks have the same results on every platform.
+          - { part: static, os: macos-latest }
+          - { part: static, node: 22 }
+          - { part: static, node: 24 }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: brew install spin redis etcd postgresql@17 && brew link --force postgresql@17
-        if: ${{ runner.os == 'macOS' }}
-      - run: bash .ci/run ${{ matrix.flags }}
+      - name: Install the programs that the full tests need
+        if: ${{ runner.os == 'macOS' && matrix.part != 'fast' }}
+        run: |
+          brew install spin redis etcd nats-server postgresql@17
+          brew link --force postgresql@17
+          # Homebrew has no formula for cvc5, so this takes the build of its makers.
+          cd "$RUNNER_TEMP"
+          curl -fsSLO https://github.com/cvc5/cvc5/releases/download/cvc5-1.2.1/cvc5-macOS-arm64-static.zip
+          echo "18e0bd283d44f720f72bf80175169ef63e985628b7ba1502aaf812f57f981461  cvc5-macOS-arm64-static.zip" | shasum -a 256 -c
+          unzip -q cvc5-macOS-arm64-static.zip
+          echo "$PWD/cvc5-macOS-arm64-static/bin" >> "$GITHUB_PATH"
+      - run: bash .ci/run ${{ matrix.part }}
 
   package:
     name: The package, installed
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5

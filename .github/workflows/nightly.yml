@@ -39,3 +39,26 @@ jobs:
           cache: npm
       - run: bash .ci/programs
       - run: npm run nightly -- ${{ matrix.part }}
+      - uses: actions/upload-artifact@v6
+        if: ${{ !cancelled() }}
+        with:
+          name: record-${{ matrix.part }}
+          path: out/nightly/${{ matrix.part }}.json
+          overwrite: true
+
+  summary:
+    needs: part
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: record-*
+          path: out/nightly
+          merge-multiple: true
+      - run: node tools/scripts/nightly.mjs --summary

@@ -1,5 +1,6 @@
 // The stages of `npm run nightly`, in their order.
 import { NODE_FLAGS } from "../../test/support/node-flags.mjs";
+import { TEST_PARTS } from "./test-parts.mjs";
 
 /**
  * @typedef {object} Stage
@@ -36,14 +37,6 @@ const CATALOGUE = [
 ];
 /** The simulated store is slow enough for a stage of its own. */
 const STORE = "test/impl/simulated/";
-/** The folders of `test` in each part of the stage `tests`. One more part has all others. */
-const FOLDERS = [
-  ["engine"],
-  ["impl"],
-  ["model", "models", "reference", "semantics"],
-  ["analyses", "bounds", "conform", "fuzz", "proofs", "validate"],
-  ["examples", "histories", "sim"],
-];
 
 /** @param {string} path of a file, or of a folder with a slash at its end. */
 const excluding = (path) => `--exclude=${path.endsWith("/") ? `${path}**` : path}`;
@@ -52,11 +45,8 @@ const excluding = (path) => `--exclude=${path.endsWith("/") ? `${path}**` : path
 const byShard = (index, count) => [`--shard=${index}/${count}`];
 
 /** @param {number} index @param {number} count */
-const byFolder = (index, count) => {
-  if (count !== FOLDERS.length + 1) return byShard(index, count);
-  const own = FOLDERS[index - 1]?.map((folder) => `test/${folder}/`);
-  return own ?? FOLDERS.flat().map((folder) => excluding(`test/${folder}/`));
-};
+const byFolder = (index, count) =>
+  count === TEST_PARTS.length ? (TEST_PARTS[index - 1]?.paths ?? []) : byShard(index, count);
 
 /** @type {Readonly<Record<string, Stage>>} */
 export const STAGES = {
@@ -76,7 +66,7 @@ export const STAGES = {
   tests: {
     args: [...NIGHTLY_TESTS, ...[...CATALOGUE, STORE].map(excluding)],
     smoke: ["test/support/tiers.test.ts"],
-    parts: FOLDERS.length + 1,
+    parts: TEST_PARTS.length,
     shard: byFolder,
   },
   store: {

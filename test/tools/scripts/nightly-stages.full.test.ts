@@ -1,13 +1,13 @@
 /** Smoke tests for every nightly stage and every benchmark. */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { expect, it } from "vitest";
 import { STAGES } from "../../../tools/scripts/nightly-stages.mjs";
 import { root } from "../../cli/strategos.ts";
 import { runNode } from "../../support/processes.ts";
 
 const nightly = (...args: readonly string[]) =>
-  runNode(["tools/scripts/nightly.mjs", ...args], { cwd: root });
+  runNode(["tools/scripts/nightly.mjs", "--again", ...args], { cwd: root });
 
 it.concurrent.each(Object.keys(STAGES))("the stage %s passes at a tiny size", async (name) => {
   const { status, out, err } = await nightly("--smoke", name);
@@ -48,8 +48,8 @@ it("lists every part of every stage, as the workflow asks it to", async () => {
 
 it("gives each folder of tests to exactly one part", () => {
   const { parts = 1, shard } = STAGES["tests"]!;
-  const named = Array.from({ length: parts - 1 }, (_, at) => shard!(at + 1, parts)).flat();
-  expect(named.filter((folder) => !existsSync(join(root, folder)))).toEqual([]);
-  expect(new Set(named).size).toBe(named.length);
-  expect(shard!(parts, parts)).toEqual(named.map((folder) => `--exclude=${folder}**`));
+  const paths = Array.from({ length: parts }, (_, at) => shard!(at + 1, parts)).flat();
+  expect(paths.map((path) => basename(path)).toSorted()).toEqual(
+    readdirSync(join(root, "test")).toSorted(),
+  );
 });
