@@ -164,7 +164,7 @@ function writeReExport(name, file) {
 
 /**
  * With `"module": "node16"`, TypeScript forbids a CommonJS file to import the types of an ES module.
- * This re-export takes that error on itself and suppresses it, so both builds share one set of types.
+ * So users import this `.d.cts` file, which re-exports those types under `ts-ignore`.
  *
  * @param {string} name
  */

@@ -18,6 +18,9 @@ import { STAGES } from "./nightly-stages.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
+/** The package is built once, before the first part, so no part tests a later commit. */
+const builtCommit = cleanCommitOf(root);
+
 const MAX_MINUTES = 60;
 
 const PARTS = Object.entries(STAGES).flatMap(([stage, { parts = 1 }]) =>
@@ -86,7 +89,6 @@ const minutesSince = (since) => (performance.now() - since) / 60_000;
 /** @param {ReturnType<typeof readArguments>["parts"][number]} part */
 const runPart = ({ name, args, env }) => {
   console.log(`\n$ node ${args.join(" ")}`);
-  const before = cleanCommitOf(root);
   const since = performance.now();
   const { status, signal, error } = spawnSync(process.execPath, args, {
     cwd: root,
@@ -99,8 +101,8 @@ const runPart = ({ name, args, env }) => {
   if (minutes > MAX_MINUTES)
     console.log(`nightly: ${name} took more than an hour: give its stage more parts`);
 
-  // A part whose sources changed while it ran has tested no single commit.
-  const commit = cleanCommitOf(root) === before ? before : null;
+  // If the sources have changed since the build, the part has tested no single commit.
+  const commit = cleanCommitOf(root) === builtCommit ? builtCommit : null;
   return { commit, node: process.versions.node, args, passed: status === 0, outcome, minutes };
 };
 
@@ -112,7 +114,7 @@ const runPart = ({ name, args, env }) => {
 const isCurrent = (record) =>
   record !== null &&
   record.commit !== null &&
-  record.commit === cleanCommitOf(root) &&
+  record.commit === builtCommit &&
   Number.parseInt(record.node) === Number.parseInt(process.versions.node);
 
 const main = () => {
@@ -132,7 +134,8 @@ const main = () => {
       record = runPart(part);
       counts = true;
       writeRecord(folder, part.name, record);
-    }
+    } else if (!flags.summary)
+      console.log(`nightly: ${part.name}: skipped, since it has passed; --again repeats it`);
     if (counts && record?.passed) passed++;
     summary.push(
       `${part.name.padEnd(12)} ${recordText(record)}${record && !counts ? " (outdated)" : ""}`,

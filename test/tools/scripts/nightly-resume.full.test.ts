@@ -69,3 +69,15 @@ it.for(["--smoke", "--shard=1/2"])("does not take %s for a whole stage", async (
   expect((await nightly([flag])).status).toBe(0);
   expect((await nightly()).ran).toEqual(["a", "b"]);
 });
+
+it("credits no part to a commit that was made during the run", async () => {
+  const { cwd, commit, nightly } = repository();
+  const commits =
+    "git -c user.name=test -c user.email=test@example.com commit --no-gpg-sign --allow-empty -m later";
+  const stage = JSON.stringify({ args: ["-e", `child_process.execSync("${commits}")`] });
+  write(cwd, "tools/scripts/nightly-stages.mjs", STAGES.replace('stage("a")', stage));
+  commit();
+
+  await nightly();
+  expect((await nightly(["b"])).ran).toEqual(["b"]);
+});
