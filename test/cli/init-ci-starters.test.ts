@@ -77,7 +77,7 @@ it("the race test runs by its path if Vitest's configuration may exclude it", as
     { devDependencies: { vitest: "*" } },
     { "vitest.config.js": "" },
   );
-  expect(commands).toEqual([VITEST, "npm run test:races"]);
+  expect(commands).toEqual([VITEST, "npm run test:races -- --passWithNoTests=false"]);
 });
 
 it.for<[string | undefined, Record<string, string>, string, string]>([
@@ -106,4 +106,26 @@ it("a package of a workspace uses the package manager of the workspace", async (
   project.write("shop/package.json", "{}");
   const { out } = await strategosHere(["init", "--postgres"], { cwd: `${project.folder}/shop` });
   expect(out).toContain("  pnpm add pg\n  pnpm exec vitest run\n");
+});
+
+it("a test that reaches Strategos through helpers is run", async () => {
+  const commands = await commandsForApp(
+    { scripts: { test: "mocha spec" } },
+    {
+      "spec/worlds/index.js": 'export * from "strategos/sim";',
+      "spec/helper.js": 'export * from "./worlds";',
+      "spec/sign-up.js": 'import "./helper.js";\nit("signs up", () => {});',
+    },
+  );
+  expect(commands).toEqual(["npm run test:races", "npm test"]);
+});
+
+it("a test for Node's runner that no script names runs after the script `test`", async () => {
+  const commands = await commandsForApp(
+    { scripts: { test: "tsc && node --test src/*.test.js" } },
+    {
+      "test/orders.test.mjs": 'import "strategos/sim"; import "node:test";',
+    },
+  );
+  expect(commands).toEqual(["npm test", "node --test test/orders.test.mjs", "npm run test:races"]);
 });

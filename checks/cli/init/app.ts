@@ -43,6 +43,10 @@ export const appTestOf = (
     advice.push("Generate Prisma's client before the test: npx prisma generate");
   if (survey.migrate === "prisma db push")
     advice.push(`To create the tables from Prisma's schema, run: ${INSTALL_SCHEMA_ENGINE}`);
+  if (survey.envFile === ".env")
+    advice.push(
+      "The test reads .env. If git ignores that file, CI will lack it: commit a .env.test with made-up values, and name it in `envFile`.",
+    );
   if (survey.guessed.length > 0)
     advice.push(`The values of ${survey.guessed.join(", ")} are made up: check them.`);
   if (survey.blanks.length > 0)

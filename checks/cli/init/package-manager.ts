@@ -5,7 +5,7 @@ import { readLeniently } from "../../base/host/encoding.ts";
 import { ancestorsOf, folderWith } from "../../base/host/paths.ts";
 import { orNull } from "../../base/values.ts";
 
-/** If a folder has several lockfiles, the first wins: a stray `npm install` is the usual cause. */
+/** In order of priority. Beside pnpm's or Yarn's lockfile, npm's is usually an accident. */
 const LOCKFILES = [
   ["pnpm", "pnpm-lock.yaml"],
   ["yarn", "yarn.lock"],
@@ -64,7 +64,7 @@ export const findPackageManager = (root: string): PackageManager => {
 export const withManager = (command: string, { exec }: PackageManager): string =>
   command.replace(/^npx(?= )/, exec);
 
-/** A workflow uses the current version of Node, which includes Corepack up to version 24. */
+/** The workflow gets the version of Node that runs `init`. Up to 24, Node includes Corepack. */
 const SET_UP_COREPACK =
   Number.parseInt(process.versions.node) <= 24
     ? "corepack enable"

@@ -22,40 +22,48 @@ const RUNS_TESTS = {
 /** Matches a script that may never end, leave tests out, or hide their failure. */
 const IS_UNRELIABLE =
   /[|;]|\s(?:-[tgwu]\b|--(?:watch|inspect|ui|update|grep|exclude|ignore|passWith|test-(?:name|skip|only)|testName|testPathIgnore))/;
+/** Matches a `node --test` with a loader or variables, without which its tests may not start. */
+const PREPARES_NODE =
+  /^(?=.*\s--test\b).*(?:[A-Z]=|\s-r |--(?:import|require|loader|env-file|experimental))/;
+const VITEST_CONFIG = /^vite(?:st)?\.(?:config|workspace)\./;
 
 export const testCommandsOf = (tests: readonly TestSource[], project: Project): TestCommands => {
+  const plans = tests.map((test) => ({ ...test, ...planTest(test, project) }));
+  const always = project.declares("vitest") ? [`${project.manager.exec} vitest run`] : [];
+  return {
+    commands: [...new Set([...always, ...plans.flatMap(({ commands }) => commands)])],
+    unconfirmed: plans.filter(({ isCertain }) => !isCertain).map(({ file }) => file),
+  };
+};
+
+/** Returns the commands for one test, and whether they run it whatever the project's settings are. */
+const planTest = ({ file, runner: imported }: TestSource, project: Project) => {
   const { root, declares, manager, scripts } = project;
-  const vitest = `${manager.exec} vitest run`;
-  const allTests = manager.name === "npm" ? "npm test" : `${manager.name} run test`;
-  // Yarn's own `node` also finds packages that are installed without `node_modules`.
-  const node = manager.name === "yarn" ? "yarn node" : "node";
-  const hasVitestConfig = readdirSync(root).some((name) =>
-    /^vite(?:st)?\.(?:config|workspace)\./.test(name),
-  );
+  const hasOnlyVitest = declares("vitest") && !declares("jest") && !declares("mocha");
+  const runner = imported === "other" && hasOnlyVitest ? "vitest" : imported;
+  const script = scriptThatRuns({ file, runner }, project);
+  const runScript = script && `${manager.name} run ${quoted(script)}`;
 
-  // Vitest runs in any case, since a test may use Strategos through a helper.
-  const commands = new Set(declares("vitest") ? [vitest] : []);
-  const unconfirmed: string[] = [];
-  for (const test of tests) {
-    const { file } = test;
-    const runner =
-      test.runner === "other" && declares("vitest") && !declares("jest") && !declares("mocha")
-        ? "vitest"
-        : test.runner;
-    const script = scriptThatRuns({ file, runner }, project);
-    // A script with `--test` may give Node options that the test needs, such as a loader.
-    const needsOptions = file.endsWith("ts") || RUNS_TESTS.node.test(String(scripts["test"]));
-
-    if (runner === "vitest" && !hasVitestConfig && /\.(?:test|spec)\./.test(file))
-      commands.add(vitest);
-    else if (script !== undefined) commands.add(`${manager.name} run ${quoted(script)}`);
-    else if (runner === "node" && !needsOptions) commands.add(`${node} --test ${quoted(file)}`);
-    else {
-      commands.add(runner === "vitest" ? vitest : allTests);
-      unconfirmed.push(file);
-    }
+  if (runner === "vitest") {
+    const hasConfig = readdirSync(root).some((name) => VITEST_CONFIG.test(name));
+    const isCertain = !hasConfig && /\.(?:test|spec)\./.test(file);
+    if (isCertain || !runScript) return { commands: [`${manager.exec} vitest run`], isCertain };
+    // If the configuration excludes the file, the script must fail instead of running nothing.
+    const flag = `${manager.name === "npm" ? "-- " : ""}--passWithNoTests=false`;
+    return { commands: [`${runScript} ${flag}`], isCertain };
   }
-  return { commands: [...commands], unconfirmed };
+  if (runScript) return { commands: [runScript], isCertain: runner === "node" };
+
+  const allTests = manager.name === "npm" ? "npm test" : `${manager.name} run test`;
+  const testScript = typeof scripts["test"] === "string" ? scripts["test"] : "";
+  if (runner === "other" || file.endsWith("ts") || PREPARES_NODE.test(testScript))
+    return { commands: [allTests], isCertain: false };
+
+  // Yarn's own `node` also finds packages that are installed without `node_modules`.
+  const byPath = `${manager.name === "yarn" ? "yarn node" : "node"} --test ${quoted(file)}`;
+  // The script `test` goes first, since it may build what the test imports.
+  const hasTestScript = testScript !== "" && !testScript.includes("no test specified");
+  return { commands: hasTestScript ? [allTests, byPath] : [byPath], isCertain: true };
 };
 
 /** Finds a script that passes the test's path to its runner, as the script of `init --app` does. */

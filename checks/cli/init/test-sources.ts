@@ -3,7 +3,7 @@
  * `init --ci`. It searches the source text, so that none of this code is run.
  */
 import { readdirSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { readLeniently } from "../../base/host/encoding.ts";
 import { withSlashes } from "../../base/host/paths.ts";
 import { forOption, inPath } from "../../io/files/errors.ts";
@@ -16,7 +16,7 @@ export interface TestSource {
 }
 
 export interface TestSources {
-  /** The tests that import Strategos. */
+  /** The tests that import Strategos, directly or through other modules of the project. */
   readonly tests: readonly TestSource[];
   /** The files `NAME.world.*` that no test imports. */
   readonly untestedWorlds: readonly string[];
@@ -32,6 +32,7 @@ const IS_TEST = /\.(?:test|spec)\.\w+$/;
 const DECLARES_TESTS = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(/m;
 const IS_WORLD = /\.world\.\w+$/;
 const IMPORTS_PACKAGE = /["']strategos(?:\/[\w/-]+)?["']/;
+const IMPORTED_PATH = /\b(?:from|import|require) ?\(?["']#?([^"'\n]+)["']/g;
 const IMPORTS_VITEST = /["'](?:strategos\/)?vitest["']/;
 const IMPORTS_NODE_TEST = /["']node:test["']/;
 
@@ -45,7 +46,7 @@ export const testSourcesIn = (root: string): TestSources => {
     text: readForSearch(file),
   }));
   const importers = modules.filter(({ text }) => IMPORTS_PACKAGE.test(text));
-  const tests = importers.filter(
+  const tests = withDependents(importers, modules).filter(
     ({ file, text }) =>
       IS_TEST.test(file) || DECLARES_TESTS.test(text) || IMPORTS_NODE_TEST.test(text),
   );
@@ -66,6 +67,32 @@ export const testSourcesIn = (root: string): TestSources => {
       .filter(([, call]) => importers.some(({ text }) => call.test(text)))
       .map(([name]) => name),
   };
+};
+
+interface ModuleText {
+  readonly file: string;
+  readonly text: string;
+}
+
+/**
+ * Adds the modules that import any of `roots`, directly or not. An import is matched by the last
+ * part of its path, which also covers path aliases, and can only add too many modules.
+ */
+const withDependents = (roots: readonly ModuleText[], modules: readonly ModuleText[]) => {
+  const stemOf = (path: string): string => basename(path).replace(/\.[cm]?[jt]s$/, "");
+  const imports = modules.map((module) => ({
+    module,
+    stems: new Set([...module.text.matchAll(IMPORTED_PATH)].map(([, path]) => stemOf(path!))),
+  }));
+
+  // The loop also visits the modules that it adds to the set.
+  const found = new Set(roots);
+  for (const { file } of found) {
+    const names = stemOf(file) === "index" ? ["index", basename(dirname(file))] : [stemOf(file)];
+    for (const { module, stems } of imports)
+      if (names.some((name) => stems.has(name))) found.add(module);
+  }
+  return [...found];
 };
 
 const runnerImportedBy = (text: string): TestSource["runner"] => {

@@ -47,7 +47,6 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
 
   const { commands: testCommands, unconfirmed } = testCommandsOf(tests, project);
   const commands = [
-    ...(declares("prisma") && declares("@prisma/client") ? ["npx prisma generate"] : []),
     ...models.map((file) =>
       commandLine("check", "--all", file, "--cache", CACHE_FOLDER, "--format", "github"),
     ),
@@ -83,6 +82,11 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
     next: [`git add ${file}`],
     advice: [
       `It ${installs}runs ${listed(subjects)}. Add a step for each model or server that you add later.`,
+      ...(manager.name !== "npm" && existsSync(join(root, "package-lock.json"))
+        ? [
+            `It uses ${manager.name}, and ignores package-lock.json. The field packageManager of package.json can change that.`,
+          ]
+        : []),
       ...(lacksLockfile
         ? [`It installs with ${manager.install}, which needs a ${manager.lockfile}.`]
         : []),
