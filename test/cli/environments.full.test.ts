@@ -30,9 +30,10 @@ describe("Node, posing as another platform,", () => {
   const POSES = {
     Bun: 'process.versions.bun = "1"',
     Deno: 'process.versions.deno = "2"',
-    // Node's own modules must not see the pose, or they would write paths with backslashes.
+    // Node's own modules must not see the pose, or they would write paths with backslashes. The brackets
+    // keep the pattern from matching its own source, which is in the stack as a URL.
     Windows: `const { platform } = process; Object.defineProperty(process, "platform", {
-      get: () => (/runsOn/.test(new Error().stack) && "win32") || platform })`,
+      get: () => (/at runs[O]n/.test(new Error().stack) && "win32") || platform })`,
   };
   const runAs = (pose: string, command: string) => {
     const project = new Project({ isEmpty: true });
@@ -50,7 +51,7 @@ describe("Node, posing as another platform,", () => {
     ["Windows", "simulate a.mjs", "a temporary server: use WSL"],
   ] as const)("says that %s cannot run %s", async ([platform, command, rest]) => {
     const { status, err } = await runAs(POSES[platform], command);
-    expect(err).toContain(`${platform} cannot run ${rest}\n`);
+    expect(err).toContain(`${platform} cannot run ${rest}`);
     expect(status).toBe(2);
   });
 

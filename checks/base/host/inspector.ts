@@ -11,7 +11,7 @@ import { runsOn } from "./platform-support.ts";
  * Returns null if the inspector is unavailable or the query throws.
  */
 export const withInspector = <T>(query: (session: Session) => T): T | null => {
-  // Deno calls back only later, when the session is closed.
+  // In Deno, `post` is asynchronous. Its callback would run after `disconnect`, and throw.
   if (runsOn("Deno")) return null;
 
   let session: Session | undefined;

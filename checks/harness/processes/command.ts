@@ -60,6 +60,7 @@ const locate = (name: string): string | null => {
   return files.find((file) => permits(file, constants.X_OK)) ?? files[0] ?? null;
 };
 
+/** `orNull` would not do here: in Bun, `accessSync` returns null on success. */
 const permits = (path: string, mode: number): boolean => {
   try {
     accessSync(path, mode);

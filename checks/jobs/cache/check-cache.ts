@@ -60,7 +60,7 @@ export const openCache = (path: string, name: string | null, isDeferred: boolean
     } catch (error) {
       // Cut the system's error message at its first comma, since the rest names a temporary file.
       const failure = `cannot write to ${path}: ${(error as Error).message.split(",")[0]}`;
-      // The report has the failure too, but may go to a file that nobody reads after a pass.
+      // Warn on standard error, since the mark `notCached` is easily missed in JSON or JUnit.
       if (!hasWarned) printWarning(`warning: --cache: ${failure}`);
       hasWarned = true;
       return failure;

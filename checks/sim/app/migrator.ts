@@ -86,6 +86,8 @@ export const runMigrator = async (
     throw new Error(
       [relay.failure?.message ?? ending + quoteComplaint(output), ...causes].join("; "),
     );
+  } catch (error) {
+    throw signal.aborted ? new Error("it was still running when the search was stopped") : error;
   } finally {
     clearInterval(heartbeat);
     server.close();

@@ -6,14 +6,18 @@ import { unescape } from "node:querystring";
 
 /** Matches a word that marks a credential, also at the end of a compound such as `PGPASSWORD`. */
 const SECRET_WORD =
-  /(?:key|secret|token|password|passwd|passphrase|credential)s?$|^(?:pass|pwd?|auth|authorization|bearer|jwt|pat|salt|pepper|sig|signature|mnemonic)$/;
+  /(?:key|secret|token|password|passwd|passphrase|credential|(?<!by|com)pass)s?$|^(?:appid|pwd?|auth|authorization|bearer|jwt|pat|salt|pepper|sig|signature|mnemonic)$/;
 
 /** Matches the last word of a name that describes a credential but holds none, as `TOKEN_TTL` does. */
 const SETTING_WORD =
-  /^(?:url|uri|endpoint|host|domain|port|path|file|dir|sock|name|user|username|email|prefix|header|type|mode|method|provider|strategy|algorithm|issuer|audience|scope|region|ttl|timeout|expiry|expiration|in|ms|seconds|length|rounds|enabled)s?$/;
+  /^(?:url|uri|endpoint|host|domain|port|path|file|dir|sock|name|user|username|email|table|column|field|prefix|header|type|mode|method|provider|strategy|algorithm|issuer|audience|scope|region|ttl|timeout|expiry|expiration|ms|seconds|length|rounds|enabled)s?$/;
 
 /** Matches the last word of a name whose value may look random although it is public. */
 const IDENTIFIER_WORD = /^(?:id|sha|commit|revision|version|path|dir|pwd)$/;
+
+/** Matches the words of a name that has `key` in another sense, as `SORT_KEY` does, or of a duration. */
+const SETTING_PHRASE =
+  /\b(?:(?:sort|partition|foreign|routing|queue|cache|lock|idempotency) keys?|expires in)$/;
 
 /** Splits `STRIPE_KEY_2` or `stripeKey` into `stripe` and `key`. */
 const wordsOfName = (name: string): readonly string[] =>
@@ -24,7 +28,7 @@ export const isCredentialName = (name: string): boolean => {
   const words = wordsOfName(name);
   // In a shell, PWD is the working directory.
   if (name === "PWD" || SETTING_WORD.test(words.at(-1) ?? "")) return false;
-  return words.some((word) => SECRET_WORD.test(word));
+  return !SETTING_PHRASE.test(words.join(" ")) && words.some((word) => SECRET_WORD.test(word));
 };
 
 /** Returns the parts of a variable's value that must not be shown. */
@@ -34,18 +38,20 @@ export const credentialsIn = (name: string, value: string): readonly string[] =>
     // An application may split a list of keys, or send a private key line by line.
     ...(isCredentialName(name) ? [value, ...value.split(/[\s,;]+|\\n/).filter(isLongPart)] : []),
     ...embeddedIn(value).flatMap((text) => [text, unescape(text)]),
-    ...(words.includes("webhook") ? (value.match(/(?<=^https:.*\/)[\w-]{16,}$/) ?? []) : []),
+    ...tokensInPathOf(value),
+    ...(words.includes("webhook") ? lastSegmentOf(value) : []),
     ...(IDENTIFIER_WORD.test(words.at(-1) ?? "") ? [] : randomPartsOf(value)),
   ].filter((text) => text.trim() !== "");
 };
 
 const isLongPart = (part: string): boolean => part.length >= 12;
 
-/** The credentials within a URL, a connection string or JSON. */
+/** The credentials within a URL, a connection string, an HTTP header or JSON. */
 const embeddedIn = (value: string): readonly string[] => {
   const logins = value.matchAll(/:\/\/[^\s/:]*:([^\s/]+)@|https?:\/\/([^\s/:]+):?@/g);
   const fields = value.matchAll(/\b([\w-]{1,64})(?==([^\s&;#]+)|" *: *"([^"]+))/g);
   return [
+    ...(value.match(/(?<=\b(?:Bearer|Basic) )\S+$/) ?? []),
     ...[...logins].map(([, password, token]) => password ?? token!),
     ...[...fields]
       .filter(([, field]) => isCredentialName(field!))
@@ -53,7 +59,17 @@ const embeddedIn = (value: string): readonly string[] => {
   ];
 };
 
-/** The words that contain 20 letters and digits in a row, such as `sk_live_4eC39HqLyjWDarjtT1zd`. */
+/** The segments of a URL's path that look generated, as in a webhook: UUIDs, or long in mixed case. */
+const tokensInPathOf = (value: string): readonly string[] =>
+  (/^\w+:\/\/[^/]+([^?#]*)/.exec(value)?.[1]?.match(/[\w-]{16,}/g) ?? []).filter(
+    (segment) => /^[\da-f-]+$/.test(segment) || (/[a-z]/.test(segment) && /[A-Z]/.test(segment)),
+  );
+
+/** The last segment of a webhook's URL is its credential, whatever it looks like. */
+const lastSegmentOf = (url: string): readonly string[] =>
+  /^https:\/\/[^?#]*\/([\w-]{16,})\/?(?:[?#]|$)/.exec(url)?.slice(1) ?? [];
+
+/** The words that contain 20 letters and digits in a row, as most generated keys do. */
 const randomPartsOf = (value: string): readonly string[] =>
   (value.match(/[\w+-]+/g) ?? []).filter((word) =>
     word.match(/[a-z\d]{20,}/gi)?.some((run) => /\d[a-z]/i.test(run) && /[a-z]\d/i.test(run)),

@@ -1,4 +1,5 @@
 /** Replaces credentials in a text: `/send?key=abc12345` becomes `/send?key=[masked:API_KEY]`. */
+import { cached, getOrCreate } from "../../base/collections.ts";
 import { orNull } from "../../base/values.ts";
 import { credentialsIn, isCredentialName } from "./credentials.ts";
 import type { EnvVariable } from "./variables.ts";
@@ -7,12 +8,13 @@ import type { EnvVariable } from "./variables.ts";
 const MIN_LENGTH = 8;
 /** Default passwords that are also ordinary words of a report. */
 const COMMON_WORD = /^(?:postgres|postgresql|password|database|localhost|development|undefined)$/i;
-/** If a label has cut a credential off, the remainder is masked from this length on. */
+/** A credential that a long label cuts off is masked if at least this many characters are left. */
 const MIN_REMAINDER = 4;
 
 /** One way in which a credential may be written. */
 interface Spelling {
   readonly variable: string;
+  readonly credential: string;
   readonly text: string;
   /** Whether the same text may mean something else, so that its context must mark it as secret. */
   readonly isAmbiguous: boolean;
@@ -22,18 +24,34 @@ type TextRange = readonly [start: number, end: number];
 
 /** @param names of the world, its hosts and its properties, which must stay readable. */
 export const createMasker = (variables: readonly EnvVariable[], names: readonly string[]) => {
+  const isOrdinary = (text: string): boolean =>
+    text.length < MIN_LENGTH || COMMON_WORD.test(text) || names.some((name) => name.includes(text));
   const spellings = new Map<string, Spelling>();
+  const add = (variable: string, credential: string, isAmbiguous: typeof isOrdinary): void => {
+    for (const text of spellingsOf(credential))
+      if (!spellings.has(text))
+        spellings.set(text, { variable, credential, text, isAmbiguous: isAmbiguous(text) });
+  };
+
   for (const [variable, value] of variables)
-    for (const text of credentialsIn(variable, value).flatMap(spellingsOf)) {
-      const isAmbiguous =
-        text.length < MIN_LENGTH ||
-        COMMON_WORD.test(text) ||
-        names.some((name) => name.includes(text));
-      if (!spellings.has(text)) spellings.set(text, { variable, text, isAmbiguous });
-    }
+    for (const credential of credentialsIn(variable, value)) add(variable, credential, isOrdinary);
+  // Whatever its variable is called, a value is a credential where it is used as in `token=VALUE`.
+  for (const [variable, value] of variables)
+    if (!isOrdinary(value)) add(variable, value, () => true);
 
   const all = [...spellings.values()];
-  return (text: string): string => maskText(text, all);
+  const maskOf = createMasks();
+  return cached((text: string): string => maskText(text, all, maskOf));
+};
+
+/** Gives different credentials of one variable different masks, so that they never look equal. */
+const createMasks = () => {
+  const numbersOf = cached((_variable: string) => new Map<string, number>());
+  return ({ variable, credential }: Spelling): string => {
+    const numbers = numbersOf(variable);
+    const number = getOrCreate(numbers, credential, () => numbers.size + 1);
+    return `[masked:${variable}${number === 1 ? "" : `:${number}`}]`;
+  };
 };
 
 /** A credential as it is, and as URLs, JSON, SQL, HTTP headers and binary columns encode it. */
@@ -54,6 +72,8 @@ const spellingsOf = (credential: string): readonly string[] => {
     credential.replaceAll("'", "''"),
     bytes.toString("latin1"),
     bytes.toString("hex"),
+    // This is how `console.log` prints a Buffer.
+    bytes.toString("hex").replaceAll(/..(?=.)/g, "$& "),
     ...base64SpellingsOf(bytes),
   ].filter((text): text is string => Boolean(text));
 };
@@ -72,35 +92,41 @@ const base64SpellingsOf = (bytes: Buffer): readonly string[] =>
     );
   });
 
-const maskText = (text: string, spellings: readonly Spelling[]): string => {
-  const ellipses = [...text.matchAll(/ ?… ?|\.{3}(?!\.)/g)].map(({ index, 0: mark }): TextRange => [
-    index,
-    index + mark.length,
-  ]);
+const maskText = (
+  text: string,
+  spellings: readonly Spelling[],
+  maskOf: (spelling: Spelling) => string,
+): string => {
+  const ellipses = [...text.matchAll(/ ?… ?| ?\.{3}(?!\.)/g)].map(
+    ({ index, 0: mark }): TextRange => [index, index + mark.length],
+  );
   const found = spellings.flatMap((spelling) =>
     [...findWhole(text, spelling), ...findRemainders(text, spelling, ellipses)].map(
-      ([start, end]) => ({ start, end, variable: spelling.variable }),
+      ([start, end]) => ({ start, end, spelling }),
     ),
   );
 
   let masked = "";
   let position = 0;
   const inOrder = found.toSorted((a, b) => a.start - b.start || b.end - a.end);
-  for (const { start, end, variable } of inOrder) {
-    if (start >= position) masked += `${text.slice(position, start)}[masked:${variable}]`;
+  for (const { start, end, spelling } of inOrder) {
+    if (start >= position) masked += text.slice(position, start) + maskOf(spelling);
     position = Math.max(position, end);
   }
   return masked + text.slice(position);
 };
 
-const findWhole = (text: string, { text: secret, isAmbiguous }: Spelling): readonly TextRange[] => {
-  const ranges: TextRange[] = [];
-  for (let start = text.indexOf(secret); start >= 0; start = text.indexOf(secret, start + 1)) {
-    const range = [start, start + secret.length] as const;
-    if (!isAmbiguous || isMarkedAsSecret(text, range)) ranges.push(range);
-  }
-  return ranges;
+const indicesOf = (part: string, text: string): readonly number[] => {
+  const indices: number[] = [];
+  for (let index = text.indexOf(part); index >= 0; index = text.indexOf(part, index + 1))
+    indices.push(index);
+  return indices;
 };
+
+const findWhole = (text: string, { text: secret, isAmbiguous }: Spelling): readonly TextRange[] =>
+  indicesOf(secret, text)
+    .map((start): TextRange => [start, start + secret.length])
+    .filter((range) => !isAmbiguous || isMarkedAsSecret(text, range));
 
 /** Whether a range is the X of `://user:X@`, `key=X`, `"password": "X"`, `Bearer X` or `AUTH X`. */
 const isMarkedAsSecret = (text: string, [start, end]: TextRange): boolean => {
@@ -119,11 +145,18 @@ const findRemainders = (
   ellipses: readonly TextRange[],
 ): readonly TextRange[] => {
   const ranges: TextRange[] = [];
-  const maxLength = Math.min(secret.length, text.length);
-  for (const [start, end] of isAmbiguous ? [] : ellipses)
-    for (let length = MIN_REMAINDER; length < maxLength; length++) {
-      if (text.endsWith(secret.slice(0, length), start)) ranges.push([start - length, start]);
-      if (text.startsWith(secret.slice(-length), end)) ranges.push([end, end + length]);
-    }
+  for (const [start, end] of isAmbiguous ? [] : ellipses) {
+    // The characters beside the ellipsis show where in the credential the cut may have fallen.
+    if (start >= MIN_REMAINDER)
+      for (const index of indicesOf(text.slice(start - MIN_REMAINDER, start), secret)) {
+        const head = secret.slice(0, index + MIN_REMAINDER);
+        if (text.endsWith(head, start)) ranges.push([start - head.length, start]);
+      }
+    if (end + MIN_REMAINDER <= text.length)
+      for (const index of indicesOf(text.slice(end, end + MIN_REMAINDER), secret)) {
+        const tail = secret.slice(index);
+        if (text.startsWith(tail, end)) ranges.push([end, end + tail.length]);
+      }
+  }
   return ranges;
 };

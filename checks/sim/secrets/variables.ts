@@ -11,6 +11,9 @@ import { processEnvironments } from "../modules/process.ts";
 
 export type EnvVariable = readonly [name: string, value: string];
 
+/** Package managers export fields of package.json, such as a script `start:auth`, as variables. */
+const PACKAGE_FIELD = /^npm_(?:package|lifecycle)_/;
+
 /**
  * Lists the variables of these runs' hosts, of their projects' `.env` files, and of the real process.
  * The files count even if no host has loaded them into `process.env`, since a migrator or a
@@ -29,14 +32,17 @@ export const envVariablesOf = (runs: readonly Run[]): readonly EnvVariable[] => 
     ...[...new Set(folders)].flatMap(readEnvFilesIn),
     process.env,
   ];
-  return environments
+  const variables = environments
     .flatMap((env) => Object.entries(env))
+    .filter(([name]) => !PACKAGE_FIELD.test(name))
     .filter((entry): entry is [string, string] => typeof entry[1] === "string");
+  // Most variables occur once for each host and run.
+  return [...new Map(variables.map((variable) => [variable.join("="), variable])).values()];
 };
 
 const readEnvFilesIn = (folder: string) =>
   (orNull(() => readdirSync(folder)) ?? [])
-    .filter((name) => /^\.env\b|\.env$/i.test(name))
+    .filter((name) => /^\.env\b|\.env$/i.test(name) && !/example|sample|template/i.test(name))
     .map((name) => join(folder, name))
     .filter(isFile)
     .map((file) => orNull(() => readEnvFile(file)) ?? {});

@@ -47,11 +47,25 @@ describe("the rule for credentials", () => {
     ],
     ["STORE=AccountName=ourshop1;AccountKey=made-up-value", "ourshop1 made-up-value", "ourshop1 #"],
     [
-      "WEBHOOK_URL=https://a.test/services/MadeUpMadeUpMadeUp",
+      "CHAT_URL=https://a.test/services/MadeUpMadeUpMadeUp",
       "/services/MadeUpMadeUpMadeUp",
       "/services/#",
     ],
     ["PAYMENTS=xx_0made1up2made3up4made5", "/xx_0made1up2made3up4made5/a", "/#/a"],
+    ["DBPASS=made-up-value", "/made-up-value", "/#"],
+    ["AUTH_HEADER=Bearer made-up-value", "/made-up-value", "/#"],
+    ["WEATHER=made-up-value", "/?appid=made-up-value", "/?appid=#"],
+    [
+      "CHAT_WEBHOOK=https://a.test/made-up-made-up-value?wait=1",
+      "/made-up-made-up-value?wait=1",
+      "/#?wait=1",
+    ],
+    ["TOKEN=made-up-1", "<Buffer 6d 61 64 65 2d 75 70 2d 31>", "<Buffer #>"],
+    [
+      "API_KEYS=first-made-up,second-made-up",
+      "first-made-up second-made-up first-made-up",
+      "# [masked:API_KEYS:2] #",
+    ],
     ["DB_PASS=abc", "/abc?password=abc AUTH abc", "/abc?password=# AUTH #"],
     [
       "DB_PASSWORD=postgres",
@@ -73,6 +87,9 @@ describe("the rule for credentials", () => {
     "AUTHOR=the-shop-team",
     "PWD=/home/ann/shop",
     "GIT_SHA=0a1b2c3d4e5f6a7b8c9d0e1f",
+    "AUTH_TABLE=accounts",
+    "SORT_KEY=created_at",
+    "JWT_EXPIRES_IN=30 minutes",
     "API_KEY=",
   ])("leaves %s readable", (line) => {
     expect(masked(line, line)).toBe(line);

@@ -47,6 +47,7 @@ it.for([-1, 1])("Ctrl-C to the group or the process (%i) is an interrupt", async
 
   const { status, out } = await end;
   expect([status, JSON.parse(out)]).toMatchObject([3, { stopped: "interrupt", problem: null }]);
+  expect(out).toContain("migrate: node migrate.cjs: it was still running");
   expect(existsSync(folder)).toBe(false);
   await expect.poll(() => isRunning(pid), PATIENTLY).toBe(false);
 });
