@@ -113,8 +113,9 @@ it("a test that reaches Strategos through helpers is run", async () => {
     { scripts: { test: "mocha spec" } },
     {
       "spec/worlds/index.js": 'export * from "strategos/sim";',
-      "spec/helper.js": 'export * from "./worlds";',
-      "spec/sign-up.js": 'import "./helper.js";\nit("signs up", () => {});',
+      "spec/index.js": 'export * from "@/worlds";',
+      "e2e/other.test.js": 'import "./index.js"; import "node:test";',
+      "spec/sign-up.js": 'require(".");\nit("signs up", () => {});',
     },
   );
   expect(commands).toEqual(["npm run test:races", "npm test"]);
@@ -128,4 +129,15 @@ it("a test for Node's runner that no script names runs after the script `test`",
     },
   );
   expect(commands).toEqual(["npm test", "node --test test/orders.test.mjs", "npm run test:races"]);
+});
+
+it("a world is simulated if a test only loads it", async () => {
+  const commands = await commandsForApp(
+    {},
+    {
+      "shop.world.js": 'import { world } from "strategos/sim";\nexport default world(() => {});',
+      "loads.test.js": 'import "./shop.world.js";',
+    },
+  );
+  expect(commands).toContain("npx strategos simulate shop.world.js");
 });

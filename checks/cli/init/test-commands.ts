@@ -56,13 +56,17 @@ const planTest = ({ file, runner: imported }: TestSource, project: Project) => {
 
   const allTests = manager.name === "npm" ? "npm test" : `${manager.name} run test`;
   const testScript = typeof scripts["test"] === "string" ? scripts["test"] : "";
-  if (runner === "other" || file.endsWith("ts") || PREPARES_NODE.test(testScript))
+  if (
+    runner === "other" ||
+    file.endsWith("ts") ||
+    Object.values(scripts).some((line) => PREPARES_NODE.test(String(line)))
+  )
     return { commands: [allTests], isCertain: false };
 
   // Yarn's own `node` also finds packages that are installed without `node_modules`.
   const byPath = `${manager.name === "yarn" ? "yarn node" : "node"} --test ${quoted(file)}`;
   // The script `test` goes first, since it may build what the test imports.
-  const hasTestScript = testScript !== "" && !testScript.includes("no test specified");
+  const hasTestScript = testScript !== "" && !/no test specified|--watch/.test(testScript);
   return { commands: hasTestScript ? [allTests, byPath] : [byPath], isCertain: true };
 };
 
@@ -74,6 +78,7 @@ const scriptThatRuns = ({ file, runner }: TestSource, { scripts }: Project): str
 
   return Object.keys(scripts).find((name) => {
     const line = String(scripts[name]);
-    return !IS_UNRELIABLE.test(line) && line.split("&&").some(runsTest);
+    // Only the last command counts, since options that are passed to the script go to that command.
+    return !IS_UNRELIABLE.test(line) && runsTest(line.split("&&").at(-1)!);
   });
 };

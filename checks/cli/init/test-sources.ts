@@ -3,7 +3,7 @@
  * `init --ci`. It searches the source text, so that none of this code is run.
  */
 import { readdirSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, join, posix, relative } from "node:path";
 import { readLeniently } from "../../base/host/encoding.ts";
 import { withSlashes } from "../../base/host/paths.ts";
 import { forOption, inPath } from "../../io/files/errors.ts";
@@ -32,7 +32,7 @@ const IS_TEST = /\.(?:test|spec)\.\w+$/;
 const DECLARES_TESTS = /^(?:await )?(?:describe|suite|it|test)(?:\.\w+)*\(/m;
 const IS_WORLD = /\.world\.\w+$/;
 const IMPORTS_PACKAGE = /["']strategos(?:\/[\w/-]+)?["']/;
-const IMPORTED_PATH = /\b(?:from|import|require) ?\(?["']#?([^"'\n]+)["']/g;
+const IMPORTED_PATH = /\b(?:from|import|require) ?\(?["']([^"'\n]+)["']/g;
 const IMPORTS_VITEST = /["'](?:strategos\/)?vitest["']/;
 const IMPORTS_NODE_TEST = /["']node:test["']/;
 
@@ -53,7 +53,8 @@ export const testSourcesIn = (root: string): TestSources => {
 
   const isTested = (world: string): boolean => {
     const stem = basename(world).replace(/\.\w+$/, "");
-    return tests.some(({ text }) => text.includes(`/${stem}`));
+    // A test that does not import Strategos itself may load the world without searching it.
+    return tests.some(({ text }) => IMPORTS_PACKAGE.test(text) && text.includes(`/${stem}`));
   };
 
   return {
@@ -74,23 +75,28 @@ interface ModuleText {
   readonly text: string;
 }
 
-/**
- * Adds the modules that import any of `roots`, directly or not. An import is matched by the last
- * part of its path, which also covers path aliases, and can only add too many modules.
- */
+/** Reduces `test/db.js`, `test/db/` and `test/db/index.ts` to `/test/db`, as imports may name them. */
+const moduleIdOf = (...paths: readonly string[]): string =>
+  posix.join("/", ...paths).replace(/(?:\/index)?(?:\.[cm]?[jt]s|\/)?$/, "");
+
+/** Whether an import in the file `from` names a module. An alias such as `@/db` matches by its end. */
+const refersTo = (specifier: string, from: string, id: string): boolean =>
+  specifier.startsWith(".")
+    ? moduleIdOf(from, "..", specifier) === id
+    : /[#/]/.test(specifier) && id.endsWith(moduleIdOf(specifier.replace(/^[@~#]/, "")));
+
+/** Adds the modules that import any of `roots`, directly or not. */
 const withDependents = (roots: readonly ModuleText[], modules: readonly ModuleText[]) => {
-  const stemOf = (path: string): string => basename(path).replace(/\.[cm]?[jt]s$/, "");
-  const imports = modules.map((module) => ({
-    module,
-    stems: new Set([...module.text.matchAll(IMPORTED_PATH)].map(([, path]) => stemOf(path!))),
-  }));
+  const imports = modules.flatMap((module) =>
+    [...module.text.matchAll(IMPORTED_PATH)].map(([, specifier = ""]) => ({ module, specifier })),
+  );
 
   // The loop also visits the modules that it adds to the set.
   const found = new Set(roots);
   for (const { file } of found) {
-    const names = stemOf(file) === "index" ? ["index", basename(dirname(file))] : [stemOf(file)];
-    for (const { module, stems } of imports)
-      if (names.some((name) => stems.has(name))) found.add(module);
+    const id = moduleIdOf(file);
+    for (const { module, specifier } of imports)
+      if (refersTo(specifier, module.file, id)) found.add(module);
   }
   return [...found];
 };

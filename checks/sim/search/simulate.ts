@@ -184,7 +184,7 @@ const stoppedAtStart = (stop: RunStopped, token: string | undefined): SearchResu
   const totals = { ...emptyCounts(), found: { kind: "stop", stopped: reason } as const };
   const seed = token === undefined ? subject.settings.seed : parseReplayToken(token).seed;
   const search = { seed, complete: null, singles: 0, replayed: token ?? null };
-  // A stopped run has a problem only if the stop has aborted work outside it, such as a migrator.
+  // An aborted migrator leaves an error that names it. The world is not at fault, so this only warns.
   if (unfinished.run.problem !== null) totals.warnings.set(unfinished.run.problem.message, null);
 
   return { subject, baseline: unfinished, totals, search, vacuity: [] };

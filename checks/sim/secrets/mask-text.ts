@@ -16,28 +16,34 @@ interface Spelling {
   readonly variable: string;
   readonly credential: string;
   readonly text: string;
-  /** Whether the same text may mean something else, so that its context must mark it as secret. */
-  readonly isAmbiguous: boolean;
+  /** Decides by its context whether an occurrence is the credential, and not ordinary text. */
+  readonly isSecretAt: ContextTest;
 }
 
 type TextRange = readonly [start: number, end: number];
+type ContextTest = (text: string, range: TextRange) => boolean;
 
 /** @param names of the world, its hosts and its properties, which must stay readable. */
 export const createMasker = (variables: readonly EnvVariable[], names: readonly string[]) => {
   const isOrdinary = (text: string): boolean =>
     text.length < MIN_LENGTH || COMMON_WORD.test(text) || names.some((name) => name.includes(text));
   const spellings = new Map<string, Spelling>();
-  const add = (variable: string, credential: string, isAmbiguous: typeof isOrdinary): void => {
-    for (const text of spellingsOf(credential))
-      if (!spellings.has(text))
-        spellings.set(text, { variable, credential, text, isAmbiguous: isAmbiguous(text) });
-  };
+  const add = (spelling: Spelling): void =>
+    void getOrCreate(spellings, spelling.text, () => spelling);
 
   for (const [variable, value] of variables)
-    for (const credential of credentialsIn(variable, value)) add(variable, credential, isOrdinary);
-  // Whatever its variable is called, a value is a credential where it is used as in `token=VALUE`.
-  for (const [variable, value] of variables)
-    if (!isOrdinary(value)) add(variable, value, () => true);
+    for (const credential of credentialsIn(variable, value))
+      for (const text of spellingsOf(credential))
+        add({
+          variable,
+          credential,
+          text,
+          isSecretAt: isOrdinary(text) ? isMarkedAsSecret : () => true,
+        });
+  // Whatever its variable is called, a value is a credential where a URL has it as in `?token=VALUE`.
+  for (const [variable, credential] of variables)
+    for (const text of isOrdinary(credential) ? [] : spellingsOf(credential))
+      add({ variable, credential, text, isSecretAt: isSecretParameter });
 
   const all = [...spellings.values()];
   const maskOf = createMasks();
@@ -101,9 +107,9 @@ const maskText = (
     ({ index, 0: mark }): TextRange => [index, index + mark.length],
   );
   const found = spellings.flatMap((spelling) =>
-    [...findWhole(text, spelling), ...findRemainders(text, spelling, ellipses)].map(
-      ([start, end]) => ({ start, end, spelling }),
-    ),
+    [...findWhole(text, spelling.text), ...findRemainders(text, spelling.text, ellipses)]
+      .filter((range) => spelling.isSecretAt(text, range))
+      .map(([start, end]) => ({ start, end, spelling })),
   );
 
   let masked = "";
@@ -123,13 +129,17 @@ const indicesOf = (part: string, text: string): readonly number[] => {
   return indices;
 };
 
-const findWhole = (text: string, { text: secret, isAmbiguous }: Spelling): readonly TextRange[] =>
-  indicesOf(secret, text)
-    .map((start): TextRange => [start, start + secret.length])
-    .filter((range) => !isAmbiguous || isMarkedAsSecret(text, range));
+const findWhole = (text: string, secret: string): readonly TextRange[] =>
+  indicesOf(secret, text).map((start) => [start, start + secret.length]);
+
+/** Whether a range is the whole value of a URL's parameter that is named like a credential. */
+const isSecretParameter: ContextTest = (text, [start, end]) => {
+  const [, name = ""] = /[?&]([\w-]+)=$/.exec(text.slice(Math.max(0, start - 100), start)) ?? [];
+  return (isCredentialName(name) || /^app_?id$/i.test(name)) && !/[\w:%-]/.test(text.charAt(end));
+};
 
 /** Whether a range is the X of `://user:X@`, `key=X`, `"password": "X"`, `Bearer X` or `AUTH X`. */
-const isMarkedAsSecret = (text: string, [start, end]: TextRange): boolean => {
+const isMarkedAsSecret: ContextTest = (text, [start, end]) => {
   const before = text.slice(Math.max(0, start - 100), start);
   const next = text.charAt(end);
   if (/\w/.test(next)) return false;
@@ -141,11 +151,11 @@ const isMarkedAsSecret = (text: string, [start, end]: TextRange): boolean => {
 /** Finds the start of a credential before an ellipsis, and the end of a credential after one. */
 const findRemainders = (
   text: string,
-  { text: secret, isAmbiguous }: Spelling,
+  secret: string,
   ellipses: readonly TextRange[],
 ): readonly TextRange[] => {
   const ranges: TextRange[] = [];
-  for (const [start, end] of isAmbiguous ? [] : ellipses) {
+  for (const [start, end] of ellipses) {
     // The characters beside the ellipsis show where in the credential the cut may have fallen.
     if (start >= MIN_REMAINDER)
       for (const index of indicesOf(text.slice(start - MIN_REMAINDER, start), secret)) {

@@ -47,8 +47,8 @@ describe("the rule for credentials", () => {
     ],
     ["STORE=AccountName=ourshop1;AccountKey=made-up-value", "ourshop1 made-up-value", "ourshop1 #"],
     [
-      "CHAT_URL=https://a.test/services/MadeUpMadeUpMadeUp",
-      "/services/MadeUpMadeUpMadeUp",
+      "CHAT_URL=https://a.test/services/mADEuPmADEuPmADEuP",
+      "/services/mADEuPmADEuPmADEuP",
       "/services/#",
     ],
     ["PAYMENTS=xx_0made1up2made3up4made5", "/xx_0made1up2made3up4made5/a", "/#/a"],
@@ -65,6 +65,14 @@ describe("the rule for credentials", () => {
       "API_KEYS=first-made-up,second-made-up",
       "first-made-up second-made-up first-made-up",
       "# [masked:API_KEYS:2] #",
+    ],
+    ["REDIS_CACHE_KEY=Made+Up9/Val2=", "/Made+Up9/Val2=", "/#"],
+    ["API_KEYS=first-made-up,second-made-up", "first-made-up first-ma…", "# #…"],
+    ["WEATHER=made-up-value", "/?app_id=made-up...", "/?app_id=#..."],
+    [
+      "TABLE=accounts",
+      "WHERE key = 'accounts' /?token=accounts",
+      "WHERE key = 'accounts' /?token=#",
     ],
     ["DB_PASS=abc", "/abc?password=abc AUTH abc", "/abc?password=# AUTH #"],
     [
@@ -90,6 +98,9 @@ describe("the rule for credentials", () => {
     "AUTH_TABLE=accounts",
     "SORT_KEY=created_at",
     "JWT_EXPIRES_IN=30 minutes",
+    "PAY_URL=https://a.test/createPaymentIntent",
+    "DATABASE_URL=postgres://db/MyShop_development",
+    "PLAN=Basic subscription",
     "API_KEY=",
   ])("leaves %s readable", (line) => {
     expect(masked(line, line)).toBe(line);
