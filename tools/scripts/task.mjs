@@ -50,7 +50,9 @@ const TASKS = {
   "package:check": [
     READY,
     "node_modules/publint/src/cli.js --strict",
-    "node_modules/@arethetypeswrong/cli/dist/index.js --pack . --profile esm-only",
+    // The `.d.cts` files describe the CommonJS build, whose condition `node-addons` this tool does
+    // not set. `try:package` tests those files with a real compiler.
+    "node_modules/@arethetypeswrong/cli/dist/index.js --pack . --profile esm-only --ignore-rules false-cjs",
   ],
   "try:package": [READY, "tools/scripts/try-package.mjs"],
 
