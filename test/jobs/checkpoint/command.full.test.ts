@@ -107,7 +107,7 @@ describe("a search with checkpoints", () => {
     [["--checkpoint", "x", "--reduce"], "cannot be combined with --reduce"],
     [["--checkpoint", "x", "--watch"], "cannot be combined with --watch"],
     [["--checkpoint", "x", "--method", "composition"], "cannot be combined with --method"],
-    [["--checkpoint", "package.json"], "package.json: EEXIST"],
+    [["--checkpoint", "package.json"], "package.json is a file, not a folder"],
   ])("refuses %j", async (args, text) => {
     const { status, err } = await strategos(["check", "two-phase-commit", ...args]);
     expect([status, err]).toEqual([2, expect.stringContaining(text)]);
