@@ -11,6 +11,7 @@
  * and simplification was either verified, or is named in the report as an assumption.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
@@ -19,7 +20,6 @@ import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { runPlan } from "./attempt.ts";
 import { verifyConnections } from "./connections.ts";
-import { CheckDeadline } from "./deadline.ts";
 import { traceCheckFailure } from "./failing-run.ts";
 import { recordFallbacks } from "./fallback.ts";
 import { planFastest, planSymmetryVerification } from "./fastest.ts";
@@ -70,7 +70,7 @@ const checkByOneMethod = async (
     instance = instanceOf(model, selectionOf(options), options.from?.counterexample);
     requested = initialPlan(instance, options);
     const plan = options.fastest ? planFastest(requested) : requested;
-    context = createContext(new CheckDeadline(options.timeout ?? Infinity), (task, search) => {
+    context = createContext(new Deadline(options.timeout ?? Infinity), (task, search) => {
       latest = { task, search };
       onSearch?.(task, search);
     });
@@ -146,7 +146,7 @@ const verifyAssumptions = async (
 };
 
 const createContext = (
-  deadline: CheckDeadline,
+  deadline: Deadline,
   onSearch: CheckContext["onSearch"],
 ): CheckContext => ({
   deadline,

@@ -1,4 +1,5 @@
 /** The inputs that all phases of `check` share, and how a search is set up from them. */
+import type { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { limitsOf, type SearchLimits } from "../../engine/search/limits.ts";
@@ -12,7 +13,6 @@ import { type CheckedProperty, readsHistory } from "../../model/properties/check
 import type { Reduction } from "../../results/constants.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
-import type { CheckDeadline } from "./deadline.ts";
 import type { InstanceResult } from "./result.ts";
 
 /** The options of `check`, with further options that only the checker and its tests may set. */
@@ -88,7 +88,7 @@ export interface CheckQuestion {
 
 /** What all searches of one check share, including those that repeat it or verify its result. */
 export interface CheckContext {
-  readonly deadline: CheckDeadline;
+  readonly deadline: Deadline;
   /**
    * Checks a variant of the scenario, such as one with a finer unit of time, before the same
    * deadline. The variant falls back from unsound reductions like any check.

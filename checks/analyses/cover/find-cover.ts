@@ -5,6 +5,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { distinctBy } from "../../base/collections.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -22,7 +23,6 @@ import type { CoveredTarget, CoverReport, UncoveredTarget } from "../../results/
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { check } from "../check/check.ts";
 import { rulesOf } from "../check/coverage.ts";
-import { CheckDeadline } from "../check/deadline.ts";
 import { catchModelDefects, selectionOf } from "../check/identity.ts";
 import { type ChosenRun, chooseRuns } from "./choose-runs.ts";
 import { TargetGraph } from "./target-graph.ts";
@@ -61,7 +61,7 @@ export const findCover = async (model: Model, options: CoverOptions): Promise<Fo
         "conform tests an implementation of such a model",
     );
 
-  const deadline = new CheckDeadline(options.timeout ?? Infinity);
+  const deadline = new Deadline(options.timeout ?? Infinity);
   const timeout = options.timeout === undefined ? undefined : options.timeout * SHARE_OF_TIME;
   // Name all properties, since only the one that a bug breaks would otherwise decide the verdict.
   const all = options.bug === undefined ? undefined : Object.keys(model.properties);
@@ -121,7 +121,7 @@ const coverInstance = async (
   instance: Instance,
   checked: CoverReport,
   options: CoverOptions,
-  deadline: CheckDeadline,
+  deadline: Deadline,
 ): Promise<FoundCover> => {
   const limits = limitsOf(options, host);
   const limitsNow = () => ({ ...limits, timeout: deadline.remainingSeconds * SHARE_OF_TIME });

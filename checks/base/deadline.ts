@@ -1,12 +1,12 @@
-/** The clock of one check. All its searches and verifications share one time limit. */
-import { host } from "../../base/host/host.ts";
+/** The clock of one command. All its phases share one time limit. */
+import { host } from "./host/host.ts";
 
-export class CheckDeadline {
+export class Deadline {
   readonly #start = host.now();
   #timeoutSeconds: number;
   #secondsBeforeResume = 0;
 
-  constructor(timeoutSeconds: number) {
+  constructor(timeoutSeconds = Infinity) {
     this.#timeoutSeconds = timeoutSeconds;
   }
 
@@ -15,13 +15,17 @@ export class CheckDeadline {
     return this.#timeoutSeconds - (host.now() - this.#start);
   }
 
-  /** The duration of the check so far, including earlier runs whose checkpoints it has resumed. */
+  get isPast(): boolean {
+    return this.remainingSeconds <= 0;
+  }
+
+  /** The duration of the work so far, including earlier runs whose checkpoints it has resumed. */
   get elapsedSeconds(): number {
     return this.#secondsBeforeResume + host.now() - this.#start;
   }
 
   /**
-   * Adds the seconds that the check had run before the checkpoint from which it resumes. They count
+   * Adds the seconds that a check had run before the checkpoint from which it resumes. They count
    * towards the reported duration, but not towards the time limit.
    */
   addResumedSeconds(seconds: number): void {

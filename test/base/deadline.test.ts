@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { check } from "../../../checks/analyses/check/check.ts";
-import { CheckDeadline } from "../../../checks/analyses/check/deadline.ts";
-import { host } from "../../../checks/base/host/host.ts";
+import { check } from "../../checks/analyses/check/check.ts";
+import { Deadline } from "../../checks/base/deadline.ts";
+import { host } from "../../checks/base/host/host.ts";
 import {
   always,
   atQuiescence,
@@ -16,7 +16,7 @@ import {
   Schema as S,
   timeout,
   vocabulary,
-} from "../../../models/language/protocol.ts";
+} from "../../models/language/protocol.ts";
 import { QuietFolder } from "../../engine/checkpoint/resumed.ts";
 
 /** Stops the checker's clock for one test. Returns a function that sets the seconds since then. */
@@ -30,7 +30,7 @@ const stopClock = (): ((seconds: number) => void) => {
 describe("a deadline", () => {
   it("counts resumed seconds towards the duration, but not towards the limit", () => {
     const setClock = stopClock();
-    const deadline = new CheckDeadline(10);
+    const deadline = new Deadline(10);
 
     deadline.addResumedSeconds(100);
     setClock(4);
@@ -42,7 +42,7 @@ describe("a deadline", () => {
 
   it("limits uncharged work, and gives its time back afterwards", async () => {
     const setClock = stopClock();
-    const deadline = new CheckDeadline(10);
+    const deadline = new Deadline(10);
     setClock(1);
 
     const remainingDuringWork = await deadline.runUncharged(async () => {
