@@ -3,8 +3,9 @@
  * yields to the event loop and checks the limits and the abort signal. It can stop work early, but
  * never changes results. Work that cannot yield uses `replay-deadline.ts` instead.
  */
+import { Deadline } from "./deadline.ts";
 import { Interrupted, OutOfMemory } from "./errors.ts";
-import { type Platform, host as machine, isInterruptPending } from "./host/host.ts";
+import { type Platform, isInterruptPending } from "./host/host.ts";
 
 /** Length of a time slice: seconds between yields to the event loop. */
 const SLICE = 0.03;
@@ -26,20 +27,18 @@ export interface Limits {
   readonly maxMemory: number;
 }
 
-/**
- * Starts the clock for a timeout. Returns a function that says whether the abort signal or the
- * timeout has cancelled the work.
- */
+/** Returns a function that says whether the abort signal or the deadline has cancelled the work. */
+export const cancellationAt =
+  (deadline: Deadline, signal?: AbortSignal) => (): Cancellation | null => {
+    if (signal?.aborted === true) return "interrupt";
+    return deadline.isPast ? "time" : null;
+  };
+
+/** Like `cancellationAt`, with a deadline that starts now. */
 export const cancellationBy = (given: {
   readonly timeout?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-}): (() => Cancellation | null) => {
-  const deadline = machine.now() + (given.timeout ?? Infinity);
-  return () => {
-    if (given.signal?.aborted === true) return "interrupt";
-    return machine.now() > deadline ? "time" : null;
-  };
-};
+}): (() => Cancellation | null) => cancellationAt(new Deadline(given.timeout), given.signal);
 
 /**
  * Whether a signal is aborted, or will be once the event loop has seen Ctrl-C. This lets Ctrl-C

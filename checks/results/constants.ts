@@ -209,3 +209,6 @@ export const SHORT_WRITE = 64;
 
 /** The `untraced` of an error that needs no run, such as one of `population` or `initial`. */
 export const BEFORE_ANY_RUN = "the error comes before any run begins";
+
+/** The shortest time, in ms, from a host's crash to its restart: it is back before peers notice. */
+export const QUICK_RESTART = 5;

@@ -3,6 +3,7 @@
  * inject them. To add a fault, add its row: type errors then lead to the code that must give it an
  * effect. This file imports nothing, so that `--help` and the HTML pages can load it.
  */
+import { grouped } from "../base/text.ts";
 
 /**
  * A component that injects faults: the model checker, the simulator of real code, the harness of
@@ -419,3 +420,13 @@ export const faultStep = (kind: FaultAction): FaultStep => FAULTS[kind].step;
 export const CRASH_KEYS = faultNames("checker")
   .filter((name): name is FaultWith<{ stopsNode: true }> => faultRow(name).stopsNode === true)
   .map((name) => FAULTS[name].key);
+
+/** Words a number of a world's faults, as in `2 crashes of server`. */
+export const faultCountText = (
+  key: FaultKey<"simulator">,
+  count: number,
+  hosts: string | null,
+): string => {
+  const { noun } = FAULTS[faultNames("simulator").find((name) => FAULTS[name].key === key)!];
+  return `${grouped(count)} ${noun[count === 1 ? 0 : 1]}${hosts === null ? "" : ` of ${hosts}`}`;
+};

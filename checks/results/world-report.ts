@@ -5,7 +5,7 @@
  * these fields.
  */
 import { Schema as S } from "@effect/schema";
-import { CHOICE_GROUPS, STATUSES, WORLD_EVENTS } from "./constants.ts";
+import { CHOICE_GROUPS, STATUSES, WORLD_EVENTS, WORLD_FAULTS } from "./constants.ts";
 import {
   recordOf,
   count,
@@ -280,6 +280,18 @@ const worldProblemFields = {
 /** Something that the simulator cannot control, or a mistake in the world's definition. */
 export interface WorldProblem extends Decoded<typeof worldProblemFields> {}
 
+const SpentBudgetSchema = S.Struct({
+  fault: S.Literal(...WORLD_FAULTS),
+  hosts: described(Text, "The host or role that has this budget; null if all hosts share it."),
+  budget: described(S.NullOr(count), "What one run was allowed; null is unlimited."),
+  exhausted: described(
+    count,
+    "All schedules with up to this many, and no other deviation, were run.",
+  ),
+  most: described(count, "The most in any one run. Numbers above `exhausted` were only sampled."),
+});
+export type SpentBudget = typeof SpentBudgetSchema.Type;
+
 export const worldReportFields = {
   /** The version of the JSON format. */
   version: S.Literal(1),
@@ -349,6 +361,10 @@ export const worldReportFields = {
         }),
       ),
       "How far each kind of choice was searched. Absent in a replay.",
+    ),
+    budgets: optional(
+      S.Array(SpentBudgetSchema),
+      "How far each fault budget was spent. Absent in a replay, and without faults.",
     ),
     /** The token that was replayed in place of a search, if any. */
     replayed: described(Text, "The token that was replayed in place of a search."),

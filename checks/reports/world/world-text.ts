@@ -3,12 +3,15 @@
  * from the fault-free run, and tries deviations from it, such as a delay or a crash.
  */
 import { counted, nonEmptyTexts, grouped } from "../../base/text.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import {
   type ChoiceGroup,
   MAX_STALL,
   NO_UNCAUGHT_ERROR,
+  QUICK_RESTART,
   SHORT_WRITE,
 } from "../../results/constants.ts";
+import { faultCountText } from "../../results/faults.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { worldCaveatsOf } from "../check/caveats.ts";
 import { secondsText } from "../render/numbers.ts";
@@ -42,6 +45,7 @@ export const worldSummary = (report: WorldReport): Summary => ({
   setting: filledRows([
     ["search", searchText(report)],
     ["choices", choicesText(report)],
+    ...budgetRows(report),
   ]),
   ...verdictSummary(report.verdict, wordingOf(report), worldCaveatsOf(report).suffix),
   rows: [...raceRows(report), ...coverageRows(report)],
@@ -73,7 +77,7 @@ const CHOICES: Readonly<Record<ChoiceGroup, string>> = {
  * explored exhaustively, and which it only sampled. Empty unless the simulation passed.
  */
 const choicesText = ({ verdict, search: { choices = [], skipped = 0 } }: WorldReport): string => {
-  if (verdict !== "holds-within-bounds" && verdict !== "nothing-found") return "";
+  if (conclusionOf(verdict) !== "passed") return "";
 
   const exhausted = choices.filter(({ depth }) => depth > 0);
   const sampled = choices
@@ -88,6 +92,31 @@ const choicesText = ({ verdict, search: { choices = [], skipped = 0 } }: WorldRe
     skipped > 0 && `skipped: ${counted(skipped, "delay")} with no effect on the order`,
   ]).join("; ");
 };
+
+/** For a pass, says how much of each fault budget was exhausted, and how much only sampled. */
+const budgetRows = ({ verdict, bounds, search: { budgets = [] } }: WorldReport): readonly Row[] => {
+  if (conclusionOf(verdict) !== "passed") return [];
+
+  const extents = budgets.map(({ fault, hosts, exhausted, most }) => {
+    const upTo = (count: number): string => `up to ${faultCountText(fault, count, hosts)}`;
+    if (most === 0) return `${faultCountText(fault, 0, hosts)} in every run`;
+    return nonEmptyTexts([
+      exhausted > 0 && `exhausted ${upTo(exhausted)}`,
+      most > exhausted && `sampled ${upTo(most)}`,
+    ]).join(", ");
+  });
+  const skipsDowntimes =
+    bounds.outages.length > 1 &&
+    budgets.some(({ fault }) => fault === "crash" || fault === "powerLoss");
+  return nonEmptyTexts([
+    ...extents,
+    skipsDowntimes && `a host restarts only after ${QUICK_RESTART} ms or the longest outage`,
+  ]).map((text, at) => [at === 0 ? "budgets" : "", text]);
+};
+
+/** Whether the budgets together allow more faults in a run than the search has exhausted. */
+const hasUnexhaustedBudgets = ({ search: { budgets = [], complete } }: WorldReport): boolean =>
+  budgets.reduce((sum, { budget }) => sum + (budget ?? Infinity), 0) > (complete ?? 0);
 
 const coverageRows = ({ search, coverage, seconds, warnings }: WorldReport): readonly Row[] => {
   const { steps, simulatedSeconds, faults, witnesses, logs } = coverage;
@@ -120,6 +149,10 @@ const wordingOf = (report: WorldReport): Wording => {
         "holds within these bounds",
         `No schedule with up to ${counted(search.complete ?? 0, "deviation")} from the fault-free run ` +
           "violates a property, for this seed and these delays. Other schedules were at most sampled.",
+        ...nonEmptyTexts([
+          hasUnexhaustedBudgets(report) &&
+            `The fault budgets were not exhausted beyond ${counted(search.complete ?? 0, "fault")} in a run.`,
+        ]),
         ...missingPropertyNotes(report),
       ];
     case "nothing-found":

@@ -177,19 +177,16 @@ export class Application {
 
     publication.forward = (local) => {
       const server = this.#stage.servers.find((candidate) => candidate.port === local);
-      const advice = "set its address in `env` to that of a server, a host or a w.service";
       if (server === undefined)
-        run.warnings.set(`${machine.name} finds nothing at localhost:${local}: ${advice}`, null);
+        run.warn({ kind: "unknown-local-port", host: machine.name, port: local });
       return server?.machine;
     };
     publication.onListening = (at, isHttp) => {
       if (port === undefined ? !isHttp : at.port !== port) return;
       publication.target ??= at;
       this.#port = publication.target.port;
-      if (publication.target.port !== at.port) {
-        const choice = `the clients of ${machine.name} call its port ${publication.target.port}`;
-        run.warnings.set(`${choice}: for its other server, give w.app \`port: ${at.port}\``, null);
-      }
+      if (publication.target.port !== at.port)
+        run.warn({ kind: "second-port", host: machine.name, called: this.#port, other: at.port });
 
       this.#setUp.awaitIdle(this.#stage.servers, () => {
         const next = this.replicas[this.replicas.indexOf(machine) + 1];

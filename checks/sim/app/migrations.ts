@@ -42,12 +42,12 @@ export const migrationOf = (
   context: MigratorContext,
 ): Migration => {
   const recordings = migratorRecordingsOf(run.search);
-  if (replaces !== undefined) run.assumptions.add(`running ${step} can stand for \`${replaces}\``);
+  if (replaces !== undefined) run.assume({ kind: "replaced-migrator", step, replaces });
   run.onEnd.push(() => {
     const failed = failedOutputs.get(run.search);
     if (failed?.key === key) run.log?.print("migrator", 0, failed.text);
     for (const action of recordings[key]?.refusals ?? [])
-      run.assumptions.add(`\`${step}\` does not need to ${action}`);
+      run.assume({ kind: "restricted-migrator", step, action });
   });
 
   const runCommand = async (target: MigrationTarget): Promise<void> => {

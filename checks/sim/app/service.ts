@@ -40,7 +40,7 @@ export const addService = (
     }
   });
   faultsOf(run).budgets.spared.add(hostname);
-  run.assumptions.add(`${hostname} behaves like the function that answers for it`);
+  run.assume({ kind: "service", hostname });
   boot(machine, 0);
 };
 

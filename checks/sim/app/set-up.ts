@@ -19,8 +19,6 @@ const IDLE_TIME = 20;
 /** The most virtual ms to wait for idle servers, since an application may poll without a pause. */
 const IDLE_LIMIT = 5_000;
 
-const QUIET = "nothing goes wrong during set-up, which `exploreSetUp: true` would check";
-
 const CHECK_CONFIGURATION =
   "check that the entry is the file that calls listen, and that `env` or `envFile` has its variables";
 
@@ -89,7 +87,7 @@ export class SetUp {
     const run = this.#run;
     this.isOver = true;
     this.#deadline.isCancelled = true;
-    if (run.choices.isQuiet) run.passAssumptions.add(QUIET);
+    if (run.choices.isQuiet) run.assume({ kind: "quiet-set-up" }, "pass");
     run.choices.isQuiet = false;
     run.setUpUntil = run.now;
     for (const client of this.clients) boot(client, startLatency(client));

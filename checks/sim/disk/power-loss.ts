@@ -9,8 +9,6 @@ import { Directory } from "./directory.ts";
 import { type PowerLossOutcome, File, keptChangeCount, prefixOutcomes } from "./file.ts";
 import type { Inode } from "./inode.ts";
 
-const IN_ORDER = "the changes to a directory reach the disk in order";
-
 /**
  * Reverts a disk to a state that a power loss could leave.
  * @param edited the directories that may have unsynced changes.
@@ -24,7 +22,8 @@ export const applyPowerLoss = (
 ): void => {
   for (const directory of edited) {
     const { length } = directory.unsynced;
-    if (lost === "all" && hasIndependentChanges(directory)) run.passAssumptions.add(IN_ORDER);
+    if (lost === "all" && hasIndependentChanges(directory))
+      run.assume({ kind: "ordered-directory" }, "pass");
     const isKept = lost === "data" || length === 0;
     const outcome = isKept
       ? "kept"

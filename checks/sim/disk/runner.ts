@@ -9,6 +9,7 @@ import { withCode } from "@jsonjoy.com/fs-node-utils/lib/argErrors.js";
 import { withoutStackTraces } from "../../base/errors.ts";
 import { threadPoolPointName } from "../builtins/thread-pool.ts";
 import { AbortError } from "../builtins/errors.ts";
+import { worldCaveatText } from "../kernel/caveats.ts";
 import type { ChoicePoint } from "../kernel/choices.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import { type DiskFault, faultsOf } from "../kernel/faults.ts";
@@ -24,10 +25,7 @@ type Result = { readonly error: unknown } | { readonly value: unknown };
 
 export type FsCallback = (error: unknown, value?: unknown) => void;
 
-// Simplifications of the disk model. A report lists each as an assumption if a run relied on it.
-const NO_INTERLEAVING = "no other host uses the disk between the synchronous calls of one step";
-const NO_OVERLAP = "no asynchronous disk call takes effect during a step that uses the same file";
-const SLOW_AFTER_STEP = "a slow synchronous disk call delays only the later steps of its host";
+const NO_INTERLEAVING = { kind: "no-disk-interleaving" } as const;
 
 /** Runs the `fs` operations of one simulated process. */
 export class Runner {
@@ -122,7 +120,7 @@ export class Runner {
     if (call.effect !== "closes") this.#noteAtomicityAssumptions(call);
     const fault = this.chooseFault(call);
     if (fault !== null && "delay" in fault) {
-      run.passAssumptions.add(SLOW_AFTER_STEP);
+      run.assume({ kind: "slow-after-step" }, "pass");
       hold(machine, fault.delay, "timers");
     }
 
@@ -144,13 +142,13 @@ export class Runner {
     for (const { effect, target } of this.inFlight) {
       const isHarmless = effect === "closes" || (effect === "reads" && call.effect === "reads");
       if (!isHarmless && system.pathOf(target) === system.pathOf(call.target))
-        run.passAssumptions.add(NO_OVERLAP);
+        run.assume({ kind: "no-disk-overlap" }, "pass");
     }
 
     const isRepeated = this.#lastSyncStep === run.steps;
     this.#lastSyncStep = run.steps;
-    if (!isRepeated || run.passAssumptions.has(NO_INTERLEAVING)) return;
-    if (machine.colocated().length > 1) run.passAssumptions.add(NO_INTERLEAVING);
+    if (!isRepeated || run.passAssumptions.has(worldCaveatText(NO_INTERLEAVING))) return;
+    if (machine.colocated().length > 1) run.assume(NO_INTERLEAVING, "pass");
   }
 }
 

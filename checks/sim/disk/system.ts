@@ -23,8 +23,6 @@ const UMASK = 0o022;
 /** Limits the size of a file, since files are held in memory, including holes of sparse files. */
 const MAX_FILE_MB = 256;
 
-const NO_DENIAL = "the permissions of a file never deny access to it";
-
 interface OpenFile {
   readonly inode: Inode;
   readonly path: string;
@@ -101,7 +99,7 @@ export class System {
     if (flags & O_DIRECTORY && !(inode instanceof Directory)) throwErrno("ENOTDIR");
     if (inode instanceof Symlink) throwErrno("ELOOP");
     if (!(inode.mode & (isWriting(flags) ? 0o200 : 0o400)))
-      this.incarnation.run.assumptions.add(NO_DENIAL);
+      this.incarnation.run.assume({ kind: "no-denied-access" });
     if (inode instanceof Directory && (isWriting(flags) || flags & (O_CREAT | O_TRUNC)))
       throwErrno("EISDIR");
     if (inode instanceof File && flags & O_TRUNC && real === null) this.#resize(inode, 0);
@@ -301,9 +299,8 @@ export class System {
   #warnIfInProject(path: string): void {
     const { run, machine } = this.incarnation;
     if (this.volume.cwd !== "/") return;
-    const advice = "to run it in the project's folder, give it the option `cwd`, or use w.app";
     if (projectWith(this.incarnation, path) !== undefined)
-      run.warnings.set(`${machine.name} does not find ${path}: ${advice}`, null);
+      run.warn({ kind: "missing-project-file", host: machine.name, path });
   }
 
   #requireOpen(fd: number): OpenFile {

@@ -30,7 +30,7 @@ class Watcher extends EventEmitter {
 const watchFile = ({ system }: Runner, file: unknown): Watcher => {
   pathOf(file);
   const { run, machine } = system.incarnation;
-  run.assumptions.add(`no file changes that ${machine.name} watches: its watchers never fire`);
+  run.assume({ kind: "silent-watchers", host: machine.name });
   return new Watcher();
 };
 

@@ -4,7 +4,7 @@
  */
 import { increase } from "../../base/collections.ts";
 import { isCompound } from "../../base/values.ts";
-import type { WorldFault } from "../../results/constants.ts";
+import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import type { HostSides, WorldFaults } from "../../results/world-report.ts";
 
 /** The role of a host: its name without trailing digits, as `server` for `server1`. */
@@ -14,14 +14,17 @@ export const roleOf = (host: string): string => host.replace(/[-_]?\d+$/, "");
 export const isSides = (budget: unknown): budget is HostSides =>
   isCompound(budget) && Array.isArray(Reflect.get(budget, "sides"));
 
+/** Names one budget by its fault and its key, as in `crash server`. */
+export const accountOf = (fault: WorldFault, key: string): string => `${fault} ${key}`;
+
 export class RunBudgets {
   /** How often each fault has occurred. */
   readonly used = new Map<WorldFault, number>();
   /** The hosts that belong to the test, and so have no part in a budget that all hosts share. */
   readonly spared = new Set<string>();
+  /** How much of each budget is spent, by `accountOf`. */
+  readonly spent = new Map<string, number>();
   readonly #faults: WorldFaults;
-  /** How much of each budget is spent, by the fault and the budget's key, as in `crash server`. */
-  readonly #spent = new Map<string, number>();
 
   constructor(faults: WorldFaults) {
     this.#faults = faults;
@@ -35,13 +38,22 @@ export class RunBudgets {
   /** Whether any of a host's budget for a fault is left. */
   allows(fault: WorldFault, host: string): boolean {
     const [key, size] = this.#budgetFor(fault, host);
-    return (this.#spent.get(`${fault} ${key}`) ?? 0) < size;
+    return (this.spent.get(accountOf(fault, key)) ?? 0) < size;
   }
 
   spend(fault: WorldFault, host: string): void {
     const [key] = this.#budgetFor(fault, host);
-    increase(this.#spent, `${fault} ${key}`);
+    increase(this.spent, accountOf(fault, key));
     increase(this.used, fault);
+  }
+
+  /** The budgets above 0 of some hosts, except for restarts, which the search does not choose. */
+  applyingTo(hosts: readonly string[]) {
+    return WORLD_FAULTS.filter((fault) => fault !== "restart").flatMap((fault) => {
+      const budgets = hosts.map((host) => this.#budgetFor(fault, host));
+      const sizes = new Map(budgets.filter(([, size]) => size > 0));
+      return [...sizes].map(([key, size]) => ({ fault, key, size }));
+    });
   }
 
   /** The groups of hosts that a partition may isolate; null if the budget does not list them. */

@@ -139,6 +139,9 @@ const reportForeignWakeUp = ({ run, machine, isAlive }: Incarnation, stack: Erro
   const shared = `${name} awaits a promise that ${stepping.machine.name} settles`;
   const advice = "hosts share no memory, so put the object behind host.remote, or poll";
   if (isAlive && machine.backlog === null)
-    return void run.warnings.set(`${shared}, with no delay and through any partition`, stack);
+    return run.warn(
+      { kind: "shared-promise", host: name, settler: stepping.machine.name },
+      () => stack,
+    );
   run.report(`${shared} while ${name} is ${isAlive ? "paused" : "down"}: ${advice}`, name, stack);
 };

@@ -5,7 +5,7 @@
  *
  * A `Machine` is one simulated host, and an `Incarnation` is its process from a start to a crash.
  */
-import type { WorldFault } from "../../results/constants.ts";
+import { QUICK_RESTART, type WorldFault } from "../../results/constants.ts";
 import { RunBudgets } from "./budgets.ts";
 import type { ChoiceKind, ChoicePoint } from "./choices.ts";
 import { boot, hold, kill, Killed } from "./lifecycle.ts";
@@ -58,8 +58,9 @@ const SYNTAX: Readonly<Record<InjectedFault, RegExp>> = {
   slowStatement: /^[\d.]+$/,
 };
 
-/** The shortest time, in ms, from a host's crash to its restart: it is back before peers notice. */
-const QUICK_RESTART = 5;
+/** The first argument of a chosen fault, which is usually its duration: `2000` in `pause 2000 io`. */
+export const amountOfFault = (value: string): string => value.split(" ")[1]!;
+
 /**
  * Up to this many hosts, partitions are tried for all groups of hosts. In a larger world a
  * partition isolates a single host, unless the budget lists its `sides`.
@@ -283,11 +284,15 @@ export class Faults {
     // Leave out the simulator's helper machines, which have no `main`. They serve the objects
     // passed to `host.remote`, or evaluate the properties.
     const hosts = [...this.#run.machines.values()].filter(({ main }) => main !== null);
-    const largest = hosts.length > MAX_HOSTS_FOR_ALL_SIDES ? 1 : hosts.length / 2;
+    if (hosts.length > MAX_HOSTS_FOR_ALL_SIDES) {
+      this.#run.assume({ kind: "single-host-sides" }, "pass");
+      return [host];
+    }
+
     const sides = [[host]];
     for (const { name } of hosts) {
       if (name === host || !this.budgets.covers(fault, name)) continue;
-      const extensible = sides.filter((side) => side.length + 1 <= largest);
+      const extensible = sides.filter((side) => side.length + 1 <= hosts.length / 2);
       for (const side of extensible) sides.push([...side, name]);
     }
     return sides.map((side) => side.join("+"));

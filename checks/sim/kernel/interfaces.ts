@@ -12,6 +12,7 @@
  * `machine.ts`, `incarnation.ts` and `event.ts`.
  */
 import type { Random } from "../../base/random.ts";
+import type { AssumptionScope, WorldAssumption, WorldWarning } from "./caveats.ts";
 import type { ChoicePoint, RunChoices } from "./choices.ts";
 import type { Compatibility } from "./compatibility.ts";
 import type { EventLoop, LoopTask } from "./event-loop.ts";
@@ -93,18 +94,21 @@ export interface Run extends Extensible {
   problem: RunProblem | null;
   /** The first exception or rejection that its host did not handle. */
   uncaught: { readonly host: string; readonly error: unknown } | null;
-  /** Probable mistakes in the user's world, each with the stack trace of its cause, if known. */
-  readonly warnings: Map<string, Error | null>;
+  /** Probable mistakes in the user's world, by text, each with the stack of its cause if known. */
+  readonly warnings: Map<string, { readonly warning: WorldWarning; readonly stack: Error | null }>;
   /**
    * The ways in which this run may differ from a real execution, which can hide a violation or
-   * cause one. Reports print each text after the words "assuming that".
+   * cause one. The keys are their texts, so that each is kept once.
    */
-  readonly assumptions: Set<string>;
+  readonly assumptions: Map<string, WorldAssumption>;
   /**
    * Assumptions that can hide a violation but not cause one, such as an order of events that the
    * search leaves out. The report of a violation omits them.
    */
-  readonly passAssumptions: Set<string>;
+  readonly passAssumptions: Map<string, WorldAssumption>;
+  assume(assumption: WorldAssumption, scope?: AssumptionScope): void;
+  /** Records a warning. `stackOf` is called only the first time, since a stack trace is slow. */
+  warn(warning: WorldWarning, stackOf?: () => Error | null): void;
 
   /** Called before each step, after the step's event has left the queue. */
   onStep: ((event: SimEvent) => void) | null;

@@ -3,6 +3,12 @@
  * Its members are documented in `interfaces.ts`, and `scheduler.ts` takes its steps.
  */
 import {
+  type AssumptionScope,
+  type WorldAssumption,
+  worldCaveatText,
+  type WorldWarning,
+} from "./caveats.ts";
+import {
   type ChoiceKind,
   type ChoiceMenu,
   type ChoicePoint,
@@ -56,9 +62,9 @@ export class KernelRun extends Extensible implements Run {
   isAudited = false;
   clockReads = 0;
   clockReadAt = 0;
-  readonly warnings = new Map<string, Error | null>();
-  readonly assumptions = new Set<string>();
-  readonly passAssumptions = new Set<string>();
+  readonly warnings: Run["warnings"] = new Map();
+  readonly assumptions = new Map<string, WorldAssumption>();
+  readonly passAssumptions = new Map<string, WorldAssumption>();
   readonly timers = new Set<number>();
 
   readonly onEnd: (() => void)[] = [];
@@ -169,6 +175,16 @@ export class KernelRun extends Extensible implements Run {
 
   mixData(data: string | Uint8Array): void {
     this.mix(hashPrefix(data));
+  }
+
+  assume(assumption: WorldAssumption, scope: AssumptionScope = "any"): void {
+    const assumptions = scope === "any" ? this.assumptions : this.passAssumptions;
+    assumptions.set(worldCaveatText(assumption), assumption);
+  }
+
+  warn(warning: WorldWarning, stackOf?: () => Error | null): void {
+    const text = worldCaveatText(warning);
+    if (!this.warnings.has(text)) this.warnings.set(text, { warning, stack: stackOf?.() ?? null });
   }
 
   report(message: string, host: string | null, stack: Error | null): void {

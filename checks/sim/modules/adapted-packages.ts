@@ -45,9 +45,7 @@ const adaptThreadStream: Adapter = (incarnation) =>
 
     constructor() {
       super();
-      incarnation.run.assumptions.add(
-        "nothing depends on pino's transports (thread-stream), whose lines are only printed",
-      );
+      incarnation.run.assume({ kind: "pino-transports" });
       nextTick(() => this.emit("ready"));
     }
 

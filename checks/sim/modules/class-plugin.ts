@@ -74,10 +74,6 @@ const deferTypeReference = (t: BabelNode, node: BabelNode): void => {
   Object.assign(node, t.callExpression(callee, [t.arrowFunctionExpression([], node.alternate)]));
 };
 
-export const GUESSED_METADATA =
-  "in decorator metadata, a type that is neither a class nor an enum is Object: " +
-  "for exact metadata, install typescript, and include the files in tsconfig.json";
-
 /**
  * Derives the decorator metadata of a named type from the value of that name, for projects without
  * a compiler. Returns null if the value is neither a class nor an enum.

@@ -42,16 +42,12 @@ export const compileAddon = (
       resolve(folder, entry) === file,
   );
   if (name === undefined) {
-    incarnation.run.assumptions.add(
-      `the code works alike without its native add-ons (${caller ?? basename(file)})`,
-    );
+    incarnation.run.assume({ kind: "missing-addon", name: caller ?? basename(file) });
     const allow = `if it only computes, give the host the option addons: ["${caller ?? file}"]`;
     return new Unloadable(`${refusal.problem}: ${allow}; ${replacementAdvice(file)}`, refusal.code);
   }
 
-  incarnation.run.assumptions.add(
-    `the native add-on of ${name} only computes, without state, I/O, a clock or randomness`,
-  );
+  incarnation.run.assume({ kind: "pure-addon", name });
   return {
     format: "value",
     create: () => createAddonExports(incarnation, { name, isDeclared: true }, { root: file, file }),

@@ -21,11 +21,8 @@ interface ParentModule {
 
 export type FilenameResolver = (specifier: string, parent: ParentModule) => string;
 
-const IGNORED_HOOKS =
-  "the code works alike without its hooks into the loading of modules, such as tracing agents install";
-
 export const createNodeModule = ({ run }: Incarnation, loader: Loader): object => {
-  const ignoreHook = (): void => void run.assumptions.add(IGNORED_HOOKS);
+  const ignoreHook = (): void => run.assume({ kind: "ignored-hooks" });
   const load = (specifier: string, { filename }: ParentModule): unknown =>
     loader.createRequire(filename)(specifier);
   function require(this: ParentModule, specifier: string): unknown {

@@ -31,8 +31,6 @@ type ClientClass = new (options: ClientOptions) => object;
 
 const ENGINE = "query_engine_bg.postgresql";
 const NATIVE = "Prisma's native query engine is not simulated";
-const ASSUMPTION =
-  "Prisma's native query engine behaves like its WebAssembly build with a driver adapter, which replaces it";
 
 /** Whether a file is a runtime for the native engine. `prisma generate` may copy it anywhere. */
 export const isPrismaRuntime = (file: string, text: string): boolean =>
@@ -82,7 +80,7 @@ const createClientClass = (
           `version ${config.clientVersion} has no other, so run \`npm install --no-save prisma@5 @prisma/client@5 @prisma/adapter-pg@5 pg && npx prisma generate\``,
         );
 
-      currentIncarnation()!.run.assumptions.add(ASSUMPTION);
+      currentIncarnation()!.run.assume({ kind: "prisma-engine" });
       const { adapter, datasourceUrl, datasources = {}, ...others } = options;
       const url = datasourceUrl ?? Object.values(datasources)[0]?.url;
       super({ ...others, adapter: adapter ?? createAdapter(config, require, url) });

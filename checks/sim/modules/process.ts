@@ -120,7 +120,8 @@ class HostProcess extends EventEmitter {
     if (isAlive) {
       const label = `exits with code ${code}`;
       if (Number(code) === 0) machine.hasFinished = true;
-      else machine.run.warnings.set(`${machine.name} ${label}, and stays down`, deepStack());
+      else
+        machine.run.warn({ kind: "failed-exit", host: machine.name, code: `${code}` }, deepStack);
       kill(machine, "exit", label);
     }
     throw new Killed(`${machine.name} has exited`);

@@ -14,7 +14,7 @@ import { readableFolders } from "../disk/real-files.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { compileAddon } from "./declared-addons.ts";
 import { builtinName, createBuiltin, namespaceOf } from "./builtins.ts";
-import { decorate, GUESSED_METADATA, guessDesignType } from "./class-plugin.ts";
+import { decorate, guessDesignType } from "./class-plugin.ts";
 import { withScopedFunction } from "./dynamic-import.ts";
 import { EsModule, type Importable, syntheticModule } from "./es-module.ts";
 import { createGlobal, newGlobals } from "./globals.ts";
@@ -91,8 +91,7 @@ class Registry implements Loader {
     for (const name of files.length > 0 ? newGlobals() : []) {
       const file = files.find((candidate) => Source.of(candidate).mayAssign(name));
       if (file === undefined || !Reflect.deleteProperty(globalThis, name)) continue;
-      const reason = `hosts share it, since ${shownPath(file)} does not declare it`;
-      this.#incarnation.run.assumptions.add(`the variable ${name} keeps no state: ${reason}`);
+      this.#incarnation.run.assume({ kind: "undeclared-variable", name, file: shownPath(file) });
     }
   }
 
@@ -329,7 +328,7 @@ class Registry implements Loader {
       decorate,
       designType: (read: () => unknown) => {
         const type = guessDesignType(read);
-        if (type === null) this.#incarnation.run.assumptions.add(GUESSED_METADATA);
+        if (type === null) this.#incarnation.run.assume({ kind: "guessed-metadata" });
         return type ?? Object;
       },
       resolve,

@@ -3,6 +3,7 @@
  * a built-in or a file. Each replacement that a host loads is named in the verdict.
  */
 import { isCompound } from "../../base/values.ts";
+import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
 import { builtinName } from "./builtins.ts";
 import { Unloadable } from "./load-error.ts";
@@ -24,7 +25,7 @@ interface Replacement {
   /** The key in the option `replace`. */
   readonly name: string;
   readonly substitute: ImportTarget;
-  readonly assumption: string;
+  readonly assumption: WorldAssumption;
 }
 
 /** For each host of a run, its replacements by the file, built-in or package that they replace. */
@@ -58,7 +59,7 @@ export const declareReplacements = (
   const table = new Map<unknown, Replacement>();
   for (const [name, value] of Object.entries(replace)) {
     const shown = typeof value === "string" ? value : "a stand-in";
-    const assumption = `${name} behaves like ${shown}, which replaces it`;
+    const assumption = { kind: "replacement", name, substitute: shown } as const;
     const replacement = { name, substitute: substituteFor(name, value), assumption };
 
     // A package need not be installed, and is matched by its name, whichever copy is imported.
@@ -101,7 +102,7 @@ export const applyReplacement = (
   const replacement = table?.get(specifier) ?? table?.get(original);
   if (replacement === undefined || replacement.substitute === importer) return null;
 
-  run.assumptions.add(replacement.assumption);
+  run.assume(replacement.assumption);
   return replacement.substitute;
 };
 
@@ -109,10 +110,15 @@ export const applyReplacement = (
  * Warns of the replacements that no host has loaded, whose names are probably misspelt.
  * @param assumptions those of all runs of the search.
  */
-export const unusedReplacementWarnings = (run: Run, assumptions: ReadonlySet<string>): string[] => {
-  const warnings = [...run.extension(createTables).values()]
+export const unusedReplacementWarnings = (
+  run: Run,
+  assumptions: Run["assumptions"],
+): readonly WorldWarning[] => {
+  const isLoaded = ({ assumption }: Replacement): boolean =>
+    [assumptions, run.assumptions].some((known) => known.has(worldCaveatText(assumption)));
+  const names = [...run.extension(createTables).values()]
     .flatMap((table) => [...table.values()])
-    .filter(({ assumption }) => !assumptions.has(assumption) && !run.assumptions.has(assumption))
-    .map(({ name }) => `"${name}" in \`replace\` has no effect: nothing imported it in any run`);
-  return [...new Set(warnings)];
+    .filter((replacement) => !isLoaded(replacement))
+    .map(({ name }) => name);
+  return [...new Set(names)].map((name) => ({ kind: "unused-replacement", name }));
 };

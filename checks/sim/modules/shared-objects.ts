@@ -12,6 +12,7 @@ import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { inspect } from "node:util";
 import { runInNewContext } from "node:vm";
 import { isCompound } from "../../base/values.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 
@@ -123,8 +124,8 @@ export const changedBuiltInNames = (): readonly string[] =>
  * @param scope all objects, or only those that have been found changed before.
  * @returns an assumption for each object that cannot be restored, as after `Object.freeze`.
  */
-export const restoreBuiltIns = (scope: "all" | "changed"): readonly string[] => {
-  const assumptions: string[] = [];
+export const restoreBuiltIns = (scope: "all" | "changed"): readonly WorldAssumption[] => {
+  const assumptions: WorldAssumption[] = [];
   restoreDefaults();
 
   for (const object of scope === "all" ? originals.keys() : changed) {
@@ -135,9 +136,7 @@ export const restoreBuiltIns = (scope: "all" | "changed"): readonly string[] => 
     changed.add(object);
     restore(object, original);
     if (!isUnchanged(object, original))
-      assumptions.push(
-        `no run depends on what another has done to ${original.name}, which cannot be undone`,
-      );
+      assumptions.push({ kind: "unrestored-built-in", name: original.name });
   }
   return assumptions;
 };

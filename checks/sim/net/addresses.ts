@@ -4,7 +4,6 @@
  */
 import { isIP } from "node:net";
 import { inspect } from "node:util";
-import { unknownName } from "../../base/names.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
 import { nodeError } from "./errors.ts";
@@ -48,10 +47,10 @@ export const warnOfUnknownHost = ({ run, machine }: Incarnation, host: string): 
   const hosts = [...run.machines.values()].filter(({ main }) => main !== null);
   const names = hosts.map(({ name }) => name);
   const isOutside = isIP(host) === 0 && host.includes(".");
-  const line = `w.service(${JSON.stringify(host)}, () => ({ body: {} }))`;
-  const advice = isOutside ? `; if it is an HTTP API, answer for it with ${line}` : "";
-  const warning = `${machine.name} cannot connect: ${unknownName("host", host, names)}${advice}`;
-  if (!run.warnings.has(warning)) run.warnings.set(warning, deepStack());
+  run.warn(
+    { kind: "unknown-host", host: machine.name, target: host, known: names, isOutside },
+    deepStack,
+  );
 };
 
 export interface SocketAddressOptions {

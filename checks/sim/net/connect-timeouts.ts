@@ -6,9 +6,6 @@
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
 
-export const NO_CONNECT_TIMEOUT =
-  "no delay ends a host with an uncaught connect timeout of fetch: to test that, set `delays`";
-
 const delayedConnects = new WeakSet<object>();
 
 /** Records the error of a `fetch` without a signal that has waited `ms` in vain for a connection. */

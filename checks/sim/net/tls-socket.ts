@@ -26,8 +26,6 @@ import {
   wrongVersionError,
 } from "./tls-handshake.ts";
 
-const CERTIFICATE_ASSUMPTION =
-  "every TLS peer has a valid certificate: none is checked, and none can be read";
 const OVER_STREAM = "TLS over a stream that is no socket";
 const CIPHER = "TLS_AES_256_GCM_SHA384";
 
@@ -145,7 +143,7 @@ const initialize = (
   socket.alpnProtocol = null;
   socket.authorizationError = null;
 
-  incarnation.run.assumptions.add(CERTIFICATE_ASSUMPTION);
+  incarnation.run.assume({ kind: "valid-certificates" });
   if (plain === null) socket.once("connect", () => startHandshake(socket));
   else wrap(socket, plain);
 };

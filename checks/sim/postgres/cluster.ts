@@ -5,6 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { words } from "../modules/stand-ins.ts";
 import { folderOfProgram, ServerPool } from "../servers/process.ts";
 import type { ServerProgram } from "../servers/driver.ts";
@@ -27,7 +28,7 @@ export interface DatabaseServer {
    * @param prefersUtf8 whether the temporary server defaults to a UTF-8 locale, rather than to C.
    * @returns what the verdict must assume about its locale.
    */
-  createDatabase(locale?: string, prefersUtf8?: boolean): Promise<readonly string[]>;
+  createDatabase(locale?: string, prefersUtf8?: boolean): Promise<readonly WorldAssumption[]>;
   /** Runs a `COPY … FROM STDIN` of the schema in a backend's session. */
   copyIn(backend: Backend, sql: string, rows: string): Promise<void>;
   connect(parameters: SessionParameters, role?: string): Promise<Backend>;
@@ -137,7 +138,7 @@ export class Cluster implements DatabaseServer {
     this.kind = restoreSql === null ? "named" : "temporary";
   }
 
-  async createDatabase(locale?: string, prefersUtf8 = false): Promise<readonly string[]> {
+  async createDatabase(locale?: string, prefersUtf8 = false): Promise<readonly WorldAssumption[]> {
     const admin = this.#admin;
     const { database } = this.scratch;
     const version = Number((await admin.run("SHOW server_version_num"))[0]![0]);
@@ -146,7 +147,7 @@ export class Cluster implements DatabaseServer {
 
     await this.#dropDatabase();
     const create = `CREATE DATABASE ${database} TEMPLATE template0`;
-    let assumptions: readonly string[] = [];
+    let assumptions: readonly WorldAssumption[] = [];
     if (locale === undefined && (this.kind === "named" || !prefersUtf8)) await admin.run(create);
     else assumptions = await createInLocale(admin, create, locale);
 

@@ -197,7 +197,7 @@ export class PostgresConnection {
     database.nameTimeParameters(values, text);
     database.nameLocale(given);
     if (sql.includes("set_config") && values.some((value) => value?.endsWith("_timeout")))
-      host.assume(`no timeout expires that is set by: ${sqlLabel(text)}`);
+      host.assume({ kind: "unknown-timeout", statement: sqlLabel(text) });
   }
 
   /**

@@ -4,15 +4,15 @@
  * knows what to refuse, what the verdict must assume, and what a run may have changed.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import type { ServerHost } from "../servers/driver.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
+import type { BuiltInServerHost } from "../servers/driver.ts";
 import { type Backend, SqlError, type SqlRows } from "./backend.ts";
 import { BackendPool, connectDriver } from "./backend-pool.ts";
 import { Baseline } from "./baseline.ts";
 import type { DatabaseServer, SessionParameters } from "./cluster.ts";
-import { oneSessionAssumption } from "./embedded.ts";
 import { CREATE_FUNCTIONS, createSequencesSql, SET_ADVANCING, SET_TIMES } from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
-import { C_LOCALE_ASSUMPTION, hasNonAsciiLetter } from "./locale.ts";
+import { hasNonAsciiLetter } from "./locale.ts";
 import type { Migration } from "./migration.ts";
 import { analyseWithIds, type SimulatedIds } from "./rewrite-ids.ts";
 import { CREATE_POINT_FUNCTIONS } from "./point-functions.ts";
@@ -74,7 +74,7 @@ export class ScratchDatabase {
   hasVolatileCode = false;
   readonly #setup: DatabaseSetup;
   /** What every verdict must assume about the database's locale and roles. */
-  #setupAssumptions: string[] = [];
+  #setupAssumptions: WorldAssumption[] = [];
   #simulatedIds!: SimulatedIds;
   /** Whether `clock_timestamp()` currently advances within a statement. */
   #isAdvancing = false;
@@ -105,7 +105,7 @@ export class ScratchDatabase {
   #mayHaveChangedCatalogs = false;
   /** The statements that clients have sent in the current run. */
   readonly #runStatements = new Set<Statement>();
-  #host: ServerHost | null = null;
+  #host: BuiltInServerHost | null = null;
 
   constructor(server: DatabaseServer, setup: DatabaseSetup) {
     this.server = server;
@@ -121,7 +121,7 @@ export class ScratchDatabase {
     this.disconnect();
     const { scripts, migrations, locale, epoch, hasApps } = this.#setup;
     this.#setupAssumptions = [...(await this.server.createDatabase(locale, hasApps))];
-    if (this.#dependsOnLocale(scripts)) this.#setupAssumptions.push(C_LOCALE_ASSUMPTION);
+    if (this.#dependsOnLocale(scripts)) this.#setupAssumptions.push({ kind: "c-locale" });
     this.control = await connectDriver(this.server);
     this.#backends = new BackendPool(this.server, this.control);
     this.#systemRelations = new Set(
@@ -170,9 +170,10 @@ export class ScratchDatabase {
    * that the schema causes, for example by enabling row-level security that the driver's user
    * bypasses.
    */
-  async reset(host: ServerHost): Promise<void> {
+  async reset(host: BuiltInServerHost): Promise<void> {
     this.#host = host;
-    if (this.server.kind === "embedded") host.assume(oneSessionAssumption(host.name), "pass");
+    if (this.server.kind === "embedded")
+      host.assume({ kind: "one-session", server: host.name }, "pass");
 
     await this.#undoRun();
     if (this.#simulatedIds.transactions) await this.command(RESTART_IDS, [ID_ORIGINS.run]);
@@ -398,7 +399,7 @@ export class ScratchDatabase {
 
   /** Names the default locale C in the verdict, if SQL or a parameter has a letter beyond ASCII. */
   nameLocale(texts: readonly (string | Buffer | null)[]): void {
-    if (this.#dependsOnLocale(texts)) this.#host?.assume(C_LOCALE_ASSUMPTION);
+    if (this.#dependsOnLocale(texts)) this.#host?.assume({ kind: "c-locale" });
   }
 
   #dependsOnLocale(texts: readonly (string | Buffer | null)[]): boolean {
@@ -410,6 +411,6 @@ export class ScratchDatabase {
   #nameAssumptions({ uncontrolled, text }: Pick<Statement, "uncontrolled" | "text">): void {
     this.nameLocale([text]);
     for (const name of uncontrolled)
-      this.#host?.assume(`${name} needs no simulation in: ${sqlLabel(text)}`);
+      this.#host?.assume({ kind: "uncontrolled-sql", name, statement: sqlLabel(text) });
   }
 }

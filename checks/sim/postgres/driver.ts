@@ -39,7 +39,7 @@ import { UsageError } from "../../base/errors.ts";
 import { BOOLEAN, isListOf, isText, type Rule, enforceOptionRules } from "../../base/options.ts";
 import { mapNumbers } from "../../base/text.ts";
 import type { Run } from "../kernel/interfaces.ts";
-import type { RealServer } from "../servers/driver.ts";
+import type { BuiltInServerHost, RealServer } from "../servers/driver.ts";
 import type { AnyDriver } from "../servers/running.ts";
 import { Cluster, type DatabaseServer, postgresFolder } from "./cluster.ts";
 import { PostgresConnection } from "./connection.ts";
@@ -157,8 +157,8 @@ const startPostgres = async (
 
   return {
     reset: (host) => {
-      sessions = new Sessions(database, host);
-      return database.reset(host);
+      sessions = new Sessions(database, host as BuiltInServerHost);
+      return database.reset(sessions.host);
     },
     serve: (client) => new PostgresConnection(sessions, client).serve(),
     crash: () => {

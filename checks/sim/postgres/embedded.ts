@@ -7,6 +7,7 @@ import { Blob } from "node:buffer";
 import { createRequire } from "node:module";
 import { Duplex } from "node:stream";
 import { getOrCreate } from "../../base/collections.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { Backend } from "./backend.ts";
 import { catalogNamesSql, fingerprintSql } from "./catalogs.ts";
 import type { DatabaseServer, SessionParameters } from "./cluster.ts";
@@ -27,9 +28,6 @@ interface PGlite {
   execProtocolRaw(bytes: Uint8Array): Promise<Uint8Array>;
   close(): Promise<void>;
 }
-
-export const oneSessionAssumption = (host: string): string =>
-  `no two transactions in ${host} overlap, or wait for another connection, since PGlite has one session`;
 
 /** Whether PGlite is installed where the given file of the user's project could import it. */
 export const hasPGlite = (file: string): boolean => {
@@ -85,7 +83,7 @@ export class EmbeddedServer implements DatabaseServer {
    * Empties the database by dropping all schemas. If something remains that belongs to no schema,
    * such as default privileges, the whole instance is replaced.
    */
-  async createDatabase(locale?: string): Promise<readonly string[]> {
+  async createDatabase(locale?: string): Promise<readonly WorldAssumption[]> {
     if (locale !== undefined)
       throw new Error("PGlite has one locale, so `locale` needs a real server");
     await this.#queue;

@@ -1,11 +1,12 @@
 /** Creates the scratch database in a locale, which decides the order and the case of text. */
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { type Backend, SqlError } from "./backend.ts";
 
 interface LocaleChoice {
   /** The clauses for `CREATE DATABASE`. */
   readonly clauses: string;
   /** What the verdict must assume, if this is not quite the locale that was wanted. */
-  readonly assumption?: string;
+  readonly assumption?: WorldAssumption;
 }
 
 /**
@@ -15,11 +16,8 @@ interface LocaleChoice {
 const DEFAULTS: readonly LocaleChoice[] = [
   { clauses: "LC_CTYPE 'C.UTF-8'" },
   { clauses: "LC_CTYPE 'en_US.UTF-8'" },
-  { clauses: "", assumption: "only ASCII letters have a case, as in the locale C" },
+  { clauses: "", assumption: { kind: "ascii-case" } },
 ];
-
-export const C_LOCALE_ASSUMPTION =
-  'PostgreSQL knows only ASCII letters, as in the locale C: for others, set locale: "C.UTF-8"';
 
 /** Whether text has a letter that the locale C does not know as one. */
 export const hasNonAsciiLetter = (text: string): boolean => /[^\P{L}\p{ASCII}]/u.test(text);
@@ -41,7 +39,7 @@ const choicesFor = async (admin: Backend, locale: string): Promise<LocaleChoice[
   const tag = locale.split(".")[0]!.replace("_", "-");
   if ((await admin.query(HAS_ICU_LOCALE, [tag])).length === 0) return [system];
 
-  const assumption = `ICU's locale ${tag} sorts like ${locale}, which the server lacks`;
+  const assumption = { kind: "icu-locale", tag, locale } as const;
   const icu = DEFAULTS.map(({ clauses }) => ({
     clauses: `ENCODING 'UTF8' LOCALE_PROVIDER icu ICU_LOCALE '${tag}' ${clauses}`,
   }));
@@ -56,7 +54,7 @@ export const createInLocale = async (
   admin: Backend,
   createSql: string,
   locale: string | undefined,
-): Promise<string[]> => {
+): Promise<WorldAssumption[]> => {
   const choices = locale === undefined ? DEFAULTS : await choicesFor(admin, locale);
   for (const { clauses, assumption } of choices)
     try {

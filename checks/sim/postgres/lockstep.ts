@@ -8,10 +8,9 @@
  */
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
-import type { ServerClient, ServerEvent, ServerHost } from "../servers/driver.ts";
+import type { ServerClient, ServerEvent, BuiltInServerHost } from "../servers/driver.ts";
 import type { SqlRows } from "./backend.ts";
 import type { ScratchDatabase } from "./database.ts";
-import { oneSessionAssumption } from "./embedded.ts";
 import { SafeSnapshotWaits } from "./safe-snapshots.ts";
 import { StatementPlans } from "./statement-plans.ts";
 
@@ -67,7 +66,7 @@ const isInCycle = (edges: SqlRows, pid: number): boolean => {
 /** The open sessions of one run, with their lock waits and their shared clock. */
 export class Sessions {
   readonly database: ScratchDatabase;
-  readonly host: ServerHost;
+  readonly host: BuiltInServerHost;
   readonly safeSnapshots: SafeSnapshotWaits;
   readonly plans: StatementPlans;
   /** The open sessions by the pids of their backends, in the order in which they connected. */
@@ -86,7 +85,7 @@ export class Sessions {
   readonly #canStopBackends: boolean;
   #clock = { read: 0, ticks: 0 };
 
-  constructor(database: ScratchDatabase, host: ServerHost) {
+  constructor(database: ScratchDatabase, host: BuiltInServerHost) {
     this.database = database;
     this.host = host;
     this.safeSnapshots = new SafeSnapshotWaits(database);
@@ -122,7 +121,7 @@ export class Sessions {
       // Record the assumption that transactions never overlap. A real server might not make this
       // client wait, so the wait can cause a violation as well as hide one. The report therefore
       // names the assumption for either verdict.
-      this.host.assume(oneSessionAssumption(this.host.name));
+      this.host.assume({ kind: "one-session", server: this.host.name });
       this.#queued.set(client, null);
       while (this.#queued.get(client)?.isDue !== true) await client.wait();
       this.#queued.delete(client);
@@ -162,11 +161,7 @@ export class Sessions {
   async beginWait(wait: LockWait): Promise<void> {
     wait.client.note(`waits for a lock of ${wait.blockers}`);
     if (this.#canStopBackends) this.#signal(wait, "SIGSTOP");
-    else
-      this.host.assume(
-        `no statement overtakes one that has got its lock in ${this.host.name}`,
-        "pass",
-      );
+    else this.host.assume({ kind: "lock-order", server: this.host.name }, "pass");
 
     // Before it blocked, the statement may have released a lock that another session is waiting
     // for.

@@ -3,8 +3,7 @@
  * role of the schema gets the driver's own user, a superuser or the owner of the tables. Policies
  * that bind the application in production may not bind that user, which can hide or cause a bug.
  */
-import { listed } from "../../base/text.ts";
-import type { ServerHost } from "../servers/driver.ts";
+import type { BuiltInServerHost } from "../servers/driver.ts";
 import type { Backend } from "./backend.ts";
 
 const BYPASSED_TABLES = `SELECT oid::regclass::text FROM pg_class
@@ -20,12 +19,12 @@ export const readBypassedTables = async (backend: Backend): Promise<string[]> =>
  * own privileged database user, and the table has got policies that do not bind this user.
  */
 export class RowSecurityAssumption {
-  readonly #host: ServerHost;
+  readonly #host: BuiltInServerHost;
   readonly #namedTables = new Set<string>();
   #bypassedTables: readonly string[] = [];
   #hasDriverLogin = false;
 
-  constructor(host: ServerHost) {
+  constructor(host: BuiltInServerHost) {
     this.#host = host;
   }
 
@@ -51,8 +50,6 @@ export class RowSecurityAssumption {
     if (!this.#hasDriverLogin || tables.length === 0) return;
 
     for (const table of tables) this.#namedTables.add(table);
-    this.#host.assume(
-      `the application's login bypasses row-level security on ${listed(tables)}, as it does here`,
-    );
+    this.#host.assume({ kind: "row-security", tables });
   }
 }

@@ -1,5 +1,6 @@
 /** Runs the scripts of a world's schema, one statement at a time, as psql does. */
 import type { RoleSpec } from "libpg-query";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { Backend } from "./backend.ts";
 import type { DatabaseServer } from "./cluster.ts";
 import { parseSqlNodes } from "./parser.ts";
@@ -29,7 +30,7 @@ const rolesIn = (sql: string): string[] =>
 
 export class SchemaLoader {
   /** What the verdict must assume about the roles that the scripts use but do not create. */
-  readonly assumptions = new Set<string>();
+  readonly assumptions: WorldAssumption[] = [];
   readonly #server: DatabaseServer;
   readonly #backend: Backend;
   readonly #analyse: (sql: string) => Statement;
@@ -93,15 +94,11 @@ export class SchemaLoader {
       if (isMember === "t" || (isMember === "f" && (canCreate || !actsAsRole))) continue;
 
       if (!canCreate) {
-        this.assumptions.add(
-          `the schema's skipped owners and grants for the role ${role} do not matter`,
-        );
+        this.assumptions.push({ kind: "skipped-grants", role });
         return false;
       }
       await this.#backend.run(`CREATE ROLE "${role.replaceAll('"', '""')}" LOGIN`);
-      this.assumptions.add(
-        `the role ${role}, which the schema does not create, has only the rights that the schema gives it`,
-      );
+      this.assumptions.push({ kind: "created-role", role });
     }
     return true;
   }

@@ -324,7 +324,7 @@ export class BackendSession implements PeerSession {
     if (code !== QUERY_CANCELED) return message;
 
     if (/^PL\/pgSQL function (?!strategos\.)/m.test(context))
-      this.#sessions.host.assume("no PL/pgSQL handler catches a deadlock or a lock timeout");
+      this.#sessions.host.assume({ kind: "uncaught-lock-errors" });
     return failure;
   }
 
@@ -407,6 +407,6 @@ export class BackendSession implements PeerSession {
     );
     this.#areTimeoutsStale = false;
     if (this.#waits.timeouts.transaction_timeout > 0)
-      this.#sessions.host.assume("no transaction reaches its transaction_timeout");
+      this.#sessions.host.assume({ kind: "no-transaction-timeout" });
   }
 }

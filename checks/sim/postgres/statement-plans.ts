@@ -3,8 +3,7 @@
  * the verdict names it as not fully interleaved. Both depend on the schema, which hosts may change.
  */
 import { words } from "../modules/stand-ins.ts";
-import type { ServerHost } from "../servers/driver.ts";
-import { interleavingAssumption } from "../servers/preemption.ts";
+import type { BuiltInServerHost } from "../servers/driver.ts";
 import { atomicityOf } from "./atomicity.ts";
 import type { Backend } from "./backend.ts";
 import type { ScratchDatabase } from "./database.ts";
@@ -54,7 +53,7 @@ const usesNoTable = (statement: Statement): boolean =>
 
 export class StatementPlans {
   readonly #database: ScratchDatabase;
-  readonly #host: ServerHost;
+  readonly #host: BuiltInServerHost;
   /** The sessions whose open transactions may have changed the schema. */
   readonly #migrating = new Set<Backend>();
   /** The labels of the statements that the verdict will name once there is a second session. */
@@ -67,7 +66,7 @@ export class StatementPlans {
   #hasDrawnId = false;
   #sessions = 0;
 
-  constructor(database: ScratchDatabase, host: ServerHost) {
+  constructor(database: ScratchDatabase, host: BuiltInServerHost) {
     this.#database = database;
     this.#host = host;
   }
@@ -133,14 +132,16 @@ export class StatementPlans {
    */
   #nameIdOrder(): void {
     if (this.#sessions < 2 || !this.#hasDrawnId || !this.#database.revealsWriterIds) return;
-    const ids = "its serial id and its transaction id (xmin)";
-    this.#host.assume(`no insert in ${this.#host.name} is overtaken between taking ${ids}`, "pass");
+    this.#host.assume({ kind: "id-order", server: this.#host.name }, "pass");
   }
 
   #nameStatements(): void {
     if (this.#sessions < 2) return;
     for (const label of this.#unnamed)
-      this.#host.assume(interleavingAssumption(this.#host.name, label), "pass");
+      this.#host.assume(
+        { kind: "atomic-statements", server: this.#host.name, statements: [label] },
+        "pass",
+      );
     this.#unnamed.clear();
   }
 

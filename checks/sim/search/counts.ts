@@ -4,6 +4,7 @@
  */
 import { increase } from "../../base/collections.ts";
 import type { WorldProblem, WorldReport } from "../../results/world-report.ts";
+import { type WorldAssumption, worldCaveatText, type WorldWarning } from "../kernel/caveats.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { faultsOf } from "../kernel/faults.ts";
@@ -53,6 +54,8 @@ export const emptyCounts = () => ({
   met: new Map<string, number>(),
   /** How often each fault was injected. */
   faults: new Map<string, number>(),
+  /** For each budget, by `accountOf`, the most that one run has spent. */
+  mostSpent: new Map<string, number>(),
   /**
    * For a world that checks its hosts' output against a model (`w.logs`): how often each rule of
    * that model fired.
@@ -62,9 +65,10 @@ export const emptyCounts = () => ({
   started: new Set<string>(),
   /** The hosts whose main function returned in some run. */
   finished: new Set<string>(),
-  /** Maps the text of each warning to its source line, if that is known. */
-  warnings: new Map<string, string | null>(),
-  assumptions: new Set<string>(),
+  /** The warnings by their texts, each with its source line if that is known. */
+  warnings: new Map<string, { readonly warning: WorldWarning; readonly place: string | null }>(),
+  /** The assumptions by their texts. */
+  assumptions: new Map<string, WorldAssumption>(),
   /** For each pair or retry of `w.races`: its runs, serial statuses, and why it has no verdict. */
   trials: new Map<string, number>(),
   serialStatuses: new Map<string, readonly string[]>(),
@@ -105,17 +109,35 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   for (const { rule, times } of rules) increase(totals.rules, rule, times);
 
   for (const name of stage.properties.met) increase(totals.met, name);
-  for (const [fault, times] of faultsOf(run).budgets.used) increase(totals.faults, fault, times);
+  const { used, spent } = faultsOf(run).budgets;
+  for (const [fault, times] of used) increase(totals.faults, fault, times);
+  raiseMostSpent(totals, spent);
   for (const { name, hasStarted, hasFinished } of stage.hosts) {
     if (hasStarted) totals.started.add(name);
     if (hasFinished) totals.finished.add(name);
   }
 
-  for (const [text, stack] of run.warnings)
-    if (!totals.warnings.has(text)) totals.warnings.set(text, placeOf(stack));
-  for (const text of [...run.assumptions, ...run.passAssumptions]) totals.assumptions.add(text);
+  for (const [text, { warning, stack }] of run.warnings)
+    if (!totals.warnings.has(text)) addWarning(totals, warning, placeOf(stack));
+  for (const entry of [...run.assumptions, ...run.passAssumptions])
+    totals.assumptions.set(...entry);
   addRace(totals, result);
   totals.found ??= findingOf(result);
+};
+
+const raiseMostSpent = ({ mostSpent }: RunCounts, spent: ReadonlyMap<string, number>): void => {
+  for (const [account, times] of spent)
+    mostSpent.set(account, Math.max(times, mostSpent.get(account) ?? 0));
+};
+
+/** Adds a warning once, with the first source line that is known for it. */
+export const addWarning = (
+  { warnings }: RunCounts,
+  warning: WorldWarning,
+  place: string | null = null,
+): void => {
+  const text = worldCaveatText(warning);
+  warnings.set(text, { warning, place: warnings.get(text)?.place ?? place });
 };
 
 const addRace = (totals: RunCounts, { schedule: { trial }, race }: RunResult): void => {
@@ -126,8 +148,10 @@ const addRace = (totals: RunCounts, { schedule: { trial }, race }: RunResult): v
 
   totals.serialStatuses.set(trial.key, race.orders.statuses);
   if (race.orders.hasEffect) totals.writing++;
-  for (const name of race.doubt === null ? race.orders.refused : [])
-    totals.assumptions.add(`${name} is meant to be refused, as it is in every serial order`);
+  for (const request of race.doubt === null ? race.orders.refused : []) {
+    const assumption = { kind: "always-refused", request } as const;
+    totals.assumptions.set(worldCaveatText(assumption), assumption);
+  }
   for (const key of ["ignored", "renamed"] as const)
     for (const column of race.orders[key]) totals[key].add(column);
 };
@@ -136,10 +160,11 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const key of SUMS) totals[key] += counts[key];
   for (const key of ["met", "faults", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
-  for (const key of ["started", "finished", "assumptions", "ignored", "renamed"] as const)
+  for (const key of ["started", "finished", "ignored", "renamed"] as const)
     for (const name of counts[key]) totals[key].add(name);
-  for (const [text, place] of counts.warnings)
-    totals.warnings.set(text, totals.warnings.get(text) ?? place);
+  raiseMostSpent(totals, counts.mostSpent);
+  for (const entry of counts.assumptions) totals.assumptions.set(...entry);
+  for (const { warning, place } of counts.warnings.values()) addWarning(totals, warning, place);
   for (const [trial, doubt] of counts.doubts) totals.doubts.set(trial, doubt);
   for (const [trial, statuses] of counts.serialStatuses) totals.serialStatuses.set(trial, statuses);
   totals.found ??= counts.found;

@@ -18,7 +18,7 @@ import { type Monitor, Scheduler } from "../kernel/scheduler.ts";
 import { JITTER } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { restoreBuiltIns } from "../modules/shared-objects.ts";
-import { endsInUnwantedTimeout, NO_CONNECT_TIMEOUT } from "../net/connect-timeouts.ts";
+import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
 import { RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
 import { Recording } from "../trace/recording.ts";
@@ -123,7 +123,7 @@ export const play = async (
   const stage = new Stage(world, run, settings.properties, trial);
   const recording = log && explained !== undefined ? new Recording(stage, log, explained) : null;
   run.onEnd.push(() => {
-    for (const text of restoreBuiltIns(restores)) run.assumptions.add(text);
+    for (const assumption of restoreBuiltIns(restores)) run.assume(assumption);
   });
 
   let scheduler: Scheduler | null = null;
@@ -161,7 +161,7 @@ export const play = async (
     if (stage.history.result?.verdict === "unknown") cancellation = stopped();
   }
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
-  if (endsInUnwantedTimeout(run)) run.passAssumptions.add(NO_CONNECT_TIMEOUT);
+  if (endsInUnwantedTimeout(run)) run.assume({ kind: "no-connect-timeout" }, "pass");
 
   const sent = stage.races?.trial ?? trial;
   const schedule = {

@@ -1,7 +1,8 @@
 /** What a report says about `w.races`: the pairs that were tried, and what was not compared. */
 import { groupedBy } from "../../base/collections.ts";
-import { grouped, listed, nonEmptyTexts } from "../../base/text.ts";
+import { grouped, nonEmptyTexts } from "../../base/text.ts";
 import type { WorldReport } from "../../results/world-report.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { trialText } from "../serial/trials.ts";
 import type { RunCounts } from "./counts.ts";
@@ -33,26 +34,25 @@ export const racesOf = (
   };
 };
 
-/** What a pass depends on. Each text completes the phrase "assuming that". */
+/** What a pass depends on. */
 export const raceAssumptions = (
   { stage }: RunResult,
   races: WorldReport["races"],
-): readonly string[] => {
+): readonly WorldAssumption[] => {
   if (races === undefined) return [];
   const { bodies, conflicts, pairs, quiet, retries } = stage.races!.settings;
-  const replies = bodies ? "status codes, bodies" : "status codes";
   const others = stage.servers.filter((server) => !stage.databases.includes(server));
-  return nonEmptyTexts([
-    `a race would show in ${replies} or PostgreSQL's tables`,
-    others.length > 0 && `the data in ${listed(others.map(({ name }) => name))} does not matter`,
-    races.ignored.length > 0 && `the values of ${listed(races.ignored)} do not matter`,
-    races.renamed.length > 0 && "rows that differ only in generated ids are interchangeable",
+  const candidates: readonly (WorldAssumption | false)[] = [
+    { kind: "visible-race", bodies },
+    others.length > 0 && { kind: "ignored-servers", servers: others.map(({ name }) => name) },
+    races.ignored.length > 0 && { kind: "ignored-columns", columns: races.ignored },
+    races.renamed.length > 0 && { kind: "renamed-ids" },
     pairs.length > 0 &&
-      conflicts.length > 0 &&
-      `a request without an effect may be refused with ${listed(conflicts.map(String), "or")}`,
-    retries.length > 0 && "the reply to a retry does not matter",
-    `a request's work is over once no table has changed for ${grouped(quiet)} ms`,
-  ]);
+      conflicts.length > 0 && { kind: "conflict-statuses", statuses: conflicts.map(String) },
+    retries.length > 0 && { kind: "ignored-retry-reply" },
+    { kind: "quiet-tables", ms: quiet },
+  ];
+  return candidates.filter((assumption) => assumption !== false);
 };
 
 export const raceDoubts = (

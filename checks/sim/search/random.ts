@@ -8,7 +8,8 @@
  * - `priorities`: I/O completes by random priorities, as in probabilistic concurrency testing (PCT;
  *   Burckhardt et al., 2010).
  *
- * Every style also injects faults, as far as the budgets allow.
+ * Every style also injects a few faults at planned places. If the budgets allow more, every second
+ * run has a storm of faults instead (`fault-storm.ts`).
  */
 import { cached, getOrCreate } from "../../base/collections.ts";
 import { fmix32, type Random } from "../../base/random.ts";
@@ -18,6 +19,7 @@ import {
   type ChoiceStrategy,
   FAULT_FREE,
 } from "../kernel/choices.ts";
+import { faultStorm } from "./fault-storm.ts";
 
 /** A number for each kind of choice, such as how often it comes up in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
@@ -27,10 +29,11 @@ export const NO_CHOICES = { timing: 0, order: 0, cut: 0, outcome: 0, before: 0, 
 const RATES = [0.01, 0.05, 0.2, 0.5];
 const MAX_FEW = 4;
 /**
- * The most faults that a random run injects at each of three kinds of place: before a host's step,
- * after a step, and during an I/O operation. The fault budgets may allow fewer.
+ * The most faults that a random run plans for each kind in `FAULT_KINDS`. Changing it would change
+ * the runs of recorded seeds.
  */
-const MAX_FAULTS = 4;
+const MAX_PLANNED = 4;
+const FAULT_KINDS = ["before", "after", "io"] as const;
 
 /** The seed of the hosts' randomness in the `index`-th random run of a search. */
 export const seedOfRun = (seed: number, index: number): number =>
@@ -57,7 +60,7 @@ export const randomStrategy = (
   const rate = style === "rate" || style === "dense" ? RATES[random.below(RATES.length)]! : 0;
 
   const faultsAt = (kind: ChoiceKind): Set<number> => {
-    const limit = Math.min(budgets[kind], MAX_FAULTS);
+    const limit = Math.min(budgets[kind], MAX_PLANNED);
     return drawPlaces(random, random.next() < 0.5 ? limit : random.below(limit + 1), counts[kind]);
   };
   const few = (kind: ChoiceKind, limit: number): Set<number> =>
@@ -78,11 +81,19 @@ export const randomStrategy = (
   const palette = rate > 0 && random.next() < 0.75 ? [random.next(), random.next()] : null;
   const keepsOrders = style === "rate" || style === "few";
   const order = keepsOrders ? FAULT_FREE : ORDER_STRATEGIES[style](random, counts.order);
+  const hasStorm = index % 2 === 1 && FAULT_KINDS.some((kind) => budgets[kind] > MAX_PLANNED);
+  const storms = new Map<ChoiceKind, ChoiceStrategy>(
+    hasStorm
+      ? FAULT_KINDS.map((kind) => [kind, faultStorm(random, budgets[kind], counts[kind])])
+      : [],
+  );
 
   const choose: ChoiceStrategy = (point) => {
     const { kind } = point;
     if (kind === "order") return order(point);
     if (kind === "outcome") return random.next() < 0.5 ? drawValue(point, random) : null;
+    const storm = storms.get(kind);
+    if (storm !== undefined) return storm(point);
 
     const needsNoBudget = kind === "timing" || kind === "cut";
     const isPlanned = places[kind].has(seen[kind]++);

@@ -1,17 +1,19 @@
 /** Assembles the simulator's report on a world from the results of a search or a replay. */
 import { stripVTControlCharacters } from "node:util";
+import { conclusionOf } from "../../results/conclusion.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
+import { joinAtomicStatements, type WorldAssumption, worldCaveatText } from "../kernel/caveats.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { maskReport } from "../secrets/mask-report.ts";
-import { joinInterleavingAssumptions } from "../servers/preemption.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
 import { reasonOf } from "../trace/reason.ts";
 import type { RunCounts } from "./counts.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
+import { unspentBudgetAssumptions } from "./spent-budgets.ts";
 import { budgetedFaults, warningsOf } from "./vacuity.ts";
 
 export interface SearchResult {
@@ -24,10 +26,10 @@ export interface SearchResult {
   readonly vacuity: readonly string[];
   /**
    * A module that is not loaded through `host.import` is shared by all simulated hosts, including
-   * its variables. These texts say what the verdict assumes about such modules. They apply to every
+   * its variables. These say what the verdict assumes about such modules. They apply to every
    * run.
    */
-  readonly sharedCode?: readonly string[];
+  readonly sharedCode?: readonly WorldAssumption[];
   /**
    * The violation, if any: the failing run with its log (`traced`), its schedule after shrinking
    * (`schedule`), and the schedule as the search first found it (`found`).
@@ -107,15 +109,7 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     vacuity,
     warnings: warningsOf(totals, baseline, settings, found === null && search.replayed === null),
     assumptions:
-      traced === null
-        ? [
-            ...joinInterleavingAssumptions([
-              ...totals.assumptions,
-              ...raceAssumptions(baseline, races),
-            ]),
-            ...baseline.stage.servers.map(({ assumption }) => assumption),
-          ]
-        : [...new Set([...(result.sharedCode ?? []), ...assumptionsOfViolation(traced)])],
+      traced === null ? assumptionsOfSearch(result, races) : assumptionsOfViolation(result, traced),
     schedule: violation && {
       token: tokenOf(violation.schedule),
       deviations: violation.schedule.deviations.map(deviationText),
@@ -137,16 +131,36 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
   };
 };
 
+/** The assumptions of all runs, and for a pass those about the faults that no run has had. */
+const assumptionsOfSearch = (
+  result: SearchResult,
+  races: WorldReport["races"],
+): readonly string[] => {
+  const { baseline, totals, search } = result;
+  const isPass = conclusionOf(verdictOf(result)) === "passed";
+  return [
+    ...joinAtomicStatements([...totals.assumptions.values(), ...raceAssumptions(baseline, races)]),
+    ...baseline.stage.servers.map(({ assumption }) => assumption),
+    ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
+  ].map(worldCaveatText);
+};
+
 /**
  * The assumptions on which a violation depends: those of its run, and those made in checking the
  * violated property. Assumptions that can only hide a violation are left out.
  */
-const assumptionsOfViolation = ({ run, stage, property }: RunResult): readonly string[] => {
+const assumptionsOfViolation = (
+  { sharedCode = [] }: SearchResult,
+  { run, stage, property }: RunResult,
+): readonly string[] => {
   const { history, logs, properties } = stage;
   const checker = [history, logs].find((candidate) => candidate.property?.name === property);
-  const evaluation = checker?.result ?? properties.readings.get(property!);
+  const ofProperty = checker?.result
+    ? checker.result.assumptions
+    : properties.readings.get(property!)?.assumptions.map(worldCaveatText);
 
-  return [...run.assumptions, ...(evaluation?.assumptions ?? [])];
+  const ofRun = [...sharedCode, ...run.assumptions.values()].map(worldCaveatText);
+  return [...new Set([...ofRun, ...(ofProperty ?? [])])];
 };
 
 const verdictOf = ({ totals, vacuity, search }: SearchResult): WorldReport["verdict"] => {

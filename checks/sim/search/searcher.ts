@@ -9,6 +9,7 @@
 import { Random } from "../../base/random.ts";
 import type { ChoiceGroup } from "../../results/constants.ts";
 import { isSides } from "../kernel/budgets.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
 import { betweenRuns } from "../kernel/driver.ts";
 import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
@@ -123,7 +124,7 @@ export class WorldSearcher {
    * Assumptions for the report about modules that simulated hosts share, because the hosts did not
    * load their own copies with `host.import`. They apply to every run.
    */
-  sharedCode: readonly string[] = [];
+  sharedCode: readonly WorldAssumption[] = [];
   /**
    * A variant of `subject` that runs faster: between runs it resets only those of JavaScript's
    * built-in objects that the simulated code is known to modify. `restoreAllBuiltIns` must follow
@@ -156,9 +157,9 @@ export class WorldSearcher {
     const searcher = new WorldSearcher(subject, baseline, explored);
     const { totals } = searcher;
 
-    for (const [text, stack] of traced.run.warnings) baseline.run.warnings.set(text, stack);
+    for (const [text, warning] of traced.run.warnings) baseline.run.warnings.set(text, warning);
     searcher.sharedCode = sharedCodeAssumptions(world, traced);
-    for (const text of searcher.sharedCode) baseline.run.assumptions.add(text);
+    for (const assumption of searcher.sharedCode) baseline.run.assume(assumption);
 
     if (traced.run.problem !== null) totals.found = findingOf(traced);
     else if (!isSameRun(traced, baseline))

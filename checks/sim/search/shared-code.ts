@@ -6,6 +6,7 @@ import { closedOver } from "../../base/host/closures.ts";
 import { locateRules } from "../../base/host/host.ts";
 import { fileShownAs, shownPath } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { wasPatched } from "../kernel/patch.ts";
 import type { Machine, Run } from "../kernel/interfaces.ts";
 import { hasLoaded } from "../modules/registry.ts";
@@ -24,7 +25,7 @@ import type { RunResult } from "./play.ts";
 export const sharedCodeAssumptions = (
   world: World,
   { run, stage }: RunResult,
-): readonly string[] => {
+): readonly WorldAssumption[] => {
   const files = filesOnStacks(run, new Set(stage.servers.map(({ machine }) => machine)));
   const unpatched: string[] = [];
   const callees = calleesIn([...stage.mains].join(), world.setup);
@@ -43,10 +44,8 @@ export const sharedCodeAssumptions = (
 
   const modules = new Set([...files].map((file) => PACKAGE.exec(file)?.[1] ?? shownPath(file)));
   return [
-    ...[...modules].map(
-      (name) => `${name} keeps no state: hosts share it, since it was not loaded with host.import`,
-    ),
-    ...unpatched.map((name) => `${name} needs no simulation: it was taken before the search began`),
+    ...[...modules].map((name) => ({ kind: "shared-module", name }) as const),
+    ...unpatched.map((name) => ({ kind: "unpatched-function", name }) as const),
   ];
 };
 

@@ -3,9 +3,9 @@
  * violates a property, or replays the one run that a given token encodes. A violation is then
  * shrunk, confirmed by running it again, and reported with a trace.
  */
+import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
-import { cancellationBy } from "../../base/pacer.ts";
+import { cancellationAt } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { isEndlessStep, STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { deviationToken, parseReplayToken, tokenOf } from "../kernel/token.ts";
@@ -14,7 +14,14 @@ import { stopServers } from "../servers/running.ts";
 import { inSession } from "../session.ts";
 import { NO_VIOLATION } from "../trace/recording.ts";
 import { isWorld, type World } from "../world/world.ts";
-import { addRun, addRunCounts, emptyCounts, findingOf, type RunCounts } from "./counts.ts";
+import {
+  addRun,
+  addRunCounts,
+  addWarning,
+  emptyCounts,
+  findingOf,
+  type RunCounts,
+} from "./counts.ts";
 import { choicesCovered, directedRunsOf, planTrials, planWorldSearch } from "./plan.ts";
 import { RunStopped, untilStopped } from "./play.ts";
 import { raceDoubts, raceVacuity } from "./race-report.ts";
@@ -29,6 +36,7 @@ import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
 import { shrink } from "./shrink.ts";
+import { spentBudgetsOf } from "./spent-budgets.ts";
 import { type StopCheck, withGrace } from "./stopping.ts";
 import { vacuityOf } from "./vacuity.ts";
 
@@ -57,9 +65,9 @@ export const simulate = async (
   const settings = settingsOf(world, options);
   const { replay: token, onRuns } = options;
 
-  const start = host.now();
-  const seconds = (): number => host.now() - start;
-  const stopped = cancellationBy(options);
+  const deadline = new Deadline(options.timeout);
+  const seconds = (): number => deadline.elapsedSeconds;
+  const stopped = cancellationAt(deadline, options.signal);
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
   // A raised `stepTimeout` must not let one step outlast the timeout of the whole search.
   const stepLimit = Math.min(
@@ -131,7 +139,17 @@ const search = async (
   const { seed } = settings;
   const singles = searchers.reduce((sum, { singles }) => sum + singles.length, 0);
   const skipped = searchers.reduce((sum, { skipped }) => sum + skipped, 0);
-  const extent = { seed, complete, singles, skipped, choices, replayed: null };
+  const faultDepth = choices.find(({ kind }) => kind === "faults")?.depth ?? complete ?? 0;
+  const budgets = spentBudgetsOf(totals, baseline, faultDepth);
+  const extent = {
+    seed,
+    complete,
+    singles,
+    skipped,
+    choices,
+    ...(budgets.length > 0 && { budgets }),
+    replayed: null,
+  };
   const vacuity = [...raceVacuity(totals, baseline), ...vacuityOf(totals, baseline, settings)];
 
   const { found, doubts } = totals;
@@ -185,7 +203,8 @@ const stoppedAtStart = (stop: RunStopped, token: string | undefined): SearchResu
   const seed = token === undefined ? subject.settings.seed : parseReplayToken(token).seed;
   const search = { seed, complete: null, singles: 0, replayed: token ?? null };
   // An aborted migrator leaves an error that names it. The world is not at fault, so this only warns.
-  if (unfinished.run.problem !== null) totals.warnings.set(unfinished.run.problem.message, null);
+  if (unfinished.run.problem !== null)
+    addWarning(totals, { kind: "aborted-start", message: unfinished.run.problem.message });
 
   return { subject, baseline: unfinished, totals, search, vacuity: [] };
 };
@@ -199,7 +218,7 @@ const blameTimeoutForLoop = (totals: RunCounts): void => {
   const { found } = totals;
   if (found?.kind !== "problem" || !isEndlessStep(found.problem)) return;
 
-  totals.warnings.set("one step took longer than the timeout", found.problem.source);
+  addWarning(totals, { kind: "slow-step" }, found.problem.source);
   totals.found = { kind: "stop", stopped: "time" };
 };
 
@@ -209,15 +228,11 @@ const downgradeToWarning = (result: SearchResult, { reason }: RunStopped): Searc
   const { found } = totals;
   if (found?.kind !== "violation") return result;
 
-  const warning = `a run violates "${found.property}", but there was no time left to confirm it`;
-  totals.warnings.set(`${warning}: replay "${tokenOf(found.schedule)}"`, null);
+  const token = tokenOf(found.schedule);
+  addWarning(totals, { kind: "unconfirmed-violation", property: found.property, token });
   totals.found = { kind: "stop", stopped: reason };
   return result;
 };
-
-const WITHOUT_PHASES =
-  "this token of version 1 replays its run without the phases of Node's event loop, in an order " +
-  "that Node may not produce: search again to confirm the violation";
 
 const replayToken = async (
   world: World,
@@ -238,7 +253,7 @@ const replayToken = async (
 
   if (totals.found?.kind === "violation" && schedule.version === 1) {
     const phased = await rerun(subject, { ...schedule, version: 2 });
-    if (phased.property !== baseline.property) totals.warnings.set(WITHOUT_PHASES, null);
+    if (phased.property !== baseline.property) addWarning(totals, { kind: "token-without-phases" });
   }
 
   const taken = new Set(baseline.schedule.deviations.map(deviationToken));

@@ -2,10 +2,10 @@
  * Finds signs that a search without a violation has tested too little. Strong signs, such as a
  * fault that never occurred, make the verdict `vacuous`; weaker signs become warnings.
  */
-import { grouped } from "../../base/text.ts";
 import { WORLD_FAULTS, type WorldFault } from "../../results/constants.ts";
 import { Timer } from "../builtins/timers.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
+import { worldCaveatText } from "../kernel/caveats.ts";
 import { unusedReplacementWarnings } from "../modules/replacements.ts";
 import type { RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
@@ -62,8 +62,8 @@ const unreachedTimers = ({ run }: RunResult): readonly string[] => {
     if (isCancelled || incarnation === null || incarnation.machine.incarnation !== incarnation)
       return [];
     if (!(task instanceof Timer) || !task.hasRef() || task._idleTimeout <= run.now) return [];
-    const timer = `${incarnation.machine.name}'s timer of ${grouped(task._idleTimeout)} ms`;
-    return [`the fault-free run ends before ${timer} fires: a longer \`duration\` reaches it`];
+    const host = incarnation.machine.name;
+    return worldCaveatText({ kind: "unreached-timer", host, ms: task._idleTimeout });
   });
   return [...new Set(texts)].toSorted();
 };
@@ -79,11 +79,15 @@ export const warningsOf = (
   isComplete: boolean,
 ): readonly string[] => {
   const unfinished = [...totals.started].filter((name) => !totals.finished.has(name));
-  const why = baseline.run.choices.isOpen ? "was left waiting" : "had not returned at the end";
+  const isWaiting = baseline.run.choices.isOpen;
   return [
-    ...[...totals.warnings].map(([text, place]) => (place === null ? text : `${place}: ${text}`)),
-    ...unusedReplacementWarnings(baseline.run, totals.assumptions),
-    ...(isComplete ? unfinished.map((name) => `the function of ${name} ${why} in every run`) : []),
+    ...[...totals.warnings].map(([text, { place }]) =>
+      place === null ? text : `${place}: ${text}`,
+    ),
+    ...unusedReplacementWarnings(baseline.run, totals.assumptions).map(worldCaveatText),
+    ...(isComplete ? unfinished : []).map((host) =>
+      worldCaveatText({ kind: "unfinished-host", host, isWaiting }),
+    ),
     ...(isComplete && settings.duration === null && !baseline.stage.isOver
       ? unreachedTimers(baseline)
       : []),

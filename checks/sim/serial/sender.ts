@@ -243,7 +243,7 @@ export class RaceSender {
       rows = await this.#read();
       if (rows !== null && JSON.stringify(rows) === before) return rows;
     }
-    run.assumptions.add("the tables can be compared although they keep changing");
+    run.assume({ kind: "changing-tables" });
     return rows;
   }
 

@@ -4,6 +4,7 @@
  * sockets. It serves each simulated connection in a *session*. Virtual time stands still while the
  * driver runs, and only one session runs at a time. `postgres/driver.ts` follows a request through.
  */
+import type { AssumptionScope, WorldAssumption } from "../kernel/caveats.ts";
 
 /**
  * Connects a real server, such as a database, to a simulated world, as in
@@ -351,3 +352,8 @@ export interface ServerHandle<Query extends unknown[], Result> {
    */
   readonly query: (...query: Query) => Result;
 }
+
+/** The host as the simulator's own drivers use it: they also state assumptions by their kind. */
+export type BuiltInServerHost = ServerHost & {
+  readonly assume: (assumption: WorldAssumption, scope?: AssumptionScope) => void;
+};

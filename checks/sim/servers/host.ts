@@ -5,6 +5,7 @@
  */
 import { clearTimeout, setTimeout } from "node:timers";
 import { stepLimit, unendedStepMessage } from "../guards/watchdog.ts";
+import type { AssumptionScope, WorldAssumption } from "../kernel/caveats.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import type { Endpoint } from "../net/endpoint.ts";
@@ -21,7 +22,7 @@ export interface QueryResult {
    */
   readonly value: unknown;
   readonly error?: Error;
-  readonly assumptions: readonly string[];
+  readonly assumptions: readonly WorldAssumption[];
 }
 
 export class RealHost implements ServerHost, Suspender {
@@ -47,7 +48,7 @@ export class RealHost implements ServerHost, Suspender {
    * driver reports through `assume`. They qualify only that property's verdict. Null while no query
    * runs.
    */
-  #queryAssumptions: string[] | null = null;
+  #queryAssumptions: WorldAssumption[] | null = null;
   #stepTimer: NodeJS.Timeout | undefined;
 
   /**
@@ -80,15 +81,13 @@ export class RealHost implements ServerHost, Suspender {
   }
 
   /**
-   * The sentence for a passing verdict that names the behaviours of the server which the search
+   * The assumption of a passing verdict that names the behaviours of the server which the search
    * does not explore. Leaving them out can hide a violation, but not cause one.
    */
-  get assumption(): string {
-    const statement = `a statement in ${this.name} runs without interleaving until it ends or blocks`;
-    const ofDriver = this.#running.server?.assumption;
-    if (this.#running.server?.namesStatements === true)
-      return `${ofDriver === undefined ? "" : `${ofDriver}, and `}TCP does not cut a reply of ${this.name}`;
-    return `${statement}, ${ofDriver === undefined ? "" : `${ofDriver}, `}and TCP does not cut its reply`;
+  get assumption(): WorldAssumption {
+    const { server } = this.#running;
+    const kind = server?.namesStatements === true ? "uncut-replies" : "atomic-server";
+    return { kind, server: this.name, ofDriver: server?.assumption };
   }
 
   get isAudited(): boolean {
@@ -112,12 +111,12 @@ export class RealHost implements ServerHost, Suspender {
     return this.machine.incarnation?.random.next() ?? 0;
   }
 
-  assume(text: string, scope: "any" | "pass" = "any"): void {
-    const { run } = this.machine;
+  assume(given: string | WorldAssumption, scope: AssumptionScope = "any"): void {
+    const assumption: WorldAssumption =
+      typeof given === "string" ? { kind: "external", text: given } : given;
 
-    if (scope === "any" && this.#queryAssumptions === null) run.assumptions.add(text);
-    else run.passAssumptions.add(text);
-    if (scope === "any") this.#queryAssumptions?.push(text);
+    this.machine.run.assume(assumption, this.#queryAssumptions === null ? scope : "pass");
+    if (scope === "any") this.#queryAssumptions?.push(assumption);
   }
 
   /**
@@ -125,7 +124,7 @@ export class RealHost implements ServerHost, Suspender {
    * `assume`) are returned with the result, since they concern only that property's verdict.
    */
   async query(query: unknown[]): Promise<QueryResult> {
-    const assumptions: string[] = [];
+    const assumptions: WorldAssumption[] = [];
     this.#queryAssumptions = assumptions;
 
     try {

@@ -1,8 +1,4 @@
-/**
- * Lets the search preempt a real server in the middle of a statement, and words what a verdict must
- * assume about the places at which it cannot.
- */
-import { getOrCreate } from "../../base/collections.ts";
+/** Lets the search preempt a real server in the middle of a statement. */
 import type { ChoiceMenu } from "../kernel/choices.ts";
 import type { Machine } from "../kernel/interfaces.ts";
 import { isDelay, JITTER, LATENCY } from "../kernel/time.ts";
@@ -53,24 +49,4 @@ const menuOf = ({ run: { now, reach }, name }: Machine, limit: number): ChoiceMe
     .filter((ms) => ms < longest)
     .toSorted((left, right) => left - right)
     .map((ms, at, all) => (at === all.length - 1 ? [`${ms}`, `${ms}${AND_BACK}`] : [`${ms}`]));
-};
-
-const UNTIL = " run without interleaving until they end, block or reach a preemption point: ";
-
-export const interleavingAssumption = (server: string, statement: string): string =>
-  `these statements in ${server}${UNTIL}${statement}`;
-
-/** Joins the results of `interleavingAssumption` into one for each server, after the others. */
-export const joinInterleavingAssumptions = (assumptions: Iterable<string>): string[] => {
-  const others: string[] = [];
-  const lists = new Map<string, string[]>();
-  for (const text of assumptions) {
-    const at = text.indexOf(UNTIL);
-    if (at < 0) others.push(text);
-    else getOrCreate(lists, text.slice(0, at), () => []).push(text.slice(at + UNTIL.length));
-  }
-  return [
-    ...others,
-    ...[...lists].map(([head, list]) => head + UNTIL + list.toSorted().join("; ")),
-  ];
 };

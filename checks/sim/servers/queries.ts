@@ -4,6 +4,7 @@
  * server answers, and the predicate is then called again, and finds the result in the cache.
  */
 import { isCompound } from "../../base/values.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
 import { Refusal } from "../kernel/incarnation.ts";
 import type { QueryResult, RealHost } from "./host.ts";
 
@@ -29,7 +30,7 @@ export interface QueryReading {
    * The caveats that servers' drivers added with `assume` while they answered this property's
    * queries.
    */
-  readonly assumptions: string[];
+  readonly assumptions: WorldAssumption[];
 }
 
 interface Answer extends QueryResult {
@@ -97,8 +98,7 @@ export class Queries {
       throw new Error(`more than ${MAX_QUERIES} different queries in one state`);
 
     reading.isComplete = false;
-    if (current !== undefined)
-      host.assume(`the properties hold while a lock in ${name} blocks their queries`, "pass");
+    if (current !== undefined) host.assume({ kind: "blocked-invariants", server: name }, "pass");
     else
       host.observe(async () => {
         this.#answers.set(key, { ...(await host.query(query)), version });

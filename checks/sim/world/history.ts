@@ -90,7 +90,8 @@ export class RunHistory {
       run.report(`the history of "${name}": ${message}`, null, null);
     }
 
-    for (const text of this.result?.assumptions ?? []) run.passAssumptions.add(text);
+    for (const text of this.result?.assumptions ?? [])
+      run.assume({ kind: "external", text }, "pass");
     return this.result?.verdict === "no" ? name : null;
   }
 }

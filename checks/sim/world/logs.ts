@@ -76,7 +76,8 @@ export class HostLogs {
     try {
       const logs = [...this.#logs].map(([host, { lines, stamps }]) => ({ host, lines, stamps }));
       this.result = await check.run(logs);
-      for (const text of this.result.assumptions ?? []) this.#run.passAssumptions.add(text);
+      for (const text of this.result.assumptions ?? [])
+        this.#run.assume({ kind: "external", text }, "pass");
     } catch (error) {
       if (!isUsageError(error)) throw error;
       this.#run.report(`the logs of "${name}": ${error.message}`, null, null);

@@ -125,8 +125,7 @@ export class Properties implements Monitor {
       if (!isFinal || run.isSuspended) return false;
 
       this.violated = property.name;
-      if (truth === null)
-        run.assumptions.add(`"${property.name}" is false while a lock blocks its query`);
+      if (truth === null) run.assume({ kind: "blocked-goal", property: property.name });
       return false;
     }
     return true;

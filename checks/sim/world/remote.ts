@@ -291,8 +291,8 @@ class Transfer {
   #warnOfRemoteData(value: object): void {
     if (hasAsyncMethods(value)) return;
 
-    const instance = `${this.#name} returns an instance of ${value.constructor.name}`;
-    this.#from.run.warnings.set(`${instance}, whose methods are called remotely too`, null);
+    const type = value.constructor.name;
+    this.#from.run.warn({ kind: "remote-instance", remote: this.#name, type });
   }
 }
 

@@ -289,10 +289,8 @@ export class Stage {
     const folder = projectFoldersOf(this.#run).get(name);
     if (folder === undefined) return undefined;
 
-    const cwd = JSON.stringify(relative(dirname(this.#world.file), folder) || ".");
-    this.#run.assumptions.add(
-      `${name} runs in its project's folder, as with { cwd: ${cwd} }, since it needs a file there`,
-    );
+    const cwd = relative(dirname(this.#world.file), folder) || ".";
+    this.#run.assume({ kind: "project-folder", host: name, cwd });
     return folder;
   }
 

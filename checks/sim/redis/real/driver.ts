@@ -5,7 +5,7 @@
  * rewritten (`translator.ts`, `prelude.ts`).
  */
 import { BOOLEAN, isText, type Rule, enforceOptionRules } from "../../../base/options.ts";
-import type { RealServer } from "../../servers/driver.ts";
+import type { BuiltInServerHost, RealServer } from "../../servers/driver.ts";
 import type { AnyDriver } from "../../servers/running.ts";
 import { isErrorFrame, type RespFrame, textIn } from "./frames.ts";
 import { RedisInstance } from "./instance.ts";
@@ -50,13 +50,13 @@ const startRedis = async (isPersistent: boolean): Promise<RealServer<Query, Redi
   let lockstep: RedisLockstep;
   return {
     reset: (host) => {
-      lockstep = new RedisLockstep(instance, host);
+      lockstep = new RedisLockstep(instance, host as BuiltInServerHost);
       return instance.restart(false);
     },
     serve: (client) => RedisSession.serve(lockstep, client),
     crash: () => {
       if (isPersistent)
-        lockstep.host.assume(`${lockstep.host.name} loses no write in a crash`, "pass");
+        lockstep.host.assume({ kind: "durable-redis", server: lockstep.host.name }, "pass");
       return lockstep.crash(isPersistent);
     },
     query: (...query) => runPropertyQuery(lockstep, query),

@@ -3,6 +3,7 @@
  * that other commands add to the verdict. As in Redis, `client|kill` names the subcommand CLIENT
  * KILL.
  */
+import type { WorldAssumption } from "../../kernel/caveats.ts";
 import { words as wordsOf } from "../../modules/stand-ins.ts";
 
 const nameSet = (text: string): ReadonlySet<string> => new Set(wordsOf(text));
@@ -52,11 +53,15 @@ const displayName = (name: string): string => name.replace("|", " ").toUpperCase
 export const redisRefusal = (name: string, place = ""): Error =>
   new Error(`Redis's command ${displayName(name)}${place} is not simulated`);
 
-export const volatileAssumption = (name: string): string =>
-  `nothing depends on the reply to Redis's ${displayName(name)}, which does not follow the simulation`;
+export const volatileAssumption = (name: string): WorldAssumption => ({
+  kind: "volatile-reply",
+  command: displayName(name),
+});
 
-export const unknownAssumption = (name: string): string =>
-  `Redis's ${displayName(name)}, which the simulator does not know, acts as on your server and reads no clock`;
+export const unknownAssumption = (name: string): WorldAssumption => ({
+  kind: "unknown-command",
+  command: displayName(name),
+});
 
 /** Matches the errors with which Redis rejects an option or a Lua global of a later version. */
 const REJECTION = /syntax error|Unsupported option|Invalid stream ID|global variable 'server'/;
@@ -66,11 +71,11 @@ const REJECTION = /syntax error|Unsupported option|Invalid stream ID|global vari
  * for example with "syntax error". A client library could hide that error. For such an error, this
  * returns the caveat "your server rejects ... too" for the verdict; otherwise null.
  */
-export const rejectionAssumptionFor = (name: string, error: string): string | null => {
+export const rejectionAssumptionFor = (name: string, error: string): WorldAssumption | null => {
   const [reason] = REJECTION.exec(error) ?? [];
   return reason === undefined
     ? null
-    : `your server rejects Redis's ${displayName(name)} too (${reason})`;
+    : { kind: "rejected-command", command: displayName(name), reason };
 };
 
 /**
@@ -83,15 +88,7 @@ const UNTRANSLATED_LUA = /\b(?:os(?=\.\w)|_G\b|getfenv\b|loadstring\b|load(?=\s*
  * Returns an assumption for the verdict if a Lua script could bypass virtual time, and otherwise
  * null.
  */
-export const luaAssumptionFor = (source: string): string | null => {
+export const luaAssumptionFor = (source: string): WorldAssumption | null => {
   const [name] = UNTRANSLATED_LUA.exec(source) ?? [];
-  return name === undefined ? null : luaAssumption(name);
+  return name === undefined ? null : { kind: "uncontrolled-lua", name };
 };
-
-export const luaAssumption = (name: string): string =>
-  `${name} in a script of Redis needs no simulation`;
-
-export const INFO_ASSUMPTION = "nothing depends on the statistics that Redis's INFO leaves out";
-
-export const ORDER_ASSUMPTION =
-  "nothing depends on the order of keys or members, and no scan repeats one";

@@ -3,11 +3,11 @@
  * clients, by unblocking them or publishing to them. These effects are collected in a fixed order
  * before the simulation continues, so that the timing of real sockets never influences a run.
  */
-import type { ServerClient, ServerHost } from "../../servers/driver.ts";
+import type { ServerClient, BuiltInServerHost } from "../../servers/driver.ts";
 import { KeyExpiry } from "./expiry.ts";
 import { textIn } from "./frames.ts";
 import type { RedisInstance } from "./instance.ts";
-import { luaAssumption, redisRefusal, volatileAssumption } from "./limits.ts";
+import { redisRefusal, volatileAssumption } from "./limits.ts";
 import type { RedisWords } from "./link.ts";
 
 /**
@@ -32,7 +32,7 @@ const STAMP_READ = "redis.call('select', ARGV[1]) redis.stampRead(ARGV[2], ARGV[
 
 export class RedisLockstep {
   readonly instance: RedisInstance;
-  readonly host: ServerHost;
+  readonly host: BuiltInServerHost;
   readonly expiry: KeyExpiry;
   /** The open sessions, in the order in which their clients connected. */
   readonly sessions = new Set<RedisPeer>();
@@ -49,7 +49,7 @@ export class RedisLockstep {
    */
   writes = 0;
 
-  constructor(instance: RedisInstance, host: ServerHost) {
+  constructor(instance: RedisInstance, host: BuiltInServerHost) {
     this.instance = instance;
     this.host = host;
     this.expiry = new KeyExpiry(instance.control);
@@ -129,7 +129,8 @@ export class RedisLockstep {
   #handleScriptNote(note: string, client: ServerClient): void {
     const [kind, value = "", ...rest] = note.split(" ");
     if (kind === "command") return this.checkForUnknown([value, ...rest]);
-    if (kind === "member") return this.host.assume(luaAssumption(`redis.${value}`));
+    if (kind === "member")
+      return this.host.assume({ kind: "uncontrolled-lua", name: `redis.${value}` });
     if (kind === "refused") throw redisRefusal(value, " in a script");
     if (kind === "volatile") return this.host.assume(volatileAssumption(value));
 

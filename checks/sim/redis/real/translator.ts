@@ -14,13 +14,7 @@ import {
   textIn,
 } from "./frames.ts";
 import { OPEN_SETTINGS, scriptDigest, SPARE_DATABASE } from "./instance.ts";
-import {
-  INFO_ASSUMPTION,
-  luaAssumptionFor,
-  findCommandIn,
-  ORDER_ASSUMPTION,
-  redisRefusal,
-} from "./limits.ts";
+import { luaAssumptionFor, findCommandIn, redisRefusal } from "./limits.ts";
 import type { RedisWords } from "./link.ts";
 import type { RedisLockstep } from "./lockstep.ts";
 import { ONE_COMMAND, TRANSLATED_COMMANDS } from "./prelude.ts";
@@ -113,7 +107,7 @@ export class CommandTranslator {
         if (!TRANSLATED_COMMANDS.has(name)) return this.#translateServerCommand(name, words);
         // The order of these replies can depend on the server's hash tables, which differ between
         // processes. Record the assumption about that order for the report.
-        if (UNORDERED.test(name)) this.#lockstep.host.assume(ORDER_ASSUMPTION, "pass");
+        if (UNORDERED.test(name)) this.#lockstep.host.assume({ kind: "key-order" }, "pass");
         return words.length <= (TIMELESS_UP_TO.get(name) ?? 0)
           ? { words }
           : this.#wrapInScript(name, words);
@@ -141,7 +135,7 @@ export class CommandTranslator {
           this.#database = "0";
         });
       case "info":
-        if (words.length > 1) this.#lockstep.host.assume(INFO_ASSUMPTION);
+        if (words.length > 1) this.#lockstep.host.assume({ kind: "partial-info" });
         return { words, revise: stableInfo };
       case "config|get":
         return { words, revise: stableSettings };

@@ -4,6 +4,7 @@
  * real clock instead of virtual time. The reply to `COMMAND DOCS` lists the server's commands.
  */
 import { chunks } from "../../../base/collections.ts";
+import type { WorldAssumption } from "../../kernel/caveats.ts";
 import { words as wordsOf } from "../../modules/stand-ins.ts";
 import { itemsIn, type RespFrame, textIn } from "./frames.ts";
 import { MAX_WORD, redisRefusal, unknownAssumption } from "./limits.ts";
@@ -96,7 +97,7 @@ export class KnownCommands {
    * one of its options; otherwise null.
    * @throws if the unknown command or option would use the server's real clock, as an expiry does.
    */
-  assumptionFor(command: RedisWords): string | null {
+  assumptionFor(command: readonly string[]): WorldAssumption | null {
     const first = command[0]!.toLowerCase();
     if (this.#unknownOptions.get(first)?.length === 0 && !this.#containers.has(first)) return null;
 

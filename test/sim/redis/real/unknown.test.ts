@@ -1,5 +1,6 @@
 /** What the driver does not know is refused, or named in the verdict. */
 import { describe, expect, it } from "vitest";
+import { worldCaveatText } from "../../../../checks/sim/kernel/caveats.ts";
 import { bulkFrame, type RespFrame } from "../../../../checks/sim/redis/real/frames.ts";
 import { KnownCommands } from "../../../../checks/sim/redis/real/unknown.ts";
 import { redis } from "../../../../checks/sim/redis/imitation/redis.ts";
@@ -38,7 +39,7 @@ describe("a later server", () => {
     ["BITOP DIFF to a b", "BITOP DIFF,"],
     ["ZUNION 1 k AGGREGATE COUNT", "ZUNION COUNT,"],
   ])("names %s", ([command, name]) => {
-    expect(assumptionFor(command!)).toContain(name);
+    expect(worldCaveatText(assumptionFor(command!)!)).toContain(name);
   });
 
   it.for(["INCREX k PX 2000", "XREADGROUP GROUP g c CLAIM 60000 STREAMS s >"])(

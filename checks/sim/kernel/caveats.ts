@@ -1,0 +1,233 @@
+/**
+ * The assumptions and warnings of a world's verdict. The simulator records each as a kind with its
+ * details, and only these tables word them. Users' scripts read the texts, so keep them as they are.
+ */
+import { groupedBy } from "../../base/collections.ts";
+import { unknownName } from "../../base/names.ts";
+import { grouped, listed } from "../../base/text.ts";
+import type { WorldFault } from "../../results/constants.ts";
+import { faultCountText } from "../../results/faults.ts";
+
+type Text<Key extends string> = Readonly<Record<Key, string>>;
+type Texts<Key extends string> = Readonly<Record<Key, readonly string[]>>;
+type Amount<Key extends string> = Readonly<Record<Key, number>>;
+
+type Wording = string | readonly [text: string, remedy: string];
+type Table = Readonly<Record<string, (details: never) => Wording>>;
+
+/** A kind of a table, with the details that its wording takes. */
+type CaveatOf<T extends Table> = {
+  [Kind in keyof T]: { readonly kind: Kind } & (T[Kind] extends (details: infer Details) => Wording
+    ? Details
+    : never);
+}[keyof T];
+
+/** Each text completes the phrase "assuming that". */
+const ASSUMPTIONS = {
+  /** Worded outside the simulator: by a user's driver, or by the check of a history or of logs. */
+  external: ({ text }: Text<"text">) => text,
+
+  // The extent of the search.
+  "unspent-budget": (spent: { fault: WorldFault; hosts: string | null; most: number }) => [
+    `no violation needs more than ${faultCountText(spent.fault, spent.most, spent.hosts)}, the most in any run`,
+    "more `runs` or a longer `duration` may reach more",
+  ],
+  "single-host-sides": () => [
+    "a partition isolates only one host",
+    "to try larger groups, list the budget's `sides`",
+  ],
+  "quiet-set-up": () => "nothing goes wrong during set-up, which `exploreSetUp: true` would check",
+  "no-connect-timeout": () => [
+    "no delay ends a host with an uncaught connect timeout of fetch",
+    "to test that, set `delays`",
+  ],
+
+  // Modules and applications.
+  "missing-addon": ({ name }: Text<"name">) =>
+    `the code works alike without its native add-ons (${name})`,
+  "pure-addon": ({ name }: Text<"name">) =>
+    `the native add-on of ${name} only computes, without state, I/O, a clock or randomness`,
+  "pino-transports": () =>
+    "nothing depends on pino's transports (thread-stream), whose lines are only printed",
+  "prisma-engine": () =>
+    "Prisma's native query engine behaves like its WebAssembly build with a driver adapter, which replaces it",
+  "undeclared-variable": ({ name, file }: Text<"name" | "file">) =>
+    `the variable ${name} keeps no state: hosts share it, since ${file} does not declare it`,
+  "guessed-metadata": () => [
+    "in decorator metadata, a type that is neither a class nor an enum is Object",
+    "for exact metadata, install typescript, and include the files in tsconfig.json",
+  ],
+  "ignored-hooks": () =>
+    "the code works alike without its hooks into the loading of modules, such as tracing agents install",
+  replacement: ({ name, substitute }: Text<"name" | "substitute">) =>
+    `${name} behaves like ${substitute}, which replaces it`,
+  "unrestored-built-in": ({ name }: Text<"name">) =>
+    `no run depends on what another has done to ${name}, which cannot be undone`,
+  "shared-module": ({ name }: Text<"name">) =>
+    `${name} keeps no state: hosts share it, since it was not loaded with host.import`,
+  "unpatched-function": ({ name }: Text<"name">) =>
+    `${name} needs no simulation: it was taken before the search began`,
+  "project-folder": ({ host, cwd }: Text<"host" | "cwd">) =>
+    `${host} runs in its project's folder, as with { cwd: ${JSON.stringify(cwd)} }, since it needs a file there`,
+  service: ({ hostname }: Text<"hostname">) =>
+    `${hostname} behaves like the function that answers for it`,
+  "replaced-migrator": ({ step, replaces }: Text<"step" | "replaces">) =>
+    `running ${step} can stand for \`${replaces}\``,
+  "restricted-migrator": ({ step, action }: Text<"step" | "action">) =>
+    `\`${step}\` does not need to ${action}`,
+  "valid-certificates": () =>
+    "every TLS peer has a valid certificate: none is checked, and none can be read",
+
+  // Disks.
+  "silent-watchers": ({ host }: Text<"host">) =>
+    `no file changes that ${host} watches: its watchers never fire`,
+  "ordered-directory": () => "the changes to a directory reach the disk in order",
+  "no-disk-interleaving": () =>
+    "no other host uses the disk between the synchronous calls of one step",
+  "no-disk-overlap": () =>
+    "no asynchronous disk call takes effect during a step that uses the same file",
+  "slow-after-step": () => "a slow synchronous disk call delays only the later steps of its host",
+  "no-denied-access": () => "the permissions of a file never deny access to it",
+
+  // Any real server. `ofDriver` is the driver's own `assumption`.
+  "atomic-server": ({ server, ofDriver }: { server: string; ofDriver: string | undefined }) =>
+    `a statement in ${server} runs without interleaving until it ends or blocks, ` +
+    `${ofDriver === undefined ? "" : `${ofDriver}, `}and TCP does not cut its reply`,
+  "uncut-replies": ({ server, ofDriver }: { server: string; ofDriver: string | undefined }) =>
+    `${ofDriver === undefined ? "" : `${ofDriver}, and `}TCP does not cut a reply of ${server}`,
+  "atomic-statements": ({ server, statements }: Text<"server"> & Texts<"statements">) =>
+    `these statements in ${server} run without interleaving until they end, block or reach a ` +
+    `preemption point: ${statements.join("; ")}`,
+  "blocked-goal": ({ property }: Text<"property">) =>
+    `"${property}" is false while a lock blocks its query`,
+  "blocked-invariants": ({ server }: Text<"server">) =>
+    `the properties hold while a lock in ${server} blocks their queries`,
+
+  // PostgreSQL.
+  "one-session": ({ server }: Text<"server">) =>
+    `no two transactions in ${server} overlap, or wait for another connection, since PGlite has one session`,
+  "lock-order": ({ server }: Text<"server">) =>
+    `no statement overtakes one that has got its lock in ${server}`,
+  "id-order": ({ server }: Text<"server">) =>
+    `no insert in ${server} is overtaken between taking its serial id and its transaction id (xmin)`,
+  "skipped-grants": ({ role }: Text<"role">) =>
+    `the schema's skipped owners and grants for the role ${role} do not matter`,
+  "created-role": ({ role }: Text<"role">) =>
+    `the role ${role}, which the schema does not create, has only the rights that the schema gives it`,
+  "row-security": ({ tables }: Texts<"tables">) =>
+    `the application's login bypasses row-level security on ${listed(tables)}, as it does here`,
+  "uncaught-lock-errors": () => "no PL/pgSQL handler catches a deadlock or a lock timeout",
+  "no-transaction-timeout": () => "no transaction reaches its transaction_timeout",
+  "unknown-timeout": ({ statement }: Text<"statement">) =>
+    `no timeout expires that is set by: ${statement}`,
+  "uncontrolled-sql": ({ name, statement }: Text<"name" | "statement">) =>
+    `${name} needs no simulation in: ${statement}`,
+  "ascii-case": () => "only ASCII letters have a case, as in the locale C",
+  "c-locale": () => [
+    "PostgreSQL knows only ASCII letters, as in the locale C",
+    'for others, set locale: "C.UTF-8"',
+  ],
+  "icu-locale": ({ tag, locale }: Text<"tag" | "locale">) =>
+    `ICU's locale ${tag} sorts like ${locale}, which the server lacks`,
+
+  // Redis.
+  "durable-redis": ({ server }: Text<"server">) => `${server} loses no write in a crash`,
+  "volatile-reply": ({ command }: Text<"command">) =>
+    `nothing depends on the reply to Redis's ${command}, which does not follow the simulation`,
+  "unknown-command": ({ command }: Text<"command">) =>
+    `Redis's ${command}, which the simulator does not know, acts as on your server and reads no clock`,
+  "rejected-command": ({ command, reason }: Text<"command" | "reason">) =>
+    `your server rejects Redis's ${command} too (${reason})`,
+  "uncontrolled-lua": ({ name }: Text<"name">) =>
+    `${name} in a script of Redis needs no simulation`,
+  "partial-info": () => "nothing depends on the statistics that Redis's INFO leaves out",
+  "key-order": () => "nothing depends on the order of keys or members, and no scan repeats one",
+
+  // The comparison of `w.races`.
+  "visible-race": ({ bodies }: { bodies: boolean }) =>
+    `a race would show in status codes${bodies ? ", bodies" : ""} or PostgreSQL's tables`,
+  "ignored-servers": ({ servers }: Texts<"servers">) =>
+    `the data in ${listed(servers)} does not matter`,
+  "ignored-columns": ({ columns }: Texts<"columns">) =>
+    `the values of ${listed(columns)} do not matter`,
+  "renamed-ids": () => "rows that differ only in generated ids are interchangeable",
+  "conflict-statuses": ({ statuses }: Texts<"statuses">) =>
+    `a request without an effect may be refused with ${listed(statuses, "or")}`,
+  "ignored-retry-reply": () => "the reply to a retry does not matter",
+  "quiet-tables": ({ ms }: Amount<"ms">) =>
+    `a request's work is over once no table has changed for ${grouped(ms)} ms`,
+  "changing-tables": () => "the tables can be compared although they keep changing",
+  "always-refused": ({ request }: Text<"request">) =>
+    `${request} is meant to be refused, as it is in every serial order`,
+} satisfies Table;
+
+const WARNINGS = {
+  "failed-exit": ({ host, code }: Text<"host" | "code">) =>
+    `${host} exits with code ${code}, and stays down`,
+  "unknown-host": (call: Text<"host" | "target"> & Texts<"known"> & { isOutside: boolean }) => {
+    const text = `${call.host} cannot connect: ${unknownName("host", call.target, call.known)}`;
+    const line = `w.service(${JSON.stringify(call.target)}, () => ({ body: {} }))`;
+    return call.isOutside ? `${text}; if it is an HTTP API, answer for it with ${line}` : text;
+  },
+  "unknown-local-port": ({ host, port }: Text<"host"> & Amount<"port">) => [
+    `${host} finds nothing at localhost:${port}`,
+    "set its address in `env` to that of a server, a host or a w.service",
+  ],
+  "second-port": ({ host, called, other }: Text<"host"> & Amount<"called" | "other">) => [
+    `the clients of ${host} call its port ${called}`,
+    `for its other server, give w.app \`port: ${other}\``,
+  ],
+  "remote-instance": ({ remote, type }: Text<"remote" | "type">) =>
+    `${remote} returns an instance of ${type}, whose methods are called remotely too`,
+  "shared-promise": ({ host, settler }: Text<"host" | "settler">) =>
+    `${host} awaits a promise that ${settler} settles, with no delay and through any partition`,
+  "missing-project-file": ({ host, path }: Text<"host" | "path">) => [
+    `${host} does not find ${path}`,
+    "to run it in the project's folder, give it the option `cwd`, or use w.app",
+  ],
+  "unused-replacement": ({ name }: Text<"name">) =>
+    `"${name}" in \`replace\` has no effect: nothing imported it in any run`,
+  "unfinished-host": ({ host, isWaiting }: Text<"host"> & { isWaiting: boolean }) =>
+    `the function of ${host} ${isWaiting ? "was left waiting" : "had not returned at the end"} in every run`,
+  "unreached-timer": ({ host, ms }: Text<"host"> & Amount<"ms">) => [
+    `the fault-free run ends before ${host}'s timer of ${grouped(ms)} ms fires`,
+    "a longer `duration` reaches it",
+  ],
+  "aborted-start": ({ message }: Text<"message">) => message,
+  "slow-step": () => "one step took longer than the timeout",
+  "unconfirmed-violation": ({ property, token }: Text<"property" | "token">) => [
+    `a run violates "${property}", but there was no time left to confirm it`,
+    `replay "${token}"`,
+  ],
+  "token-without-phases": () => [
+    "this token of version 1 replays its run without the phases of Node's event loop, in an order that Node may not produce",
+    "search again to confirm the violation",
+  ],
+} satisfies Table;
+
+export type WorldAssumption = CaveatOf<typeof ASSUMPTIONS>;
+export type WorldWarning = CaveatOf<typeof WARNINGS>;
+
+/** `pass` if an assumption can hide a violation but not cause one, so that a violation omits it. */
+export type AssumptionScope = "any" | "pass";
+
+const WORDINGS: Table = { ...ASSUMPTIONS, ...WARNINGS };
+
+export const worldCaveatText = (caveat: WorldAssumption | WorldWarning): string => {
+  const wording = WORDINGS[caveat.kind]!(caveat as never);
+  return typeof wording === "string" ? wording : wording.join(": ");
+};
+
+/** Joins the `atomic-statements` of each server into one assumption, after all others. */
+export const joinAtomicStatements = (
+  all: readonly WorldAssumption[],
+): readonly WorldAssumption[] => {
+  const atomic = all.filter((assumption) => assumption.kind === "atomic-statements");
+  return [
+    ...all.filter(({ kind }) => kind !== "atomic-statements"),
+    ...[...groupedBy(atomic, ({ server }) => server).values()].map((group) => ({
+      ...group[0]!,
+      statements: group.flatMap(({ statements }) => statements).toSorted(),
+    })),
+  ];
+};

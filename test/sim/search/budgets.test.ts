@@ -1,0 +1,109 @@
+/** Random runs can spend any fault budget, and a pass says how much of each was spent. */
+import { describe, expect, it } from "vitest";
+import { range } from "../../../checks/base/collections.ts";
+import { worldText } from "../../../checks/reports/world/world-text.ts";
+import { simulate, world } from "../../../checks/sim.ts";
+
+/** Hosts that tick, of which the first fails at its restart number `fatal`. */
+const ticking = (fatal = Infinity, hosts = ["a"]) =>
+  world(
+    (w) => {
+      let restarts = 0;
+      for (const name of hosts)
+        w.host(name, (host) => {
+          if (name === hosts[0]) restarts = host.life;
+          setInterval(() => {}, 50);
+        });
+      w.always("survives", () => restarts < fatal);
+    },
+    { duration: 500, outages: [10, 400] },
+  );
+
+describe("random runs", () => {
+  it.for([
+    [5, 20, ["a"]],
+    [20, 20, ["a"]],
+    [12, Infinity, ["a"]],
+    [8, 8, ["a", "b", "c"]],
+  ] as const)(
+    "find %d crashes of one host within a budget of %d",
+    async ([fatal, crash, hosts]) => {
+      const { schedule } = await simulate(ticking(fatal, [...hosts]), { faults: { crash } });
+      expect(schedule?.token.match(/crash/g)).toHaveLength(fatal);
+    },
+  );
+
+  it("crash a host more often than the fault-free run has steps", async () => {
+    const subject = world((w) => {
+      let restarts = 0;
+      w.host("a", (host) => void (restarts = host.life));
+      w.always("survives", () => restarts < 30);
+    });
+    expect((await simulate(subject, { faults: { crash: 30 } })).verdict).toBe("violated");
+  });
+
+  const busy = world(
+    (w) => {
+      w.host("server", async (host) => {
+        const net = await host.import<typeof import("node:net")>("node:net");
+        net.createServer((socket) => socket.on("error", () => {}).resume()).listen(1);
+      });
+      w.host("client", async (host) => {
+        const net = await host.import<typeof import("node:net")>("node:net");
+        const fs = await host.import<typeof import("node:fs")>("node:fs");
+        setInterval(() => {
+          net
+            .connect(1, "server")
+            .on("error", () => {})
+            .end("x");
+          fs.writeFile("/f", "x", () => {});
+        }, 20);
+      });
+    },
+    { duration: 200, outages: [2] },
+  );
+
+  it.for([
+    "powerLoss",
+    "pause",
+    "partition",
+    "oneWay",
+    "clockJump",
+    "clockDrift",
+    "slowDisk",
+    "diskError",
+    "disconnect",
+  ])("spend a budget of 7 for %s", async (fault) => {
+    const { search } = await simulate(busy, { faults: { [fault]: 7 }, deviations: 0, runs: 16 });
+    expect(search.budgets).toEqual([{ fault, hosts: null, budget: 7, exhausted: 0, most: 7 }]);
+  });
+
+  it("keep the runs of a released seed under budgets of up to 4", async () => {
+    const { coverage } = await simulate(ticking(), { faults: { crash: 4, pause: 4 }, runs: 60 });
+    expect([coverage.steps, ...coverage.faults.map(({ times }) => times)]).toEqual([526, 43, 43]);
+  });
+});
+
+describe("a pass", () => {
+  it("separates the exhausted part of a budget from the sampled part", async () => {
+    const report = await simulate(ticking(), { faults: { crash: 6 }, deviations: 1, runs: 50 });
+    expect(report.assumptions).toEqual([]);
+    expect(worldText(report)).toContain("exhausted up to 1 crash, sampled up to 6 crashes");
+    expect(worldText(report)).toContain("The fault budgets were not exhausted beyond 1 fault");
+  });
+
+  it("names each budget that no run has spent", async () => {
+    const faults = { crash: { a: 20, b: 1 } };
+    const { assumptions } = await simulate(ticking(5, ["a", "b"]), { faults, deviations: 1 });
+    expect(assumptions).toEqual([expect.stringContaining("needs more than 1 crash of a,")]);
+  });
+
+  it.for([7, 8])("says so if partitions of %d hosts isolate only one", async (count) => {
+    const subject = ticking(
+      1,
+      range(count).map((at) => `n${at}`),
+    );
+    const report = await simulate(subject, { faults: { partition: 1 }, duration: 60, runs: 10 });
+    expect(report.assumptions.join().includes("isolates only one host")).toBe(count === 8);
+  });
+});
