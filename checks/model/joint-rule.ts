@@ -2,18 +2,15 @@
 import type { Outcome } from "../../models/language/protocol.ts";
 import { InvalidModel } from "../base/errors.ts";
 import { callModel, requireOutcome } from "./apply.ts";
+import { StandIns } from "./functions/stand-ins.ts";
 import { assertNoForgery } from "./byzantine/forgery.ts";
 import type { Instance } from "./instance.ts";
 import type { JointStep } from "./instance/joint-steps.ts";
 import { evaluatePredicate } from "./observed.ts";
 import { print } from "./schema/print.ts";
 
-/**
- * `mayInitiate` calls a multi-node rule with only the initiator's state, and throws this error to
- * abort the rule if it reads another participant's state. The error is preallocated, since stack
- * traces are expensive.
- */
-const PARTNER_READ = new InvalidModel("only the state of the node is known", { rule: "joint" });
+const standIns = new StandIns();
+const unknownPartners = standIns.create(true) as readonly never[];
 
 /**
  * Whether a node might start an atomic multi-node step, judging by its own state alone. False if
@@ -27,17 +24,12 @@ export const mayInitiate = (instance: Instance, step: JointStep, state: object):
   if (when !== null && !evaluatePredicate((nodeState) => when(nodeState, context), [state], name))
     return false;
 
-  let hasReadPartner = false;
-  const abortTrial = (): never => {
-    hasReadPartner = true;
-    throw PARTNER_READ;
-  };
-  const unknownPartners = new Proxy([], { get: abortTrial, has: abortTrial, ownKeys: abortTrial });
+  const { uses } = standIns;
   try {
     const event = { ...payload, partners: unknownPartners };
     return (
       callModel(() => rule(state, unknownPartners, event, context), { rule: name }) !== null ||
-      hasReadPartner
+      standIns.uses !== uses
     );
   } catch {
     // The rule has tried to read another participant's state, so the step cannot be ruled out yet.

@@ -105,7 +105,7 @@ export const TRAITORS: readonly Mutant[] = [
   {
     name: "rejection-cache-uses-the-wrong-key",
     class: "distinct cases merged",
-    file: "checks/base/memory/rejection-cache.ts",
+    file: "checks/model/functions/rejection-cache.ts",
     find: "read.numbers(read.isLeft ? left : right)",
     replace: "read.numbers(right)",
     tests: [

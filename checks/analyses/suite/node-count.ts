@@ -4,6 +4,7 @@ import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { counted } from "../../base/text.ts";
 import type { Fields } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
+import { FieldReads } from "../../model/functions/field-reads.ts";
 import { parametersOf, rangesOf } from "../../model/instance/parameters.ts";
 
 /** The parameters of the model's first scenario, with defaults filled in. */
@@ -21,15 +22,10 @@ export const validParametersOf = (model: Model, given: object, replaced: Fields)
  * them in declaration order.
  */
 export const namesReadBy = (model: Model, rule: "predicts" | "population"): readonly string[] => {
-  const read = new Set<string | symbol>();
-  const recorder = new Proxy(defaultParameters(model), {
-    get: (values, name) => {
-      read.add(name);
-      return Reflect.get(values, name) as unknown;
-    },
-  });
-  callModel(() => model[rule]?.(recorder), { rule });
-  return rangesOf(model).flatMap(({ name }) => (read.has(name) ? [name] : []));
+  const reads = new FieldReads();
+  const parameters = reads.watch(defaultParameters(model));
+  callModel(() => model[rule]?.(parameters), { rule });
+  return rangesOf(model).flatMap(({ name }) => (reads.has(name) ? [name] : []));
 };
 
 /** Returns the total number of nodes that have one of the given roles. Default: all roles. */

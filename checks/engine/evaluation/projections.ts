@@ -12,7 +12,7 @@ import type {
 import { cached, range } from "../../base/collections.ts";
 import { attempt, type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import { growArray } from "../../base/memory/capacity.ts";
-import { FieldClasses, FieldReads, trackingReads } from "../../base/memory/field-reads.ts";
+import { FieldClasses, FieldReads, trackingReads } from "../../model/functions/field-reads.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { deepFreeze } from "../../model/freeze.ts";
 import {

@@ -15,7 +15,7 @@ import { cached } from "../../base/collections.ts";
 import { type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
-import { type ReadThrough, trackingReads } from "../../base/memory/field-reads.ts";
+import { type ReadThrough, trackingReads } from "../../model/functions/field-reads.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import type { Sharing } from "../../base/memory/sharing.ts";
 import { callModel, withSchemaErrors } from "../../model/apply.ts";

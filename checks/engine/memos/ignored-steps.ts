@@ -3,16 +3,16 @@
  * memo entry for each value.
  *
  * The model's update function (the recorder) is called with the step's real states, but with
- * placeholders for the history and the event that throw on any use. If it returns the placeholder
+ * stand-ins for the history and the event that throw on any use. If it returns the stand-in
  * untouched, it would return any value untouched. For example, a recorder that begins with
  * `if (before.decision === after.decision) return history` ignores most steps.
  */
 import { cached, groupedBy } from "../../base/collections.ts";
-import { InvalidModel } from "../../base/errors.ts";
-import { FieldMemo } from "../../base/memory/field-memo.ts";
-import { type Records, watchFields } from "../../base/memory/field-reads.ts";
+import { FieldMemo } from "../../model/functions/field-memo.ts";
+import type { Records } from "../../model/functions/field-reads.ts";
 import { orNull } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
+import { StandIns } from "../../model/functions/stand-ins.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { bindRecorder, roleRecorderOf } from "../../model/recorders.ts";
 import { holdsNode } from "../../model/schema/map-leaves.ts";
@@ -29,12 +29,7 @@ export class IgnoredSteps {
    */
   readonly #memos: (FieldMemo<boolean> | null)[] = [];
   readonly #isIgnored: (boolean | undefined)[] = [];
-  /**
-   * Whether the function that updates the history variable has, in its current test call, used a
-   * placeholder argument or, under symmetry, read a field that holds node ids. Such a use also
-   * throws, but the function might catch that error.
-   */
-  #hasForbiddenRead = false;
+  readonly #standIns = new StandIns();
 
   /**
    * Prepares to detect steps that never change the history variable. Symmetric nodes share their
@@ -101,41 +96,19 @@ export class IgnoredSteps {
       (name: string) => scenario.symmetric !== true || !fieldHoldsNode(first.shape, name),
     );
     const past = this.#opaqueHistory(history.shape);
-    const event = this.#opaque(false);
+    const event = this.#standIns.create(false);
     const place = { rule: `history.${first.role}` };
 
     return (earlier, later) => {
-      const before = this.#restrictReads(earlier, mayRead);
-      const after = this.#restrictReads(later, mayRead);
-      this.#hasForbiddenRead = false;
+      const before = this.#standIns.restrict(earlier, mayRead);
+      const after = this.#standIns.restrict(later, mayRead);
+      const { uses, abort } = this.#standIns;
       return group.every((node) => {
-        const record = bindRecorder(
-          recorder,
-          { node, tag: "", event, before, after },
-          this.#abortOnRead,
-        );
-        return (
-          orNull(() => callModel(() => record(past), place)) === past && !this.#hasForbiddenRead
-        );
+        const record = bindRecorder(recorder, { node, tag: "", event, before, after }, abort);
+        const next = orNull(() => callModel(() => record(past), place));
+        return next === past && this.#standIns.uses === uses;
       });
     };
-  }
-
-  /**
-   * The history variable's update function is called with placeholder arguments, to test whether it
-   * needs their values. This aborts the call when the function uses a placeholder, or reads a field
-   * that `#restrictReads` forbids. Returning a made-up value instead could send the function into
-   * an endless loop.
-   */
-  readonly #abortOnRead = (): never => {
-    this.#hasForbiddenRead = true;
-    throw FORBIDDEN_READ;
-  };
-
-  /** Wraps a record so that it throws when a field is read that `mayRead` rejects. */
-  #restrictReads(record: object, mayRead: (name: string) => boolean): object {
-    const note = (name: string): void => (mayRead(name) ? undefined : this.#abortOnRead());
-    return watchFields(record, { note, noteWhole: this.#abortOnRead });
   }
 
   /**
@@ -146,27 +119,13 @@ export class IgnoredSteps {
   #opaqueHistory(record: Shape): object {
     const fields = structFields(record).flatMap(({ name, shape, optional }) =>
       !optional && ["list", "set", "map", "struct"].includes(shape.kind)
-        ? [[name, this.#opaque(shape.kind === "list")] as const]
+        ? [[name, this.#standIns.create(shape.kind === "list")] as const]
         : [],
     );
     const history = Object.fromEntries(fields);
-    return this.#restrictReads(history, (name) => Object.hasOwn(history, name));
-  }
-
-  /** Returns a placeholder array or object that throws on any use. */
-  #opaque(isList: boolean): object {
-    const traps = new Proxy({}, { get: this.#abortOnRead });
-    // Node's `inspect` bypasses a Proxy's traps and reads its target, so the target gets a
-    // prototype that throws too.
-    return new Proxy(Object.setPrototypeOf(isList ? [] : {}, traps) as object, traps);
+    return this.#standIns.restrict(history, (name) => Object.hasOwn(history, name));
   }
 }
-
-/**
- * The error that aborts a trial update of the history variable. It is created only once, since
- * capturing a stack trace is slow.
- */
-const FORBIDDEN_READ = new InvalidModel("the value is not known", { rule: "history" });
 
 const fieldHoldsNode = (state: Shape, name: string): boolean =>
   bareShapes(state).some((member) =>

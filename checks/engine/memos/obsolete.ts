@@ -6,7 +6,7 @@
 import { distinctBy, getOrCreate, range } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
-import { FieldMemo } from "../../base/memory/field-memo.ts";
+import { FieldMemo } from "../../model/functions/field-memo.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
 import { callModel, callRule } from "../../model/apply.ts";
 import type { MessageType, Node } from "../../model/instance.ts";

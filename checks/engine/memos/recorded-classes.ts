@@ -3,7 +3,7 @@
  * functions (recorders) are pure, so they cannot distinguish two steps of a node that agree in all
  * fields that they have read so far. One call then serves a whole class.
  */
-import { FieldClasses, FieldReads } from "../../base/memory/field-reads.ts";
+import { FieldClasses, FieldReads } from "../../model/functions/field-reads.ts";
 import { ListInterner } from "../../base/memory/list-interner.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { StepMemo } from "./steps.ts";

@@ -21,9 +21,9 @@ import { cached } from "../../base/collections.ts";
 import { type DefectLocation, notDeterministic } from "../../base/errors.ts";
 import type { MemoEntry, Journalled } from "../../base/journal.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
-import { type Records, recordsOf } from "../../base/memory/field-reads.ts";
+import { type Records, recordsOf } from "../../model/functions/field-reads.ts";
 import { PairMap } from "../../base/memory/pair-map.ts";
-import { RejectionCache } from "../../base/memory/rejection-cache.ts";
+import { RejectionCache } from "../../model/functions/rejection-cache.ts";
 import {
   type AnyRule,
   applyRule,

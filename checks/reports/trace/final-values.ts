@@ -6,6 +6,7 @@ import { attempt } from "../../base/errors.ts";
 import { sanitize } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { callModel } from "../../model/apply.ts";
+import { watchFields } from "../../model/functions/field-reads.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { type ObserveFunction, runObservation } from "../../model/observed.ts";
@@ -98,13 +99,9 @@ const printValue = (value: unknown): string => {
 };
 
 const trackReads = (observe: ObserveFunction, state: object, context: object) => {
-  const read = new Set<string | symbol>();
-  const tracked = new Proxy(state, {
-    get: (target, key) => {
-      read.add(key);
-      return Reflect.get(target, key) as unknown;
-    },
-  });
+  const read = new Set<string>();
+  // A spread goes on to read each field that is set, so listing the fields adds nothing.
+  const tracked = watchFields(state, { note: (name) => read.add(name), noteWhole: () => {} });
   const value = runObservation(() => observe(tracked, context), { rule: "observation" });
   return { read, value, json: toJson(value) };
 };

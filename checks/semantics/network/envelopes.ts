@@ -10,7 +10,7 @@
 import type { NetworkKind } from "../../../models/language/protocol.ts";
 import { cached } from "../../base/collections.ts";
 import { ByteTable } from "../../base/memory/byte-table.ts";
-import { recordsOf } from "../../base/memory/field-reads.ts";
+import { recordsOf } from "../../model/functions/field-reads.ts";
 import type { SignedValue } from "../../model/byzantine/signatures.ts";
 import type { EndSettings } from "../../model/faults/connections.ts";
 import { fieldNumbererOf } from "../../model/fields.ts";

@@ -5,6 +5,7 @@
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import { captureCallee } from "../../base/host/host.ts";
 import { callModel } from "../../model/apply.ts";
+import { watchNamedReads } from "../../model/functions/field-reads.ts";
 import { print } from "../../model/schema/print.ts";
 import { isPlainObject } from "../../model/schema/shape.ts";
 import { visiblePart } from "../../results/hidden-fields.ts";
@@ -54,34 +55,17 @@ export const watchReads = (
 ): WatchedCall => {
   const reads = new Map<string, Read>();
   let locate: WatchedCall["locate"] = () => null;
-  const watch = (value: object, of: string, outer: Read | null): object => {
-    // A spread (`{ ...state }`) should not count as a read. It can be recognised because it asks
-    // for each field's descriptor just before it reads the field.
-    let spreadKey: unknown;
-    // The target is a copy, because a proxy of a frozen object may not return proxies for its
-    // fields.
-    return new Proxy(Array.isArray(value) ? [...value] : { ...value }, {
-      getOwnPropertyDescriptor: (target, key) => {
-        spreadKey = key;
-        return Reflect.getOwnPropertyDescriptor(target, key);
-      },
-      get: (target, key) => {
-        const item: unknown = Reflect.get(target, key);
-        const isCopied: boolean = spreadKey === key;
-        spreadKey = undefined;
-        if (isCopied || typeof key !== "string" || !Object.hasOwn(target, key)) return item;
-
-        const base = outer?.path ?? of;
-        const path = /^\d+$/.test(key) ? `${base}[${key}]` : loggedPath(base, key);
-        const read = { of, field: outer?.field ?? key, path, value: item };
-        if (outer === null) locate = captureCallee();
-        reads.delete(base);
-        reads.delete(path);
-        reads.set(path, read);
-        return isLarge(item) ? watch(item, of, read) : item;
-      },
+  const watch = (value: object, of: string, outer: Read | null): object =>
+    watchNamedReads(value, (key, item) => {
+      const base = outer?.path ?? of;
+      const path = /^\d+$/.test(key) ? `${base}[${key}]` : loggedPath(base, key);
+      const read = { of, field: outer?.field ?? key, path, value: item };
+      if (outer === null) locate = captureCallee();
+      reads.delete(base);
+      reads.delete(path);
+      reads.set(path, read);
+      return isLarge(item) ? watch(item, of, read) : item;
     });
-  };
 
   const watched = Object.entries(given).map(([of, value]) => watch(visiblePart(value), of, null));
   const callWatched = () => call(...([...watched, context] as never[]));

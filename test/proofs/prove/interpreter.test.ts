@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { executeSymbolically } from "../../../checks/proofs/prove/symbolic/evaluator.ts";
 import { giveUp } from "../../../checks/proofs/prove/symbolic/opaque.ts";
-import { Sources } from "../../../checks/proofs/prove/symbolic/sources.ts";
+import { Sources } from "../../../checks/model/functions/syntax/sources.ts";
 
 interface Input {
   readonly items: readonly number[];

@@ -3,8 +3,10 @@
  * these *hidden* fields on, or calls `add` on them, its result is right for all their values.
  */
 import { add, OpaqueVotesId } from "../../../../models/language/protocol.ts";
+import { getOrCreate } from "../../../base/collections.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { callModel } from "../../../model/apply.ts";
+import { StandIns } from "../../../model/functions/stand-ins.ts";
 import { type Field, isSignedShape } from "../../../model/schema/shape.ts";
 
 /** The kinds of value that are always objects, so that a proxy can take their place. */
@@ -14,7 +16,6 @@ const OBJECT_KINDS = new Set(["set", "map", "struct", "list", "tuple"]);
  * since the added element may be new or already present.
  */
 const MAX_ADDITIONS = 5;
-const ABORT = new Error("a hidden field of the history variable was used");
 
 /** Whether a field is a set that stays within its schema as long as each element does. */
 export const isPlainSetField = ({ shape }: Field): boolean =>
@@ -22,17 +23,22 @@ export const isPlainSetField = ({ shape }: Field): boolean =>
 
 /** One call of a recorder. */
 class BlindCall {
-  /** A hidden field on whose value the call may depend. */
-  needed: string | undefined;
   /** The field of each call of `add`. */
   readonly additions: string[] = [];
   readonly #present: number;
+  readonly #standIns = new Map<string, StandIns>();
   /** For each hidden field, the proxy that the recorder must return, and the value behind it. */
   readonly #latest = new Map<string, { readonly proxy: object; readonly value: unknown }>();
 
   /** @param present has bit i set if the i-th `add` acts as if its set had the element already. */
   constructor(present: number) {
     this.#present = present;
+  }
+
+  /** A hidden field on whose value the call may depend. */
+  get needed(): string | undefined {
+    for (const [name, { uses }] of this.#standIns) if (uses > 0) return name;
+    return undefined;
   }
 
   run(record: (history: object) => object, history: object, hidden: readonly Field[]): object {
@@ -59,25 +65,23 @@ class BlindCall {
     return revealed;
   }
 
+  #standInsOf(name: string): StandIns {
+    return getOrCreate(this.#standIns, name, () => new StandIns());
+  }
+
   #abort(name: string): never {
-    this.needed ??= name;
-    throw ABORT;
+    return this.#standInsOf(name).abort();
   }
 
   #proxyFor(field: Field): object {
-    const { name, shape } = field;
-    const forAdd: ProxyHandler<object> = {
-      has: (_, key) => key === OpaqueVotesId || key === Symbol.iterator || this.#abort(name),
-      get: (_, key) =>
-        key === OpaqueVotesId
-          ? { add: (element: unknown) => this.#add(field, proxy, element) }
-          : this.#abort(name),
-    };
-    // The handler is a proxy too, so that every operation without a trap aborts the call.
-    const traps = new Proxy(isPlainSetField(field) ? forAdd : {}, {
-      get: (known, trap) => Reflect.get(known, trap) ?? this.#abort(name),
+    const standIns = this.#standInsOf(field.name);
+    if (!isPlainSetField(field))
+      return standIns.create(["list", "tuple"].includes(field.shape.kind));
+
+    const proxy: object = standIns.create(false, {
+      [OpaqueVotesId]: { add: (element: unknown) => this.#add(field, proxy, element) },
+      [Symbol.iterator]: standIns.abort,
     });
-    const proxy: object = new Proxy(["list", "tuple"].includes(shape.kind) ? [] : {}, traps);
     return proxy;
   }
 

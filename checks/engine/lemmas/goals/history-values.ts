@@ -8,6 +8,7 @@
 import { add, type Observed } from "../../../../models/language/protocol.ts";
 import { cached, getOrCreate } from "../../../base/collections.ts";
 import { unlessThrows } from "../../../base/errors.ts";
+import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { writtenRecordersOf } from "../../../model/facts/fact-records.ts";
 import { canonicalCopy } from "../../../model/freeze.ts";
 import { type ObserveFunction, textOf } from "../../../model/observed.ts";
@@ -19,7 +20,6 @@ import { HistoryConditions, type HistoryGraph } from "./history-conditions.ts";
 import { HiddenFieldNeeded, HistoryTable } from "./history-table.ts";
 import { countedFieldsOf, ValuesByVertex } from "./node-values.ts";
 import { RecordedSteps, type StepGroup } from "./recorded-steps.ts";
-import { WatchedFields } from "./watched-fields.ts";
 
 interface ObservedHistory {
   readonly input: ObservedInput;
@@ -71,7 +71,7 @@ export class HistoryValues {
     if (instance.history?.shape.kind !== "struct")
       throw new NoGoals("reads a history that is not an S.Struct");
 
-    const reads = new WatchedFields();
+    const reads = new FieldReads();
     const isFinal = cached(violates);
     const observeAt = (values: ValuesByVertex, history: object, id: number): boolean => {
       const value = values.add(id, () => observe(reads.watch(history), instance.setting));
@@ -124,12 +124,12 @@ export class HistoryValues {
   }
 
   /** Repeats some work until no recorder or observation reads a field that the work left out. */
-  #untilStable<T>(work: () => T, reads = new WatchedFields()): T {
+  #untilStable<T>(work: () => T, reads = new FieldReads()): T {
     for (;;) {
-      const before = this.#steps.version + reads.size;
+      const before = this.#steps.version + reads.version;
       try {
         const result = work();
-        if (before === this.#steps.version + reads.size) return result;
+        if (before === this.#steps.version + reads.version) return result;
       } catch (error) {
         if (!(error instanceof HiddenFieldNeeded)) throw error;
         this.#needed.add(error.message);

@@ -2,12 +2,12 @@
 import type { Observed } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
+import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { mayBeDown, type Node } from "../../../model/instance.ts";
 import { guardedContext } from "../../../model/misspelt-reads.ts";
 import { type ObserveFunction, runObservationWithKey } from "../../../model/observed.ts";
 import { forEachLocalEdge, NoGoals } from "./described-system.ts";
-import { WatchedFields } from "./watched-fields.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
 
 /** The distinct results of an observation, each with the vertices that give it. */
@@ -77,7 +77,7 @@ export const valuesOfNode = (
 
   const values = new ValuesByVertex(node.role);
   const counted = countedFieldsOf(node);
-  const fields = new WatchedFields();
+  const fields = new FieldReads();
   for (const [vertex, plain] of states.entries()) {
     if (vertex % 1024 === 0) poll();
     if (plain === null) continue;

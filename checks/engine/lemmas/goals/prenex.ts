@@ -13,7 +13,7 @@ import {
   type FunctionNode,
   isFunctionNode,
   type SyntaxNode,
-} from "../../../base/syntax-tree.ts";
+} from "../../../model/functions/syntax/tree.ts";
 import { orNull } from "../../../base/values.ts";
 
 const setOf = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));

@@ -2,11 +2,13 @@
  * Groups the steps of all nodes by what recorders read of them. Recorders are pure, so one step can
  * stand for its group, as long as no call reads anything new.
  */
+import type { Observed } from "../../../../models/language/protocol.ts";
 import { cached, getOrCreate } from "../../../base/collections.ts";
+import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { canonicalCopy } from "../../../model/freeze.ts";
+import { textOf } from "../../../model/observed.ts";
 import { bindRecorder, recorderOf, roleRecorderOf } from "../../../model/recorders.ts";
 import { forEachLocalEdge } from "./described-system.ts";
-import { WatchedFields } from "./watched-fields.ts";
 import type { GoalContext } from "./goal-context.ts";
 
 export interface StepGroup {
@@ -19,9 +21,9 @@ export interface StepGroup {
 
 export class RecordedSteps {
   readonly #context: GoalContext;
-  readonly #before = new WatchedFields();
-  readonly #after = new WatchedFields();
-  readonly #event = new WatchedFields();
+  readonly #before = new FieldReads();
+  readonly #after = new FieldReads();
+  readonly #event = new FieldReads();
   readonly #known: { readonly version: number; readonly groups: readonly StepGroup[] }[] = [];
 
   constructor(context: GoalContext) {
@@ -30,7 +32,7 @@ export class RecordedSteps {
 
   /** Grows whenever a recorder reads something new, which outdates all groups. */
   get version(): number {
-    return this.#before.size + this.#after.size + this.#event.size;
+    return this.#before.version + this.#after.version + this.#event.version;
   }
 
   groupsOf(at: number): readonly StepGroup[] {
@@ -46,8 +48,9 @@ export class RecordedSteps {
     if (instance.model.history?.record[node.role] === undefined) return [];
 
     const [sources, targets] = [classesOf(states, this.#before), classesOf(states, this.#after)];
-    const ignoresEvents = this.#event.size === 0 && roleRecorderOf(instance.model, node) !== null;
-    const payloadKeyOf = cached((event: object) => this.#event.keyOf(event));
+    const ignoresEvents =
+      this.#event.version === 0 && roleRecorderOf(instance.model, node) !== null;
+    const payloadKeyOf = cached((event: object) => keyOf(event, this.#event));
     const eventKeyAt = (edge: number): string => {
       const step = eventAt(edge);
       return JSON.stringify(step && [step.tag, step.choice, payloadKeyOf(step.event)]);
@@ -76,9 +79,18 @@ export class RecordedSteps {
   }
 }
 
-const classesOf = (states: readonly (object | null)[], reads: WatchedFields): readonly number[] => {
+/** Returns a key that two records share only if they agree on all fields read so far. */
+const keyOf = (record: object, { isWhole, names }: FieldReads): string => {
+  if (isWhole) return textOf(record as Observed);
+  let key = "";
+  for (const name of names)
+    key += Object.hasOwn(record, name) ? `${textOf(Reflect.get(record, name) as Observed)};` : ";";
+  return key;
+};
+
+const classesOf = (states: readonly (object | null)[], reads: FieldReads): readonly number[] => {
   const ids = new Map<string, number>();
   return states.map((state) =>
-    state === null ? -1 : getOrCreate(ids, reads.keyOf(state), () => ids.size),
+    state === null ? -1 : getOrCreate(ids, keyOf(state, reads), () => ids.size),
   );
 };

@@ -6,10 +6,10 @@
 import { alternativesOf } from "../../../../models/language/one-of.ts";
 import { equal, type Outcome } from "../../../../models/language/protocol.ts";
 import { type DefectLocation, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
-import { FieldReads } from "../../../base/memory/field-reads.ts";
+import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
-import type { RejectionCache } from "../../../base/memory/rejection-cache.ts";
+import type { RejectionCache } from "../../../model/functions/rejection-cache.ts";
 import { type AnyRule, callRule, type RuleResult } from "../../../model/apply.ts";
 import { uncheckedOf } from "../../../model/byzantine/forgery.ts";
 import { initialOutcomes } from "../../../model/initial.ts";

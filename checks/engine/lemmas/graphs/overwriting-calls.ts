@@ -7,10 +7,11 @@
  */
 import { equal } from "../../../../models/language/protocol.ts";
 import { growArray } from "../../../base/memory/capacity.ts";
-import { FieldClasses, FieldReads } from "../../../base/memory/field-reads.ts";
+import { FieldClasses, FieldReads } from "../../../model/functions/field-reads.ts";
 import { PairMap } from "../../../base/memory/pair-map.ts";
 import { withoutStackTraces } from "../../../base/errors.ts";
 import { orNull } from "../../../base/values.ts";
+import { StandIns } from "../../../model/functions/stand-ins.ts";
 import type { Node } from "../../../model/instance.ts";
 import type { Shape } from "../../../model/schema/shape.ts";
 import type { StepMemo } from "../../memos/steps.ts";
@@ -24,7 +25,7 @@ const CALLS_BEFORE_TRIAL = 3;
 export class OverwritingCalls<Result> {
   /** States are in one class if they agree in all fields that have no stand-in. */
   readonly #classes: FieldClasses;
-  readonly #standIns: Record<string, object> = {};
+  readonly #hidden: Record<string, object> = {};
   /** The number of calls for each class and event. */
   readonly #calls = new PairMap();
   /** The shared results, with a row for each class and a column for each event that has any. */
@@ -32,24 +33,15 @@ export class OverwritingCalls<Result> {
   #columns = new Int32Array(0);
   #columnCount = 0;
   readonly #stateOf: (local: number) => object;
-  #uses = 0;
+  readonly #standIns = new StandIns();
 
   constructor({ index, shape }: Node, { records }: StepMemo) {
-    const use = (): never => {
-      this.#uses++;
-      throw new TypeError("a stand-in has no contents");
-    };
     const compared = new FieldReads();
     if (shape.kind !== "struct") compared.noteWhole();
     else
       for (const field of shape.fields)
         if (field.optional || !isCollection(field.shape)) compared.note(field.name);
-        else
-          this.#standIns[field.name] = new Proxy(Object.freeze({}), {
-            get: use,
-            has: use,
-            getPrototypeOf: use,
-          });
+        else this.#hidden[field.name] = this.#standIns.create(false);
     this.#classes = new FieldClasses(records[index]!, compared);
     this.#stateOf = records[index]!.value;
   }
@@ -70,19 +62,16 @@ export class OverwritingCalls<Result> {
     this.#calls.set(group, event, calls);
     if (calls !== CALLS_BEFORE_TRIAL) return;
 
-    const uses = this.#uses;
-    const state = Object.freeze({ ...this.#stateOf(local), ...this.#standIns });
+    const uses = this.#standIns.uses;
+    const state = Object.freeze({ ...this.#stateOf(local), ...this.#hidden });
     const repeated = withoutStackTraces(() => orNull(() => run(state)));
-    if (this.#uses !== uses || !equal(result, repeated)) return;
+    if (this.#standIns.uses !== uses || !equal(result, repeated)) return;
     if (event >= this.#columns.length) this.#columns = growArray(this.#columns, event + 1, -1);
     if (this.#columns[event] === -1) this.#columns[event] = this.#columnCount++;
     (this.#results[group] ??= [])[this.#columns[event]!] = result;
   }
 }
 
-/**
- * Whether a field can have a stand-in. Arrays and records cannot, since the proxy would not notice
- * `Array.isArray` or `Object.keys`.
- */
+/** Whether a field is a `Set` or a `Map`. Only these get stand-ins. */
 const isCollection = (shape: Shape): boolean =>
   shape.kind === "set" || (shape.kind === "map" && !shape.record);

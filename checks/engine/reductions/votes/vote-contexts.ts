@@ -6,11 +6,11 @@
 import { cached, getOrCreate, range } from "../../../base/collections.ts";
 import type { Tables } from "../../states/tables.ts";
 import { ListInterner } from "../../../base/memory/list-interner.ts";
-import { RejectionCache } from "../../../base/memory/rejection-cache.ts";
+import { RejectionCache } from "../../../model/functions/rejection-cache.ts";
 import { callModel } from "../../../model/apply.ts";
+import { StandIns } from "../../../model/functions/stand-ins.ts";
 import type { Node } from "../../../model/instance.ts";
 import { messageEvent } from "../../../semantics/network/events.ts";
-import { InvalidModel } from "../../../base/errors.ts";
 import { NotReducible } from "../../../model/reductions.ts";
 
 /** The vote messages in one node's inbox. */
@@ -59,6 +59,7 @@ export class VoteContexts {
    * Such a message is rejected whichever votes have arrived.
    */
   readonly #ignored: RejectionCache;
+  readonly #standIns = new StandIns();
 
   constructor(tables: Tables, node: Node) {
     const { cells, voteGroups, steps, envelopes } = tables;
@@ -153,26 +154,14 @@ export class VoteContexts {
   #isIgnored(local: number, envelope: number): boolean {
     if (this.#ignored.has(local, envelope)) return true;
     const { rule, name } = this.#tables.envelopes.type(envelope);
-    const call = (state: object, event: object) =>
-      callModel(() => rule(this.#withUnreadableVotes(state), event, this.#node.context), {
-        rule: name,
-      });
+    const { receives, context } = this.#node;
+    const mayRead = (field: string) => !receives.some(({ votes }) => votes?.field === field);
+    const call = (state: object, event: object) => {
+      const { uses, abort } = this.#standIns;
+      const withoutVotes = this.#standIns.restrict(state, mayRead);
+      const outcome = callModel(() => rule(withoutVotes, event, context), { rule: name });
+      return this.#standIns.uses === uses ? outcome : abort();
+    };
     return this.#ignored.call(local, envelope, call) === null;
   }
-
-  /** Wraps a state in a proxy that throws when a set of votes is read. */
-  #withUnreadableVotes(state: object): object {
-    return new Proxy(state, {
-      get: (target, name) => {
-        if (this.#node.receives.some(({ votes }) => votes?.field === name)) throw VOTES_WERE_READ;
-        return Reflect.get(target, name) as unknown;
-      },
-    });
-  }
 }
-
-/**
- * Thrown to abort a rule that reads a node's votes, in the test of whether the rule depends on
- * them. A single instance avoids the cost of capturing a stack trace for each throw.
- */
-const VOTES_WERE_READ = new InvalidModel("the votes are not known", { rule: "votes" });

@@ -10,7 +10,7 @@ import {
   type Standing,
 } from "../../../../models/language/protocol.ts";
 import { cached } from "../../../base/collections.ts";
-import { FieldMemo } from "../../../base/memory/field-memo.ts";
+import { FieldMemo } from "../../../model/functions/field-memo.ts";
 import { memoisedTest } from "../../../base/memory/pair-map.ts";
 import type { Fields } from "../../../base/values.ts";
 import { mayBeDown, type Node } from "../../../model/instance.ts";

@@ -13,7 +13,7 @@ import type { Family, FamilyRole } from "../family.ts";
 import { type ModelPart, OutsideFragment } from "../fragment.ts";
 import { mapLeaves } from "../symbolic/opaque.ts";
 import type { SamplingCause } from "../symbolic/sampling.ts";
-import type { Sources } from "../symbolic/sources.ts";
+import type { Sources } from "../../../model/functions/syntax/sources.ts";
 import { SizeIndependence, placeholderOf } from "./size-independence.ts";
 import { concreteMessagesOf } from "./messages.ts";
 import {

@@ -24,7 +24,7 @@ import {
 import { UnsupportedOperation } from "../symbolic/opaque.ts";
 import { verifyPopulation } from "../symbolic/population.ts";
 import { RuleCalls } from "../symbolic/rule-calls.ts";
-import { Sources } from "../symbolic/sources.ts";
+import { Sources } from "../../../model/functions/syntax/sources.ts";
 import { plainFields, type SizeShape } from "../symbolic/size-flow.ts";
 import { opaqueParameters } from "./opaque-parameters.ts";
 import { type Invoker, OpaqueRunner } from "./opaque-runner.ts";

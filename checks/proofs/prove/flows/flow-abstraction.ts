@@ -5,7 +5,7 @@ import { type Formula, or, TRUE } from "../../solver/formula.ts";
 import type { ProofAbstraction, AbstractionTools } from "../abstraction.ts";
 import type { Family } from "../family.ts";
 import { OutsideFragment, refuseScenarioOptions } from "../fragment.ts";
-import { Sources } from "../symbolic/sources.ts";
+import { Sources } from "../../../model/functions/syntax/sources.ts";
 import { isMove } from "./automaton.ts";
 import { flowFormulaOf } from "./encoding/flow-formula.ts";
 import { type FlowGoal, flowGoalOf } from "./encoding/flow-goals.ts";

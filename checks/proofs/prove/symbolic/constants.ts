@@ -9,13 +9,17 @@ import { globalScope, locateRules } from "../../../base/host/host.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { isObject } from "./opaque.ts";
 import { computeConstant } from "./operators.ts";
-import { builtInOf, type FunctionSource, type Sources } from "./sources.ts";
+import {
+  builtInOf,
+  type FunctionSource,
+  type Sources,
+} from "../../../model/functions/syntax/sources.ts";
 import {
   calleeOf,
   type CallNode,
   descendantsOf,
   type SyntaxNode,
-} from "../../../base/syntax-tree.ts";
+} from "../../../model/functions/syntax/tree.ts";
 import { SizeFlow, type SizeShape } from "./size-flow.ts";
 
 /** How many levels of nested objects, or of constants defined by other constants, are searched. */

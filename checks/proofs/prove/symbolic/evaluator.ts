@@ -37,7 +37,7 @@ import {
 } from "./opaque.ts";
 import { applyBinary, applyUnary } from "./operators.ts";
 import { type ScopeOrigin, Scope } from "./scope.ts";
-import { type BuiltIn, builtInOf, type Sources } from "./sources.ts";
+import { type BuiltIn, builtInOf, type Sources } from "../../../model/functions/syntax/sources.ts";
 import { type Expressions, giveUpAt, Statements, withSite } from "./statements.ts";
 import type {
   CallNode,
@@ -45,7 +45,7 @@ import type {
   FunctionNode,
   Member,
   Spread,
-} from "../../../base/syntax-tree.ts";
+} from "../../../model/functions/syntax/tree.ts";
 
 type Of<Type> = Extract<Expression, { type: Type }>;
 

@@ -5,7 +5,7 @@
  */
 import { type Linear, plus, type Term, variablesOf } from "../../../base/linear.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
-import type { TextPosition } from "../../../base/syntax-tree.ts";
+import type { TextPosition } from "../../../model/functions/syntax/tree.ts";
 
 /** A place in the text of one of the model's functions. */
 interface Site extends TextPosition {

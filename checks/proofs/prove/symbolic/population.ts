@@ -10,7 +10,7 @@ import { executeSymbolically } from "./evaluator.ts";
 import { type Oracle, termOf } from "./execution.ts";
 import { giveUp, numberOf } from "./opaque.ts";
 import { unknownNumber } from "./rule-calls.ts";
-import type { Sources } from "./sources.ts";
+import type { Sources } from "../../../model/functions/syntax/sources.ts";
 
 const refuse = (): never => giveUp("it is not a sum of multiples of n and t; write it as one");
 

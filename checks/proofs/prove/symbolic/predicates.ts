@@ -8,7 +8,7 @@ import { type Linear, plus, termText } from "../../../base/linear.ts";
 import { executeSymbolically } from "./evaluator.ts";
 import type { Oracle } from "./execution.ts";
 import { giveUp, OpaqueList, requirePlain } from "./opaque.ts";
-import type { Sources } from "./sources.ts";
+import type { Sources } from "../../../model/functions/syntax/sources.ts";
 
 /**
  * The result of a property's predicate for any number of nodes: a constant, or a branch on a

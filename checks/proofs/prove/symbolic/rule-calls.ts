@@ -33,7 +33,7 @@ import {
   OpaqueNumber,
   requirePlain,
 } from "./opaque.ts";
-import type { BuiltIn, Sources } from "./sources.ts";
+import type { BuiltIn, Sources } from "../../../model/functions/syntax/sources.ts";
 
 /**
  * Creates a symbolic integer of any sign, for a parameter such as a threshold. Symbolic variables

@@ -11,7 +11,7 @@ import { getOrCreate } from "../../../base/collections.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { MUTATING_METHODS } from "./natives.ts";
 import { isObject } from "./opaque.ts";
-import { builtInOf, type FunctionSource } from "./sources.ts";
+import { builtInOf, type FunctionSource } from "../../../model/functions/syntax/sources.ts";
 import {
   calleeOf,
   type CallNode,
@@ -21,7 +21,7 @@ import {
   type Declaration,
   type PatternNode,
   type SyntaxNode,
-} from "../../../base/syntax-tree.ts";
+} from "../../../model/functions/syntax/tree.ts";
 
 /**
  * Says which parts of a value may depend on the number of nodes.

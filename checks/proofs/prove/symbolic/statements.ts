@@ -25,7 +25,7 @@ import {
   type PatternNode,
   type StatementNode,
   type SyntaxNode,
-} from "../../../base/syntax-tree.ts";
+} from "../../../model/functions/syntax/tree.ts";
 
 /**
  * The operations of the expression evaluator that statements use. The two call each other, and this

@@ -12,7 +12,7 @@ import { claimGoalOf } from "../../encoding/claim-goals.ts";
 import { type ObservationPredicate, tabulatePredicate } from "../../encoding/predicate-table.ts";
 import { capsOf, decisionDiagramOf, MAX_ROWS, rowCountOf } from "../../encoding/tables.ts";
 import { refuseProperty } from "../../fragment.ts";
-import type { Sources } from "../../symbolic/sources.ts";
+import type { Sources } from "../../../../model/functions/syntax/sources.ts";
 import type { FlowAutomaton, FlowLocation, FlowStep } from "../automaton.ts";
 import type { FlowStepFinder } from "../extraction/step-finder.ts";
 

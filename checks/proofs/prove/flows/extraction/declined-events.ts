@@ -4,13 +4,14 @@
  * has the same value in that field, and need not run there.
  */
 import { cached, getOrCreate } from "../../../../base/collections.ts";
+import { FieldReads } from "../../../../model/functions/field-reads.ts";
 import { isPlainObject } from "../../../../model/schema/shape.ts";
 import type { FlowEvent, FlowLocation } from "../automaton.ts";
 import { contentKey } from "./alphabet.ts";
 
 /** The fields that a rule has read, and their values in the locations where it then declined. */
 interface Declines {
-  readonly fields: readonly PropertyKey[];
+  readonly fields: readonly string[];
   readonly values: Set<string>;
 }
 
@@ -28,26 +29,16 @@ export class DeclinedEvents {
   ): readonly Step[] {
     if (!isPlainObject(location.state)) return findSteps((state) => state);
     const texts = this.#fieldTextsOf(location);
-    const textOf = (fields: readonly PropertyKey[]) =>
-      fields.map((field) => texts.get(field)).join();
+    const textOf = (fields: readonly string[]) => fields.map((field) => texts.get(field)).join();
     const known = getOrCreate(this.#declines, event, () => new Map());
     for (const { fields, values } of known.values()) if (values.has(textOf(fields))) return [];
 
-    const read = new Set<PropertyKey>();
-    const steps = findSteps(
-      (state) =>
-        new Proxy(state, {
-          get: (target, key) => read.add(key) && (Reflect.get(target, key) as unknown),
-          has: (target, key) => read.add(key) && Reflect.has(target, key),
-          getOwnPropertyDescriptor: (target, key) =>
-            read.add(key) && Reflect.getOwnPropertyDescriptor(target, key),
-          ownKeys: (target) => read.add(ALL_FIELDS) && Reflect.ownKeys(target),
-        }),
-    );
-    if (steps.length > 0 || read.has(ALL_FIELDS)) return steps;
+    const reads = new FieldReads();
+    const steps = findSteps((state) => reads.watch(state));
+    if (steps.length > 0 || reads.isWhole) return steps;
 
-    const fields = [...read];
-    getOrCreate(known, fields.map(String).join(), () => ({
+    const fields = reads.names;
+    getOrCreate(known, fields.join(), () => ({
       fields,
       values: new Set<string>(),
     })).values.add(textOf(fields));
@@ -56,7 +47,7 @@ export class DeclinedEvents {
 
   readonly #fieldTextsOf = cached(
     ({ state, ownVotes }: FlowLocation) =>
-      new Map<PropertyKey, string>([
+      new Map<string, string>([
         ...Object.entries(state).map(([field, value]) => [field, contentKey(value)] as const),
         ...[...ownVotes].map(
           ([{ field }, own]) => [field, contentKey(own.map(({ contents }) => contents))] as const,
@@ -64,5 +55,3 @@ export class DeclinedEvents {
       ]),
   );
 }
-
-const ALL_FIELDS = Symbol("all fields");

@@ -14,7 +14,7 @@ import type { Solver } from "../../../solver/solver.ts";
 import type { Family } from "../../family.ts";
 import { OutsideFragment } from "../../fragment.ts";
 import { verifyPopulation } from "../../symbolic/population.ts";
-import type { Sources } from "../../symbolic/sources.ts";
+import type { Sources } from "../../../../model/functions/syntax/sources.ts";
 import {
   type FlowAutomaton,
   type FlowLocation,

@@ -20,7 +20,7 @@ import { type ModelPart, OutsideFragment } from "../../fragment.ts";
 import { executeSymbolically } from "../../symbolic/evaluator.ts";
 import { giveUp, Opaque, requirePlain, UnsupportedOperation } from "../../symbolic/opaque.ts";
 import { samplingCauseOf } from "../../symbolic/sampling.ts";
-import type { Sources } from "../../symbolic/sources.ts";
+import type { Sources } from "../../../../model/functions/syntax/sources.ts";
 import type { FlowEvent, FlowLocation, NamedNode, Party, VoteSet } from "../automaton.ts";
 import type { Alphabet } from "./alphabet.ts";
 import { Cast } from "./cast.ts";

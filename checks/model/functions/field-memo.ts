@@ -3,7 +3,7 @@
  * reads two small fields is called a few times, however many states differ elsewhere.
  */
 import { FieldClasses, FieldReads, type Records, trackingReads } from "./field-reads.ts";
-import { PairMap } from "./pair-map.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 
 export class FieldMemo<T> {
   readonly #call: (left: number, right: number) => T;

@@ -5,7 +5,7 @@
  * covers every node in that phase.
  */
 import { type FieldNumbers, type Records, watchFields } from "./field-reads.ts";
-import { PairMap } from "./pair-map.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 
 /** A function's read of a field of its left or right argument. */
 interface Read {

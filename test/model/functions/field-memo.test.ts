@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
-import { FieldMemo } from "../../checks/base/memory/field-memo.ts";
-import { recordsOf } from "../../checks/base/memory/field-reads.ts";
+import { FieldMemo } from "../../../checks/model/functions/field-memo.ts";
+import { recordsOf } from "../../../checks/model/functions/field-reads.ts";
 
 const states = Array.from({ length: 100 }, (_, id) => ({ term: id % 3, log: id }));
 const messages = Array.from({ length: 50 }, (_, id) => ({ term: id % 2, value: id }));

@@ -3,9 +3,9 @@
  * same result for all records that agree on those fields, so one call serves that whole equivalence
  * class. For example, `(node) => node.term > 0` runs once per term, whatever else the nodes hold.
  */
-import { getOrCreate } from "../collections.ts";
-import { growArray } from "./capacity.ts";
-import { PairMap } from "./pair-map.ts";
+import { getOrCreate } from "../../base/collections.ts";
+import { growArray } from "../../base/memory/capacity.ts";
+import { PairMap } from "../../base/memory/pair-map.ts";
 
 /**
  * For one field, such as `term`: maps a record's id to an integer that stands for the field's
@@ -55,7 +55,7 @@ export class FieldReads {
   version = 0;
 
   note(name: string): void {
-    if (this.isWhole || this.names.includes(name)) return;
+    if (this.has(name)) return;
     this.names.push(name);
     this.version++;
   }
@@ -63,6 +63,11 @@ export class FieldReads {
   noteWhole(): void {
     if (!this.isWhole) this.version++;
     this.isWhole = true;
+  }
+
+  /** Whether the function may depend on a field. */
+  has(name: string): boolean {
+    return this.isWhole || this.names.includes(name);
   }
 
   watch(record: object): object {
@@ -206,4 +211,30 @@ const TRAPS: ProxyHandler<Watched> = {
   setPrototypeOf: refuse,
   isExtensible: refuse,
   preventExtensions: refuse,
+};
+
+/**
+ * Wraps a record or list for an explanation, which shows only the fields that a function asks for
+ * by name. A spread (`{ ...state }`) does not count, so no cache may rely on these reads.
+ * @param onRead returns the value that the function gets, which may be watched in turn.
+ */
+export const watchNamedReads = (
+  value: object,
+  onRead: (name: string, item: unknown) => unknown,
+): object => {
+  // A spread asks for each field's descriptor just before it reads the field.
+  let spreadKey: unknown;
+  // The target is a copy, because a proxy of a frozen object may not return other values.
+  return new Proxy(Array.isArray(value) ? [...value] : { ...value }, {
+    getOwnPropertyDescriptor: (target, key) => {
+      spreadKey = key;
+      return Reflect.getOwnPropertyDescriptor(target, key);
+    },
+    get: (target, key) => {
+      const item: unknown = Reflect.get(target, key);
+      const isNamed = spreadKey !== key && typeof key === "string" && Object.hasOwn(target, key);
+      spreadKey = undefined;
+      return isNamed ? onRead(key, item) : item;
+    },
+  });
 };

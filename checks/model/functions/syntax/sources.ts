@@ -4,7 +4,7 @@
  */
 import { closedOver, loadParser } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
-import { descendantsOf, type FunctionNode, isFunctionNode } from "../../../base/syntax-tree.ts";
+import { descendantsOf, type FunctionNode, isFunctionNode } from "./tree.ts";
 
 export interface FunctionSource {
   /** The syntax tree of the function or, for a class, of its constructor. */
