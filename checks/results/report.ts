@@ -298,6 +298,7 @@ const unexercisedFields = {
    * - `all-durable`: a role that loses no field in a restart;
    * - `empty-role`: a role without nodes;
    * - `unsent`: a message that no loyal node sends;
+   * - `unfired`: a rule that never fires, in a check by lemmas (a search counts it in `rules`);
    * - `no-receiver`: a message that the rule `of` sends only to an empty list of nodes;
    * - `no-effect`: a rule that never changes a state or sends a message;
    * - `constant`: a field that never changes, as `role.field`, or `history`;
@@ -312,6 +313,7 @@ const unexercisedFields = {
     "all-durable",
     "empty-role",
     "unsent",
+    "unfired",
     "no-receiver",
     "no-effect",
     "constant",

@@ -55,7 +55,7 @@ export const unfiredRules = ({ model }: Instance): readonly RuleReport[] => {
 };
 
 export const coverageOf = (search: Search): Coverage => ({
-  actions: actionsOf(search),
+  actions: actionCountsOf(search.tables),
   levels: statesByLevel(search.found.levels, search.found.outside, search.found.size),
   fields: fieldsOf(search),
   pile: search.stopped === null ? null : findUnboundedChannel(search),
@@ -76,7 +76,7 @@ const widestOf = ({ tables: { instance, adversary } }: Search): Pick<Coverage, "
 };
 
 /** Transition counts by role (in declaration order) and by kind of action. */
-const actionsOf = ({ tables }: Search): Coverage["actions"] => {
+export const actionCountsOf = (tables: Search["tables"]): Coverage["actions"] => {
   const { instance, steps } = tables;
   const byRole = new Map<string | null, Map<EncodedKind, number>>();
   for (const [node, kinds] of steps.coverage.kinds.entries()) {

@@ -37,6 +37,8 @@ const noteOf = (entries: readonly Unexercised[], hasTraitors: boolean): string =
       return `no node has the role ${orList}`;
     case "unsent":
       return `no ${hasTraitors ? "loyal " : ""}node ever sends ${orList}`;
+    case "unfired":
+      return `no run fires ${orList}`;
     case "no-receiver":
       return `the list of receivers of a ${name} is always empty in ${andList}`;
     case "no-effect":

@@ -1,14 +1,12 @@
 /** What a check by lemmas has established so far, and the result that follows from it. */
 import { memoryLimitOf } from "../../../engine/search/limits.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
-import { writtenModelOf } from "../../../model/store-clients.ts";
 import type { CheckReport, Counterexample, PropertyReport } from "../../../results/report.ts";
 import { assuming } from "../caveats.ts";
 import { type InstanceResult, unexploredResult } from "../result.ts";
 import { missedWitnesses, propertyReport, unviolatedVerdict } from "../statuses.ts";
 import type { CheckTask } from "../task.ts";
-import { sparedByFaults } from "../unexercised/faults.ts";
-import { missingProperties } from "../unexercised/properties.ts";
+import type { PassNotes } from "./pass-notes.ts";
 
 export class LemmaFindings {
   /** The properties that no run violates or meets, by a checked proof for every coalition. */
@@ -23,6 +21,8 @@ export class LemmaFindings {
   obstacle: string | null = null;
   stopped: CheckReport["stopped"] = null;
   sampled: Pick<CheckReport, "sampled"> = {};
+  /** The warnings and notes that a pass or a vacuous verdict must carry. */
+  notes: PassNotes = { warnings: [] };
   localStates = 0;
   /** The number of times that the limits were polled. It is the same on every machine. */
   work = 0;
@@ -52,7 +52,7 @@ export class LemmaFindings {
       ...(obstacle !== null && violation === null && { skipped: obstacle }),
       ...(violation !== null
         ? { verdict: "violated", ...violation }
-        : isDecided && { verdict: unviolatedVerdict(null, vacuity), vacuity, ...gapsOf(task) }),
+        : isDecided && { verdict: unviolatedVerdict(null, vacuity), vacuity, ...this.notes }),
       ...(proved.size > 0 && this.sampled),
     };
     return [...this.assumptions].reduce(assuming, result);
@@ -66,12 +66,3 @@ export class LemmaFindings {
     return reason === undefined ? report : { ...report, reason };
   }
 }
-
-/** Lists what a pass has not exercised, as far as the model's declarations show it. */
-const gapsOf = ({ instance, properties, options }: CheckTask): Pick<CheckReport, "unexercised"> => {
-  const unexercised = [
-    ...sparedByFaults(instance, null),
-    ...(options.properties ? [] : missingProperties(writtenModelOf(instance.model), properties)),
-  ];
-  return unexercised.length > 0 ? { unexercised } : {};
-};

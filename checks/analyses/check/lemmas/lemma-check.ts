@@ -8,6 +8,7 @@
  *       while the prover proposes the messages of a run to a goal:    engine/lemmas/prover
  *         search among them; after a few failures, give the goal up   run-finder.ts
  *       check the proof that refutes the other goals                  engine/lemmas/checker
+ *     list what a pass has not exercised                              pass-notes.ts
  *
  * Invariant: a property holds only if the checker has accepted a proof for every coalition, which
  * also shows that no rule fails. It is violated or met only by a run of the real scenario.
@@ -42,19 +43,18 @@ import { unusedBudgets } from "../statuses.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaFindings } from "./findings.ts";
-import { proposedRunOf } from "./proposal.ts";
+import { collectPassNotes } from "./pass-notes.ts";
+import { type Proposal, proposedPathsOf, proposedRunOf } from "./proposal.ts";
+import { describeProposedDefect } from "./proposed-defect.ts";
 import { RealRunFinder } from "./run-finder.ts";
+import { describeUnconfirmed } from "./unconfirmed.ts";
 
 /** A property is given up after this many proposals for which no real run is found. */
 const MAX_PROPOSALS = 4;
 
-const UNCONFIRMED =
-  "lemmas cannot rule that out, but no such run was found. Check it with smaller parameters, " +
-  "also by a search. If that finds none either, the protocol may rely on what lemmas forget: " +
-  "shared limits, the order of messages, and that each arrives only once";
-const MAY_FAIL =
-  "lemmas cannot show that no rule, recorder, observation or within throws, leaves its schema " +
-  "or contradicts obsolete";
+const OBSOLETE_SAMPLED =
+  "obsolete: only random runs have verified it, and the proof does not rely on it; " +
+  "--verify-reductions verifies it fully";
 
 /** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
 export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
@@ -139,10 +139,14 @@ class LemmaCheck {
       if (this.#isOver) return;
     }
 
+    if (findings.violation === null && ![...findings.reasons.keys()].some(({ decides }) => decides))
+      findings.notes = collectPassNotes(this.#task, this.#builder.calls, this.#runs);
     tables.obsolete.verify(null);
     for (const property of this.#open) findings.proved.add(property);
     for (const text of assumptionsOfPass(tables)) findings.assumptions.add(text);
     findings.sampled = sampledPurity(tables);
+    if (this.#builder.skipsObsolete)
+      findings.sampled = { sampled: [...(findings.sampled.sampled ?? []), OBSOLETE_SAMPLED] };
     findings.obstacle = this.#doubtOfVacuity();
   }
 
@@ -186,6 +190,7 @@ class LemmaCheck {
     this.#enter("searching for a proof", traitors);
     const prover = await this.#runPhase(() => new LemmaProver(system, this.#poll));
     const attempts = new Map<string | null, number>();
+    const firstProposals = new Map<string | null, Proposal>();
 
     for await (const next of this.#candidatesOf(prover)) {
       const name = next.goal.property;
@@ -196,6 +201,7 @@ class LemmaCheck {
       );
       await this.#runSteps(this.#runs.searchAmong(property, proposal));
       increase(attempts, name);
+      if (!firstProposals.has(name)) firstProposals.set(name, next);
 
       const isFound = property !== null && this.#runs.found.has(property);
       if (isFound) this.#metered(() => this.#settle(property));
@@ -204,15 +210,18 @@ class LemmaCheck {
       this.#enter("searching for a proof", traitors);
     }
 
-    for (const property of this.#open)
-      if (attempts.has(property.name))
-        this.#giveUp(
-          property,
-          `may really be ${isWitness(property) ? "met" : "violated"}: ${UNCONFIRMED}`,
-        );
+    const { tables } = this.#builder.calls;
+    const pathsFor = (name: string | null) =>
+      this.#metered(() => proposedPathsOf(graphs, firstProposals.get(name)!));
+    for (const property of this.#open.filter(({ name }) => attempts.has(name))) {
+      const run = describeUnconfirmed(tables, pathsFor(property.name));
+      this.#giveUp(property, `may really be ${isWitness(property) ? "met" : "violated"}: ${run}`);
+    }
     if (attempts.has(null)) {
       this.#metered(() => this.#runs.tables.obsolete.verify(null));
-      throw new OutsideLocalGraphs(MAY_FAIL);
+      const paths = pathsFor(null);
+      const defect = describeProposedDefect(tables, this.#task.properties, paths);
+      throw new OutsideLocalGraphs(`${defect}: ${describeUnconfirmed(tables, paths)}`);
     }
 
     this.#enter("checking the proof", traitors);

@@ -1,11 +1,12 @@
-/** Translates the prover's proposed atoms into messages and waypoints for `RealRunFinder`. */
-import { cached } from "../../../base/collections.ts";
-import type { BuiltSystem } from "../../../engine/lemmas/graphs/built-system.ts";
-import type { AtomId, LocalSystem } from "../../../engine/lemmas/local-system.ts";
+/** Translates the prover's proposed atoms into a guide for `RealRunFinder`, or steps to show. */
+import { cached, range } from "../../../base/collections.ts";
+import type { BuiltSystem, EdgeCall } from "../../../engine/lemmas/graphs/built-system.ts";
+import type { AtomGoal, AtomId, LocalSystem } from "../../../engine/lemmas/local-system.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
+import type { Node } from "../../../model/instance.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
 import type { ProposedRun } from "./run-finder.ts";
-import { firstWaypointOf } from "./waypoints.ts";
+import { firstWaypointOf, shortestEmittingPath } from "./waypoints.ts";
 
 interface Graphs {
   readonly traitors: ReadonlySet<number>;
@@ -48,3 +49,44 @@ export const proposedRunOf = (
   });
   return { traitors, hasMessage, waypoints };
 };
+
+export interface Proposal {
+  readonly goal: AtomGoal;
+  readonly atoms: readonly AtomId[];
+}
+
+/** What one loyal node does in a proposed run. */
+export interface ProposedPath {
+  readonly node: Node;
+  readonly steps: readonly EdgeCall[];
+  /** The last state on the path; null if no path was found. */
+  readonly last: object | null;
+}
+
+export const proposedPathsOf = (
+  { built, withGoals }: Graphs,
+  { goal, atoms }: Proposal,
+): readonly ProposedPath[] =>
+  built.nodes.map(({ node, stateAt, callAt }, at) => {
+    const plain = built.system.nodes[at]!.graph;
+    const { target, needs, emits, emissions } = withGoals.nodes[at]!.graph;
+    const size = plain.firstEdge.length - 1;
+    const path = shortestEmittingPath(withGoals, at, atoms, goal.atoms);
+
+    // Facts add edges and atoms to a graph. This finds the original of each edge that has one.
+    const steps = path.flatMap(({ vertex, edge }) => {
+      const from = vertex % size;
+      const sent = emissions[emits[edge]!]!.filter((atom) => atom < built.system.atoms.length);
+      const original = range(plain.firstEdge[from + 1]! - plain.firstEdge[from]!)
+        .map((offset) => plain.firstEdge[from]! + offset)
+        .find(
+          (other) =>
+            plain.target[other] === target[edge]! % size &&
+            plain.needs[other] === needs[edge] &&
+            sent.every((atom) => plain.emissions[plain.emits[other]!]!.includes(atom)),
+        );
+      return from === 0 || original === undefined ? [] : [callAt(from, original)];
+    });
+    const states = path.flatMap(({ edge }) => stateAt(target[edge]! % size) ?? []);
+    return { node, steps, last: states.at(-1) ?? null };
+  });

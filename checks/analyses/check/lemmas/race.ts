@@ -225,7 +225,7 @@ export class LemmaRace {
   #lemmaOptions(onProgress?: (progress: Progress) => void): InternalCheckOptions {
     return {
       ...picked(this.#options, "scenario", "bug", "parameters", "properties", "goOn", "fastest"),
-      ...picked(this.#options, "verifyReductions"),
+      ...picked(this.#options, "verifyReductions", "probeProperties"),
       method: "lemmas",
       // The search does not leave out what the scenario lists in `skip`, so lemmas must not either.
       implicitLemmas: false,

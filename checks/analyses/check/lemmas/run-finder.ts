@@ -50,6 +50,8 @@ export class RealRunFinder {
   hasMoved = false;
   readonly #stepper: ListStepper;
   readonly #bounds: StateChecker;
+  /** For each rule id, how often the rule was enabled without having any effect. */
+  readonly #stutters: number[] = [];
   #sought: readonly PropertyChecker[] = [];
 
   constructor(tables: Tables) {
@@ -57,6 +59,14 @@ export class RealRunFinder {
     this.starts = distinctStarts(tables);
     this.#stepper = new ListStepper(tables);
     this.#bounds = new StateChecker(tables, []);
+  }
+
+  /** The names of the rules that were enabled in some state of a run. */
+  get firedRules(): ReadonlySet<string> {
+    const { rules } = this.tables.steps.coverage;
+    return new Set(
+      rules.filter(({ times }, id) => times > 0 || id in this.#stutters).map(({ rule }) => rule),
+    );
   }
 
   /**
@@ -206,9 +216,16 @@ export class RealRunFinder {
     const stepper = this.#stepper;
     stepper.list(columns);
     charge(RULE_COST + stepper.count);
+    stepper.countStuttering(this.#stutters);
 
     const numbers: number[] = [];
     for (let number = 0; number < stepper.count; number++) {
+      this.tables.steps.coverage.count(
+        stepper.actor(number),
+        stepper.code(number),
+        stepper.rule(number),
+        1,
+      );
       const action = proposal && stepper.action(number);
       if (action?.kind !== "deliver" || this.#mayArrive(action.subject, proposal!))
         numbers.push(number);

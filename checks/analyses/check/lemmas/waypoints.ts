@@ -30,6 +30,8 @@ interface Draft {
   readonly vertex: number;
   /** One bit for each of the node's proposed atoms that is still to be emitted. */
   readonly missing: bigint;
+  /** The last edge of a shortest path to here; null at the start. */
+  readonly via: { readonly from: Draft; readonly edge: number } | null;
   readonly predecessors: Set<Draft>;
   readonly waypoint: Waypoint;
 }
@@ -46,11 +48,8 @@ export const firstWaypointOf = (
   proposed: readonly AtomId[],
   { localAt, messagesOf }: Translation,
 ): Waypoint | null => {
-  const own = proposed.filter((atom) => {
-    const source = system.atoms[atom]!;
-    return source.kind === "emitted" && source.node === node;
-  });
-  const drafts = exploreProduct(system.nodes[node]!, new Set([TRUE_ATOM, ...proposed]), own);
+  const own = emittedBy(system, node, proposed);
+  const drafts = exploreProduct(system.nodes[node]!, proposed, own, MAX_WAYPOINTS);
   const sendsOf = cached((bits: bigint) => messagesOf(own.filter((_, at) => bits & bitAt(at))));
 
   const queue = drafts.filter(({ missing }) => missing === 0n);
@@ -68,40 +67,75 @@ export const firstWaypointOf = (
   return queue.length === 0 ? null : drafts[0]!.waypoint;
 };
 
+/**
+ * Returns the edges of a shortest path on which a node emits its proposed atoms, each with the
+ * vertex that it leaves. If that has too many waypoints, the path emits only those of `goal`.
+ */
+export const shortestEmittingPath = (
+  system: LocalSystem,
+  node: number,
+  proposed: readonly AtomId[],
+  goal: readonly AtomId[],
+): readonly { readonly vertex: number; readonly edge: number }[] => {
+  const endFor = (atoms: readonly AtomId[], limit: number) =>
+    exploreProduct(system.nodes[node]!, proposed, emittedBy(system, node, atoms), limit).find(
+      ({ vertex, missing }) => vertex !== 0 && missing === 0n,
+    );
+  const end = endFor(proposed, MAX_WAYPOINTS) ?? endFor(goal, Infinity);
+
+  const path = [];
+  for (let via = end?.via; via; via = via.from.via)
+    path.push({ vertex: via.from.vertex, edge: via.edge });
+  return path.toReversed();
+};
+
+const emittedBy = (
+  system: LocalSystem,
+  node: number,
+  atoms: readonly AtomId[],
+): readonly AtomId[] =>
+  atoms.filter((atom) => {
+    const source = system.atoms[atom]!;
+    return source.kind === "emitted" && source.node === node;
+  });
+
 const bitAt = (position: number): bigint => 1n << BigInt(position);
 
 /**
  * Explores the product of a node's graph and the subsets of `own`, along the edges that need only
- * proposed atoms. Returns an empty list beyond `MAX_WAYPOINTS`.
+ * proposed atoms. Returns an empty list beyond `limit` waypoints.
  */
 const exploreProduct = (
   { graph, renaming }: LocalSystem["nodes"][number],
-  proposed: ReadonlySet<AtomId>,
+  atoms: readonly AtomId[],
   own: readonly AtomId[],
+  limit: number,
 ): readonly Draft[] => {
+  const proposed = new Set([TRUE_ATOM, ...atoms]);
   const renamed = (atom: AtomId): AtomId => renaming?.[atom] ?? atom;
   const bits = new Map(own.map((atom, at) => [renamed(atom), bitAt(at)]));
   const bitsOf = cached((emission: number) =>
     graph.emissions[emission]!.reduce((all, atom) => all | (bits.get(atom) ?? 0n), 0n),
   );
   const drafts = new Map<string, Draft>();
-  const draftOf = (vertex: number, missing: bigint): Draft =>
+  const draftOf = (vertex: number, missing: bigint, via: Draft["via"]): Draft =>
     getOrCreate(drafts, `${vertex} ${missing}`, () => ({
       vertex,
       missing,
+      via,
       predecessors: new Set<Draft>(),
       waypoint: { local: null, distance: Infinity, edges: [] },
     }));
 
-  draftOf(0, bitAt(own.length) - 1n);
+  draftOf(0, bitAt(own.length) - 1n, null);
   for (const from of drafts.values()) {
-    if (drafts.size > MAX_WAYPOINTS) return [];
+    if (drafts.size > limit) return [];
     const [first, end] = [graph.firstEdge[from.vertex]!, graph.firstEdge[from.vertex + 1]!];
     charge(end - first);
     for (let edge = first; edge < end; edge++) {
       if (!proposed.has(renamed(graph.needs[edge]!))) continue;
       const missing = from.missing & ~bitsOf(graph.emits[edge]!);
-      draftOf(graph.target[edge]!, missing).predecessors.add(from);
+      draftOf(graph.target[edge]!, missing, { from, edge }).predecessors.add(from);
     }
   }
   return [...drafts.values()];

@@ -38,6 +38,16 @@ export const inactiveParts = (
   ];
 };
 
+/** Lists the rules outside `fired`, for a method whose report has no counts of rules. */
+export const rulesThatNeverFire = (
+  { instance, steps }: Tables,
+  fired: ReadonlySet<string>,
+): readonly Unexercised[] =>
+  steps.coverage.rules.flatMap(({ rule: name }) => {
+    const [role = "", tag = ""] = name.split(".");
+    return isUserRule(instance, role, tag) && !fired.has(name) ? [{ kind: "unfired", name }] : [];
+  });
+
 /** Whether a rule was written by the model's author, not generated for a store or file system. */
 const isUserRule = ({ model }: Instance, role: string, tag: string): boolean => {
   const rule = model.rules[role]?.[tag];

@@ -16,7 +16,7 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { asModelCode } from "../../../model/apply.ts";
 import { print } from "../../../model/schema/print.ts";
 import { withSourceLocation } from "../../../model/warnings.ts";
-import { callsSending, type RuleCall } from "./rule-calls.ts";
+import { type CallFinder, callsSending, type RuleCall } from "./rule-calls.ts";
 
 /**
  * Before warning that a rule builds a message or outcome and never uses it, the checker reruns the
@@ -145,9 +145,14 @@ class CallSites {
  * may lack a receiver. It is returned in `unexercised` instead.
  * @param calls the rule calls to rerun: a sample of the memoised calls, and all calls of `initial`
  * and of multi-node steps.
+ * @param sending finds the calls that may use a value; by default, among the memoised calls.
  */
-export const discardedValuesOf = (tables: Tables, calls: readonly RuleCall[]) => {
-  const suspects = findDiscardingSites(tables, calls).toSorted((a, b) =>
+export const discardedValuesOf = (
+  tables: Tables,
+  calls: readonly RuleCall[],
+  sending: CallFinder = (rule, tags) => callsSending(tables, rule, tags),
+) => {
+  const suspects = findDiscardingSites(tables, calls, sending).toSorted((a, b) =>
     a.key.localeCompare(b.key, "en"),
   );
   const warnings = suspects.filter(({ built }) => !built.isUsed).map(warningOf);
@@ -163,7 +168,11 @@ export const discardedValuesOf = (tables: Tables, calls: readonly RuleCall[]) =>
   };
 };
 
-const findDiscardingSites = (tables: Tables, calls: readonly RuleCall[]): readonly Suspect[] => {
+const findDiscardingSites = (
+  tables: Tables,
+  calls: readonly RuleCall[],
+  sending: CallFinder,
+): readonly Suspect[] => {
   const { model } = tables.instance;
   const usesAll = (call: RuleCall): boolean => valuesBuiltBy(model, call, false).every(hasEffect);
   // Fast path: no rule call discards a message or outcome. One `asModelCode` wraps the whole loop,
@@ -175,7 +184,7 @@ const findDiscardingSites = (tables: Tables, calls: readonly RuleCall[]): readon
 
   const isConfirmed = (suspect: Suspect): boolean => {
     let left = MAX_CLEARING_CALLS;
-    for (const call of callsSending(tables, suspect.rule, tagsOf(suspect.built))) {
+    for (const call of sending(suspect.rule, tagsOf(suspect.built))) {
       if (sites.isCleared(suspect) || left-- === 0) return false;
       sites.trace(model, call);
     }

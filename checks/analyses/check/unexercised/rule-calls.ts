@@ -9,6 +9,7 @@
 import { alternativesOf } from "../../../../models/language/one-of.ts";
 import type { Outcome } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
+import type { RuleBranch } from "../../../engine/lemmas/graphs/rule-branches.ts";
 import { EvenSample } from "../../../engine/memos/sample.ts";
 import type { FoundStates } from "../../../engine/search/found.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -114,6 +115,28 @@ export function* callsSending(
     if (tags.every((tag) => sent.has(tag))) yield callOfStep(tables, step);
   }
 }
+
+/** Lists the calls in which a rule sends a message of every type in `tags`. */
+export type CallFinder = (rule: string, tags: readonly string[]) => Iterable<RuleCall>;
+
+/** Like `sampledCalls` and `callsSending`, but for the calls behind local graphs. */
+export const callsOfBranches = (
+  tables: Tables,
+  branches: readonly RuleBranch[],
+): { readonly sample: readonly RuleCall[]; readonly sending: CallFinder } => ({
+  sample: branches
+    .flatMap(({ calls }) => spreadOver(calls))
+    .map((input) => callOf(tables, ...input)),
+  *sending(rule, tags) {
+    for (const branch of branches)
+      if (
+        branch.rule === rule &&
+        branch.isEnabled &&
+        tags.every((tag) => branch.tags.includes(tag))
+      )
+        for (const input of branch.calls) yield callOf(tables, ...input);
+  },
+});
 
 /**
  * Returns repeatable calls of the model's joint steps, the rules that change several nodes at once.

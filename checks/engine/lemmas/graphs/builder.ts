@@ -54,6 +54,19 @@ export class LocalSystemBuilder {
     this.envelopes = this.#tables.envelopes;
   }
 
+  /** The calls of rules behind the graphs of all coalitions so far. */
+  get calls(): LocalRules {
+    return (this.#calls ??= new LocalRules(this.#tables, this.#options.poll));
+  }
+
+  /** Whether the model declares `obsolete` messages, but the graphs do not verify that. */
+  get skipsObsolete(): boolean {
+    const { verification = "usual" } = this.#options;
+    return (
+      verification === "usual" && this.#tables.obsolete.filters.some((filter) => filter !== null)
+    );
+  }
+
   /** The number of local states in the graphs that are still being built. */
   get unfinishedStates(): number {
     return this.#unfinished.reduce((sum, { vertexOf }) => sum + vertexOf.size, 0);
@@ -81,7 +94,8 @@ export class LocalSystemBuilder {
       return (yield* this.#buildShared(traitors)) ?? (yield* this.#build(traitors, []));
     } catch (error) {
       if (!(error instanceof InvalidModel || error instanceof OutsideSchema)) throw error;
-      throw new OutsideLocalGraphs(`it may be invalid: ${error.message}`, { cause: error });
+      const subject = error instanceof InvalidModel ? error.rule : "it";
+      throw new OutsideLocalGraphs(`${subject} may be invalid: ${error.message}`, { cause: error });
     }
   }
 
@@ -106,8 +120,8 @@ export class LocalSystemBuilder {
     alike: readonly (readonly Node[])[],
   ): Generator<void, BuiltSystem> {
     const { instance } = this.#tables;
-    const { poll, verification = "usual", maxEdges = MAX_EDGES } = this.#options;
-    const calls = (this.#calls ??= new LocalRules(this.#tables, poll));
+    const { verification = "usual", maxEdges = MAX_EDGES } = this.#options;
+    const { calls } = this;
     const loyal = instance.nodes.filter(({ index }) => !traitors.has(index));
     const classes = nodeClassesOf(calls, loyal, alike);
     const explored = new LocalExploration(calls, classes, traitors, maxEdges);

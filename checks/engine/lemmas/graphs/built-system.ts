@@ -13,6 +13,13 @@ import { MessageAtoms } from "./message-atoms.ts";
 import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
 import type { ClassMember, NodeSwap } from "./swaps.ts";
 
+/** The call of a rule that an edge stands for. */
+export interface EdgeCall {
+  readonly state: object;
+  readonly event: number;
+  readonly choice: string | undefined;
+}
+
 /** The states and events of a loyal node, renamed for it if it shares its graph. */
 export interface BuiltNode {
   readonly node: Node;
@@ -27,6 +34,8 @@ export interface BuiltNode {
     readonly event: object;
     readonly choice: string | undefined;
   } | null;
+  /** Returns the call behind an edge that leaves a vertex with a state, even if its rule fails. */
+  readonly callAt: (vertex: number, edge: number) => EdgeCall;
 }
 
 interface BuiltSymmetry {
@@ -59,7 +68,9 @@ interface Packed {
   readonly graph: LocalGraph;
   readonly locals: Int32Array;
   readonly vertexOf: ReadonlyMap<number, number>;
-  readonly events: Int32Array;
+  readonly triggers: DraftGraph["triggers"];
+  /** For each edge, an index into `triggers`. */
+  readonly causes: Int32Array;
   readonly outputs: Int32Array;
 }
 
@@ -103,7 +114,7 @@ const pack = (calls: LocalRules, draft: DraftGraph, atoms: MessageAtoms): Packed
   const { node, vertices, vertexOf, triggers } = draft;
   const size = countDraftEdges(draft);
   const column = () => new Int32Array(size);
-  const [target, needs, emits, events, outputs] = [
+  const [target, needs, emits, causes, outputs] = [
     column(),
     column(),
     column(),
@@ -126,14 +137,14 @@ const pack = (calls: LocalRules, draft: DraftGraph, atoms: MessageAtoms): Packed
       target[edge] = edges[at + 1]!;
       needs[edge] = needed[trigger] ??= atoms.neededBy(triggers[trigger]!);
       emits[edge] = emissionOf[output] ??= addEmission(atoms.emittedBy(node.index, output));
-      events[edge] = output === FAILED_OUTPUT ? NONE : triggers[trigger]!.event;
+      causes[edge] = trigger;
       outputs[edge] = output;
     }
     firstEdge[vertex + 1] = edge;
   }
   const locals = Int32Array.from(vertices, ({ local }) => local);
   const graph = { firstEdge, target, needs, emits, emissions };
-  return { graph, locals, vertexOf, events, outputs };
+  return { graph, locals, vertexOf, triggers, causes, outputs };
 };
 
 const localAt = ({ first, swap, locals }: Member, vertex: number): number =>
@@ -141,16 +152,29 @@ const localAt = ({ first, swap, locals }: Member, vertex: number): number =>
 
 const describeNode = (calls: LocalRules, member: Member): BuiltNode => {
   const { steps } = calls.tables;
-  const { node, first, swap, events, outputs } = member;
+  const { node, first, swap, triggers, causes, outputs } = member;
+  const eventOf = (edge: number): number => {
+    const { event } = triggers[causes[edge]!]!;
+    return swap?.eventOf(first, event) ?? event;
+  };
   return {
     node,
     stateAt: (vertex) =>
       member.locals[vertex] === NONE ? null : steps.state(node.index, localAt(member, vertex)),
     eventAt: (edge) => {
-      if (events[edge] === NONE) return null;
-      const event = swap?.eventOf(first, events[edge]!) ?? events[edge]!;
+      if (causes[edge] === 0 || outputs[edge] === FAILED_OUTPUT) return null;
+      const event = eventOf(edge);
       const { choice } = calls.outputs[outputs[edge]!]!;
       return { tag: steps.handler(node, event).tag, event: steps.value(node, event), choice };
+    },
+    callAt: (vertex, edge) => {
+      const { batch } = triggers[causes[edge]!]!;
+      const state = steps.state(node.index, localAt(member, vertex));
+      return {
+        state: batch === null ? state : calls.beforeLastVote(state, batch.votes),
+        event: eventOf(edge),
+        choice: calls.outputs[outputs[edge]!]!.choice,
+      };
     },
   };
 };

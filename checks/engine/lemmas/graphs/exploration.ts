@@ -9,6 +9,7 @@ import type { Node } from "../../../model/instance.ts";
 import { forgeriesBy } from "../../../semantics/adversary/signing.ts";
 import { inputEvent, messageEvent, NONE } from "../../../semantics/network/events.ts";
 import { RULE_COST } from "../../memos/work-meter.ts";
+import { LocalBounds } from "./local-bounds.ts";
 import type { LocalEffect, LocalRules } from "./local-rules.ts";
 import { causeOfOversize } from "./oversize.ts";
 import { ALL_SPENT, canSpend, poolOfInput, spendingCountersOf, spendOne } from "./spending.ts";
@@ -49,6 +50,11 @@ export interface DraftVertex {
   /** The number of triggers that were tried, and the value of `spent` at that time. */
   tried: number;
   spentWhenTried: number;
+  /**
+   * Whether the scenario's `within` excludes the state. As in a search, invariants are checked
+   * there, but no step follows, and the messages of the last step never arrive.
+   */
+  isOutside: boolean;
 }
 
 /**
@@ -85,6 +91,7 @@ export class LocalExploration {
   /** Maps each signed value that traitors can learn to the messages that reveal it. */
   readonly revealing = new Map<number, number[]>();
   readonly #spentByOutput: number[] = [];
+  readonly #bounds: LocalBounds | null;
   readonly #maxEdges: number;
   #size = 0;
   #hasChanged = true;
@@ -100,6 +107,8 @@ export class LocalExploration {
     this.traitors = traitors;
     this.#maxEdges = maxEdges;
     this.batches = new VoteBatches(calls.tables);
+    const { within } = calls.tables.instance.scenario;
+    this.#bounds = within === undefined ? null : new LocalBounds(calls, classes.members, within);
     const firsts = classes.members.filter(({ swap }) => swap === null);
     this.graphs = new Map(firsts.map(({ node }) => [node.index, this.#begin(node)]));
   }
@@ -125,6 +134,7 @@ export class LocalExploration {
     from: DraftVertex,
     [trigger, target, output]: DraftEdge,
   ): boolean {
+    if (vertices[target]?.isOutside === true) return true;
     const spent = spendOne(from.spent | triggers[trigger]!.spent, triggers[trigger]!.counter);
     const bounds = this.calls.outputs[output]!.sends.map((sent) => this.messages.get(sent));
     return [vertices[target]?.spent, ...bounds].every(
@@ -134,7 +144,7 @@ export class LocalExploration {
 
   #begin(node: Node): DraftGraph {
     const { instance } = this.calls.tables;
-    const start = { ...vertexFor(NONE), spent: 0 };
+    const start = { ...vertexFor(NONE, false), spent: 0 };
     const maps = { vertexOf: new Map<number, number>(), triggerOf: new Map<number, number>() };
     const graph = { node, vertices: [start], triggers: [], ...maps, ruleCalls: 0 };
     addTrigger(graph, NONE, 0);
@@ -155,7 +165,11 @@ export class LocalExploration {
     for (const graph of this.graphs.values()) {
       const { runs } = repeats;
       for (const vertex of graph.vertices) {
-        if (vertex.local !== NONE) this.#expand(graph, vertex);
+        if (vertex.isOutside && this.#bounds!.tryToAdmit(graph.node, vertex.local)) {
+          vertex.isOutside = false;
+          this.#hasChanged = true;
+        }
+        if (vertex.local !== NONE && !vertex.isOutside) this.#expand(graph, vertex);
         this.#relax(graph, vertex);
         yield;
       }
@@ -191,7 +205,7 @@ export class LocalExploration {
     for (const { after, output } of effects) {
       let target = vertexOf.get(after);
       if (target === undefined) {
-        target = vertices.push(vertexFor(after)) - 1;
+        target = vertices.push(vertexFor(after, after !== NONE && this.#bounds !== null)) - 1;
         vertexOf.set(after, target);
         this.#grow(VALUE_SIZE);
       }
@@ -213,6 +227,7 @@ export class LocalExploration {
         target.spent &= spent;
         this.#hasChanged = true;
       }
+      if (target.isOutside) continue;
 
       const output = edges[at + 2]!;
       const known = this.#spentByOutput[output];
@@ -281,8 +296,9 @@ export class LocalExploration {
   }
 }
 
-const vertexFor = (local: number): DraftVertex => ({
+const vertexFor = (local: number, isOutside: boolean): DraftVertex => ({
   local,
+  isOutside,
   edges: [],
   spent: ALL_SPENT,
   tried: 1,

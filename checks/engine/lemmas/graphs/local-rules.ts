@@ -21,6 +21,7 @@ import { EvenSample } from "../../memos/sample.ts";
 import { RULE_COST, WORK_PER_POLL } from "../../memos/work-meter.ts";
 import type { Tables } from "../../states/tables.ts";
 import { OverwritingCalls } from "./overwriting-calls.ts";
+import { RuleBranches } from "./rule-branches.ts";
 import { OutsideLocalGraphs } from "./support.ts";
 
 /** One outcome of a rule. */
@@ -50,6 +51,9 @@ const withoutIdle = (effects: readonly LocalEffect[], local: number): readonly L
 export class LocalRules {
   readonly tables: Tables;
   readonly outputs: StepOutput[] = [];
+  readonly branches = new RuleBranches((output) =>
+    this.outputs[output]!.sends.map((sent) => this.tables.envelopes.type(sent).tag),
+  );
   readonly #outputIds = new ListInterner();
   readonly #labels: (string | undefined)[] = [undefined];
   readonly #rejections: readonly RejectionCache[];
@@ -125,17 +129,23 @@ export class LocalRules {
 
   /** Delivers matching votes in one step, as `countsVotes` does. */
   count(node: Node, local: number, votes: readonly number[]): readonly LocalEffect[] {
-    const { steps, envelopes, voteGroups } = this.tables;
+    const { steps } = this.tables;
     const last = votes.at(-1)!;
     if (this.#isUnwanted(node, local, last)) return REJECTED;
 
     this.charge(RULE_COST);
-    const earlier = voteGroups.before(votes, last);
-    const state = withVotes(steps.state(node.index, local), envelopes.type(last).votes!, earlier);
+    const state = this.beforeLastVote(steps.state(node.index, local), votes);
     const effects = this.fire(node, steps.internState(node.index, state), messageEvent(last)).map(
       ({ after, output }) => ({ after: this.withoutOthersVotes(node, after), output }),
     );
     return withoutIdle(effects, local);
+  }
+
+  /** Returns the state on which the rule for a batch of votes is called. */
+  beforeLastVote(state: object, votes: readonly number[]): object {
+    const { envelopes, voteGroups } = this.tables;
+    const last = votes.at(-1)!;
+    return withVotes(state, envelopes.type(last).votes!, voteGroups.before(votes, last));
   }
 
   withoutOthersVotes(node: Node, local: number): number {
@@ -168,7 +178,7 @@ export class LocalRules {
   /** Runs a rule on a new input. As in a search, it runs twice, to detect nondeterminism. */
   #derive(node: Node, local: number, event: number): readonly LocalEffect[] {
     const { steps } = this.tables;
-    const { rule } = steps.handler(node, event);
+    const { rule, name } = steps.handler(node, event);
     const { result, effects } = this.#run(node, local, event);
     steps.repeats.decideRepeat(false);
     const repeated = result === undefined ? undefined : this.#repeat(node, local, event, result);
@@ -176,6 +186,11 @@ export class LocalRules {
     else if (!equal(result, repeated))
       this.#expectSame(node, event, effects, this.#effectsOf(node, event, repeated));
     if (this.#sample.advance()) this.#sample.keep(() => this.#rerun(node, local, event, effects));
+
+    const call = [node.index, local, event] as const;
+    if (effects === REJECTED) this.branches.add(name, call, null, false);
+    for (const { after, output } of effects)
+      if (output !== FAILED_OUTPUT) this.branches.add(name, call, output, after !== local);
 
     if (effects !== REJECTED)
       this.#overwriting[node.index]!.note(local, event, effects, (state) =>

@@ -92,7 +92,7 @@ class ImageCover {
 
     cover(this.#enter(vertices[0]!), 0, calls.start(twin));
     for (let at = 1 + (twin.index % stride); at < vertices.length; at += stride) {
-      if (this.#locals[at] === NONE) continue;
+      if (this.#locals[at] === NONE || vertices[at]!.isOutside) continue;
       const vertex = this.#enter(vertices[at]!);
       yield;
       calls.charge(triggers.length);

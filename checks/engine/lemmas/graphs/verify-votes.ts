@@ -61,6 +61,7 @@ export const verifyVoteBatches = (
   for (let work = 0; open.length > 0;) {
     if (work > maxSteps) return ONLY_COUNTING;
     const { local, vertex: from, held } = takeTally(open, work);
+    if (vertices[from]!.isOutside) continue;
     calls.charge(events.length);
     work += events.length >> 6;
     for (const { event, trigger, vote } of events) {

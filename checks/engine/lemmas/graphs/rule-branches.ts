@@ -1,0 +1,50 @@
+/**
+ * Groups the rule calls behind local graphs by their effect. The graphs cover every run, so an
+ * effect that no group has, such as sending some message, occurs in no run.
+ */
+import { getOrCreate } from "../../../base/collections.ts";
+
+/** The calls of one rule that have the same kind of effect. */
+export interface RuleBranch {
+  readonly rule: string;
+  readonly isEnabled: boolean;
+  /** The types of the messages that each of the calls sends. */
+  readonly tags: readonly string[];
+  /** The inputs of the first `MAX_CALLS` calls. */
+  readonly calls: (readonly [node: number, local: number, event: number])[];
+}
+
+/** More than `discarded.ts` repeats before it gives up, so it never takes a part for the whole. */
+const MAX_CALLS = 2 ** 13;
+
+export class RuleBranches {
+  readonly #branches = new Map<string, RuleBranch>();
+  /** Finds a branch without building its key, by the rule and then the number of an effect. */
+  readonly #byEffect = new Map<string, Map<number, RuleBranch>>();
+  readonly #tagsOf: (output: number) => readonly string[];
+
+  constructor(tagsOf: (output: number) => readonly string[]) {
+    this.#tagsOf = tagsOf;
+  }
+
+  get all(): readonly RuleBranch[] {
+    return [...this.#branches.values()];
+  }
+
+  /** @param output the id of what the call sends; null if the rule is not enabled. */
+  add(
+    rule: string,
+    call: RuleBranch["calls"][number],
+    output: number | null,
+    changesState: boolean,
+  ): void {
+    const isEnabled = output !== null;
+    const known = getOrCreate(this.#byEffect, rule, () => new Map<number, RuleBranch>());
+    const { calls } = getOrCreate(known, 2 * (output ?? -1) + Number(changesState), () => {
+      const tags = isEnabled ? [...new Set(this.#tagsOf(output))].toSorted() : [];
+      const key = [rule, isEnabled, changesState, ...tags].join();
+      return getOrCreate(this.#branches, key, () => ({ rule, isEnabled, tags, calls: [] }));
+    });
+    if (calls.length < MAX_CALLS) calls.push(call);
+  }
+}
