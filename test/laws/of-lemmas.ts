@@ -9,6 +9,7 @@ import {
   int,
   type Model,
   sometimes,
+  within,
 } from "../../models/language/protocol.ts";
 import { provedByLemmas } from "../engine/lemmas/proved.ts";
 import type { Prng } from "../fuzz/prng.ts";
@@ -96,6 +97,20 @@ const variedProperties = (observe: Any) => {
   return Object.fromEntries(entries);
 };
 
+/** Bounds a weighted sum of the nodes' values, in which a crashed node counts as `whileDown`. */
+const withBound = (
+  model: Model,
+  { weight, whileDown, most }: Record<"weight" | "whileDown" | "most", number>,
+): Model => {
+  const values: Any = { node: ({ seen, z }: Any, { up }: Any) => (up ? seen + z : whileDown) };
+  const bound = within(values, ({ node }: Any) => weight * node[0] + node.at(-1) <= most);
+  const scenarios = Object.entries(model.scenarios).map(([name, scenario]) => [
+    name,
+    { ...scenario, within: bound },
+  ]);
+  return { ...model, scenarios: Object.fromEntries(scenarios) };
+};
+
 export const OF_LEMMAS = [
   lawOf(
     "messages",
@@ -105,6 +120,15 @@ export const OF_LEMMAS = [
   ),
   lawOf("properties", 120, randomMessages, (spec) =>
     compare(messageModelOf(spec, variedProperties)),
+  ),
+  lawOf(
+    "bounds",
+    60,
+    (prng) => ({
+      ...randomMessages(prng),
+      bound: { weight: prng.pick([-1, 0, 1, 1]), whileDown: prng.below(3), most: prng.below(3) },
+    }),
+    (spec) => compare(withBound(messageModelOf(spec, variedProperties), spec.bound)),
   ),
   lawOf(
     "tables",

@@ -137,8 +137,25 @@ it.for<readonly [string, Parts, string]>([
 
 it("lemmas do not pass a witness whose observation may throw, although a run meets it first", async () => {
   const properties = { safe: always(counts, () => true), met: sometimes(failing, () => true) };
-  const { verdict } = await check(counterWith({ properties }), { method: "lemmas" });
+  const { verdict, skipped } = await check(counterWith({ properties }), { method: "lemmas" });
   expect(verdict).toBe("budget-exceeded");
+  expect(skipped).toMatch(/^observation of counter \(.*:\d+\) may fail.*too far.*Tick 50 times/);
+});
+
+it("lemmas name the recorder and the field that may leave the history's schema", async () => {
+  const history = { initial, record: { counter: { Reset: countSteps } } };
+  const { skipped } = await check(counterWith({ history }), { method: "lemmas" });
+  expect(skipped).toMatch(/lemma-defects\.test\.ts:\d+\) may fail at history\.steps/);
+});
+
+it("lemmas prune nothing by a within that depends on the history", async () => {
+  const seen = observe({ counter: ({ count }) => count, history: ({ steps }) => steps });
+  const bound = within(seen, ({ counter, history }) => counter[0]! < 3 || history === 0);
+  const properties = { safe: always(counts, ({ counter }) => counter[0]![0]! < 9) };
+  const { verdict } = await check(counterWith({ ...bounded(bound), properties }), {
+    method: "lemmas",
+  });
+  expect(verdict).toBe("violated");
 });
 
 it("lemmas name their assumption if the history is too large, and then leave --fastest to the search", async () => {
