@@ -185,6 +185,21 @@ describe("a pass", () => {
     expect(unexercised).toEqual([{ kind: "unfired", name: "node.PeerDown" }]);
   });
 
+  it("warns if only a repeated message would contradict obsolete", async () => {
+    const Ping: Rules["Ping"] = (node) =>
+      node.count < 3 ? become({ ...node, count: node.count + 1 }) : null;
+    const pair: Model = {
+      ...pairWith({ Ping }),
+      obsolete: { node: (node: object) => Reflect.get(node, "count") === 2 },
+    };
+    expect(await byLemmas(pair)).toMatchObject({
+      verdict: "holds-within-bounds",
+      warnings: [expect.stringContaining("could not verify obsolete")],
+    });
+    const { skipped } = await check(pair, { method: "lemmas", verifyReductions: true });
+    expect(skipped).toMatch(/^obsolete\.node\.Ping may fail.*its rule accepts it/);
+  });
+
   it("keeps its warnings and notes when lemmas win the race", async () => {
     const pair = pairWith({ Ping: forgetPong }, atMost(5));
     const raceTuning = { delay: 0, headStart: 1, ownTrace: Infinity, perLemmaWork: 1e-3 };

@@ -52,9 +52,9 @@ import { describeUnconfirmed } from "./unconfirmed.ts";
 /** A property is given up after this many proposals for which no real run is found. */
 const MAX_PROPOSALS = 4;
 
-const OBSOLETE_SAMPLED =
-  "obsolete: only random runs have verified it, and the proof does not rely on it; " +
-  "--verify-reductions verifies it fully";
+const OBSOLETE_IN_DOUBT =
+  "lemmas could not verify obsolete, so a search may find the model invalid. Their proof does " +
+  "not rely on it; --verify-reductions shows what is in doubt";
 
 /** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
 export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
@@ -146,7 +146,10 @@ class LemmaCheck {
     for (const text of assumptionsOfPass(tables)) findings.assumptions.add(text);
     findings.sampled = sampledPurity(tables);
     if (this.#builder.skipsObsolete)
-      findings.sampled = { sampled: [...(findings.sampled.sampled ?? []), OBSOLETE_SAMPLED] };
+      findings.notes = {
+        ...findings.notes,
+        warnings: [...findings.notes.warnings, OBSOLETE_IN_DOUBT],
+      };
     findings.obstacle = this.#doubtOfVacuity();
   }
 
@@ -210,7 +213,7 @@ class LemmaCheck {
       this.#enter("searching for a proof", traitors);
     }
 
-    const { tables } = this.#builder.calls;
+    const { tables } = graphs;
     const pathsFor = (name: string | null) =>
       this.#metered(() => proposedPathsOf(graphs, firstProposals.get(name)!));
     for (const property of this.#open.filter(({ name }) => attempts.has(name))) {
@@ -219,6 +222,12 @@ class LemmaCheck {
     }
     if (attempts.has(null)) {
       this.#metered(() => this.#runs.tables.obsolete.verify(null));
+      const mayBeOfObsolete = graphs.built.invalidSteps.some(({ length }) => length > 0);
+      if (mayBeOfObsolete && this.#builder.tryToSkipObsolete()) {
+        findings.localStates -= graphs.built.localStates;
+        return this.#decideFor(traitors);
+      }
+
       const paths = pathsFor(null);
       const defect = describeProposedDefect(tables, this.#task.properties, paths);
       throw new OutsideLocalGraphs(`${defect}: ${describeUnconfirmed(tables, paths)}`);
@@ -266,7 +275,7 @@ class LemmaCheck {
       throw new OutsideLocalGraphs(`--fastest may not assume that ${goals.assumptions[0]}`);
     for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
     const system = withHubs(goals.system, this.#poll);
-    return { traitors, built, withGoals: goals.system, envelopes: this.#builder.envelopes, system };
+    return { traitors, built, withGoals: goals.system, tables: this.#builder.calls.tables, system };
   }
 
   /** Names the phase that begins, for progress reports and in case a limit stops the check. */

@@ -4,7 +4,6 @@ import type { BuiltSystem, EdgeCall } from "../../../engine/lemmas/graphs/built-
 import type { AtomGoal, AtomId, LocalSystem } from "../../../engine/lemmas/local-system.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import type { Node } from "../../../model/instance.ts";
-import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
 import type { ProposedRun } from "./run-finder.ts";
 import { firstWaypointOf, shortestEmittingPath } from "./waypoints.ts";
 
@@ -13,13 +12,15 @@ interface Graphs {
   readonly built: BuiltSystem;
   /** The system of `built`, with the facts and goals of the properties. */
   readonly withGoals: LocalSystem;
-  /** The table that numbers the messages of `built`. */
-  readonly envelopes: EnvelopeTable;
+  /** The tables that number the states and messages of `built`. */
+  readonly tables: Tables;
 }
 
 /**
  * Besides the atoms' messages, the result admits all messages of traitors and all counted votes,
  * since the prover does not name these messages individually.
+ *
+ * It adds nothing to the tables of real runs, whose states and messages all count as reachable.
  */
 export const proposedRunOf = (
   { instance, envelopes, steps }: Tables,
@@ -27,11 +28,15 @@ export const proposedRunOf = (
   atoms: readonly AtomId[],
 ): ProposedRun => {
   const { traitors, built, withGoals } = graphs;
-  const messagesOf = (some: readonly AtomId[]): readonly number[] =>
-    built.messagesOf(some).map((message) => envelopes.internKey(graphs.envelopes.key(message)));
+  const { messagesOf } = built;
+  const messageInGraphs = cached((envelope: number) =>
+    graphs.tables.envelopes.internKey(envelopes.key(envelope)),
+  );
+  const stateInGraphs = (node: number, local: number): number =>
+    graphs.tables.steps.internBytes(node, steps.stateBytes(node, local));
   const proposed = new Set(messagesOf(atoms));
   const hasMessage = (envelope: number): boolean =>
-    proposed.has(envelope) ||
+    proposed.has(messageInGraphs(envelope)) ||
     traitors.has(envelopes.sender(envelope)) ||
     envelopes.type(envelope).votes !== null;
 
@@ -43,11 +48,11 @@ export const proposedRunOf = (
       // `graphWithFacts` appends copies of the graph and then a sink. The remainder maps a copied
       // vertex to its original, and the sink to vertex 0, which has no state either.
       const state = built.nodes[at]!.stateAt(vertex % size);
-      return state && steps.internState(index, state);
+      return state && graphs.tables.steps.internState(index, state);
     });
     return firstWaypointOf(withGoals, at, atoms, { localAt, messagesOf });
   });
-  return { traitors, hasMessage, waypoints };
+  return { traitors, hasMessage, waypoints, messageInGraphs, stateInGraphs };
 };
 
 export interface Proposal {

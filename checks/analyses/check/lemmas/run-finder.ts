@@ -24,6 +24,9 @@ export interface ProposedRun {
   readonly hasMessage: (envelope: number) => boolean;
   /** By a node's index, its first waypoint; null if the node may take any step. */
   readonly waypoints: readonly (Waypoint | null)[];
+  /** Translate the ids of a real run into those of the local graphs, which waypoints have. */
+  readonly messageInGraphs: (envelope: number) => number;
+  readonly stateInGraphs: (node: number, local: number) => number;
 }
 
 /**
@@ -112,8 +115,8 @@ export class RealRunFinder {
         const [table, cell] = [cells[node]!, end.columns[node]!];
         const to = waypointAfter(
           from,
-          table.local(cell),
-          isInitial ? null : stepper.sends(end.number),
+          proposal.stateInGraphs(node, table.local(cell)),
+          isInitial ? null : stepper.sends(end.number).map(proposal.messageInGraphs),
         );
         // A local graph has one edge for a crash and the restart after it.
         return to ?? (table.isUp(cell) ? undefined : from);

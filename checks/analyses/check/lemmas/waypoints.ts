@@ -20,7 +20,7 @@ export interface Waypoint {
   readonly edges: { readonly to: Waypoint; readonly sends: readonly number[] }[];
 }
 
-/** Translates vertices and atoms into the ids of states and messages that the search uses. */
+/** Translates vertices and atoms into the ids of states and messages. */
 interface Translation {
   readonly localAt: (vertex: number) => number | null;
   readonly messagesOf: (atoms: readonly AtomId[]) => readonly number[];

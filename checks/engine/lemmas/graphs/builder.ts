@@ -1,5 +1,5 @@
 /** Builds the `LocalSystem` of an instance from its rules, and verifies the reductions it uses. */
-import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
+import { attempt, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { symmetryClasses } from "../../../model/instance/permutations.ts";
 import { NotReducible } from "../../../model/reductions.ts";
@@ -46,6 +46,7 @@ export class LocalSystemBuilder {
   readonly #options: Options;
   #calls: LocalRules | undefined;
   #assumesCounting = false;
+  #skipsObsolete = false;
   #unfinished: readonly DraftGraph[] = [];
 
   constructor(instance: Instance, options: Options) {
@@ -59,12 +60,15 @@ export class LocalSystemBuilder {
     return (this.#calls ??= new LocalRules(this.#tables, this.#options.poll));
   }
 
-  /** Whether the model declares `obsolete` messages, but the graphs do not verify that. */
+  /** Whether some graphs were built without the steps that contradict `obsolete`. */
   get skipsObsolete(): boolean {
-    const { verification = "usual" } = this.#options;
-    return (
-      verification === "usual" && this.#tables.obsolete.filters.some((filter) => filter !== null)
-    );
+    return this.#skipsObsolete;
+  }
+
+  /** Stops verifying `obsolete`, which no proof relies on. Returns false if it must be verified. */
+  tryToSkipObsolete(): boolean {
+    this.#skipsObsolete = (this.#options.verification ?? "usual") === "usual";
+    return this.#skipsObsolete;
   }
 
   /** The number of local states in the graphs that are still being built. */
@@ -137,10 +141,17 @@ export class LocalSystemBuilder {
       ...assumptionsOfPass(this.#tables),
     ]);
     calls.rerunSample();
-    const invalidSteps = isThorough ? stepsRefutingObsolete(explored) : [];
+    const invalidSteps = this.#skipsObsolete ? [] : this.#verifyObsolete(explored);
     const built = packLocalSystem(explored, [...assumptions], invalidSteps);
     this.#unfinished = [];
     return built;
+  }
+
+  #verifyObsolete(explored: LocalExploration): BuiltSystem["invalidSteps"] {
+    const steps = attempt(() => stepsRefutingObsolete(explored));
+    if (!(steps instanceof InvalidModel)) return steps;
+    if (this.tryToSkipObsolete()) return [];
+    throw steps;
   }
 
   /** Verifies `countsVotes` with equally many steps for each node, and lists the assumptions. */

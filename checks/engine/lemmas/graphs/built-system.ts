@@ -55,7 +55,7 @@ export interface BuiltSystem {
   readonly assumptions: readonly string[];
   /**
    * For each node, the steps that contradict `obsolete`, as `from * vertices + to`. The model is
-   * invalid if a run takes such a step. The list is empty under the verification `usual`.
+   * invalid if a run takes such a step. The list is empty if `obsolete` is not verified.
    */
   readonly invalidSteps: readonly (readonly number[])[];
   /** The number of states in all graphs. A shared graph counts once. */

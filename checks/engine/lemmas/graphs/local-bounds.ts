@@ -11,7 +11,7 @@ import type { Observed, Scenario } from "../../../../models/language/protocol.ts
 import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import { attempt, InvalidModel, unlessThrows } from "../../../base/errors.ts";
-import { FieldReads } from "../../../base/memory/field-reads.ts";
+import { FieldReads } from "../../../model/functions/field-reads.ts";
 import { mayBeDown, type Node } from "../../../model/instance.ts";
 import { evaluatePredicate, type ObserveFunction } from "../../../model/observed.ts";
 import { nodeProjection, type Projection, STANDINGS } from "../../evaluation/projections.ts";

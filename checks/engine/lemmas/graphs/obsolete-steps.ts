@@ -1,7 +1,7 @@
 /**
  * Finds the steps of local graphs that contradict a model's `obsolete` declaration. No proof relies
- * on `obsolete`, but a search rejects a wrong declaration, and the verdict of `--fastest` must not
- * depend on which method ends first. A valid model may have such steps if no run takes them.
+ * on `obsolete`, but a search rejects a wrong declaration, and the verdict should not depend on the
+ * method. A valid model may have such steps if no run takes them.
  */
 import { NONE } from "../../../semantics/network/events.ts";
 import { EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
