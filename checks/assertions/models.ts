@@ -244,6 +244,8 @@ const limitText = ({ options, report }: CompletedCheck): string => {
   const { stopped, states, method, depth } = report;
   if (method === "lemmas" && stopped === null)
     return `lemmas give no verdict: ${report.skipped ?? "they leave a property unknown"}`;
+  if (method === "composition" && stopped === null)
+    return `composition gives no verdict: ${report.properties.flatMap(({ reason }) => reason ?? []).join("; ")}`;
 
   const limit = match(stopped)
     .with("states", () => `maxStates (${options.maxStates})`)

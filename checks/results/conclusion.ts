@@ -146,4 +146,4 @@ export const conclusionOfSimulation = (
 export const hasLemmaFindings = ({ method, fastest = [], properties }: CheckReport): boolean =>
   method === "lemmas" ||
   fastest.includes("lemmas") ||
-  properties.some(({ reason }) => reason !== undefined);
+  (method !== "composition" && properties.some(({ reason }) => reason !== undefined));

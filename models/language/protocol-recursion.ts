@@ -43,8 +43,8 @@ export interface Recursion<
   readonly shows: { readonly [R in RoleName]?: (order: Order) => States[R] };
   /**
    * The number of adversary strategies above which `bounds` checks sub-instances separately, even
-   * if a full search would finish. Composition sees only final states, so set it only if no
-   * property fails before all have decided.
+   * if a full search would finish. Composition sees only orders and decisions, so set it only if
+   * no property reads anything else.
    */
   readonly composedAbove?: number;
 }

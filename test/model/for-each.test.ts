@@ -202,9 +202,9 @@ describe("forEach", () => {
     const generals = { ...oralMessages, properties: { ...oralMessages.properties, each } };
     const properties = ["each"];
     expect(statuses(await check(generals, { properties }))).toContain("each@lieutenant2 met");
-    await expect(check(generals, { properties, method: "composition" })).rejects.toThrow(
-      "it names a node",
-    );
+    const composed = await check(generals, { properties, method: "composition" });
+    expect(composed.verdict).toBe("budget-exceeded");
+    expect(composed.properties[0]!.reason).toContain("names a node");
   });
 
   it.each([

@@ -7,6 +7,7 @@ import { EXPLORATION } from "./of-exploration.ts";
 import { FAULTS } from "./of-faults.ts";
 import { FLOWS } from "./of-flows.ts";
 import { FORMULAS } from "./of-formulas.ts";
+import { COMPOSITION } from "./of-composition.ts";
 import { LEMMAS } from "./of-lemmas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
@@ -45,5 +46,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...PROOFS,
   ...FLOWS,
   ...LEMMAS,
+  ...COMPOSITION,
   ...REPORTS,
 ];

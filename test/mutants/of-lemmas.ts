@@ -7,10 +7,19 @@ const PROVER = "test/engine/lemmas/prover.full.test.ts";
 const GRAPHS = "test/engine/lemmas/graphs.full.test.ts";
 const HUBS = "test/engine/lemmas/hubs.test.ts";
 const BUGS = "test/engine/lemmas/bugs.full.test.ts";
+const REPORTS = "test/analyses/check/lemma-reports.test.ts";
+const FAILURES = "test/analyses/check/lemma-defects.test.ts";
 const LAWS = "test/laws/lemmas.full.test.ts";
 
 const inLemmas = (file: string, test: string) =>
   ({ class: "unsound verdict", file: `checks/engine/lemmas/${file}.ts`, tests: [test] }) as const;
+
+const inCheck = (file: string, test: string) =>
+  ({
+    class: "cross-check dropped",
+    file: `checks/analyses/check/lemmas/${file}.ts`,
+    tests: [test],
+  }) as const;
 
 export const LEMMAS: readonly Mutant[] = [
   {
@@ -54,6 +63,72 @@ export const LEMMAS: readonly Mutant[] = [
     ...inLemmas("goals/history-conditions", GOALS),
     find: "others.get(step) === 0",
     replace: "others.has(step)",
+  },
+  {
+    name: "within-sees-only-initial-peers",
+    ...inLemmas("graphs/local-bounds", REPORTS),
+    find: "if (isAdmitted)",
+    replace: "if (false)",
+  },
+  {
+    name: "within-sees-no-crashed-node",
+    ...inLemmas("graphs/local-bounds", REPORTS),
+    find: "mayBeDown(node) ?",
+    replace: "false ?",
+  },
+  {
+    name: "within-prunes-without-the-history",
+    ...inLemmas("graphs/local-bounds", FAILURES),
+    find: " || readsHistory",
+    replace: "",
+  },
+  {
+    name: "lemmas-never-verify-obsolete",
+    ...inLemmas("graphs/builder", REPORTS),
+    find: "this.#verifyObsolete(explored)",
+    replace: "[]",
+  },
+  {
+    name: "lemmas-hide-an-unverified-obsolete",
+    ...inCheck("lemma-check", REPORTS),
+    find: "if (this.#builder.skipsObsolete)",
+    replace: "if (false)",
+  },
+  {
+    name: "lemmas-pass-with-an-unused-budget",
+    ...inCheck("lemma-check", REPORTS),
+    find: "if (unused !== undefined)",
+    replace: "if (false)",
+  },
+  {
+    name: "lemmas-pass-without-a-step",
+    ...inCheck("lemma-check", REPORTS),
+    find: "this.#runs.hasMoved ?",
+    replace: "true ?",
+  },
+  {
+    name: "lemmas-ignore-an-unconfirmed-run",
+    ...inCheck("lemma-check", REPORTS),
+    find: "=> attempts.has(name)",
+    replace: "=> false",
+  },
+  {
+    name: "lemmas-ignore-a-rule-that-may-fail",
+    ...inCheck("lemma-check", REPORTS),
+    find: "if (attempts.has(null))",
+    replace: "if (false)",
+  },
+  {
+    name: "lemmas-hide-a-discarded-message",
+    ...inCheck("pass-notes", REPORTS),
+    find: "...certain.warnings,",
+    replace: "",
+  },
+  {
+    name: "lemmas-hide-what-only-graphs-do",
+    ...inCheck("pass-notes", REPORTS),
+    find: "doubts.length > 0",
+    replace: "false",
   },
   {
     name: "a-local-graph-spends-a-limit-at-once",

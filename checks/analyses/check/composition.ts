@@ -40,14 +40,18 @@ export const resultOfComposition = (
   const isSettled = (property: CheckedProperty): boolean =>
     statuses.some((status) => status.property === property && status.settled !== null);
   const properties = statuses.map(({ property }) => property);
-  const vacuity = stopped === null ? missedWitnesses(properties, isSettled) : [];
+  const reasons = new Map(composition.undecided.map(({ property, reason }) => [property, reason]));
+  const isOpen = composition.undecided.some(({ property }) => property.decides);
+  const vacuity = stopped === null && !isOpen ? missedWitnesses(properties, isSettled) : [];
 
   return {
     ...EMPTY_CHECK_RESULT,
-    verdict: worst === null ? unviolatedVerdict(stopped, vacuity) : "violated",
+    verdict: worst === null ? unviolatedVerdict(isOpen ? "open" : stopped, vacuity) : "violated",
     property: worst?.property.name ?? null,
     properties: properties.map((property) =>
-      propertyReport(property, isSettled(property) ? depth : null, stopped === null),
+      reasons.has(property)
+        ? { ...propertyReport(property, null, false), reason: reasons.get(property)! }
+        : propertyReport(property, isSettled(property) ? depth : null, stopped === null),
     ),
     states,
     initial,
@@ -71,10 +75,10 @@ export const resultOfComposition = (
 const replayWorstStrategy = (
   instance: Instance,
   { statuses }: Composition,
-  { property, strategy, lies, length }: NonNullable<Composition["worst"]>,
+  { property, strategy, lies, length, isMinimal }: NonNullable<Composition["worst"]>,
 ): Counterexample => {
   const properties = statuses.map(({ property }) => property);
-  const shown = { property, properties, minimal: true };
+  const shown = { property, properties, minimal: isMinimal };
   const found = counterexampleOfStrategy(instance, strategy, shown);
   if (found.lies === lies && found.length === length) return found;
 

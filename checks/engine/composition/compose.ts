@@ -12,21 +12,26 @@
  * For example, let a loyal commander order "attack" in OM(1), with one loyal and one traitorous
  * lieutenant. The outcomes are "attack" with no lie and, if a tied vote means retreat, "retreat"
  * with one lie. `strategy.ts` turns such an outcome into the traitors' messages.
+ *
+ * No run is executed, so properties see states that `recursion.shows` makes up. A property that
+ * could tell those from the real states is left undecided (`shown-values.ts`).
  */
 import { range } from "../../base/collections.ts";
-import { UsageError } from "../../base/errors.ts";
-import type { Platform } from "../../base/host/host.ts";
+import { locateProperty, type Platform } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import type { Instance } from "../../model/instance.ts";
-import { KINDS } from "../../model/kinds.ts";
+import { declaredName } from "../../model/instance/for-each.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
-import { settles, type Snapshot } from "../../model/properties/evaluate.ts";
+import { settles } from "../../model/properties/evaluate.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 import type { Strategy } from "../../semantics/adversary/strategy.ts";
+import { readsIn, RoundRun } from "../../semantics/rounds/run.ts";
 import type { SearchLimits } from "../search/limits.ts";
 import type { SearchRunOptions } from "../search/settings.ts";
 import { Induction } from "./induction.ts";
+import { LastRound, type SettlingRun } from "./last-round.ts";
+import { madeUpFieldsOf } from "./made-up-fields.ts";
 import { Outcomes, type RecursiveCall } from "./outcomes.ts";
 import {
   hasLongRuns,
@@ -37,6 +42,7 @@ import {
   commanderStartsOf,
   votingOf,
 } from "./recursion.ts";
+import { shownValuesOf } from "./shown-values.ts";
 import { messagesPerLieutenant } from "./strategy-counts.ts";
 import { type ComposedInstance, strategyReaching } from "./strategy.ts";
 
@@ -45,6 +51,8 @@ export interface Composition {
    * The result for each property, in the order in which the properties were passed to `compose`.
    */
   readonly statuses: readonly PropertyResult[];
+  /** The properties about which nothing is known, although `statuses` lists them as unsettled. */
+  readonly undecided: readonly { readonly property: CheckedProperty; readonly reason: string }[];
   /**
    * The work done: the number of distinct combinations of the lieutenants' vote tallies or
    * decisions that were examined.
@@ -85,13 +93,14 @@ interface MinimalViolation {
   /** The number of messages that loyal nodes read, plus the missing messages that they detect. */
   readonly length: number;
   readonly strategy: Strategy;
+  /** False if a run can violate a property before it ends: lies are minimised over whole runs. */
+  readonly isMinimal: boolean;
 }
 
 /** A combination of final decisions that violates a property or satisfies a reachability goal. */
-interface SettlingOutcome {
+interface SettlingOutcome extends SettlingRun {
   readonly property: CheckedProperty;
   readonly call: RecursiveCall;
-  readonly outcome: readonly number[];
   readonly lies: number;
   readonly length: number;
 }
@@ -104,9 +113,8 @@ export const MAX_LIEUTENANTS = 9;
 
 /**
  * Checks a recursive agreement protocol, such as Oral Messages, without a state search: it derives
- * the possible decisions of each recursive call from those of its sub-calls. Properties are
- * evaluated on final states only, since nodes decide in the last round. `maxDepth` does not apply.
- * @throws UsageError for a property that depends on more than final states.
+ * the possible decisions of each recursive call from those of its sub-calls. `maxDepth` does not
+ * apply.
  * @throws InvalidModel if the declared recursion does not match the instance.
  */
 export const compose = async (
@@ -116,7 +124,6 @@ export const compose = async (
   host: Platform,
   { signal, onProgress, method }: SearchRunOptions & Pick<CheckOptions, "method"> = {},
 ): Promise<Composition> => {
-  rejectUnsupported(properties);
   const roles = rolesOf(instance);
   const starts = commanderStartsOf(instance, roles);
   const voting = votingOf(roles.recursion);
@@ -133,6 +140,15 @@ export const compose = async (
 
   const setup = { instance, roles, starts, outcomes };
   const calls = topLevelCallsOf(roles, starts);
+  const madeUp = madeUpFieldsOf(setup);
+  const obstacles = new Map<CheckedProperty, string>();
+  const checks: LastRound[] = [];
+  for (const property of properties) {
+    const values = shownValuesOf(setup, madeUp, property);
+    if (typeof values === "string") obstacles.set(property, values);
+    else checks.push(new LastRound(roles, property, values));
+  }
+
   let stopped: CheckReport["stopped"] = null;
   /**
    * Runs a generator, and checks the search limits at each `yield`. Returns true if it ran to its
@@ -152,6 +168,7 @@ export const compose = async (
 
   const resultOf = (settling: readonly SettlingOutcome[]): Composition => ({
     statuses: properties.map((property) => statusOf(property, settling)),
+    undecided: undecidedOf(instance, obstacles, checks, settling),
     states: examined(),
     initial: calls.length,
     depth: roles.relays + 1,
@@ -161,7 +178,7 @@ export const compose = async (
   });
 
   if (roles.lieutenants.length > MAX_LIEUTENANTS) {
-    const unanimous = unanimousOutcomesOf(setup, properties, calls);
+    const unanimous = unanimousOutcomesOf(setup, checks, calls);
     if (unanimous !== null && (await runToEnd(premisesOf(induction, calls))))
       return resultOf(unanimous);
     if (stopped === null && method === undefined && hasLongRuns(roles))
@@ -172,7 +189,7 @@ export const compose = async (
   for (const call of calls)
     if (await runToEnd(outcomes.reach(call)))
       settling.push(
-        ...settlingOutcomesOf(setup, properties, call, [...outcomes.known(call)!.values()]),
+        ...settlingOutcomesOf(setup, checks, call, [...outcomes.known(call)!.values()]),
       );
   return resultOf(settling);
 };
@@ -194,7 +211,7 @@ function* premisesOf(induction: Induction, calls: readonly RecursiveCall[]): Gen
  */
 const unanimousOutcomesOf = (
   setup: ComposedInstance,
-  properties: readonly CheckedProperty[],
+  checks: readonly LastRound[],
   calls: readonly RecursiveCall[],
 ): readonly SettlingOutcome[] | null => {
   // Null stands for a command that the model's loyal commander never gives.
@@ -203,7 +220,7 @@ const unanimousOutcomesOf = (
   const settling = calls.flatMap((call) => {
     // An outcome lists the decision of each loyal lieutenant. Here all decide on the call's order.
     const outcome = Array<number>(call.loyal).fill(call.order);
-    return settlingOutcomesOf(setup, properties, call, [{ outcome, lies: 0 }]);
+    return settlingOutcomesOf(setup, checks, call, [{ outcome, lies: 0 }]);
   });
   return settling.some(({ property }) => isViolation(property)) ? null : settling;
 };
@@ -236,17 +253,36 @@ const topLevelCallsOf = (roles: Roles, starts: Starts): readonly RecursiveCall[]
  */
 const settlingOutcomesOf = (
   setup: ComposedInstance,
-  properties: readonly CheckedProperty[],
+  checks: readonly LastRound[],
   call: RecursiveCall,
   reached: readonly Pick<SettlingOutcome, "outcome" | "lies">[],
 ): readonly SettlingOutcome[] => {
   const length =
     call.loyal * messagesPerLieutenant(setup.roles.lieutenants.length, setup.roles.relays);
-  return properties.flatMap((property) =>
-    reached
-      .filter(({ outcome }) => settles(snapshotOf(setup, call, outcome), property))
-      .map(({ outcome, lies }) => ({ property, call, outcome, lies, length })),
+  return checks.flatMap((check) =>
+    reached.flatMap(({ outcome, lies }) => {
+      const run = check.findSettling(call, outcome);
+      return run === null ? [] : [{ ...run, property: check.property, call, lies, length }];
+    }),
   );
+};
+
+const undecidedOf = (
+  { model }: Instance,
+  obstacles: ReadonlyMap<CheckedProperty, string>,
+  checks: readonly LastRound[],
+  settling: readonly SettlingOutcome[],
+): Composition["undecided"] => {
+  const unfinished = checks
+    .filter(
+      ({ property, isExhaustive }) =>
+        !isExhaustive && statusOf(property, settling).settled === null,
+    )
+    .map(({ property }) => [property, "can see too many arrangements of the decisions"] as const);
+  return [...obstacles, ...unfinished].map(([property, text]) => {
+    const source = locateProperty(model, declaredName(model, property.name));
+    return { property, reason: `${property.name}${source === null ? "" : ` (${source})`} ${text}` };
+  });
 };
 
 const statusOf = (
@@ -278,47 +314,19 @@ const minimalViolationOf = (
     )[0];
   if (minimal === undefined) return null;
 
-  const { property, lies, length, call, outcome } = minimal;
-  return { property, lies, length, strategy: strategyReaching(setup, call, outcome) };
+  const { property, call, outcome, isEarly } = minimal;
+  const strategy = strategyReaching(setup, call, outcome);
+  const { lies, length } = isEarly
+    ? costUntilViolated(setup.instance, strategy, property)
+    : minimal;
+  const isMinimal = !settling.some(
+    (run) => run.isEarly && run.property.decides && isViolation(run.property),
+  );
+  return { property, lies, length, strategy, isMinimal };
 };
 
-/**
- * Rejects properties that cannot be evaluated on final states alone.
- * @throws UsageError
- */
-const rejectUnsupported = (properties: readonly CheckedProperty[]): void => {
-  for (const { name, definition } of properties)
-    if (definition.forEach !== undefined)
-      throw new UsageError(`property "${name}" cannot be checked by composition: it names a node`);
-    else if (
-      !["state", "final"].includes(KINDS[definition.kind].scope) ||
-      definition.observation["history"] !== undefined
-    )
-      throw new UsageError(`property "${name}" cannot be checked by composition: it needs a path`);
-};
-
-/**
- * Builds the final state in which the loyal lieutenants have the decisions in `outcome`. The
- * lieutenants are symmetric, so one assignment of decisions to nodes represents all assignments.
- */
-const snapshotOf = (
-  { instance, roles: { commander, lieutenants }, starts }: ComposedInstance,
-  call: RecursiveCall,
-  outcome: readonly number[],
-): Snapshot => {
-  const states: object[] = [];
-  if (call.commander === "loyal") states[commander.index] = starts.commander[call.order]!;
-  for (const [at, order] of outcome.entries())
-    states[lieutenants[at]!.index] = starts.lieutenant[order]!;
-
-  return {
-    instance,
-    states,
-    history: undefined,
-    isUp: () => true,
-    isLoyal: (node) => node in states,
-    isInboxEmpty: () => true,
-    isQuiescent: () => true,
-    isDeadlocked: () => false,
-  };
+const costUntilViolated = (instance: Instance, strategy: Strategy, property: CheckedProperty) => {
+  const run = new RoundRun(instance, strategy).run(0);
+  while (!run.hasEnded && !settles(run.snapshot, property)) run.run(run.turns.length + 1);
+  return { lies: run.lies, length: readsIn(run.turns) };
 };

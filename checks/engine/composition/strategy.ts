@@ -60,8 +60,9 @@ export const strategyReaching = (
 
 const indices = (nodes: readonly Node[]): readonly number[] => nodes.map(({ index }) => index);
 
-const toModelMessage = (
-  { instance, roles }: ComposedInstance,
+/** Builds the message that relays an order along a path. @throws InvalidModel */
+export const toModelMessage = (
+  { instance, roles }: Pick<ComposedInstance, "instance" | "roles">,
   { path, to, order }: TraitorMessage,
 ): StrategyMessage => {
   const { recursion, commander } = roles;

@@ -43,10 +43,22 @@ export const adviceText = (report: CheckReport, remedies?: Remedies): readonly s
     ...retryLivenessAdvice(report),
     ...causes.map((cause) => adviceItem(cause)),
     ...(isUndiagnosed ? [adviceItem(ASK_FOR_DIAGNOSIS)] : []),
+    ...compositionAdvice(report),
     ...lemmaAdvice(report, remedies?.lemmaTrial, remedies?.lemmaCommand),
     ...(remedies ? remediesOf(report, remedies) : []),
   ];
   return items.length === 0 ? [] : ["what may help:", ...items];
+};
+
+const compositionAdvice = ({ method, properties }: CheckReport): readonly string[] => {
+  const reasons = properties.flatMap(({ reason }) => reason ?? []);
+  if (method !== "composition" || reasons.length === 0) return [];
+  return [
+    ...reasons.map((reason) => adviceItem(`not decided by composition: ${reason}`)),
+    adviceItem(
+      "use --method search at a smaller size; at this size, select the other properties with --property",
+    ),
+  ];
 };
 
 const ENDLESS_REFUSALS =

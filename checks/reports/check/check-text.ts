@@ -202,6 +202,8 @@ const budgetExceededText = (report: CheckReport, limits: CheckTextOptions["limit
   const { depth, states, method, problem, skipped } = report;
   if (method === "lemmas" && report.stopped === null)
     return `Local lemmas give no verdict: ${skipped ?? "they leave a property unknown"}.`;
+  if (method === "composition" && report.stopped === null)
+    return "Composition gives no verdict: it leaves a property unknown.";
   if (skipped !== undefined) return `Nothing is known at this size: ${skipped}.`;
   if (problem !== null)
     return `Stopped by ${stopText(report, limits)} in a function that did not return.`;
@@ -227,6 +229,8 @@ const showsPropertyTable = (report: CheckReport, options: CheckTextOptions): boo
   if (verdict !== "violated" && verdict !== "budget-exceeded") return true;
   if (options.verbose || options.decidesAll || holdingAssumptions !== undefined) return true;
   if (verdict !== "violated" && report.method === "lemmas" && report.states > 0) return true;
+  if (verdict !== "violated" && report.method === "composition" && report.stopped === null)
+    return true;
   return properties.some(({ name, status }) => name !== property && !UNREMARKABLE.has(status));
 };
 

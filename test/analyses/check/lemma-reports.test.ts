@@ -121,6 +121,16 @@ describe("an unknown result", () => {
     expect(properties[0]!.reason).not.toMatch(/limit|more than once/);
   });
 
+  it.for([
+    ["uses .*PeerDown", pairWith({}, atMost(4), { limits: { PeerDown: 1 } })],
+    ["takes a step", pairWith({ Tick: ignore })],
+  ] as const)("says that no run %s", async ([text, pair]) => {
+    expect(await byLemmas(pair)).toMatchObject({
+      verdict: "budget-exceeded",
+      skipped: expect.stringMatching(text),
+    });
+  });
+
   it("blames a limit that the nodes share", async () => {
     const { properties } = await byLemmas(
       pairWith({ Tick: finish }, notAllDone, { limits: { Tick: 1 } }),

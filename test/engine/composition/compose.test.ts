@@ -131,7 +131,7 @@ describe("properties checked by composition", () => {
     expect(statuses[0]).toMatchObject({ settled: "violated", lies: 1 });
   });
 
-  it("are rejected if they read the history variable or constrain transitions", async () => {
+  it("are undecided if they read the history variable or constrain transitions", async () => {
     const instance = generals({ nodes: 3, traitors: 1 });
     const [claim] = propertiesOf(instance, ["ic1"], true);
     const past = { ...claim!.definition, observation: { history: () => 0 } };
@@ -139,14 +139,15 @@ describe("properties checked by composition", () => {
     for (const definition of [past, step])
       await expect(
         compose(instance, [{ ...claim!, definition }], UNLIMITED, host),
-      ).rejects.toMatchObject({ name: "UsageError", message: expect.stringContaining("ic1") });
+      ).resolves.toMatchObject({
+        undecided: [{ reason: expect.stringMatching(/^ic1.*whole runs/) }],
+      });
   });
 
-  it("observe loyal nodes only, which are up and have empty inboxes", async () => {
+  it("observe loyal nodes only, which are up", async () => {
     const looks = {
       commander: () => "commander",
-      lieutenant: (_: object, { up, inboxEmpty, self }: Record<string, unknown>) =>
-        up === true && inboxEmpty === true ? String(self) : "other",
+      lieutenant: (_: object, { up }: Record<string, unknown>) => (up === true ? "up" : "other"),
     };
     const seen = new Set<string>();
     const looked = sometimes(looks as never, (it) => {
@@ -156,8 +157,8 @@ describe("properties checked by composition", () => {
     const of: Model = { ...model, properties: { ...model.properties, looked } };
     await composed(generals({ nodes: 4, traitors: 1 }, undefined, of), ["looked"]);
     expect([...seen].toSorted()).toEqual([
-      '{"commander":["commander"],"lieutenant":["lieutenant1","lieutenant2"]}',
-      '{"commander":[],"lieutenant":["lieutenant1","lieutenant2","lieutenant3"]}',
+      '{"commander":["commander"],"lieutenant":["up","up"]}',
+      '{"commander":[],"lieutenant":["up","up","up"]}',
     ]);
   });
 });

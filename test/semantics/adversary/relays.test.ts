@@ -112,15 +112,15 @@ describe("an inbox", () => {
 });
 
 describe("a declared recursion that contradicts the rules", () => {
-  it("raises an error instead of a result", async () => {
+  it("leaves the properties of decisions unknown", async () => {
     const recursion = { ...oralMessages.recursion!, vote: (own: string) => own };
     const wrong = check(
       { ...oralMessages, recursion },
       { parameters: { nodes: 5, traitors: 1 }, method: "composition" },
     );
-    await expect(wrong).rejects.toThrow(
-      'the strategy found for "ic1" does not reproduce the result',
-    );
+    const { verdict, properties } = await wrong;
+    expect(verdict).toBe("budget-exceeded");
+    expect(properties[0]!.reason).toMatch(/lieutenant\.decision.*recursion\.vote/);
   });
 
   it.each([

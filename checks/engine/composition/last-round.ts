@@ -1,0 +1,87 @@
+/**
+ * Evaluates a property on all states that lead to an outcome. An outcome says only how many loyal
+ * lieutenants decide on each order. A property can also see which ones do, and that they decide one
+ * after the other. So "one attacks and one retreats" has five states: no decision, two with the
+ * first decision, and two with both.
+ */
+import type { Observed } from "../../../models/language/protocol.ts";
+import { KINDS } from "../../model/kinds.ts";
+import { evaluatePredicate } from "../../model/observed.ts";
+import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
+import type { RecursiveCall } from "./outcomes.ts";
+import type { Roles } from "./recursion.ts";
+import type { ShownValues } from "./shown-values.ts";
+
+/** Beyond either limit, a property is evaluated on only one arrangement of each outcome. */
+const MAX_LOYAL = 10;
+const MAX_STATES = 200_000;
+
+/** A run that violates a property, or meets a witness. */
+export interface SettlingRun {
+  /** The decision of each loyal lieutenant. */
+  readonly outcome: readonly number[];
+  /** Whether the property is settled before the last lieutenant has decided. */
+  readonly isEarly: boolean;
+}
+
+export class LastRound {
+  readonly property: CheckedProperty;
+  /** Whether every arrangement of the outcomes so far was considered. */
+  isExhaustive = true;
+  readonly #roles: Roles;
+  readonly #values: ShownValues;
+  #states = 0;
+
+  constructor(roles: Roles, property: CheckedProperty, values: ShownValues) {
+    this.#roles = roles;
+    this.property = property;
+    this.#values = values;
+  }
+
+  /** Searches the arrangements of `pending` after `decided`, beginning with the given one. */
+  findSettling(
+    call: RecursiveCall,
+    pending: readonly number[],
+    decided: readonly number[] = [],
+  ): SettlingRun | null {
+    this.#states++;
+    const isEarly = pending.length > 0;
+    const isChecked = !isEarly || propertyScope(this.property) === "state";
+    if (isChecked && this.#settles(call, decided))
+      return { outcome: [...decided, ...pending], isEarly };
+
+    for (const order of new Set(pending)) {
+      const at = pending.indexOf(order);
+      if (at > 0 && (call.loyal > MAX_LOYAL || this.#states > MAX_STATES)) {
+        this.isExhaustive = false;
+        break;
+      }
+      const run = this.findSettling(call, pending.toSpliced(at, 1), [...decided, order]);
+      if (run !== null) return run;
+    }
+    return null;
+  }
+
+  #settles(call: RecursiveCall, decided: readonly number[]): boolean {
+    const { name, definition } = this.property;
+    const { recursion } = this.#roles;
+    const { commander, lieutenant } = this.#values;
+    const valuesOf = (role: string): readonly Observed[] => {
+      if (role === recursion.lieutenants)
+        return Array.from({ length: call.loyal }, (_, at) => lieutenant.at(decided[at] ?? -1)!);
+      return role === recursion.commander && call.commander === "loyal"
+        ? [commander[call.order]!]
+        : [];
+    };
+
+    const seen = Object.fromEntries(
+      Object.keys(definition.observation).map((role) => [role, valuesOf(role)]),
+    );
+    const holds = evaluatePredicate(
+      (...inputs) => definition.holds(...inputs),
+      [seen],
+      `property ${name}`,
+    );
+    return holds === KINDS[definition.kind].isWitness;
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * Finds the fields in which the states that composition makes up may differ from the real ones.
+ * Composition takes the commander to keep its initial state, and a lieutenant to keep its own until
+ * it changes to `recursion.shows` in the last round.
+ *
+ * A field that `shows` leaves at its initial value, such as an empty set of received messages, is a
+ * placeholder. Every other field is compared with sample runs of the rules.
+ */
+import { equal } from "../../../models/language/protocol.ts";
+import { attempt, InvalidModel } from "../../base/errors.ts";
+import { fieldNamesOf } from "../../model/faults/restarts.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import type { Instance, Node } from "../../model/instance.ts";
+import { commanderStartsOf, rolesOf } from "./recursion.ts";
+import { instanceToSample, lieutenantSamplesOf, runAlone } from "./sample-runs.ts";
+import { type ComposedInstance, toModelMessage } from "./strategy.ts";
+
+type Setup = Omit<ComposedInstance, "outcomes">;
+
+export interface MadeUpField {
+  readonly role: string;
+  readonly field: string;
+  /** Continues "the field, which". */
+  readonly reason: string;
+  /** Whether the field is right in final states, so that a property of only those may read it. */
+  readonly isRightAtEnd?: true;
+}
+
+const WRONG = "differs between the rules and what recursion.shows and recursion.vote declare";
+
+export const madeUpFieldsOf = (setup: Setup): readonly MadeUpField[] => {
+  const instance = instanceToSample(setup.instance);
+  if (instance === null)
+    return setup.instance.nodes.flatMap((node) =>
+      allFieldsOf(setup, node, "no instance is small enough to compare with the rules"),
+    );
+
+  const roles = rolesOf(instance);
+  const sampled = { instance, roles, starts: commanderStartsOf(instance, roles) };
+  return [...undeclaredFields(setup), ...wrongOfLieutenants(sampled), ...wrongOfCommander(sampled)];
+};
+
+const initialStatesOf = (instance: Instance, nodes: readonly Node[]): readonly object[] => {
+  const outcomes = initialOutcomes(instance);
+  return nodes.flatMap(({ index }) => outcomes[index]!.map(({ state }) => state));
+};
+
+const fieldsOf = ({ instance, starts }: Setup, node: Node): readonly string[] =>
+  fieldNamesOf(node.shape) ?? [
+    ...new Set([...initialStatesOf(instance, [node]), ...starts.lieutenant].flatMap(Object.keys)),
+  ];
+
+const allFieldsOf = (setup: Setup, node: Node, reason: string): readonly MadeUpField[] =>
+  fieldsOf(setup, node).map((field) => ({ role: node.role, field, reason }));
+
+const agreeIn = (field: string, states: readonly object[]): boolean =>
+  states.every((state) => equal(Reflect.get(state, field), Reflect.get(states[0]!, field)));
+
+const undeclaredFields = (setup: Setup): readonly MadeUpField[] => {
+  const { instance, roles, starts } = setup;
+  const [node] = roles.lieutenants;
+  if (node === undefined) return [];
+
+  const { role } = node;
+  const initial = initialStatesOf(instance, roles.lieutenants);
+  return fieldsOf(setup, node).flatMap((field): MadeUpField[] => {
+    if (initial.some((state) => agreeIn(field, [state, ...starts.lieutenant])))
+      return [{ role, field, reason: "recursion.shows only fills with its initial value" }];
+    if (agreeIn(field, initial)) return [];
+    return [{ role, field, reason: "has several initial values", isRightAtEnd: true }];
+  });
+};
+
+const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
+  const { instance, roles, starts } = setup;
+  return lieutenantSamplesOf(instance, roles).flatMap((sample) => {
+    const { node, initial, decision } = sample;
+    const run = attempt(() => runAlone(instance, roles, sample));
+    if (run instanceof InvalidModel)
+      return allFieldsOf(
+        setup,
+        node,
+        `is unknown since ${run.rule} fails on sample messages (${run.message})`,
+      );
+
+    const { role } = node;
+    const shown = decision === null ? starts.lieutenant : [starts.lieutenant[decision]!];
+    const undecided = [initial, ...run.states.slice(0, roles.relays + 1)];
+    const decided = run.states.slice(roles.relays + 1);
+    return fieldsOf(setup, node).flatMap((field): MadeUpField[] => {
+      if (!shown.some((state) => agreeIn(field, [state, decided.at(-1)!])))
+        return [{ role, field, reason: WRONG }];
+      if (agreeIn(field, undecided) && agreeIn(field, decided)) return [];
+      return [
+        { role, field, reason: "changes outside the round of the decision", isRightAtEnd: true },
+      ];
+    });
+  });
+};
+
+const wrongOfCommander = (setup: Setup): readonly MadeUpField[] => {
+  const { instance, roles, starts } = setup;
+  const { commander: node, lieutenants } = roles;
+  if (node.receives.length > 0) return allFieldsOf(setup, node, "a message may change");
+
+  return starts.outcomes.flatMap((start, order) => {
+    if (start === null) return [];
+    const { states, sends } = runAlone(instance, roles, {
+      node,
+      initial: start.state,
+      messages: [],
+    });
+    const givesOrder = lieutenants.every(({ index, id }) => {
+      const { payload } = toModelMessage(setup, { path: [], to: index, order });
+      return sends.some((send) => send.to.includes(id) && equal(send.payload, payload));
+    });
+    if (!givesOrder) return allFieldsOf(setup, node, "is not the order that the rules send");
+    return allFieldsOf(setup, node, "changes during a run").filter(
+      ({ field }) => !agreeIn(field, [start.state, ...states]),
+    );
+  });
+};

@@ -1,0 +1,121 @@
+/**
+ * Runs the rules of single nodes on sample messages, to compare their real states with those of
+ * `recursion.shows`. A whole run of a large instance would take minutes.
+ */
+import type { Send } from "../../../models/language/protocol.ts";
+import { range } from "../../base/collections.ts";
+import { Random } from "../../base/random.ts";
+import { orNull } from "../../base/values.ts";
+import { applyRule, type NamedRule } from "../../model/apply.ts";
+import { initialOutcomes } from "../../model/initial.ts";
+import { checkedState, type Instance, instanceOf, type Node } from "../../model/instance.ts";
+import { writtenModelOf } from "../../model/store-clients.ts";
+import type { StrategyMessage } from "../../semantics/adversary/strategy.ts";
+import { MAX_ROUNDS } from "../../semantics/rounds/run.ts";
+import { hasLongRuns, type Roles, rolesOf, votingOf } from "./recursion.ts";
+import { messagesPerLieutenant } from "./strategy-counts.ts";
+import { toModelMessage } from "./strategy.ts";
+
+/** If a lieutenant receives more messages than this, a smaller instance is sampled. */
+const MAX_MESSAGES = 50;
+const PARAMETER_CAPS = [5, 4, 3];
+const RUNS_WITH_LIES = 12;
+const RUNS_WITH_SILENCE = 3;
+
+/** Returns the instance, or one with smaller parameters if it is large; null if all are too large. */
+export const instanceToSample = (instance: Instance): Instance | null => {
+  if (isSmall(instance)) return instance;
+
+  const { model, scenarioName: scenario, bugName: bug } = instance;
+  for (const cap of PARAMETER_CAPS) {
+    const capped = Object.entries(instance.parameters).map(([name, value]) => [
+      name,
+      typeof value === "number" ? Math.min(value, cap) : value,
+    ]);
+    const choice = { scenario, parameters: Object.fromEntries(capped), ...(bug && { bug }) };
+    const smaller = orNull(() => instanceOf(writtenModelOf(model), choice));
+    if (smaller !== null && orNull(() => isSmall(smaller))) return smaller;
+  }
+  return hasLongRuns(rolesOf(instance)) ? null : instance;
+};
+
+const isSmall = (instance: Instance): boolean => {
+  const { lieutenants, relays } = rolesOf(instance);
+  return messagesPerLieutenant(lieutenants.length, relays) <= MAX_MESSAGES;
+};
+
+export interface LieutenantSample {
+  readonly node: Node;
+  readonly initial: object;
+  readonly messages: readonly StrategyMessage[];
+  /** The order that the recursion decides; null if a message is missing, as it has no default. */
+  readonly decision: number | null;
+}
+
+/** Draws what a lieutenant receives: each order unanimously, then with lies, then with omissions. */
+export const lieutenantSamplesOf = (
+  instance: Instance,
+  roles: Roles,
+): readonly LieutenantSample[] => {
+  const { lieutenants, relays, recursion } = roles;
+  if (lieutenants.length === 0) return [];
+  const { orders, vote } = votingOf(recursion);
+  const starts = initialOutcomes(instance);
+  const random = new Random(1);
+
+  return range(orders + RUNS_WITH_LIES + RUNS_WITH_SILENCE).map((run) => {
+    const node = lieutenants[run % lieutenants.length]!;
+    const initial = starts[node.index]![random.below(starts[node.index]!.length)]!.state;
+    const messages: StrategyMessage[] = [];
+    const relayAlong = (path: readonly number[]): number => {
+      const order = run < orders ? run : random.below(orders);
+      messages.push(toModelMessage({ instance, roles }, { path, to: node.index, order }));
+      const tally = range(orders).map(() => 0);
+      for (const { index } of path.length < relays ? lieutenants : [])
+        if (index !== node.index && !path.includes(index)) tally[relayAlong([...path, index])]!++;
+      return vote(order, tally);
+    };
+
+    const decision = relayAlong([]);
+    messages.sort((a, b) => a.from - b.from);
+    const silence = run - orders - RUNS_WITH_LIES;
+    if (silence < 0) return { node, initial, messages, decision };
+    return {
+      node,
+      initial,
+      messages: messages.filter(() => random.below(silence + 1) > 0),
+      decision: null,
+    };
+  });
+};
+
+/**
+ * Runs one node until it is idle after the last relay. Returns its state after each round, and all
+ * that it has sent.
+ * @throws InvalidModel
+ */
+export const runAlone = (
+  { nodes }: Instance,
+  { relays }: Roles,
+  { node, initial, messages }: Omit<LieutenantSample, "decision">,
+) => {
+  const states: object[] = [];
+  const sends: Send[] = [];
+  let state = initial;
+  const fire = ({ rule, name }: NamedRule, event: object): boolean => {
+    const outcome = applyRule(rule, state, Object.freeze(event), node.context, { rule: name });
+    state = outcome?.state ?? state;
+    sends.push(...(outcome?.sends ?? []));
+    return outcome !== null;
+  };
+
+  for (const round of range(relays + MAX_ROUNDS)) {
+    for (const { from, tag, payload } of messages.filter((message) => message.round === round))
+      fire(node.receives[tag]!, { ...payload, from: nodes[from]!.id, round });
+    const hasFired = fire(node.roundEnd!, { round });
+    state = checkedState(node, state, { rule: node.roundEnd!.name });
+    states.push(state);
+    if (!hasFired && round > relays) break;
+  }
+  return { states, sends };
+};

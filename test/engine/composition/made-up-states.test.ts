@@ -1,0 +1,211 @@
+/** Tests that composition claims nothing that holds only of the states that it makes up. */
+import { Schema as S } from "@effect/schema";
+import { expect, it } from "vitest";
+import { check } from "../../../checks/analyses/check/check.ts";
+import { adviceText } from "../../../checks/reports/check/advice-text.ts";
+import {
+  always,
+  atQuiescence,
+  become,
+  empty,
+  type Model,
+  type Property,
+  sometimes,
+} from "../../../models/language/protocol.ts";
+import oral from "../../../models/traitors/oral-messages.ts";
+import type { Any } from "../../laws/table-models.ts";
+import { generalsWith } from "./generals.ts";
+
+const ofLieutenants = (observe: (state: Any, context: Any) => unknown): Any => ({
+  lieutenant: observe,
+});
+const decisions = ofLieutenants(({ decision }) => decision);
+const ofDecisions = (holds: (all: Any) => boolean) =>
+  always(decisions, ({ lieutenant }: Any) => holds(lieutenant));
+const each = (observe: (state: Any, context: Any) => boolean) =>
+  always(ofLieutenants(observe), ({ lieutenant }: Any) => lieutenant.every(Boolean));
+const hearsNothing = each(({ heard }) => heard.size === 0);
+const { ic1, ic2 } = oral.properties as Any;
+
+const checkWith = (
+  claim: Property,
+  model: Model = oral,
+  size = {},
+  method: "search" | "composition" = "composition",
+) =>
+  check(
+    { ...model, properties: { ...model.properties, claim } },
+    { properties: ["claim"], parameters: { nodes: 4, traitors: 1, ...size }, method },
+  );
+
+const showing = (shows: object) => generalsWith({ shows: { ...oral.recursion!.shows, ...shows } });
+const opposite = (order: string) => (order === "attack" ? "retreat" : "attack");
+
+/** Changes the state that a role's rule `Round` returns. */
+const afterRound = (
+  role: string,
+  change: (state: Any, round: number) => object,
+  model: Model = oral,
+): Model => {
+  const rules: Any = model.rules[role];
+  const Round = (node: Any, event: Any, context: Any) => {
+    const outcome = rules.Round(node, event, context);
+    return (
+      outcome &&
+      become({ ...outcome.state, ...change(outcome.state, event.round) }, ...outcome.sends)
+    );
+  };
+  return { ...model, rules: { ...model.rules, [role]: { ...rules, Round } } };
+};
+
+/** Gives lieutenants a field `extra`, which starts with one of `initial`. */
+const withExtra = (
+  shown: (order: string) => boolean,
+  real: (state: Any, round: number) => boolean,
+  initial = [false],
+): Model => {
+  const { roles }: Any = oral.vocabulary;
+  const state = S.Struct({ ...roles.lieutenant.state.fields, extra: S.Boolean });
+  return afterRound("lieutenant", (node, round) => ({ extra: real(node, round) }), {
+    ...showing({
+      lieutenant: (decision: string) => ({ heard: empty, decision, extra: shown(decision) }),
+    }),
+    vocabulary: {
+      ...oral.vocabulary,
+      roles: { ...roles, lieutenant: { ...roles.lieutenant, state } },
+    },
+    initial: {
+      ...oral.initial,
+      lieutenant: (): Any =>
+        initial.map((extra) => become({ heard: empty, decision: null, extra })),
+    },
+  });
+};
+const extraIfDecided = each(({ extra, decision }) => extra === (decision !== null));
+const wasToldToAttack = ({ heard, decision }: Any) =>
+  decision !== null &&
+  [...heard].some(({ path, order }) => path.length === 0 && order === "attack");
+
+it.for<readonly [string, Property, Model]>([
+  ["lieutenant.heard, which recursion.shows only fills", hearsNothing, oral],
+  [
+    "lieutenant.heard",
+    sometimes(
+      ofLieutenants((node) => ({ ...node })),
+      () => true,
+    ),
+    oral,
+  ],
+  [
+    "lieutenant.heard, which",
+    each(({ heard, decision }) => !decision || [...heard][0].order === decision),
+    oral,
+  ],
+  ["inboxEmpty", each((_, { inboxEmpty }) => inboxEmpty), oral],
+  ["which lieutenant a node is", each((_, { self }) => self !== "lieutenant3"), oral],
+  [
+    "lieutenant.decision, which differs",
+    ic1,
+    showing({ lieutenant: () => ({ heard: empty, decision: "attack" }) }),
+  ],
+  [
+    "lieutenant.extra, which differs",
+    each(({ extra, decision }) => extra === (decision === "attack")),
+    withExtra((order) => order === "attack", wasToldToAttack),
+  ],
+  [
+    "lieutenant.extra, which changes outside",
+    extraIfDecided,
+    withExtra(
+      () => true,
+      () => true,
+    ),
+  ],
+  [
+    "lieutenant.extra, which has several",
+    each(({ extra, decision }) => !extra || decision !== null),
+    withExtra(
+      (order) => order === "attack",
+      ({ extra, decision }) => extra ?? decision === "attack",
+      [false, true],
+    ),
+  ],
+  ["commander.order, which changes", ic2, afterRound("commander", () => ({ order: "attack" }))],
+  [
+    "commander.order, which is not the order",
+    ic2,
+    showing({ commander: (order: string) => ({ order: opposite(order) }) }),
+  ],
+])("a property is unknown if it observes %s", async ([reason, claim, model]) => {
+  expect(await checkWith(claim, model)).toMatchObject({
+    verdict: "budget-exceeded",
+    vacuity: [],
+    properties: [{ status: "unknown", reason: expect.stringContaining(reason) }],
+  });
+});
+
+it.for<readonly [string, string, Property, object?, Model?]>([
+  ["the initial state", "violated", ofDecisions((all) => all.some(Boolean))],
+  ["a half-finished round", "violated", ofDecisions((all) => new Set(all).size === 1)],
+  ["the first decision", "violated", ofDecisions((all) => !all.includes("attack"))],
+  [
+    "the order of deciding",
+    "holds-within-bounds",
+    ofDecisions((all) => all[0] !== null || all[1] === null),
+  ],
+  [
+    "who decides what",
+    "violated",
+    ofDecisions((all) => all.join() !== "retreat,attack,attack"),
+    { m: 0 },
+  ],
+  [
+    "an early witness",
+    "holds-within-bounds",
+    sometimes(decisions, ({ lieutenant }: Any) => new Set(lieutenant).size > 1),
+  ],
+  [
+    "final states",
+    "holds-within-bounds",
+    atQuiescence(decisions, ({ lieutenant }: Any) => !lieutenant.includes(null)),
+  ],
+  [
+    "a field that is shown correctly",
+    "holds-within-bounds",
+    extraIfDecided,
+    {},
+    withExtra(
+      () => true,
+      ({ decision }) => decision !== null,
+    ),
+  ],
+])("composition agrees with the search on %s", async ([, verdict, claim, size, model]) => {
+  expect((await checkWith(claim, model, size, "search")).verdict).toBe(verdict);
+  expect((await checkWith(claim, model, size)).verdict).toBe(verdict);
+});
+
+it("a counterexample that ends before the last decision is not called minimal", async () => {
+  const { counterexample } = await checkWith(ofDecisions((all) => !all.includes("attack")));
+  expect(counterexample!.minimal).toBe(false);
+});
+
+it("a property is unknown if the decisions have too many arrangements", async () => {
+  const { properties } = await checkWith(
+    atQuiescence(decisions, () => true),
+    oral,
+    { nodes: 20, m: 0 },
+  );
+  expect(properties).toMatchObject([
+    { status: "unknown", reason: expect.stringContaining("too many") },
+  ]);
+});
+
+it("the other properties are still decided, also by induction, and the advice gives the reason", async () => {
+  const model = { ...oral, properties: { ic1, ic2, hearsNothing } };
+  const report = await check(model, { parameters: { nodes: 31, traitors: 10 } });
+  expect(report.properties.map(({ status }) => status)).toEqual(["holds", "holds", "unknown"]);
+  expect(adviceText(report).join(" ").replaceAll(/\s+/g, " ")).toMatch(
+    /not decided by composition: .*lieutenant\.heard.*--method search/,
+  );
+  expect((await check(model, { method: "composition" })).verdict).toBe("violated");
+});
