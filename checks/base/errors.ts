@@ -9,6 +9,19 @@ export class UsageError extends Error {
   override readonly name: string = "UsageError";
 }
 
+/** No subclass holds these, since users' tests compare an error's class with `UsageError`. */
+const misusedOptions = new WeakMap<object, { readonly option: string; readonly problem: string }>();
+
+/** Creates the error for one option of the library, which the command line names by its flag. */
+export const optionError = (option: string, problem: string): UsageError => {
+  const error = new UsageError(`${option}: ${problem}`);
+  misusedOptions.set(error, { option, problem });
+  return error;
+};
+
+/** The arguments with which `optionError` has created an error; undefined for any other value. */
+export const misusedOptionOf = (error: unknown) => misusedOptions.get(Object(error));
+
 /** Tests for a `UsageError`. Unlike `instanceof`, it also works across copies of this package. */
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof UsageError || Reflect.get(Object(error), "name") === "UsageError";

@@ -5,7 +5,7 @@
  * This file applies rules to the flat options of library functions. The combinators of
  * `model/validation/validators.ts` apply the same rules to nested data, such as models.
  */
-import { UsageError } from "./errors.ts";
+import { optionError, UsageError } from "./errors.ts";
 import { unknownName } from "./names.ts";
 import { isRecord } from "./values.ts";
 
@@ -60,8 +60,7 @@ export const enforceRule = (
   place: string,
   describe: (value: unknown) => string,
 ): void => {
-  if (!fits(value))
-    throw new UsageError(`${place}: expected ${expected}, actual ${describe(value)}`);
+  if (!fits(value)) throw optionError(place, `expected ${expected}, actual ${describe(value)}`);
 };
 
 /**

@@ -14,8 +14,9 @@
  */
 import type { Adapter } from "../../impl/adapter.ts";
 import type { Model } from "../../models/language/protocol.ts";
+import { Deadline } from "../base/deadline.ts";
 import { UsageError } from "../base/errors.ts";
-import { host, inheritFile } from "../base/host/host.ts";
+import { inheritFile } from "../base/host/host.ts";
 import { replayerOf } from "../engine/states/path-replayer.ts";
 import { pathFrom } from "../engine/states/path.ts";
 import { startFrom } from "../engine/states/starts.ts";
@@ -105,7 +106,7 @@ export const conform = async (
   implementation: Adapter | AsyncAdapter | TypedAdapter,
   options: ConformOptions = {},
 ): Promise<ConformResult> => {
-  const startTime = host.now();
+  const deadline = new Deadline(options.timeout);
   validateParts(model);
   const adapter = untypedAdapter(implementation);
   const { scenario = Object.keys(model.scenarios)[0] ?? "", parameters } = options;
@@ -128,7 +129,7 @@ export const conform = async (
     };
     const isPass = conclusionOf(result.verdict) === "passed";
     const gaps = isPass && { unchecked: uncheckedBy(instance, adapter) };
-    return { ...result, ...gaps, scenario, seconds: host.now() - startTime };
+    return { ...result, ...gaps, scenario, seconds: deadline.elapsedSeconds };
   };
 
   return catchModelDefects(model, options, testScenario, (defect) => {
@@ -136,7 +137,7 @@ export const conform = async (
       ...RESULT_DEFAULTS,
       ...resolvedParameters,
       scenario,
-      seconds: host.now() - startTime,
+      seconds: deadline.elapsedSeconds,
       ...defect,
     };
   });

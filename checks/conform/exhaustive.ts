@@ -7,6 +7,7 @@
  * For asynchronous code, a second walk interrupts each event's handler with another event or a
  * crash, to test that the handler is atomic like the model's rule.
  */
+import { unspentBudgetsOf } from "../analyses/simulate/spending.ts";
 import { host } from "../base/host/host.ts";
 import { Pacer } from "../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../engine/search/limits.ts";
@@ -33,6 +34,7 @@ import {
 } from "./test-cases.ts";
 import { TimeWalk } from "./time-walk.ts";
 import { TurnsWalk } from "./turns-walk.ts";
+import { unexercisedByTest } from "./unexercised.ts";
 
 /**
  * Explores the model's state space, then tests the implementation in each state found. Stops at the
@@ -145,6 +147,10 @@ export const compareExhaustively = async (
   // may still reach the state by a longer one, so the comparison is not exhaustive.
   const pass = comparer.untaken.size === 0 ? "conforms-within-bounds" : "no-difference-found";
   const verdict = stopped === null ? pass : "budget-exceeded";
+  // A complete search has spent as much of each budget as any run can.
+  const spending = new Map([...search.tables.environment.spent].map((pool) => [pool, Infinity]));
+  const unspent = unspentBudgetsOf(instance, spending);
+  const isPass = difference === null && stopped === null;
   return {
     verdict: difference === null ? verdict : "differs",
     states: search.states,
@@ -153,6 +159,7 @@ export const compareExhaustively = async (
     stopped,
     difference,
     ...(comparer.untaken.size > 0 && { untaken: untakenOutcomes(comparer) }),
+    ...(isPass && unexercisedByTest(instance, adapter, comparedNodes, unspent)),
     memoryLimit: memoryLimitOf(limits, stopped),
   };
 };

@@ -75,6 +75,8 @@ export class LockstepActions extends Lockstep<LockstepStep> {
   readonly #enabled: EnabledActions;
   readonly #cached: (CachedActions | undefined)[] = [];
   readonly #actions: Action[] = [];
+  /** The initial budgets. An unlimited one is made finite, so that its uses can be counted. */
+  readonly #allowed: readonly number[];
   #world: GlobalState;
   /**
    * The action most recently passed to `take`. It is kept separately because an action on which the
@@ -89,7 +91,13 @@ export class LockstepActions extends Lockstep<LockstepStep> {
     this.#enabled = new EnabledActions(instance, envelopes, (_, node, event) =>
       steps.siblings(this.step(node, event)).map((step) => steps.choice(step)),
     );
-    this.#world = this.#interpreter.start(start.outcomes, start.traitors);
+    const world = this.#interpreter.start(start.outcomes, start.traitors);
+    this.#allowed = world.left.map((amount) => Math.min(amount, Number.MAX_SAFE_INTEGER));
+    this.#world = { ...world, left: this.#allowed };
+  }
+
+  override get spent(): readonly number[] {
+    return this.#world.left.map((left, pool) => this.#allowed[pool]! - left);
   }
 
   trace(count: number): Counterexample {

@@ -67,6 +67,11 @@ export abstract class Lockstep<Step = unknown> {
     });
   }
 
+  /** How much of each of the scenario's budgets the run has spent. */
+  get spent(): readonly number[] {
+    return [];
+  }
+
   /** Returns the first `count` steps of the model's trace. */
   abstract trace(count: number): Counterexample;
 

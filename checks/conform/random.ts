@@ -3,6 +3,7 @@
  * determines the runs. A failing run is shrunk until no step can be removed.
  */
 import * as fc from "fast-check";
+import { raiseSpending, type Spending, unspentBudgetsOf } from "../analyses/simulate/spending.ts";
 import { ddminAsync } from "../base/ddmin.ts";
 import { host } from "../base/host/host.ts";
 import { Pacer, type PacerOptions } from "../base/pacer.ts";
@@ -15,6 +16,7 @@ import { randomActions } from "./random-actions.ts";
 import { randomRounds } from "./random-rounds.ts";
 import type { RandomRunResult, RandomRun } from "./random-run.ts";
 import { noEvents } from "./test-cases.ts";
+import { unexercisedByTest } from "./unexercised.ts";
 
 interface RandomOptions extends Omit<RandomRuns, "done">, Pick<PacerOptions, "timeout" | "signal"> {
   readonly onRuns?: (done: number, seconds: number) => void;
@@ -26,16 +28,18 @@ export const compareRandomRuns = (
   options: RandomOptions,
 ) =>
   instance.inRounds
-    ? runAll(randomRounds(instance, implementation), implementation, options)
-    : runAll(randomActions(instance, implementation), implementation, options);
+    ? runAll(randomRounds(instance, implementation), instance, implementation, options)
+    : runAll(randomActions(instance, implementation), instance, implementation, options);
 
 const runAll = async <T>(
   { arbitraryOf: valueOf, play }: RandomRun<T>,
+  instance: Instance,
   implementation: Implementation,
   { runs, seed, steps, timeout, signal, onRuns }: RandomOptions,
 ): Promise<Partial<ConformResult>> => {
   const nodes = new Set<string>();
   const untaken = new Set<string>();
+  const spending: Spending = new Map();
   let done = 0;
   let pairs = 0;
   const pacer = new Pacer(host, { timeout, signal, onPause: (seconds) => onRuns?.(done, seconds) });
@@ -74,6 +78,7 @@ const runAll = async <T>(
     for (const name of untakenOutcomes(run.comparer)) untaken.add(name);
     for (const interruption of run.interrupted) implementation.counts.add(interruption);
     for (const node of run.nodes) nodes.add(node);
+    for (const [pool, amount] of run.spent.entries()) raiseSpending(spending, pool, amount);
   });
 
   // Skip fast-check's shrinking for code in the simulator, where its thousands of runs are too
@@ -89,8 +94,13 @@ const runAll = async <T>(
     random: { seed, runs, done, steps },
     ...(untaken.size > 0 && { untaken: [...untaken].toSorted() }),
   };
-  const verdict = stopped === null ? "no-difference-found" : "budget-exceeded";
-  if (failing === undefined) return { ...counts, stopped, verdict };
+  if (failing === undefined) {
+    if (stopped !== null) return { ...counts, stopped, verdict: "budget-exceeded" };
+
+    const unspent = unspentBudgetsOf(instance, spending);
+    const gaps = unexercisedByTest(instance, implementation.adapter, nodes, unspent);
+    return { ...counts, ...gaps, stopped, verdict: "no-difference-found" };
+  }
 
   const smallest = await shrink(implementation, (await playToEnd(failing.effective)).run, pacer);
   const difference = differenceIn(smallest ?? failing.run, smallest !== null);

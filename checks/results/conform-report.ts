@@ -264,6 +264,11 @@ const conformResultFields = {
   problem: S.NullOr(ProblemSchema),
   /** Descriptions of what a passing test did not check; absent for other verdicts. */
   unchecked: Unchecked,
+  /**
+   * What the scenario has, but a passing test has not tried: roles that got no event, and fault
+   * budgets that no run has spent. Absent if there is none.
+   */
+  unexercised: optional(Texts, "Roles that got no event, and fault budgets that no run has spent."),
   /** How many overlapping events and crashes were tested, if the implementation is asynchronous. */
   async: optional(
     struct<AsyncCoverage>(asyncCoverageFields),

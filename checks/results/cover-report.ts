@@ -61,6 +61,8 @@ export const coverReportFields = {
     /** The properties that the option `properties` has left out. */
     skipped: described(Texts, "The properties that were not selected, which runs may violate."),
     assumptions: caveatFields.assumptions,
+    /** Probable mistakes in the model, which the runs then share. Absent if there are none. */
+    warnings: optional(Texts, "Probable mistakes in the model, which the runs then share."),
   }),
   /** The number of states, without reductions, whose steps were examined. */
   states: described(count, "The number of unreduced states whose steps were examined."),

@@ -61,6 +61,13 @@ const notCheckedFields = {
 /** A property that a simulation has not checked, with the reason. */
 export interface NotChecked extends Decoded<typeof notCheckedFields> {}
 
+const UnspentBudgetSchema = S.Struct({
+  name: S.String,
+  budget: described(S.NullOr(count), "What one schedule was allowed; null is unlimited."),
+  most: described(count, "The most that one schedule has spent."),
+});
+export type UnspentBudget = typeof UnspentBudgetSchema.Type;
+
 const runCoverageFields = {
   /**
    * The total number of steps in all random runs. A prefix that several guided runs share is
@@ -117,6 +124,11 @@ export const simulateReportFields = {
     S.Array(struct<NotChecked>(notCheckedFields)),
     [],
     "Properties that the verdict does not cover.",
+  ),
+  /** In a pass, the fault budgets that no schedule has used up. Absent if there are none. */
+  unspent: optional(
+    S.Array(UnspentBudgetSchema),
+    "The fault budgets that no schedule has used up; an unlimited one if none has used it.",
   ),
   /** The violated property; null if there is none. */
   property: Text,

@@ -143,6 +143,24 @@ export interface WorldOptions extends WorldBounds {
   readonly onRuns?: (done: number, seconds: number) => void;
 }
 
+const SessionSchema = S.Struct({
+  connection: described(count, "The number of the connection at its server, from 1."),
+  kind: described(
+    S.Literal("statement", "work", "reply"),
+    "A statement arrives, the server works on it, or a reply arrives.",
+  ),
+  role: described(
+    S.Literal("handshake", "routine", "read", "change", "result"),
+    "A guess at the step's importance, which decides only what a short trace shows.",
+  ),
+  outcome: optional(
+    S.Literal("continues", "commits", "runs-next", "gets-lock"),
+    "What the server's work does, if it is one of these.",
+  ),
+  waits: optional(S.Array(count), "The indices of the notes that say what a statement waits for."),
+});
+export type StepSession = typeof SessionSchema.Type;
+
 const worldStepFields = {
   ...stepFields,
   event: described(S.Literal(...WORLD_EVENTS), "What happens; `action` is the nearest in a model."),
@@ -177,6 +195,13 @@ const worldStepFields = {
   statement: optional(count).annotations({
     description: "The step in which a real server got the statement that this step belongs to.",
   }),
+  /** What the step does on a connection to a real server; absent for other steps. */
+  session: optional(SessionSchema, "What the step does on a connection to a real server."),
+  /** The replies that a real server sends in this step. `send` is an index into `sends`. */
+  replies: optional(
+    S.Array(S.Struct({ send: count, connection: count, isError: S.Boolean })),
+    "The replies of a real server among `sends`, each with its index there.",
+  ),
   /** A statement to a real server with its parameters; present only if `text` abbreviates it. */
   fullText: optional(S.String).annotations({
     description: "A statement to a real server with its parameters, if `text` abbreviates it.",

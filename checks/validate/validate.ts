@@ -13,6 +13,7 @@
  * 4. `explanation` says why a line is rejected, or an invariant violated.
  */
 import type { Model } from "../../models/language/protocol.ts";
+import { Deadline } from "../base/deadline.ts";
 import { host } from "../base/host/host.ts";
 import { Pacer } from "../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../engine/search/limits.ts";
@@ -48,7 +49,7 @@ export const validateSources = async (
   options: ValidateOptions = {},
   inWorld?: (assumptions: readonly string[]) => void,
 ): Promise<ValidateReport> => {
-  const startTime = host.now();
+  const deadline = new Deadline(options.timeout);
   const { scenario = options.mapping?.scenario, bug } = options;
   const identity = reportIdentityOf(model, { ...(scenario && { scenario }), ...(bug && { bug }) });
   const header = { ...identity, bounds: logBoundsOf(options), warnings: [] };
@@ -58,7 +59,7 @@ export const validateSources = async (
     const parameters = toJsonRecord(setup.instance.parameters);
     const { ofTime: timeAssumptions, ...result } = await runSearch(setup, sources, options);
     inWorld?.(timeAssumptions);
-    return { ...header, parameters, ...result, problem: null, seconds: host.now() - startTime };
+    return { ...header, parameters, ...result, problem: null, seconds: deadline.elapsedSeconds };
   };
   return catchModelDefects(model, options, runValidation, (defect) => ({
     ...header,
@@ -73,7 +74,7 @@ export const validateSources = async (
     excerpt: null,
     ...UNSTOPPED,
     ...defect,
-    seconds: host.now() - startTime,
+    seconds: deadline.elapsedSeconds,
   }));
 };
 

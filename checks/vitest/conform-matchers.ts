@@ -20,7 +20,7 @@ import { readJson } from "../io/files/json-file.ts";
 import { traceIn } from "../io/files/trace-file.ts";
 import { printSubjectWarning } from "../reports/check/caveats.ts";
 import { problemLine } from "../reports/check/stop-text.ts";
-import { conformText, textOptionsOf } from "../reports/conform/conform-text.ts";
+import { conformText, textOptionsOf, unexercisedPhrases } from "../reports/conform/conform-text.ts";
 import { reproductionDetails, reproductionWords } from "../reports/conform/reproduction-text.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 
@@ -82,6 +82,8 @@ export const checkAdapterConforms = async (
     printSubjectWarning(model.name, `not compared, since nightly: ${listed(skipped)}`);
   if (isSatisfied === true && large.length > 0)
     printSubjectWarning(model.name, `not compared, since too large to search: ${listed(large)}`);
+  for (const phrase of isSatisfied === true ? unexercisedPhrases(results) : [])
+    printSubjectWarning(model.name, `not compared: ${phrase}`);
 
   const where = passes ? counted(results.length, "scenario") : scenario;
   const found = isVacuous

@@ -16,6 +16,7 @@ import { REFINEMENT } from "./of-refinement.ts";
 import { REPORTS } from "./of-reports.ts";
 import { LARGE_ROUNDS } from "./of-large-rounds.ts";
 import { ROUNDS } from "./of-rounds.ts";
+import { SAMPLING } from "./of-sampling.ts";
 import { TABLES } from "./of-tables.ts";
 import { TIME } from "./of-time.ts";
 import { TRAITORS } from "./of-traitors.ts";
@@ -35,6 +36,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LARGE_ROUNDS,
   ...TRAITORS,
   ...ANALYSES,
+  ...SAMPLING,
   ...COUNTEREXAMPLES,
   ...LIVENESS,
   ...FORMULAS,

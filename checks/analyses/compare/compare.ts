@@ -13,6 +13,7 @@ import { subsetsOf } from "../../base/combinatorics.ts";
 import { UsageError } from "../../base/errors.ts";
 import { instanceOf } from "../../model/instance.ts";
 import type { ComparedProtocol, Remaining } from "../../results/compare-report.ts";
+import { conclusionOf } from "../../results/conclusion.ts";
 import type { CheckReport, Counterexample } from "../../results/report.ts";
 import { agreeingModel, DECIDES, decidingModel, initialAfter } from "./derived-models.ts";
 import { assertValid, findWitness, type RunCheck, withoutSource } from "./run-check.ts";
@@ -178,11 +179,14 @@ const checkPartitions = async (
   const scenarios = { cut: { ...scenario, faults: { partition: 1 } } };
   const anywhere = await checkAgreement(runCheck, { ...model, scenarios }, agreement);
   if (anywhere.counterexample) return disagreementIn(anywhere.counterexample);
-  return anywhere.stopped || connected.stopped ? { ...alongRun, loss: null } : alongRun;
+  return [anywhere, connected].some(isUndecided) ? { ...alongRun, loss: null } : alongRun;
 };
 
 const checkAgreement = async (runCheck: RunCheck, model: Model, agreement: Agreement) =>
   assertValid(await runCheck(agreeingModel(model, agreement), {}));
+
+const isUndecided = ({ verdict, stopped }: CheckReport): boolean =>
+  stopped !== null || conclusionOf(verdict) === "incomplete";
 
 const disagreementIn = (run: Counterexample): Pick<ComparedProtocol, "loss" | "disagreement"> => {
   const partitionStep = run.steps.findIndex(({ action }) => action === "partition");
@@ -306,12 +310,15 @@ const findPartitionLoss = async (
 ): Promise<Pick<ComparedProtocol, "loss" | "disagreement">> => {
   let isKnown = true;
   for (const partition of partitions) {
-    const { counterexample = null, stopped = null } = (await checkPartition(partition)) ?? {};
+    const report = await checkPartition(partition);
+    if (report === null) continue;
+
+    const { counterexample } = report;
     if (counterexample !== null) {
       const disagreement = { after: partition.after, run: withoutSource(counterexample) };
       return { loss: "agreement", disagreement };
     }
-    isKnown &&= stopped === null;
+    isKnown &&= !isUndecided(report);
   }
   return { loss: isKnown ? availabilityLossOf(partitions, leader) : null, disagreement: null };
 };
@@ -394,13 +401,13 @@ export const measureTraitorTolerance = async (
     const lying = { ...parameters, ...lies, [model.traitors]: traitors };
     const scenarios = { lies: { ...scenario, parameters: lying } };
     const report = await checkAgreement(runCheck, { ...model, scenarios }, agreement);
-    const { counterexample, stopped, assumptions = [] } = report;
+    const { counterexample, assumptions = [] } = report;
 
     if (counterexample !== null) {
       const betrayal = { traitors, run: withoutSource(counterexample) };
       return { mayLie: traitors - 1, ...assumptionsField(), betrayal };
     }
-    if (stopped !== null) return { mayLie: null, betrayal: null };
+    if (isUndecided(report)) return { mayLie: null, betrayal: null };
     for (const assumption of assumptions) assumed.add(assumption);
   }
   return { mayLie: servers - 2, ...assumptionsField(), betrayal: null };

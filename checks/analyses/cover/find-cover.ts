@@ -98,6 +98,7 @@ const reportWithoutRuns = (checked: CheckReport, skipped: readonly string[]): Co
   const { version, model, digest, scenario, bug, parameters } = checked;
   const { verdict, property, counterexample, vacuity, stopped, memoryLimit, problem } = checked;
   const assumptions = picked(checked, "assumptions");
+  const warnings = checked.warnings.length > 0 && picked(checked, "warnings");
   return {
     version,
     model,
@@ -106,7 +107,7 @@ const reportWithoutRuns = (checked: CheckReport, skipped: readonly string[]): Co
     bug,
     parameters,
     verdict: verdict === "holds-within-bounds" ? "covered" : verdict,
-    check: { verdict, property, counterexample, vacuity, skipped, ...assumptions },
+    check: { verdict, property, counterexample, vacuity, skipped, ...assumptions, ...warnings },
     states: 0,
     stopped,
     memoryLimit,

@@ -22,6 +22,7 @@ import type {
 } from "../../results/simulate-report.ts";
 import { unfiredRules } from "../check/coverage.ts";
 import { isLivenessProperty } from "./liveness.ts";
+import { raiseSpending, type Spending } from "./spending.ts";
 
 /**
  * The coverage counters of a simulation. They are plain data, so that worker processes can send
@@ -43,6 +44,7 @@ export const noCounts = () => ({
   /** The number of runs that ended in a quiescent state. */
   ended: 0,
   faultsAndLies: 0,
+  spending: new Map() as Spending,
   /** Whether any visited state was quiescent, even if a fault followed. */
   hasSeenQuiescence: false,
   /** A histogram that maps a length in steps to the number of runs of that length. */
@@ -85,6 +87,7 @@ export const addCounts = (sum: ScheduleCounts, more: ScheduleCounts): void => {
   sum.states = Math.max(sum.states, more.states);
   sum.ended += more.ended;
   sum.faultsAndLies += more.faultsAndLies;
+  for (const [pool, amount] of more.spending) raiseSpending(sum.spending, pool, amount);
   sum.hasSeenQuiescence ||= more.hasSeenQuiescence;
   for (const [length, times] of more.lengths) increase(sum.lengths, length, times);
   for (const [rule, times] of more.rules) increase(sum.rules, rule, times);

@@ -3,7 +3,7 @@
  * state, and each further number is an index into the canonically ordered enabled actions.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { UsageError } from "../../base/errors.ts";
+import { optionError, UsageError } from "../../base/errors.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { PATH_VERSION } from "../../engine/states/path.ts";
 import { hasStoreFaults } from "../../model/faults/store.ts";
@@ -72,7 +72,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
 
   const { length } = walker.starts;
   if (initial >= length)
-    throw new UsageError(`path: it begins in initial state ${initial}, but ${onlyText(length)}`);
+    throw optionError("path", `it begins in initial state ${initial}, but ${onlyText(length)}`);
   const mayBeReleased = hasStoreFaults(instance.budgets) && !instance.model.vocabulary.stores;
   const isCurrent = path.startsWith(PATH_VERSION) || !mayBeReleased;
   const actions = isCurrent ? given : migratePath(walker, initial, given);
@@ -94,7 +94,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   // The replay may have stopped before the end of the user's path. That is a usage error, unless it
   // stopped at a violation within the scenario's bounds.
   if (taken < actions.length && isOutside)
-    throw new UsageError(`path: step ${taken + 1} is beyond the bounds of the scenario`);
+    throw optionError("path", `step ${taken + 1} is beyond the bounds of the scenario`);
   if (taken < actions.length && !walked.isStopped)
     throw new UsageError(impossibleStepText(taken + 1, 0, 0));
 
@@ -147,7 +147,7 @@ const lastStateAmongLoyal = ({ moments, traitors }: WalkedPath): RunState => {
 const parsePath = (path: string): readonly number[] => {
   const numbers = path.startsWith(PATH_VERSION) ? path.slice(PATH_VERSION.length) : path;
   if (/^\d{1,9}(\.\d{1,9})*$/.test(numbers)) return numbers.split(".").map(Number);
-  throw new UsageError(`path: expected numbers separated by dots, as in 0.2.1, actual "${path}"`);
+  throw optionError("path", `expected numbers separated by dots, as in 0.2.1, actual "${path}"`);
 };
 
 const onlyText = (count: number): string =>
@@ -156,7 +156,7 @@ const onlyText = (count: number): string =>
 const impossibleStepText = (step: number, number: number, count: number): string => {
   const found =
     count === 0
-      ? `path: no action is enabled at step ${step}`
-      : `path: step ${step} is action ${number}, but ${onlyText(count)}`;
+      ? `no action is enabled at step ${step}`
+      : `step ${step} is action ${number}, but ${onlyText(count)}`;
   return `${found}; is it from another version of the model?`;
 };

@@ -8,7 +8,7 @@ import { equal } from "../../../models/language/protocol.ts";
 import { STORE } from "../../../models/language/store-names.ts";
 import type { StoreState } from "../../../models/language/store-state.ts";
 import { range } from "../../base/collections.ts";
-import { UsageError } from "../../base/errors.ts";
+import { optionError } from "../../base/errors.ts";
 import { storePoolOf } from "../../model/faults/store.ts";
 import { isFaultOn } from "../../results/faults.ts";
 import type { StoreFault } from "../../results/store-faults.ts";
@@ -51,8 +51,9 @@ export const migratePath = (
 
     const move = withoutStoreFault[number < before ? number : number - announcements.length];
     if (move === undefined)
-      throw new UsageError(
-        `path: step ${at + 1} is not enabled; is it from another version of the model?`,
+      throw optionError(
+        "path",
+        `step ${at + 1} is not enabled; is it from another version of the model?`,
       );
     const { kind, node, subject } = move.action;
     if (kind !== "deliver" || node !== store || announced === NO_FAULT) return move;

@@ -4,7 +4,7 @@
  * report. The schedules are either guided by novelty (`guided/`) or unguided (`unguided.ts`).
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { host } from "../../base/host/host.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { isAborted } from "../../base/pacer.ts";
 import { withDeadline } from "../../base/replay-deadline.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
@@ -17,6 +17,7 @@ import { withFailingRun } from "../check/traced-defect.ts";
 import { noCounts, runCoverageOf } from "./coverage.ts";
 import { traceScheduleFailure } from "./failing-schedule.ts";
 import { inThisProcess, GuidedSearcher, type SearchRunner } from "./guided/searcher.ts";
+import { unspentBudgetsOf } from "./spending.ts";
 import { UnguidedSimulation } from "./unguided.ts";
 import { simulationWarningsOf } from "./warnings.ts";
 
@@ -43,7 +44,7 @@ export const simulateModel = async (
   model: Model,
   options: SimulateOptions,
 ): Promise<SimulateReport> => {
-  const startTime = host.now();
+  const deadline = new Deadline(options.timeout);
   const { guided = false, properties } = options;
   const budget = guided ? GUIDED_BUDGET : UNGUIDED_BUDGET;
   const { seed = 1, runs = budget.runs, steps = budget.steps } = options;
@@ -69,11 +70,10 @@ export const simulateModel = async (
 
   // A violation or an error is reported even at the timeout, but shrinking its run gets only a
   // short extra time.
-  const shrinkDeadline = (): number =>
-    Math.max(host.now(), startTime + (options.timeout ?? Infinity)) + GRACE_SECONDS;
+  const shrinkSeconds = (): number => Math.max(0, deadline.remainingSeconds) + GRACE_SECONDS;
   const whileShrinking = <T>(shrink: () => T): T => {
-    const deadline = shrinkDeadline();
-    return withDeadline(() => host.now() >= deadline || isAborted(options.signal), shrink);
+    const grace = new Deadline(shrinkSeconds());
+    return withDeadline(() => grace.isPast || isAborted(options.signal), shrink);
   };
 
   const runSimulation = async (): Promise<SimulateReport> => {
@@ -84,16 +84,16 @@ export const simulateModel = async (
       : new UnguidedSimulation(instance, options);
     started = { instance, simulation };
     const { counts, stopped, explain } = await (simulation instanceof GuidedSearcher
-      ? simulation.sample(options, runner)
-      : simulation.sample(random, options));
+      ? simulation.sample(options, runner, deadline)
+      : simulation.sample(random, options, deadline));
 
+    const unspent = unspentBudgetsOf(instance, counts.spending);
     const violation = explain && whileShrinking(explain);
 
     const isViolated = violation !== null;
     const verdictIfNotViolated = stopped === null ? "nothing-found" : "budget-exceeded";
     const assumptions = assumptionsOfSchedules(instance, isViolated);
-    const isOver = (): boolean =>
-      options.signal?.aborted === true || host.now() >= startTime + (options.timeout ?? Infinity);
+    const isOver = (): boolean => options.signal?.aborted === true || deadline.isPast;
     const isPass = !isViolated && stopped === null;
     const warnings = simulationWarningsOf(instance, random, isPass, isOver);
 
@@ -102,17 +102,18 @@ export const simulateModel = async (
       parameters: toJsonRecord(instance.parameters),
       verdict: isViolated ? "violated" : verdictIfNotViolated,
       ...simulation.properties.report(violation?.property ?? null, counts),
+      ...(isPass && unspent.length > 0 && { unspent }),
       ...violation,
       stopped,
       random: { ...random, done: counts.schedules },
       ...(assumptions.length > 0 && { assumptions }),
       ...(warnings.length > 0 && { warnings }),
-      seconds: host.now() - startTime,
+      seconds: deadline.elapsedSeconds,
     };
   };
 
   return catchModelDefects(model, options, runSimulation, async (defect, error) => {
-    const traced = await withFailingRun(defect, error, shrinkDeadline() - host.now(), async () => {
+    const traced = await withFailingRun(defect, error, shrinkSeconds(), async () => {
       if (started === undefined) return { untraced: BEFORE_ANY_RUN };
       const { instance, simulation } = started;
       const { latestRun, properties: checked } = simulation;
@@ -122,6 +123,6 @@ export const simulateModel = async (
     // A replay of the run needs the parameters.
     const hasRun = started !== undefined && "trace" in traced.problem;
     const parameters = hasRun ? toJsonRecord(started!.instance.parameters) : {};
-    return { ...emptyReport, parameters, ...traced, seconds: host.now() - startTime };
+    return { ...emptyReport, parameters, ...traced, seconds: deadline.elapsedSeconds };
   });
 };

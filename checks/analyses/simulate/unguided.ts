@@ -1,5 +1,6 @@
 /** Unguided simulation: runs and checks the random schedules of one seed, one at a time. */
 import { areEqual, increase } from "../../base/collections.ts";
+import type { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { Random } from "../../base/random.ts";
@@ -17,6 +18,7 @@ import type { FailingSchedule } from "./failing-schedule.ts";
 import { SimulationLimits } from "./limits.ts";
 import { isLivenessProperty, LivenessChecker } from "./liveness.ts";
 import { countFaultsAndLies, explainLasso, explainPath } from "./shrink.ts";
+import { raiseSpending, recordSpending } from "./spending.ts";
 import { endsRun, PathWalker, type WalkedPath } from "./walker.ts";
 
 export class UnguidedSimulation {
@@ -41,8 +43,10 @@ export class UnguidedSimulation {
    */
   async sample(
     { seed, runs, steps }: Omit<SimulateReport["random"], "done">,
-    { timeout = Infinity, maxMemory = Infinity, signal, onRuns }: SimulateOptions,
+    { maxMemory = Infinity, signal, onRuns }: SimulateOptions,
+    deadline: Deadline,
   ): Promise<SampledRuns> {
+    const timeout = deadline.remainingSeconds;
     const pacer = new Pacer(host, { timeout, maxMemory: maxMemory * 2 ** 20, signal });
     const limits = new SimulationLimits(pacer);
     const schedules = limits.run(() => {
@@ -165,6 +169,12 @@ class Schedules {
     counts.faultsAndLies += countFaultsAndLies(path);
     if (walker.mayEndIn(path.moments.at(-1)!)) counts.ended++;
     for (const { name } of met) increase(counts.witnesses, name);
+
+    const { environment, cells } = walker.tables;
+    const { left } = environment.value(path.moments.at(-1)!.columns[cells.length]!);
+    recordSpending(counts.spending, walker.instance, left);
+    for (const { spends = [] } of path.moves)
+      for (const pool of spends) raiseSpending(counts.spending, pool, 1);
 
     if (!walker.instance.inRounds) return this.#countRules(path.moves);
     // To count the rules of a synchronous run, replay it: memoised transitions do not record them.

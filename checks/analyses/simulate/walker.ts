@@ -27,6 +27,8 @@ import { ListStepper } from "../../engine/states/list-stepper.ts";
 export interface WalkedMove extends NumberedAction, Successor {
   /** The number of Byzantine lies in this transition, plus 1 if the transition is a fault. */
   readonly faultsAndLies: number;
+  /** The indices of the budgets that the transition decrements, if any. */
+  readonly spends?: readonly number[] | undefined;
 }
 
 export interface WalkedPath extends Path {
@@ -136,7 +138,13 @@ export class PathWalker {
       const action = stepper.action(number);
       const columns = state.slice();
       stepper.apply(number, columns);
-      moves.push(withCost({ action, number, columns }, Number(action.said === "lie")));
+      moves.push(
+        withCost(
+          { action, number, columns },
+          Number(action.said === "lie"),
+          stepper.spends(number),
+        ),
+      );
     }
     return moves;
   }
@@ -185,4 +193,11 @@ export class PathWalker {
 const withCost = (
   { action, number, columns }: NumberedAction & Successor,
   lies: number,
-): WalkedMove => ({ action, number, columns, faultsAndLies: lies + Number(isFault(action)) });
+  spends?: readonly number[],
+): WalkedMove => ({
+  action,
+  number,
+  columns,
+  spends,
+  faultsAndLies: lies + Number(isFault(action)),
+});

@@ -1,5 +1,6 @@
 /** `strategos bounds MODEL`: prints a grid of verdicts by node count and traitor count. */
 import type { Model } from "../../../models/language/protocol.ts";
+import { Deadline } from "../../base/deadline.ts";
 import {
   type BoundsOptions,
   boundsWith,
@@ -9,7 +10,6 @@ import {
 import { planGrid } from "../../bounds/cells.ts";
 import type { CheckRunner } from "../../analyses/suite/runner.ts";
 import { InvalidModel } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
 import { commandLine } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { modelSourceText } from "../../io/loaders/catalogue.ts";
@@ -188,8 +188,8 @@ const checkGrid = async (
     warnIfNightly(model, name, bug),
   );
   const line = session.progress(model.name);
-  const startTime = host.now();
-  const onStage = (stage: string): void => line.showText?.(stage, host.now() - startTime);
+  const clock = new Deadline();
+  const onStage = (stage: string): void => line.showText?.(stage, clock.elapsedSeconds);
 
   try {
     const report = await boundsWith(runner, model, {

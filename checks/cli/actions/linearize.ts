@@ -1,4 +1,5 @@
 /** `strategos linearize FILE...`: checks recorded client histories for linearizability. */
+import { Deadline } from "../../base/deadline.ts";
 import { Interrupted, UsageError } from "../../base/errors.ts";
 import { GRACE_SECONDS } from "../../base/host/watchdog/stuck-calls.ts";
 import { cancellationBy } from "../../base/pacer.ts";
@@ -196,9 +197,9 @@ const checkFile = async (
   flags: Flags<"linearize">,
 ): Promise<HistoryReport> => {
   const { showText } = progress(`${file}, ${counted(operations.length, "call")}`);
-  const startTime = performance.now();
+  const clock = new Deadline();
   const progressTimer = setInterval(() => {
-    const seconds = (performance.now() - startTime) / 1000;
+    const seconds = clock.elapsedSeconds;
     showText?.(secondsText(seconds), seconds);
   }, 100);
 

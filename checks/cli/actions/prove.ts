@@ -3,6 +3,7 @@
  * proves a model's properties, and `strategos bounds --for-all` derives a bound such as n > 3t.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { Deadline } from "../../base/deadline.ts";
 import type { ProofAbstraction } from "../../proofs/prove/abstraction.ts";
 import { OutsideFragment } from "../../proofs/prove/fragment.ts";
 import { proveWith } from "../../proofs/prove/prove.ts";
@@ -10,7 +11,6 @@ import type { ProverOptions } from "../../proofs/prove/prover.ts";
 import { resilienceWith } from "../../proofs/prove/resilience.ts";
 import { validParametersOf } from "../../analyses/suite/node-count.ts";
 import { UsageError } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
 import { commandLine, optionWords } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import { loadModel } from "../../io/loaders/load-model.ts";
@@ -115,7 +115,7 @@ const runProver = async <Report>(
   analyse: (model: Model, options: ProverOptions) => Promise<Report>,
 ) => {
   const line = progress(model.name);
-  const startTime = host.now();
+  const clock = new Deadline();
   const scripts: string[] = [];
   let automaton: ProofAbstraction["automaton"] | undefined;
   const options: ProverOptions = {
@@ -123,7 +123,7 @@ const runProver = async <Report>(
     ...withoutUndefined({ assume: flags.assume?.join(", "), timeout: limits.timeout }),
     thresholds: Object.fromEntries(flags.threshold ?? []),
     signal,
-    onStage: (stage) => line.showText?.(stage, host.now() - startTime),
+    onStage: (stage) => line.showText?.(stage, clock.elapsedSeconds),
     onAutomaton: (found) => (automaton = found),
     ...(flags.out !== undefined && { onQuery: ({ script }) => void scripts.push(script) }),
   };

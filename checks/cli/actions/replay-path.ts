@@ -6,7 +6,7 @@
 import { followLink } from "../../analyses/play/follow-link.ts";
 import { fragmentOf, parsePlayLink } from "../../analyses/play/link.ts";
 import { follow } from "../../analyses/simulate/follow.ts";
-import { UsageError } from "../../base/errors.ts";
+import { misusedOptionOf, optionError, UsageError } from "../../base/errors.ts";
 import { commandLine, optionWords } from "../../base/text.ts";
 import { catalogueNames } from "../../io/loaders/catalogue.ts";
 import { type Loaded, loadModel } from "../../io/loaders/load-model.ts";
@@ -36,8 +36,8 @@ export const runReplayPath = async (
       return follow(model, path, options);
     } catch (error) {
       // The library's error names its argument `path`, which the user knows as the flag `--path`.
-      const isPathError = error instanceof UsageError && error.message.startsWith("path: ");
-      throw isPathError ? new UsageError(`--${error.message}`) : error;
+      const misuse = misusedOptionOf(error);
+      throw misuse?.option === "path" ? optionError("--path", misuse.problem) : error;
     }
   });
 };

@@ -4,10 +4,7 @@ import { Interrupted } from "../../base/errors.ts";
 import { commandLine, counted } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { readEvents } from "../../histories/formats/read-events.ts";
-import {
-  CHECK_INTERRUPTED,
-  LimitedCheck,
-} from "../../histories/transactions/check-transactions.ts";
+import { CheckInterrupted, LimitedCheck } from "../../histories/transactions/check-transactions.ts";
 import { inFile } from "../../io/files/errors.ts";
 import { readAll, readHistoryFile } from "../../io/files/history-file.ts";
 import { runReportOf } from "../../io/files/run-folder.ts";
@@ -87,7 +84,7 @@ const checkFiles = (
 
     try {
       await check.read((consume) => {
-        if (isInterrupted) throw new Interrupted(CHECK_INTERRUPTED);
+        if (isInterrupted) throw new CheckInterrupted();
         const read = (chunks: () => Iterable<string>) =>
           readEvents(chunks, "transactions", (events) => runUntilCtrlC(() => consume(events)));
         return readHistoryFile(file, encoding, read, Interrupted);
@@ -98,7 +95,7 @@ const checkFiles = (
     }
 
     const report = check.reportFor(level);
-    isInterrupted = report.reason?.startsWith(CHECK_INTERRUPTED) === true;
+    isInterrupted = check.isInterrupted;
     return { file, ...report };
   });
 };
@@ -124,6 +121,6 @@ const runUntilCtrlC = (work: () => unknown): unknown => {
     return runInNewContext("work()", { work }, { breakOnSigint: true, displayErrors: false });
   } catch (error) {
     const isCtrlC = (error as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_INTERRUPTED";
-    throw isCtrlC ? new Interrupted(CHECK_INTERRUPTED) : error;
+    throw isCtrlC ? new CheckInterrupted() : error;
   }
 };

@@ -3,7 +3,7 @@
  * run ordinary asynchronous code.
  */
 import { relative } from "node:path";
-import { UsageError } from "../../base/errors.ts";
+import { misusedOptionOf, optionError, UsageError } from "../../base/errors.ts";
 import { commandLine, sanitize } from "../../base/text.ts";
 import { picked, withoutUndefined } from "../../base/values.ts";
 import { recordedModule } from "../../io/loaders/load-model.ts";
@@ -203,7 +203,8 @@ const SEARCH_FLAGS = ["seed", "deviations", "runs"] as const;
  * "stepTimeout: ..." becomes "--step-timeout: ...". Other errors are returned unchanged.
  */
 const inTermsOfFlags = (error: unknown, flags: Flags<"simulate">): unknown => {
-  if (!(error instanceof UsageError)) return error;
-  const [, option = "", rest] = /^(\w+)(: [^]*)$/.exec(error.message) ?? [];
-  return Object.hasOwn(flags, option) ? new UsageError(`${flagOf(option)}${rest}`) : error;
+  const misuse = misusedOptionOf(error);
+  return misuse && Object.hasOwn(flags, misuse.option)
+    ? optionError(flagOf(misuse.option), misuse.problem)
+    : error;
 };

@@ -2,8 +2,8 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { namedFields } from "../../analyses/diagram/choose-fields.ts";
 import { fieldsByRole, stateDiagramsOf } from "../../analyses/diagram/diagrams.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { diagramsView, pageOfDiagrams } from "../../reports/diagram/diagrams-view.ts";
 import type { DiagramsView } from "../../reports/diagram/page-data.ts";
@@ -28,7 +28,7 @@ export const prepareDiagrams = (
   options: CheckOptions,
   fields: readonly string[] = [],
 ) => {
-  const deadline = host.now() + (options.timeout ?? Infinity);
+  const deadline = new Deadline(options.timeout);
   if (fields.length > 0) {
     // An invalid model is left to the check, which reports it in full.
     const instance = attempt(() => instanceOf(model, options));
@@ -39,7 +39,7 @@ export const prepareDiagrams = (
     const { counterexample, problem, stopped } = report;
     const hasTrace = counterexample !== null || problem?.trace !== undefined;
     const isFinished = problem === null && stopped === null;
-    const timeout = deadline - host.now();
+    const timeout = deadline.remainingSeconds;
     if (timeout <= 0 || signal.aborted || !(hasTrace || isFinished)) return null;
 
     const instance = instanceOf(model, options);

@@ -3,6 +3,7 @@
  * history.
  */
 import { join } from "node:path";
+import { Deadline } from "../../base/deadline.ts";
 import { Random } from "../../base/random.ts";
 import type { FaultOf } from "../../results/faults.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
@@ -54,6 +55,7 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
   const recorder = new Recorder();
   const cluster = new ChaosCluster({ ...options, config, module: ownModule(argument) });
 
+  let isDown = false;
   try {
     await cluster.start();
     await waitUntilServing(cluster, service);
@@ -76,13 +78,16 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
         await cluster.start();
       },
       readsEveryNode: true,
+      // Final reads come after all faults are healed, so a node that answers none has failed to
+      // recover.
+      onUnansweredRead: () => (isDown = true),
       beforeCheck: async () => {
         await cluster.stop();
         await writeHistory(folder, recorder.calls);
       },
     });
 
-    const report = dropAssumptionsUnlessPassed(reportOf(run, cluster, argument));
+    const report = dropAssumptionsUnlessPassed(reportOf(run, cluster, argument, isDown));
     const logs = cluster.supervisor.logs.map((log) => log.excerpt);
     return { report, calls: recorder.calls, messages: [], omitted: 0, logs };
   } finally {
@@ -90,21 +95,27 @@ export const testCluster = async (options: ChaosOptions): Promise<ProgramRun> =>
   }
 };
 
-const START_MS = 30_000;
+const START_SECONDS = 30;
 
 /**
  * Waits until the cluster has finished any first election and answers reads. On a timeout it
  * returns normally; the workload's failed calls then show the problem.
  */
 const waitUntilServing = async ({ config, signal }: ChaosCluster, service: Service) => {
-  for (const end = performance.now() + START_MS; performance.now() < end;) {
+  const deadline = new Deadline(START_SECONDS);
+  while (!deadline.isPast) {
     if (signal.aborted || (await takesRequests(config, service, await fetchStatuses(config))))
       return;
     await abortableSleep(50, signal);
   }
 };
 
-const reportOf = (run: RunReport, cluster: ChaosCluster, argument: string): ProgramReport => {
+const reportOf = (
+  run: RunReport,
+  cluster: ChaosCluster,
+  argument: string,
+  isDown: boolean,
+): ProgramReport => {
   const { outages, refusals, signal } = cluster;
   const { problem, logs } = cluster.supervisor;
   const refused = refusals.map(
@@ -122,9 +133,6 @@ const reportOf = (run: RunReport, cluster: ChaosCluster, argument: string): Prog
     ...untested.map((kind) => `no fault of the kind ${kind} was carried out`),
   ];
 
-  // Final reads come after all faults are healed, so a node that answers none has failed to
-  // recover.
-  const isDown = run.reasons.some((reason) => reason.startsWith("a final read got no response"));
   return {
     ...run,
     reasons,

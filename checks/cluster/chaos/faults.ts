@@ -2,6 +2,7 @@
  * The faults that `cluster --chaos` adds to those of `strategos test`: power loss, slow disks, a
  * slow network, membership changes and leader transfers.
  */
+import { Deadline } from "../../base/deadline.ts";
 import {
   chooseVictims,
   injectFault,
@@ -48,7 +49,8 @@ const requestFromLeader = async (
   retryMs: number,
 ): Promise<string | null> => {
   let error = "no node leads";
-  for (const end = performance.now() + retryMs; performance.now() < end && !signal.aborted;) {
+  const deadline = new Deadline(retryMs / 1000);
+  while (!deadline.isPast && !signal.aborted) {
     const leader = leaderOf(await fetchStatuses(config))?.node;
     if (leader !== undefined) {
       const timeout = AbortSignal.timeout(TRY_MS);

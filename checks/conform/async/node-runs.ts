@@ -8,7 +8,6 @@ import { UsageError } from "../../base/errors.ts";
 import { orNull } from "../../base/values.ts";
 import { toJson } from "../../model/schema/to-json.ts";
 import { audit } from "../../sim/guards/audit.ts";
-import { isEndlessStep } from "../../sim/guards/watchdog.ts";
 import { drive } from "../../sim/kernel/driver.ts";
 import { RunLog } from "../../sim/kernel/log.ts";
 import { placeOf } from "../../sim/trace/places.ts";
@@ -61,7 +60,7 @@ export const playMoves = async (
   if (run.problem === null) return played;
   // The problem has no stack trace, so repeat the run with stack traces on. If the problem recurs,
   // the repetition throws an error that names the line of the user's code.
-  if (!isAudited && run.problem.stack === null && !isEndlessStep(run.problem))
+  if (!isAudited && run.problem.stack === null && !run.problem.isEndlessStep)
     await playMoves(setup, moves, true);
   throw errorAfterMoves(
     played,

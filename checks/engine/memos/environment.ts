@@ -90,6 +90,11 @@ export class Environment {
     return this.#states[environment]!;
   }
 
+  /** The indices of the budgets that a gate decrements. */
+  spendsOf(gate: number): readonly number[] | undefined {
+    return this.#gates[gate]!.spends;
+  }
+
   /** Interns a guarded update of the shared state (budgets, links, crashes), and returns its id. */
   gate(gate: Gate): number {
     return getOrCreate(this.#gateIds, JSON.stringify(gate), () => this.#addGate(gate, undefined));

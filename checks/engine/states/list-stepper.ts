@@ -20,7 +20,7 @@ import {
   SENDS_SHIFT,
   UNFAIR,
 } from "../store/entries.ts";
-import { subjectOf, type Action } from "../../semantics/actions.ts";
+import { kindOf, subjectOf, type Action } from "../../semantics/actions.ts";
 
 /** A packed global state, as one interned id per component, in a buffer that is reused. */
 export type StateVector = number[];
@@ -123,6 +123,18 @@ export class ListStepper {
   sends(number: number): readonly number[] {
     const step = this.#word(number, 2);
     return step < 0 ? [] : this.#tables.steps.sends(step);
+  }
+
+  /** The indices of the fault budgets and limits that an action decrements, if any. */
+  spends(number: number): readonly number[] | undefined {
+    const { environment, instance } = this.#tables;
+    if ((this.#word(number, 0) & GATED) !== 0)
+      return environment.spendsOf(this.#word(number, GATE));
+
+    // A partition's entry holds the next environment instead of a gate.
+    const code = this.code(number);
+    const isPartition = kindOf(code) === "partition" || kindOf(code) === "one-way";
+    return isPartition ? [instance.partitions[subjectOf(code)]!.budget] : undefined;
   }
 
   /** The id of the rule that an action fires; -1 if it fires none. */

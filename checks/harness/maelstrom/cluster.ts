@@ -172,8 +172,8 @@ export class PipeCluster implements NemesisTarget {
     for (const node of this.#nodesNamed(names)) node.setPaused(isPaused);
   }
 
-  disturb(fault: Disturbance): Injected {
-    this.network.fault = fault;
+  disturb(fault: Disturbance, name: string): Injected {
+    this.network.fault = { ...fault, name };
     return { description: fault.description, heal: () => (this.network.fault = null) };
   }
 

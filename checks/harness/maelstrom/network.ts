@@ -61,7 +61,9 @@ export class PipeNetwork {
    * The active network fault, if any. Whether it drops a message is decided on arrival, not on
    * sending.
    */
-  fault: LinkFault | null = null;
+  fault: (LinkFault & { readonly name: string }) | null = null;
+  /** The names of the faults that have dropped or duplicated a message. */
+  readonly effectiveFaults = new Set<string>();
   readonly #options: NetworkOptions;
   readonly #ports: ReadonlyMap<string, Port>;
   /** Messages in flight, by the ms in which they arrive. */
@@ -110,7 +112,10 @@ export class PipeNetwork {
     this.#post(envelope, delay);
     const duplicateDelay =
       this.fault?.repeats && this.#isLink(envelope) ? this.fault.repeats() : null;
-    if (duplicateDelay !== null) this.#post(envelope, delay + duplicateDelay);
+    if (duplicateDelay === null) return;
+
+    this.effectiveFaults.add(this.fault!.name);
+    this.#post(envelope, delay + duplicateDelay);
   }
 
   /**
@@ -180,7 +185,11 @@ export class PipeNetwork {
     this.hasUsedLinks ||= isLink;
     if (node.state === "down" || sentAt < node.crashedAt) return this.#lose(envelope);
     const overflows = node.state !== "up" && this.#backlog > MAX_BACKLOG / 2;
-    if (isLink && (overflows || this.fault?.drops?.(from, to))) return this.#lose(envelope);
+    if (isLink && overflows) return this.#lose(envelope);
+    if (isLink && this.fault?.drops?.(from, to)) {
+      this.effectiveFaults.add(this.fault.name);
+      return this.#lose(envelope);
+    }
 
     (isLink && node.state === "starting" ? held : queue).push(envelope);
     this.flushSoon();

@@ -99,11 +99,21 @@ export const testProgram = async (options: ProgramOptions): Promise<ProgramRun> 
 
   const { all, servers, lost } = network.counts;
   const perOperation = calls.length > 0 ? servers / calls.length : null;
-  const ineffectiveFaults = network.hasUsedLinks ? [] : wanted.filter(isLinkFault);
-  const reason = nodeCount > 1 ? "no node sent a message to another" : "there is only one node";
+  const ineffectiveFaults = wanted
+    .filter((name) => isLinkFault(name) && !network.effectiveFaults.has(name))
+    .filter((name) => !network.hasUsedLinks || run.faults.some((period) => period.name === name));
+  const withoutLinks =
+    nodeCount > 1 ? "no node sent a message to another" : "there is only one node";
+  const reason = network.hasUsedLinks ? "it hit no message" : withoutLinks;
+  const effective = run.faults.filter(
+    ({ name }) => !ineffectiveFaults.some((kind) => kind === name),
+  );
   const report = dropAssumptionsUnlessPassed<ProgramReport>({
     ...run,
-    assumptions: [...assumptionsOfErrors(calls), ...assumptionsOf(run, network.hasUsedLinks)],
+    assumptions: [
+      ...assumptionsOfErrors(calls),
+      ...assumptionsOf({ ...run, faults: effective }, network.hasUsedLinks),
+    ],
     warnings: [
       ...run.warnings,
       ...ineffectiveFaults.map((name) => `the fault ${name} had no effect: ${reason}`),

@@ -1,5 +1,6 @@
 /** Saves each node's standard error to a file, and keeps its end in memory for reports. */
 import { join } from "node:path";
+import { Deadline } from "../../base/deadline.ts";
 import { truncated } from "../../base/text.ts";
 import type { StderrTail } from "../../results/test-report.ts";
 import { CappedFile } from "./capped-file.ts";
@@ -27,7 +28,7 @@ export class StderrLog {
   readonly #name: string;
   readonly #file: CappedFile;
   readonly #lines: Lines | undefined;
-  readonly #createdAt = performance.now();
+  readonly #clock = new Deadline();
   #tail: Buffer = Buffer.alloc(0);
 
   constructor(node: string, { folder, onLog, maxLog = MAX_LOG }: StderrLogOptions) {
@@ -38,7 +39,7 @@ export class StderrLog {
   }
 
   get isFlooded(): boolean {
-    const seconds = (performance.now() - this.#createdAt) / 1000;
+    const seconds = this.#clock.elapsedSeconds;
     return this.size > LOG_FLOOD.burst + LOG_FLOOD.perSecond * seconds;
   }
 

@@ -83,7 +83,11 @@ export class Clients<R extends Request> {
    * @param isOnEveryNode whether every node must answer each read; otherwise any one node suffices.
    * @returns the reasons that some reads did not finish; empty if all did.
    */
-  async runFinalReads(isOnEveryNode: boolean, retrySeconds: number): Promise<readonly string[]> {
+  async runFinalReads(
+    isOnEveryNode: boolean,
+    retrySeconds: number,
+    onUnanswered?: () => void,
+  ): Promise<readonly string[]> {
     const { nodes, concurrency, generator, recorder, signal } = this.#options;
     const sequences = () => [...(generator.finalReads?.() ?? [])].values();
     const isPinned = isOnEveryNode && nodes.length > 0;
@@ -105,6 +109,7 @@ export class Clients<R extends Request> {
           if (!isPinned) node++;
           await abortableSleep(RETRY_MS, signal);
         }
+        onUnanswered?.();
         return false;
       };
 

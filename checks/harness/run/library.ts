@@ -25,7 +25,7 @@ import { type DriveOptions, driveWorkload } from "./run-workload.ts";
  */
 export type RunOptions<R extends Request = Request> = Omit<
   DriveOptions<R>,
-  "recorder" | "beforeFinalReads" | "readsEveryNode" | "beforeCheck"
+  "recorder" | "beforeFinalReads" | "readsEveryNode" | "onUnansweredRead" | "beforeCheck"
 >;
 
 /**

@@ -57,6 +57,8 @@ export interface DriveOptions<R extends Request = Request> extends CheckRunOptio
   readonly beforeFinalReads?: () => unknown;
   /** Whether every node must answer the final reads. Default: the workload's `isEventual`. */
   readonly readsEveryNode?: boolean;
+  /** Called if a final read gets no response, despite its retries. */
+  readonly onUnansweredRead?: () => void;
   /** Called after the last call, such as to stop the servers while the history is checked. */
   readonly beforeCheck?: () => unknown;
   /** Receives the run's phase and call counts a few times a second. */
@@ -136,7 +138,9 @@ export const driveWorkload = async <R extends Request>(
 
     phase = "final reads";
     const { readsEveryNode = isEventual } = options;
-    const incomplete = await clients.runFinalReads(readsEveryNode, recovery).catch(fail);
+    const incomplete = await clients
+      .runFinalReads(readsEveryNode, recovery, options.onUnansweredRead)
+      .catch(fail);
     if (errors.length > 1) throw new AggregateError(errors, errors.map(String).join("; then "));
     if (errors.length > 0) throw errors[0];
     await options.beforeCheck?.();

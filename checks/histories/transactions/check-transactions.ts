@@ -112,6 +112,8 @@ const POLL_INTERVAL = 2 ** 12;
 
 /** Checks a history of transactions within limits of time and memory, once for all levels. */
 export class LimitedCheck {
+  /** Whether the user has ended the check. */
+  isInterrupted = false;
   readonly #limits: TxnLimits;
   readonly #pacer: Pacer;
   readonly #findings = new TxnFindings();
@@ -156,7 +158,7 @@ export class LimitedCheck {
         if (!this.#pacer.shouldYield) continue;
         await host.pause();
         this.#pacer.begin();
-        if (signal?.aborted) throw new Interrupted(CHECK_INTERRUPTED);
+        if (signal?.aborted) throw new CheckInterrupted();
         this.#assertWithinLimits();
       }
     });
@@ -176,6 +178,7 @@ export class LimitedCheck {
       if (this.#stopped === null) await work();
     } catch (error) {
       if (!(error instanceof Interrupted || error instanceof OutOfMemory)) throw error;
+      this.isInterrupted = error instanceof CheckInterrupted;
       const reason = error instanceof Interrupted ? error.message : OUT_OF_MEMORY;
       this.#stopped =
         this.#phase === "read" ? `${reason} (the history was read only in part)` : reason;
@@ -202,5 +205,9 @@ export class LimitedCheck {
   }
 }
 
-export const CHECK_INTERRUPTED = "the check was interrupted";
+/** Ends a check at the user's request, as opposed to at a limit. */
+export class CheckInterrupted extends Interrupted {
+  override message = "the check was interrupted";
+}
+
 const OUT_OF_MEMORY = "out of memory";

@@ -3,7 +3,7 @@
  * row for each scenario, and the overall verdict.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { counted, sanitize } from "../../base/text.ts";
+import { counted, listed, sanitize } from "../../base/text.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
 import { conclusionOf, isSampledPass } from "../../results/conclusion.ts";
 import type { AsyncCoverage, ConformResult, RandomRuns } from "../../results/conform-report.ts";
@@ -140,6 +140,12 @@ const asyncText = ([first]: readonly ConformResult[]): string => {
 const runsText = ({ done, seed }: RandomRuns, events: number): string =>
   `${counted(events, "event")} in ${counted(done, "random run")} of seed ${seed}`;
 
+/** Names what the scenarios have, but their tests have not tried. */
+export const unexercisedPhrases = (results: readonly ConformResult[]): readonly string[] =>
+  results.flatMap(({ scenario, unexercised }) =>
+    unexercised === undefined ? [] : `in ${scenario}, ${listed(unexercised)}`,
+  );
+
 /** Renders the last line of the report: the overall verdict of all scenarios. */
 export const conformEnd = (results: readonly ConformResult[]): string => {
   const countOf = (verdict: ConformResult["verdict"]): number =>
@@ -151,10 +157,16 @@ export const conformEnd = (results: readonly ConformResult[]): string => {
   if (countOf("budget-exceeded") > 0)
     return `${paint("doubtful", "no verdict within these limits")}: no difference so far\n`;
 
-  const gaps =
-    asyncText(results) + uncheckedText(results.flatMap((result) => result.unchecked ?? []));
-  if (results.some(({ verdict }) => isSampledPass(verdict)))
-    return `${paint("good", "no difference found")}: random runs are not exhaustive\n${gaps}`;
+  const unchecked = results.flatMap((result) => result.unchecked ?? []);
+  const gaps = asyncText(results) + uncheckedText([...unexercisedPhrases(results), ...unchecked]);
+  const sampled = results.find(({ verdict }) => isSampledPass(verdict));
+  if (sampled !== undefined) {
+    const why =
+      sampled.random === null
+        ? "the implementation did not take every outcome"
+        : "random runs are not exhaustive";
+    return `${paint("good", "no difference found")}: ${why}\n${gaps}`;
+  }
 
   const sentence = `: every reachable pair of a node's state and an event was compared in ${all},`;
   const histories = "each after one shortest path to it; --runs N tries others.";

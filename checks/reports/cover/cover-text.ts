@@ -21,6 +21,7 @@ export const coverText = (report: CoverReport, context: ReportContext): string =
     notes: [
       ...report.uncovered.map((target): Row => ["not covered", uncoveredText(target)]),
       ...notesOf(report),
+      ...(report.check.warnings ?? []).map((text): Row => ["warning", text]),
     ],
     rows: filledRows([["explored", context.verbose && counted(report.states, "state")]]),
   };

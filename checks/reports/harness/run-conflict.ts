@@ -27,6 +27,7 @@ export interface RunConflict {
 export interface NamedCall extends RecordedCall {
   /** The label of the call in diagrams and tables: `2`, or `T2` for a transaction. */
   readonly name: string;
+  readonly isTransaction?: true;
   readonly text: string;
 }
 
@@ -59,7 +60,7 @@ const transactionConflict = ({ report, calls }: AnyRun): Found => {
   const named = [...reason.cycle, ...reason.others].flatMap(({ name, operation }) => {
     const call = calls.find(({ start, end }) => (end ?? start) === operation);
     const text = call?.completion?.outcome === "ok" ? "committed" : "transaction";
-    return call === undefined ? [] : [{ ...call, name, text }];
+    return call === undefined ? [] : [{ ...call, name, text, isTransaction: true as const }];
   });
   return { reason, calls: named };
 };
@@ -141,5 +142,5 @@ const relationOf = (fault: FaultPeriod, calls: readonly NamedCall[]): string => 
 
 const namesOf = (calls: readonly NamedCall[]): string => {
   const names = listed(calls.map(({ name }) => name));
-  return names.startsWith("T") ? names : `${calls.length === 1 ? "call" : "calls"} ${names}`;
+  return calls[0]?.isTransaction ? names : `${calls.length === 1 ? "call" : "calls"} ${names}`;
 };

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { WorkloadRun } from "../../harness/run/library.ts";
 import { historyLines } from "../../harness/run/recorder.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
+import { printSubjectWarning } from "../check/caveats.ts";
 import { htmlOf } from "../html.ts";
 import { pageOfRun } from "./run-page.ts";
 import { runText } from "./run-text.ts";
@@ -24,7 +25,13 @@ import { runText } from "./run-text.ts";
  * @category Results
  */
 export const assertPassed = (run: WorkloadRun): void => {
-  if (conclusionOf(run.report.verdict) === "passed") return;
+  if (conclusionOf(run.report.verdict) === "passed") {
+    // A passing test prints no report, so a fault that was never injected would go unnoticed.
+    for (const warning of run.report.warnings)
+      printSubjectWarning(run.report.workload, `warning: ${warning}`);
+    return;
+  }
+
   const error = new AssertionError({ message: runText(run), stackStartFn: assertPassed });
   // Without `showDiff: false`, test runners append a diff of two undefined values.
   throw Object.assign(error, { showDiff: false });

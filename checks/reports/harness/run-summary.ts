@@ -23,6 +23,7 @@ import {
   type CheckedHistory,
   furtherAnomaliesOf,
   historyNotes,
+  satisfiedText,
   unwrittenValueHint,
   verdictText,
 } from "../histories/history-wording.ts";
@@ -84,8 +85,13 @@ export const lineText = (line: string, maxLength: number): string =>
 
 const sentence = (text: string): string => `${capitalised(text)}.`;
 
-const boundsOf = ({ bounds, availability: { required } }: AnyReport): readonly string[] => {
-  const { nodes, concurrency, seconds, rate, faults, seed } = bounds;
+const boundsOf = (report: AnyReport): readonly string[] => {
+  const { nodes, concurrency, seconds, rate, seed } = report.bounds;
+  const { required } = report.availability;
+  const isPass = conclusionOf(report.verdict) === "passed";
+  const faults = report.bounds.faults.map((kind) =>
+    isPass && !report.faults.some(({ name }) => name === kind) ? `${kind} (never injected)` : kind,
+  );
   const pace = rate === null ? "an unlimited rate" : `${counted(rate, "call")} a second`;
   return [
     ...(nodes.length > 0 ? [counted(nodes.length, "node")] : []),
@@ -113,7 +119,7 @@ const wordingOf = (report: AnyReport): Wording => {
       );
       return [
         `nothing found${caveatText({ assumptions })}`,
-        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : predicateOf(history)}.`,
+        `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : satisfiedText(history)}.`,
         ...(validation ? [`The model ${validation.model} explains its logs.`] : []),
         "This is a test, not a proof: it is one sample, and another run may fail.",
         ...others.map((assumption) => `It assumes that ${assumption}.`),
@@ -156,13 +162,6 @@ const logsText = (validation: RunReport["validation"]): string | null => {
   if (validation?.verdict !== "not-explained") return null;
   return `${validation.model} does not explain the logs`;
 };
-
-/**
- * Returns a verdict as the text that follows "The history": `is linearizable`,
- * `satisfies monotonic-reads`.
- */
-const predicateOf = (history: CheckedHistory): string =>
-  verdictText(history).replace(/^(?!satisfies)/, "is ");
 
 /** Returns the result of checking the run's history, with the default guarantee filled in. */
 export const historyOf = ({ history }: RunReport): CheckedHistory | null =>

@@ -47,6 +47,10 @@ export const verdictText = ({ verdict, guarantee }: CheckedHistory): string => {
   return { yes, no, unknown: `unknown whether ${yes}`, vacuous: "vacuous" }[verdict];
 };
 
+/** Words a pass to follow "The history": `is linearizable`, `satisfies monotonic-reads`. */
+export const satisfiedText = ({ guarantee }: CheckedHistory): string =>
+  ADJECTIVES[guarantee] === undefined ? `satisfies ${guarantee}` : `is ${ADJECTIVES[guarantee]}`;
+
 /**
  * Returns the suffix `, assuming that ...` for a verdict, with control characters escaped; empty if
  * the verdict has no assumptions.

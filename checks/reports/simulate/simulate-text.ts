@@ -1,5 +1,6 @@
 /** Renders the report of `simulate` for a model: the result of many random runs (schedules). */
-import { counted, nonEmptyTexts, grouped, sanitize } from "../../base/text.ts";
+import { unspentBudgetText } from "../../analyses/simulate/spending.ts";
+import { counted, nonEmptyTexts, grouped, listed, sanitize } from "../../base/text.ts";
 import { isNamed } from "../../model/instance/for-each.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
 import { MAX_COUNTED_STATES, NOT_CHECKED_REASONS } from "../../results/constants.ts";
@@ -58,7 +59,7 @@ const simulateSummary = (report: SimulateReport, options: SimulateTextOptions): 
   const schedules = counted(runs, guided ? "guided schedule" : "schedule");
   const [headline, ...sentences] = wordingOf(report, options);
   const conclusion = conclusionOf(report.verdict);
-  const gaps = uncheckedSentences(report);
+  const gaps = [...uncheckedSentences(report), ...unspentSentences(report)];
   const isPass = conclusion === "passed";
 
   return {
@@ -139,6 +140,11 @@ const uncheckedSentences = (report: SimulateReport): readonly string[] => {
     ),
   ];
 };
+
+const unspentSentences = ({ unspent }: SimulateReport): readonly string[] =>
+  unspent === undefined
+    ? []
+    : [`No schedule has used ${listed(unspent.map(unspentBudgetText), "or")}.`];
 
 const coverageRows = (report: SimulateReport, options: SimulateTextOptions): readonly Row[] => {
   const { coverage, random, seconds } = report;

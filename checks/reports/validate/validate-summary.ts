@@ -109,11 +109,10 @@ const stopSentence = (report: ValidateReport, limits: LimitOptions): string => {
   if (report.stopped === "depth")
     return `No run was found, but untried choices had left --window ${report.bounds.window}.`;
   // `validate` limits rule calls, not states. Its option `--max-rule-calls` is stored as
-  // `maxStates`, so the shared text names the wrong option, and "states" below means that limit.
-  const stopped = `Stopped by ${stopText(report, limits).replace("--max-states", "--max-rule-calls")}`;
-  return report.stopped === "states"
-    ? `${stopped}: that many rule calls explained no further line.`
-    : `${stopped}.`;
+  // `maxStates`, so "states" means that limit.
+  if (report.stopped !== "states") return `Stopped by ${stopText(report, limits)}.`;
+  const value = limits.maxStates === undefined ? "" : ` ${limits.maxStates}`;
+  return `Stopped by --max-rule-calls${value}: that many rule calls explained no further line.`;
 };
 
 const adviceOf = (report: ValidateReport): readonly string[] => {

@@ -1,4 +1,5 @@
 /** Decides on whose behalf each step of a simulator trace runs: a request, connection or host. */
+import { withoutConnection, WORK_LABELS } from "../../results/session-labels.ts";
 import type { WorldStep } from "../../results/world-report.ts";
 
 export interface Actor {
@@ -17,35 +18,33 @@ export interface SessionPart {
   readonly text: string;
 }
 
-/** Splits a server's label, such as `#2 COMMIT`, into its connection and the remaining text. */
-export const splitLabel = (server: string | null, label: string) => {
-  const [, number, text = ""] = /^(#\d+) (.*)/s.exec(label) ?? [];
-  return number === undefined ? null : { connection: `${server} ${number}`, text };
-};
+export const connectionName = (server: string | null, connection: number): string =>
+  `${server} #${connection}`;
+
+/** The label of a step's message or work, without the number of its connection. */
+export const bareLabelOf = ({ session, message }: WorldStep): string =>
+  withoutConnection(session?.connection, message?.tag ?? "");
 
 export const sessionPartsOf = (steps: readonly WorldStep[]): readonly (SessionPart | null)[] => {
-  const servers = new Set(
-    steps.flatMap(({ statement, node }, at) => (statement === at + 1 ? [node] : [])),
-  );
   const clients = new Map<string, string>();
 
-  const parts = steps.map(({ event, node, from, message }): SessionPart | null => {
-    const kind = event !== "message" ? "work" : servers.has(from) ? "reply" : "statement";
-    const server = kind === "reply" ? from : node;
-    const label = servers.has(server) ? splitLabel(server, message?.tag ?? "") : null;
-    if (label === null) return null;
+  const parts = steps.map((step): SessionPart | null => {
+    const { session, node, from } = step;
+    if (session === undefined) return null;
 
-    if (kind === "statement") clients.set(label.connection, from!);
-    const client = clients.get(label.connection);
-    return client === undefined ? null : { ...label, client, kind };
+    const { kind } = session;
+    const connection = connectionName(kind === "reply" ? from : node, session.connection);
+    if (kind === "statement") clients.set(connection, from!);
+    const client = clients.get(connection);
+    return client === undefined ? null : { connection, client, kind, text: bareLabelOf(step) };
   });
 
   // A write may hold several statements. The server runs the first on arrival, and each of the
   // others in a step of its own, so the arrival must not show them too early.
-  for (const [at, { statement = 0 }] of [...steps.entries()].toReversed()) {
+  for (const [at, { statement = 0, session }] of [...steps.entries()].toReversed()) {
     const [arrival, work] = [parts[statement - 1], parts[at]];
-    if (!arrival || work?.kind !== "work" || !work.text.startsWith("runs ")) continue;
-    const end = arrival.text.lastIndexOf(`; ${work.text.slice("runs ".length)}`);
+    if (!arrival || !work || session?.outcome !== "runs-next") continue;
+    const end = arrival.text.lastIndexOf(`; ${work.text.slice(WORK_LABELS["runs-next"].length)}`);
     if (end < 0) continue;
     parts[statement - 1] = { ...arrival, text: arrival.text.slice(0, end) };
     parts[at] = { ...work, text: arrival.text.slice(end + "; ".length) };

@@ -9,8 +9,9 @@
 import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
+import { REDIS_HANDSHAKE } from "../../sim/trace/sessions.ts";
+import { bareLabelOf } from "./actors.ts";
 import { relevanceOf, requestsOf } from "./relevance.ts";
-import { REDIS_HANDSHAKE, type SessionRoles, sessionRoles } from "./session-roles.ts";
 
 /**
  * The line budget of a printed trace. Essential steps, such as faults, are always shown; other
@@ -62,8 +63,8 @@ export const shownSteps = ({
   const all = [...steps.keys()].slice(setUp);
   const indicesWhere = (predicate: (step: WorldStep) => boolean): number[] =>
     all.filter((at) => predicate(steps[at]!));
-  const roles = sessionRoles(steps);
-  const noise = noiseOf(steps, roles);
+  const roles = steps.map(({ session }) => session?.role ?? null);
+  const noise = noiseOf(steps);
   const meaningful = all.filter((at) => !noise.has(at));
 
   // Collect the steps that are shown however long the output becomes.
@@ -154,13 +155,10 @@ const tagOf = ({ event, message }: WorldStep): string =>
   event === "message" ? (message?.tag ?? "") : "";
 
 /** Returns for each step whether the step only opens or closes a connection. */
-export const handshakesOf = (
-  steps: readonly WorldStep[],
-  roles: SessionRoles,
-): readonly boolean[] =>
+export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] =>
   requestsOf(steps).map(
     (request, at) =>
-      roles[at] === "handshake" ||
+      steps[at]!.session?.role === "handshake" ||
       HANDSHAKE.test(tagOf(steps[at]!)) ||
       REDIS_HANDSHAKE.test(tagOf(steps[request ?? at]!)),
   );
@@ -169,13 +167,13 @@ export const handshakesOf = (
  * Returns the indices of the steps that rarely explain a failure: handshakes, routine database
  * statements, Redis script calls that fail with NOSCRIPT, and disk access inside `node_modules`.
  */
-const noiseOf = (steps: readonly WorldStep[], roles: SessionRoles): ReadonlySet<number> => {
-  const handshakes = handshakesOf(steps, roles);
+const noiseOf = (steps: readonly WorldStep[]): ReadonlySet<number> => {
+  const handshakes = handshakesOf(steps);
   return new Set(
     steps.flatMap((step, at) => {
-      if (/^(?:#\d+ )?NOSCRIPT /.test(tagOf(step))) return [(step.cause ?? 0) - 1, at];
+      if (bareLabelOf(step).startsWith("NOSCRIPT ")) return [(step.cause ?? 0) - 1, at];
       const isOfPackage = step.event === "disk" && step.text.includes("/node_modules/");
-      return handshakes[at]! || roles[at] === "routine" || isOfPackage ? [at] : [];
+      return handshakes[at]! || step.session?.role === "routine" || isOfPackage ? [at] : [];
     }),
   );
 };

@@ -64,7 +64,7 @@ const foldsOf = (
   // After a fault, database sessions that close and reopen are part of the story. So is the end of
   // a session that releases a lock.
   const releases = new Set(
-    steps.flatMap(({ text, cause }) => (text.endsWith("gets its lock") ? [cause] : [])),
+    steps.flatMap(({ session, cause }) => (session?.outcome === "gets-lock" ? [cause] : [])),
   );
   const isStartUp = ({ at, remarks }: DraftRow): boolean =>
     startUp[at]! &&

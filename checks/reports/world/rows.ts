@@ -4,16 +4,17 @@
  * something else happens in that step.
  */
 import { isInjectedEvent } from "../../results/constants.ts";
+import { withoutConnection } from "../../results/session-labels.ts";
 import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { withPlainSpaces } from "../render/terminal.ts";
 import {
   type Actor,
   connectionActor,
+  connectionName,
   respondersOf,
   sessionActors,
   type SessionPart,
   sessionPartsOf,
-  splitLabel,
 } from "./actors.ts";
 import type { RowRemark } from "./page-data.ts";
 import { leftOutText, observedChanges } from "./world-steps.ts";
@@ -30,27 +31,22 @@ export interface DraftRow {
 
 type Remarks = readonly (readonly RowRemark[])[];
 
-const ERROR = /(?:^|; )(?:error \w{5}:|ERR |WRONGTYPE |EXECABORT )/;
-const WAIT = /^waits for /;
-
 export const draftRows = (trace: WorldTrace): readonly DraftRow[] => {
   const { steps } = trace;
   const parts = sessionPartsOf(steps);
   const changes = observedChanges(trace, Infinity);
-  const remarks = steps.map((step, at) => remarksOf(step, changes[at]!, parts[at]!));
+  const remarks = steps.map((step, at) => remarksOf(step, changes[at]!));
   return parts.some(Boolean) ? sessionRows(steps, parts, remarks) : hostRows(steps, remarks);
 };
 
 const remark = (kind: RowRemark["kind"], text: string): RowRemark => ({ kind, text });
 
-const remarksOf = (step: WorldStep, change: string | null, part: SessionPart | null) => [
+const remarksOf = (step: WorldStep, change: string | null) => [
   ...step.deviations.map((text) => remark("deviation", text)),
   ...(step.action === "discard" ? [remark("error", "is not delivered")] : []),
-  ...step.notes.map((note) => {
-    const label = part && splitLabel(step.node, note);
-    if (label === null) return remark("note", note);
-    const text = label.connection === part!.connection ? label.text : note;
-    return WAIT.test(label.text)
+  ...step.notes.map((note, at) => {
+    const text = withoutConnection(step.session?.connection, note);
+    return step.session?.waits?.includes(at)
       ? remark("wait", text.replace(" of #", " of connection #"))
       : remark("note", text);
   }),
@@ -102,13 +98,18 @@ const sessionRows = (
   const latest = new Map<string, DraftRow>();
 
   const addSessionStep = (at: number, { connection, kind, text }: SessionPart): void => {
+    const { outcome } = steps[at]!.session!;
     const previous = latest.get(connection);
     const row = { at, actor: actors[at]!, text, connection, remarks: [...remarks[at]!] };
     if (kind === "reply") {
       if (!isPlainArrival(steps, at, remarks)) rows.push({ ...row, text: `reply: ${text}` });
-    } else if (kind === "work" && text === "continues") {
+    } else if (outcome === "continues") {
       if (row.remarks.length > 0) rows.push({ ...row, actor: null, text: steps[at]!.text });
-    } else if (text === "commits" && previous === rows.at(-1) && steps[at]!.deviations.length === 0)
+    } else if (
+      outcome === "commits" &&
+      previous === rows.at(-1) &&
+      steps[at]!.deviations.length === 0
+    )
       previous!.remarks.push(...row.remarks);
     else {
       if (kind === "statement" && previous && isBlocked(previous))
@@ -118,9 +119,8 @@ const sessionRows = (
     }
   };
 
-  const addResult = (at: number, client: string, connection: string, text: string): void => {
+  const addResult = (at: number, client: string, connection: string, result: RowRemark): void => {
     const row = latest.get(connection);
-    const result = remark(ERROR.test(text) ? "error" : "result", text);
     const isPending = row !== undefined && !isAnswered(row);
     if (row && (row.at === at || (isPending && steps[at]!.time - steps[row.at]!.time < 1))) {
       row.remarks.splice(row.remarks.findLastIndex(isAnswer) + 1, 0, result);
@@ -134,13 +134,15 @@ const sessionRows = (
     latest.set(connection, late);
   };
 
-  for (const [at, { text, node, sends }] of steps.entries()) {
+  for (const [at, { text, node, sends, replies = [] }] of steps.entries()) {
     if (parts[at]) addSessionStep(at, parts[at]);
     else rows.push({ at, actor: actors[at]!, text, remarks: [...remarks[at]!] });
 
-    for (const { to, tag } of sends) {
-      const label = splitLabel(node, tag);
-      if (label && latest.has(label.connection)) addResult(at, to, label.connection, label.text);
+    for (const { send, connection, isError } of replies) {
+      const { to, tag } = sends[send]!;
+      const name = connectionName(node, connection);
+      const result = remark(isError ? "error" : "result", withoutConnection(connection, tag));
+      if (latest.has(name)) addResult(at, to, name, result);
     }
   }
   return rows;

@@ -1,16 +1,15 @@
 /** Finds the steps of a simulator trace that only prepare the work: starts, logins, migrations. */
 import type { WorldStep } from "../../results/world-report.ts";
+import { bareLabelOf } from "./actors.ts";
 import { handshakesOf } from "./elision.ts";
-import { sessionRoles } from "./session-roles.ts";
 
-const SCHEMA_CHANGE = /^#\d+ (?:runs )?(?:create|alter|drop) /i;
-const MIGRATION_END = /^#\d+ (?:commit|end)\b|migrat|advisory_unlock/i;
-const TRANSPORT = /^(?:#\d+ )?TLS hello$/;
+const SCHEMA_CHANGE = /^(?:create|alter|drop) /i;
+const MIGRATION_END = /^(?:commit|end)\b|migrat|advisory_unlock/i;
 
 /** Returns for each step whether it is start-up, or a database driver's housekeeping. */
 export const startUpOf = (steps: readonly WorldStep[]): readonly boolean[] => {
-  const roles = sessionRoles(steps);
-  const handshakes = handshakesOf(steps, roles);
+  const roles = steps.map(({ session }) => session?.role);
+  const handshakes = handshakesOf(steps);
   const statements = steps.filter(
     ({ statement }, at) => statement === at + 1 && (roles[at] === "read" || roles[at] === "change"),
   );
@@ -20,7 +19,7 @@ export const startUpOf = (steps: readonly WorldStep[]): readonly boolean[] => {
 
   return steps.map((step, at) => {
     const { event, action, text, statement } = step;
-    if (handshakes[at]! || TRANSPORT.test(labelOf(step))) return true;
+    if (handshakes[at]! || bareLabelOf(step) === "TLS hello") return true;
     if (statement !== undefined)
       return (
         migration.has(steps[statement - 1]!) ||
@@ -32,9 +31,7 @@ export const startUpOf = (steps: readonly WorldStep[]): readonly boolean[] => {
   });
 };
 
-const labelOf = ({ message }: WorldStep): string => message?.tag ?? "";
-
-const changesSchema = (step: WorldStep): boolean => SCHEMA_CHANGE.test(labelOf(step));
+const changesSchema = (step: WorldStep): boolean => SCHEMA_CHANGE.test(bareLabelOf(step));
 
 /**
  * The first statements of a run, up to the last change of the schema and its bookkeeping. Empty
@@ -42,8 +39,10 @@ const changesSchema = (step: WorldStep): boolean => SCHEMA_CHANGE.test(labelOf(s
  */
 const migrationOf = (statements: readonly WorldStep[]): ReadonlySet<WorldStep> => {
   const last = statements.findLastIndex(changesSchema);
-  const end = statements.findIndex((step, at) => at > last && !MIGRATION_END.test(labelOf(step)));
+  const end = statements.findIndex(
+    (step, at) => at > last && !MIGRATION_END.test(bareLabelOf(step)),
+  );
   const first = last < 0 || end < 0 ? [] : statements.slice(0, end);
-  const connections = new Set(first.map((step) => `${step.node} ${labelOf(step).split(" ")[0]}`));
+  const connections = new Set(first.map((step) => `${step.node} ${step.session?.connection}`));
   return new Set(connections.size === 1 && !first.some(({ request }) => request) ? first : []);
 };

@@ -28,11 +28,15 @@ export const pageOfWorld = (
 ): WorldPage => {
   const { world, property, schedule, reason, run, vacuity } = report;
   const trace = sanitizeReport(rawTrace);
+  // Other reasons may begin with the name of a host, whose case must stay.
+  const isLiveness = report.properties.some(
+    ({ name, kind }) => name === property && kind === "eventually",
+  );
   const deviations = (schedule ?? run)?.deviations ?? [];
   const sentences = deviations.length === 0 ? [] : [`In this run ${deviations.join("; ")}.`];
   if (raceSentence(report) !== null) sentences.unshift(`${reason}.`);
   else if (reason !== null && rawTrace.conflict === null)
-    sentences.push(`${reason.startsWith("it ") ? capitalised(reason) : reason}.`);
+    sentences.push(`${isLiveness ? capitalised(reason) : reason}.`);
   if (vacuity.length > 0) sentences.push(`${capitalised(vacuity.join("; "))}.`);
   else if (run) sentences.push(`This run violates no property${assumingText(report)}.`);
   const verdict = vacuity.length > 0 ? "vacuous" : "nothing found";

@@ -15,7 +15,6 @@ import { outcomeText } from "../trace/why-text.ts";
 import { handshakesOf, STEP_TEXT_WIDTH, shownSteps } from "./elision.ts";
 import { hostOutputText } from "./output-text.ts";
 import { raceDifferenceLines } from "./race-text.ts";
-import { sessionRoles } from "./session-roles.ts";
 import { conflictView, leftOutText, observedChanges, sizeText, timeText } from "./world-steps.ts";
 
 /**
@@ -99,8 +98,7 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
   const { steps } = trace;
   const shown = shownSteps(trace);
   const changes = observedChanges(trace);
-  const roles = sessionRoles(steps);
-  const handshakes = handshakesOf(steps, roles);
+  const handshakes = handshakesOf(steps);
 
   const descriptions = new Map<Step, StepDescription>();
   const shownSources = new Set<string | null>();
@@ -108,7 +106,7 @@ const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
     const step = steps[index]!;
     // A source location that an earlier step has shown is printed again only if it needs no extra
     // line, or if the step is a database statement.
-    const isStatement = roles[index] === "read" || roles[index] === "change";
+    const isStatement = step.session?.role === "read" || step.session?.role === "change";
     const hasPlace =
       isStatement ||
       !shownSources.has(step.source) ||

@@ -21,13 +21,6 @@ export const STEP_TIMEOUT = 10;
 const NOT_ENDED = "a step has not ended";
 
 /**
- * Whether a problem is a step that exceeded its time limit. Callers do not repeat such a run to
- * find the source line, since it would hang just as long again.
- */
-export const isEndlessStep = ({ message }: { readonly message: string }): boolean =>
-  message.startsWith(NOT_ENDED);
-
-/**
  * The name of the global symbol under which the watchdog thread finds the interrupt handler. It
  * includes this file's URL, so that two copies of the package do not collide.
  */
@@ -46,9 +39,14 @@ export const raiseStepLimit = (seconds: number): void => {
 /** The current time limit of a step, in ms. */
 export const stepLimit = (): number => Atomics.load(limit, 0);
 
-/** The message for a step that waits too long for something outside the simulation. */
-export const unendedStepMessage = (cause: string): string =>
-  `${NOT_ENDED} after ${stepLimit() / 1000} s, since ${cause}: if it is only slow, raise \`stepTimeout\``;
+/** The error of a step that waits too long for something outside the simulation. */
+export class UnendedStep extends Error {
+  constructor(cause: string) {
+    super(
+      `${NOT_ENDED} after ${stepLimit() / 1000} s, since ${cause}: if it is only slow, raise \`stepTimeout\``,
+    );
+  }
+}
 
 export const installWatchdog = (patches: Patches): void => {
   if (!isStarted) startThread(watch, watched);
@@ -123,7 +121,7 @@ const stop = (incarnation: Incarnation, stack: Error): void => {
   // A world's first machine has no `main`, and evaluates the properties. It is not one of the
   // user's hosts, so the report of a loop on that machine names no host.
   const host = machine.id === 0 && machine.main === null ? null : machine.name;
-  run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack);
+  run.report(`${NOT_ENDED} after ${time}: ${advice}`, host, stack, true);
   incarnation.isAlive = false;
 
   // Termination skips `finally` blocks, and Node aborts if its stack of async contexts is left

@@ -169,7 +169,7 @@ export interface Run extends Extensible {
    * Records why the world cannot be simulated, which ends the run after the current step. Only the
    * first report of a run is kept.
    */
-  report(message: string, host: string | null, stack: Error | null): void;
+  report(message: string, host: string | null, stack: Error | null, isEndlessStep?: boolean): void;
 }
 
 /**
@@ -177,6 +177,11 @@ export interface Run extends Extensible {
  * the verdict `invalid-model`, and is never a violation.
  */
 export interface RunProblem {
+  /**
+   * Whether a step has exceeded its time limit. Callers do not repeat such a run to find the source
+   * line, since it would hang just as long again.
+   */
+  readonly isEndlessStep?: boolean;
   readonly message: string;
   readonly host: string | null;
   /** Holds the stack trace of the code that caused the problem; null if that code is unknown. */

@@ -29,6 +29,8 @@ export interface Packet {
    * loop can read it in the current poll phase.
    */
   readonly isPrompt?: boolean;
+  /** Set for a statement to a real server. */
+  readonly session?: Origin["session"];
 }
 
 /**
@@ -195,6 +197,7 @@ export class Link implements DeliveryGate {
     if (value !== null) run.noteDisturbance(delay);
 
     const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
+    if (origin !== null && packet.session !== undefined) origin.session = packet.session;
     if (this.#event !== null) this.#event.latency = null;
     const { length } = this.#queue;
     this.#queue.push({

@@ -3,6 +3,7 @@
  * which is slow, so only the first run of a search and the replays of a schedule keep a log.
  */
 import type { WorldEvent } from "../../results/constants.ts";
+import type { StepSession } from "../../results/world-report.ts";
 import type { Deviation } from "./choices.ts";
 import type { HandledRequest, RequestContext } from "./request-context.ts";
 
@@ -23,6 +24,8 @@ export interface Origin {
    * the server's steps that serve it, and for the reply.
    */
   request?: RunLogEntry | undefined;
+  /** Set if the event belongs to a connection to a real server. */
+  session?: Pick<StepSession, "connection" | "kind">;
   /**
    * For a reply of a real server, a hash of the content that must recur when the run is replayed.
    */

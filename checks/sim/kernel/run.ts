@@ -187,7 +187,7 @@ export class KernelRun extends Extensible implements Run {
     if (!this.warnings.has(text)) this.warnings.set(text, { warning, stack: stackOf?.() ?? null });
   }
 
-  report(message: string, host: string | null, stack: Error | null): void {
-    this.problem ??= { message, host, stack };
+  report(message: string, host: string | null, stack: Error | null, isEndlessStep = false): void {
+    this.problem ??= { message, host, stack, ...(isEndlessStep && { isEndlessStep }) };
   }
 }

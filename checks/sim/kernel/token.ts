@@ -6,7 +6,7 @@
  * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of the
  * latest version. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
  */
-import { UsageError } from "../../base/errors.ts";
+import { optionError } from "../../base/errors.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
 import { LATEST_TOKEN_VERSION, type TokenVersion } from "./compatibility.ts";
 import { parseTrial } from "./trial.ts";
@@ -35,11 +35,11 @@ export const parseReplayToken = (token: string): RunSchedule => {
   const words = token.split(";").map((part) => part.trim().replaceAll(/\s+/g, " "));
   const prefix = /^v\d+$/i.test(words[0]!) ? words.shift()!.toLowerCase() : null;
   if (prefix !== null && !VERSIONS.has(prefix))
-    throw new UsageError(`replay: a token that starts with ${prefix} needs a later Strategos`);
+    throw optionError("replay", `a token that starts with ${prefix} needs a later Strategos`);
 
   const [seed = "", ...parts] = words;
   if (!/^\d+$/.test(seed) || Number(seed) >= 2 ** 32)
-    throw new UsageError(`replay: a token starts with its seed, as in "1; disk a #4=5"`);
+    throw optionError("replay", `a token starts with its seed, as in "1; disk a #4=5"`);
 
   const trial = parseTrial(parts[0] ?? "", Number(seed));
   if (trial !== null) parts.shift();
@@ -51,6 +51,6 @@ export const parseReplayToken = (token: string): RunSchedule => {
 const parseDeviation = (part: string): Deviation => {
   const [, site, index, value] = /^(\S+ .+?) ?#([1-9]\d*) ?= ?(.+)$/.exec(part) ?? [];
   if (site === undefined || value === undefined)
-    throw new UsageError(`replay: "${part}" is no deviation: expected one like "disk a #4=5"`);
+    throw optionError("replay", `"${part}" is no deviation: expected one like "disk a #4=5"`);
   return { site, index: Number(index), value };
 };

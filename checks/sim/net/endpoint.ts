@@ -8,10 +8,12 @@
  * `getsockname` have the names that Node uses.
  */
 import { AsyncResource } from "node:async_hooks";
+import { withConnection } from "../../results/session-labels.ts";
 import type { LoopPhase } from "../kernel/event-loop.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import { type Link, watchPartitions } from "../kernel/link.ts";
 import type { Death, Incarnation, SimEvent } from "../kernel/interfaces.ts";
+import type { Origin } from "../kernel/log.ts";
 import { SOCKET_RESOURCE } from "../kernel/request-context.ts";
 import { TICK } from "../kernel/time.ts";
 import { MERGE_ALL, chooseCuts } from "./cuts.ts";
@@ -102,7 +104,8 @@ export class Endpoint extends AsyncResource {
    * as PostgreSQL. Such writes are never split or merged, since that server's parser is not under
    * test.
    */
-  describe: ((bytes: Buffer) => string) | null = null;
+  session: { readonly connection: number; readonly describe: (bytes: Buffer) => string } | null =
+    null;
   readonly incarnation: Incarnation;
   /** The data that has arrived, but that the socket has not read yet. */
   readonly #inbox: Buffer[] = [];
@@ -361,9 +364,10 @@ export class Endpoint extends AsyncResource {
     this.#outstanding += bytes.length;
     run.mixData(bytes);
 
-    if (this.describe !== null) {
-      const label = run.log === null ? "" : this.describe(bytes);
-      return this.#send(bytes, () => label);
+    if (this.session !== null) {
+      const { connection, describe } = this.session;
+      const label = run.log === null ? "" : withConnection(connection, describe(bytes));
+      return this.#send(bytes, () => label, { connection, kind: "statement" });
     }
 
     const latest = this.#latestSegment;
@@ -397,14 +401,14 @@ export class Endpoint extends AsyncResource {
     return offsets ?? (this.link!.isHeldBack ? [] : null);
   }
 
-  #send(bytes: Buffer, describe: (bytes: Buffer) => string): void {
+  #send(bytes: Buffer, describe: (bytes: Buffer) => string, session?: Origin["session"]): void {
     const segment = { bytes };
     this.#latestSegment = segment;
     const deliver = (): void => {
       if (this.#latestSegment === segment) this.#latestSegment = null;
       this.peer!.#receive(segment.bytes);
     };
-    this.link!.send({ label: () => describe(segment.bytes), deliver });
+    this.link!.send({ label: () => describe(segment.bytes), deliver, session });
   }
 
   #receive(bytes: Buffer): void {

@@ -50,10 +50,10 @@ export class Listener extends AsyncResource {
   /** Writes the bound address into `out`. As in Node, it is undefined for a Unix socket. */
   readonly getsockname: ((out: object) => number) | undefined;
   /**
-   * Set only if a real server, such as PostgreSQL, is behind this port. It creates the function
-   * that labels the writes of a new client for the trace.
+   * Set only if a real server, such as PostgreSQL, is behind this port. It numbers the connection
+   * of a new client, and creates the function that labels its writes for the trace.
    */
-  protocol: (() => (bytes: Buffer) => string) | null = null;
+  protocol: (() => Endpoint["session"]) | null = null;
   readonly #listeners: Set<Listener>;
 
   constructor(incarnation: Incarnation, at: Address, accept: Listener["accept"]) {
@@ -179,7 +179,7 @@ export const connect = (
     server.link = returnLink;
     server.peer = client;
     client.peer = server;
-    client.describe = listener.protocol?.() ?? null;
+    client.session = listener.protocol?.() ?? null;
 
     // A listener that closes resets the connections that it has not accepted.
     const hasClosed = (): boolean => listenerAt(server.incarnation, client.remote!) !== listener;

@@ -184,7 +184,7 @@ const startHandshake = (socket: TLSSocket, unread?: Buffer): void => {
   // Skip the TLS handshake if the peer is a real server behind the simulator's proxy, such as
   // PostgreSQL. That server runs without TLS, so just tell the client that the connection is
   // secure.
-  if (endpoint.describe !== null)
+  if (endpoint.session !== null)
     return endpoint.scheduleInPhase("poll", "TLS connects", () => {
       if (!socket.destroyed) establish(socket, servername, false);
     });

@@ -3,6 +3,7 @@
  * steps of the simulation: one for each statement, and another for the commit of an implicit
  * transaction. `session.ts` runs each step on the real server. `wire.ts` lists the message types.
  */
+import { WORK_LABELS } from "../../results/session-labels.ts";
 import { bufferOf } from "../servers/client.ts";
 import type { ServerClient } from "../servers/driver.ts";
 import { SqlError } from "./backend.ts";
@@ -303,7 +304,7 @@ export class PostgresConnection {
     const onlyReads = this.#executed.every(
       (statement) => statement.verb === "select" || isControl(statement),
     );
-    await this.#client.step(onlyReads ? "" : "commits");
+    await this.#client.step(onlyReads ? "" : WORK_LABELS.commits);
   }
 
   /**
@@ -320,7 +321,8 @@ export class PostgresConnection {
     syncs: boolean,
     hidden = "",
   ): Promise<PgMessage[]> {
-    if (this.#isStepUsed) await this.#client.step(`runs ${sqlLabel(statement?.text ?? "")}`);
+    if (this.#isStepUsed)
+      await this.#client.step(WORK_LABELS["runs-next"] + sqlLabel(statement?.text ?? ""));
     this.#isStepUsed = true;
     if (statement !== undefined) this.#executed.push(statement);
 

@@ -8,6 +8,7 @@
  */
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
+import { WORK_LABELS } from "../../results/session-labels.ts";
 import type { ServerClient, ServerEvent, BuiltInServerHost } from "../servers/driver.ts";
 import type { SqlRows } from "./backend.ts";
 import type { ScratchDatabase } from "./database.ts";
@@ -191,7 +192,7 @@ export class Sessions {
       // lock once nobody blocks it. A backend that is not frozen runs on, and may already be
       // waiting for a second lock. So any change in who blocks it means that it got the first lock.
       const isGranted = areStopped ? blockers[at] === "" : blockers[at] !== wait.blockers;
-      if (isGranted) wait.grant ??= wait.client.schedule("gets its lock");
+      if (isGranted) wait.grant ??= wait.client.schedule(WORK_LABELS["gets-lock"]);
     }
   }
 

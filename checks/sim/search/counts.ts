@@ -18,7 +18,12 @@ import type { RunResult } from "./play.ts";
  */
 export type Finding =
   | { readonly kind: "violation"; readonly schedule: RunSchedule; readonly property: string }
-  | { readonly kind: "problem"; readonly schedule: RunSchedule; readonly problem: WorldProblem }
+  | {
+      readonly kind: "problem";
+      readonly schedule: RunSchedule;
+      readonly problem: WorldProblem;
+      readonly isEndlessStep: boolean;
+    }
   | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
 
 /** The initial values of the counters that are merged by addition. */
@@ -178,7 +183,10 @@ export const findingOf = (result: RunResult): Finding | null => {
   return stage.history.result?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };
 
-export const problemIn = (schedule: RunSchedule, { message, host, stack }: RunProblem): Finding => {
+export const problemIn = (
+  schedule: RunSchedule,
+  { message, host, stack, isEndlessStep = false }: RunProblem,
+): Finding => {
   const problem = { message, host, source: placeOf(stack), token: tokenOf(schedule) };
-  return { kind: "problem", schedule, problem };
+  return { kind: "problem", schedule, problem, isEndlessStep };
 };

@@ -1,5 +1,5 @@
 /** Validates the options of a search, and merges them with the world's options and the defaults. */
-import { UsageError } from "../../base/errors.ts";
+import { optionError, UsageError } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
 import {
   FUNCTION,
@@ -89,7 +89,7 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
   for (const [fault, budget] of Object.entries(faults)) validateBudget(fault, budget);
   const ignored = (["seed", "runs", "deviations"] as const).find((name) => name in given);
   if (replay !== undefined && ignored !== undefined)
-    throw new UsageError(`${ignored}: a replay runs one schedule, which its token determines`);
+    throw optionError(ignored, "a replay runs one schedule, which its token determines");
 
   return {
     faults,

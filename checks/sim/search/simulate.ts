@@ -7,7 +7,7 @@ import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
 import { cancellationAt } from "../../base/pacer.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
-import { isEndlessStep, STEP_TIMEOUT } from "../guards/watchdog.ts";
+import { STEP_TIMEOUT } from "../guards/watchdog.ts";
 import { deviationToken, parseReplayToken, tokenOf } from "../kernel/token.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { stopServers } from "../servers/running.ts";
@@ -216,7 +216,7 @@ const stoppedAtStart = (stop: RunStopped, token: string | undefined): SearchResu
  */
 const blameTimeoutForLoop = (totals: RunCounts): void => {
   const { found } = totals;
-  if (found?.kind !== "problem" || !isEndlessStep(found.problem)) return;
+  if (found?.kind !== "problem" || !found.isEndlessStep) return;
 
   addWarning(totals, { kind: "slow-step" }, found.problem.source);
   totals.found = { kind: "stop", stopped: "time" };
@@ -278,7 +278,7 @@ const explain = async (result: SearchResult): Promise<SearchResult> => {
   const isReplay = result.search.replayed !== null;
   const { found } = totals;
 
-  if (found?.kind === "problem" && found.problem.source === null && !isEndlessStep(found.problem)) {
+  if (found?.kind === "problem" && found.problem.source === null && !found.isEndlessStep) {
     const located = findingOf(await rerun(subject, found.schedule, "traced"));
     if (located?.kind === "problem" && located.problem.source !== null) totals.found = located;
   }

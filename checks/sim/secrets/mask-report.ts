@@ -18,6 +18,7 @@ const VERBATIM_FIELDS = new Set([
   "event",
   "action",
   "kind",
+  "session",
 ]);
 /** The report's fields that hold the user's own data, in which even a key may be a credential. */
 const DATA_FIELDS = new Set(["observed", "seen", "calls"]);

@@ -5,6 +5,7 @@
  * When `serve` awaits `read`, `step` or `wait`, it pauses, and the run takes its next step.
  */
 import { crc32 } from "node:zlib";
+import { withConnection, WORK_LABELS } from "../../results/session-labels.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import { Killed } from "../kernel/lifecycle.ts";
 import type { RunLogEntry, Origin } from "../kernel/log.ts";
@@ -136,13 +137,14 @@ export class SimulatedClient implements ServerClient {
     this.#suspender.assertSuspended();
     const { run } = this.#incarnation;
     const copy = Buffer.from(bytes);
-    const text = run.log === null ? "" : `#${this.id} ${label?.() ?? describeBytes(copy)}`;
+    const text = run.log === null ? "" : withConnection(this.id, label?.() ?? describeBytes(copy));
     if (this.#isAborted || copy.length === 0 || !this.#endpoint.push(copy, () => text)) return;
 
     const digest = crc32(stable);
     run.mix(digest);
     const origin = run.log?.sendings.at(-1)!.origin;
-    if (origin !== undefined) this.#linkToRequest(Object.assign(origin, { digest }));
+    const session = { connection: this.id, kind: "reply" } as const;
+    if (origin !== undefined) this.#linkToRequest(Object.assign(origin, { digest, session }));
   }
 
   async step(label = ""): Promise<void> {
@@ -153,7 +155,7 @@ export class SimulatedClient implements ServerClient {
   schedule(label: string, ms?: number): ServerEvent {
     this.#suspender.assertSuspended();
     const incarnation = this.#incarnation;
-    const describe = (): string => `#${this.id} ${label || "continues"}`;
+    const describe = (): string => withConnection(this.id, label || WORK_LABELS.continues);
     const run = (): void => {
       handle.isDue = true;
       this.#wake();
@@ -166,6 +168,7 @@ export class SimulatedClient implements ServerClient {
         ? incarnation.schedule(TICK, task)
         : incarnation.setTimer(ms, describe, run, ms);
     if (ms !== undefined) incarnation.run.timers.add(Math.ceil(ms));
+    if (event.origin !== null) event.origin.session = { connection: this.id, kind: "work" };
     if (event.origin !== null && label !== "") this.#linkToRequest(event.origin);
 
     const cancel = (): void => {
@@ -189,7 +192,7 @@ export class SimulatedClient implements ServerClient {
   }
 
   note(text: string): void {
-    this.#incarnation.note(`#${this.id} ${text}`);
+    this.#incarnation.note(withConnection(this.id, text));
   }
 
   slowness(): number {

@@ -4,7 +4,7 @@
  * the driver, or a server that does not answer in time, makes the world invalid.
  */
 import { clearTimeout, setTimeout } from "node:timers";
-import { stepLimit, unendedStepMessage } from "../guards/watchdog.ts";
+import { stepLimit, UnendedStep } from "../guards/watchdog.ts";
 import type { AssumptionScope, WorldAssumption } from "../kernel/caveats.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
@@ -140,11 +140,10 @@ export class RealHost implements ServerHost, Suspender {
   listen(incarnation: Incarnation): void {
     const at = { address: "0.0.0.0", port: this.#driver.port };
     const listener = listen(incarnation, at, (endpoint) => this.#accept(endpoint)) as Listener;
-    listener.protocol = () => {
-      const tag = `#${++this.#connections}`;
-      const describe = this.#driver.describer?.() ?? describeBytes;
-      return (bytes: Buffer) => `${tag} ${describe(bytes)}`;
-    };
+    listener.protocol = () => ({
+      connection: ++this.#connections,
+      describe: this.#driver.describer?.() ?? describeBytes,
+    });
 
     incarnation.onDeath.add(() =>
       this.suspend(async () => {
@@ -213,15 +212,15 @@ export class RealHost implements ServerHost, Suspender {
   #expire(): void {
     if (this.#interrupt === null) return;
     const cause = `${this.name} has not answered`;
-    this.#running.failure = new Error(unendedStepMessage(cause));
+    this.#running.failure = new UnendedStep(cause);
     this.#interrupt(this.#running.failure);
   }
 
   #fail(error: unknown): void {
-    this.#report((error as Error | null)?.message ?? String(error));
+    this.#report((error as Error | null)?.message ?? String(error), error instanceof UnendedStep);
   }
 
-  #report(message: string): void {
-    this.machine.run.report(message, this.name, this.#declarationStack);
+  #report(message: string, isEndlessStep = false): void {
+    this.machine.run.report(message, this.name, this.#declarationStack, isEndlessStep);
   }
 }

@@ -23,7 +23,7 @@ export const requestServedBy = (log: RunLog, at: number): HandledRequest | null 
 
   const { handling } = origin;
   // A statement that is lost in flight has no `origin.request`, since no server has read it.
-  const isLost = kind === "message" && /^#\d+ /.test(label);
+  const isLost = kind === "message" && origin.session !== undefined;
   const statement = origin.request ?? (isLost ? log.entries[at] : undefined);
   const isResponse =
     handling && /^\d{3}\b/.test(label) && log.entries[handling.entry]!.from === host;

@@ -9,6 +9,7 @@ import { downBy } from "../../semantics/explanation/step-effects.ts";
 import { requestServedBy } from "./attribution.ts";
 import { type Outline, outlineOf } from "./outline.ts";
 import { NO_VIOLATION, type Recording } from "./recording.ts";
+import { repliesAmong, withSessions } from "./sessions.ts";
 import { sentMessageOf, stepOf } from "./steps.ts";
 import { explainRun } from "./why.ts";
 
@@ -22,7 +23,8 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
   const { log, stage, observed, arrays } = recording;
   const outline = outlineOf(recording);
   const { entries, numbers } = outline;
-  const steps = stepsOf(recording, outline);
+  const sessions = outline.steps.map(({ group }) => entries[group[0]]!.origin?.session);
+  const steps = withSessions(stepsOf(recording, outline), sessions);
 
   const arrived = new Set(entries.map(({ origin }) => origin));
   const pending = log.sendings.filter(
@@ -71,6 +73,7 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
     const arrival = entries[group[0]]!.origin?.request;
     const statement = arrival && stepNumbers.get(arrival);
     const request = requestServedBy(log, group[0]);
+    const replies = repliesAmong(sendings);
     const step: WorldStep = {
       ...stepOf(log, group),
       sends: sendings.map(sentMessageOf).map(({ to, tag, payload }) => ({ to, tag, payload })),
@@ -79,6 +82,7 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
       ...(change !== undefined && { observed: observed.get(change)! }),
       ...(skipped > 0 && { skipped }),
       ...(statement !== undefined && { statement }),
+      ...(replies.length > 0 && { replies }),
       ...(request !== null && { request: { id: request.id, text: request.text } }),
     };
 

@@ -3,6 +3,7 @@
  * from its own callbacks, so the stack trace of the write often has no line of the user's code.
  */
 import { firstFound, getOrCreate } from "../../base/collections.ts";
+import { withoutConnection } from "../../results/session-labels.ts";
 import type { RunLogEntry, RunLog } from "../kernel/log.ts";
 import { placeOf, userPlaceOf } from "./places.ts";
 
@@ -54,8 +55,9 @@ const latestPlace = ({ entries, promises }: RunLog, request: RunLogEntry): strin
 
 const isRequest = (entry: RunLogEntry): boolean => entry.origin?.request === entry;
 
-/** The label of a request without its first word, which is the number of its connection. */
-const textOf = ({ label }: RunLogEntry): string => label.slice(label.indexOf(" "));
+/** The label of a request without the number of its connection. */
+const textOf = ({ label, origin }: RunLogEntry): string =>
+  withoutConnection(origin?.session?.connection, label);
 
 /**
  * The line of the user's code that sent a request or awaits its reply; null if neither is known.

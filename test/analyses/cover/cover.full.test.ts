@@ -12,6 +12,7 @@ import {
 } from "../../../models/language/protocol.ts";
 import failover from "../../../models/elections/failover.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
+import { questions } from "../../conform/toys.ts";
 import { coveredKinds, reachableKinds } from "./oracle.ts";
 
 const { model, observe, rules, to } = vocabulary({
@@ -204,6 +205,12 @@ describe("the report of cover", () => {
       verdict: "covered",
       uncovered: [{ kind: "rule", name: "inbox.Never", reason: "never" }],
     });
+  });
+
+  it("passes on the warnings of the check", async () => {
+    const scenarios = { only: { parameters: {}, faults: { crash: 1, restart: 1 } } };
+    const report = await cover({ ...questions(1), scenarios });
+    expect(report.check.warnings?.join()).toContain("answerer never restarts");
   });
 
   it("names a fault that never happens, and is vacuous like the check", async () => {

@@ -40,6 +40,15 @@ it("passes a correct node, and writes its history, its messages and its log", as
   ]);
 });
 
+it.for([false, true])("counts a partition as tried only if it hits a message: %s", async (hits) => {
+  const gossip = hits ? 'send(me === "n0" ? "n1" : "n0", { type: "gossip" });' : "";
+  const node = nodeThat(`if (body.type === "echo") { ${gossip} reply({ echo: body.echo }); }`);
+  const options = { nodeCount: 2, seconds: 2, interval: 0.2, timeout: 100 };
+  const { report } = await run(node, { ...options, faults: ["partition"] });
+  expect(report.assumptions!.join().includes("but partition")).toBe(hits);
+  expect(report.warnings.join().includes("had no effect")).toBe(!hits);
+});
+
 it("tells ids beyond 2^53 apart", async () => {
   const code = `const id = 2n ** 62n + BigInt(seen.length);
     print(JSON.stringify({ src: me, dest: src, body: { type: "generate_ok", in_reply_to: body.msg_id, id: 0 } })

@@ -1,6 +1,8 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Fault } from "../../../checks/harness/nemesis/schedule.ts";
 import { driveWorkload } from "../../../checks/harness/run/run-workload.ts";
+import { assertPassed } from "../../../checks/reports/harness/run-outputs.ts";
+import { runSummary } from "../../../checks/reports/harness/run-summary.ts";
 import { after, inVirtualTime, memory, never, READ, register, run } from "../run/systems.ts";
 
 /** A fault that logs its injections and healings. */
@@ -44,6 +46,12 @@ describe("the nemesis", () => {
   it("warns of a fault that the run was too short for", async () => {
     const { report } = await run({ faults: { kill: victim }, interval: 5 });
     expect(report.warnings).toEqual(["the run ended before any fault of the kind kill"]);
+    expect(runSummary(report).bounds).toContain("faults: kill (never injected)");
+
+    const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    assertPassed({ report, calls: [] });
+    expect(write.mock.calls.join()).toContain("warning: the run ended before any fault");
   });
 
   it("does not hold a fault beyond the end after a slow injection", async () => {

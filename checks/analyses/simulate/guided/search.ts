@@ -18,6 +18,7 @@ import { increase } from "../../../base/collections.ts";
 import type { Random } from "../../../base/random.ts";
 import { isRetransmitting } from "../../../engine/states/quiescence.ts";
 import { noCounts, type ScheduleCounts } from "../coverage.ts";
+import { raiseSpending, recordSpending } from "../spending.ts";
 import { actionIndicesOf, PathArchive, type StoredPath } from "./archive.ts";
 import type { Explorer } from "./explorer.ts";
 import { Phase } from "./phase.ts";
@@ -148,6 +149,9 @@ export class GuidedSearch {
     this.#counts.schedules++;
     if (run.isQuiescent) this.#counts.ended++;
     increase(this.#counts.lengths, run.length);
+    const { instance, environment, cells } = this.#explorer.tables;
+    const { left } = environment.value(run.state[cells.length]!);
+    recordSpending(this.#counts.spending, instance, left);
 
     if (run.violation === null && run.isOutside) path = path.before ?? path;
     if (run.violation === null) return this.#findUnreachableGoal(path);
@@ -189,6 +193,9 @@ export class GuidedSearch {
     if (rule >= 0) this.#timesByRule[rule] = (this.#timesByRule[rule] ?? 0) + 1;
     this.#counts.faultsAndLies += actions.faultsAndLies(number);
     this.#counts.steps++;
+    const spends = actions.spends(number);
+    if (spends !== undefined)
+      for (const pool of spends) raiseSpending(this.#counts.spending, pool, 1);
   }
 
   /**

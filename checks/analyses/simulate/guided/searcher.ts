@@ -3,6 +3,7 @@
  * verification. The result of a search depends only on the seed and the search's index, so the
  * searches can run in any process.
  */
+import { Deadline } from "../../../base/deadline.ts";
 import { collectGarbage, host } from "../../../base/host/host.ts";
 import { type Limits, Pacer } from "../../../base/pacer.ts";
 import { Random } from "../../../base/random.ts";
@@ -77,18 +78,21 @@ export class GuidedSearcher {
   }
 
   /** Runs searches in order until one finds a violation, and adds their counts. */
-  async sample(options: SimulateOptions, runner: SearchRunner): Promise<SampledRuns> {
+  async sample(
+    options: SimulateOptions,
+    runner: SearchRunner,
+    deadline: Deadline,
+  ): Promise<SampledRuns> {
     const count = Math.ceil(this.#options.runs / SEARCH_SIZE);
-    const startTime = host.now();
     const counts = noCounts();
-    const { timeout, maxMemory } = limitsOf(options, host);
+    const { maxMemory } = limitsOf(options, host);
     const run: Searches["run"] = (index, limits) =>
       this.search(index, {
-        timeout: timeout - (host.now() - startTime),
+        timeout: deadline.remainingSeconds,
         maxMemory,
         signal: options.signal,
         onProgress: (schedules) =>
-          options.onRuns?.(counts.schedules + schedules, host.now() - startTime),
+          options.onRuns?.(counts.schedules + schedules, deadline.elapsedSeconds),
         ...limits,
       });
 
@@ -112,14 +116,14 @@ export class GuidedSearcher {
    * dropping the memo tables that earlier searches have filled.
    */
   async search(index: number, limits: GuidedLimits): Promise<GuidedResult> {
-    const startTime = host.now();
+    const deadline = new Deadline(limits.timeout);
     const hasMemos = this.#explorer !== null;
     const result = await this.#search(index, limits);
     if (!hasMemos || !isOutOfMemory(result)) return result;
 
     this.#explorer = null;
     collectGarbage();
-    return this.#search(index, { ...limits, timeout: limits.timeout - (host.now() - startTime) });
+    return this.#search(index, { ...limits, timeout: deadline.remainingSeconds });
   }
 
   async #search(index: number, limits: GuidedLimits): Promise<GuidedResult> {

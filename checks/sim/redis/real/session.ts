@@ -4,6 +4,7 @@
  * simulation, so the search can interleave other clients even within a pipeline.
  */
 import { catchError } from "../../../base/errors.ts";
+import { WORK_LABELS } from "../../../results/session-labels.ts";
 import { bufferOf } from "../../servers/client.ts";
 import type { ServerClient, ServerEvent } from "../../servers/driver.ts";
 import { withoutTimeout } from "./blocking.ts";
@@ -182,7 +183,7 @@ export class RedisSession implements RedisPeer {
 
     if (this.#isStepUsed) {
       this.#flush();
-      await client.step(`runs ${commandLabel(words)}`);
+      await client.step(WORK_LABELS["runs-next"] + commandLabel(words));
     }
     this.#isStepUsed = true;
 

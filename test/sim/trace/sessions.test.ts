@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sessionRoles } from "../../checks/reports/world/session-roles.ts";
-import type { WorldStep } from "../../checks/results/world-report.ts";
+import type { WorldStep } from "../../../checks/results/world-report.ts";
+import { withSessions } from "../../../checks/sim/trace/sessions.ts";
 
 const sent = (from: string, node: string, label: string, notes: readonly string[] = []) =>
   ({ event: "message", from, node, notes, message: { tag: `#1 ${label}` } }) as WorldStep;
@@ -11,5 +11,9 @@ test("a statement in several messages counts once, and again only where it waits
     ...["1 row: 1", "ready"].map((label) => sent("db", "app", label)),
     sent("app", "db", "sync", ["#1 waits for a lock of #2"]),
   ];
-  expect(sessionRoles(steps).join(" ")).toBe("read routine routine routine result routine change");
+  const logged = steps.map(
+    ({ from }) => ({ connection: 1, kind: from === "app" ? "statement" : "reply" }) as const,
+  );
+  const roles = withSessions(steps, logged).map(({ session }) => session?.role);
+  expect(roles.join(" ")).toBe("read routine routine routine result routine change");
 });

@@ -1,0 +1,43 @@
+/** Compares a scenario's fault budgets with what random runs have spent of them. */
+import { grouped } from "../../base/text.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { UnspentBudget } from "../../results/simulate-report.ts";
+
+/**
+ * For each budget, by its index, the most that one run has spent. States do not count the uses of
+ * an unlimited budget, so any number above 0 only says that it was used.
+ */
+export type Spending = Map<number, number>;
+
+export const raiseSpending = (spending: Spending, pool: number, amount: number): void => {
+  if (amount > (spending.get(pool) ?? 0)) spending.set(pool, amount);
+};
+
+/** Records what a run has spent of the limited budgets, given the amounts `left` at its end. */
+export const recordSpending = (
+  spending: Spending,
+  { budgets }: Instance,
+  left: readonly number[],
+): void => {
+  for (const [pool, { amount }] of budgets.pools.entries())
+    if (amount < Infinity) raiseSpending(spending, pool, amount - left[pool]!);
+};
+
+/** Lists the limited budgets that no run has used up, and the unlimited ones that none has used. */
+export const unspentBudgetsOf = (
+  { budgets, scenario }: Instance,
+  spending: Spending,
+): readonly UnspentBudget[] => {
+  const excused: ReadonlySet<string> = new Set(scenario.unused);
+  return budgets.pools.flatMap(({ name, unusedName, amount, isLimit }, pool) => {
+    if (isLimit || pool === budgets.ofStabilising || excused.has(unusedName)) return [];
+
+    const most = spending.get(pool) ?? 0;
+    const budget = amount === Infinity ? null : amount;
+    return most < (budget ?? 1) ? [{ name, budget, most }] : [];
+  });
+};
+
+/** Names the part of a budget that was not tried, as in `the budget of crash beyond 4 of 20`. */
+export const unspentBudgetText = ({ name, budget, most }: UnspentBudget): string =>
+  most === 0 ? name : `${name} beyond ${grouped(most)} of ${grouped(budget!)}`;

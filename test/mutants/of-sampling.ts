@@ -1,0 +1,56 @@
+/** Mutants in the faults of random runs, and in what their reports say was tried. */
+import type { Mutant } from "./mutant.ts";
+
+const WORLDS: readonly string[] = ["test/sim/search/budgets.test.ts"];
+const MODELS: readonly string[] = ["test/analyses/simulate/spending.test.ts"];
+
+export const SAMPLING: readonly Mutant[] = [
+  {
+    name: "random-runs-plan-only-few-faults",
+    class: "wrong fault semantics",
+    file: "checks/sim/search/random.ts",
+    find: "index % 2 === 1 &&",
+    replace: "false &&",
+    tests: WORLDS,
+  },
+  {
+    name: "unspent-budget-of-a-world-is-not-named",
+    class: "unsound verdict",
+    file: "checks/sim/search/spent-budgets.ts",
+    find: "most < (budget ?? Infinity)",
+    replace: "most === 0",
+    tests: WORLDS,
+  },
+  {
+    name: "sampled-faults-count-as-exhausted",
+    class: "unsound verdict",
+    file: "checks/sim/search/spent-budgets.ts",
+    find: "Math.min(depth, most)",
+    replace: "most",
+    tests: WORLDS,
+  },
+  {
+    name: "faults-of-different-runs-are-added",
+    class: "distinct cases merged",
+    file: "checks/sim/search/counts.ts",
+    find: "Math.max(times, mostSpent.get(account) ?? 0)",
+    replace: "times + (mostSpent.get(account) ?? 0)",
+    tests: WORLDS,
+  },
+  {
+    name: "partly-spent-budget-counts-as-spent",
+    class: "unsound verdict",
+    file: "checks/analyses/simulate/spending.ts",
+    find: "most < (budget ?? 1)",
+    replace: "most < 1",
+    tests: MODELS,
+  },
+  {
+    name: "role-without-events-counts-as-compared",
+    class: "unsound verdict",
+    file: "checks/conform/unexercised.ts",
+    find: "if (compared.has(id)) idle",
+    replace: "idle",
+    tests: MODELS,
+  },
+];
