@@ -151,7 +151,7 @@ const wordingOf = (report: WorldReport): Wording => {
           "violates a property, for this seed and these delays. Other schedules were at most sampled.",
         ...nonEmptyTexts([
           hasUnexhaustedBudgets(report) &&
-            `The fault budgets were not exhausted beyond ${counted(search.complete ?? 0, "fault")} in a run.`,
+            `The budgets allow more faults, but the search is exhaustive only up to ${counted(search.complete ?? 0, "fault")}.`,
         ]),
         ...missingPropertyNotes(report),
       ];

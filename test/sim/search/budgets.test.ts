@@ -89,7 +89,7 @@ describe("a pass", () => {
     const report = await simulate(ticking(), { faults: { crash: 6 }, deviations: 1, runs: 50 });
     expect(report.assumptions).toEqual([]);
     expect(worldText(report)).toContain("exhausted up to 1 crash, sampled up to 6 crashes");
-    expect(worldText(report)).toContain("The fault budgets were not exhausted beyond 1 fault");
+    expect(worldText(report)).toContain("the search is exhaustive only up to 1 fault");
   });
 
   it("names each budget that no run has spent", async () => {
