@@ -4,6 +4,7 @@
  * input. A mutation, an exception, a promise or a malformed result becomes an `InvalidModel` that
  * names the function.
  */
+import { isMergedCount, mergeWatch } from "../../models/language/merged-votes.ts";
 import { type Alternative, alternativesOf, isChoice } from "../../models/language/one-of.ts";
 import type { Context, Model, Outcome, Rule, Send } from "../../models/language/protocol.ts";
 import * as language from "../../models/language/protocol.ts";
@@ -25,6 +26,7 @@ import {
 } from "./determinism.ts";
 import { firstDifference } from "./first-difference.ts";
 import { isMutation } from "./freeze.ts";
+import { refuseMergedCounts, refuseMergedCountsInRule } from "./merged-counts.ts";
 import { describeValue } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
@@ -92,7 +94,14 @@ export const callRule = (
   beginCall(place, context.self, event);
   enterModel();
   try {
+    const { reads } = mergeWatch;
     result = rule(state, event, context);
+    if (mergeWatch.reads !== reads) {
+      validateRuleResult(result, place);
+      // The check for forged signatures reads certificates too, and must see them as they are.
+      const { unchecked = rule } = rule as { readonly unchecked?: AnyRule };
+      refuseMergedCountsInRule(unchecked, state, event, context);
+    }
   } catch (error) {
     throw toInvalidModel(error, place, () => {
       const copy = structuredClone({ state, event });
@@ -118,7 +127,9 @@ export const callModel = <T>(call: () => T, place: DefectLocation): T => {
   beginCall(place);
   enterModel();
   try {
+    const { reads } = mergeWatch;
     result = call();
+    if (mergeWatch.reads !== reads) refuseMergedCounts(call);
   } catch (error) {
     throw toInvalidModel(error, place, () => null);
   } finally {
@@ -170,7 +181,8 @@ const toInvalidModel = (
 ): InvalidModel => {
   if (error instanceof InvalidModel) return error;
   const thrown = { cause: error };
-  if (error instanceof WrongCall) return new InvalidModel(error.message, place, thrown);
+  if (error instanceof WrongCall || isMergedCount(error))
+    return new InvalidModel(error.message, place, thrown);
 
   const text = error instanceof Error ? explainedMessage(error) : thrownText(error);
   if (PREDICATE.test(place.rule) && READS_CONTEXT.test(text))

@@ -1,6 +1,7 @@
 /** Counting votes against thresholds, in the form that `strategos prove` can follow for all sizes. */
 import { isRecord, refuse } from "./arguments.ts";
 import { add, empty, equal, type OpaqueVotes, OpaqueVotesId } from "./collections.ts";
+import { distinctIn, mayBeMerged, MergedCount, surplusOf, withSurplus } from "./merged-votes.ts";
 import type { NodeId } from "./protocol-values.ts";
 
 /** The senders of a message without fields, or each sender with the `value` that it sent. */
@@ -121,10 +122,16 @@ export function atLeast(threshold: number, votes: ReadonlySet<unknown>, selector
   const symbolic = opaque(votes, call);
   if (symbolic !== undefined) return symbolic.atLeast(threshold, selector);
   if (typeof threshold !== "number") refuse("a number first", call);
-  refuseAmbiguousSelector(selector, votes);
+  refuseAmbiguousSelector(selector, distinctIn(votes));
 
   let count = 0;
-  for (const vote of votes) if (selectsVote(selector, vote)) count++;
+  let mayBeMore = false;
+  for (const vote of distinctIn(votes)) {
+    if (!selectsVote(selector, vote)) continue;
+    count++;
+    mayBeMore ||= mayBeMerged(votes, vote);
+  }
+  if (mayBeMore && count < threshold) throw new MergedCount();
   return count >= threshold;
 }
 
@@ -156,9 +163,15 @@ export function hasVoted(votes: Votes<unknown>, node: NodeId, selector?: unknown
   if (symbolic !== undefined) return symbolic.hasVoted(node, selector);
   refuseAmbiguousSelector(selector, votes);
 
-  for (const vote of votes)
+  for (const vote of votes) {
+    if (typeof vote !== "string" && !("by" in (vote as object)))
+      refuse(
+        "votes with a field by, which a certificate lacks",
+        "S.ReadonlySet(Vote) to keep the voters",
+      );
     if (selectsVote(selector, vote) && (typeof vote === "string" ? vote : vote.by) === node)
       return true;
+  }
   return false;
 }
 
@@ -183,7 +196,8 @@ export const dropVotes = <Vote extends object>(
   const symbolic = opaque(votes, call);
   if (typeof pattern !== "function" && !isRecord(pattern)) refuse("fields or a function", call);
   if (symbolic?.dropVotes !== undefined) return symbolic.dropVotes() as typeof votes;
-  return new Set([...votes].filter((vote) => !selectsVote(pattern, vote, false)));
+  const kept = [...distinctIn(votes)].filter((vote) => !selectsVote(pattern, vote, false));
+  return withSurplus(new Set(kept), surplusOf(votes));
 };
 
 /**
@@ -215,7 +229,8 @@ export const highest = <Vote extends object, Item>(
   if (symbolic?.highest !== undefined) return symbolic.highest() as Item | null;
 
   let best: Item | null = null;
-  for (const vote of ofEqual === "last" ? [...votes].toReversed() : votes) {
+  const members = distinctIn(votes);
+  for (const vote of ofEqual === "last" ? [...members].toReversed() : members) {
     const item = report(withoutVoter(vote)) ?? null;
     if (item !== null && (best === null || rank(item) > rank(best))) best = item;
   }
@@ -237,12 +252,17 @@ export const highest = <Vote extends object, Item>(
  */
 export const contentsOf = <Vote extends object>(
   votes: ReadonlySet<Vote>,
-): ReadonlySet<Contents<Vote>> =>
-  (opaque(votes, "contentsOf(votes)")?.contentsOf?.() as typeof votes | undefined) ??
-  [...votes].reduce<ReadonlySet<Contents<Vote>>>(
+): ReadonlySet<Contents<Vote>> => {
+  const symbolic = opaque(votes, "contentsOf(votes)");
+  if (symbolic?.contentsOf !== undefined) return symbolic.contentsOf() as typeof votes;
+
+  const members = [...distinctIn(votes)];
+  const contents = members.reduce<ReadonlySet<Contents<Vote>>>(
     (set, vote) => add(set, withoutVoter(vote)),
     empty,
   );
+  return withSurplus(contents, surplusOf(votes) + members.length - contents.size);
+};
 
 /**
  * Returns the leader of a round or view, if the nodes lead in turn from round 0 on.

@@ -1,4 +1,5 @@
 /** Compiles a schema to a decoder for the bytes that `encoderOf` writes. */
+import { withSurplus } from "../../../models/language/merged-votes.ts";
 import { type ByteReader, widthOf } from "./bytes.ts";
 import type { Field, Shape } from "./shape.ts";
 
@@ -36,7 +37,7 @@ export const decoderOf = (
     case "list":
       return list(decoder(shape.item));
     case "set":
-      return set(decoder(shape.item));
+      return set(decoder(shape.item), shape.needed);
     case "map":
       return map(shape, decoder(shape.key), decoder(shape.value));
     case "union": {
@@ -80,12 +81,13 @@ const list =
     return items;
   };
 
+/** @param signers is given for a `mixedCertificate`. */
 const set =
-  (read: Decoder): Decoder =>
+  (read: Decoder, signers?: number): Decoder =>
   (input) => {
     const members = new Set<unknown>();
     for (let left = input.length(); left > 0; left--) members.add(read(input));
-    return members;
+    return signers === undefined ? members : withSurplus(members, signers - members.size);
   };
 
 const map = ({ record }: Shape & { kind: "map" }, key: Decoder, item: Decoder): Decoder => {

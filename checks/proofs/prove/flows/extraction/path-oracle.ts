@@ -5,6 +5,7 @@
  * The oracle runs within a rule, where sets and maps compare records by value. So it keeps the
  * records that it compares by identity in weak collections and lists.
  */
+import { UNCOUNTABLE } from "../../../../../models/language/merged-votes.ts";
 import { add, equal, leaderOf, type NodeId } from "../../../../../models/language/protocol.ts";
 import { refuseAmbiguousSelector, selectsVote } from "../../../../../models/language/votes.ts";
 import { areEqual, getOrCreate, groupedBy } from "../../../../base/collections.ts";
@@ -201,8 +202,7 @@ export class PathOracle implements Oracle {
 
   #atLeast(votes: SymbolicVotes, selection: Selection, threshold: Threshold): boolean {
     const { values, known } = selection;
-    if (votes.isAnonymous && !isOneVote(threshold))
-      giveUp("it counts the members of a certificate; only atLeast(1, ...) can test them");
+    if (votes.isAnonymous && !isOneVote(threshold)) giveUp(UNCOUNTABLE);
     if (this.#cast.family.countsStake && threshold.shift !== 0 && !isOneVote(threshold))
       giveUp(
         "its constant in atLeast may mean nodes or stake; pass a declared threshold unchanged",
