@@ -137,6 +137,19 @@ const familyFields = {
   rounds: optional(recordOf(S.Number), "The rounds that the result covers, such as { views: 4 }."),
   values: optional(count, "The number of values between which nodes choose in those rounds."),
   anyLeaders: optional(S.Literal(true), "What is proved holds whichever node leads each round."),
+  searchedSizes: optional(
+    S.Array(Size),
+    "The sizes that a search has settled, with the scenario's network and with leaders in rotation.",
+  ),
+  unreachedRounds: optional(
+    recordOf(S.Array(S.Number)),
+    "The rounds that no run reaches at any size, such as { views: [2, 3] }. There may be more.",
+  ),
+  unexercised: reportFields.unexercised,
+  warnings: optional(
+    Texts,
+    "Probable errors in the model, which a search at a small size has found.",
+  ),
   leftOut: optional(
     Texts,
     "The properties that the model's proof leaves out, which are not proved.",
@@ -171,6 +184,8 @@ const familyFields = {
  */
 export interface FamilyReport extends Decoded<typeof familyFields> {}
 
+const Vacuity = optional(Texts, "The properties that no run triggers or evaluates, one line each.");
+
 const Check = struct<CheckReport>(reportFields, "Check");
 
 export const proveReportFields = {
@@ -183,6 +198,7 @@ export const proveReportFields = {
   condition: Text,
   /** The overall result. Only `proved` is a pass. */
   verdict: S.Literal("proved", "violated", "vacuous", "unknown"),
+  vacuity: Vacuity,
   /** The result of the proof for each property. */
   properties: S.Array(struct<PropertyProof>(propertyProofFields, "PropertyProof")),
   /** The violation at the smallest failing system size, as a report of `check`; null if none. */
@@ -241,6 +257,11 @@ export const resilienceReportFields = {
    * condition excludes.
    */
   tight: S.Boolean,
+  safetyOnly: optional(
+    S.Literal(true),
+    "Progress was not examined, and may need more nodes than condition asks for.",
+  ),
+  vacuity: Vacuity,
   /**
    * The resilience condition that the model declares, and whether it implies the derived
    * `condition`. Null if the model declares none.

@@ -2,6 +2,7 @@
 import { strict as assert } from "node:assert";
 import { groupedBy } from "../../checks/base/collections.ts";
 import { check } from "../../checks/index.ts";
+import { findPossibleSteps } from "../../checks/proofs/prove/activity/possible-steps.ts";
 import { isSize } from "../../checks/proofs/prove/encoding/terms.ts";
 import { Family } from "../../checks/proofs/prove/family.ts";
 import type { FlowAutomaton } from "../../checks/proofs/prove/flows/automaton.ts";
@@ -73,7 +74,6 @@ const flows = law({
     const tools = await toolsFor(family.domain);
     const abstraction = await openFlowAbstraction(family, tools);
     const automaton = abstraction.automaton as FlowAutomaton;
-    const standings = new Set(automaton.locations.map(({ state }) => standingOf(state)));
     const agreement = abstraction.goals.get("agreement") as FlowGoal;
     const disagreement = abstraction.reaching([agreement], abstraction.maxPrecision);
     const allows = async (...parts: Formula[]) =>
@@ -84,6 +84,12 @@ const flows = law({
       const complain = (what: string) =>
         `the search reaches ${what} at ${faultSizeText(size)}, but flows exclude it`;
       const { censuses, disagrees } = await searchAt(family, size);
+      const steps = await findPossibleSteps(
+        abstraction.describeSteps(),
+        isSize(size),
+        tools.solver,
+      );
+      const standings = new Set(steps.map(({ to }) => standingOf(to.state)));
       for (const standing of censuses.flat())
         assert.ok(standings.has(standing), complain(standing));
       for (const [at, census] of spread(censuses, 4).entries()) {

@@ -1,9 +1,11 @@
 /** The laws of `prove`: on threshold protocols, the solver agrees with the plain search. */
 import { strict as assert } from "node:assert";
+import { Deadline } from "../../checks/base/deadline.ts";
 import type { PropertyGoal } from "../../checks/proofs/prove/abstraction.ts";
 import { type Automaton, depthOf } from "../../checks/proofs/prove/automaton.ts";
 import { openConfigurationAbstraction } from "../../checks/proofs/prove/configuration-abstraction.ts";
 import type { Goal } from "../../checks/proofs/prove/encoding/goals.ts";
+import { findPossibleSteps } from "../../checks/proofs/prove/activity/possible-steps.ts";
 import { isSize } from "../../checks/proofs/prove/encoding/terms.ts";
 import { Family } from "../../checks/proofs/prove/family.ts";
 import { OutsideFragment } from "../../checks/proofs/prove/fragment.ts";
@@ -154,6 +156,20 @@ const hasRealRun = async (prover: Prover, goal: PropertyGoal, sizes: Formula): P
   return true;
 };
 
+/** Whatever state the search has reached, a step that the prover calls possible leads to it. */
+const expectPossible = async (
+  { abstraction, solver }: Prover,
+  size: FaultSize,
+  censuses: readonly Census[],
+) => {
+  const steps = await findPossibleSteps(abstraction.describeSteps(), isSize(size), solver);
+  const standings = new Set(
+    steps.flatMap(({ role, to }) => [true, false].map((up) => standingOf(role.name, to.state, up))),
+  );
+  for (const standing of censuses.flatMap(({ nodes }) => nodes))
+    assert.ok(standings.has(standing), `the search reaches ${standing}, but no possible step does`);
+};
+
 const encodings = law({
   name: "proof-encodings",
   statement: "the solver allows all that the search reaches, and its runs are real",
@@ -162,13 +178,16 @@ const encodings = law({
   test: async (spec) => {
     const family = new Family(thresholdModelOf(spec), {});
     const prover = await unlessRefused(
-      Prover.open(family, openConfigurationAbstraction, family.domain, {}, () => Infinity),
+      Prover.open(family, openConfigurationAbstraction, family.domain, {}, new Deadline()),
     );
     if (prover === null) return ["refused"];
     const findings = await searched(spec, family);
     const censuses: Census[] = [];
-    for (const size of censusSizesOf(spec))
-      censuses.push(...(await censusesAt(spec, family.model, size)));
+    for (const size of censusSizesOf(spec)) {
+      const found = await censusesAt(spec, family.model, size);
+      await expectPossible(prover, size, found);
+      censuses.push(...found);
+    }
     const goals = [...prover.violationGoals, ...prover.witnesses];
     const labels: string[] = [spec.inRounds ? "rounds" : spec.faults];
     const automaton = prover.abstraction.automaton as Automaton;

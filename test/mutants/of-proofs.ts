@@ -7,7 +7,53 @@ const EXAMPLES = ["test/proofs/prove/soundness.full.test.ts"];
 const inEncoding = (file: string, tests = LAWS) =>
   ({ class: "unsound verdict", file: `checks/proofs/prove/encoding/${file}.ts`, tests }) as const;
 
+const inReview = (file: string) =>
+  ({
+    class: "unsound verdict",
+    file: `checks/proofs/prove/${file}.ts`,
+    tests: ["test/proofs/prove/established.full.test.ts"],
+  }) as const;
+
+const inCounting = (file: string) =>
+  ({ class: "unsound verdict", file, tests: ["test/model/merged-counts.test.ts"] }) as const;
+
 export const PROOFS: readonly Mutant[] = [
+  {
+    name: "at-least-counts-merged-votes",
+    ...inCounting("models/language/votes.ts"),
+    find: "mayBeMore && count < threshold",
+    replace: "false",
+  },
+  {
+    name: "a-rule-tallies-merged-votes",
+    ...inCounting("checks/model/merged-counts.ts"),
+    find: "copies <= surplusOf(votes)",
+    replace: "copies <= 0",
+  },
+  {
+    name: "a-size-counts-as-signers",
+    ...inCounting("checks/model/merged-counts.ts"),
+    find: "count > size && isThreshold(count)",
+    replace: "false",
+  },
+  {
+    name: "a-search-covers-any-leaders",
+    ...inReview("decide"),
+    find: "prover.searchedSizes.push(size);",
+    replace: "",
+  },
+  {
+    name: "every-step-is-possible",
+    ...inReview("activity/possible-steps"),
+    find: "if (unmet.length > 0) continue;",
+    replace: "",
+  },
+  {
+    name: "every-proved-property-is-triggered",
+    ...inReview("premises"),
+    find: "premise === undefined",
+    replace: "true",
+  },
   {
     name: "a-dropped-vote-is-still-pending",
     ...inEncoding("guards"),

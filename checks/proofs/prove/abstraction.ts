@@ -8,9 +8,11 @@
  *   support themselves.
  */
 import type { Property } from "../../../models/language/protocol.ts";
+import type { Deadline } from "../../base/deadline.ts";
 import type { FaultSize } from "../../results/prove-report.ts";
 import type { Formula, Solution } from "../solver/formula.ts";
 import type { Solver } from "../solver/solver.ts";
+import type { StepSystem } from "./activity/possible-steps.ts";
 import type { Automaton } from "./automaton.ts";
 import type { ConfirmedRun } from "./concrete-run.ts";
 import type { FlowAutomaton } from "./flows/automaton.ts";
@@ -25,6 +27,8 @@ export interface PropertyGoal {
   readonly samplingCauses?: readonly SamplingCause[];
   /** Set for a witness that only a search or a simulation can meet: why the solver cannot. */
   readonly obstacle?: string;
+  /** The states in which the property is triggered or evaluated; absent if every run has one. */
+  readonly premise?: PropertyGoal;
 }
 
 /** A run to a goal that the solver has found. */
@@ -49,6 +53,8 @@ export interface ProofAbstraction {
   readonly goals: ReadonlyMap<string, PropertyGoal | OutsideFragment>;
   /** The model's rules that were only tested at sample sizes. */
   readonly samplingCauses: readonly SamplingCause[];
+  /** Describes the steps of the automaton, to find those that no run takes. */
+  readonly describeSteps: () => StepSystem;
   /** Precisions count from 0. A higher one has fewer spurious solutions, and is slower to solve. */
   readonly maxPrecision: number;
   /** Builds a formula that has a solution at each size at which a run reaches one of the goals. */
@@ -72,5 +78,5 @@ export interface AbstractionTools {
   readonly scope: Formula;
   /** Is awaited between steps of long work, and throws `Undecided` on a timeout or an interrupt. */
   readonly pause: () => Promise<void>;
-  readonly secondsLeft: () => number;
+  readonly deadline: Deadline;
 }

@@ -7,6 +7,7 @@ import { catchError } from "../../base/errors.ts";
 import { and, type Formula, implicantOf, type Solution } from "../solver/formula.ts";
 import { Undecided } from "../solver/solver.ts";
 import type { ProofAbstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";
+import { stepsOfConfigurations } from "./activity/configuration-steps.ts";
 import { type Automaton, depthOf } from "./automaton.ts";
 import { confirmRun } from "./concrete-run.ts";
 import { Cohorts, type CohortShape } from "./encoding/cohorts.ts";
@@ -31,7 +32,7 @@ const MAX_DEPTH = 8;
 /** @throws OutsideFragment */
 export const openConfigurationAbstraction = async (
   family: Family,
-  { solver, pause, secondsLeft }: AbstractionTools,
+  { solver, pause, deadline }: AbstractionTools,
 ): Promise<ProofAbstraction> => {
   refuseDeclarations(family);
   const symbolic = new SymbolicModel(family);
@@ -40,10 +41,10 @@ export const openConfigurationAbstraction = async (
   const goals = new Map(
     family.properties.map((name) => [
       name,
-      catchError(OutsideFragment, () => goalOf(symbolic, automaton, name, secondsLeft)),
+      catchError(OutsideFragment, () => goalOf(symbolic, automaton, name, deadline)),
     ]),
   );
-  const encoded = ({ name }: PropertyGoal) => goals.get(name) as Goal;
+  const encoded = (goal: PropertyGoal) => (goals.get(goal.name) ?? goal) as Goal;
 
   const precisions = precisionsFor(automaton);
   const maxPrecision = precisions.length - 1;
@@ -80,6 +81,7 @@ export const openConfigurationAbstraction = async (
     moves: automaton.moves.length,
     goals,
     samplingCauses,
+    describeSteps: () => stepsOfConfigurations(automaton),
     maxPrecision,
     reaching: (wanted, precision) => configurationsAt(precision).reaching(wanted.map(encoded)),
     findRun: (goal, ...query) => findRun(encoded(goal), ...query),

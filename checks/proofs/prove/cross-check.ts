@@ -4,7 +4,8 @@
  * be possible according to the solver.
  */
 import { distinctBy, range } from "../../base/collections.ts";
-import type { CrossCheck, FaultSize } from "../../results/prove-report.ts";
+import type { FaultSize } from "../../results/prove-report.ts";
+import type { CheckReport } from "../../results/report.ts";
 import { and, type Formula, gt, not } from "../solver/formula.ts";
 import { smallestFaultySize, smallestSizeAt, faultSizeText } from "./sizes.ts";
 import { isSize } from "./encoding/terms.ts";
@@ -17,6 +18,14 @@ import type { Prover } from "./prover.ts";
  */
 const MAX_NODES_OUTSIDE = 4;
 
+/** A search that agrees with the solver. */
+export interface SmallSearch {
+  readonly size: FaultSize;
+  /** Whether the size satisfies the condition of the proof. */
+  readonly isInside: boolean;
+  readonly report: CheckReport;
+}
+
 /**
  * Compares the solver with the explicit-state search at up to three small sizes.
  * @throws Error if the search finds a violation that the solver excludes: a bug in Strategos.
@@ -24,7 +33,7 @@ const MAX_NODES_OUTSIDE = 4;
 export const crossCheck = async (
   prover: Prover,
   condition: Formula,
-): Promise<readonly CrossCheck[]> => {
+): Promise<readonly SmallSearch[]> => {
   const { domain, faults } = prover.family;
   const outside = and(domain, not(condition));
   const inside = smallestFaultySize(condition);
@@ -44,15 +53,17 @@ export const crossCheck = async (
   const faultFree = smallestSizeAt(0, and(condition, gt("n", 2)));
   const sizes = [faultFree, justOutside ?? null, inside].filter((size) => size !== null);
 
-  const checks: CrossCheck[] = [];
-  for (const size of distinctBy(sizes, faultSizeText))
-    checks.push(...(await compareAt(prover, size)));
-  return checks;
+  const searches: SmallSearch[] = [];
+  for (const size of distinctBy(sizes, faultSizeText)) {
+    const report = await compareAt(prover, size);
+    if (report !== null) searches.push({ size, isInside: size !== justOutside, report });
+  }
+  return searches;
 };
 
-const compareAt = async (prover: Prover, size: FaultSize): Promise<readonly CrossCheck[]> => {
+const compareAt = async (prover: Prover, size: FaultSize): Promise<CheckReport | null> => {
   const goals = prover.violationGoals;
-  if (goals.length === 0) return [];
+  if (goals.length === 0) return null;
 
   const report = await prover.search(size, {
     properties: goals.map(({ name }) => name),
@@ -62,7 +73,7 @@ const compareAt = async (prover: Prover, size: FaultSize): Promise<readonly Cros
     // since `check` replays each.
     verifyReductions: "never",
   });
-  if (report === null || report.states === 0) return [];
+  if (report === null || report.states === 0) return null;
 
   for (const goal of goals) {
     const isViolated = report.properties.some(
@@ -76,5 +87,5 @@ const compareAt = async (prover: Prover, size: FaultSize): Promise<readonly Cros
         `at ${faultSizeText(size)}, the search violates ${goal.name}, which the solver excludes`,
       );
   }
-  return [{ size, states: report.states, complete: report.stopped === null }];
+  return report;
 };

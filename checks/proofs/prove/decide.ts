@@ -79,7 +79,7 @@ export const decideProperty = async (
     if (outcome === "unknown" || exclusions.length === MAX_SPURIOUS)
       return refuteAtAnySize(prover, goal, remaining, text, size);
     exclusions.push(not(isSize(size)));
-    prover.reliesOnSearch = true;
+    prover.searchedSizes.push(size);
   }
 };
 
@@ -153,6 +153,6 @@ const refuteBySearch = async (prover: Prover, goal: PropertyGoal, size: FaultSiz
   if (report?.properties.find(({ name }) => name === goal.name)?.status !== "holds")
     return "unknown";
 
-  for (const assumption of report.assumptions ?? []) prover.assumptions.add(assumption);
+  prover.inheritAssumptions(report);
   return "holds";
 };

@@ -9,9 +9,11 @@ import { print } from "../../model/schema/print.ts";
 import { shapesIn, structFields } from "../../model/schema/shape.ts";
 import type { FamilyReport } from "../../results/prove-report.ts";
 import type { ProofAbstraction } from "./abstraction.ts";
+import type { ActiveStep, SentMessage } from "./activity/possible-steps.ts";
 import type { Family } from "./family.ts";
+import type { Prover } from "./prover.ts";
 
-const ROUND_NAMES = ["round", "view", "ballot", "term", "epoch"];
+export const ROUND_NAMES = ["round", "view", "ballot", "term", "epoch"];
 const ROUND_PARAMETER = new RegExp(
   `^(max|num|last)?_?(${ROUND_NAMES.join("|")})(s|_?count)?$`,
   "i",
@@ -23,16 +25,27 @@ const NO_VALUE = /^"?(null|nil|none|bottom|⊥|\?)"?$/;
 type AnyAutomaton = ProofAbstraction["automaton"];
 type Extent = Pick<FamilyReport, "rounds" | "values" | "anyLeaders">;
 
-/** @param automaton is undefined if a limit has stopped its extraction. */
-export const extentOf = (family: Family, automaton: AnyAutomaton | undefined): Extent => {
+/**
+ * @param prover is null if a limit has stopped the extraction of its automaton.
+ * @param steps has every step that some run takes, if that is known.
+ */
+export const extentOf = (
+  family: Family,
+  prover: Prover | null,
+  steps: readonly ActiveStep[] | null,
+): Extent => {
+  const automaton = prover?.abstraction.automaton;
   const rounds = roundParametersOf(family) ?? (automaton && roundsIn(automaton));
   if (automaton === undefined || rounds === undefined) return { ...(rounds && { rounds }) };
 
-  const values = valueCountOf(automaton);
+  const sent = steps ? [...new Set(steps.flatMap(({ sends }) => sends))] : sentIn(automaton);
+  const values = valueCountOf(family, sent);
+  const mayRotate =
+    prover!.searchedSizes.length > 0 || ("steps" in automaton && automaton.rotatesLeaders);
   return {
     rounds,
     ...(values > 0 && { values }),
-    ...(ledRoundCountOf(automaton) > 0 && { anyLeaders: true }),
+    ...(ledRoundCountOf(automaton) > 0 && !mayRotate && { anyLeaders: true }),
   };
 };
 
@@ -61,7 +74,7 @@ const roundParametersOf = ({ model, constants }: Family): Extent["rounds"] => {
 const roundsIn = (automaton: AnyAutomaton): Extent["rounds"] => {
   if (automaton.family.instance.inRounds) return undefined;
   for (const name of ROUND_NAMES) {
-    const counts = valueCountsIn(automaton, name);
+    const counts = valueCountsIn(sentIn(automaton), name);
     if (counts.length > 0) return { [`${name}s`]: Math.max(...counts) };
   }
 
@@ -92,25 +105,25 @@ const ledRoundCountOf = (automaton: AnyAutomaton): number => {
  * Counts the values between which nodes choose; 0 if no field is known to hold them. Some messages
  * pair a value with a round, so the message with the fewest alternatives decides.
  */
-const valueCountOf = (automaton: AnyAutomaton): number => {
-  const declared = automaton.family.model.proof?.valueField;
+const valueCountOf = ({ model }: Family, sent: readonly SentMessage[]): number => {
+  const declared = model.proof?.valueField;
   const names = declared === undefined ? VALUE_NAMES : [declared];
-  const counts = names.flatMap((name) => valueCountsIn(automaton, name));
+  const counts = names.flatMap((name) => valueCountsIn(sent, name));
   const choices = counts.filter((count) => count > 1);
   return choices.length > 0 ? Math.min(...choices) : Math.min(1, counts.length);
 };
 
 /** For each type of message with the field, counts the values that loyal nodes send in it. */
-const valueCountsIn = (automaton: AnyAutomaton, field: string): readonly number[] => {
+const valueCountsIn = (sent: readonly SentMessage[], field: string): readonly number[] => {
   const textsByTag = new Map<string, Set<string>>();
-  for (const { type, payload } of sentIn(automaton))
+  for (const { type, payload } of sent)
     for (const text of valuesAt(field, payload).map((value) => print(value)))
       if (!NO_VALUE.test(text)) getOrCreate(textsByTag, type.tag, () => new Set()).add(text);
   return Array.from(textsByTag.values(), ({ size }) => size);
 };
 
 /** Finds the outermost fields of a name within nested records. */
-const valuesAt = (field: string, record: unknown): readonly unknown[] => {
+export const valuesAt = (field: string, record: unknown): readonly unknown[] => {
   if (!isCompound(record)) return [];
   if (Object.hasOwn(record, field)) return [Reflect.get(record, field)];
   return Object.values(record).flatMap((part) => valuesAt(field, part));

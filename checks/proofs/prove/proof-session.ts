@@ -4,8 +4,9 @@
  * what has been decided. The session also collects the report's fields that these commands share.
  */
 import type { Model } from "../../../models/language/protocol.ts";
+import { distinctBy } from "../../base/collections.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { catchError, InvalidModel, UsageError } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
 import { rangesOf } from "../../model/instance/parameters.ts";
 import { sizeNamesOf } from "../../model/instance/thresholds.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
@@ -13,24 +14,37 @@ import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { nameCheckerIn } from "../../model/validation/assertions.ts";
 import { lookUpModelPart } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
-import type { CrossCheck, FamilyReport, PropertyProof } from "../../results/prove-report.ts";
+import type { FamilyReport, PropertyProof } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
 import { type Ambiguity, findAmbiguity, type ReadingFormulas } from "../solver/readings.ts";
 import { Solver, Undecided } from "../solver/solver.ts";
 import { reportIdentityOf } from "../../analyses/check/identity.ts";
+import { inactivityOf } from "./activity/inactivity.ts";
+import { type ActiveStep, findPossibleSteps } from "./activity/possible-steps.ts";
 import { checkReportOf, minimiseRefutation } from "./check-report.ts";
-import { crossCheck } from "./cross-check.ts";
+import { crossCheck, type SmallSearch } from "./cross-check.ts";
 import { type PropertyDecision, decideProperty, type Refutation, unknownFor } from "./decide.ts";
 import { decideWitness } from "./witnesses.ts";
 import type { PropertyGoal } from "./abstraction.ts";
 import { extentOf } from "./extent.ts";
 import { Family } from "./family.ts";
 import { Prover, type ProofMethod, type ProverOptions } from "./prover.ts";
+import { decidePremise, type PremiseStatus } from "./premises.ts";
+import { faultSizeText } from "./sizes.ts";
+import type { ProofReview } from "./verdict.ts";
 
 /** The default time limit of a proof, in seconds. Without it the solver might run indefinitely. */
-export const PROOF_TIMEOUT = 300;
+const PROOF_TIMEOUT = 300;
+
+/** Starts the time limit of a command, unless it is running already. */
+export const withDeadline = (
+  options: ProverOptions,
+): ProverOptions & { readonly deadline: Deadline } => ({
+  ...options,
+  deadline: options.deadline ?? new Deadline(options.timeout ?? PROOF_TIMEOUT),
+});
 
 export class ProofSession {
   readonly family: Family;
@@ -39,18 +53,18 @@ export class ProofSession {
   /** Why only the model's invariants can be proved, if an attempt at more has been refused. */
   livenessObstacle: string | null = null;
   readonly #options: ProverOptions;
-  #startTime = host.now();
-  readonly #secondsLeft = (): number => this.#options.timeout! - (host.now() - this.#startTime);
+  #deadline: Deadline;
   #queries = 0;
   #stop: Undecided | Stuck | null = null;
-  #crossChecks: readonly CrossCheck[] | null = null;
+  #crossChecks: readonly SmallSearch[] | null = null;
+  #possibleSteps: readonly ActiveStep[] | null = null;
 
   /**
    * @throws UsageError if the options or the model are invalid, or proofs do not support the model.
    */
   constructor(model: Model, options: ProverOptions) {
+    this.#deadline = withDeadline(options).deadline;
     this.#options = {
-      timeout: PROOF_TIMEOUT,
       ...options,
       onQuery: (query) => {
         this.#queries++;
@@ -73,7 +87,7 @@ export class ProofSession {
    */
   async extractAutomaton(method: ProofMethod, scope = this.family.domain): Promise<void> {
     this.prover = await this.#runWithinLimits(
-      () => Prover.open(this.family, method, scope, this.#options, this.#secondsLeft),
+      () => Prover.open(this.family, method, scope, this.#options, this.#deadline),
       () => this.prover,
     );
   }
@@ -82,16 +96,18 @@ export class ProofSession {
   saveProver(): () => void {
     const { prover } = this;
     const crossChecks = this.#crossChecks;
+    const possibleSteps = this.#possibleSteps;
     return () => {
       if (prover !== null) this.#options.onAutomaton?.(prover.abstraction.automaton);
       this.prover = prover;
       this.#crossChecks = crossChecks;
+      this.#possibleSteps = possibleSteps;
     };
   }
 
   /** Restarts the time limit and forgets an earlier timeout, as `bounds` does for each size. */
   restartClock(): void {
-    this.#startTime = host.now();
+    this.#deadline = new Deadline(this.#options.timeout ?? PROOF_TIMEOUT);
     if (this.#stop?.stopped === "time") this.#stop = null;
   }
 
@@ -174,7 +190,7 @@ export class ProofSession {
       ...options,
       thresholds: { ...options.thresholds, ...thresholds },
       ...(condition !== null && { assume: condition }),
-      timeout: this.#secondsLeft(),
+      deadline: this.#deadline,
     };
   }
 
@@ -227,6 +243,42 @@ export class ProofSession {
     return this.#crossChecks !== null;
   }
 
+  /**
+   * Reviews the solver's proofs: finds the steps that no run takes, compares the solver with the
+   * explicit-state search, and checks that each of the `proved` properties is ever evaluated.
+   */
+  async review(proved: readonly string[], condition: Formula, text: string): Promise<ProofReview> {
+    const findSteps = (solver: Solver) =>
+      findPossibleSteps(this.prover!.abstraction.describeSteps(), condition, solver);
+    this.#possibleSteps = proved.length === 0 ? null : await this.#inspect(findSteps, null);
+    const isCrossChecked = await this.crossCheck(condition);
+
+    // A search passes only if its runs evaluate every property.
+    const hasPassed = this.#searchesInside.some(
+      ({ report }) => report.verdict === "holds-within-bounds",
+    );
+    const decide = async (prover: Prover, goal: PropertyGoal) =>
+      hasPassed ? "met" : decidePremise(prover, goal, condition, text);
+    const premises = new Map<string, PremiseStatus>();
+    for (const name of proved)
+      premises.set(name, await this.attemptProperty<PremiseStatus>(name, decide, () => "unknown"));
+    return { isCrossChecked, premises };
+  }
+
+  get #searchesInside(): readonly SmallSearch[] {
+    return (this.#crossChecks ?? []).filter(({ isInside }) => isInside);
+  }
+
+  /** The warnings of the cross-check at the size with the most faults, and why it is vacuous. */
+  get #warnings(): readonly string[] {
+    return this.#searchesInside
+      .slice(-1)
+      .flatMap(({ size, report: { warnings, vacuity } }) => [
+        ...warnings,
+        ...vacuity.map((reason) => `at ${faultSizeText(size)}, ${reason}`),
+      ]);
+  }
+
   /** Turns a violating run into a report of `check`, and minimises the run first if time allows. */
   async reportViolation(refutation: Refutation): Promise<CheckReport> {
     const shortest = await this.attempt(
@@ -241,12 +293,19 @@ export class ProofSession {
     const { automaton, moves = 0 } = this.prover?.abstraction ?? {};
     const stopped = this.#stop?.stopped ?? null;
     const leftOut = this.#leftOut;
+    const steps = this.#possibleSteps;
+    const extent = extentOf(this.family, this.prover, steps);
+    const searchedSizes = distinctBy(this.prover?.searchedSizes ?? [], faultSizeText);
+    const warnings = this.#warnings;
     return {
       ...reportIdentityOf(model, this.#options),
       parameters: toJsonRecord(this.family.constants),
       faults,
       ...this.#environment,
-      ...extentOf(this.family, automaton),
+      ...extent,
+      ...(steps && inactivityOf(this.family, steps, extent.rounds)),
+      ...(searchedSizes.length > 0 && { searchedSizes }),
+      ...(warnings.length > 0 && { warnings }),
       ...(leftOut.length > 0 && { leftOut }),
       ...(this.family.countsStake && { stake: true }),
       ...(this.family.crashParameter !== undefined && { crashes: this.family.crashes! }),
@@ -257,9 +316,13 @@ export class ProofSession {
         : null,
       assumptions: [...(this.prover?.assumptions ?? [])],
       ...(this.prover?.sampled.length ? { sampled: this.prover.sampled } : {}),
-      crossChecks: this.#crossChecks ?? [],
+      crossChecks: (this.#crossChecks ?? []).map(({ size, report }) => ({
+        size,
+        states: report.states,
+        complete: report.stopped === null,
+      })),
       queries: this.#queries,
-      seconds: host.now() - this.#startTime,
+      seconds: this.#deadline.elapsedSeconds,
       stopped: stopped === "heap" ? "time" : stopped,
     };
   }
@@ -280,7 +343,9 @@ export class ProofSession {
     const { network = "bag" } = model.scenarios[instance.scenarioName]!;
     const ofScenario = typeof network === "string" ? network : "mixed";
     const isAny =
-      prover !== null && "steps" in prover.abstraction.automaton && !prover.reliesOnSearch;
+      prover !== null &&
+      "steps" in prover.abstraction.automaton &&
+      prover.searchedSizes.length === 0;
     return {
       ...(!instance.inRounds && { network: isAny ? "any" : ofScenario }),
       ...(faultNames.length > Number(mayCrash) && { scenarioFaults: faultNames }),
@@ -304,7 +369,7 @@ export class ProofSession {
 
   async #runWithinLimits<T>(work: () => Promise<T>, fallback: (reason: string) => T): Promise<T> {
     try {
-      return await unlessStuck(Math.max(0.001, this.#secondsLeft()), work);
+      return await unlessStuck(Math.max(0.001, this.#deadline.remainingSeconds), work);
     } catch (error) {
       if (error instanceof Undecided || error instanceof Stuck) {
         if (error.stopped !== null || this.prover === null) this.#stop = error;
@@ -341,13 +406,3 @@ const validateProofDefaults = (model: Model, options: ProverOptions): void => {
 
 const invalidModelError = ({ name }: Model, { rule, message }: InvalidModel): UsageError =>
   new UsageError(`${name} is invalid: ${rule}: ${message}`);
-
-/**
- * Combines the results of all properties into one verdict. A violation counts even if other
- * properties are unknown. With no properties, or an unreachable witness, the proof is vacuous.
- */
-export const verdictOfProofs = (statuses: readonly PropertyProof["status"][]) => {
-  if (statuses.includes("violated")) return "violated";
-  if (statuses.includes("not-met") || statuses.length === 0) return "vacuous";
-  return statuses.includes("unknown") ? "unknown" : "proved";
-};

@@ -18,6 +18,8 @@
  *         and the model's rules allow that run: violated         concrete-run.ts
  *       make the abstraction more precise, or else: unknown      prover.ts
  *     compare the solver with `check` at small sizes             cross-check.ts
+ *     name the rounds and rules that no run reaches              activity/
+ *     decide the verdict                                         verdict.ts
  *
  * Those are the files of one of two abstractions. The other, in `flows/`, proves the invariants of
  * protocols with rounds, leaders and certificates. `methods.ts` chooses between them.
@@ -45,11 +47,12 @@ import { type PropertyDecision, PROVED, unknownFor } from "./decide.ts";
 import type { Family } from "./family.ts";
 import { OutsideFragment } from "./fragment.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
-import { ProofSession, verdictOfProofs } from "./proof-session.ts";
+import { ProofSession, withDeadline } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
 import { bySystemSize } from "./sizes.ts";
 import { refuteBugBySearch } from "./refute-bug.ts";
 import { extendToStake } from "./stake.ts";
+import { decideProofVerdict, NO_REVIEW, type ProofReview, whyUnconfirmed } from "./verdict.ts";
 
 /**
  * Proves or refutes the properties of a model that counts votes against thresholds, for all numbers
@@ -72,7 +75,8 @@ export const prove = (model: Model, options: ProveOptions = {}): Promise<ProveRe
   proveWith(model, options);
 
 /** Like `prove`, with callbacks that receive the extracted automaton and each solver query. */
-export const proveWith = async (model: Model, options: ProverOptions): Promise<ProveReport> => {
+export const proveWith = async (model: Model, given: ProverOptions): Promise<ProveReport> => {
+  const options = withDeadline(given);
   try {
     return await proveBySolver(model, options);
   } catch (error) {
@@ -104,7 +108,7 @@ const proveBySolver = async (model: Model, options: ProverOptions): Promise<Prov
   };
 };
 
-type ProofResult = Pick<ProveReport, "condition" | "verdict" | "properties">;
+type ProofResult = Pick<ProveReport, "condition" | "verdict" | "vacuity" | "properties">;
 
 /** Runs one proof from start to end, with `/` in thresholds and conditions as exact division. */
 const proveAsWritten = async (model: Model, options: ProverOptions) => {
@@ -119,8 +123,8 @@ const proveAsWritten = async (model: Model, options: ProverOptions) => {
   if (!session.family.countsStake) return proof;
 
   const properties = await extendToStake(session, proof.result.properties, condition.formula);
-  const verdict = verdictOfProofs(properties.map(({ status }) => status));
-  const result: ProofResult = { ...proof.result, properties, verdict };
+  const verdict = decideProofVerdict(session.family, properties, proof.review);
+  const result: ProofResult = { ...proof.result, properties, ...verdict };
   return { ...proof, result };
 };
 
@@ -136,13 +140,18 @@ const proveExtracted = async (session: ProofSession, condition: ResilienceCondit
   if (refutation === undefined)
     refuseExceeded(`${condition.origin} "${condition.text}"`, narrowing);
 
-  const properties = await crossCheckProofs(session, decisions, condition);
+  const proved = decisions.filter(({ status }) => status === "proved").map(({ name }) => name);
+  const review =
+    proved.length === 0
+      ? NO_REVIEW
+      : await session.review(proved, condition.formula, condition.text);
+  const properties = decisions.map((decision) => reviewedProofOf(decision, review));
   const result: ProofResult = {
     condition: narrowedText(condition.written ?? null, narrowing),
-    verdict: verdictOfProofs(properties.map(({ status }) => status)),
+    ...decideProofVerdict(session.family, properties, review),
     properties,
   };
-  return { session, condition, ambiguity, refutation, result };
+  return { session, condition, ambiguity, refutation, review, result };
 };
 
 /** The condition on the numbers of nodes and faults that a proof assumes, such as `n > 3t`. */
@@ -221,26 +230,15 @@ const decideProperties = async (
   return decisions;
 };
 
-/**
- * Returns each property's final result. A property counts as proved only after the solver has been
- * compared with the explicit-state search; if that comparison is stopped, the property is unknown.
- */
-const crossCheckProofs = async (
-  session: ProofSession,
-  decisions: readonly NamedDecision[],
-  { formula }: ResilienceCondition,
-): Promise<readonly PropertyProof[]> => {
-  const hasProof = decisions.some(({ status }) => status === "proved");
-  const isCrossChecked = hasProof && (await session.crossCheck(formula));
-
-  return decisions.map(({ name, kind, ...decision }) => {
-    const isUnchecked = decision.status === "proved" && !isCrossChecked;
-    const { status, sizes, reason } = isUnchecked
-      ? unknownFor("a limit stopped the cross-check")
-      : decision;
-    const notReplayed = decision.refutation?.notReplayed;
-    return { name, kind, status, sizes, reason, ...(notReplayed && { notReplayed }) };
-  });
+/** Returns a property's final result. A proof that the review has not confirmed is unknown. */
+const reviewedProofOf = (
+  { name, kind, ...decision }: NamedDecision,
+  review: ProofReview,
+): PropertyProof => {
+  const doubt = decision.status === "proved" ? whyUnconfirmed(name, review) : null;
+  const { status, sizes, reason } = doubt === null ? decision : unknownFor(doubt);
+  const notReplayed = decision.refutation?.notReplayed;
+  return { name, kind, status, sizes, reason, ...(notReplayed && { notReplayed }) };
 };
 
 /** Finds a property's smallest violation with t >= 1, since users may dismiss t = 0. */

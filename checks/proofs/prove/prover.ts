@@ -9,6 +9,7 @@
  * `refine` makes the approximations tighter and slower. `decide.ts` combines these operations.
  */
 import { getOrCreate } from "../../base/collections.ts";
+import type { Deadline } from "../../base/deadline.ts";
 import { InvalidModel, isUsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -16,7 +17,7 @@ import type { FaultSize, ProveOptions, Sampled } from "../../results/prove-repor
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { and, eq, type Formula, ge, gt, or } from "../solver/formula.ts";
-import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
+import { cancellationAt, Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
 import type { InternalCheckOptions } from "../../analyses/check/task.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
@@ -29,6 +30,8 @@ import { type OutsideFragment, partText } from "./fragment.ts";
 import { faultSizeText, smallestSizes } from "./sizes.ts";
 
 export interface ProverOptions extends ProveOptions, Pick<SolverOptions, "onQuery"> {
+  /** Replaces `timeout`, so that several proofs of one command share their time limit. */
+  readonly deadline?: Deadline;
   readonly onAutomaton?: (automaton: ProofAbstraction["automaton"]) => void;
 }
 
@@ -62,10 +65,10 @@ export class Prover {
   readonly sampled: readonly Sampled[];
   /** The statements that the verdict relies on, but that were only tested. Reports print them. */
   readonly assumptions: Set<string>;
-  /** Whether a search has decided some size. It covers only the scenario's network and faults. */
-  reliesOnSearch = false;
+  /** The sizes that a search has settled, with the scenario's network and with leaders in rotation. */
+  readonly searchedSizes: FaultSize[] = [];
   readonly #options: ProverOptions;
-  readonly #secondsLeft: () => number;
+  readonly #deadline: Deadline;
   readonly #knownRuns = new Map<PropertyGoal, SolverRun[]>();
   /** The answers of `findCandidateSize`. A null remains valid at a higher precision. */
   readonly #candidates = new Map<string, FaultSize | null>();
@@ -80,10 +83,9 @@ export class Prover {
     method: ProofMethod,
     scope: Formula,
     options: ProverOptions,
-    secondsLeft: () => number,
+    deadline: Deadline,
   ): Promise<Prover> {
-    const cancellation = () =>
-      options.signal?.aborted ? "interrupt" : secondsLeft() > 0 ? null : "time";
+    const cancellation = cancellationAt(deadline, options.signal);
     const solver = await Solver.open({ onQuery: options.onQuery, cancellation });
     const pacer = new Pacer(host, { timeout: Infinity });
     const pause = async (): Promise<void> => {
@@ -92,9 +94,9 @@ export class Prover {
     };
 
     options.onStage?.("extracting the automaton");
-    const abstraction = await method(family, { solver, scope, pause, secondsLeft });
+    const abstraction = await method(family, { solver, scope, pause, deadline });
     options.onAutomaton?.(abstraction.automaton);
-    return new Prover(abstraction, solver, options, secondsLeft);
+    return new Prover(abstraction, solver, options, deadline);
   }
 
   /**
@@ -106,14 +108,14 @@ export class Prover {
     abstraction: ProofAbstraction,
     solver: Solver,
     options: ProverOptions,
-    secondsLeft: () => number,
+    deadline: Deadline,
   ) {
     this.family = abstraction.automaton.family;
     this.abstraction = abstraction;
     this.goals = abstraction.goals;
     this.solver = solver;
     this.#options = options;
-    this.#secondsLeft = secondsLeft;
+    this.#deadline = deadline;
 
     const causesOf = ({ name, samplingCauses = [] }: PropertyGoal) =>
       samplingCauses.map((samplingCause) => ({ property: name, ...samplingCause }));
@@ -318,9 +320,15 @@ export class Prover {
     });
   }
 
+  /** Takes over what a search assumes, since the proof relies on one of its statuses. */
+  inheritAssumptions({ assumptions = [], holdingAssumptions = [] }: CheckReport): void {
+    for (const assumption of [...assumptions, ...holdingAssumptions])
+      this.assumptions.add(assumption);
+  }
+
   #optionsAt(size: FaultSize) {
     const { signal } = this.#options;
-    const timeout = Math.max(0.001, this.#secondsLeft());
+    const timeout = Math.max(0.001, this.#deadline.remainingSeconds);
     return {
       ...selectionOf({ ...this.#options, parameters: this.family.overridesAt(size) }),
       ...(signal && { signal }),

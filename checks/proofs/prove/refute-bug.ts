@@ -2,6 +2,7 @@
  * Refutes a declared bug whose scenario is beyond the extraction's limits, such as PBFT with two
  * slots. One violation refutes a claim about all sizes, so a search at the scenario's size suffices.
  */
+import type { Deadline } from "../../base/deadline.ts";
 import { check } from "../../analyses/check/check.ts";
 import type { InternalCheckOptions } from "../../analyses/check/task.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
@@ -9,14 +10,14 @@ import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";
 import { Family } from "./family.ts";
 import type { OutsideFragment } from "./fragment.ts";
-import { PROOF_TIMEOUT, type ProofSession } from "./proof-session.ts";
+import type { ProofSession } from "./proof-session.ts";
 
 const MAX_STATES = 3_000_000;
 
 /** @throws OutsideFragment, the given refusal, unless the search finds a violation. */
 export const refuteBugBySearch = async (
   session: ProofSession,
-  options: ProveOptions,
+  options: ProveOptions & { readonly deadline: Deadline },
   refusal: OutsideFragment,
 ): Promise<ProveReport> => {
   const { family } = session;
@@ -28,7 +29,8 @@ export const refuteBugBySearch = async (
   if (family.crashParameter !== undefined || !Family.satisfies(size, family.condition(condition)))
     throw refusal;
 
-  const { signal, timeout = PROOF_TIMEOUT } = options;
+  const { signal, deadline } = options;
+  const timeout = Math.max(0.001, deadline.remainingSeconds);
   const bySearch: InternalCheckOptions = {
     ...selectionOf({ ...options, parameters: family.overridesAt(size) }),
     properties: family.properties,

@@ -8,7 +8,6 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { distinctBy } from "../../base/collections.ts";
 import { isUsageError, rewordUsageError, UsageError } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
 import type {
   PropertyProof,
   FamilyReport,
@@ -22,10 +21,11 @@ import type { PropertyGoal } from "./abstraction.ts";
 import { AVAILABILITY, deriveAvailability, quorumNamesOf } from "./availability.ts";
 import { openFlowAbstraction } from "./flows/flow-abstraction.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
-import { isAboutStates, ProofSession, verdictOfProofs } from "./proof-session.ts";
+import { isAboutStates, ProofSession, withDeadline } from "./proof-session.ts";
 import type { Prover, ProverOptions } from "./prover.ts";
 import { checkSufficiency, type NamedBound } from "./sufficiency.ts";
 import { type DerivedBound, showUnbounded, unknownBound, showTightness } from "./tightness.ts";
+import { decideProofVerdict, whyUnconfirmed } from "./verdict.ts";
 import {
   type LinearBound,
   boundFormula,
@@ -58,7 +58,10 @@ export const resilienceWith = async (
   model: Model,
   options: ProverOptions,
 ): Promise<ResilienceReport> => {
-  const { session, ambiguity, result, refutation } = await deriveWithFewestRounds(model, options);
+  const { session, ambiguity, result, refutation } = await deriveWithFewestRounds(
+    model,
+    withDeadline(options),
+  );
   const readings = await decideReadings(ambiguity, readingResultOf(result), async (integer) => {
     const derived = await deriveAsWritten(model, session.optionsFor(integer));
     return readingResultOf(derived.result);
@@ -89,20 +92,17 @@ const readingResultOf = (result: ResilienceResult): ReadingResult => {
  * which are far cheaper for one round. The report then says that it is about one round.
  */
 const deriveWithFewestRounds = async (model: Model, options: ProverOptions) => {
-  const { scenario, bug, parameters = {}, timeout } = options;
+  const { scenario, bug, parameters = {} } = options;
   const names = Object.keys(model.proof?.rounds ?? {}).filter((name) => !(name in parameters));
   if (names.length === 0 || (scenario ?? bug) !== undefined) return deriveAsWritten(model, options);
 
-  const startTime = host.now();
-  const timeLeft = () =>
-    timeout !== undefined && { timeout: Math.max(0.001, startTime + timeout - host.now()) };
   const ones = Object.fromEntries(names.map((name) => [name, 1]));
   const oneRound = { ...options, parameters: { ...parameters, ...ones } };
   if (await mayFailAmongMany(model, oneRound)) {
-    const derived = await deriveAsWritten(model, { ...oneRound, ...timeLeft() });
+    const derived = await deriveAsWritten(model, oneRound);
     if (derived.result.properties.some(({ status }) => status === "unbounded")) return derived;
   }
-  return deriveAsWritten(model, { ...options, ...timeLeft() });
+  return deriveAsWritten(model, options);
 };
 
 /** Whether flows allow a violation with far more nodes than faults. Its queries are not recorded. */
@@ -184,38 +184,53 @@ const deriveExtracted = async (
     witnesses.push({ ...property, ...decision });
   }
 
-  const isCrossChecked = await session.crossCheck(condition);
-  const isDerived = derived.every(({ status }) => STATUSES[status] === "proved");
+  const results = derived.map(({ name, status }) => ({ name, status: STATUSES[status] }));
+  const isDerived = results.every(({ status }) => status === "proved");
+  const proved = results.map(({ name }) => name).filter((name) => name !== AVAILABILITY);
+  const review = await session.review(
+    isDerived && !isEmpty ? proved : [],
+    condition,
+    text || "any size",
+  );
   const sufficiency = await checkSufficiency(session, and(given, declared), derived);
   const { suffices = true } = sufficiency.declared ?? {};
 
-  const statuses = [
-    ...derived.map(({ status }) => STATUSES[status]),
-    ...witnesses.map(({ status }) => status),
-    ...(isEmpty ? (["not-met"] as const) : []),
-    ...(suffices === false ? (["violated"] as const) : []),
-    ...(suffices === null || !isCrossChecked ? (["unknown"] as const) : []),
-  ];
-  const isKnown = isDerived && isCrossChecked;
+  const claims = [
+    ...results.filter(({ name }) => name === AVAILABILITY),
+    { name: "a size within the bound", status: isEmpty ? "not-met" : "met" },
+    {
+      name: "the declared resilience",
+      status: suffices === null ? "unknown" : suffices ? "proved" : "violated",
+    },
+  ] as const;
+  const isKnown = isDerived && review.isCrossChecked;
   if (isKnown) refuseExceeded(`assumption "${options.assume}"`, narrowing);
   if (suffices === true)
     refuseExceeded(`${model.name}: resilience "${model.resilience}"`, declaredNarrowing);
 
-  const rows = derived.map(({ bound: _bound, ...row }) => row);
+  const rows = derived.map(({ bound: _bound, ...row }) =>
+    review.premises.get(row.name) === "unknown"
+      ? { ...row, reason: whyUnconfirmed(row.name, review) }
+      : row,
+  );
   const availability = rows.find(({ name }) => name === AVAILABILITY);
+  const properties = rows.filter((row) => row !== availability);
+  // Synchronous rounds end whether or not a quorum is available.
+  const isSafetyOnly = !session.family.instance.inRounds && session.properties.every(isAboutStates);
   const result: ResilienceResult = {
     given:
       isKnown && !isEmpty
         ? narrowedText(options.assume ?? null, narrowing)
         : (options.assume ?? null),
-    verdict: verdictOfProofs(statuses),
+    ...decideProofVerdict(session.family, [...results, ...witnesses], review, claims),
     condition: (isKnown && text) || null,
     tight:
       isKnown &&
       bounds.length === 1 &&
-      derived.some((property) => property.condition === text && property.fails !== null),
+      properties.some((property) => property.condition === text && property.fails !== null),
+    ...(isSafetyOnly && { safetyOnly: true }),
     declared: sufficiency.declared,
-    properties: rows.filter((row) => row !== availability),
+    properties,
     ...(availability && { availability }),
     witnesses,
   };

@@ -80,7 +80,11 @@ export const decideWitnessAt = async (
 };
 
 const searchWitness = async (prover: Prover, goal: PropertyGoal, size: FaultSize) => {
-  const { status } = (await prover.search(size, { properties: [goal.name] }))?.properties[0] ?? {};
-  if (status === "met" || status === "not-met") return status;
+  const report = await prover.search(size, { properties: [goal.name] });
+  const status = report?.properties[0]?.status;
+  if (status === "met" || status === "not-met") {
+    prover.inheritAssumptions(report!);
+    return status;
+  }
   return (await prover.meetsAtRandom(goal, size)) ? "met" : "unknown";
 };

@@ -9,7 +9,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
-import { host } from "../../base/host/host.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { plus } from "../../base/linear.ts";
 import type { QuorumClaim, QuorumFailure, QuorumsReport } from "../../results/quorums-report.ts";
 import {
@@ -26,7 +26,7 @@ import {
   findAmbiguity,
   type ReadingResult,
 } from "../solver/readings.ts";
-import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
+import { cancellationAt, Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { type ClaimHead, type QuorumSizes, quorumSizesOf, withThresholds } from "./quorum-sizes.ts";
 
 export interface QuorumsOptions extends SolverOptions {
@@ -41,10 +41,13 @@ export const proveQuorums = async (
   given: Model,
   options: QuorumsOptions = {},
 ): Promise<QuorumsReport> => {
-  const startTime = host.now();
+  const deadline = new Deadline(options.timeout);
   const model = withThresholds(given, options.thresholds ?? {});
   const setting = quorumSizesOf(model, options.assume);
-  const solver = await Solver.open(options);
+  const solver = await Solver.open({
+    cancellation: cancellationAt(deadline, options.signal),
+    ...options,
+  });
   // Auxiliary queries go to a second solver, so that `onQuery` records only the proof itself.
   const inspector = await Solver.open({ cancellation: solver.cancellation });
 
@@ -60,7 +63,6 @@ export const proveQuorums = async (
   );
 
   const { least, hasFaults, sizes } = setting;
-  const seconds = host.now() - startTime;
   return {
     version: 1,
     model: model.name,
@@ -68,7 +70,7 @@ export const proveQuorums = async (
     hasFaults,
     sizes,
     ...result,
-    seconds,
+    seconds: deadline.elapsedSeconds,
     ...readings,
   };
 };

@@ -6,12 +6,12 @@
  * one SAT query for each number of rounds (`query.ts`). An algorithm is reported only after the
  * model checker has verified it independently (`table-model.ts`).
  */
+import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
-import { host } from "../../base/host/host.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import type { SynthesisQuestion, SynthesizeReport } from "../../results/synthesize-report.ts";
-import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
+import { cancellationAt, Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
 import { algorithmQuery, tablesOfSolution } from "./query.ts";
 import { adversaryRunsOf, tableHeadsOf } from "./runs.ts";
@@ -50,21 +50,24 @@ export const synthesize = async (
 ): Promise<SynthesizeReport> => {
   assertSize(question);
 
-  const startTime = host.now();
-  const solver = await Solver.open(options);
+  const deadline = new Deadline(options.timeout);
+  const solver = await Solver.open({
+    cancellation: cancellationAt(deadline, options.signal),
+    ...options,
+  });
   const attempts: SynthesizeReport["attempts"][number][] = [];
   const report = (
     outcome: SynthesizeReport["outcome"],
     { reason = null, algorithm = null }: Partial<SynthesizeReport> = {},
   ): SynthesizeReport => {
-    const seconds = host.now() - startTime;
+    const seconds = deadline.elapsedSeconds;
     return { version: 1, ...question, outcome, reason, attempts, algorithm, seconds };
   };
 
   try {
     // Stop at the fewest rounds that work: an algorithm can always be padded with idle rounds.
     for (let rounds = 1; rounds <= question.rounds; rounds++) {
-      options.onRounds?.(rounds, host.now() - startTime);
+      options.onRounds?.(rounds, deadline.elapsedSeconds);
       const shorter = { ...question, rounds };
       const heads = tableHeadsOf(shorter);
       const runs = [...adversaryRunsOf(shorter, heads)];
@@ -74,13 +77,15 @@ export const synthesize = async (
       if (solution === null) continue;
 
       const tables = tablesOfSolution(heads, runs, solution);
-      const timeout = (options.timeout ?? Infinity) - (host.now() - startTime);
-      const limits = withoutUndefined({ timeout: Math.max(timeout, 1e-3), signal: options.signal });
+      const timeout = Math.max(deadline.remainingSeconds, 1e-3);
+      const limits = withoutUndefined({ timeout, signal: options.signal });
       const checked = await check(modelOfTables(shorter, tables), limits);
-      if (checked.verdict === "holds-within-bounds")
+      const isPass = checked.verdict === "holds-within-bounds";
+      if (isPass && checked.assumptions === undefined)
         return report("algorithm", { algorithm: { rounds, tables, states: checked.states } });
 
-      const why = checked.stopped === null ? checked.verdict : `stopped by ${checked.stopped}`;
+      const outcome = isPass ? `it assumes that ${checked.assumptions![0]}` : checked.verdict;
+      const why = checked.stopped === null ? outcome : `stopped by ${checked.stopped}`;
       const reason = `the solver's algorithm is not verified (${why})`;
       return report("unknown", { reason });
     }

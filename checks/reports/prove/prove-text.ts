@@ -10,12 +10,18 @@ import type {
   ProveReport,
   ResilienceReport,
 } from "../../results/prove-report.ts";
-import type { CheckReport } from "../../results/report.ts";
+import type { CheckReport, Unexercised } from "../../results/report.ts";
 import { secondsText } from "../render/numbers.ts";
 import { roundingCaveat, roundingLines } from "../render/rounding-text.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
 import { reproductionLines, summaryText } from "../render/summary-text.ts";
-import { filledRows, type Summary, verdictSummary, type Wording } from "../render/summary.ts";
+import {
+  filledRows,
+  type Row,
+  type Summary,
+  verdictSummary,
+  type Wording,
+} from "../render/summary.ts";
 import { alignColumns, nonBreaking, paint, wrapText } from "../render/terminal.ts";
 import { traceText } from "../trace/counterexample-text.ts";
 
@@ -154,19 +160,26 @@ const forAll = (condition: string | null): string => {
   return `${/^\d*n\s*[>≥]/.test(condition) ? "for all" : "wherever"} ${nonBreaking(condition)}`;
 };
 
+const isPlural = (parameter: string): boolean => /^[a-z]+s$/.test(parameter);
+
 /** Words what stays bounded at all sizes, as in ", for 4 views and 2 values". */
-const extentText = ({ rounds = {}, values }: FamilyReport): string => {
+const extentText = ({ rounds = {}, unreachedRounds = {}, values }: FamilyReport): string => {
   const parts = Object.entries({ ...rounds, ...(values && { values }) }).map(([name, count]) => {
-    if (!/^[a-z]+s$/.test(name)) return `${name} = ${count}`;
+    const unreached = unreachedRounds[name]?.length ?? 0;
+    if (!isPlural(name)) return `${name} = ${count}${unreached > 0 ? " (not all reached)" : ""}`;
+    if (unreached > 0) return `only ${count - unreached} of ${count} ${name}`;
     return `${count} ${count === 1 ? name.slice(0, -1) : name}`;
   });
   return parts.length === 0 ? "" : `, for ${listed(parts.map(nonBreaking))}`;
 };
 
 /** Says what a pass covers besides its sizes, and what it does not. */
-const extentSentences = ({ anyLeaders, leftOut }: FamilyReport): readonly string[] =>
+const extentSentences = ({ anyLeaders, searchedSizes, leftOut }: FamilyReport): readonly string[] =>
   nonEmptyTexts([
     anyLeaders && "The proof covers any schedule of leaders.",
+    searchedSizes &&
+      `A search has settled ${searchedSizes.map((size) => nonBreaking(faultSizeText(size))).join("; ")}. ` +
+        "There, only the scenario's network and its order of leaders are covered.",
     leftOut && `Not proved: ${listed(leftOut)}. Use check, or try --property.`,
   ]);
 
@@ -195,7 +208,7 @@ const wordingOfProof = (report: ProveReport): Wording => {
     return [...wording, ...extentSentences(report)];
   }
 
-  if (verdict === "vacuous") return vacuityOf(properties);
+  if (verdict === "vacuous") return vacuityOf(properties, report.vacuity);
   if (verdict === "unknown")
     return [
       `unknown: ${namesWith(properties, "unknown")}`,
@@ -238,16 +251,22 @@ const stakeWording = ({ stake, verdict, properties }: ProveReport): readonly str
   return verdict === "proved" && namesWith(properties, "proved") !== "" ? [ANY_STAKE] : [];
 };
 
-const vacuityOf = (witnesses: readonly PropertyProof[]): Wording =>
-  witnesses.length === 0
+const vacuityOf = (
+  witnesses: readonly PropertyProof[],
+  vacuity: readonly string[] = [],
+): Wording => {
+  const unmet = namesWith(witnesses, "not-met");
+  const reasons = nonEmptyTexts([unmet && `no run meets ${unmet}`, ...vacuity]);
+  return reasons.length === 0
     ? ["vacuous: the model has no property"]
     : [
-        `vacuous: no run meets ${namesWith(witnesses, "not-met")}`,
+        `vacuous: ${reasons.join("; ")}`,
         "The other properties may hold only because too little happens.",
       ];
+};
 
 const wordingOfBound = (report: ResilienceReport): Wording => {
-  const { verdict, condition, tight, declared, properties, witnesses, given } = report;
+  const { verdict, condition, declared, properties, witnesses, given } = report;
   const holding = isPartial(report) ? holdText(properties) : "all properties hold";
   const sizes = forAll(nonEmptyTexts([condition, given]).join(", ") || null);
   const available = report.availability ? ", and quorums are available," : "";
@@ -265,26 +284,35 @@ const wordingOfBound = (report: ResilienceReport): Wording => {
     return [
       `no bound: ${namesWith(properties, "unbounded")} can fail however many nodes there are${extentText(report)}`,
     ];
-  if (verdict === "vacuous" && witnesses.length === 0 && condition !== null)
+  if (verdict === "vacuous" && witnesses.length === 0 && !report.vacuity && condition !== null)
     return [`vacuous: the properties need ${condition}, which excludes ${given ?? "every size"}`];
-  if (verdict === "vacuous") return vacuityOf(witnesses);
+  if (verdict === "vacuous") return vacuityOf(witnesses, report.vacuity);
   if (verdict === "unknown") {
     const undecided = namesWith([...rowsOf(report), ...witnesses], "unknown");
     return [
-      `unknown: ${undecided || "the cross-check or the declared resilience was not decided"}`,
+      `unknown: ${undecided || "the cross-check, a trigger or the declared resilience was not decided"}`,
     ];
   }
 
-  if (report.sampled !== undefined)
-    return [...sampledWording(report, bound), ...extentSentences(report)];
-  if (condition === null) return [bound, ...extentSentences(report)];
-  const { name, fails } =
-    rowsOf(report).find((property) => property.condition === condition && property.fails) ?? {};
+  const wording: Wording = report.sampled
+    ? sampledWording(report, bound)
+    : [bound, ...nonEmptyTexts([condition && tightnessText(report)])];
   return [
-    bound,
-    tight ? `That is tight: ${name} fails at ${fails}.` : "That is not shown to be tight.",
+    ...wording,
+    ...nonEmptyTexts([report.safetyOnly && "Progress was not examined, and may need more nodes."]),
     ...extentSentences(report),
   ];
+};
+
+/** Says what fails just below the bound. Without progress, that is not the protocol's bound. */
+const tightnessText = (report: ResilienceReport): string => {
+  const failing = rowsOf(report).find(
+    ({ condition, fails }) => condition === report.condition && fails,
+  );
+  if (failing === undefined) return "That is not shown to be tight.";
+
+  const claim = report.tight && !report.safetyOnly ? "That is tight" : "Fewer nodes are not enough";
+  return `${claim}: ${failing.name} fails at ${failing.fails}.`;
 };
 
 const statusOf = (report: FamilyReport, proof: PropertyProof): readonly [string, string | null] => {
@@ -337,6 +365,30 @@ const environmentOf = ({ faults, network, scenarioFaults }: FamilyReport): reado
   ]);
 };
 
+const caveatRows = (report: FamilyReport): readonly Row[] => {
+  const { assumptions, unreachedRounds = {}, unexercised = [], warnings = [] } = report;
+  const unreached = Object.entries(unreachedRounds).map(([name, numbers]) => {
+    const noun = isPlural(name) ? name.slice(0, -1) : "round";
+    const subject =
+      numbers.length === 1
+        ? `${noun} ${numbers[0]} is`
+        : `${noun}s ${listed(numbers.map(String))} are`;
+    return `${subject} never reached, at any size`;
+  });
+  const namesOf = (kind: Unexercised["kind"]): string =>
+    unexercised.flatMap((entry) => (entry.kind === kind ? [entry.name] : [])).join(", ");
+  const notes = nonEmptyTexts([
+    ...assumptions.map((assumption) => `the result assumes that ${assumption}`),
+    namesOf("no-effect") && `never fired, or only without effect: ${namesOf("no-effect")}`,
+    namesOf("unsent") && `never sent by a loyal node: ${namesOf("unsent")}`,
+    namesOf("constant") && `never changed: ${namesOf("constant")}`,
+  ]);
+  return [
+    ...[...unreached, ...warnings].map((text): Row => ["warning", text]),
+    ...notes.map((text): Row => ["note", text]),
+  ];
+};
+
 const summaryOf = (
   report: FamilyReport & Pick<ProveReport, "verdict">,
   wording: Wording,
@@ -381,9 +433,7 @@ const summaryOf = (
       ],
     ]),
     ...verdictSummary(report.verdict, wording, roundingCaveat(report)),
-    notes: (isAnyProved ? report.assumptions : []).map(
-      (assumption) => ["note", `the result assumes that ${assumption}`] as const,
-    ),
+    notes: isAnyProved ? caveatRows(report) : [],
     rows: filledRows([
       [
         "fragment",

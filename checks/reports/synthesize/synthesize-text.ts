@@ -50,6 +50,7 @@ const wordingOf = ({ outcome, reason, algorithm, rounds }: SynthesizeReport): Wo
     return [
       `no algorithm of at most ${counted(rounds, "round")} exists`,
       "Whatever the nodes' tables are, some run violates agreement or validity.",
+      "That covers only deterministic algorithms with messages of one bit.",
     ];
   return [
     `an algorithm of ${counted(algorithm.rounds, "round")} exists`,

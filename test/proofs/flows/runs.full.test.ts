@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { Deadline } from "../../../checks/base/deadline.ts";
 import { prove, replay, resilience, type Trace } from "../../../checks/index.ts";
 import { checkReportOf } from "../../../checks/proofs/prove/check-report.ts";
 import { isSize } from "../../../checks/proofs/prove/encoding/terms.ts";
@@ -127,7 +128,7 @@ describe("a protocol with leaders", () => {
       openFlowAbstraction,
       family.domain,
       options,
-      () => Infinity,
+      new Deadline(),
     );
     const [allDecide, unmet] = prover.witnesses;
     expect(await prover.meetsAtRandom(allDecide!, sized(4))).toBe(true);

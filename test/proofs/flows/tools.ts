@@ -1,4 +1,5 @@
 /** Runs the parts of a proof by flows alone, so that no search or second method hides a defect. */
+import { Deadline } from "../../../checks/base/deadline.ts";
 import type { AbstractionTools } from "../../../checks/proofs/prove/abstraction.ts";
 import { isSize } from "../../../checks/proofs/prove/encoding/terms.ts";
 import type { Family } from "../../../checks/proofs/prove/family.ts";
@@ -11,7 +12,7 @@ export const toolsFor = async (scope: AbstractionTools["scope"]): Promise<Abstra
   solver: await Solver.open(),
   scope,
   pause: async () => {},
-  secondsLeft: () => Infinity,
+  deadline: new Deadline(),
 });
 
 /**

@@ -43,6 +43,7 @@ describe("agreement", () => {
       `proved: agreement holds ${sizes}, for ${rounds} ${noun} and ${values} values`,
     );
     expect(report).toMatchObject({ network: "any", assumptions: [] });
+    expect(report.unreachedRounds).toBeUndefined();
     expect(report.anyLeaders).toBe(model === paxos ? undefined : true);
     expect(new ProofSession(model, {}).report.rounds).toEqual({ [noun]: byDefault });
   });
@@ -73,9 +74,12 @@ describe("the bound of PBFT", () => {
 
     expect(status).toBe(0);
     expect(unwrapped(out)).toContain("Not proved: answers, window, progress and gets-there.");
+    expect(unwrapped(out)).toContain("Progress was not examined, and may need more nodes.");
+    expect(out).not.toContain("is tight");
     expect(read("resilience.json")).toMatchObject({
       condition: "n > 3t",
-      tight: true,
+      tight: false,
+      safetyOnly: true,
       properties: [{ name: "agreement", status: "always" }],
       availability: { condition: "n > 3t", example: { n: 3, t: 1 } },
     });

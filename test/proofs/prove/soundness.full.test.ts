@@ -4,6 +4,7 @@
  */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
+import { Deadline } from "../../../checks/base/deadline.ts";
 import type { Automaton } from "../../../checks/proofs/prove/automaton.ts";
 import { confirmRun } from "../../../checks/proofs/prove/concrete-run.ts";
 import { openConfigurationAbstraction } from "../../../checks/proofs/prove/configuration-abstraction.ts";
@@ -72,7 +73,7 @@ const opened = async (of: Model) => {
     openConfigurationAbstraction,
     family.domain,
     {},
-    () => Infinity,
+    new Deadline(),
   );
   return { prover, goal: prover.goals.get("claim") as Goal };
 };

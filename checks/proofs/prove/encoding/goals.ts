@@ -9,6 +9,7 @@
  */
 import type { Property } from "../../../../models/language/protocol.ts";
 import { distinctBy, groupedBy } from "../../../base/collections.ts";
+import type { Deadline } from "../../../base/deadline.ts";
 import { plus, type Term } from "../../../base/linear.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
@@ -68,6 +69,8 @@ export interface Goal {
   readonly splits: readonly (readonly Occupants[])[];
   /** The trigger of a `leadsTo`, which must have held at some point of the run; otherwise null. */
   readonly due: StateFormula | null;
+  /** The states in which the property is triggered or evaluated; absent if every run has one. */
+  readonly premise?: Goal;
   /**
    * Whether the run must end in a quiescent state, as for liveness properties. In an acyclic
    * automaton, every fair run ends in such a state.
@@ -97,7 +100,7 @@ export const goalOf = (
   model: SymbolicModel,
   automaton: Automaton,
   name: string,
-  secondsLeft: () => number,
+  deadline: Deadline,
 ): Goal => {
   const { family, locations } = automaton;
   const property = family.model.properties[name]!;
@@ -162,7 +165,7 @@ export const goalOf = (
       model,
       classes,
       { name, roles: Object.keys(observation), predicate, hit },
-      secondsLeft,
+      deadline,
     );
   const formulaOf =
     (table: TruthTable): StateFormula =>
@@ -180,10 +183,21 @@ export const goalOf = (
   };
   const target = tableFor(holds, kind === "sometimes");
   const trigger = due && tableFor(due, true);
+  const mayNeverQuiesce = kind === "atQuiescence" && depthOf(automaton) === Infinity;
+  const premise: Goal = {
+    name: `the premise of ${name}`,
+    kind: "sometimes",
+    target: trigger ? formulaOf(trigger.table) : () => and(),
+    splits: [],
+    due: null,
+    needsQuiescence: mayNeverQuiesce,
+    isSettledAtEnd: true,
+  };
 
   return {
     name,
     kind,
+    ...((trigger !== undefined || mayNeverQuiesce) && { premise }),
     target: formulaOf(target.table),
     splits,
     due: trigger ? formulaOf(trigger.table) : null,

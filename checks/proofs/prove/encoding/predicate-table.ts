@@ -3,6 +3,7 @@
  * executed symbolically once for each set of values that may occur, which covers all sizes. If that
  * fails, the table is inferred from samples instead, and the verdict says so.
  */
+import type { Deadline } from "../../../base/deadline.ts";
 import { attempt, catchError } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { callModel } from "../../../model/apply.ts";
@@ -58,7 +59,7 @@ export const tabulatePredicate = (
   { sources, family }: Pick<SymbolicModel, "sources" | "family">,
   columns: readonly ValueColumn[],
   { name, roles, predicate, hit }: TableRequest,
-  secondsLeft: () => number,
+  deadline: Deadline,
 ): { readonly table: TruthTable; readonly samplingCause?: SamplingCause } => {
   const part = { name: `property ${name}`, rule: predicate };
   const seenAmong = (nodes: readonly ValueColumn[]): object => {
@@ -116,7 +117,7 @@ export const tabulatePredicate = (
     columns,
     boundaries,
     reach,
-    withinTimeLimit(evaluate, samplingCause, secondsLeft),
+    withinTimeLimit(evaluate, samplingCause, deadline),
   );
   if (table === null)
     throw samplingRefusal(samplingCause, "So it depends on the number or the order of the nodes");
@@ -145,11 +146,11 @@ const MAX_SLOWDOWN = 16;
 const withinTimeLimit = (
   evaluate: Evaluate,
   samplingCause: SamplingCause,
-  secondsLeft: () => number,
+  deadline: Deadline,
 ): Evaluate => {
   let slowest = 0;
   return (nodes) => {
-    if (secondsLeft() <= MAX_SLOWDOWN * slowest)
+    if (deadline.remainingSeconds <= MAX_SLOWDOWN * slowest)
       throw samplingRefusal(samplingCause, "Its samples would outlast the time limit");
 
     const start = host.now();

@@ -208,6 +208,8 @@ export interface FlowAutomaton {
   /** The sizes at which the automaton has every step of the model. */
   readonly scope: Formula;
   readonly parties: readonly Party[];
+  /** Whether some leaders come from a role of constant size, and so lead in rotation. */
+  readonly rotatesLeaders: boolean;
   readonly locations: readonly FlowLocation[];
   /** All steps, including those that only store a vote. */
   readonly steps: readonly FlowStep[];

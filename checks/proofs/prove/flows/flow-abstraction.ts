@@ -3,6 +3,7 @@ import { getOrCreate } from "../../../base/collections.ts";
 import { catchError } from "../../../base/errors.ts";
 import { type Formula, or, TRUE } from "../../solver/formula.ts";
 import type { ProofAbstraction, AbstractionTools } from "../abstraction.ts";
+import { stepsOfFlows } from "../activity/flow-steps.ts";
 import type { Family } from "../family.ts";
 import { OutsideFragment, refuseScenarioOptions } from "../fragment.ts";
 import { Sources } from "../../../model/functions/syntax/sources.ts";
@@ -67,6 +68,7 @@ export const openFlowAbstraction = async (
     moves: automaton.steps.filter(isMove).length,
     goals,
     samplingCauses: [],
+    describeSteps: () => stepsOfFlows(automaton),
     maxPrecision: 1,
     reaching: (wanted, precision) => or(wanted.map(({ name }) => formulaOf(name, precision))),
     findRun: ({ name }, condition, title) =>

@@ -16,6 +16,7 @@ import { minus, plus, type Term } from "../../../../base/linear.ts";
 import { and, eq, type Formula, ge, not, or } from "../../../solver/formula.ts";
 import { type FlowAutomaton, type FlowLocation, type FlowStep, isMove } from "../automaton.ts";
 import { dividesTraitors, loyalIn } from "../parties.ts";
+import { CertificateOrder } from "./certificate-order.ts";
 import { Counters } from "./counters.ts";
 import type { FlowGoal } from "./flow-goals.ts";
 import { firstStepsOf, type FlowEdge, minimiseGraph } from "./graph.ts";
@@ -34,7 +35,8 @@ export const flowFormulaOf = (
   const { family, parties, scope } = automaton;
   const steps = automaton.steps.filter((step) => step.from === null || isMove(step));
   const counters = new Counters(automaton);
-  const guards = new StepGuards(automaton, counters, isPrecise);
+  const certificates = new CertificateOrder();
+  const guards = new StepGuards(automaton, counters, certificates, isPrecise);
   const conditions = steps.map((step) => guards.of(step));
 
   const observed: ReadonlySet<FlowLocation>[] = [];
@@ -93,7 +95,7 @@ export const flowFormulaOf = (
     observed.map((among, at) =>
       eq(`end_${at}`, plus(...vertices.filter((vertex) => among.has(vertex)).map(endingIn))),
     ),
-    guards.certificates.constraints(
+    certificates.constraints(
       (counter) => withBit(counted.findIndex(({ name }) => name === counter)),
       sumOf,
     ),

@@ -2,6 +2,7 @@
 import { equal, type Observed } from "../../../../../models/language/protocol.ts";
 import { restatementOf } from "../../../../../models/language/restated-properties.ts";
 import { groupedBy } from "../../../../base/collections.ts";
+import type { Deadline } from "../../../../base/deadline.ts";
 import type { Term } from "../../../../base/linear.ts";
 import { asFacts } from "../../../../model/facts/held-facts.ts";
 import type { ObserveFunction } from "../../../../model/observed.ts";
@@ -33,7 +34,7 @@ interface GoalTools {
   readonly automaton: FlowAutomaton;
   readonly finder: FlowStepFinder;
   readonly sources: Sources;
-  readonly secondsLeft: () => number;
+  readonly deadline: Deadline;
 }
 
 /** Whether each message that the history variable records becomes a fact of its receiver. */
@@ -56,7 +57,7 @@ const recordsOnlyFacts = (
 
 /** @throws OutsideFragment if flows cannot express the property. */
 export const flowGoalOf = (
-  { automaton, finder, sources, secondsLeft }: GoalTools,
+  { automaton, finder, sources, deadline }: GoalTools,
   name: string,
 ): FlowGoal => {
   const { family, locations } = automaton;
@@ -106,7 +107,7 @@ export const flowGoalOf = (
     { sources, family },
     columns,
     request,
-    secondsLeft,
+    deadline,
   );
   return {
     name,

@@ -22,7 +22,7 @@ import {
   type VoteValue,
 } from "../automaton.ts";
 import { mayBetray, meetsThreshold, traitorsOfParties } from "../parties.ts";
-import { CertificateOrder } from "./certificate-order.ts";
+import type { CertificateOrder } from "./certificate-order.ts";
 import type { Counters } from "./counters.ts";
 
 /** The nodes whose votes for a value a test can count. */
@@ -33,9 +33,9 @@ interface Supply {
 }
 
 export class StepGuards {
-  readonly certificates = new CertificateOrder();
+  readonly #certificates: Pick<CertificateOrder, "exists">;
   readonly #automaton: FlowAutomaton;
-  readonly #counters: Counters;
+  readonly #counters: Pick<Counters, "emittersOf">;
   readonly #checksSenders: boolean;
   readonly #share = createFormulaSharer();
 
@@ -43,9 +43,15 @@ export class StepGuards {
    * @param checksSenders if false, a message that a traitor could send arrives even in a run
    * without traitors. That makes many steps equal, and a Byzantine protocol rarely depends on it.
    */
-  constructor(automaton: FlowAutomaton, counters: Counters, checksSenders: boolean) {
+  constructor(
+    automaton: FlowAutomaton,
+    counters: Pick<Counters, "emittersOf">,
+    certificates: Pick<CertificateOrder, "exists">,
+    checksSenders: boolean,
+  ) {
     this.#automaton = automaton;
     this.#counters = counters;
+    this.#certificates = certificates;
     this.#checksSenders = checksSenders;
   }
 
@@ -83,7 +89,7 @@ export class StepGuards {
     const loyal = this.#counters.emittersOf(this.#signaturesOn(statement));
     const isEnough = (signers: Term) =>
       meetsThreshold(family, plus(signers, traitorsOfParties(parties)), needed);
-    return this.#share(() => this.certificates.exists(loyal, isEnough));
+    return this.#share(() => this.#certificates.exists(loyal, isEnough));
   });
 
   #signaturesOn(statement: SignedStatement): readonly FlowOutput[] {

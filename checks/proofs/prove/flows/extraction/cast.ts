@@ -34,6 +34,8 @@ export class Cast {
   /** The party of each node that the rule can name. */
   readonly named: ReadonlyMap<NamedNode, Party>;
   readonly context: Fields;
+  /** Whether a rule has called `leaderOf` on several known nodes, which then lead in rotation. */
+  rotatesLeaders = false;
   readonly #nodes: ReadonlyMap<NamedNode, OpaqueNode | string>;
   readonly #lists: ReadonlyMap<string, unknown>;
   readonly #thresholds = new WeakMap<OpaqueNumber, Threshold>();

@@ -90,6 +90,7 @@ export const extractFlowAutomaton = async (
       family,
       scope: needsScope ? scope : family.domain,
       parties,
+      rotatesLeaders: finder.rotatesLeaders,
       outputOf: alphabet.outputOf,
       ...holdings,
     };

@@ -133,7 +133,10 @@ export class PathOracle implements Oracle {
   #leaderOf(round: unknown, nodes: unknown): unknown {
     if (!Number.isInteger(round) || (round as number) < 0)
       return giveUp("it asks for the leader of a round that is no natural number");
-    if (Array.isArray(nodes)) return leaderOf(round as number, nodes as readonly NodeId[]);
+    if (Array.isArray(nodes)) {
+      this.#cast.rotatesLeaders ||= nodes.length > 1;
+      return leaderOf(round as number, nodes as readonly NodeId[]);
+    }
 
     const cast = this.#cast;
     const party =

@@ -69,6 +69,10 @@ export class FlowStepFinder {
     this.#sources = sources;
   }
 
+  get rotatesLeaders(): boolean {
+    return [...this.#casts.values()].some((cast) => cast.rotatesLeaders);
+  }
+
   /** @throws OutsideFragment */
   readonly startsOf = cached((party: Party): readonly DraftStep[] => {
     const { name: role } = party.role;

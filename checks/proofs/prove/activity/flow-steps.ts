@@ -1,0 +1,86 @@
+/** Describes the automaton of flows for `possible-steps.ts`. */
+import { cached, getOrCreate, groupedBy } from "../../../base/collections.ts";
+import { plus, type Term } from "../../../base/linear.ts";
+import {
+  type FlowAutomaton,
+  type FlowEvent,
+  type FlowOutput,
+  type FlowStep,
+  isMove,
+} from "../flows/automaton.ts";
+import { StepGuards } from "../flows/encoding/step-guards.ts";
+import { dividesTraitors, loyalIn } from "../flows/parties.ts";
+import type { ActiveStep, StepSystem } from "./possible-steps.ts";
+
+/** Who may emit an output: any node, the node that counts it, or the leader of a round. */
+type Emitter = "all" | "self" | number;
+
+export const stepsOfFlows = (automaton: FlowAutomaton): StepSystem => {
+  const { family, parties, steps } = automaton;
+  const emitters = cached((_: FlowOutput) => new Set<Emitter>());
+  const ids = new Map<FlowOutput, number>();
+  const counted = new Map<string, readonly FlowOutput[]>();
+
+  const variableOf = (outputs: readonly FlowOutput[]): string => {
+    const name = `emitters_${outputs.map((output) => getOrCreate(ids, output, () => ids.size)).join("_")}`;
+    counted.set(name, outputs);
+    return name;
+  };
+  const emittersOf = (outputs: readonly FlowOutput[]): Term =>
+    plus(...Array.from(groupedBy(new Set(outputs), ({ party }) => party).values(), variableOf));
+  const supplyOf = (outputs: readonly FlowOutput[]): Term => {
+    const found = new Set(outputs.flatMap((output) => [...emitters(output)]));
+    const isAll = found.has("all") || (family.countsStake && found.size > 0);
+    return isAll ? loyalIn(outputs[0]!.party) : found.size;
+  };
+
+  const guards = new StepGuards(
+    automaton,
+    { emittersOf },
+    { exists: (signers, isEnough) => isEnough(signers) },
+    true,
+  );
+  const describe = (step: FlowStep): ActiveStep => ({
+    from: step.from,
+    to: step.to,
+    role: step.to.party.role,
+    cause: causeOf(step.event),
+    sends: step.sends.map(({ message }) => message),
+    guards: () => {
+      // A node may count a vote in the very step that casts it. With stake, the guard on that vote
+      // refers to all outputs of the step.
+      for (const output of step.outputs)
+        if (
+          step.added.some(
+            ({ source, by }) => source === output || (family.countsStake && by === "self"),
+          )
+        )
+          emitters(output).add("self");
+      return guards.of(step);
+    },
+    take: () => {
+      const led = step.leaders.find(({ leader }) => leader === "self");
+      const toSelf = step.sends
+        .filter(({ to }) => to.every((recipient) => recipient === "self"))
+        .map(({ message }) => automaton.outputOf(step.to.party, message));
+      for (const output of step.outputs)
+        emitters(output).add(toSelf.includes(output) ? "self" : (led?.round ?? "all"));
+    },
+  });
+
+  return {
+    steps: steps.filter(hasEffect).map(describe),
+    faults: dividesTraitors(family, parties),
+    supplies: () => Array.from(counted, ([name, outputs]) => [name, supplyOf(outputs)]),
+  };
+};
+
+const hasEffect = (step: FlowStep): boolean =>
+  step.from === null || isMove(step) || step.added.length + step.dropped.length > 0;
+
+const causeOf = (event: FlowEvent): ActiveStep["cause"] => {
+  if (event.kind === "start") return null;
+  return event.kind === "input"
+    ? { rule: event.input.name, payload: event.input.payload }
+    : { rule: event.message.type.name, payload: event.message.payload };
+};
