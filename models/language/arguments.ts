@@ -9,6 +9,11 @@ export function refuse(expected: string, call: string): never {
   throw new Error(`expected ${expected}: write ${call}`);
 }
 
+/** Throws the error for a misuse that the checker recognises by its class. */
+export function refuseWith(error: Error): never {
+  throw error;
+}
+
 /** Whether a value is an object other than a list, set or map. */
 export const isRecord = (value: unknown): boolean =>
   typeof value === "object" && value !== null && !(Symbol.iterator in value);

@@ -32,13 +32,10 @@ export interface MergeProbe {
   readonly repeated: unknown[];
 }
 
-const WATCH = Symbol.for("strategos/merge-watch");
 const SURPLUS: unique symbol = Symbol.for("strategos/merge-surplus");
 
-/** The state is global, since a model and the checker may load different copies of this module. */
-export const mergeWatch = ((
-  globalThis as { [WATCH]?: { reads: number; probe: MergeProbe | null } }
-)[WATCH] ??= { reads: 0, probe: null });
+/** Counts the reads of merged votes, and holds the probe while the checker repeats a call. */
+export const mergeWatch: { reads: number; probe: MergeProbe | null } = { reads: 0, probe: null };
 
 export class MergedVotes<Vote = unknown> extends Set<Vote> {
   readonly #surplus: number;

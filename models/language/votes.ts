@@ -1,5 +1,5 @@
 /** Counting votes against thresholds, in the form that `strategos prove` can follow for all sizes. */
-import { isRecord, refuse } from "./arguments.ts";
+import { isRecord, refuse, refuseWith } from "./arguments.ts";
 import { add, empty, equal, type OpaqueVotes, OpaqueVotesId } from "./collections.ts";
 import { distinctIn, mayBeMerged, MergedCount, surplusOf, withSurplus } from "./merged-votes.ts";
 import type { NodeId } from "./protocol-values.ts";
@@ -131,7 +131,7 @@ export function atLeast(threshold: number, votes: ReadonlySet<unknown>, selector
     count++;
     mayBeMore ||= mayBeMerged(votes, vote);
   }
-  if (mayBeMore && count < threshold) throw new MergedCount();
+  if (mayBeMore && count < threshold) refuseWith(new MergedCount());
   return count >= threshold;
 }
 

@@ -9,7 +9,7 @@ import { print } from "../../model/schema/print.ts";
 import { shapesIn, structFields } from "../../model/schema/shape.ts";
 import type { FamilyReport } from "../../results/prove-report.ts";
 import type { ProofAbstraction } from "./abstraction.ts";
-import type { ActiveStep, SentMessage } from "./activity/possible-steps.ts";
+import type { ActiveStep, StepMessage } from "./activity/possible-steps.ts";
 import type { Family } from "./family.ts";
 import type { Prover } from "./prover.ts";
 
@@ -105,7 +105,7 @@ const ledRoundCountOf = (automaton: AnyAutomaton): number => {
  * Counts the values between which nodes choose; 0 if no field is known to hold them. Some messages
  * pair a value with a round, so the message with the fewest alternatives decides.
  */
-const valueCountOf = ({ model }: Family, sent: readonly SentMessage[]): number => {
+const valueCountOf = ({ model }: Family, sent: readonly StepMessage[]): number => {
   const declared = model.proof?.valueField;
   const names = declared === undefined ? VALUE_NAMES : [declared];
   const counts = names.flatMap((name) => valueCountsIn(sent, name));
@@ -114,7 +114,7 @@ const valueCountOf = ({ model }: Family, sent: readonly SentMessage[]): number =
 };
 
 /** For each type of message with the field, counts the values that loyal nodes send in it. */
-const valueCountsIn = (sent: readonly SentMessage[], field: string): readonly number[] => {
+const valueCountsIn = (sent: readonly StepMessage[], field: string): readonly number[] => {
   const textsByTag = new Map<string, Set<string>>();
   for (const { type, payload } of sent)
     for (const text of valuesAt(field, payload).map((value) => print(value)))

@@ -39,7 +39,7 @@ import type { ProofReview } from "./verdict.ts";
 const PROOF_TIMEOUT = 300;
 
 /** Starts the time limit of a command, unless it is running already. */
-export const withDeadline = (
+export const withProofDeadline = (
   options: ProverOptions,
 ): ProverOptions & { readonly deadline: Deadline } => ({
   ...options,
@@ -63,7 +63,7 @@ export class ProofSession {
    * @throws UsageError if the options or the model are invalid, or proofs do not support the model.
    */
   constructor(model: Model, options: ProverOptions) {
-    this.#deadline = withDeadline(options).deadline;
+    this.#deadline = withProofDeadline(options).deadline;
     this.#options = {
       ...options,
       onQuery: (query) => {

@@ -47,7 +47,7 @@ import { type PropertyDecision, PROVED, unknownFor } from "./decide.ts";
 import type { Family } from "./family.ts";
 import { OutsideFragment } from "./fragment.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
-import { ProofSession, withDeadline } from "./proof-session.ts";
+import { ProofSession, withProofDeadline } from "./proof-session.ts";
 import type { ProverOptions } from "./prover.ts";
 import { bySystemSize } from "./sizes.ts";
 import { refuteBugBySearch } from "./refute-bug.ts";
@@ -76,7 +76,7 @@ export const prove = (model: Model, options: ProveOptions = {}): Promise<ProveRe
 
 /** Like `prove`, with callbacks that receive the extracted automaton and each solver query. */
 export const proveWith = async (model: Model, given: ProverOptions): Promise<ProveReport> => {
-  const options = withDeadline(given);
+  const options = withProofDeadline(given);
   try {
     return await proveBySolver(model, options);
   } catch (error) {

@@ -21,7 +21,7 @@ import type { PropertyGoal } from "./abstraction.ts";
 import { AVAILABILITY, deriveAvailability, quorumNamesOf } from "./availability.ts";
 import { openFlowAbstraction } from "./flows/flow-abstraction.ts";
 import { decideByAnyMethod, doubtOf } from "./methods.ts";
-import { isAboutStates, ProofSession, withDeadline } from "./proof-session.ts";
+import { isAboutStates, ProofSession, withProofDeadline } from "./proof-session.ts";
 import type { Prover, ProverOptions } from "./prover.ts";
 import { checkSufficiency, type NamedBound } from "./sufficiency.ts";
 import { type DerivedBound, showUnbounded, unknownBound, showTightness } from "./tightness.ts";
@@ -60,7 +60,7 @@ export const resilienceWith = async (
 ): Promise<ResilienceReport> => {
   const { session, ambiguity, result, refutation } = await deriveWithFewestRounds(
     model,
-    withDeadline(options),
+    withProofDeadline(options),
   );
   const readings = await decideReadings(ambiguity, readingResultOf(result), async (integer) => {
     const derived = await deriveAsWritten(model, session.optionsFor(integer));

@@ -11,6 +11,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
 import { Deadline } from "../../base/deadline.ts";
 import { plus } from "../../base/linear.ts";
+import { cancellationAt } from "../../base/pacer.ts";
 import type { QuorumClaim, QuorumFailure, QuorumsReport } from "../../results/quorums-report.ts";
 import {
   narrowedText,
@@ -26,7 +27,7 @@ import {
   findAmbiguity,
   type ReadingResult,
 } from "../solver/readings.ts";
-import { cancellationAt, Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
+import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { type ClaimHead, type QuorumSizes, quorumSizesOf, withThresholds } from "./quorum-sizes.ts";
 
 export interface QuorumsOptions extends SolverOptions {

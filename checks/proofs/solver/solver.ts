@@ -2,7 +2,6 @@
  * Decides formulas with Z3, within a time limit. Every query is sent as SMT-LIB text, which can be
  * saved so that another solver can check an `unsat`.
  */
-import type { Deadline } from "../../base/deadline.ts";
 import { Interrupted, UsageError } from "../../base/errors.ts";
 import { loadZ3, type Z3 } from "../../base/host/host.ts";
 import { type Cancellation, cancellationBy } from "../../base/pacer.ts";
@@ -42,13 +41,6 @@ export interface SolverOptions {
   readonly cancellation?: () => Cancellation | null;
   readonly onQuery?: ((query: SolverQuery) => void) | undefined;
 }
-
-/** Returns a solver's `cancellation` for the deadline of a whole command. */
-export const cancellationAt =
-  (deadline: Deadline, signal: AbortSignal | undefined) => (): Cancellation | null => {
-    if (signal?.aborted === true) return "interrupt";
-    return deadline.isPast ? "time" : null;
-  };
 
 export class Solver {
   /** Returns the reason to stop (the time limit or an interrupt), or null if work may continue. */

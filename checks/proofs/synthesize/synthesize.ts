@@ -8,10 +8,11 @@
  */
 import { Deadline } from "../../base/deadline.ts";
 import { UsageError } from "../../base/errors.ts";
+import { cancellationAt } from "../../base/pacer.ts";
 import { counted, grouped } from "../../base/text.ts";
 import { withoutUndefined } from "../../base/values.ts";
 import type { SynthesisQuestion, SynthesizeReport } from "../../results/synthesize-report.ts";
-import { cancellationAt, Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
+import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
 import { algorithmQuery, tablesOfSolution } from "./query.ts";
 import { adversaryRunsOf, tableHeadsOf } from "./runs.ts";

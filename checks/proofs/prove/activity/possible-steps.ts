@@ -14,7 +14,7 @@ import { and, type Formula, ge, isTrue, or, type Solution } from "../../solver/f
 import type { Solver } from "../../solver/solver.ts";
 import type { FamilyRole } from "../family.ts";
 
-export interface SentMessage {
+export interface StepMessage {
   readonly type: { readonly tag: string };
   readonly payload: object;
 }
@@ -27,7 +27,7 @@ export interface ActiveStep {
   readonly role: FamilyRole;
   /** The rule's name, such as `replica.Vote`, and the fields of its event; null for a start. */
   readonly cause: { readonly rule: string; readonly payload: object } | null;
-  readonly sends: readonly SentMessage[];
+  readonly sends: readonly StepMessage[];
   /** Returns necessary conditions. Equal conditions should be the same object. */
   readonly guards: () => readonly Formula[];
   /** Notes that the step is possible, which can raise the `supplies`. */
