@@ -1,19 +1,9 @@
 /** The public reports of `check` and `witness`. Scripts rely on these JSON fields. */
 import { Schema as S } from "@effect/schema";
+import { ASSUMPTION_KINDS, VERIFICATION_KINDS } from "./assumptions.ts";
 import { PARTIAL_ORDER, REDUCTIONS, STATUSES } from "./constants.ts";
 import { DiagnosisSchema } from "./diagnosis-report.ts";
-import {
-  recordOf,
-  count,
-  type Decoded,
-  defaulted,
-  described,
-  JsonValue,
-  optional,
-  struct,
-  Text,
-  Texts,
-} from "./fields.ts";
+import { recordOf, count, type Decoded, defaulted, described, JsonValue, optional, struct, Text, Texts } from "./fields.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";
@@ -49,6 +39,18 @@ export interface Fallback extends Decoded<typeof fallbackFields> {}
 
 /** The schema of a list of things that a passing check did not cover, and that could hide a bug. */
 export const Unchecked = optional(Texts, "What was not checked, and could hide a violation.");
+
+/** The assumptions of a report on a model, as data. */
+export const AssumedSchema = optional(
+  S.Array(
+    S.Struct({
+      kind: S.Literal(...ASSUMPTION_KINDS),
+      about: Texts,
+      verification: optional(S.Struct({ kind: S.Literal(...VERIFICATION_KINDS), about: Texts })),
+    }).annotations({ identifier: "Assumption" }),
+  ),
+  "Each assumption of the report as data: its kind, and the names that its text mentions.",
+);
 
 /** Fields that qualify a verdict: assumptions, disabled reductions, and checks of a sample only. */
 export const caveatFields = {
@@ -182,8 +184,8 @@ const propertyReportFields = {
     S.Struct({ length: count, loop: count }),
     "For a violated liveness property: length of the lasso, and of its prefix.",
   ),
-  /** Why the method `lemmas` has left the property unknown, with its source location. */
-  reason: optional(S.String, "Why the method lemmas has left the property unknown."),
+  /** Why lemmas or composition have left the property unknown, with its source location. */
+  reason: optional(S.String, "Why lemmas or composition have left the property unknown."),
   /** Present for a `refines` property that holds: the specification that the model implements. */
   refinement: optional(
     struct<RefinementReport>(refinementReportFields),
@@ -460,6 +462,8 @@ export const reportFields = {
     Texts,
     "Unverified assumptions of individual properties, where the verdict does not rest on them.",
   ),
+  /** The entries of `assumptions` and `holdingAssumptions` as data. Absent if there are none. */
+  assumed: AssumedSchema,
   /**
    * Present if the option `fastest` was given: the techniques that it used to speed up the check.
    */

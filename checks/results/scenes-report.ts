@@ -1,19 +1,8 @@
 /** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
 import { Schema as S } from "@effect/schema";
-import {
-  recordOf,
-  count,
-  type Decoded,
-  defaulted,
-  described,
-  JsonValue,
-  optional,
-  struct,
-  Text,
-  Texts,
-} from "./fields.ts";
+import { recordOf, count, type Decoded, defaulted, described, JsonValue, optional, struct, Text, Texts } from "./fields.ts";
 import type { CheckOptions, LimitOptions } from "./check-options.ts";
-import { AdversarySchema, type Stop, stopFields, VerdictSchema } from "./report.ts";
+import { AdversarySchema, type Stop, stopFields, VerdictSchema, caveatFields } from "./report.ts";
 import { MessageOrNull, type Read } from "./trace.ts";
 
 /**
@@ -133,6 +122,10 @@ export const scenesReportFields = {
   failing: described(Texts, "Properties that fail under the model's own decision rule."),
   /** Properties skipped because synchronous rounds do not support them. Absent if none. */
   notChecked: optional(Texts, "Properties that could not be checked."),
+  /** Why `verdict` is `vacuous`. Absent for other verdicts. */
+  vacuity: optional(Texts, "Why the verdict on the model is vacuous."),
+  /** What `verdict` assumes; each entry completes "assuming that". Absent if nothing. */
+  assumptions: caveatFields.assumptions,
   /** The nodes that give the orders (the commanders, in the Byzantine generals problem). */
   givers: described(Texts, "The commanders: nodes whose order must be obeyed."),
   /** The nodes that receive messages and decide (the lieutenants). */

@@ -3,18 +3,9 @@
  */
 import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "./constants.ts";
-import {
-  count,
-  type Decoded,
-  defaulted,
-  described,
-  optional,
-  struct,
-  Text,
-  Texts,
-} from "./fields.ts";
+import { count, type Decoded, defaulted, described, optional, struct, Text, Texts } from "./fields.ts";
 import type { CheckOptions } from "./check-options.ts";
-import { caveatFields, ProblemSchema, type ReportSubject, subjectFields } from "./report.ts";
+import { caveatFields, ProblemSchema, type ReportSubject, subjectFields, AssumedSchema } from "./report.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 /**
@@ -134,6 +125,8 @@ export const simulateReportFields = {
   property: Text,
   /** Unverified assumptions of the verdict; each completes "assuming that". Absent if none. */
   assumptions: caveatFields.assumptions,
+  /** The entries of `assumptions` as data. */
+  assumed: AssumedSchema,
   /** Probable errors in the model, which may be why no violation was found. Absent if none. */
   warnings: optional(Texts, "Probable errors in the model, which may be why nothing was found."),
   /** The settings of the random runs, and how many were made. */

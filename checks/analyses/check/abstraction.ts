@@ -4,47 +4,49 @@
  */
 import { host } from "../../base/host/host.ts";
 import { proveByAbstraction } from "../../engine/abstraction/abstraction.ts";
-import { assumptionsOfPass } from "../../engine/reductions/assumptions.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
-import { isWitness } from "../../model/properties/checked-property.ts";
-import { sampledPurity, withAssumptions } from "./caveats.ts";
-import { blindProperties } from "./empty-roles.ts";
-import { type InstanceResult, unexploredResult } from "./result.ts";
-import { propertyReport } from "./statuses.ts";
+import { sampledPurity, confirmFaults } from "./caveats.ts";
+import { openLedger } from "./evidence/ledger.ts";
+import { openObligations } from "./evidence/verdict.ts";
+import { type InstanceResult, resultOfLedger } from "./result.ts";
 import { type CheckTask, searchSettingsOf } from "./task.ts";
 import { withUnexercised } from "./unexercised/unexercised.ts";
 
 /**
- * Checks a synchronous model on an over-approximation of its runs. The result says that the
- * properties hold, or is `budget-exceeded` at a limit. Returns null if the over-approximation is
+ * Checks a synchronous model on an over-approximation of its runs. Returns null if that is
  * inconclusive, so that the caller must search the exact states.
  */
 export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResult | null> => {
   const { instance, properties, options, limits, deadline } = task;
   const { from, seek, samples = 0, onGraph, checkpoints } = options;
   const needsStates = samples > 0 || (from ?? seek ?? onGraph ?? checkpoints) !== undefined;
-  if (needsStates || blindProperties(instance, properties).length > 0) return null;
+  if (needsStates) return null;
 
   const tables = tablesOf(instance, false);
   const proof = await proveByAbstraction(tables, properties, searchSettingsOf(task), host, options);
   if (proof === null) return null;
 
-  const undecided: InstanceResult = {
-    ...unexploredResult(instance, properties),
+  const fields = {
     ...proof,
     seconds: deadline.elapsedSeconds,
     memoryLimit: memoryLimitOf(limits, proof.stopped),
   };
-  if (proof.stopped !== null) return undecided;
+  if (proof.stopped !== null) return resultOfLedger(openLedger(task), task, fields);
 
-  const passed: InstanceResult = {
-    ...undecided,
-    verdict: "holds-within-bounds",
-    properties: properties.map((property) =>
-      propertyReport(property, isWitness(property) ? proof.depth : null, true),
-    ),
-    ...sampledPurity(tables),
-  };
-  return withUnexercised(withAssumptions(passed, assumptionsOfPass(tables)), task, tables, null);
+  // A proof succeeds only if no abstract run fails, and the interpreter has met every witness.
+  const ledger = openLedger(task)
+    .record(["abstraction"], ({ requires }) =>
+      requires === "run"
+        ? { answer: "run", details: { depth: proof.depth } }
+        : { answer: "no-run" },
+    )
+    .confirm(
+      { technique: "abstraction", answer: "run", covers: ({ kind }) => kind === "witness" },
+      confirmFaults(tables),
+    );
+  if (openObligations(ledger).length > 0) return null;
+
+  const result = resultOfLedger(ledger, task, { ...fields, ...sampledPurity(tables) });
+  return withUnexercised(result, task, tables, null);
 };

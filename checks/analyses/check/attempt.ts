@@ -4,10 +4,13 @@
  * lacks the reduction or abstraction that has failed.
  */
 import type { Tables } from "../../engine/states/tables.ts";
-import { hasTooFewLoyal, TOO_FEW_LOYAL } from "../../semantics/adversary/coalitions.ts";
+import { withOwnRefinement } from "../../model/properties/checked-property.ts";
+import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { checkByAbstraction } from "./abstraction.ts";
 import { checkByComposition } from "./composition.ts";
-import { decideStatuses } from "./decide.ts";
+import { gatherEvidence } from "./decide.ts";
+import { Ledger, openLedger } from "./evidence/ledger.ts";
+import { VALIDITY } from "./evidence/obligations.ts";
 import { blameReduction, type RejectedReduction, violatesSafety } from "./fallback.ts";
 import { VersionsGrow } from "./growing-versions.ts";
 import { checkByLemmas } from "./lemmas/method.ts";
@@ -15,7 +18,7 @@ import { checkLiveness } from "./liveness.ts";
 import { exceedsStrategies, type MethodChoice, chooseCheckMethod } from "./method.ts";
 import { minimise } from "./minimise.ts";
 import { type CheckPlan, planNormalised, planWithout } from "./plan.ts";
-import { type InstanceResult, unexploredResult } from "./result.ts";
+import { type InstanceResult, resultOfLedger } from "./result.ts";
 import { resultOfSearch } from "./search-result.ts";
 import { findInapplicableReduction, searchStates } from "./search.ts";
 import { type CheckContext, type CheckTask, createCheckTask } from "./task.ts";
@@ -87,28 +90,23 @@ const repeatWithRealVersions = async (
 
 /** Chooses a method, such as search or composition, and checks the plan by it. */
 const runMethod = async (plan: CheckPlan, context: CheckContext): Promise<Outcome> => {
-  const { instance, properties, options } = plan;
-  if (hasTooFewLoyal(instance))
-    return finishWith({
-      ...unexploredResult(instance, properties),
-      verdict: "vacuous",
-      vacuity: [TOO_FEW_LOYAL],
-    });
+  const { instance, options } = plan;
+  if (hasTooFewLoyal(instance)) return finishWith(resultOfLedger(openLedger(plan), plan, {}));
 
   const inapplicable = options.method === "lemmas" ? null : findInapplicableReduction(plan);
   if (inapplicable !== null) return inapplicable;
 
-  const task = createCheckTask(plan, context);
+  const properties = plan.properties.map((property) => withOwnRefinement(instance, property));
+  const task = createCheckTask({ ...plan, properties }, context);
   const choice = chooseCheckMethod(instance, plan.hasAbstractionFailed ? "search" : options.method);
   if (choice.method === "composition")
     return finishWith({ ...(await checkByComposition(task)), ...choice });
 
   if (exceedsStrategies(instance, choice, options.maxStrategies ?? Infinity))
-    return finishWith({
-      ...unexploredResult(instance, properties),
-      ...choice,
-      stopped: "strategies",
-    });
+    // Listing all obligations can take as long as listing the coalitions, which may be too many.
+    return finishWith(
+      resultOfLedger(Ledger.open([VALIDITY]), plan, { ...choice, stopped: "strategies" }),
+    );
 
   if (choice.method === "lemmas") return finishWith({ ...(await checkByLemmas(task)), ...choice });
 
@@ -129,7 +127,7 @@ const checkBySearch = async (
   if (explored.kind === "rejected") return explored;
 
   const liveness = await checkLiveness(task, explored);
-  const decision = await decideStatuses(task, explored, liveness);
+  const decision = await gatherEvidence(task, explored, liveness);
   if (decision.kind === "rejected") return decision;
 
   // Minimising a counterexample may take all the remaining time. So the deadline is afterwards

@@ -7,8 +7,8 @@
  * scenario sets `symmetric` but a rule prefers `server1`, the first attempt ends at that rule, the
  * second runs without symmetry, and the report lists the fallback.
  *
- * Invariant: a property is reported to hold only after a complete attempt, in which every reduction
- * and simplification was either verified, or is named in the report as an assumption.
+ * No phase declares a pass. Each brings evidence to a ledger (`evidence/ledger.ts`), from which
+ * `decideVerdict` reads the verdict.
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { Deadline } from "../../base/deadline.ts";
@@ -105,7 +105,8 @@ const checkByOneMethod = async (
  * - partial-order reduction searches again when it learns more (`partial-order/attempts.ts`);
  * - a liveness property or a minimal trace may need a search without a reduction (`liveness.ts`,
  *   `early-liveness.ts`, `minimise.ts`), or a search for the fewest lies (`counterexamples.ts`);
- * - a pass under `countsVotes` needs a run that exercises each property (`confirm-exercised.ts`);
+ * - a pass under `countsVotes` needs runs that exercise each property (`confirm-exercised.ts`), and
+ *   each budget and rule (`confirm-usage.ts`);
  * - dense time may need a search of clock regions (`time/dense-time.ts`).
  */
 const searchWithFallbacks = async (
@@ -113,12 +114,7 @@ const searchWithFallbacks = async (
   context: CheckContext,
 ): Promise<InstanceResult> => {
   let attempt = await runPlan(plan, context);
-  while (attempt.kind === "retry") {
-    // A `refines` property records which rules of its specification were taken. The abandoned search
-    // may have taken some in runs that the model lacks.
-    for (const { refinement } of attempt.fallbackPlan.properties) refinement?.taken.clear();
-    attempt = await runPlan(attempt.fallbackPlan, context);
-  }
+  while (attempt.kind === "retry") attempt = await runPlan(attempt.fallbackPlan, context);
 
   return recordFallbacks(attempt.result, attempt.plan.instance.model, attempt.plan.rejected);
 };
@@ -145,10 +141,7 @@ const verifyAssumptions = async (
   return verifyConnections(await searchWithFallbacks(exhaustive, context), exhaustive, context);
 };
 
-const createContext = (
-  deadline: Deadline,
-  onSearch: CheckContext["onSearch"],
-): CheckContext => ({
+const createContext = (deadline: Deadline, onSearch: CheckContext["onSearch"]): CheckContext => ({
   deadline,
   onSearch,
   checkVariant: (instance, options) =>

@@ -5,23 +5,20 @@
  */
 import { host } from "../../base/host/host.ts";
 import { compose, type Composition } from "../../engine/composition/compose.ts";
-import { FOLLOWS_DECLARED_RECURSION } from "../../engine/reductions/assumptions.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
-import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { counterexampleOfStrategy } from "../../semantics/traces/round-counterexample.ts";
-import { unfiredRules } from "./coverage.ts";
-import { type InstanceResult, EMPTY_CHECK_RESULT } from "./result.ts";
-import { missedWitnesses, propertyReport, unviolatedVerdict } from "./statuses.ts";
-import { type CheckTask, searchSettingsOf } from "./task.ts";
+import { type EvidenceSource, NO_EVIDENCE, openLedger } from "./evidence/ledger.ts";
+import { type InstanceResult, resultOfLedger } from "./result.ts";
+import { type CheckTask, searchSettingsOf, type CheckQuestion } from "./task.ts";
 
 export const checkByComposition = async (task: CheckTask): Promise<InstanceResult> => {
   const { instance, properties, options, limits, deadline } = task;
   options.checkpoints?.note("no checkpoints are written: composition visits no states");
 
   const composition = await compose(instance, properties, searchSettingsOf(task), host, options);
-  const result = resultOfComposition(instance, {
+  const result = resultOfComposition(task, {
     ...composition,
     seconds: deadline.elapsedSeconds,
   });
@@ -33,26 +30,18 @@ export const checkByComposition = async (task: CheckTask): Promise<InstanceResul
  * @throws Error if the counterexample does not replay: the model's `recursion` is then wrong.
  */
 export const resultOfComposition = (
-  instance: Instance,
+  question: CheckQuestion,
   composition: Composition,
 ): InstanceResult => {
-  const { statuses, states, initial, depth, seconds, stopped, skipped, worst } = composition;
-  const isSettled = (property: CheckedProperty): boolean =>
-    statuses.some((status) => status.property === property && status.settled !== null);
-  const properties = statuses.map(({ property }) => property);
-  const reasons = new Map(composition.undecided.map(({ property, reason }) => [property, reason]));
-  const isOpen = composition.undecided.some(({ property }) => property.decides);
-  const vacuity = stopped === null && !isOpen ? missedWitnesses(properties, isSettled) : [];
+  const { states, initial, depth, seconds, stopped, skipped, worst } = composition;
+  const counterexample = worst && replayWorstStrategy(question.instance, composition, worst);
+  const property = worst?.property.name ?? null;
+  const ledger = openLedger(question)
+    .record(["composition"], evidenceOfComposition(composition))
+    .confirm({ technique: "composition", answer: "run", covers: ({ name }) => name === property });
 
-  return {
-    ...EMPTY_CHECK_RESULT,
-    verdict: worst === null ? unviolatedVerdict(isOpen ? "open" : stopped, vacuity) : "violated",
-    property: worst?.property.name ?? null,
-    properties: properties.map((property) =>
-      reasons.has(property)
-        ? { ...propertyReport(property, null, false), reason: reasons.get(property)! }
-        : propertyReport(property, isSettled(property) ? depth : null, stopped === null),
-    ),
+  return resultOfLedger(ledger, question, {
+    property,
     states,
     initial,
     generated: states,
@@ -60,12 +49,25 @@ export const resultOfComposition = (
     seconds,
     stopped,
     ...(skipped !== undefined && { skipped }),
-    vacuity,
-    ...(worst === null && stopped === null && { assumptions: [FOLLOWS_DECLARED_RECURSION] }),
-    rules: unfiredRules(instance),
-    counterexample: worst === null ? null : replayWorstStrategy(instance, composition, worst),
-  };
+    counterexample,
+  });
 };
+
+const evidenceOfComposition =
+  ({ statuses, undecided, stopped, depth }: Composition): EvidenceSource =>
+  (obligation) => {
+    // A recursion has finitely many rounds, after which every run is quiescent.
+    if (obligation.kind === "quiescence") return { answer: "run" };
+
+    const open = undecided.find(({ property }) => property.name === obligation.name);
+    if (open !== undefined) return { answer: "open", details: { reason: open.reason } };
+
+    const status = statuses.find(({ property }) => property.name === obligation.name);
+    if (status !== undefined && status.settled !== null)
+      return { answer: "run", details: { depth } };
+    const isCovered = status !== undefined || obligation.kind === "validity";
+    return isCovered && stopped === null ? { answer: "no-run" } : NO_EVIDENCE;
+  };
 
 /**
  * Builds the counterexample for the minimal violation (fewest lies, then shortest) that a

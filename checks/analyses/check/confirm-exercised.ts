@@ -14,8 +14,9 @@ import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
+import { type Assumption, assume } from "../../results/assumptions.ts";
 import { searchAllInterleavings, searchStates } from "./search.ts";
-import { limitText, secondSearchOptions } from "./second-search.ts";
+import { secondSearchOptions, withReachedLimit } from "./second-search.ts";
 import { type CheckTask, createCheckTask, type InternalCheckOptions } from "./task.ts";
 
 /**
@@ -29,7 +30,7 @@ export const confirmExercised = async (
   task: CheckTask,
   search: CheckingSearch,
   property: CheckedProperty,
-): Promise<readonly string[]> => {
+): Promise<readonly Assumption[]> => {
   const { instance } = search.tables;
   const definition = trapOf(property, search);
   if (definition === null || instance.scenario.countsVotes !== true) return [];
@@ -47,7 +48,7 @@ export const confirmExercised = async (
   if (second.stopped === null)
     throw new NotReducible("countsVotes", `${name} is never exercised if votes arrive one by one`);
   if (second.stopped === "interrupt") search.budget.stop("interrupt");
-  return [`a run with single votes exercises ${name} (${limitText(second)})`];
+  return [withReachedLimit(assume("run-with-single-votes", name), second)];
 };
 
 /**

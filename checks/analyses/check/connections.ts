@@ -10,8 +10,9 @@ import { guessDialler, MAX_BROKEN, noticeTags } from "../../model/faults/connect
 import { instanceWithout, type Instance, type Node } from "../../model/instance.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
+import { type Assumption, assume, withVerification } from "../../results/assumptions.ts";
 import { CRASH_KEYS } from "../../results/faults.ts";
-import { assuming, claimsAbsence } from "./caveats.ts";
+import { assuming, claimsAbsence, confirming } from "./caveats.ts";
 import type { InstanceResult } from "./result.ts";
 import { verifyBySecondSearch } from "./second-search.ts";
 import type { CheckContext, CheckQuestion } from "./task.ts";
@@ -20,10 +21,10 @@ interface ConnectionDefault {
   readonly field: keyof Connections;
   /**
    * Describes what this default setting of `connections` assumes, such as "a crash breaks
-   * connections". A passing verdict that may depend on the setting lists this text. Returns null if
+   * connections". A passing verdict that may depend on the setting lists it. Returns null if
    * the setting cannot affect the result.
    */
-  readonly assumption: (instance: Instance, result: InstanceResult) => string | null;
+  readonly assumption: (instance: Instance, result: InstanceResult) => Assumption | null;
   /**
    * Returns the scenario fields that turn off this default setting of `connections`. A second
    * search uses them to cover the runs that the default leaves out, such as runs with half-open
@@ -87,8 +88,8 @@ const DEFAULTS: readonly ConnectionDefault[] = [
     field: "of",
     assumption: (instance) => {
       const roles = rolesOf(nodesCrashingUnnoticed(instance));
-      const further = instance.connections.length === 0 ? "" : "further ";
-      return roles === "" ? null : `a crash of ${roles} breaks no ${further}connection`;
+      const connection = instance.connections.length === 0 ? "connection" : "further connection";
+      return roles === "" ? null : assume("unnoticed-crash", roles, connection);
     },
     otherwise: (of) => ({ connections: { of } }),
   },
@@ -98,30 +99,25 @@ const DEFAULTS: readonly ConnectionDefault[] = [
       const roles = rolesOf(
         nodes.filter(({ index }) => ends[index]!.some((end) => end.closesFirst)),
       );
-      return roles === "" ? null : `${roles} closes a broken connection before it reconnects`;
+      return roles === "" ? null : assume("closes-first", roles);
     },
     otherwise: () => ({ connections: { closesFirst: [] } }),
   },
   {
     field: "halfOpen",
     assumption: ({ connections }, result) =>
-      connections.length > 0 && hasHoldingProgressProperty(result)
-        ? "both ends eventually notice a broken connection"
-        : null,
+      connections.length > 0 && hasHoldingProgressProperty(result) ? assume("no-half-open") : null,
     otherwise: (halfOpen) => ({ connections: { halfOpen } }),
   },
   {
     field: "readsAfterClose",
     assumption: ({ connections }) =>
-      connections.length > 0
-        ? "no message of a connection is handled after its Disconnected"
-        : null,
+      connections.length > 0 ? assume("no-read-after-close") : null,
     otherwise: (readsAfterClose) => ({ connections: { readsAfterClose } }),
   },
   {
     field: "reroutesReplies",
-    assumption: ({ connections }) =>
-      connections.length > 0 ? "the reply to a message from a broken connection is lost" : null,
+    assumption: ({ connections }) => (connections.length > 0 ? assume("no-rerouted-reply") : null),
     otherwise: () => ({ connections: { reroutesReplies: true } }),
   },
   {
@@ -133,7 +129,7 @@ const DEFAULTS: readonly ConnectionDefault[] = [
       connections.some(({ budget }) => budget >= 0) &&
       scenario.resetsLinks !== true &&
       nodes.some(({ faults }) => faults.restart >= 0)
-        ? "a crash breaks connections, and loses the messages to its node"
+        ? assume("crash-resets-links")
         : null,
     otherwise: (_, { faults }) => ({
       faults: { ...faults, disconnect: 0 },
@@ -154,7 +150,7 @@ const instanceWith = (instance: Instance, change: Partial<Scenario>): Instance |
   return unlessThrows(UsageError, () => instanceWithout({ ...instance, model: wider }, without));
 };
 
-const BOUNDED = `no node has more than ${MAX_BROKEN} broken connections to one peer at once`;
+const BOUNDED = assume("few-broken-connections", String(MAX_BROKEN));
 
 /**
  * Tests whether a pass depends on the default settings of the scenario's `connections`, which leave
@@ -167,7 +163,7 @@ export const verifyConnections = async (
   { instance: original, options }: CheckQuestion,
   context: CheckContext,
 ): Promise<InstanceResult> => {
-  if (!claimsAbsence(first)) return first;
+  if (!claimsAbsence(first)) return confirming(first, "connections");
 
   const roles = Object.keys(original.model.vocabulary.roles);
   let result = first;
@@ -190,8 +186,8 @@ export const verifyConnections = async (
     );
     if (second.kind === "refuted") {
       const { property, seconds } = second.result;
-      const why = `without it ${property} is violated: see connections.${field}`;
-      result = assuming({ ...result, seconds }, `${assumption} (${why})`);
+      const needed = withVerification(assumption, "violated", property!, `connections.${field}`);
+      result = assuming({ ...result, seconds }, needed);
       continue;
     }
 
@@ -201,5 +197,5 @@ export const verifyConnections = async (
   }
 
   const isBounded = original.ends.flat().some(({ maxBroken }) => maxBroken < Infinity);
-  return isBounded ? assuming(result, BOUNDED) : result;
+  return confirming(isBounded ? assuming(result, BOUNDED) : result, "connections");
 };

@@ -57,7 +57,7 @@ export const emptyRolesOfError = (
 export const blindProperties = (
   instance: Instance,
   properties: readonly CheckedProperty[],
-): readonly string[] =>
+): readonly { readonly name: string; readonly reason: string }[] =>
   properties.flatMap(({ name, definition }) => {
     const observed = Object.keys(definition.observation).filter(
       (role) => role === "history" || idsOf(instance, role).length > 0,
@@ -68,7 +68,12 @@ export const blindProperties = (
     const isBlind = observed.length > 0 && observed.every(isEmpty);
     const roles = isBlind ? observed : (definition.forEach ?? []).filter(isEmpty);
     return roles.length > 0
-      ? [`${name} sees no node, since every ${roles.join(" and every ")} is a traitor`]
+      ? [
+          {
+            name,
+            reason: `${name} sees no node, since every ${roles.join(" and every ")} is a traitor`,
+          },
+        ]
       : [];
   });
 

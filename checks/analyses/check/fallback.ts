@@ -10,6 +10,7 @@ import { type Tables, tablesOf } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import { KINDS, type PropertyKind } from "../../model/kinds.ts";
 import { NotReducible } from "../../model/reductions.ts";
+import { assume } from "../../results/assumptions.ts";
 import type { Fallback } from "../../results/report.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
 import { assuming, isAboutAllRuns } from "./caveats.ts";
@@ -118,11 +119,13 @@ export const violatesSafety = ({ properties }: InstanceResult): boolean =>
 
 /**
  * Switching off `countsVotes` or `lossy` can remove runs from a model, and so hide a violation. For
- * each of these reductions, this is the text that may then follow "assuming that" in the verdict.
+ * each of these reductions, this is the kind of assumption that the verdict may then get.
  */
-const ASSUMED_WITHOUT: Partial<Readonly<Record<RejectedReduction["reduction"], string>>> = {
-  countsVotes: "votes arrive one by one",
-  lossy: "a lost message is no longer in flight",
+const ASSUMED_WITHOUT: Partial<
+  Readonly<Record<RejectedReduction["reduction"], "single-votes" | "lost-not-in-flight">>
+> = {
+  countsVotes: "single-votes",
+  lossy: "lost-not-in-flight",
 };
 
 /**
@@ -147,7 +150,7 @@ const qualifyPasses = (
     ...(cleared.length > 0 ? [`${reduction} violates ${listed(cleared)}`] : []),
     ...(declining.length > 0 ? [`none is accepted by ${listed(declining)}`] : []),
   ];
-  return reasons.length === 0 ? result : assuming(result, `${assumption} (${reasons.join("; ")})`);
+  return reasons.length === 0 ? result : assuming(result, assume(assumption, reasons.join("; ")));
 };
 
 /**

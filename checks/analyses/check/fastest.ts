@@ -4,13 +4,13 @@
  * None of them adds an assumption to the verdict.
  */
 import { unlessThrows, UsageError } from "../../base/errors.ts";
-import { isSymmetryAssumed } from "../../engine/reductions/assumptions.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { expectSymmetric, generatorsOf } from "../../model/instance/permutations.ts";
 import { validateScenario } from "../../model/validation/validate.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { assumedBy } from "./caveats.ts";
 import { fasterThanDefault } from "./method.ts";
 import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
@@ -38,9 +38,9 @@ export const planFastest = (plan: CheckPlan): CheckPlan => {
  */
 export const planSymmetryVerification = (
   plan: CheckPlan,
-  { assumptions = [], holdingAssumptions = [] }: InstanceResult,
+  result: InstanceResult,
 ): CheckPlan | null => {
-  const assumesSymmetry = [...assumptions, ...holdingAssumptions].some(isSymmetryAssumed);
+  const assumesSymmetry = assumedBy(result).some(({ kind }) => kind === "symmetry");
   if (plan.hasAddedSymmetry !== true || !assumesSymmetry) return null;
 
   // The second check must start from scratch. Resuming from the first check's checkpoints would

@@ -11,7 +11,6 @@ import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-sea
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { runRequiredPass } from "../../engine/search/graph-passes.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
-import type { PropertyReport } from "../../results/report.ts";
 import type { EarlyViolation } from "./early-liveness.ts";
 import type { FinishedSearch } from "./search.ts";
 import type { CheckTask } from "./task.ts";
@@ -102,39 +101,3 @@ export const findLivenessViolation = (
       };
   return null;
 };
-
-/** The report entry of a liveness property; an incomplete search cannot show that it holds. */
-export const livenessReport = ({ property, result, search }: LivenessOutcome): PropertyReport => {
-  const entry = { name: property.name, kind: property.definition.kind, depth: null };
-  if (result?.status === "violated") {
-    const depth = result.badPrefix?.length ?? search.found.levelOf(result.row);
-    const { lasso } = result;
-    if (lasso === undefined) return { ...entry, status: "violated", depth };
-
-    const loop = search.found.levelOf(lasso.prefix[0]!) - 1 + lasso.prefix.length - 1;
-    const length = loop + lasso.loop.length;
-    return { ...entry, status: "violated", depth, lasso: { length, loop } };
-  }
-
-  if (result === null || !search.isComplete) return { ...entry, status: "unknown" };
-  if (result.status !== "undecided") return { ...entry, status: "holds" };
-  return { ...entry, status: property.outOfReach ? "out-of-reach" : "undecided" };
-};
-
-/**
- * Explains which liveness results are vacuous: the property is never triggered, is undecided, or
- * holds although the scenario lists it in `outOfReach` (expected to be undecided).
- */
-export const vacuousLiveness = (liveness: readonly LivenessOutcome[]): readonly string[] =>
-  liveness.flatMap(({ property: { name, decides, outOfReach }, result, search }) => {
-    if (!decides || result === null || !search.isComplete) return [];
-    if (result.status === "never-due") {
-      const why = result.premise === undefined ? "" : `: no fair run satisfies ${result.premise}`;
-      return [`${name} is never triggered${why}`];
-    }
-    if (result.status === "undecided")
-      return outOfReach ? [] : [`${name} is undecided: ${result.reason}`];
-    return outOfReach && result.status === "holds"
-      ? [`${name} holds, although the scenario lists it in outOfReach`]
-      : [];
-  });

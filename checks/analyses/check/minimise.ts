@@ -7,6 +7,7 @@ import type { CheckOptions } from "../../results/check-options.ts";
 import type { Counterexample, RuleReport } from "../../results/report.ts";
 import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
 import type { Decision } from "./decide.ts";
+import { decideVerdict } from "./evidence/verdict.ts";
 import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
 import { sampleTraces } from "./samples.ts";
@@ -54,7 +55,7 @@ export const minimise = async (
   const violation =
     (await findCounterexamples(task, traceSearch)) ?? findLivenessViolation(properties, liveness);
 
-  const isPassing = fields.verdict === "holds-within-bounds" && violation === null;
+  const isPassing = decideVerdict(decision.ledger) === "holds-within-bounds" && violation === null;
   const samples = isPassing ? sampleTraces(properties, search, options.samples ?? 0) : [];
   return { violation, samples };
 };

@@ -4,8 +4,9 @@ import type { InvalidModel } from "../../base/errors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { withUnchecked } from "../../model/validation/checkable.ts";
+import { assume, assumptionText, withAssumptions } from "../../results/assumptions.ts";
 import type { CheckReport, ReportSubject } from "../../results/report.ts";
-import { withAssumptions } from "./caveats.ts";
+import { assumptionsOfLedger, decideVerdict } from "./evidence/verdict.ts";
 import { speedUpsUsed } from "./fastest.ts";
 import type { CheckPlan } from "./plan.ts";
 import { type InstanceResult, EMPTY_CHECK_RESULT } from "./result.ts";
@@ -32,19 +33,27 @@ export const buildCheckReport = (
 ): CheckReport => {
   const { instance, options } = plan;
   const selected = options.seek === undefined ? options.properties : [options.seek];
-  const { assumptions = [], holdingAssumptions = [], ...fields } = result;
+  const { ledger, ...fields } = result;
+  const { ofVerdict, ofStatuses } = assumptionsOfLedger(ledger, result.property);
+  const assumed = [...ofVerdict, ...ofStatuses];
 
   const report = {
     ...identity,
     parameters: toJsonRecord(instance.parameters),
     ...fields,
+    verdict: decideVerdict(ledger),
     properties: withUnchecked(model, selected, result.properties, options.skip),
     ...collectWarnings(instance, result),
     ...(options.fastest && { fastest: speedUpsUsed(instance, result) }),
-    ...(assumptions.length > 0 && { assumptions }),
-    ...(holdingAssumptions.length > 0 && { holdingAssumptions }),
+    ...(ofVerdict.length > 0 && { assumptions: ofVerdict.map(assumptionText) }),
+    ...(ofStatuses.length > 0 && { holdingAssumptions: ofStatuses.map(assumptionText) }),
+    ...(assumed.length > 0 && { assumed }),
   };
-  return withAssumptions(report, options.checkpoints?.assumptions ?? []);
+  const ofCheckpoints = options.checkpoints?.assumptions ?? [];
+  return withAssumptions(
+    report,
+    ofCheckpoints.map((text) => assume("checkpoint-inputs", text)),
+  );
 };
 
 /** How far a check had come when the model failed. A part is undefined if it was not built yet. */

@@ -2,23 +2,37 @@
  * The result of checking one scenario of a model, whether by a search of all states, by composition
  * or by abstraction.
  */
-import type { Instance } from "../../model/instance.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
-import type {
-  CheckReport,
-  Counterexample,
-  PropertyReport,
-  ReportSubject,
-} from "../../results/report.ts";
+import type { CheckReport, Counterexample, PropertyReport, ReportSubject } from "../../results/report.ts";
 import { unfiredRules } from "./coverage.ts";
+import { Ledger } from "./evidence/ledger.ts";
+import { decideVerdict, propertyReportsOf, vacuityOf } from "./evidence/verdict.ts";
+import type { CheckQuestion } from "./task.ts";
 
 /**
  * A verdict with its counts, traces and caveats: a report without the fields that identify the
  * model. The JSON report prints optional fields in the order in which the code sets them on this
  * object, except that the lists of assumptions come last.
  */
-export type InstanceResult = Omit<CheckReport, keyof ReportSubject | "module" | "fastest">;
+export interface InstanceResult extends ResultFields, Pick<CheckReport, LedgerView> {
+  /** The source of `verdict`, `properties` and `vacuity`, and of the report's assumptions. */
+  readonly ledger: Ledger;
+}
+
+type LedgerView = "verdict" | "properties" | "vacuity";
+
+/** The fields of a report that a method may set. None of them can make the report a pass. */
+type ResultFields = Omit<
+  CheckReport,
+  | keyof ReportSubject
+  | LedgerView
+  | "module"
+  | "fastest"
+  | "assumptions"
+  | "holdingAssumptions"
+  | "assumed"
+>;
 
 export interface FoundViolation {
   readonly property: CheckedProperty;
@@ -52,23 +66,28 @@ export const EMPTY_CHECK_RESULT = {
   others: [],
   samples: [],
   problem: null,
-} satisfies InstanceResult;
+} satisfies Omit<InstanceResult, "ledger">;
 
-/** The result of a check that ends before it has explored a state: every property is unknown. */
-export const unexploredResult = (
-  instance: Instance,
-  properties: readonly CheckedProperty[],
+/** Builds a result from a method's evidence, and from its counts and traces. */
+export const resultOfLedger = (
+  ledger: Ledger,
+  { instance, properties }: CheckQuestion,
+  fields: Partial<ResultFields>,
 ): InstanceResult => ({
   ...EMPTY_CHECK_RESULT,
-  verdict: "budget-exceeded",
-  properties: properties.map(({ name, definition }) => ({
-    name,
-    kind: definition.kind,
-    status: "unknown",
-    depth: null,
-  })),
   rules: unfiredRules(instance),
+  ...fields,
+  verdict: decideVerdict(ledger),
+  properties: propertyReportsOf(ledger, properties),
+  vacuity: vacuityOf(ledger),
+  ledger,
 });
+
+/** Withdraws the verdict of a result whose verification was interrupted. */
+export const asInterrupted = (result: InstanceResult): InstanceResult => {
+  const ledger = result.ledger.reopen("validity");
+  return { ...result, ledger, verdict: decideVerdict(ledger), stopped: "interrupt" };
+};
 
 export const isCompleteWithoutViolation = ({ verdict }: InstanceResult): boolean =>
   verdict === "holds-within-bounds" || verdict === "vacuous";

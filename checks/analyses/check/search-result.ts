@@ -1,53 +1,45 @@
-/** Combines what the phases of one search have found into a result with a verdict. */
+/** Combines what the phases of one search have found into a result. */
 import { reductionsIn } from "../../engine/reductions/partial-order/applicability.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
-import type { CheckingSearch } from "../../engine/search/checking-search.ts";
+import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
-import { assumptionsOfSearch, sampledPurity } from "./caveats.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Decision } from "./decide.ts";
+import { sampledPurity } from "./caveats.ts";
+import { obsoleteAssumedByRun } from "./confirm-obsolete.ts";
+import { Ledger, NO_EVIDENCE } from "./evidence/ledger.ts";
+import { isOfProperty } from "./evidence/obligations.ts";
 import { unnormalisedVersions } from "./growing-versions.ts";
-import { vacuousLiveness } from "./liveness.ts";
 import type { Traces } from "./minimise.ts";
-import { type InstanceResult, EMPTY_CHECK_RESULT, type FoundViolation } from "./result.ts";
+import { type InstanceResult, resultOfLedger } from "./result.ts";
 import type { CheckTask } from "./task.ts";
 
 export const resultOfSearch = (
   task: CheckTask,
   search: CheckingSearch,
-  { fields, liveness, unverified }: Decision,
-  { violation, samples, rules = fields.rules }: Traces,
+  decision: Decision,
+  { violation, samples, rules = decision.fields.rules }: Traces,
 ): InstanceResult => {
-  const { properties, limits, options } = task;
-  const assumptions = assumptionsOfSearch(
-    search,
-    properties,
-    fields.properties,
-    unverified,
-    violation?.property,
-  );
+  const { fields, liveness } = decision;
   const fallbacks = [
     ...liveness.flatMap((outcome) => outcome.fallbacks),
     ...unnormalisedVersions(task, search),
   ];
   const holds = violation === null && search.stopped === null;
+  const ledger =
+    violation === null ? decision.ledger : recordViolation(violation.property, search, decision);
 
-  const result: InstanceResult = {
-    ...EMPTY_CHECK_RESULT,
+  return resultOfLedger(ledger, task, {
     ...fields,
     rules,
     samples,
-    memoryLimit: memoryLimitOf(limits, fields.stopped),
-    ...assumptions,
+    memoryLimit: memoryLimitOf(task.limits, fields.stopped),
     ...(fallbacks.length > 0 && { fallbacks }),
     ...(holds && sampledPurity(search.tables)),
     ...partialOrderFieldsOf(search),
     ...(search.tables.versions !== null && { normalisedVersions: true }),
-  };
-
-  const isPartial = options.seek !== undefined || options.from !== undefined;
-  const startsOutside = options.from !== undefined && search.isComplete && search.states === 0;
-  const unviolated = isPartial ? withoutCoverageVacuity(result, liveness, startsOutside) : result;
-  return violation === null ? unviolated : withViolation(unviolated, violation);
+    ...(violation !== null && { ...violation, property: violation.property.name }),
+  });
 };
 
 /**
@@ -66,41 +58,17 @@ const partialOrderFieldsOf = (
 };
 
 /**
- * Keeps a deliberately partial check from being called vacuous (testing nothing). A check is
- * partial if it seeks one goal, or starts at the end of a saved trace. It is then normal that some
- * `sometimes` property is never met, or some fault never occurs. Only an undecided liveness
- * property still makes the result vacuous, or a start outside the bounds, from which no step is
- * taken.
+ * Records the counterexample to show, since its property may still be open. For example, a search
+ * with reductions stops at a violation of property A. Minimising that counterexample then finds a
+ * shorter run that violates B.
  */
-const withoutCoverageVacuity = (
-  result: InstanceResult,
-  liveness: Decision["liveness"],
-  startsOutside: boolean,
-): InstanceResult => {
-  const vacuity = [
-    ...(startsOutside ? ["the trace ends outside the bounds, so no step follows it"] : []),
-    ...vacuousLiveness(liveness.filter((outcome) => outcome.result?.status === "undecided")),
-  ];
-  const isExcused = result.verdict === "vacuous" && vacuity.length === 0;
-  return { ...result, vacuity, verdict: isExcused ? "holds-within-bounds" : result.verdict };
-};
-
-const withViolation = (
-  result: InstanceResult,
-  { property, counterexample, others, notLeast }: FoundViolation,
-): InstanceResult => ({
-  ...result,
-  verdict: "violated",
-  property: property.name,
-  // The violated property may still have the status "unknown", so correct that. For example, a
-  // search with reductions stops at a violation of property A. Minimising that counterexample then
-  // finds a shorter run that violates B, which the search had not decided.
-  properties: result.properties.map((report) =>
-    report.name === property.name && report.status === "unknown"
-      ? { ...report, status: "violated" }
-      : report,
-  ),
-  counterexample,
-  notLeast,
-  others,
-});
+const recordViolation = (
+  property: CheckedProperty,
+  search: CheckingSearch,
+  { ledger, unverified }: Decision,
+): Ledger =>
+  ledger.record(["search"], (obligation) => {
+    if (!isOfProperty(obligation) || obligation.name !== property.name) return NO_EVIDENCE;
+    const ofVotes = unverified.filter(({ kind }) => kind === "votes-as-guards");
+    return { answer: "run", assumes: [...ofVotes, ...obsoleteAssumedByRun(property, search)] };
+  });

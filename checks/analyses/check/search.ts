@@ -3,7 +3,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { host } from "../../base/host/host.ts";
 import { whyNotReducible } from "../../engine/reductions/partial-order/applicability.ts";
 import { searchReduced } from "../../engine/reductions/partial-order/attempts.ts";
-import type { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
+import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { SearchHooks } from "../../engine/search/hooks.ts";
 import type { SearchRunOptions } from "../../engine/search/settings.ts";
@@ -17,10 +17,14 @@ import type { CheckOptions, Progress } from "../../results/check-options.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { EarlyLivenessCheck } from "./early-liveness.ts";
+import { type Confirmation, Ledger } from "./evidence/ledger.ts";
+import { obligationsOf } from "./evidence/obligations.ts";
+import type { Technique } from "./evidence/techniques.ts";
+import { vacuityOf } from "./evidence/verdict.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import { watchingVersions } from "./growing-versions.ts";
 import type { InstanceResult } from "./result.ts";
-import { missedWitnesses, vacuityReasonsOf } from "./statuses.ts";
+import { evidenceOfSearch } from "./search-evidence.ts";
 import { type CheckQuestion, type CheckTask, searchSettingsOf, tablesWithout } from "./task.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 
@@ -30,7 +34,7 @@ export interface FinishedSearch {
   /** The counts at the end of the search. They are copied, since later phases may search deeper. */
   readonly statistics: Pick<
     InstanceResult,
-    "states" | "initial" | "generated" | "cut" | "depth" | "vacuity" | "rules" | "coverage"
+    "states" | "initial" | "generated" | "cut" | "depth" | "rules" | "coverage"
   >;
   /** Returns a search of the scenario with some reductions off. Each such search runs only once. */
   readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
@@ -58,7 +62,7 @@ export const searchAllInterleavings = async (
   const search = await runFullSearch(task, tables, earlyLiveness);
   task.deadline.addResumedSeconds(search.budget.secondsBeforeResume);
 
-  return summarise(task, search, vacuityReasonsOf(task, search), earlyLiveness);
+  return summarise(task, search, earlyLiveness);
 };
 
 /** Runs a breadth-first search, with early liveness checks and, if requested, with checkpoints. */
@@ -117,39 +121,45 @@ const searchWithPartialOrder = async (
     return outcome.canReuseMemos ? { ...rejection, reusableTables: tables } : rejection;
   }
 
-  const reasons = vacuityReasonsOf(task, outcome.search);
-  const vacuity = reliableVacuity(task, outcome.search, reasons);
-  if (vacuity === null) return rejectReduction("reduce", `in the reduced search, ${reasons[0]}`);
-  return summarise(task, outcome.search, vacuity, new EarlyLivenessCheck(task));
+  const doubt = findDoubtfulVacuity(task, outcome.search);
+  if (doubt !== undefined) return rejectReduction("reduce", `in the reduced search, ${doubt}`);
+  return summarise(task, outcome.search, new EarlyLivenessCheck(task));
 };
 
 /**
- * Given the `reasons` why a search with partial-order reduction looks vacuous, returns those that
- * also apply to the full search. An unreached `sometimes` goal does. A fault that never occurred
- * may not: the reduction may, for example, have discarded the only message that could be lost.
- *
- * Returns null if only such doubtful reasons make the verdict `vacuous`. The check must then be
- * repeated without the reduction.
+ * The reduction that postpones node-local steps only reorders steps. If it is used alone, a fault
+ * that never occurred would not occur in the full search either.
  */
-const reliableVacuity = (
-  { properties, options }: CheckQuestion,
-  { monitor, applicability }: ReducedSearch,
-  reasons: readonly string[],
-): readonly string[] | null => {
-  // The reduction that postpones node-local steps only reorders steps. If it is used alone, a fault
-  // that never occurred would not occur in the full search either.
-  const onlyDefers = applicability.defers && applicability.messages.deadMessages.size === 0;
-  if (reasons.length === 0 || onlyDefers) return reasons;
+export const confirmPartialOrder = (search: CheckingSearch): readonly Confirmation[] => {
+  if (!(search instanceof ReducedSearch)) return [];
+  const { defers, messages } = search.applicability;
+  return defers && messages.deadMessages.size === 0
+    ? [{ technique: "reduce", answer: "no-run" }]
+    : [];
+};
 
-  const missed = missedWitnesses(properties, (property) => monitor.settled.has(property));
-  const isDecided = missed.length > 0 || monitor.hasSeenEnough || options.seek !== undefined;
-  return isDecided ? missed : null;
+/**
+ * If a search looks vacuous only for reasons that partial-order reduction may have caused, returns
+ * the first. The check must then be repeated without the reduction.
+ */
+const findDoubtfulVacuity = (
+  question: CheckQuestion,
+  search: ReducedSearch,
+): string | undefined => {
+  if (search.monitor.hasSeenEnough) return undefined;
+
+  const vacuityUnder = (technique: Technique): readonly string[] =>
+    vacuityOf(
+      Ledger.open(obligationsOf(question))
+        .record([technique], evidenceOfSearch(question, search))
+        .confirm(...confirmPartialOrder(search)),
+    );
+  return vacuityUnder("reduce").length > 0 ? undefined : vacuityUnder("search")[0];
 };
 
 const summarise = (
   task: CheckTask,
   search: CheckingSearch,
-  vacuity: readonly string[],
   earlyLiveness: EarlyLivenessCheck,
 ): FinishedSearch => {
   const { states, generated, found } = search;
@@ -159,7 +169,6 @@ const summarise = (
     generated,
     cut: found.outside.length,
     depth: found.depth,
-    vacuity,
     rules: rulesOf(search),
     coverage: coverageOf(search),
   };

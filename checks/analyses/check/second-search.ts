@@ -7,10 +7,11 @@
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { grouped, listed } from "../../base/text.ts";
 import type { Instance } from "../../model/instance.ts";
+import { type Assumption, listAssumptions, withVerification } from "../../results/assumptions.ts";
 import type { Fallback } from "../../results/report.ts";
-import { assuming } from "./caveats.ts";
+import { assuming, assumedBy } from "./caveats.ts";
 import { withEarlierFallback } from "./fallback.ts";
-import { type InstanceResult, isCompleteWithoutViolation, witnessesMissedBy } from "./result.ts";
+import { type InstanceResult, isCompleteWithoutViolation, witnessesMissedBy, asInterrupted } from "./result.ts";
 import type { CheckContext, CheckTask, InternalCheckOptions } from "./task.ts";
 
 interface SecondSearch {
@@ -18,8 +19,8 @@ interface SecondSearch {
   readonly instance: Instance;
   /** The entry for the report's `fallbacks` if only the second search finds a violation. */
   readonly fallback?: Fallback;
-  /** What the pass assumes if the second search is incomplete, worded to follow "assuming that". */
-  readonly assumption: string;
+  /** What the pass assumes if the second search is incomplete. */
+  readonly assumption: Assumption;
 }
 
 /**
@@ -56,43 +57,40 @@ export const verifyBySecondSearch = async (
   const seconds = verifier.deadline.elapsedSeconds;
   const kept = { ...first, seconds };
   if (second instanceof Error)
-    return leaveAssumed(kept, `${assumption} (otherwise the model is invalid: ${second.message})`);
+    return leaveAssumed(kept, withVerification(assumption, "invalid-model", second.message));
 
   if (second.verdict === "violated") {
     const violation = fallback === undefined ? second : withEarlierFallback(second, fallback);
     return { kind: "refuted", result: { ...violation, seconds } };
   }
 
-  if (second.stopped === "interrupt")
-    return leaveAssumed({ ...kept, verdict: "budget-exceeded", stopped: "interrupt" }, assumption);
+  if (second.stopped === "interrupt") return leaveAssumed(asInterrupted(kept), assumption);
   if (!isCompleteWithoutViolation(second))
-    return leaveAssumed(kept, `${assumption} (${limitText(second)})`);
+    return leaveAssumed(kept, withReachedLimit(assumption, second));
 
-  const { assumptions = [], states } = second;
-  const added = assumptions.filter((text) => first.assumptions?.includes(text) !== true);
+  const added = [...listAssumptions(assumedBy(second), assumedBy(first))];
   const missed = witnessesMissedBy(first, second);
-  if (missed.length > 0) added.push(`${assumption} (otherwise a run meets ${listed(missed)})`);
+  if (missed.length > 0) added.push(withVerification(assumption, "witness-met", listed(missed)));
 
   const result = added.reduce(assuming, kept);
-  return { kind: "confirmed", result, states, assumesMore: added.length > 0 };
+  return { kind: "confirmed", result, states: second.states, assumesMore: added.length > 0 };
 };
 
-const leaveAssumed = (result: InstanceResult, assumption: string): SecondSearchOutcome => ({
+const leaveAssumed = (result: InstanceResult, assumption: Assumption): SecondSearchOutcome => ({
   kind: "assumed",
   result: assuming(result, assumption),
 });
 
-/**
- * Explains why a search that should verify an assumption did not finish, as in "its verification
- * reached the time limit". The verdict prints this text after the assumption.
- */
-export const limitText = ({
-  stopped,
-  states,
-}: Pick<InstanceResult, "stopped" | "states">): string =>
-  stopped === "states"
-    ? `partly verified, in ${grouped(states)} states; check --verify-reductions verifies it fully`
-    : `its verification reached the ${stopped} limit`;
+/** Adds to an assumption the limit that has stopped the search which should have verified it. */
+export const withReachedLimit = (
+  assumption: Assumption,
+  { stopped, states }: Pick<InstanceResult, "stopped" | "states">,
+): Assumption => {
+  if (stopped === null) return assumption;
+  return stopped === "states"
+    ? withVerification(assumption, "state-limit", grouped(states))
+    : withVerification(assumption, "stopped", stopped);
+};
 
 /**
  * Verifies the pass `first` by checking `instance`, a variant of the scenario with more runs, such

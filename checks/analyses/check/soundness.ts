@@ -5,15 +5,10 @@
  */
 import { distinctBy } from "../../base/collections.ts";
 import { violatingRunOf } from "../../engine/liveness/counterexample.ts";
-import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../engine/reductions/assumptions.ts";
 import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
 import { verifyCountedVotes } from "../../engine/reductions/votes/counted-votes.ts";
 import { verifyLossy } from "../../engine/reductions/lossy.ts";
-import {
-  guardAdvice,
-  findVoteGuard,
-  voteGuardError,
-} from "../../engine/reductions/votes/vote-guards.ts";
+import { guardAdvice, findVoteGuard, voteGuardError } from "../../engine/reductions/votes/vote-guards.ts";
 import { dependsOnProgress } from "../../engine/reductions/votes/vote-simulation.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { runRequiredPass } from "../../engine/search/graph-passes.ts";
@@ -21,7 +16,11 @@ import type { MessageType } from "../../model/instance.ts";
 import { type CheckedProperty, isViolation } from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { warn } from "../../model/warnings.ts";
+import { type Assumption, assume, partlyVerified } from "../../results/assumptions.ts";
 import { confirmExercised } from "./confirm-exercised.ts";
+import { BUDGETS_ARE_USED, confirmUsage } from "./confirm-usage.ts";
+import type { Confirmation } from "./evidence/ledger.ts";
+import { isOfProperty } from "./evidence/obligations.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import type { LivenessOutcome } from "./liveness.ts";
 import type { CheckTask } from "./task.ts";
@@ -37,13 +36,19 @@ interface Findings extends CheckTask {
   readonly guard: MessageType | null;
 }
 
-type Soundness =
-  | { readonly kind: "accepted"; readonly assumptions: readonly string[] }
-  | RejectedReduction;
+interface Accepted {
+  readonly kind: "accepted";
+  readonly confirmations: readonly Confirmation[];
+  /** What the verdict assumes besides the assumptions of `confirmations`. */
+  readonly assumptions: readonly Assumption[];
+}
 
-const accept = (...assumptions: readonly string[]): Soundness => ({
+type Soundness = Accepted | RejectedReduction;
+
+const accept = (...confirmations: readonly Confirmation[]): Accepted => ({
   kind: "accepted",
-  assumptions,
+  confirmations,
+  assumptions: [],
 });
 
 /**
@@ -69,7 +74,7 @@ export const verifyReductions = async (
   if (rejection === null) return soundness;
 
   const violated = task.properties
-    .filter((property) => isViolation(property) && isSettled(findings, property))
+    .filter((property) => isViolation(property) && isReached(findings, property))
     .map(({ name }) => name);
   const isNeeded = guard !== null && rejection.reduction === "countsVotes";
   return {
@@ -79,7 +84,11 @@ export const verifyReductions = async (
   };
 };
 
-const isSettled = ({ search, liveness }: Findings, property: CheckedProperty): boolean =>
+/** Whether a run has violated a property, or met a witness. */
+export const isReached = (
+  { search, liveness }: Pick<Findings, "search" | "liveness">,
+  property: CheckedProperty,
+): boolean =>
   search.monitor.settled.has(property) ||
   liveness.some(
     (outcome) => outcome.property === property && outcome.result?.status === "violated",
@@ -122,9 +131,10 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
     return rejectReduction(lossy ? "lossy" : "countsVotes", "an observation reads inboxEmpty");
 
   const reliesOnCompleteness =
-    search.isComplete && !properties.every((property) => isSettled(findings, property));
+    search.isComplete && !properties.every((property) => isReached(findings, property));
   verifyLossy(search, reliesOnCompleteness);
-  if (countsVotes !== true) return accept();
+  if (countsVotes !== true)
+    return accept({ technique: "lossy", answer: "run" }, { technique: "lossy", answer: "no-run" });
 
   const isConfirmed = confirmRuns(findings);
   const depth = {
@@ -142,18 +152,25 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
       (await runRequiredPass(search, options, (isOver) =>
         verifyCountedVotes(search, properties, depth, isOver),
       )));
-  if (guard === null)
-    return accept(
-      ...(isVerified === false ? [ONLY_COUNTING] : []),
-      ...(await confirmPasses(findings)),
-    );
+  const technique = "countsVotes";
+  if (guard === null) {
+    const assumes = isVerified === true ? [] : [partlyVerified(assume("only-counting"))];
+    const passes = await confirmPasses(findings);
+    const confirmations: readonly Confirmation[] = [
+      { technique, answer: "no-run", assumes },
+      { technique, answer: "run", covers: (obligation) => isConfirmed && isOfProperty(obligation) },
+      ...passes.confirmations,
+    ];
+    return { ...passes, confirmations };
+  }
 
   warn(search.tables.instance.parameters, guard.rule, `${guard.name} ${guardAdvice(guard)}`);
   // `guard` is a type of vote whose rule expects a whole quorum at once, and stores no single
   // votes. The verification delivers votes one by one, so it never sees what follows that quorum.
   // The verdict therefore needs an assumption, unless it rests only on runs that were replayed with
   // single votes.
-  return isConfirmed && !reliesOnCompleteness ? accept() : accept(VOTES_AS_GUARDS);
+  const assumes = isConfirmed && !reliesOnCompleteness ? [] : [assume("votes-as-guards")];
+  return accept({ technique, answer: "run", assumes }, { technique, answer: "no-run", assumes });
 };
 
 /**
@@ -181,30 +198,44 @@ const confirmRuns = ({ search, liveness, guard }: Findings): boolean => {
 };
 
 /**
- * Confirms that no property holds only vacuously if votes arrive one by one, and returns what
- * remains assumed. Does nothing where vacuity has no effect on the verdict: beside a violation, and
- * in a check that continues a trace.
- * @throws NotReducible if a property is exercised only in runs that `countsVotes` adds.
+ * Confirms that a pass is not vacuous if votes arrive one by one. Does nothing where vacuity has no
+ * effect on the verdict: beside a violation, and in a check that seeks a goal or continues a trace.
+ * @throws NotReducible if only runs that `countsVotes` adds exercise a property, budget or rule.
  */
-const confirmPasses = async (findings: Findings): Promise<readonly string[]> => {
+const confirmPasses = async (findings: Findings): Promise<Accepted> => {
   const deciding = findings.properties.filter(({ decides }) => decides);
   const isViolated = deciding.some(
-    (property) => isViolation(property) && isSettled(findings, property),
+    (property) => isViolation(property) && isReached(findings, property),
   );
-  if (isViolated || findings.options.from !== undefined) return [];
+  if (isViolated || (findings.options.from ?? findings.options.seek) !== undefined) return accept();
 
   // An `atQuiescence` property is vacuous if no quiescent state is reachable. That does not depend
   // on its predicate, so it suffices to confirm one property of this kind.
   const distinct = distinctBy(deciding, (property) =>
     property.definition.kind === "atQuiescence" ? null : property,
   );
-  const assumptions: string[] = [];
+  const confirmations: Confirmation[] = [];
   for (const property of distinct) {
     const outcome = findings.liveness.find((candidate) => candidate.property === property);
     const { search } = outcome ?? findings;
-    const holds = outcome === undefined || outcome.result?.status === "holds";
-    if (holds && search.isComplete)
-      assumptions.push(...(await confirmExercised(findings, search, property)));
+    if (!search.isComplete || outcome?.result?.status === "never-due") continue;
+
+    confirmations.push({
+      technique: "countsVotes",
+      answer: "run",
+      covers: ({ kind, name }) =>
+        property.definition.kind === "atQuiescence"
+          ? kind === "quiescence"
+          : name === property.name && (kind === "trigger" || kind === "refinement-step"),
+      assumes: await confirmExercised(findings, search, property),
+    });
   }
-  return assumptions;
+
+  const { search } = findings;
+  if (!search.isComplete) return accept(...confirmations);
+
+  const assumptions = await confirmUsage(findings, search.tables, search);
+  if (assumptions !== null) return { ...accept(...confirmations, BUDGETS_ARE_USED), assumptions };
+  search.budget.stop("interrupt");
+  return accept(...confirmations);
 };

@@ -15,19 +15,20 @@ import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { limitPollerOf } from "../../engine/search/graph-passes.ts";
 import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
-import {
-  propertiesOf,
-  isViolation,
-  isWitness,
-  type CheckedProperty,
-} from "../../model/properties/checked-property.ts";
+import { propertiesOf, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { unlessStuck } from "../../model/stuck.ts";
 import { uncheckableNames } from "../../model/validation/checkable.ts";
+import { assumptionText } from "../../results/assumptions.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
 import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
+import { confirmFaults } from "../check/caveats.ts";
+import { openLedger } from "../check/evidence/ledger.ts";
+import { isOfProperty } from "../check/evidence/obligations.ts";
+import { assumptionsOfLedger, decideVerdict, failedObligations, isViolable, vacuityOf } from "../check/evidence/verdict.ts";
 import { exceedsStrategies, MAX_SEARCHED_STRATEGIES, chooseCheckMethod } from "../check/method.ts";
+import { recordSearch } from "../check/search-evidence.ts";
 import { casesOf } from "./cases.ts";
 import { chainWithFewestLies } from "./chain-report.ts";
 import { shortestLayers } from "./chains.ts";
@@ -126,7 +127,8 @@ const searchScenes = async (
   await search.run(options);
 
   const found = await searchChain(search, table, finalRows, options);
-  const modelVerdict = search.stopped === null ? verdictOfModel(nonStopping, search) : null;
+  const modelVerdict =
+    search.stopped === null ? verdictOfModel(properties, nonStopping, search) : null;
   const { vote } = table.scenes;
   const isRuleCorrect =
     found.outcome === "no-chain" && modelVerdict?.verdict === "holds-within-bounds";
@@ -185,14 +187,28 @@ const searchChain = async (
  */
 const verdictOfModel = (
   properties: readonly CheckedProperty[],
-  { monitor }: CheckingSearch,
-): Pick<ScenesReport, "verdict" | "failing"> => {
-  const namesOf = (passes: (property: CheckedProperty) => boolean) =>
-    properties.filter(passes).map(({ name }) => name);
+  searched: readonly CheckedProperty[],
+  search: CheckingSearch,
+): Pick<ScenesReport, "verdict" | "failing" | "vacuity" | "assumptions"> => {
+  const { tables } = search;
+  const question = { instance: tables.instance, properties, options: {} };
+  const ledger = recordSearch(
+    openLedger(question),
+    { ...question, properties: searched },
+    search,
+  ).confirm(confirmFaults(tables));
 
-  const violated = namesOf((property) => isViolation(property) && monitor.settled.has(property));
-  if (violated.length > 0) return { verdict: "violated", failing: violated };
-
-  const failing = namesOf((property) => isWitness(property) && !monitor.settled.has(property));
-  return { verdict: failing.length > 0 ? "vacuous" : "holds-within-bounds", failing };
+  const verdict = decideVerdict(ledger);
+  const failing = failedObligations(ledger).flatMap(({ obligation }) =>
+    isOfProperty(obligation) && (verdict !== "violated" || isViolable(obligation))
+      ? [obligation.name]
+      : [],
+  );
+  const assumptions = assumptionsOfLedger(ledger, null).ofVerdict.map(assumptionText);
+  return {
+    verdict,
+    failing,
+    ...(verdict === "vacuous" && { vacuity: vacuityOf(ledger) }),
+    ...(assumptions.length > 0 && { assumptions }),
+  };
 };

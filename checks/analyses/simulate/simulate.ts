@@ -10,6 +10,7 @@ import { withDeadline } from "../../base/replay-deadline.ts";
 import { assumptionsOfSchedules } from "../../engine/reductions/assumptions.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { withAssumptions } from "../../results/assumptions.ts";
 import type { SimulateOptions, SimulateReport } from "../../results/simulate-report.ts";
 import { catchModelDefects, reportIdentityOf, selectionOf } from "../check/identity.ts";
 import { BEFORE_ANY_RUN } from "../../results/constants.ts";
@@ -106,7 +107,7 @@ export const simulateModel = async (
       ...violation,
       stopped,
       random: { ...random, done: counts.schedules },
-      ...(assumptions.length > 0 && { assumptions }),
+      ...withAssumptions({}, assumptions),
       ...(warnings.length > 0 && { warnings }),
       seconds: deadline.elapsedSeconds,
     };

@@ -1,34 +1,13 @@
-/**
- * Lists what a verdict assumes but the checker has not verified, so that the report can say so.
- * Each text completes the phrase "assuming that", as in "assuming that nodes only count votes".
- */
+/** Lists what a verdict assumes but the checker has not verified, so that the report can say so. */
+import { writtenRecordersOf } from "../../model/facts/fact-records.ts";
 import type { Instance } from "../../model/instance.ts";
-import { resolutionText } from "../../model/instance/time.ts";
-import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
+import { timeUnitsText } from "../../model/instance/time.ts";
+import { propertyScope, type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
 import { isSignedShape, partsOf, type Shape } from "../../model/schema/shape.ts";
+import { type Assumption, assume, partlyVerified } from "../../results/assumptions.ts";
 import type { Tables } from "../states/tables.ts";
 import { assumptionsOfFiles } from "./file-assumptions.ts";
 import { stoppableSteps, stoppedSteps } from "./stopped-joint-steps.ts";
-
-/**
- * The assumption in a verdict of compositional checking. That method visits no states, but combines
- * results for the recursive calls that a protocol such as OM(m) declares.
- */
-export const FOLLOWS_DECLARED_RECURSION = "the rules follow the recursion that the model declares";
-
-/** The suffix of an assumption whose verification has stopped at its work limit. */
-export const PARTLY_VERIFIED = "(partly verified; check --verify-reductions verifies it fully)";
-
-/** What a pass assumes if the `countsVotes` reduction was verified only in part. */
-export const ONLY_COUNTING = `nodes only count votes ${PARTLY_VERIFIED}`;
-
-/**
- * The text that a verdict prints after "assuming that", for a model whose rule waits for a quorum
- * but never stores a vote. Such a rule fires only because the checker delivers all votes in flight
- * at once. Even a violation gets this text, since no replay with single deliveries can confirm its
- * trace.
- */
-export const VOTES_AS_GUARDS = "nodes only count votes, and count those in flight";
 
 /**
  * Lists the assumptions of random simulation, which applies a scenario's reductions unverified.
@@ -39,70 +18,91 @@ export const VOTES_AS_GUARDS = "nodes only count votes, and count those in fligh
 export const assumptionsOfSchedules = (
   instance: Instance,
   isViolated: boolean,
-): readonly string[] => {
+): readonly Assumption[] => {
   const { scenario, nodes } = instance;
   const hasObsolete = nodes.some(({ receives }) =>
     receives.some(({ obsolete }) => obsolete !== null),
   );
-  const voteAssumptions = scenario.countsVotes ? [unchangedText("countsVotes")] : [];
+  const voteAssumptions = scenario.countsVotes
+    ? [assume("unverified-reduction", "countsVotes")]
+    : [];
   if (isViolated) return voteAssumptions;
 
   const mayLosePower = nodes.some(({ interruptedBy }) => interruptedBy.includes("powerLoss"));
   return [
     ...voteAssumptions,
-    ...(scenario.lossy ? [unchangedText("lossy")] : []),
-    ...(hasObsolete ? [unchangedText("obsolete")] : []),
-    ...[...stoppedSteps(instance), ...stoppableSteps(instance)].map(stopsText),
+    ...(scenario.lossy ? [assume("unverified-reduction", "lossy")] : []),
+    ...(hasObsolete ? [assume("unverified-reduction", "obsolete")] : []),
+    ...[...stoppedSteps(instance), ...stoppableSteps(instance)].map(assumeStop),
     // The verdict of `check` names the file operations that it assumes to be atomic, such as
     // `rename`. Random runs do not record which operations the rules use, so this text covers all.
-    ...(mayLosePower ? ["each change to a file's name or size is atomic in a power loss"] : []),
+    ...(mayLosePower
+      ? [assume("atomic-file-changes", "each change to a file's name or size")]
+      : []),
     ...assumptionsOfFlaws(instance),
     ...assumptionsOfTime(instance),
   ];
 };
 
-const unchangedText = (name: string): string => `${name} changes no verdict (check verifies that)`;
-
-export const limitEndsRunsText = (timer: string): string =>
-  `runs end when ${timer} is due beyond its limit`;
-
 /**
  * Lists the assumptions about time that `check` verifies by further searches, and that random
  * simulation leaves unverified: the unit of time, and the limits on how often timers fire.
  */
-const assumptionsOfTime = ({ time, scenario, nodes }: Instance): readonly string[] => {
+const assumptionsOfTime = ({ time, scenario, nodes }: Instance): readonly Assumption[] => {
   if (time === null) return [];
   const limitedTimers = nodes
     .flatMap(({ inputs }) => inputs)
     .filter((input) => input.left !== undefined && input.budget >= 0);
   return [
-    ...(scenario.discrete === true ? [] : [resolutionText(time.resolution)]),
-    ...new Set(limitedTimers.map(({ tag }) => limitEndsRunsText(tag))),
+    ...(scenario.discrete === true ? [] : [assume("time-unit", timeUnitsText(time.resolution))]),
+    ...limitedTimers.map(({ tag }) => assume("limit-ends-runs", tag)),
   ];
 };
 
-const stopsText = (tag: string): string => `${tag} stops while a node cannot take part`;
+const assumeStop = (tag: string): Assumption => assume("joint-step-stops", tag);
 
 /**
  * A model may declare flaws in its signatures, which traitors can exploit. For some flaws the
- * checker only approximates the possible attacks. Returns the texts with which the verdict says so.
+ * checker only approximates the possible attacks. Returns the assumptions with which the verdict says so.
  */
-const assumptionsOfFlaws = ({ traitors, signatures }: Instance): readonly string[] =>
-  traitors === 0 ? [] : [...new Set(signatures.flaws.flatMap(({ assumes }) => assumes ?? []))];
+const assumptionsOfFlaws = ({ traitors, signatures }: Instance): readonly Assumption[] =>
+  traitors === 0 ? [] : signatures.flaws.flatMap(({ assumes }) => assumes ?? []);
 
-export const isSymmetryAssumed = (assumption: string): boolean =>
-  assumption.includes(`are symmetric ${PARTLY_VERIFIED}`);
+/** Lists what every claim about all runs of a scenario assumes, whichever method makes it. */
+export const assumptionsOfScenario = (
+  instance: Instance,
+  properties: readonly CheckedProperty[],
+): readonly Assumption[] => [
+  ...(readsHistory(instance, properties) ? recorderAssumptions(instance) : []),
+  ...stoppableSteps(instance).map(assumeStop),
+  ...assumptionsOfFlaws(instance),
+];
 
-/** Lists the unverified assumptions that could hide a violation. */
-export const assumptionsOfPass = (tables: Tables): readonly string[] => [
-  ...Array.from(
-    tables.symmetry?.verification.sampled ?? [],
-    (subject) => `the ${subject} are symmetric ${PARTLY_VERIFIED}`,
-  ),
-  ...stoppableSteps(tables.instance).map(stopsText),
+/**
+ * Returns a caveat for a model whose history (ghost) variable records restarts, if the scenario has
+ * a perfect failure detector.
+ * A crash runs no rule, so the variable learns of the crash only at the restart. That is usually
+ * harmless, since the search also tries restarting at once. But a perfect detector fires only while
+ * the node is down, so its step is recorded before the crash that caused it.
+ */
+const recorderAssumptions = ({ model, nodes, scenario }: Instance): readonly Assumption[] => {
+  const recordsRestart = nodes.some(({ role, faults }) => {
+    const recorders = writtenRecordersOf(model)[role];
+    return faults.restart >= 0 && typeof recorders === "object" && "Restart" in recorders;
+  });
+  return recordsRestart && (scenario.perfect?.length ?? 0) > 0 ? [assume("late-crash-record")] : [];
+};
+
+/** Lists the kinds of function whose symmetry was verified on only a sample of their calls. */
+export const assumptionsOfSymmetry = ({ symmetry }: Tables): readonly Assumption[] =>
+  Array.from(symmetry?.verification.sampled ?? [], (functions) =>
+    partlyVerified(assume("symmetry", functions)),
+  );
+
+/** Lists the crashes and attacks that the semantics omits, if the memoised steps would allow them. */
+export const assumptionsOfFaults = (tables: Tables): readonly Assumption[] => [
   ...assumptionsOfFiles(tables),
-  ...(hasOpaqueCertificates(tables) ? ["certificates are threshold signatures"] : []),
-  ...assumptionsOfFlaws(tables.instance),
+  ...(hasOpaqueCertificates(tables) ? [assume("threshold-signatures")] : []),
 ];
 
 /**
@@ -134,9 +134,6 @@ const isSentSingly = ({ nodes, signatures }: Instance, votes: number): boolean =
     partsOf(shape).some(containsVote);
   return nodes.some(({ receives }) => receives.some(({ shape }) => containsVote(shape)));
 };
-
-/** What a result assumes if deleting the messages that are declared `obsolete` may change it. */
-export const OBSOLETE_NOT_IN_FLIGHT = "obsolete messages are no longer in flight";
 
 /** Whether these properties may hold only because the search has deleted obsolete messages. */
 export const passReliesOnObsolete = (

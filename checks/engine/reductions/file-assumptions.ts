@@ -8,19 +8,14 @@ import { initialOutcomesOfNode } from "../../model/apply.ts";
 import { callsTo, haveSameFiles, isInterruptible } from "../../model/faults/file-crashes.ts";
 import type { Instance } from "../../model/instance.ts";
 import { applyJointRule } from "../../model/joint-rule.ts";
+import { type Assumption, assume } from "../../results/assumptions.ts";
 import type { Tables } from "../states/tables.ts";
 
 /** The operations that some file systems do not persist atomically (Pillai et al., OSDI 2014). */
 const NON_ATOMIC_CHANGES = ["rename", "unlink", "truncate"];
 
-const atomicText = (calls: readonly string[]): string =>
-  `${calls.join(" and ")} ${calls.length === 1 ? "is" : "are"} atomic in a power loss`;
-
-const uninterruptedText = (rule: string): string =>
-  `no crash falls between the file changes of ${rule}`;
-
 /** Lists what a pass assumes about crashes during the file operations that the search has run. */
-export const assumptionsOfFiles = (tables: Tables): readonly string[] => {
+export const assumptionsOfFiles = (tables: Tables): readonly Assumption[] => {
   const { instance, steps, history } = tables;
   if (!instance.nodes.some(isInterruptible)) return [];
 
@@ -48,11 +43,9 @@ export const assumptionsOfFiles = (tables: Tables): readonly string[] => {
 
   const nonAtomic = NON_ATOMIC_CHANGES.filter((change) => changes.has(change));
   return [
-    ...(nonAtomic.length === 0 ? [] : [atomicText(nonAtomic)]),
-    ...[...opaqueRules].toSorted().map(uninterruptedText),
-    ...[...recordedRules]
-      .toSorted()
-      .map((rule) => `the history records nothing of ${rule} if a crash interrupts it`),
+    ...(nonAtomic.length === 0 ? [] : [assume("atomic-file-changes", ...nonAtomic)]),
+    ...[...opaqueRules].toSorted().map((rule) => assume("uninterrupted-rule", rule)),
+    ...[...recordedRules].toSorted().map((rule) => assume("unrecorded-interruption", rule)),
   ];
 };
 

@@ -1,16 +1,10 @@
 /** Runs a suite of model checks, such as `check --all` or `bounds`, with one job for each check. */
-import { withAssumptions } from "../../analyses/check/caveats.ts";
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
-import {
-  type CheckOutcome,
-  type CheckRunner,
-  interruptedOutcome,
-  runWithMemoryShare,
-  type SuiteCheck,
-} from "../../analyses/suite/runner.ts";
+import { type CheckOutcome, type CheckRunner, interruptedOutcome, runWithMemoryShare, type SuiteCheck } from "../../analyses/suite/runner.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { print } from "../../model/schema/print.ts";
+import { assume, withAssumptions } from "../../results/assumptions.ts";
 import { canForkWorkers, coresForEach, withThreads } from "../cores.ts";
 import { executorFor, type ExecutorOptions } from "../executors.ts";
 import type { JobKind, JobOf } from "../job.ts";
@@ -93,7 +87,13 @@ export const checkRunnerFor = (
     });
 
     for await (const outcome of outcomes)
-      yield { ...outcome, report: withAssumptions(outcome.report, assumed) };
+      yield {
+        ...outcome,
+        report: withAssumptions(
+          outcome.report,
+          Array.from(assumed, (text) => assume("queue-inputs", text)),
+        ),
+      };
   };
 
 /**

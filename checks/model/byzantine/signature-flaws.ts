@@ -4,19 +4,11 @@
  * signature does not cover its view number, a traitor can replay the vote in any view.
  */
 import type { SignatureFlaw } from "../../../models/language/protocol.ts";
+import { type Assumption, assume } from "../../results/assumptions.ts";
 import { payloadsOf } from "../schema/domain.ts";
 import { accepts } from "../schema/explain.ts";
 import { shapeOf } from "../schema/read.ts";
-import {
-  type Field,
-  isSignedShape,
-  isCertificate,
-  isSameSigned,
-  type Shape,
-  type SignedShape,
-  signedShapesIn,
-  type StructShape,
-} from "../schema/shape.ts";
+import { type Field, isSignedShape, isCertificate, isSameSigned, type Shape, type SignedShape, signedShapesIn, type StructShape } from "../schema/shape.ts";
 import { nameCheckerIn, refuserIn } from "../validation/assertions.ts";
 
 /**
@@ -36,7 +28,7 @@ export interface Flaw {
   /** Describes the flaw for reports, as in "a signature in Prepare passes for one in Commit". */
   readonly text: string;
   /** If the flaw is only modelled approximately, the assumption that a passing verdict states. */
-  readonly assumes?: string;
+  readonly assumes?: Assumption;
 }
 
 interface Sources {
@@ -79,7 +71,7 @@ const flawOf = (place: string, flaw: SignatureFlaw, sources: Sources): Flaw => {
     // In a real system, traitor A exploits this bug with a certificate whose signers are [A, A, A].
     // A model stores signers in a set, which cannot repeat A, so the traitor may forge {A, B, C}
     // instead. That is equivalent only if rules count the signers and ignore who they are.
-    const assumes = `rules only count the signers in ${target}, up to the number of nodes`;
+    const assumes = assume("counted-signers", target);
     return { from, to, relabel: null, text, ...(to.needed === undefined && { assumes }) };
   }
 

@@ -80,8 +80,8 @@ export const withTiming = (
   }),
 });
 
-export const resolutionText = (resolution: number): string =>
-  `time passes in ${resolution === 1 ? "whole units" : `multiples of ${grouped(resolution)}`}`;
+export const timeUnitsText = (resolution: number): string =>
+  resolution === 1 ? "whole units" : `multiples of ${grouped(resolution)}`;
 
 /** Returns the positive amounts in `faults.drift`: the durations by which clocks may drift. */
 export const driftsOf = ({ faults }: Scenario): readonly number[] =>

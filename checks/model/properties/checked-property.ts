@@ -37,6 +37,15 @@ export const prepareProperty = (
 };
 
 /**
+ * Gives a `refines` property a new checker, for use in one search. A checker records which rules of
+ * the specification were taken, and an abandoned search may have taken some in runs that it added.
+ */
+export const withOwnRefinement = (instance: Instance, property: CheckedProperty): CheckedProperty =>
+  property.refinement === undefined
+    ? property
+    : { ...property, ...prepareProperty(instance, property) };
+
+/**
  * Returns the properties named in `chosen`, or all properties by default. A `forEach` property is
  * expanded into one property per node.
  * @throws UsageError for an unknown property or node.

@@ -7,11 +7,7 @@ import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { counted, nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
-import {
-  namedDuration,
-  resolutionText,
-  resolveDelayAndBudgets,
-} from "../../model/instance/time.ts";
+import { namedDuration, timeUnitsText, resolveDelayAndBudgets } from "../../model/instance/time.ts";
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import { print } from "../../model/schema/print.ts";
@@ -168,7 +164,7 @@ const timeText = (bounds: Bounds): readonly string[] => {
   const when = timely === "eventually" ? " from some time on" : "";
   const delays =
     delay === undefined ? "messages take any time" : `message delay at most ${delay}${when}`;
-  const passing = `${discrete ? "discrete " : ""}${resolutionText(resolution)}`;
+  const passing = `${discrete ? "discrete " : ""}time passes in ${timeUnitsText(resolution)}`;
   return nonEmptyTexts([network !== null && delays, !isRefined && passing]);
 };
 

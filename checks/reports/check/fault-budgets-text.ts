@@ -13,7 +13,13 @@ type Budgets = Readonly<Partial<Record<FaultKey<"checker" | "simulator">, Report
 const BUDGETED_FAULTS = [...new Set([...faultNames("checker"), ...faultNames("simulator")])];
 
 /** Returns a phrase for each allowed fault, such as `at most 2 crashes`, or else `no faults`. */
-export const faultBudgetsText = (faults: Budgets & StoreFaults): readonly string[] => {
+export const faultBudgetsText = (faults: Budgets & StoreFaults): readonly string[] =>
+  allowsFaults(faults) ? allowedFaultsText(faults) : ["no faults"];
+
+export const allowsFaults = (faults: Budgets & StoreFaults): boolean =>
+  allowedFaultsText(faults).length > 0;
+
+const allowedFaultsText = (faults: Budgets & StoreFaults): readonly string[] => {
   const clauses = BUDGETED_FAULTS.flatMap((fault) =>
     budgetLimits(faults[FAULTS[fault].key]).map(([limit, target]) => {
       const [singular, plural] = FAULTS[fault].noun;
@@ -24,8 +30,7 @@ export const faultBudgetsText = (faults: Budgets & StoreFaults): readonly string
       return `${atMost(limit, singular, plural)}${target === null ? "" : ` of ${target}`}`;
     }),
   );
-  clauses.push(...storeFaultsText(faults));
-  return clauses.length === 0 ? ["no faults"] : clauses;
+  return [...clauses, ...storeFaultsText(faults)];
 };
 
 const atMost = (limit: number, singular: string, plural: string): string =>

@@ -7,15 +7,15 @@ import { storesOf } from "../../../models/language/store-names.ts";
 import { keySource } from "../../analyses/check/diagnosis/field-bounds.ts";
 import { nonEmptyTexts } from "../../base/text.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
+import { assumptionRemedy } from "../../results/assumptions.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { rowLines } from "../render/summary-text.ts";
 import { filledRows, type Row } from "../render/summary.ts";
-import { assumptionRemedy } from "./assumption-remedies.ts";
 import { limitsText, resolutionOf } from "./bounds-text.ts";
-import { faultBudgetsText } from "./fault-budgets-text.ts";
+import { allowsFaults } from "./fault-budgets-text.ts";
 import { storeRemedies } from "./store-bounds-text.ts";
 
-type Pass = Pick<CheckReport, "scenario" | "parameters" | "assumptions" | "normalisedVersions"> &
+type Pass = Pick<CheckReport, "scenario" | "parameters" | "assumed" | "normalisedVersions"> &
   Partial<Pick<CheckReport, "method">>;
 
 /** Returns a row for each kind of bound and for each assumption: its name, and what to do. */
@@ -35,7 +35,7 @@ export const passRemedies = (model: Model, pass: Pass): readonly Row[] => {
     ...environmentRemedies(model, scenario),
     ...storeRemedies(model, scenario),
     ["normalisation", pass.normalisedVersions && WITH_REAL_VERSIONS],
-    ...(pass.assumptions ?? []).map((text): Row => ["assumption", assumptionRemedy(text)]),
+    ...(pass.assumed ?? []).map((assumption): Row => ["assumption", assumptionRemedy(assumption)]),
   ]);
 };
 
@@ -70,8 +70,7 @@ const faultsRemedy = (
   { faults = {}, lossy, countsVotes }: Scenario,
   boundsNetwork: boolean,
 ): string => {
-  if (!faultBudgetsText(faults).includes("no faults"))
-    return "raise a budget in the scenario's faults, or add another kind";
+  if (allowsFaults(faults)) return "raise a budget in the scenario's faults, or add another kind";
 
   const { roles } = model.vocabulary;
   // A `lossy` scenario loses messages already, and `countsVotes` allows no faults of messages.

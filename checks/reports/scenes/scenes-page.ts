@@ -13,6 +13,7 @@ import type { Json } from "../../results/report.ts";
 import type { ReportedLie, Scene, ScenesReport } from "../../results/scenes-report.ts";
 import { confinementText, strategiesText } from "../check/adversary-text.ts";
 import { parametersText } from "../check/bounds-text.ts";
+import { assumingText } from "../check/caveats.ts";
 import { stopText } from "../check/stop-text.ts";
 import { liesText, secondsText } from "../render/numbers.ts";
 import { sanitizeDeep } from "../render/sanitize-report.ts";
@@ -148,15 +149,26 @@ const noChain = (report: ScenesReport): Wording => {
 };
 
 const solvableText = (report: ScenesReport): string => {
-  const { model, verdict, failing, givers, scenes, views, adversary, tooManyCases } = report;
+  const {
+    model,
+    verdict,
+    failing,
+    vacuity = [],
+    givers,
+    scenes,
+    views,
+    adversary,
+    tooManyCases,
+  } = report;
   const names = failing.join(", ");
   const modelVerdict = match(verdict)
     .with("violated", () => {
       const blame = "its rule is wrong, but the problem is solvable";
       return `though ${model} itself fails here (${names}): ${blame}`;
     })
-    .with("vacuous", () => `though ${model} itself is vacuous here (${names} is never met)`)
-    .otherwise(() => `and ${model} itself holds`);
+    .with("vacuous", () => `though ${model} itself is vacuous here (${vacuity.join("; ")})`)
+    .with("holds-within-bounds", () => `and ${model} itself holds${assumingText(report)}`)
+    .otherwise(() => `though it is unknown whether ${model} itself holds`);
   return [
     ...(adversary === null ? ["There are no traitors."] : []),
     `Among ${counted(scenes, "scene")} and ${counted(views, "view")}, no chain of equal views`,

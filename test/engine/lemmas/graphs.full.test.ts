@@ -5,20 +5,12 @@ import { Interrupted, unlessThrows, UsageError } from "../../../checks/base/erro
 import { LocalSystemBuilder } from "../../../checks/engine/lemmas/graphs/builder.ts";
 import type { BuiltSystem } from "../../../checks/engine/lemmas/graphs/built-system.ts";
 import { OutsideLocalGraphs } from "../../../checks/engine/lemmas/graphs/support.ts";
-import { ONLY_COUNTING } from "../../../checks/engine/reductions/assumptions.ts";
 import { type Choice, type Instance, instanceOf } from "../../../checks/model/instance.ts";
+import { assume, partlyVerified } from "../../../checks/results/assumptions.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { catalogue } from "../../../models/index.ts";
-import {
-  add,
-  become,
-  empty,
-  int,
-  type Model,
-  NodeId,
-  vocabulary,
-} from "../../../models/language/protocol.ts";
+import { add, become, empty, int, type Model, NodeId, vocabulary } from "../../../models/language/protocol.ts";
 import { modelOf } from "../../fuzz/interpret.ts";
 import { choosingRecipes, randomByzantineRecipe, randomRecipe } from "../../fuzz/models.ts";
 import { type Prng, prngOf } from "../../fuzz/prng.ts";
@@ -28,6 +20,8 @@ import { randomVotes, voteModelOf } from "../../laws/vote-models.ts";
 import { runs } from "../../support/tiers.ts";
 import { graph } from "../../support/toys.ts";
 import { followRandomRun, hasSymmetricEdges } from "./graph-paths.ts";
+
+const ONLY_COUNTING = partlyVerified(assume("only-counting"));
 
 const poll = (): void => {};
 const named = (name: string): Model => catalogue.find((model) => model.name === name)!;

@@ -1,23 +1,10 @@
 /** Abandoning a reduction never turns a violation into a pass without an assumption. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { VOTES_AS_GUARDS } from "../../../checks/engine/reductions/assumptions.ts";
-import {
-  add,
-  always,
-  alwaysPossible,
-  atQuiescence,
-  become,
-  empty,
-  eventually,
-  int,
-  type Model,
-  NodeId,
-  type Property,
-  sometimes,
-  vocabulary,
-} from "../../../models/language/protocol.ts";
+import { add, always, alwaysPossible, atQuiescence, become, empty, eventually, int, type Model, NodeId, type Property, sometimes, vocabulary } from "../../../models/language/protocol.ts";
 import { checked, varied } from "../../laws/outcome.ts";
+
+const VOTES_AS_GUARDS = "nodes only count votes, and count those in flight";
 
 const Value = S.Literal("a", "b");
 const { model, observe, rules, to } = vocabulary({

@@ -3,15 +3,7 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { resultOfComposition } from "../../../checks/analyses/check/composition.ts";
 import { check } from "../../../checks/index.ts";
-import {
-  add,
-  always,
-  become,
-  empty,
-  int,
-  sometimes,
-  vocabulary,
-} from "../../../models/language/protocol.ts";
+import { add, always, become, empty, int, sometimes, vocabulary } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { composed, generals } from "../../engine/composition/generals.ts";
 import { calls, heard, observe } from "../round-toys.ts";
@@ -130,7 +122,9 @@ describe("a declared recursion that contradicts the rules", () => {
     const instance = generals({ nodes: 3, traitors: 1 });
     const composition = await composed(instance);
     const worst = { ...composition.worst!, ...wrong };
-    expect(resultOfComposition(instance, composition).counterexample).toMatchObject({ lies: 1 });
-    expect(() => resultOfComposition(instance, { ...composition, worst })).toThrow(message);
+    const properties = composition.statuses.map(({ property }) => property);
+    const question = { instance, properties, options: {} };
+    expect(resultOfComposition(question, composition).counterexample).toMatchObject({ lies: 1 });
+    expect(() => resultOfComposition(question, { ...composition, worst })).toThrow(message);
   });
 });

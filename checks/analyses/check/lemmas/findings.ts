@@ -1,12 +1,18 @@
 /** What a check by lemmas has established so far, and the result that follows from it. */
+import { passReliesOnObsolete } from "../../../engine/reductions/assumptions.ts";
 import { memoryLimitOf } from "../../../engine/search/limits.ts";
+import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
-import type { CheckReport, Counterexample, PropertyReport } from "../../../results/report.ts";
-import { assuming } from "../caveats.ts";
-import { type InstanceResult, unexploredResult } from "../result.ts";
-import { missedWitnesses, propertyReport, unviolatedVerdict } from "../statuses.ts";
+import { type Assumption, assume } from "../../../results/assumptions.ts";
+import type { CheckReport, Counterexample } from "../../../results/report.ts";
+import { type Confirmation, type Evidence, Ledger, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
+import { type Obligation, isOfProperty } from "../evidence/obligations.ts";
+import { reductionsOfTables } from "../evidence/techniques.ts";
+import { openObligations } from "../evidence/verdict.ts";
+import { type InstanceResult, isCompleteWithoutViolation, resultOfLedger } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import type { PassNotes } from "./pass-notes.ts";
+import { RealRunFinder } from "./run-finder.ts";
 
 export class LemmaFindings {
   /** The properties that no run violates or meets, by a checked proof for every coalition. */
@@ -15,7 +21,13 @@ export class LemmaFindings {
   readonly settled = new Set<CheckedProperty>();
   /** Why the method has given up on a property. */
   readonly reasons = new Map<CheckedProperty, string>();
-  readonly assumptions = new Set<string>();
+  /** Whether the proofs of all coalitions have ended. They also show that no rule fails. */
+  hasEndedProofs = false;
+  /** What the local graphs and the goals of those proofs assume. */
+  readonly assumptions: Assumption[] = [];
+  readonly confirmations: Confirmation[] = [];
+  /** The source of the real runs; null until the first is taken. */
+  runs: Pick<RealRunFinder, "tables" | "hasMoved"> | null = null;
   violation: { readonly property: string; readonly counterexample: Counterexample } | null = null;
   /** Why the check cannot pass, even if every property is proved. */
   obstacle: string | null = null;
@@ -31,38 +43,79 @@ export class LemmaFindings {
     !this.proved.has(property) && !this.settled.has(property) && !this.reasons.has(property);
 
   resultOf(task: CheckTask): InstanceResult {
-    const { instance, properties, limits, deadline } = task;
-    const { obstacle, stopped, violation, proved, settled } = this;
-    const isDecided =
-      obstacle === null &&
-      stopped === null &&
-      properties.every((one) => !one.decides || proved.has(one) || settled.has(one));
-    const vacuity = missedWitnesses(properties, (property) => !proved.has(property));
-
-    const result: InstanceResult = {
-      ...unexploredResult(instance, properties),
-      properties: properties.map((property) => this.#reportOf(property)),
+    const { stopped, violation } = this;
+    const ledger = this.#ledgerOf(task);
+    const obstacle = this.obstacle ?? doubtOfVacuity(ledger);
+    const result = resultOfLedger(ledger, task, {
       states: this.localStates,
       generated: this.work,
-      seconds: deadline.elapsedSeconds,
+      seconds: task.deadline.elapsedSeconds,
       stopped,
-      memoryLimit: memoryLimitOf(limits, stopped),
+      memoryLimit: memoryLimitOf(task.limits, stopped),
       // A local graph has edges that no run takes, so it cannot show which rules fire.
       rules: [],
-      ...(obstacle !== null && violation === null && { skipped: obstacle }),
-      ...(violation !== null
-        ? { verdict: "violated", ...violation }
-        : isDecided && { verdict: unviolatedVerdict(null, vacuity), vacuity, ...this.notes }),
-      ...(proved.size > 0 && this.sampled),
-    };
-    return [...this.assumptions].reduce(assuming, result);
+      ...violation,
+      ...(this.proved.size > 0 && this.sampled),
+    });
+
+    if (isCompleteWithoutViolation(result)) return { ...result, ...this.notes };
+    return obstacle === null || violation !== null ? result : { ...result, skipped: obstacle };
   }
 
-  #reportOf(property: CheckedProperty): PropertyReport {
-    // The runs that were found need not be the shortest, so they have no depth.
-    if (this.settled.has(property)) return { ...propertyReport(property, 0, false), depth: null };
-    const report = propertyReport(property, null, this.proved.has(property));
-    const reason = this.reasons.get(property);
-    return reason === undefined ? report : { ...report, reason };
+  #ledgerOf(task: CheckTask): Ledger {
+    const { runs } = this;
+    if (runs === null) return openLedger(task);
+
+    const propertyOf = (obligation: Obligation): CheckedProperty | undefined =>
+      task.properties.find(({ name }) => isOfProperty(obligation) && name === obligation.name);
+    const hasRun = (obligation: Obligation): boolean => {
+      const property = propertyOf(obligation);
+      if (property !== undefined) return this.settled.has(property);
+      if (obligation.kind === "budget") return runs.tables.environment.spent.has(obligation.pool!);
+      return obligation.kind === "activity" && runs.hasMoved;
+    };
+    const proofOf = (obligation: Obligation): Evidence => {
+      const property = propertyOf(obligation);
+      const isProved =
+        property === undefined
+          ? obligation.kind === "validity" &&
+            this.hasEndedProofs &&
+            (this.obstacle ?? this.stopped) === null
+          : this.proved.has(property);
+      if (isProved) return { answer: "no-run", assumes: this.assumptions };
+
+      const reason = property && this.reasons.get(property);
+      return reason === undefined ? NO_EVIDENCE : { answer: "open", details: { reason } };
+    };
+
+    return openLedger(task)
+      .record(["lemmas", ...reductionsOfTables(runs.tables)], (obligation) =>
+        hasRun(obligation) ? { answer: "run" } : NO_EVIDENCE,
+      )
+      .record(["lemmas"], proofOf)
+      .confirm(...this.confirmations, ...confirmDeliveries(runs.tables));
   }
 }
+
+/**
+ * Confirms the runs of lemmas for `lossy` and `obsolete`. They settle no property that depends on
+ * quiescence or on `inboxEmpty`, so only a failure detector can notice which messages are in flight.
+ */
+const confirmDeliveries = (tables: Tables): readonly Confirmation[] => [
+  { technique: "lossy", answer: "run" },
+  {
+    technique: "obsolete",
+    answer: "run",
+    assumes: passReliesOnObsolete(tables, []) ? [assume("obsolete-not-in-flight")] : [],
+  },
+];
+
+/** If the proofs have ended, says which run is still missing to rule out a vacuous verdict. */
+const doubtOfVacuity = (ledger: Ledger): string | null => {
+  const open = openObligations(ledger);
+  if (open.some(({ kind }) => kind === "validity")) return null;
+
+  const unused = open.find(({ kind }) => kind === "budget");
+  if (unused !== undefined) return `no run was found that uses ${unused.name}`;
+  return open.some(({ kind }) => kind === "activity") ? "no run was found that takes a step" : null;
+};

@@ -25,21 +25,18 @@ import { withHubs } from "../../../engine/lemmas/graphs/hubs.ts";
 import { OutsideLocalGraphs } from "../../../engine/lemmas/graphs/support.ts";
 import { LemmaProver } from "../../../engine/lemmas/prover/prover.ts";
 import { runMetered } from "../../../engine/memos/work-meter.ts";
-import { assumptionsOfPass } from "../../../engine/reductions/assumptions.ts";
 import { shrinkPath } from "../../../engine/reductions/partial-order/plain-path.ts";
 import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
 import { replayerOf } from "../../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../../engine/states/tables.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
-import {
-  type CheckedProperty,
-  isWitness,
-  readsHistory,
-} from "../../../model/properties/checked-property.ts";
+import { type CheckedProperty, isWitness, readsHistory } from "../../../model/properties/checked-property.ts";
+import { assumptionText } from "../../../results/assumptions.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
-import { sampledPurity } from "../caveats.ts";
+import { sampledPurity, confirmFaults } from "../caveats.ts";
+import { BUDGETS_ARE_USED, confirmUsage } from "../confirm-usage.ts";
+import { type Obligation, requiredBudgets } from "../evidence/obligations.ts";
 import type { InstanceResult } from "../result.ts";
-import { unusedBudgets } from "../statuses.ts";
 import { type CheckTask, searchSettingsOf } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaFindings } from "./findings.ts";
@@ -83,6 +80,7 @@ class LemmaCheck {
   readonly #builder: LocalSystemBuilder;
   #phase = "taking random runs";
   #isPauseDue = false;
+  #acceptedProofs = 0;
   #resumedAt = host.now();
 
   constructor(task: CheckTask, findings: LemmaFindings) {
@@ -96,6 +94,7 @@ class LemmaCheck {
     const verification = options.verifyReductions === true ? "exhaustive" : limited;
     this.#builder = new LocalSystemBuilder(instance, { poll: this.#poll, verification });
     this.#runs = this.#metered(() => new RealRunFinder(tables));
+    findings.runs = this.#runs;
   }
 
   async run(): Promise<void> {
@@ -143,14 +142,28 @@ class LemmaCheck {
       findings.notes = collectPassNotes(this.#task, this.#builder.calls, this.#runs);
     tables.obsolete.verify(null);
     for (const property of this.#open) findings.proved.add(property);
-    for (const text of assumptionsOfPass(tables)) findings.assumptions.add(text);
     findings.sampled = sampledPurity(tables);
     if (this.#builder.skipsObsolete)
       findings.notes = {
         ...findings.notes,
         warnings: [...findings.notes.warnings, OBSOLETE_IN_DOUBT],
       };
-    findings.obstacle = this.#doubtOfVacuity();
+    findings.hasEndedProofs = true;
+    await this.#confirm();
+  }
+
+  async #confirm(): Promise<void> {
+    const findings = this.#findings;
+    const { tables } = this.#runs;
+    findings.confirmations.push(confirmFaults(tables));
+    if (this.#acceptedProofs === tables.coalitions.length)
+      findings.confirmations.push({ technique: "lemmas", answer: "no-run" });
+    if (tables.instance.scenario.countsVotes !== true || findings.violation !== null) return;
+
+    const guards = findings.assumptions.filter(({ kind }) => kind === "votes-as-guards");
+    const assumes = guards.length > 0 ? guards : await confirmUsage(this.#task, tables, null);
+    if (assumes === null) findings.stopped = "interrupt";
+    else findings.confirmations.push({ ...BUDGETS_ARE_USED, assumes });
   }
 
   /** The properties still to be decided. With a bug, only its target counts, unless `goOn`. */
@@ -171,16 +184,16 @@ class LemmaCheck {
     const witnesses = this.#open.filter(isWitness);
     yield* runs.simulate(
       witnesses,
-      () => runs.found.size === witnesses.length && this.#doubtOfVacuity() === null,
+      () => runs.found.size === witnesses.length && this.#hasUsedScenario,
     );
     for (const witness of runs.found.keys()) this.#settle(witness);
   }
 
-  /** Returns why a search might call the scenario vacuous, apart from its witnesses; else null. */
-  #doubtOfVacuity(): string | null {
-    const [unused] = unusedBudgets(this.#runs.tables);
-    if (unused !== undefined) return `no run was found that uses ${unused.name}`;
-    return this.#runs.hasMoved ? null : "no run was found that takes a step";
+  /** Whether the runs so far have taken a step, and have used every budget. */
+  get #hasUsedScenario(): boolean {
+    const { hasMoved, tables } = this.#runs;
+    const budgets = requiredBudgets(tables.instance).filter(({ amount }) => amount > 0);
+    return hasMoved && budgets.every(({ pool }) => tables.environment.spent.has(pool));
   }
 
   /**
@@ -238,7 +251,8 @@ class LemmaCheck {
     const flaw = await this.#runPhase(() =>
       flawInProof(system, prover.proof(), this.#poll, claimed),
     );
-    if (flaw !== null) findings.obstacle = `the checker rejects the proof: ${flaw}`;
+    if (flaw === null) this.#acceptedProofs++;
+    else findings.obstacle = `the checker rejects the proof: ${flaw}`;
   }
 
   async *#candidatesOf(prover: LemmaProver) {
@@ -272,8 +286,10 @@ class LemmaCheck {
         reason,
       );
     if (this.#task.options.fastest === true && goals.assumptions.length > 0)
-      throw new OutsideLocalGraphs(`--fastest may not assume that ${goals.assumptions[0]}`);
-    for (const text of [...built.assumptions, ...goals.assumptions]) findings.assumptions.add(text);
+      throw new OutsideLocalGraphs(
+        `--fastest may not assume that ${assumptionText(goals.assumptions[0]!)}`,
+      );
+    findings.assumptions.push(...built.assumptions, ...goals.assumptions);
     const system = withHubs(goals.system, this.#poll);
     return { traitors, built, withGoals: goals.system, tables: this.#builder.calls.tables, system };
   }
@@ -298,6 +314,8 @@ class LemmaCheck {
     const isShown = property.decides && !isWitness(property) && findings.violation === null;
     const path = isShown ? shrinkPath(tables, run, starts[run.initial]!, property) : run;
     confirmPath(tables, property, path);
+    const covers = ({ name }: Obligation): boolean => name === property.name;
+    findings.confirmations.push({ technique: "countsVotes", answer: "run", covers });
     if (isShown) {
       const shown = { property, properties, minimal: false };
       const counterexample = counterexampleOf(replayerOf(tables, properties), path, shown);

@@ -14,9 +14,9 @@
 import { host } from "../../../base/host/host.ts";
 import { counted } from "../../../base/text.ts";
 import { picked } from "../../../base/values.ts";
-import { ONLY_COUNTING } from "../../../engine/reductions/assumptions.ts";
 import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
+import { assumptionText, listAssumptions } from "../../../results/assumptions.ts";
 import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { isAboutAllRuns } from "../caveats.ts";
@@ -123,8 +123,11 @@ export class LemmaRace {
    * and its limit for that grows with its size.
    */
   get #mayPassUnconditionally(): boolean {
-    const assumptions = this.#lemmas?.assumptions ?? [];
-    return assumptions.length === 1 && assumptions[0] === ONLY_COUNTING;
+    const assumptions = this.#lemmas?.assumed ?? [];
+    return (
+      assumptions.length > 0 &&
+      assumptions.every(({ kind }) => kind === "only-counting" || kind === "run-with-single-votes")
+    );
   }
 
   readonly #onProgress = (progress: Progress): void => {
@@ -251,13 +254,12 @@ const withProved = (searched: CheckReport, lemmas: CheckReport): CheckReport => 
   });
   if (!lemmas.properties.some(isAboutAllRuns)) return { ...searched, properties };
 
-  const lists = [searched.holdingAssumptions, lemmas.holdingAssumptions, lemmas.assumptions];
-  const holdingAssumptions = [...new Set(lists.flatMap((list) => list ?? []))];
+  const assumed = listAssumptions([...(searched.assumed ?? []), ...(lemmas.assumed ?? [])]);
   return {
     ...searched,
     properties,
     fastest: [...(searched.fastest ?? []), "lemmas"],
     ...picked(lemmas, "sampled"),
-    ...(holdingAssumptions.length > 0 && { holdingAssumptions }),
+    ...(assumed.length > 0 && { holdingAssumptions: assumed.map(assumptionText), assumed }),
   };
 };

@@ -15,29 +15,20 @@ import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
 import { gcd } from "../../../base/values.ts";
-import { PARTLY_VERIFIED } from "../../../engine/reductions/assumptions.ts";
-import {
-  isClosed,
-  respectsRegions,
-  ThresholdScan,
-} from "../../../engine/reductions/digitization/constraints.ts";
+import { isClosed, respectsRegions, ThresholdScan } from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf, type TimedCall } from "../../../engine/reductions/digitization/probes.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides } from "../../../model/instance.ts";
-import {
-  driftsOf,
-  MAX_UNITS,
-  resolutionText,
-  type TimeOverrides,
-} from "../../../model/instance/time.ts";
+import { driftsOf, MAX_UNITS, type TimeOverrides, timeUnitsText } from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
+import { type Assumption, assume, partlyVerified } from "../../../results/assumptions.ts";
 import type { Fallback } from "../../../results/report.ts";
-import { assuming } from "../caveats.ts";
-import { decideStatuses } from "../decide.ts";
+import { assuming, confirming } from "../caveats.ts";
+import { gatherEvidence } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
-import { type InstanceResult, statusIn, witnessesMissedBy } from "../result.ts";
+import { type InstanceResult, statusIn, witnessesMissedBy, resultOfLedger } from "../result.ts";
 import { searchAllInterleavings } from "../search.ts";
 import { secondSearchOptions, verifyBySecondSearch } from "../second-search.ts";
 import { type CheckTask, createCheckTask } from "../task.ts";
@@ -100,13 +91,17 @@ export const verifyDenseTime = async (
   tables: Tables,
 ): Promise<InstanceResult> => {
   const { scenario, timing, time } = task.instance;
-  if (scenario.discrete === true || timing.isLast === true) return first;
+  if (scenario.discrete === true || timing.isLast === true) return confirming(first, "timeUnit");
   // The search already used a fractional time step, such as 1/2, because it continued a saved trace
   // with that step. Try no finer step, and state the step as an assumption.
-  if (!Number.isInteger(time!.resolution)) return assuming(first, resolutionText(time!.resolution));
+  if (!Number.isInteger(time!.resolution))
+    return confirming(
+      assuming(first, assume("time-unit", timeUnitsText(time!.resolution))),
+      "timeUnit",
+    );
 
   const verified = await new DenseTimeVerifier(first, task).verify(tables);
-  const result = { ...verified, seconds: task.deadline.elapsedSeconds };
+  const result = { ...confirming(verified, "timeUnit"), seconds: task.deadline.elapsedSeconds };
   if (result.verdict !== "holds-within-bounds") return result;
   return { ...result, sampled: [...new Set([...(result.sampled ?? []), SAMPLED])] };
 };
@@ -138,7 +133,7 @@ class DenseTimeVerifier {
     const result = await this.#verifyBetweenUnits(tables);
     const hasNewViolation = result.counterexample !== this.#first.counterexample;
     if (thresholds.isThorough || hasNewViolation) return result;
-    return assuming(result, `all thresholds are multiples of ${this.#unit} ${PARTLY_VERIFIED}`);
+    return assuming(result, partlyVerified(assume("time-thresholds", String(this.#unit))));
   }
 
   /**
@@ -248,21 +243,22 @@ class DenseTimeVerifier {
     const task = createCheckTask(question, this.#task);
     try {
       const explored = await searchAllInterleavings(task);
-      const decision = await decideStatuses(task, explored, await checkLiveness(task, explored));
+      const decision = await gatherEvidence(task, explored, await checkLiveness(task, explored));
       if (decision.kind === "rejected") return null;
 
-      const { fields, unverified } = decision;
+      const { unverified } = decision;
+      const regions = resultOfLedger(decision.ledger, task, decision.fields);
       const changed = this.#open.filter(({ name }) => {
         const before = statusIn(this.#first, name);
-        return ["holds", "out-of-reach"].includes(before!) && statusIn(fields, name) !== before;
+        return ["holds", "out-of-reach"].includes(before!) && statusIn(regions, name) !== before;
       });
 
       const { tables } = explored.search;
       const isRefuted =
-        changed.some(({ name }) => statusIn(fields, name) === "violated") ||
-        witnessesMissedBy(this.#first, fields).length > 0;
+        changed.some(({ name }) => statusIn(regions, name) === "violated") ||
+        witnessesMissedBy(this.#first, regions).length > 0;
       const doubts = changed.length + unverified.length + stoppingTimers(tables).length;
-      const isConfirmed = fields.stopped === null && doubts === 0;
+      const isConfirmed = regions.stopped === null && doubts === 0;
       return isRefuted || isConfirmed ? { tables, isRefuted } : null;
     } catch (error) {
       // A valid model can fail at fractional times, as when it copies a countdown to an integer
@@ -304,8 +300,8 @@ class DenseTimeVerifier {
     return verifyBySecondSearch(this.#first, { instance, fallback, assumption }, this.#task);
   }
 
-  #assumption(reader: string): string {
-    return `${resolutionText(this.#unit)}, on which ${reader} may depend`;
+  #assumption(reader: string): Assumption {
+    return assume("time-unit-matters", timeUnitsText(this.#unit), reader);
   }
 }
 

@@ -8,21 +8,17 @@
  * violation is real.
  */
 import { listed } from "../../../base/text.ts";
-import { limitEndsRunsText } from "../../../engine/reductions/assumptions.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides, type Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { TimeOverrides } from "../../../model/instance/time.ts";
 import { isTerminal } from "../../../model/properties/checked-property.ts";
+import { assume } from "../../../results/assumptions.ts";
 import type { Fallback } from "../../../results/report.ts";
-import { claimsAbsence } from "../caveats.ts";
+import { claimsAbsence, confirming } from "../caveats.ts";
 import { withEarlierFallback } from "../fallback.ts";
 import type { InstanceResult } from "../result.ts";
-import {
-  runSecondSearch,
-  type SecondSearchOutcome,
-  verifyBySecondSearch,
-} from "../second-search.ts";
+import { runSecondSearch, type SecondSearchOutcome, verifyBySecondSearch } from "../second-search.ts";
 import type { CheckTask } from "../task.ts";
 
 /** Returns the timers that may have kept time from passing, by being due with no firings left. */
@@ -51,7 +47,7 @@ export const verifyTimerLimits = async (
   timers: readonly string[],
 ): Promise<{ readonly result: InstanceResult; readonly isConclusive: boolean }> => {
   const { instance } = task;
-  const assumption = limitEndsRunsText(timers.join(" or "));
+  const assumption = assume("limit-ends-runs", timers.join(" or "));
   const searchWith = (timing: TimeOverrides, reason: string): Promise<SecondSearchOutcome> => {
     const variant = {
       instance: withTimeOverrides(instance, timing),
@@ -72,7 +68,10 @@ export const verifyTimerLimits = async (
 
   const { kind, result } = outcome;
   const isConfirmed = !assumesLimits(outcome) && first.verdict !== "violated";
-  return { result, isConclusive: kind === "refuted" || isConfirmed };
+  return {
+    result: confirming(result, "timerLimits"),
+    isConclusive: kind === "refuted" || isConfirmed,
+  };
 };
 
 /**

@@ -9,7 +9,8 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides } from "../../../model/instance.ts";
 import { MAX_UNITS } from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
-import { assuming, claimsAbsence } from "../caveats.ts";
+import { assume } from "../../../results/assumptions.ts";
+import { assuming, claimsAbsence, confirming } from "../caveats.ts";
 import { withEarlierFallback } from "../fallback.ts";
 import type { InstanceResult } from "../result.ts";
 import type { CheckTask } from "../task.ts";
@@ -41,8 +42,6 @@ export const verifyTime = async (
   return withoutExercisedBy(verified, furtherResults);
 };
 
-const BOUNDS_END_RUNS = "runs end where a due timer would exceed caps or within";
-
 const verifySimplifications = async (
   first: InstanceResult,
   task: CheckTask,
@@ -57,16 +56,17 @@ const verifySimplifications = async (
   const pass = timers.length === 0 ? null : await findPassBeyondLimits(first, task, timers);
   if (pass !== null) return pass;
 
-  if (!claimsAbsence(first) && first.verdict !== "vacuous") return first;
+  if (!claimsAbsence(first) && first.verdict !== "vacuous")
+    return confirming(first, "timeUnit", "timerLimits");
 
   // Time cannot pass while a timer is due. If firing that timer would exceed the scenario's `caps`
   // or `within`, the search never sees what happens later, and the verdict must say so.
   const mayEndAtBounds = first.cut > 0 && tables.time.dueLimits().size > 0;
-  const bounded = mayEndAtBounds ? assuming(first, BOUNDS_END_RUNS) : first;
-  if (timers.length === 0) return verifyDenseTime(bounded, task, tables);
+  const bounded = mayEndAtBounds ? assuming(first, assume("bounds-end-runs")) : first;
+  if (timers.length === 0) return verifyDenseTime(confirming(bounded, "timerLimits"), task, tables);
 
   const { result, isConclusive } = await verifyTimerLimits(bounded, task, timers);
-  return isConclusive ? result : verifyDenseTime(result, task, tables);
+  return isConclusive ? confirming(result, "timeUnit") : verifyDenseTime(result, task, tables);
 };
 
 /**

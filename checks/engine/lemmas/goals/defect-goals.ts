@@ -6,6 +6,7 @@ import type { Property } from "../../../../models/language/protocol.ts";
 import { unlessThrows } from "../../../base/errors.ts";
 import type { ObserveFunction } from "../../../model/observed.ts";
 import { type CheckedProperty, readsHistory } from "../../../model/properties/checked-property.ts";
+import { type Assumption, assume } from "../../../results/assumptions.ts";
 import { NoGoals } from "./described-system.ts";
 import type { AtomCondition, GoalContext } from "./goal-context.ts";
 import type { HistoryValues } from "./history-values.ts";
@@ -15,7 +16,7 @@ import { PredicateGoals } from "./predicate-goals.ts";
 interface Defects {
   /** Holds in each run in which the model's code fails, provided that the assumptions hold. */
   readonly failing: AtomCondition;
-  readonly assumptions: readonly string[];
+  readonly assumptions: readonly Assumption[];
 }
 
 /**
@@ -41,9 +42,7 @@ export const goalsOfDefects = (
 
   if (instance.history !== null && readsHistory(instance, [...translated, ...settled])) {
     const { failing, isComplete } = history.recorderFailures();
-    const assumptions = isComplete
-      ? []
-      : ["no recorder of the history throws or leaves its schema"];
+    const assumptions = isComplete ? [] : [assume("valid-recorders")];
     parts.push({ failing, assumptions });
   }
   return {
@@ -54,7 +53,7 @@ export const goalsOfDefects = (
 
 /** Falls back on an assumption if some code cannot be tried on all of its inputs. */
 const findOrAssume = (subject: string, find: () => Defects): Defects =>
-  unlessThrows(NoGoals, find) ?? { failing: [], assumptions: [`${subject} never throws`] };
+  unlessThrows(NoGoals, find) ?? { failing: [], assumptions: [assume("never-throws", subject)] };
 
 const defectsOfWithin = (context: GoalContext, history: HistoryValues): Defects => {
   const { within } = context.instance.scenario;

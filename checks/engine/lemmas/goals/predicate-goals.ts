@@ -8,6 +8,7 @@ import { combinations } from "../../../base/combinatorics.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
 import { evaluateOnce, type ObserveFunction } from "../../../model/observed.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type Assumption, assume } from "../../../results/assumptions.ts";
 import { NoGoals } from "./described-system.ts";
 import type { AtomCondition, GoalContext, ObservedInput, ValueCube } from "./goal-context.ts";
 import type { HistoryValues } from "./history-values.ts";
@@ -32,7 +33,7 @@ type GivenProperty = Pick<CheckedProperty, "name" | "definition" | "decides">;
 
 export class PredicateGoals {
   /** The unverified assumptions of the goals, as phrases that continue "assuming that". */
-  readonly assumptions = new Set<string>();
+  readonly assumptions = new Set<Assumption>();
   readonly #context: GoalContext;
   readonly #property: GivenProperty;
   readonly #violating: boolean | null;
@@ -130,9 +131,7 @@ export class PredicateGoals {
         : null;
     if (lazy?.isAssumed === false) return lazy.cubes;
     if (lazy !== null && tuples > CHEAP_TABLE) {
-      this.assumptions.add(
-        `the functions that ${name} passes to every and some have no side effects`,
-      );
+      this.assumptions.add(assume("pure-quantifiers", name));
       return lazy.cubes;
     }
     if (tuples > MAX_TABLE)

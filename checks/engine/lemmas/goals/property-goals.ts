@@ -5,6 +5,7 @@ import { locateProperty } from "../../../base/host/host.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
+import { type Assumption, listAssumptions } from "../../../results/assumptions.ts";
 import type { BuiltSystem } from "../graphs/built-system.ts";
 import { type AtomGoal, type LocalSystem, TRUE_ATOM } from "../local-system.ts";
 import { goalsOfDefects } from "./defect-goals.ts";
@@ -21,7 +22,7 @@ export interface SystemWithGoals {
   /** The properties that could not be translated. They have no goals, but are not proved. */
   readonly undecided: readonly { readonly property: string; readonly reason: string }[];
   /** The unverified assumptions of the goals, as phrases that continue "assuming that". */
-  readonly assumptions: readonly string[];
+  readonly assumptions: readonly Assumption[];
 }
 
 /** Whether a property is of a kind that can have goals. */
@@ -42,7 +43,7 @@ export const withPropertyGoals = (
   const described = describeBuiltSystem(built, poll);
   const context = { ...described, instance, facts: new FactAtoms(described), poll };
   const history = new HistoryValues(context);
-  const assumptions = new Set<string>();
+  const assumptions = new Set<Assumption>();
   const conditionOf = (property: CheckedProperty): AtomCondition => {
     const { claim, kind } = property.definition;
     if (!isSafetyGoal(property)) throw new NoGoals(`is ${kind}, not an invariant`);
@@ -77,7 +78,7 @@ export const withPropertyGoals = (
   return {
     system: { ...system, goals: [...system.goals, ...failures, ...goals] },
     undecided,
-    assumptions: [...assumptions, ...defects.assumptions],
+    assumptions: listAssumptions([...assumptions, ...defects.assumptions]),
   };
 };
 

@@ -3,8 +3,9 @@ import { attempt, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { symmetryClasses } from "../../../model/instance/permutations.ts";
 import { NotReducible } from "../../../model/reductions.ts";
+import { type Assumption, assume, listAssumptions, partlyVerified } from "../../../results/assumptions.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
-import { assumptionsOfPass, ONLY_COUNTING, PARTLY_VERIFIED } from "../../reductions/assumptions.ts";
+import { assumptionsOfFaults } from "../../reductions/assumptions.ts";
 import { type Tables, tablesOf } from "../../states/tables.ts";
 import { type BuiltSystem, packLocalSystem } from "./built-system.ts";
 import { type DraftGraph, LocalExploration } from "./exploration.ts";
@@ -135,14 +136,14 @@ export class LocalSystemBuilder {
     const isThorough = verification !== "usual";
     // A symmetry that the scenario does not declare must not become an assumption.
     const isExact = yield* shareGraphs(explored, isThorough || !instance.scenario.symmetric);
-    const assumptions = new Set([
-      ...(isExact ? [] : [`the rules are symmetric ${PARTLY_VERIFIED}`]),
+    const assumptions = listAssumptions([
+      ...(isExact ? [] : [partlyVerified(assume("symmetry", "rules"))]),
       ...this.#verifyVotes(explored, MAX_VOTE_STEPS[verification]),
-      ...assumptionsOfPass(this.#tables),
+      ...assumptionsOfFaults(this.#tables),
     ]);
     calls.rerunSample();
     const invalidSteps = this.#skipsObsolete ? [] : this.#verifyObsolete(explored);
-    const built = packLocalSystem(explored, [...assumptions], invalidSteps);
+    const built = packLocalSystem(explored, assumptions, invalidSteps);
     this.#unfinished = [];
     return built;
   }
@@ -155,7 +156,7 @@ export class LocalSystemBuilder {
   }
 
   /** Verifies `countsVotes` with equally many steps for each node, and lists the assumptions. */
-  #verifyVotes(explored: LocalExploration, maxSteps: number): readonly string[] {
+  #verifyVotes(explored: LocalExploration, maxSteps: number): readonly Assumption[] {
     const counting = [...explored.graphs.values()].filter(({ triggers }) =>
       triggers.some(({ batch }) => batch !== null),
     );
@@ -169,7 +170,7 @@ export class LocalSystemBuilder {
         graph,
         Math.max(share, MIN_VOTE_STEPS_OF_NODE),
       );
-      this.#assumesCounting ||= assumption === ONLY_COUNTING;
+      this.#assumesCounting ||= assumption?.kind === "only-counting";
       return assumption ?? [];
     });
   }

@@ -1,14 +1,10 @@
 /** Packs explored graphs into a `LocalSystem`, with maps back to states, events and messages. */
 import type { Node } from "../../../model/instance.ts";
 import type { Permutation } from "../../../model/instance/permutations.ts";
+import type { Assumption } from "../../../results/assumptions.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 import type { AtomId, LocalGraph, LocalSystem } from "../local-system.ts";
-import {
-  countDraftEdges,
-  type DraftGraph,
-  EDGE_WIDTH,
-  type LocalExploration,
-} from "./exploration.ts";
+import { countDraftEdges, type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
 import { MessageAtoms } from "./message-atoms.ts";
 import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
 import type { ClassMember, NodeSwap } from "./swaps.ts";
@@ -52,7 +48,7 @@ export interface BuiltSystem {
   /** In the order of `system.symmetries`. */
   readonly symmetries: readonly BuiltSymmetry[];
   /** The assumptions that a pass must report, as phrases that continue "assuming that". */
-  readonly assumptions: readonly string[];
+  readonly assumptions: readonly Assumption[];
   /**
    * For each node, the steps that contradict `obsolete`, as `from * vertices + to`. The model is
    * invalid if a run takes such a step. The list is empty if `obsolete` is not verified.
@@ -78,7 +74,7 @@ type Member = ClassMember & Packed;
 
 export const packLocalSystem = (
   explored: LocalExploration,
-  assumptions: readonly string[],
+  assumptions: readonly Assumption[],
   invalidSteps: BuiltSystem["invalidSteps"],
 ): BuiltSystem => {
   const { calls, classes, graphs } = explored;

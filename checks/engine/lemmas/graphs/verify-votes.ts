@@ -7,8 +7,8 @@
  */
 import { ListInterner } from "../../../base/memory/list-interner.ts";
 import { fmix32 } from "../../../base/random.ts";
+import { type Assumption, assume, partlyVerified } from "../../../results/assumptions.ts";
 import { messageEvent, NONE } from "../../../semantics/network/events.ts";
-import { ONLY_COUNTING, VOTES_AS_GUARDS } from "../../reductions/assumptions.ts";
 import { hasStored } from "../../reductions/votes/vote-guards.ts";
 import { type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
 import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
@@ -39,7 +39,7 @@ export const verifyVoteBatches = (
   { calls, batches }: LocalExploration,
   graph: DraftGraph,
   maxSteps: number,
-): string | null => {
+): Assumption | null => {
   const { tables } = calls;
   const { envelopes, steps } = tables;
   const { node, vertices, vertexOf, triggers, triggerOf } = graph;
@@ -59,7 +59,7 @@ export const verifyVoteBatches = (
   const seen = new ListInterner();
   const storedTags = new Set<number>();
   for (let work = 0; open.length > 0;) {
-    if (work > maxSteps) return ONLY_COUNTING;
+    if (work > maxSteps) return partlyVerified(assume("only-counting"));
     const { local, vertex: from, held } = takeTally(open, work);
     if (vertices[from]!.isOutside) continue;
     calls.charge(events.length);
@@ -86,7 +86,9 @@ export const verifyVoteBatches = (
       }
     }
   }
-  return quorumTagsOf(calls, graph).every((tag) => storedTags.has(tag)) ? null : VOTES_AS_GUARDS;
+  return quorumTagsOf(calls, graph).every((tag) => storedTags.has(tag))
+    ? null
+    : assume("votes-as-guards");
 };
 
 /**

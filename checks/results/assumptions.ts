@@ -1,0 +1,271 @@
+/**
+ * What the verdict on a model can assume, as data: `assume("symmetry", "rules")` reads "the rules
+ * are symmetric". The tables here give each kind its text, which completes "assuming that", and its
+ * remedy. Scripts compare the texts, so they must not change.
+ */
+import { distinctBy } from "../base/collections.ts";
+
+interface Wording {
+  readonly text: string;
+  /** How to verify the assumption, or do without it. */
+  readonly remedy: string;
+}
+
+const FINER_TIMING =
+  "scale all durations up, as from 3 to 6, to try finer timing; if the design counts ticks, set discrete: true";
+const VERIFY_FULLY = "check --verify-reductions verifies what is partly verified";
+const SEARCH_INSTEAD = "--method search verifies it, at a smaller size";
+
+/** Reports list their assumptions in the order of this table. */
+const ASSUMPTIONS = {
+  "unverified-reduction": (name: string) => ({
+    text: `${name} changes no verdict (check verifies that)`,
+    remedy: `check verifies ${name}; use smaller parameters if it does not finish`,
+  }),
+  recursion: () => ({
+    text: "the rules follow the recursion that the model declares",
+    remedy: "--method search checks the rules without the recursion, at a smaller size",
+  }),
+  "only-counting": () => ({ text: "nodes only count votes", remedy: VERIFY_FULLY }),
+  // A rule that waits for a quorum but stores no vote fires only because the checker delivers all
+  // votes at once. No replay with single votes can confirm its runs, so even a violation assumes this.
+  "votes-as-guards": () => ({
+    text: "nodes only count votes, and count those in flight",
+    remedy: "store each vote in the node's state, so that countsVotes can be verified",
+  }),
+  "run-with-single-votes": (name: string) => ({
+    text: `a run with single votes exercises ${name}`,
+    remedy: VERIFY_FULLY,
+  }),
+  "strong-fairness": (events: string) => ({
+    text: `fairness is strong for ${events}`,
+    remedy: `make sure that your system cannot starve ${events}, or remove stronglyFair`,
+  }),
+  "late-crash-record": () => ({
+    text: "the history may record a crash as late as the restart",
+    remedy: "let no property depend on when the history learns of a crash, or remove perfect",
+  }),
+  "inbox-of-broken-connection": () => ({
+    text: "inboxEmpty is false at the end of a broken connection until it has reconnected",
+    remedy: "to judge a node with a broken connection, state the property without inboxEmpty",
+  }),
+  symmetry: (functions: string) => ({
+    text: `the ${functions} are symmetric`,
+    remedy: VERIFY_FULLY,
+  }),
+  "joint-step-stops": (tag: string) => ({
+    text: `${tag} stops while a node cannot take part`,
+    remedy: `to let the other nodes go on, replace the joint step ${tag} with messages`,
+  }),
+
+  "atomic-file-changes": (...changes: string[]) => ({
+    text: `${changes.join(" and ")} ${changes.length === 1 ? "is" : "are"} atomic in a power loss`,
+    remedy:
+      "make sure that your file system makes these changes atomically, as one with a journal does",
+  }),
+  "uninterrupted-rule": (rule: string) => ({
+    text: `no crash falls between the file changes of ${rule}`,
+    remedy: `make each file change of ${rule} by a file call, in a rule of one node`,
+  }),
+  "unrecorded-interruption": (rule: string) => ({
+    text: `the history records nothing of ${rule} if a crash interrupts it`,
+    remedy: `split ${rule}, so that its file calls and what the history records are separate steps`,
+  }),
+  "threshold-signatures": () => ({
+    text: "certificates are threshold signatures",
+    remedy:
+      "if yours list their signatures, give the certificate its signers, so that traitors can take it apart",
+  }),
+  "counted-signers": (field: string) => ({
+    text: `rules only count the signers in ${field}, up to the number of nodes`,
+    remedy: `make sure that no rule reads who has signed ${field}`,
+  }),
+  "obsolete-not-in-flight": () => ({
+    text: "obsolete messages are no longer in flight",
+    remedy: "remove obsolete from the model, so that those messages stay in flight",
+  }),
+
+  "pure-quantifiers": (property: string) => ({
+    text: `the functions that ${property} passes to every and some have no side effects`,
+    remedy: SEARCH_INSTEAD,
+  }),
+  "never-throws": (subject: string) => ({
+    text: `${subject} never throws`,
+    remedy: SEARCH_INSTEAD,
+  }),
+  "valid-recorders": () => ({
+    text: "no recorder of the history throws or leaves its schema",
+    remedy: SEARCH_INSTEAD,
+  }),
+
+  "bounds-end-runs": () => ({
+    text: "runs end where a due timer would exceed caps or within",
+    remedy: "raise caps or relax within, so that due timers can fire",
+  }),
+  "limit-ends-runs": (timer: string) => ({
+    text: `runs end when ${timer} is due beyond its limit`,
+    remedy: `raise the limit of ${timer}, or remove it and bound the state instead`,
+  }),
+  "time-unit": (units: string) => ({ text: `time passes in ${units}`, remedy: FINER_TIMING }),
+  "time-unit-matters": (units: string, reader: string) => ({
+    text: `time passes in ${units}, on which ${reader} may depend`,
+    remedy: FINER_TIMING,
+  }),
+  "time-thresholds": (unit: string) => ({
+    text: `all thresholds are multiples of ${unit}`,
+    remedy: VERIFY_FULLY,
+  }),
+
+  "single-votes": (reasons: string) => ({
+    text: `votes arrive one by one (${reasons})`,
+    remedy: "correct the rule or property for which the note says that countsVotes is not used",
+  }),
+  "lost-not-in-flight": (reasons: string) => ({
+    text: `a lost message is no longer in flight (${reasons})`,
+    remedy: "if a property must see a lost message in flight, record the message in the history",
+  }),
+
+  "connection-defaults": () => ({
+    text: "connections behave as their defaults say",
+    remedy: "state each field of connections in the scenario",
+  }),
+  "unnoticed-crash": (roles: string, connection: string) => ({
+    text: `a crash of ${roles} breaks no ${connection}`,
+    remedy: "list the roles whose crash breaks connections in connections.of",
+  }),
+  "closes-first": (roles: string) => ({
+    text: `${roles} closes a broken connection before it reconnects`,
+    remedy: "connections: { closesFirst: [] } also tries a reconnection before the close",
+  }),
+  "no-half-open": () => ({
+    text: "both ends eventually notice a broken connection",
+    remedy: "list the roles without keep-alive in connections.halfOpen",
+  }),
+  "no-read-after-close": () => ({
+    text: "no message of a connection is handled after its Disconnected",
+    remedy: "list the roles that queue their messages in connections.readsAfterClose",
+  }),
+  "no-rerouted-reply": () => ({
+    text: "the reply to a message from a broken connection is lost",
+    remedy: "connections: { reroutesReplies: true } sends such a reply on the new connection",
+  }),
+  "crash-resets-links": () => ({
+    text: "a crash breaks connections, and loses the messages to its node",
+    remedy:
+      "set resetsLinks: true if a crash loses those messages, or else also check without disconnect",
+  }),
+  "few-broken-connections": (limit: string) => ({
+    text: `no node has more than ${limit} broken connections to one peer at once`,
+    remedy: "give disconnect, crash and restart small budgets, so that fewer connections break",
+  }),
+
+  // The caller's `Checkpoints` object and the queue supply these two texts.
+  "checkpoint-inputs": (text: string) => ({
+    text,
+    remedy: "if an input may have changed, check again in an empty --checkpoint folder",
+  }),
+  "queue-inputs": (text: string) => ({
+    text,
+    remedy: "if an input may have changed, check again without --queue",
+  }),
+} satisfies Record<string, (...about: string[]) => Wording>;
+
+/**
+ * The outcomes of a verification that has not removed its assumption. The text follows that of the
+ * assumption in parentheses, and the remedy, if any, replaces that of the assumption.
+ */
+const VERIFICATIONS = {
+  "work-limit": () => ({
+    text: "partly verified; check --verify-reductions verifies it fully",
+    remedy: VERIFY_FULLY,
+  }),
+  "state-limit": (states: string) => ({
+    text: `partly verified, in ${states} states; check --verify-reductions verifies it fully`,
+    remedy: VERIFY_FULLY,
+  }),
+  stopped: (limit: string) => ({
+    text: `its verification reached the ${limit} limit`,
+    remedy: `raise the ${limit} limit, so that the assumption can be verified`,
+  }),
+  "invalid-model": (message: string) => ({
+    text: `otherwise the model is invalid: ${message}`,
+    remedy: "widen the schema that the verdict names, so that the assumption can be verified",
+  }),
+  "witness-met": (witnesses: string) => ({ text: `otherwise a run meets ${witnesses}` }),
+  violated: (property: string, setting: string) => ({
+    text: `without it ${property} is violated: see ${setting}`,
+    remedy: `${property} needs it: make sure that your nodes behave so, and state it in ${setting}`,
+  }),
+} satisfies Record<string, (...about: string[]) => Partial<Wording>>;
+
+type AssumptionKind = keyof typeof ASSUMPTIONS;
+type VerificationKind = keyof typeof VERIFICATIONS;
+
+export const ASSUMPTION_KINDS = Object.keys(ASSUMPTIONS) as AssumptionKind[];
+export const VERIFICATION_KINDS = Object.keys(VERIFICATIONS) as VerificationKind[];
+
+export interface Assumption {
+  readonly kind: AssumptionKind;
+  /** The names and numbers that the text mentions. */
+  readonly about: readonly string[];
+  /** How an attempt to verify the assumption has ended; absent if none was made. */
+  readonly verification?: { readonly kind: VerificationKind; readonly about: readonly string[] };
+}
+
+export const assume = <Kind extends AssumptionKind>(
+  kind: Kind,
+  ...about: Parameters<(typeof ASSUMPTIONS)[Kind]>
+): Assumption => ({ kind, about });
+
+export const withVerification = <Kind extends VerificationKind>(
+  assumption: Assumption,
+  kind: Kind,
+  ...about: Parameters<(typeof VERIFICATIONS)[Kind]>
+): Assumption => ({ ...assumption, verification: { kind, about } });
+
+export const partlyVerified = (assumption: Assumption): Assumption =>
+  withVerification(assumption, "work-limit");
+
+const wordingOf = ({ kind, about, verification }: Assumption): Wording => {
+  const wordAssumption: (...about: string[]) => Wording = ASSUMPTIONS[kind];
+  const { text, remedy } = wordAssumption(...about);
+  if (verification === undefined) return { text, remedy };
+
+  const wordOutcome: (...about: string[]) => Partial<Wording> = VERIFICATIONS[verification.kind];
+  const outcome = wordOutcome(...verification.about);
+  return { text: `${text} (${outcome.text})`, remedy: outcome.remedy ?? remedy };
+};
+
+export const assumptionText = (assumption: Assumption): string => wordingOf(assumption).text;
+
+export const assumptionRemedy = (assumption: Assumption): string => wordingOf(assumption).remedy;
+
+/** Removes duplicates and the members of `except`, and sorts the rest by kind. */
+export const listAssumptions = (
+  assumptions: readonly Assumption[],
+  except: readonly Assumption[] = [],
+): readonly Assumption[] => {
+  const excluded = new Set(except.map(assumptionText));
+  const rankOf = ({ kind }: Assumption): number => ASSUMPTION_KINDS.indexOf(kind);
+  return distinctBy(assumptions, assumptionText)
+    .filter((assumption) => !excluded.has(assumptionText(assumption)))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
+};
+
+interface AssumptionFields {
+  readonly assumptions?: readonly string[];
+  readonly assumed?: readonly Assumption[];
+}
+
+/** Adds assumptions to the verdict of a report, both as texts and as data. */
+export const withAssumptions = <Report extends object>(
+  report: Report & AssumptionFields,
+  more: readonly Assumption[],
+): Report & AssumptionFields => {
+  if (more.length === 0) return report;
+  return {
+    ...report,
+    assumptions: [...new Set([...(report.assumptions ?? []), ...more.map(assumptionText)])],
+    assumed: distinctBy([...(report.assumed ?? []), ...more], assumptionText),
+  };
+};
