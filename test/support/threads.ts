@@ -1,6 +1,6 @@
 /** Runs checks with chunks, worker threads and split cells even in tiny searches. */
 import { strict as assert } from "node:assert";
-import type { InternalCheckOptions } from "../../checks/analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../checks/analyses/check/options.ts";
 import type { ThreadTuning } from "../../checks/engine/parallel/coordinator.ts";
 import { SEARCH_TUNING } from "../../checks/engine/search/settings.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";

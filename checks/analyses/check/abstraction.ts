@@ -9,8 +9,9 @@ import { tablesOf } from "../../engine/states/tables.ts";
 import { sampledPurity, confirmFaults } from "./caveats.ts";
 import { openLedger } from "./evidence/ledger.ts";
 import { openObligations } from "./evidence/verdict.ts";
+import { needsGlobalStates } from "./options.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
-import { type CheckTask, searchSettingsOf } from "./task.ts";
+import { type CheckTask, searchSettingsOf, runOptionsOf } from "./task.ts";
 import { withUnexercised } from "./unexercised/unexercised.ts";
 
 /**
@@ -19,12 +20,16 @@ import { withUnexercised } from "./unexercised/unexercised.ts";
  */
 export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResult | null> => {
   const { instance, properties, options, limits, deadline } = task;
-  const { from, seek, samples = 0, onGraph, checkpoints } = options;
-  const needsStates = samples > 0 || (from ?? seek ?? onGraph ?? checkpoints) !== undefined;
-  if (needsStates) return null;
+  if (needsGlobalStates({ ...options, ...task.observers })) return null;
 
   const tables = tablesOf(instance, false);
-  const proof = await proveByAbstraction(tables, properties, searchSettingsOf(task), host, options);
+  const proof = await proveByAbstraction(
+    tables,
+    properties,
+    searchSettingsOf(task),
+    host,
+    runOptionsOf(task),
+  );
   if (proof === null) return null;
 
   const fields = {

@@ -21,7 +21,7 @@ import { type CheckPlan, planNormalised, planWithout } from "./plan.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
 import { resultOfSearch } from "./search-result.ts";
 import { findInapplicableReduction, searchStates } from "./search.ts";
-import { type CheckContext, type CheckTask, createCheckTask } from "./task.ts";
+import { type CheckContext, type CheckTask, createCheckTask, limitedTo } from "./task.ts";
 import { verifyTime } from "./time/verify-time.ts";
 import { withUnexercised } from "./unexercised/unexercised.ts";
 
@@ -77,14 +77,17 @@ const MAX_REPEATED_STATES = 2 ** 20;
 const repeatWithRealVersions = async (
   { withRealVersions: plan }: CheckPlan,
   result: InstanceResult,
-  { checkVariant }: CheckContext,
+  context: CheckContext,
 ): Promise<Attempt | null> => {
   if (plan?.instance.model.vocabulary.store === undefined) return null;
   if (result.verdict !== "violated" || !violatesSafety(result) || plan.options.goOn === true)
     return null;
 
-  const maxStates = Math.min(plan.options.maxStates ?? Infinity, MAX_REPEATED_STATES);
-  const real = await checkVariant(plan.instance, { ...plan.options, versions: "real", maxStates });
+  const real = await context.checkVariant({
+    ...plan,
+    options: { ...plan.options, versions: "real" },
+    limits: limitedTo(context, MAX_REPEATED_STATES),
+  });
   return real.verdict === "violated" ? { kind: "done", plan, result: real } : null;
 };
 

@@ -11,7 +11,6 @@
  * `decideVerdict` reads the verdict.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { Deadline } from "../../base/deadline.ts";
 import { host } from "../../base/host/host.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
@@ -27,6 +26,7 @@ import { withOriginOfRun } from "./continue-trace.ts";
 import { reportIdentityOf, selectionOf, catchModelDefects } from "./identity.ts";
 import { raceWithLemmas } from "./lemmas/method.ts";
 import { withScenarioMethod } from "./lemmas/scenario-method.ts";
+import { type CheckResources, resolveOptions } from "./options.ts";
 import { type CheckPlan, initialPlan } from "./plan.ts";
 import { buildCheckReport, buildDefectReport } from "./report.ts";
 import type { InstanceResult } from "./result.ts";
@@ -68,9 +68,10 @@ const checkByOneMethod = async (
 
   const runCheck = async (): Promise<CheckReport> => {
     instance = instanceOf(model, selectionOf(options), options.from?.counterexample);
-    requested = initialPlan(instance, options);
+    const { settings, resources, observers } = resolveOptions(options);
+    requested = initialPlan(instance, settings, observers);
     const plan = options.fastest ? planFastest(requested) : requested;
-    context = createContext(new Deadline(options.timeout ?? Infinity), (task, search) => {
+    context = createContext(resources, (task, search) => {
       latest = { task, search };
       onSearch?.(task, search);
     });
@@ -135,15 +136,21 @@ const verifyAssumptions = async (
   const exhaustive = planSymmetryVerification(plan, verified);
   if (exhaustive === null) return verified;
 
-  plan.options.checkpoints?.note(
+  plan.observers.checkpoints?.note(
     "no checkpoints are written while the verification of symmetry is completed",
   );
   return verifyConnections(await searchWithFallbacks(exhaustive, context), exhaustive, context);
 };
 
-const createContext = (deadline: Deadline, onSearch: CheckContext["onSearch"]): CheckContext => ({
-  deadline,
+const createContext = (
+  resources: CheckResources,
+  onSearch: CheckContext["onSearch"],
+): CheckContext => ({
+  ...resources,
   onSearch,
-  checkVariant: (instance, options) =>
-    searchWithFallbacks(initialPlan(instance, options), createContext(deadline, onSearch)),
+  checkVariant: ({ instance, options, observers, limits = resources.limits }) =>
+    searchWithFallbacks(
+      initialPlan(instance, options, observers),
+      createContext({ ...resources, limits }, onSearch),
+    ),
 });

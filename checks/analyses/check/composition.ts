@@ -11,13 +11,16 @@ import type { Counterexample } from "../../results/report.ts";
 import { counterexampleOfStrategy } from "../../semantics/traces/round-counterexample.ts";
 import { type EvidenceSource, NO_EVIDENCE, openLedger } from "./evidence/ledger.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
-import { type CheckTask, searchSettingsOf, type CheckQuestion } from "./task.ts";
+import { type CheckTask, searchSettingsOf, type CheckQuestion, runOptionsOf } from "./task.ts";
 
 export const checkByComposition = async (task: CheckTask): Promise<InstanceResult> => {
   const { instance, properties, options, limits, deadline } = task;
-  options.checkpoints?.note("no checkpoints are written: composition visits no states");
+  task.observers.checkpoints?.note("no checkpoints are written: composition visits no states");
 
-  const composition = await compose(instance, properties, searchSettingsOf(task), host, options);
+  const composition = await compose(instance, properties, searchSettingsOf(task), host, {
+    ...options,
+    ...runOptionsOf(task),
+  });
   const result = resultOfComposition(task, {
     ...composition,
     seconds: deadline.elapsedSeconds,

@@ -16,8 +16,8 @@ import type { CheckedProperty } from "../../model/properties/checked-property.ts
 import { NotReducible } from "../../model/reductions.ts";
 import { type Assumption, assume } from "../../results/assumptions.ts";
 import { searchAllInterleavings, searchStates } from "./search.ts";
-import { secondSearchOptions, withReachedLimit } from "./second-search.ts";
-import { type CheckTask, createCheckTask, type InternalCheckOptions } from "./task.ts";
+import { withReachedLimit, secondSearchSetup } from "./second-search.ts";
+import type { CheckTask } from "./task.ts";
 
 /**
  * Looks for a run in which votes arrive one by one, and which shows that a property does not hold
@@ -37,13 +37,13 @@ export const confirmExercised = async (
 
   const { name } = property;
   const trap = { name, definition, decides: true, outOfReach: false };
-  const options = secondSearchOptions(search, task.options);
-  if (hasRealCounterexample(await searchTrap(task, instance, trap, options), trap)) return [];
+  const { limits } = secondSearchSetup(search, task);
+  if (hasRealCounterexample(await searchTrap(task, instance, trap, limits), trap)) return [];
 
   // The search with `countsVotes` has given no run that is possible if votes arrive one by one. It
   // stops at its first candidate, so a search without that reduction may still find such a run.
   const unreduced = instanceWithout(instance, [...instance.without, "countsVotes"]);
-  const second = await searchTrap(task, unreduced, trap, options);
+  const second = await searchTrap(task, unreduced, trap, limits);
   if (second.monitor.settled.has(trap)) return [];
   if (second.stopped === null)
     throw new NotReducible("countsVotes", `${name} is never exercised if votes arrive one by one`);
@@ -78,13 +78,13 @@ const trapOf = (
  * progress, since its counts would be taken for those of the check's main search.
  */
 const searchTrap = async (
-  { deadline, checkVariant }: CheckTask,
+  task: CheckTask,
   instance: Instance,
   trap: CheckedProperty,
-  { onProgress: _onProgress, ...options }: InternalCheckOptions,
+  limits: CheckTask["limits"],
 ): Promise<CheckingSearch> => {
-  const question = { instance, properties: [trap], options: { ...options, goOn: false } };
-  const trapTask = createCheckTask(question, { deadline, checkVariant });
+  const question = { instance, properties: [trap], options: { ...task.options, goOn: false } };
+  const trapTask = { ...task, ...question, limits, observers: {}, onSearch: undefined };
   const attempt = await searchStates(trapTask);
   return (attempt.kind === "searched" ? attempt : await searchAllInterleavings(trapTask)).search;
 };

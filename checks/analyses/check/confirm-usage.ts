@@ -25,7 +25,7 @@ import { UnreducedRun } from "../../semantics/traces/unreduced.ts";
 import { columnsOf } from "./continue-trace.ts";
 import type { Confirmation } from "./evidence/ledger.ts";
 import { requiredBudgets } from "./evidence/obligations.ts";
-import { secondSearchOptions, withReachedLimit } from "./second-search.ts";
+import { withReachedLimit, secondSearchSetup } from "./second-search.ts";
 import { type CheckTask, searchSettingsOf } from "./task.ts";
 
 /** The most states of a search that starts at the end of a replayed path. */
@@ -75,8 +75,8 @@ export const confirmUsage = async (
   const isDone = (): boolean => listUnconfirmed().length === 0;
   if (isDone()) return [];
 
-  const { maxStates } = secondSearchOptions(search ?? { states: 0 }, task.options);
-  const whole = await searchUntil(isDone, task, tables, maxStates!);
+  const { limits } = secondSearchSetup(search ?? { states: 0 }, task);
+  const whole = await searchUntil(isDone, task, tables, limits.maxStates);
   if (whole.stopped === "interrupt") return null;
 
   const unconfirmed = listUnconfirmed();
@@ -111,6 +111,6 @@ const searchUntil = async (
 ): Promise<Search> => {
   const settings = { ...searchSettingsOf(task), maxStates, maxDepth: Infinity };
   const search = new Search(tables, [], settings, host);
-  await search.run(picked(task.options, "signal"), { atDoubling: async () => isDone() }, start);
+  await search.run(picked(task, "signal"), { atDoubling: async () => isDone() }, start);
   return search;
 };

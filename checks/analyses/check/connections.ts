@@ -13,9 +13,10 @@ import { KINDS } from "../../model/kinds.ts";
 import { type Assumption, assume, withVerification } from "../../results/assumptions.ts";
 import { CRASH_KEYS } from "../../results/faults.ts";
 import { assuming, claimsAbsence, confirming } from "./caveats.ts";
+import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
 import { verifyBySecondSearch } from "./second-search.ts";
-import type { CheckContext, CheckQuestion } from "./task.ts";
+import type { CheckContext } from "./task.ts";
 
 interface ConnectionDefault {
   readonly field: keyof Connections;
@@ -160,7 +161,7 @@ const BOUNDED = assume("few-broken-connections", String(MAX_BROKEN));
  */
 export const verifyConnections = async (
   first: InstanceResult,
-  { instance: original, options }: CheckQuestion,
+  { instance: original, options, observers }: CheckPlan,
   context: CheckContext,
 ): Promise<InstanceResult> => {
   if (!claimsAbsence(first)) return confirming(first, "connections");
@@ -182,7 +183,7 @@ export const verifyConnections = async (
     const second = await verifyBySecondSearch(
       result,
       { instance: wider, assumption },
-      { ...context, options },
+      { ...context, options, observers },
     );
     if (second.kind === "refuted") {
       const { property, seconds } = second.result;

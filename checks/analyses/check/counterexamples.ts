@@ -30,7 +30,7 @@ import { traceShape } from "../../semantics/explanation/causal-graph.ts";
 import { minRounds, MAX_ROUNDS } from "../../semantics/rounds/run.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
 import type { FoundViolation } from "./result.ts";
-import type { CheckQuestion } from "./task.ts";
+import { type CheckQuestion, type CheckTask, runOptionsOf } from "./task.ts";
 
 /** The maximum number of paths compared when looking for causally distinct counterexamples. */
 const MAX_CANDIDATES = 2_000;
@@ -52,12 +52,14 @@ const firstViolated = (properties: readonly CheckedProperty[], search: CheckingS
 export const hasCountedLies = ({ inRounds, traitors, scenario }: Instance): boolean =>
   inRounds || (traitors > 0 && scenario.countsVotes !== true);
 
+type TraceQuestion = CheckQuestion & Pick<CheckTask, "observers" | "signal">;
+
 /**
  * Finds the minimal counterexample of the first violated property and, on request, causally
  * distinct alternatives, which may require deepening the BFS. Returns null if nothing is violated.
  */
 export const findCounterexamples = async (
-  question: CheckQuestion,
+  question: TraceQuestion,
   search: CheckingSearch,
 ): Promise<FoundViolation | null> => {
   const { instance, properties, options } = question;
@@ -82,7 +84,7 @@ export const findCounterexamples = async (
   if (search instanceof ReducedSearch) {
     const path = search.pathSettling(property);
     const start = states.starts[path.initial]!;
-    const isLate = (): boolean => isAborted(options.signal) || search.budget.isSpent();
+    const isLate = (): boolean => isAborted(question.signal) || search.budget.isSpent();
     return violationAlong(
       [withDeadline(isLate, () => shrinkPath(tables, path, start, property))],
       false,
@@ -100,12 +102,12 @@ export const findCounterexamples = async (
   const count = options.counterexamples ?? 1;
   const shape = (path: Path): string => traceShape(instance, replayer.traceOf(path));
   const pathsTo = (level: number): AsyncGenerator<Path> =>
-    minimalPaths(search, property, level, limitPollerOf(search, options));
+    minimalPaths(search, property, level, limitPollerOf(search, runOptionsOf(question)));
   let found = await collectDistinctPaths(pathsTo(depth), shape, count);
   if (
     found.paths.length < count &&
     !found.isInterrupted &&
-    (await deepenWhileSmall(search, options))
+    (await deepenWhileSmall(search, runOptionsOf(question)))
   )
     found = await collectDistinctPaths(pathsTo(search.found.levels.length), shape, count);
 
@@ -173,16 +175,17 @@ type FindCheapest = (within: CostLimits) => Promise<{ found: CheapestViolation |
  *   (1-based).
  */
 const minimiseLies = async (
-  { instance, properties, options }: CheckQuestion,
+  question: TraceQuestion,
   search: CheckingSearch,
   path: Path,
   depth: number,
 ): Promise<FoundViolation | null> => {
+  const { instance, properties, options } = question;
   const count = options.counterexamples ?? 1;
   const tables = countingTables(search.tables);
   // `stop` enforces the check's limits between states, and `meter` while a state is being expanded.
   const meter = { isOver: search.budget.isSpent, work: 0 };
-  const stop = limitPollerOf(search, options);
+  const stop = limitPollerOf(search, runOptionsOf(question));
   const find: FindCheapest = (within) =>
     unlessInterrupted(async () => ({
       found: await findCheapestViolation(tables, properties, stop, { ...within, meter }),

@@ -23,12 +23,8 @@ import { propertyScope, type CheckedProperty } from "../../model/properties/chec
 import { warn } from "../../model/warnings.ts";
 import type { Reduction } from "../../results/constants.ts";
 import { startAtEndOf } from "./continue-trace.ts";
-import {
-  type CheckTask,
-  type EarlyLivenessTuning,
-  searchSettingsOf,
-  tablesWithout,
-} from "./task.ts";
+import type { EarlyLivenessTuning } from "./options.ts";
+import { type CheckTask, searchSettingsOf, tablesWithout, runOptionsOf } from "./task.ts";
 
 const DEFAULT_TUNING: EarlyLivenessTuning = {
   minStoredStates: 2 ** 15,
@@ -156,7 +152,7 @@ export class EarlyLivenessCheck {
   }
 
   async #checkWithinLimits(search: CheckingSearch, targets: readonly Target[], rows: number) {
-    const { options } = this.#task;
+    const options = runOptionsOf(this.#task);
     const settingsNow = () => searchSettingsOf(this.#task);
     await runRequiredPass(search, options, (isOver) =>
       this.#checkPrefix(targets, rows, { isOver, settingsNow, signal: options.signal }),
@@ -164,9 +160,9 @@ export class EarlyLivenessCheck {
   }
 
   #startGracePeriod(): Allowance {
-    const { options, deadline, limits } = this.#task;
-    const isInterrupted = options.signal?.aborted === true;
-    const signal = isInterrupted ? undefined : options.signal;
+    const { deadline, limits } = this.#task;
+    const isInterrupted = this.#task.signal?.aborted === true;
+    const signal = isInterrupted ? undefined : this.#task.signal;
     const timeout = GRACE_SECONDS + (isInterrupted ? 0 : Math.max(0, deadline.remainingSeconds));
 
     const used = host.memory();

@@ -9,6 +9,7 @@ import { Interrupted, InvalidModel } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { isAborted, Pacer } from "../../base/pacer.ts";
 import { withDeadline } from "../../base/replay-deadline.ts";
+import { picked } from "../../base/values.ts";
 import { runMetered } from "../../engine/memos/work-meter.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
@@ -41,7 +42,7 @@ export const traceCheckFailure = async (
   failed: CheckingSearch | null,
   error: InvalidModel,
 ): Promise<Partial<Problem>> => {
-  const isLate = () => task.deadline.remainingSeconds <= 0 || isAborted(task.options.signal);
+  const isLate = () => task.deadline.remainingSeconds <= 0 || isAborted(task.signal);
   if (isLate()) throw new Interrupted(LIMIT_REACHED);
 
   const sought = soughtLike(error, task.properties);
@@ -64,7 +65,7 @@ export const traceCheckFailure = async (
 
 /** Searches without symmetry and partial-order reduction, up to the first error of the model. */
 const searchPlainly = async (task: CheckTask, knownStates: number): Promise<CheckingSearch> => {
-  const { properties, deadline, options } = task;
+  const { properties, deadline } = task;
   const given = searchSettingsOf(task);
   const seconds = Math.max(MIN_SECONDS, MAX_COST_RATIO * deadline.elapsedSeconds);
   const settings = {
@@ -79,7 +80,7 @@ const searchPlainly = async (task: CheckTask, knownStates: number): Promise<Chec
     task.instance.scenario.symmetric === true ? ["symmetric"] : [],
   );
   const search = new CheckingSearch(tables.instance, properties, settings, host, [], tables);
-  const runOptions = { goOn: true, ...(options.signal && { signal: options.signal }) };
+  const runOptions = { goOn: true, ...picked(task, "signal") };
   await search.run(runOptions, {}, startAtEndOf(task, tables)).catch((error: unknown) => {
     if (!(error instanceof InvalidModel)) throw error;
   });
@@ -95,7 +96,7 @@ const findInStates = async (
   const exact = soughtLike(error, task.properties);
   const sought = tables.symmetry === null ? exact : upToNodeNames(exact, error, tables.instance);
   const findError = errorFinderOf(tables, sought);
-  const pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.options.signal });
+  const pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.signal });
   const meter = { isOver: () => pacer.poll() !== null, work: 0 };
 
   let replayed = 0;

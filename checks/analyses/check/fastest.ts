@@ -7,11 +7,11 @@ import { unlessThrows, UsageError } from "../../base/errors.ts";
 import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { expectSymmetric, generatorsOf } from "../../model/instance/permutations.ts";
 import { validateScenario } from "../../model/validation/validate.ts";
-import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { assumedBy } from "./caveats.ts";
 import { fasterThanDefault } from "./method.ts";
+import { type CheckSettings, observersOfRepetition } from "./options.ts";
 import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
 import { expectsViolation } from "./search.ts";
@@ -45,8 +45,8 @@ export const planSymmetryVerification = (
 
   // The second check must start from scratch. Resuming from the first check's checkpoints would
   // skip rule inputs on which symmetry was never verified.
-  const { checkpoints: _, ...options } = plan.options;
-  return { ...plan, options: { ...options, verifiesSymmetry: true } };
+  const observers = observersOfRepetition(plan.observers);
+  return { ...plan, observers, options: { ...plan.options, verifiesSymmetry: true } };
 };
 
 /** Lists the speed-ups that a result was obtained with, for the report's field `fastest`. */
@@ -71,10 +71,10 @@ export const speedUpsUsed = (
  * Returns the options that may speed up a check without adding an assumption. That rules out the
  * method `composition`, which assumes that the rules follow the model's declared recursion.
  */
-const fasterOptionsFor = ({ instance, options }: CheckPlan): CheckOptions => {
+const fasterOptionsFor = ({ instance, observers }: CheckPlan): CheckSettings => {
   if (instance.inRounds)
     return fasterThanDefault(instance) === "abstraction" ? { method: "abstraction" } : {};
-  return expectsViolation(instance) || options.checkpoints !== undefined ? {} : { reduce: true };
+  return expectsViolation(instance) || observers.checkpoints !== undefined ? {} : { reduce: true };
 };
 
 /** Sets `symmetric: true` in an instance's scenario. Returns null if it is set, or cannot apply. */

@@ -13,7 +13,7 @@ import { runRequiredPass } from "../../engine/search/graph-passes.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { EarlyViolation } from "./early-liveness.ts";
 import type { FinishedSearch } from "./search.ts";
-import type { CheckTask } from "./task.ts";
+import { type CheckTask, runOptionsOf } from "./task.ts";
 import type { FoundViolation } from "./result.ts";
 
 export interface LivenessOutcome {
@@ -28,7 +28,7 @@ export interface LivenessOutcome {
 
 /** Checks each liveness property, unless a safety violation ended the search early. */
 export const checkLiveness = async (
-  { properties, options }: CheckTask,
+  task: CheckTask,
   { search: first, searchWithout, earlyLiveness }: FinishedSearch,
 ): Promise<readonly LivenessOutcome[]> => {
   const checkProperty = async (
@@ -37,7 +37,7 @@ export const checkLiveness = async (
   ): Promise<LivenessOutcome> => {
     const search = await searchWithout(fallbacks.map(({ reduction }) => reduction));
     const result = search.isComplete
-      ? await runRequiredPass(search, options, (isOver) =>
+      ? await runRequiredPass(search, runOptionsOf(task), (isOver) =>
           checkLivenessProperty(search, property, isOver),
         )
       : null;
@@ -48,7 +48,9 @@ export const checkLiveness = async (
   const outcomes: LivenessOutcome[] = [];
   if (first.monitor.hasSeenEnough && !first.isComplete) return outcomes;
 
-  const livenessProperties = properties.filter((property) => propertyScope(property) === "run");
+  const livenessProperties = task.properties.filter(
+    (property) => propertyScope(property) === "run",
+  );
   // A search with partial-order reduction has already checked liveness. If a property had failed,
   // the check would have restarted without that reduction. So the properties hold if the search is
   // complete.

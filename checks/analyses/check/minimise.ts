@@ -3,16 +3,16 @@ import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-sea
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { MAX_COMPARED } from "../../engine/shortest/shortest-graph.ts";
 import { MAX_DRAWN } from "../../results/constants.ts";
-import type { CheckOptions } from "../../results/check-options.ts";
 import type { Counterexample, RuleReport } from "../../results/report.ts";
 import { findCounterexamples, hasCountedLies } from "./counterexamples.ts";
 import type { Decision } from "./decide.ts";
 import { decideVerdict } from "./evidence/verdict.ts";
 import { graphOf } from "./graph.ts";
 import { findLivenessViolation } from "./liveness.ts";
+import type { CheckSettings } from "./options.ts";
 import { sampleTraces } from "./samples.ts";
 import { type FinishedSearch, searchAllInterleavings } from "./search.ts";
-import type { CheckTask } from "./task.ts";
+import { type CheckTask, limitedTo } from "./task.ts";
 import type { FoundViolation } from "./result.ts";
 
 export interface Traces {
@@ -34,7 +34,7 @@ export const minimise = async (
   { search, searchWithout }: FinishedSearch,
   decision: Decision,
 ): Promise<Traces> => {
-  const { properties, options } = task;
+  const { properties, options, observers } = task;
   const { liveness, fields } = decision;
 
   const unreduced = await findShortestViolation(task, search);
@@ -46,7 +46,7 @@ export const minimise = async (
     return { ...(await minimise(unreduced.task, unreduced.explored, decision)), rules };
   }
 
-  if (search.found.size <= MAX_DRAWN) options.onGraph?.(graphOf(search));
+  if (search.found.size <= MAX_DRAWN) observers.onGraph?.(graphOf(search));
   const isComparable = search instanceof ReducedSearch || hasComparablePaths(search, options);
   const plain = isComparable ? search : await searchWithout(["symmetric"]);
   // The search without symmetry reduction may exhaust its budget before it finds the violation. The
@@ -56,7 +56,7 @@ export const minimise = async (
     (await findCounterexamples(task, traceSearch)) ?? findLivenessViolation(properties, liveness);
 
   const isPassing = decideVerdict(decision.ledger) === "holds-within-bounds" && violation === null;
-  const samples = isPassing ? sampleTraces(properties, search, options.samples ?? 0) : [];
+  const samples = isPassing ? sampleTraces(properties, search, observers.samples ?? 0) : [];
   return { violation, samples };
 };
 
@@ -71,12 +71,10 @@ const MAX_FULL_STATES = 50_000;
 const findShortestViolation = async (original: CheckTask, search: CheckingSearch) => {
   if (!(search instanceof ReducedSearch) || !search.monitor.hasSeenEnough) return null;
 
-  const { limits, options } = original;
-  const maxStates = Math.min(limits.maxStates, MAX_FULL_STATES);
   const task = {
     ...original,
-    limits: { ...limits, maxStates, maxDepth: Infinity },
-    options: { ...options, goOn: false },
+    limits: { ...limitedTo(original, MAX_FULL_STATES), maxDepth: Infinity },
+    options: { ...original.options, goOn: false },
   };
 
   const explored = await searchAllInterleavings(task);
@@ -92,7 +90,7 @@ const findShortestViolation = async (original: CheckTask, search: CheckingSearch
  */
 const hasComparablePaths = (
   { monitor, generated, tables: { instance, symmetry } }: CheckingSearch,
-  { counterexamples = 1, from }: CheckOptions,
+  { counterexamples = 1, from }: CheckSettings,
 ): boolean =>
   symmetry === null ||
   !monitor.hasSeenEnough ||

@@ -8,9 +8,11 @@ import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { type CheckedProperty, propertiesOf } from "../../model/properties/checked-property.ts";
 import type { RejectedReduction } from "./fallback.ts";
-import type { CheckQuestion, InternalCheckOptions } from "./task.ts";
+import { type CheckObservers, type CheckSettings, observersOfRepetition } from "./options.ts";
+import type { CheckQuestion } from "./task.ts";
 
 export interface CheckPlan extends CheckQuestion {
+  readonly observers: CheckObservers;
   /** The state-space reductions that earlier attempts at this check could not use, oldest first. */
   readonly rejected: readonly RejectedReduction[];
   /**
@@ -27,16 +29,21 @@ export interface CheckPlan extends CheckQuestion {
 }
 
 /** Plans a check with all the reductions that the scenario and the options ask for. */
-export const initialPlan = (instance: Instance, options: InternalCheckOptions): CheckPlan => ({
+export const initialPlan = (
+  instance: Instance,
+  options: CheckSettings,
+  observers: CheckObservers = {},
+): CheckPlan => ({
   instance,
   properties: selectProperties(instance, options),
   options,
+  observers,
   rejected: [],
 });
 
 const selectProperties = (
   instance: Instance,
-  options: InternalCheckOptions,
+  options: CheckSettings,
 ): readonly CheckedProperty[] => {
   const { seek, properties, parameters = {}, skip = [] } = options;
   const hasOverrides = Object.keys(parameters).length > 0;
@@ -56,9 +63,14 @@ const selectProperties = (
 /** Plans the next attempt at a check whose versions have turned out to grow without bound. */
 export const planNormalised = (abandoned: CheckPlan): CheckPlan => {
   const plan = { ...abandoned, reusableTables: undefined };
-  const { checkpoints, ...options } = plan.options;
-  checkpoints?.note("no checkpoints are written while versions are normalised");
-  return { ...plan, options: { ...options, versions: "normalised" }, withRealVersions: plan };
+  const { options, observers } = plan;
+  observers.checkpoints?.note("no checkpoints are written while versions are normalised");
+  return {
+    ...plan,
+    options: { ...options, versions: "normalised" },
+    observers: observersOfRepetition(observers),
+    withRealVersions: plan,
+  };
 };
 
 /** Plans the next attempt at a check, without the reduction that the last attempt has rejected. */
@@ -66,7 +78,7 @@ export const planWithout = (
   plan: CheckPlan,
   { reusableTables, ...rejection }: RejectedReduction,
 ): CheckPlan => {
-  const { instance, properties, options, withRealVersions } = plan;
+  const { instance, properties, options, observers, withRealVersions } = plan;
   const rejected = [...plan.rejected, rejection];
 
   if (rejection.reduction === "versions") {
@@ -80,18 +92,19 @@ export const planWithout = (
 
   if (rejection.reduction !== "reduce") {
     const unreduced = instanceWithout(instance, [...instance.without, rejection.reduction]);
-    return { instance: unreduced, properties, options, rejected, withRealVersions };
+    return { instance: unreduced, properties, options, observers, rejected, withRealVersions };
   }
 
   return {
     instance,
     properties,
     options: { ...options, reduce: false },
+    observers,
     rejected,
     withRealVersions,
     // Reuse the previous attempt's memoised rule results, unless checkpoints are written. A
     // checkpoint saves each memo entry at the moment it is added, so it would miss the reused
     // entries.
-    reusableTables: options.checkpoints === undefined ? reusableTables : undefined,
+    reusableTables: observers.checkpoints === undefined ? reusableTables : undefined,
   };
 };

@@ -49,7 +49,7 @@ export const buildCheckReport = (
     ...(ofStatuses.length > 0 && { holdingAssumptions: ofStatuses.map(assumptionText) }),
     ...(assumed.length > 0 && { assumed }),
   };
-  const ofCheckpoints = options.checkpoints?.assumptions ?? [];
+  const ofCheckpoints = plan.observers.checkpoints?.assumptions ?? [];
   return withAssumptions(
     report,
     ofCheckpoints.map((text) => assume("checkpoint-inputs", text)),

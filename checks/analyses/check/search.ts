@@ -13,7 +13,7 @@ import type { Instance } from "../../model/instance.ts";
 import { singlesOutNode } from "../../model/instance/for-each.ts";
 import { propertyScope } from "../../model/properties/checked-property.ts";
 import type { Reduction } from "../../results/constants.ts";
-import type { CheckOptions, Progress } from "../../results/check-options.ts";
+import type { Progress } from "../../results/check-options.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { EarlyLivenessCheck } from "./early-liveness.ts";
@@ -23,9 +23,16 @@ import type { Technique } from "./evidence/techniques.ts";
 import { vacuityOf } from "./evidence/verdict.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import { watchingVersions } from "./growing-versions.ts";
+import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
 import { evidenceOfSearch } from "./search-evidence.ts";
-import { type CheckQuestion, type CheckTask, searchSettingsOf, tablesWithout } from "./task.ts";
+import {
+  type CheckQuestion,
+  type CheckTask,
+  searchSettingsOf,
+  tablesWithout,
+  runOptionsOf,
+} from "./task.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 
 export interface FinishedSearch {
@@ -72,7 +79,7 @@ const runFullSearch = async (
   earlyLiveness: EarlyLivenessCheck,
 ): Promise<CheckingSearch> => {
   const { properties } = task;
-  const { checkpoints } = task.options;
+  const { checkpoints } = task.observers;
   const settings = searchSettingsOf(task);
   const search = new CheckingSearch(tables.instance, properties, settings, host, [], tables);
   const livenessHooks = earlyLiveness.watch(search);
@@ -91,7 +98,7 @@ const runFullSearch = async (
 
 const runSearch = (task: CheckTask, search: CheckingSearch, hooks: SearchHooks): Promise<void> => {
   task.onSearch?.(task, search);
-  const options = withChannelWarning(search, task.options);
+  const options = withChannelWarning(search, task);
   return watchingVersions(task, search, hooks, (watching) =>
     search.run(options, watching, startAtEndOf(task, search.tables)),
   );
@@ -104,15 +111,15 @@ const UNSAVED_REDUCTION =
 const searchWithPartialOrder = async (
   task: CheckTask,
 ): Promise<FinishedSearch | RejectedReduction> => {
-  const { properties, options } = task;
+  const { properties, observers } = task;
   const tables = tablesWithout(task, []);
-  options.checkpoints?.note(UNSAVED_REDUCTION);
+  observers.checkpoints?.note(UNSAVED_REDUCTION);
 
   const outcome = await searchReduced(tables, {
     properties,
     settingsNow: () => searchSettingsOf(task),
     host,
-    runOptions: options,
+    runOptions: runOptionsOf(task),
     mayChoose: mayChooseReductions(task),
     run: (search, hooks) => runSearch(task, search, hooks),
   });
@@ -208,7 +215,7 @@ const mayChooseReductions = ({ instance, options }: CheckQuestion): boolean =>
 /**
  * Rejects a reduction if it is clear before a search that it cannot apply.
  */
-export const findInapplicableReduction = (question: CheckQuestion): RejectedReduction | null => {
+export const findInapplicableReduction = (question: CheckPlan): RejectedReduction | null => {
   const { instance, properties, options } = question;
   if (options.versions === "normalised") {
     const reason = whyNotNormalisable(instance);
@@ -221,7 +228,7 @@ export const findInapplicableReduction = (question: CheckQuestion): RejectedRedu
     const reason =
       whyNotReducible(instance, properties, mayChooseReductions(question)) ??
       (options.from && "the search continues a trace") ??
-      (options.onGraph && "the state graph is drawn in full");
+      (question.observers.onGraph && "the state graph is drawn in full");
     if (reason !== undefined) return rejectReduction("reduce", reason);
   }
 
@@ -236,10 +243,9 @@ export const findInapplicableReduction = (question: CheckQuestion): RejectedRedu
 /** Seconds of searching after which to look for an unbounded channel and warn about it. */
 const WARN_AFTER_SECONDS = 3;
 
-const withChannelWarning = (
-  search: CheckingSearch,
-  { onPile, ...options }: CheckOptions,
-): SearchRunOptions => {
+const withChannelWarning = (search: CheckingSearch, task: CheckTask): SearchRunOptions => {
+  const options = runOptionsOf(task);
+  const { onPile } = task.observers;
   if (onPile === undefined) return options;
 
   let hasLooked = false;

@@ -6,13 +6,19 @@
  */
 import { InvalidModel, OutsideSchema } from "../../base/errors.ts";
 import { grouped, listed } from "../../base/text.ts";
+import { picked } from "../../base/values.ts";
 import type { Instance } from "../../model/instance.ts";
 import { type Assumption, listAssumptions, withVerification } from "../../results/assumptions.ts";
 import type { Fallback } from "../../results/report.ts";
 import { assuming, assumedBy } from "./caveats.ts";
 import { withEarlierFallback } from "./fallback.ts";
-import { type InstanceResult, isCompleteWithoutViolation, witnessesMissedBy, asInterrupted } from "./result.ts";
-import type { CheckContext, CheckTask, InternalCheckOptions } from "./task.ts";
+import {
+  type InstanceResult,
+  isCompleteWithoutViolation,
+  witnessesMissedBy,
+  asInterrupted,
+} from "./result.ts";
+import { type CheckContext, type CheckTask, limitedTo } from "./task.ts";
 
 interface SecondSearch {
   /** The instance to search, which includes the runs that the first search has left out. */
@@ -40,7 +46,7 @@ export type SecondSearchOutcome =
       readonly assumesMore: boolean;
     };
 
-type Verifier = CheckContext & Pick<CheckTask, "options">;
+type Verifier = CheckContext & Pick<CheckTask, "options" | "observers">;
 
 /** A second search may store this many states, or twice as many as the first if that is more. */
 const MIN_STATES = 50_000;
@@ -100,24 +106,29 @@ export const withReachedLimit = (
 export const runSecondSearch = (
   first: InstanceResult,
   instance: Instance,
-  { options, checkVariant }: Verifier,
+  verifier: Verifier,
 ): Promise<InstanceResult | Error> =>
-  checkVariant(instance, secondSearchOptions(first, options)).catch((error: unknown) => {
-    if (error instanceof InvalidModel || error instanceof OutsideSchema) return error;
-    throw error;
-  });
+  verifier
+    .checkVariant({ instance, ...secondSearchSetup(first, verifier) })
+    .catch((error: unknown) => {
+      if (error instanceof InvalidModel || error instanceof OutsideSchema) return error;
+      throw error;
+    });
 
 /**
- * Returns the options for a search that verifies the result `first`. The search gets a state limit,
- * unless the user has asked for exhaustive verification (`verifyReductions: true`). It produces no
- * checkpoints, state graph or sample traces.
+ * Sets up a search that verifies the result `first`. The search reports only its progress. It gets a
+ * state limit, unless the user has asked for exhaustive verification (`verifyReductions: true`).
  */
-export const secondSearchOptions = (
+export const secondSearchSetup = (
   first: Pick<InstanceResult, "states">,
-  options: InternalCheckOptions,
-): InternalCheckOptions => {
-  const { checkpoints: _checkpoints, onGraph: _onGraph, onPile: _onPile, ...rest } = options;
+  verifier: Verifier,
+): Pick<CheckTask, "options" | "observers" | "limits"> => {
+  const { options, observers } = verifier;
   const allowance =
     options.verifyReductions === true ? Infinity : Math.max(MIN_STATES, 2 * first.states);
-  return { ...rest, samples: 0, maxStates: Math.min(options.maxStates ?? Infinity, allowance) };
+  return {
+    options,
+    observers: picked(observers, "onProgress"),
+    limits: limitedTo(verifier, allowance),
+  };
 };

@@ -8,7 +8,11 @@ import { violatingRunOf } from "../../engine/liveness/counterexample.ts";
 import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
 import { verifyCountedVotes } from "../../engine/reductions/votes/counted-votes.ts";
 import { verifyLossy } from "../../engine/reductions/lossy.ts";
-import { guardAdvice, findVoteGuard, voteGuardError } from "../../engine/reductions/votes/vote-guards.ts";
+import {
+  guardAdvice,
+  findVoteGuard,
+  voteGuardError,
+} from "../../engine/reductions/votes/vote-guards.ts";
 import { dependsOnProgress } from "../../engine/reductions/votes/vote-simulation.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { runRequiredPass } from "../../engine/search/graph-passes.ts";
@@ -23,7 +27,7 @@ import type { Confirmation } from "./evidence/ledger.ts";
 import { isOfProperty } from "./evidence/obligations.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import type { LivenessOutcome } from "./liveness.ts";
-import type { CheckTask } from "./task.ts";
+import { type CheckTask, runOptionsOf } from "./task.ts";
 
 interface Findings extends CheckTask {
   readonly search: CheckingSearch;
@@ -149,7 +153,7 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
   const isVerified =
     !reliesOnCompleteness ||
     (options.verifyReductions !== "never" &&
-      (await runRequiredPass(search, options, (isOver) =>
+      (await runRequiredPass(search, runOptionsOf(findings), (isOver) =>
         verifyCountedVotes(search, properties, depth, isOver),
       )));
   const technique = "countsVotes";

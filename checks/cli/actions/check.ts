@@ -4,7 +4,7 @@
  */
 import type { Model } from "../../../models/language/protocol.ts";
 import { adviceFor } from "../../analyses/check/advice.ts";
-import type { InternalCheckOptions } from "../../analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../analyses/check/options.ts";
 import {
   type Expectation,
   expectationOf,

@@ -1,5 +1,5 @@
 /** Runs one check in a second process, for the race of the option `fastest`. */
-import type { InternalCheckOptions } from "../../analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../analyses/check/options.ts";
 import type { CheckOutcome } from "../../analyses/suite/runner.ts";
 import { shownFiles } from "../../base/host/paths.ts";
 import { environmentOfWorker, RECORDING } from "../../io/modules/reads.ts";

@@ -19,7 +19,7 @@ import type { CheckReport } from "../../results/report.ts";
 import { and, eq, type Formula, ge, gt, or } from "../solver/formula.ts";
 import { Solver, type SolverOptions, Undecided } from "../solver/solver.ts";
 import { check } from "../../analyses/check/check.ts";
-import type { InternalCheckOptions } from "../../analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../analyses/check/options.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
 import { simulate } from "../../analyses/simulate/simulate.ts";
 import type { ProofAbstraction, AbstractionTools, PropertyGoal, SolverRun } from "./abstraction.ts";

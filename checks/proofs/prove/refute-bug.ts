@@ -4,7 +4,7 @@
  */
 import type { Deadline } from "../../base/deadline.ts";
 import { check } from "../../analyses/check/check.ts";
-import type { InternalCheckOptions } from "../../analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../analyses/check/options.ts";
 import { selectionOf } from "../../analyses/check/identity.ts";
 import { sizeParametersOf } from "../../model/instance/thresholds.ts";
 import type { PropertyProof, ProveOptions, ProveReport } from "../../results/prove-report.ts";

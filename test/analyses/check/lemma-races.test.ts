@@ -2,7 +2,7 @@
 import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
-import type { InternalCheckOptions } from "../../../checks/analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import { type CheckAllOptions, checkSubjects } from "../../../checks/analyses/suite/check-all.ts";
 import { runSequentially } from "../../../checks/analyses/suite/runner.ts";
 import { assertHolds } from "../../../checks/index.ts";

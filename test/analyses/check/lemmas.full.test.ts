@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { LemmaTurns } from "../../../checks/analyses/check/lemmas/turns.ts";
-import type { InternalCheckOptions } from "../../../checks/analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { checkAll } from "../../../checks/analyses/suite/check-all.ts";
 import { picked } from "../../../checks/base/values.ts";

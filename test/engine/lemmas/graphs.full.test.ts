@@ -235,7 +235,7 @@ describe("local graphs", () => {
     const parameters = { nodes: 7, traitors: 2, views: 1 };
     const instance = instanceOf(named("pbft"), { parameters });
     const builder = new LocalSystemBuilder(instance, { poll, verification: "racing" });
-    expect(builder.build(new Set([0, 1])).assumptions).toContain(ONLY_COUNTING);
+    expect(builder.build(new Set([0, 1])).assumptions).toContainEqual(ONLY_COUNTING);
   });
 
   it("are refused for an impure rule, for joint steps, and beyond their size limit", () => {

@@ -11,6 +11,7 @@ import {
 import { LemmaProver } from "../../../checks/engine/lemmas/prover/prover.ts";
 import { type Choice, instanceOf } from "../../../checks/model/instance.ts";
 import { propertiesOf } from "../../../checks/model/properties/checked-property.ts";
+import { assumptionText } from "../../../checks/results/assumptions.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 
@@ -41,7 +42,7 @@ export const provedByLemmas = (model: Model, options: Options = {}) => {
     for (const traitors of coalitionsOf(instance)) {
       const goals = withPropertyGoals(instance, builder.build(traitors), open, poll);
       for (const { property, reason } of goals.undecided) reasons.set(property, reason);
-      for (const assumption of goals.assumptions) assumptions.add(assumption);
+      for (const assumption of goals.assumptions) assumptions.add(assumptionText(assumption));
 
       const prover = new LemmaProver(goals.system, poll);
       for (let found; (found = prover.nextCandidate()) !== null;)

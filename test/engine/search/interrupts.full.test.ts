@@ -96,7 +96,7 @@ describe("counterexample minimisation", () => {
     const search = new CheckingSearch(instance, claims, NONE, slow());
     await search.run({});
     return (await findCounterexamples(
-      { instance, properties: claims, options: watching },
+      { instance, properties: claims, options: {}, observers: watching, ...watching },
       search,
     ))!;
   };

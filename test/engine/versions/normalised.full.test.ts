@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { diagnose } from "../../../checks/analyses/check/diagnosis/diagnose.ts";
-import type { InternalCheckOptions } from "../../../checks/analyses/check/task.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
 import { boundsOf } from "../../../checks/reports/check/bounds-text.ts";
 import { causeLines, scenarioSuggestions } from "../../../checks/reports/check/diagnosis-text.ts";
 import { passRemedies } from "../../../checks/reports/check/pass-remedies.ts";

@@ -12,7 +12,7 @@ import type { CheckOptions } from "../../../results/check-options.ts";
 import type { SmallerScenario } from "../../../results/diagnosis-report.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
-import type { InternalCheckOptions } from "../task.ts";
+import type { InternalCheckOptions } from "../options.ts";
 import { selectionOf } from "../identity.ts";
 import { changedParameters, linesOf, modelWith, type Variant } from "./variant.ts";
 

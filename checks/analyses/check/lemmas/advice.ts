@@ -4,7 +4,7 @@ import { picked } from "../../../base/values.ts";
 import type { CheckOptions } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { check } from "../check.ts";
-import type { InternalCheckOptions } from "../task.ts";
+import type { InternalCheckOptions } from "../options.ts";
 
 /** The trial delays the report, so it gets about a second of work, and a share of `timeout`. */
 const TRIAL = { work: 1_500, shareOfTimeout: 0.1 };

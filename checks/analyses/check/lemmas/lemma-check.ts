@@ -30,14 +30,18 @@ import { confirmPath } from "../../../engine/reductions/votes/confirm-path.ts";
 import { replayerOf } from "../../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../../engine/states/tables.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
-import { type CheckedProperty, isWitness, readsHistory } from "../../../model/properties/checked-property.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  readsHistory,
+} from "../../../model/properties/checked-property.ts";
 import { assumptionText } from "../../../results/assumptions.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import { sampledPurity, confirmFaults } from "../caveats.ts";
 import { BUDGETS_ARE_USED, confirmUsage } from "../confirm-usage.ts";
 import { type Obligation, requiredBudgets } from "../evidence/obligations.ts";
 import type { InstanceResult } from "../result.ts";
-import { type CheckTask, searchSettingsOf } from "../task.ts";
+import { type CheckTask, searchSettingsOf, runOptionsOf } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaFindings } from "./findings.ts";
 import { collectPassNotes } from "./pass-notes.ts";
@@ -87,7 +91,7 @@ class LemmaCheck {
     const { instance, properties, options } = task;
     this.#task = task;
     this.#findings = findings;
-    this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: options.signal });
+    this.#pacer = new Pacer(host, { ...searchSettingsOf(task), signal: task.signal });
 
     const tables = tablesOf(instance, readsHistory(instance, properties));
     const limited = options.fastest === true ? "racing" : "usual";
@@ -388,7 +392,7 @@ class LemmaCheck {
 
   /** Starts a time slice: checks the signal, the time and the memory, and reports progress. */
   #checkLimits(): void {
-    const { signal, onProgress } = this.#task.options;
+    const { signal, onProgress } = runOptionsOf(this.#task);
     const findings = this.#findings;
     const pacer = this.#pacer;
     pacer.begin();

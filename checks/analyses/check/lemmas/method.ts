@@ -3,8 +3,9 @@
  * so that other checks start no slower. The browser bundle replaces it with `browser.ts`.
  */
 import type { CheckReport } from "../../../results/report.ts";
+import type { InternalCheckOptions } from "../options.ts";
 import type { InstanceResult } from "../result.ts";
-import type { CheckTask, InternalCheckOptions } from "../task.ts";
+import type { CheckTask } from "../task.ts";
 import type { CheckByOneMethod } from "./race.ts";
 
 /** Runs a check, with lemmas beside its search if the option `fastest` leaves the method open. */

@@ -20,8 +20,9 @@ import { assumptionText, listAssumptions } from "../../../results/assumptions.ts
 import type { Progress } from "../../../results/check-options.ts";
 import type { CheckReport } from "../../../results/report.ts";
 import { isAboutAllRuns } from "../caveats.ts";
+import type { InternalCheckOptions, RaceTuning } from "../options.ts";
 import { expectsViolation } from "../search.ts";
-import type { CheckContext, CheckTask, InternalCheckOptions, RaceTuning } from "../task.ts";
+import type { CheckContext, CheckTask } from "../task.ts";
 import { isDecidableByLemmas, obstacleToLemmas } from "./applicability.ts";
 import { LemmaTurns } from "./turns.ts";
 

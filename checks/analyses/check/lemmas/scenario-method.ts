@@ -2,12 +2,7 @@
 import type { Model } from "../../../../models/language/protocol.ts";
 import { chosenScenario } from "../../../model/validation/named.ts";
 import { validateParts } from "../../../model/validation/parts.ts";
-import type { InternalCheckOptions } from "../task.ts";
-
-export const needsGlobalStates = (options: InternalCheckOptions): boolean => {
-  const { from, seek, samples = 0, onGraph, checkpoints, maxDepth } = options;
-  return samples > 0 || (from ?? seek ?? onGraph ?? checkpoints ?? maxDepth) !== undefined;
-};
+import { type InternalCheckOptions, needsGlobalStates } from "../options.ts";
 
 /**
  * Adds the scenario's `method` and `skip` to the options of a check, unless the caller has chosen
@@ -20,7 +15,7 @@ export const withScenarioMethod = (
   validateParts(model);
   const { method, skip = [] } = model.scenarios[chosenScenario(model, given)] ?? {};
   if (method === undefined || (given.method ?? method) !== method) return given;
-  if (needsGlobalStates(given) || given.reduce !== undefined) return given;
+  if (needsGlobalStates(given) || (given.maxDepth ?? given.reduce) !== undefined) return given;
   if (given.implicitLemmas === false) return given;
 
   // `fastest` has nothing to add, and would refuse a pass that names an assumption.

@@ -15,11 +15,20 @@ import { InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
 import { gcd } from "../../../base/values.ts";
-import { isClosed, respectsRegions, ThresholdScan } from "../../../engine/reductions/digitization/constraints.ts";
+import {
+  isClosed,
+  respectsRegions,
+  ThresholdScan,
+} from "../../../engine/reductions/digitization/constraints.ts";
 import { probesOf, type TimedCall } from "../../../engine/reductions/digitization/probes.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { withTimeOverrides } from "../../../model/instance.ts";
-import { driftsOf, MAX_UNITS, type TimeOverrides, timeUnitsText } from "../../../model/instance/time.ts";
+import {
+  driftsOf,
+  MAX_UNITS,
+  type TimeOverrides,
+  timeUnitsText,
+} from "../../../model/instance/time.ts";
 import { isLiveness } from "../../../model/kinds.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { NotReducible } from "../../../model/reductions.ts";
@@ -30,8 +39,8 @@ import { gatherEvidence } from "../decide.ts";
 import { checkLiveness } from "../liveness.ts";
 import { type InstanceResult, statusIn, witnessesMissedBy, resultOfLedger } from "../result.ts";
 import { searchAllInterleavings } from "../search.ts";
-import { secondSearchOptions, verifyBySecondSearch } from "../second-search.ts";
-import { type CheckTask, createCheckTask } from "../task.ts";
+import { verifyBySecondSearch, secondSearchSetup } from "../second-search.ts";
+import type { CheckTask } from "../task.ts";
 import { stoppingTimers } from "./timer-limits.ts";
 
 /**
@@ -118,12 +127,12 @@ class DenseTimeVerifier {
   readonly #pacer: Pacer;
 
   constructor(first: InstanceResult, task: CheckTask) {
-    const { instance, properties, deadline, options } = task;
+    const { instance, properties, deadline, signal } = task;
     this.#first = first;
     this.#task = task;
     this.#unit = instance.time!.resolution;
     this.#open = properties.filter(({ name }) => !SETTLED.has(statusIn(first, name)));
-    this.#pacer = new Pacer(host, { timeout: deadline.remainingSeconds, signal: options.signal });
+    this.#pacer = new Pacer(host, { timeout: deadline.remainingSeconds, signal });
   }
 
   async verify(tables: Tables): Promise<InstanceResult> {
@@ -231,16 +240,15 @@ class DenseTimeVerifier {
    * units of time has missed.
    */
   async #searchRegions(): Promise<{ tables: Tables; isRefuted: boolean } | null> {
-    const { instance, properties, options } = this.#task;
+    const { instance, options } = this.#task;
     if (driftsOf(instance.scenario).length + instance.traitors > 0 || options.from !== undefined)
       return null;
 
-    const question = {
+    const task = {
+      ...this.#task,
+      ...secondSearchSetup(this.#first, this.#task),
       instance: withTimeOverrides(instance, { regions: true }),
-      properties,
-      options: secondSearchOptions(this.#first, options),
     };
-    const task = createCheckTask(question, this.#task);
     try {
       const explored = await searchAllInterleavings(task);
       const decision = await gatherEvidence(task, explored, await checkLiveness(task, explored));

@@ -12,6 +12,7 @@ import { isLiveness } from "../../../model/kinds.ts";
 import { assume } from "../../../results/assumptions.ts";
 import { assuming, claimsAbsence, confirming } from "../caveats.ts";
 import { withEarlierFallback } from "../fallback.ts";
+import { observersOfRepetition } from "../options.ts";
 import type { InstanceResult } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import { withoutExercisedBy } from "../unexercised/unexercised.ts";
@@ -32,8 +33,8 @@ export const verifyTime = async (
   if (task.instance.time === null) return first;
 
   const furtherResults: InstanceResult[] = [];
-  const checkVariant: CheckTask["checkVariant"] = async (instance, options) => {
-    const result = await task.checkVariant(instance, options);
+  const checkVariant: CheckTask["checkVariant"] = async (variant) => {
+    const result = await task.checkVariant(variant);
     furtherResults.push(result);
     return result;
   };
@@ -77,7 +78,7 @@ const verifySimplifications = async (
  */
 const recheckInFinerUnit = async (
   first: InstanceResult,
-  { instance, properties, options, checkVariant }: CheckTask,
+  { instance, properties, options, observers, checkVariant }: CheckTask,
   tables: Tables,
 ): Promise<InstanceResult | null> => {
   const { resolution, longest } = instance.time!;
@@ -104,10 +105,10 @@ const recheckInFinerUnit = async (
   const { unit, reader } = scan;
   if (unit === resolution || longest > MAX_UNITS * unit) return null;
 
-  const { checkpoints: _, ...withoutCheckpoints } = options;
-  const finer = await checkVariant(
-    withTimeOverrides(instance, { resolution: unit }),
-    withoutCheckpoints,
-  );
+  const finer = await checkVariant({
+    instance: withTimeOverrides(instance, { resolution: unit }),
+    options,
+    observers: observersOfRepetition(observers),
+  });
   return withEarlierFallback(finer, resolutionFallback(unit, reader));
 };

@@ -25,7 +25,7 @@ import { jointCalls, sampledCalls } from "./rule-calls.ts";
  */
 export const withUnexercised = (
   result: InstanceResult,
-  { instance, properties, options, deadline }: CheckTask,
+  { instance, properties, options, deadline, signal }: CheckTask,
   tables: Tables,
   search: CheckingSearch | null,
 ): InstanceResult => {
@@ -40,7 +40,7 @@ export const withUnexercised = (
   // Trying a property on made-up states can take seconds. If that went on after a timeout or
   // Ctrl-C, the watchdog would end the check, and its pass would be lost.
   const mayProbe = (): boolean =>
-    options.probeProperties === true && deadline.remainingSeconds > 0 && !isAborted(options.signal);
+    options.probeProperties === true && deadline.remainingSeconds > 0 && !isAborted(signal);
   const unexercised: readonly Unexercised[] = [
     ...sparedByFaults(instance, counts?.coverage?.actions ?? null),
     ...inactiveParts(tables, (rule) => !unfired.has(rule)),

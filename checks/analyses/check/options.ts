@@ -1,0 +1,127 @@
+/**
+ * The options of `check`, and their resolution into three parts: the *settings* say what to check
+ * and how, the *resources* limit all searches of the check, and the *observers* receive what a search
+ * produces on the side. A nested search shares the resources, but gets only the observers that it is
+ * handed, so it cannot overwrite a checkpoint or draw a graph by accident.
+ */
+import { Deadline } from "../../base/deadline.ts";
+import { host } from "../../base/host/machine.ts";
+import { picked } from "../../base/values.ts";
+import { type SearchLimits, limitsOf } from "../../engine/search/limits.ts";
+import type { SearchTuning } from "../../engine/search/settings.ts";
+import type { CheckOptions } from "../../results/check-options.ts";
+import type { CheckReport } from "../../results/report.ts";
+
+/** The options of `check`, with further options that only the checker and its tests may set. */
+export interface InternalCheckOptions extends CheckOptions {
+  /**
+   * Verifies symmetry on all inputs. Unlike `verifyReductions`, this leaves the verification of the
+   * other reductions unchanged.
+   */
+  readonly verifiesSymmetry?: true;
+  /**
+   * Whether the versions of stores are replaced by their ranks. By default they are real, until the
+   * search shows that they grow without bound.
+   */
+  readonly versions?: "normalised" | "real";
+  readonly searchTuning?: SearchTuning;
+  readonly earlyLivenessTuning?: EarlyLivenessTuning;
+  /** The properties that the scenario leaves out. The report lists them as not checked. */
+  readonly skip?: readonly string[];
+  /**
+   * If false, only the option `method` selects lemmas: the scenario's `method` and `skip` are
+   * ignored, and `fastest` starts no race.
+   */
+  readonly implicitLemmas?: false;
+  /** The most work of the method `lemmas`, which reports its work as `generated`. */
+  readonly maxLemmaWork?: number;
+  /** Checks the same model in a second process. Resolves to null if that gives no report. */
+  readonly checkBeside?: (options: CheckOptions) => Promise<CheckReport | null>;
+  /** Called once with the report of lemmas, if they have ended and the search goes on. */
+  readonly onLemmas?: (report: CheckReport) => void;
+  /** Lemmas wait for this at each pause, and pass the seconds for which they have just run. */
+  readonly awaitTurn?: (seconds: number) => Promise<void>;
+  readonly raceTuning?: RaceTuning;
+}
+
+/** The rules of the race between the search and lemmas. */
+export interface RaceTuning {
+  /** The seconds before lemmas start. Until then, V8 needs the second core to compile the search. */
+  readonly delay: number;
+  /** A search that ends with fewer transitions is reported as if lemmas had not run. */
+  readonly headStart: number;
+  /** A search that finds a violation with less than this always reports its own trace. */
+  readonly ownTrace: number;
+  /** The transitions that take about as long as one unit of the lemmas' work. */
+  readonly perLemmaWork: number;
+}
+
+/** When, and on how many states, liveness is checked while a search is still running. */
+export interface EarlyLivenessTuning {
+  /**
+   * Liveness is not checked during a search until this many states are stored. A smaller search is
+   * left to finish first, since the complete graph gives shorter traces.
+   */
+  readonly minStoredStates: number;
+  /**
+   * A liveness check on an unfinished search covers at least this many states, or all expanded
+   * states if there are fewer.
+   */
+  readonly minCoveredStates: number;
+  /**
+   * A liveness check during the search looks only at the first `expanded / divisor` states, to stay
+   * cheap. One such check runs whenever the number of expanded states doubles. With a divisor of 8,
+   * they cost 1/8 + 1/16 + ... = 1/4 of the final check.
+   */
+  readonly divisor: number;
+}
+
+const OBSERVERS = ["onProgress", "onGraph", "onPile", "checkpoints", "samples"] as const;
+const CONTROLS = ["signal", "workers", "workersAfter"] as const;
+const SETTINGS = [
+  ...([
+    "bug",
+    "parameters",
+    "properties",
+    "skip",
+    "seek",
+    "from",
+    "goOn",
+    "counterexamples",
+  ] as const),
+  ...(["method", "reduce", "fastest", "versions", "maxStrategies", "probeProperties"] as const),
+  ...(["verifyReductions", "verifiesSymmetry", "searchTuning", "earlyLivenessTuning"] as const),
+  ...(["maxLemmaWork", "awaitTurn"] as const),
+] as const;
+
+export type CheckSettings = Pick<InternalCheckOptions, (typeof SETTINGS)[number]>;
+
+export type CheckObservers = Pick<CheckOptions, (typeof OBSERVERS)[number]>;
+
+export interface CheckResources extends Pick<CheckOptions, (typeof CONTROLS)[number]> {
+  readonly deadline: Deadline;
+  /** The limits of each search. Its time limit is whatever remains until `deadline`. */
+  readonly limits: Omit<SearchLimits, "timeout">;
+}
+
+/** Splits the options of a check, and starts its clock. */
+export const resolveOptions = (
+  options: InternalCheckOptions,
+): { settings: CheckSettings; resources: CheckResources; observers: CheckObservers } => {
+  const { timeout, ...limits } = limitsOf(options, host);
+  return {
+    settings: picked(options, ...SETTINGS),
+    resources: { ...picked(options, ...CONTROLS), deadline: new Deadline(timeout), limits },
+    observers: picked(options, ...OBSERVERS),
+  };
+};
+
+/** The observers of a search that replaces another, whose checkpoints hold other states. */
+export const observersOfRepetition = (observers: CheckObservers): CheckObservers =>
+  picked(observers, "onProgress", "onGraph", "onPile", "samples");
+
+/** Whether only a method that stores global states can serve these options. */
+export const needsGlobalStates = (options: CheckSettings & CheckObservers): boolean => {
+  const { from, seek, samples = 0, onGraph, checkpoints } = options;
+  return samples > 0 || (from ?? seek ?? onGraph ?? checkpoints) !== undefined;
+};
