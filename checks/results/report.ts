@@ -3,7 +3,18 @@ import { Schema as S } from "@effect/schema";
 import { ASSUMPTION_KINDS, VERIFICATION_KINDS } from "./assumptions.ts";
 import { PARTIAL_ORDER, REDUCTIONS, STATUSES } from "./constants.ts";
 import { DiagnosisSchema } from "./diagnosis-report.ts";
-import { recordOf, count, type Decoded, defaulted, described, JsonValue, optional, struct, Text, Texts } from "./fields.ts";
+import {
+  recordOf,
+  count,
+  type Decoded,
+  defaulted,
+  described,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 export type { Counterexample, Json, Message, Read, Sent, Step, Why } from "./trace.ts";

@@ -1,6 +1,17 @@
 /** The public types of `scenes`, which searches for indistinguishability (impossibility) proofs. */
 import { Schema as S } from "@effect/schema";
-import { recordOf, count, type Decoded, defaulted, described, JsonValue, optional, struct, Text, Texts } from "./fields.ts";
+import {
+  recordOf,
+  count,
+  type Decoded,
+  defaulted,
+  described,
+  JsonValue,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
 import type { CheckOptions, LimitOptions } from "./check-options.ts";
 import { AdversarySchema, type Stop, stopFields, VerdictSchema, caveatFields } from "./report.ts";
 import { MessageOrNull, type Read } from "./trace.ts";

@@ -3,9 +3,24 @@
  */
 import { Schema as S } from "@effect/schema";
 import { NOT_CHECKED_REASONS } from "./constants.ts";
-import { count, type Decoded, defaulted, described, optional, struct, Text, Texts } from "./fields.ts";
+import {
+  count,
+  type Decoded,
+  defaulted,
+  described,
+  optional,
+  struct,
+  Text,
+  Texts,
+} from "./fields.ts";
 import type { CheckOptions } from "./check-options.ts";
-import { caveatFields, ProblemSchema, type ReportSubject, subjectFields, AssumedSchema } from "./report.ts";
+import {
+  caveatFields,
+  ProblemSchema,
+  type ReportSubject,
+  subjectFields,
+  AssumedSchema,
+} from "./report.ts";
 import { CounterexampleSchema } from "./trace.ts";
 
 /**

@@ -21,9 +21,9 @@ export const ANALYSES: readonly Mutant[] = [
   {
     name: "missed-witness-is-not-vacuous",
     class: "witness not collected",
-    file: "checks/analyses/check/statuses.ts",
-    find: "...missedWitnesses(properties, (property) => monitor.settled.has(property)),",
-    replace: "",
+    file: "checks/analyses/check/evidence/obligations.ts",
+    find: "is never met`), decides }",
+    replace: "is never met`), decides: false }",
     tests: ["test/analyses/check/properties.test.ts"],
   },
   {

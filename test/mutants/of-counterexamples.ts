@@ -60,7 +60,7 @@ export const COUNTEREXAMPLES: readonly Mutant[] = [
     name: "longer-counterexamples-are-not-searched",
     class: "outcome dropped",
     file: "checks/analyses/check/counterexamples.ts",
-    find: "(await deepenWhileSmall(search, options))",
+    find: "(await deepenWhileSmall(search, runOptionsOf(question)))",
     replace: "false",
     tests: SEVERAL,
   },

@@ -136,9 +136,9 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "property-holds-after-an-incomplete-search",
     class: "outcome dropped",
-    file: "checks/analyses/check/decide.ts",
-    find: "propertyReport(property, depth, search.isComplete)",
-    replace: "propertyReport(property, depth, search.stopped === null)",
+    file: "checks/analyses/check/search-evidence.ts",
+    find: "if (!search.isComplete) return NO_EVIDENCE;",
+    replace: "if (search.stopped !== null) return NO_EVIDENCE;",
     tests: ["test/analyses/check/step-properties.test.ts"],
   },
   {
@@ -152,9 +152,9 @@ export const FAULTS: readonly Mutant[] = [
   {
     name: "unused-budget-is-not-vacuous",
     class: "outcome dropped",
-    file: "checks/analyses/check/statuses.ts",
-    find: "amount > 0 && !spent.has(at)",
-    replace: "amount > 0 && !spent.has(at) && false",
+    file: "checks/analyses/check/search-evidence.ts",
+    find: "ifSeen(tables.environment.spent.has(pool!))",
+    replace: "ifSeen(true)",
     tests: ["test/analyses/check/coverage.test.ts"],
   },
   {

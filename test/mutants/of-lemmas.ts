@@ -247,7 +247,7 @@ export const LEMMAS: readonly Mutant[] = [
   {
     name: "partly-verified-batches-need-no-assumption",
     ...inLemmas("graphs/verify-votes", GRAPHS),
-    find: "return ONLY_COUNTING;",
+    find: 'return partlyVerified(assume("only-counting"));',
     replace: "return null;",
   },
   {

@@ -230,8 +230,8 @@ export const SOUNDNESS: readonly Mutant[] = [
     name: "recounted-votes-exercise-a-property",
     class: "unsound verdict",
     file: "checks/analyses/check/soundness.ts",
-    find: "if (holds && search.isComplete)",
-    replace: "if (!holds && search.isComplete)",
+    find: "await confirmExercised(findings, search, property)",
+    replace: "[]",
     tests: ["test/engine/reductions/recounted-votes.test.ts"],
   },
   {

@@ -10,8 +10,9 @@ import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
 import { counterexampleOfStrategy } from "../../semantics/traces/round-counterexample.ts";
 import { type EvidenceSource, NO_EVIDENCE, openLedger } from "./evidence/ledger.ts";
+import type { CheckQuestion } from "./options.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
-import { type CheckTask, searchSettingsOf, type CheckQuestion, runOptionsOf } from "./task.ts";
+import { type CheckTask, searchSettingsOf, runOptionsOf } from "./task.ts";
 
 export const checkByComposition = async (task: CheckTask): Promise<InstanceResult> => {
   const { instance, properties, options, limits, deadline } = task;

@@ -10,7 +10,7 @@ import type { Tables } from "../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../results/assumptions.ts";
 import type { Confirmation } from "./evidence/ledger.ts";
-import { isOfProperty } from "./evidence/obligations.ts";
+import { isPropertyObligation } from "./evidence/obligations.ts";
 
 const NOT_IN_FLIGHT = assume("obsolete-not-in-flight");
 
@@ -24,7 +24,12 @@ export const confirmObsolete = (
   const assumes = passReliesOnObsolete(search.tables, properties) ? [NOT_IN_FLIGHT] : [];
   return [
     { technique, answer: "no-run", assumes },
-    { technique, answer: "run", covers: (obligation) => !isOfProperty(obligation), assumes },
+    {
+      technique,
+      answer: "run",
+      covers: (obligation) => !isPropertyObligation(obligation),
+      assumes,
+    },
     ...reached.map((property): Confirmation => ({
       technique,
       answer: "run",

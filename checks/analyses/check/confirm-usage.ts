@@ -8,7 +8,7 @@
  * from the initial states.
  */
 import { catchError } from "../../base/errors.ts";
-import { host } from "../../base/host/machine.ts";
+import { host } from "../../base/host/host.ts";
 import { picked } from "../../base/values.ts";
 import type { RuleCoverage } from "../../engine/memos/coverage.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";

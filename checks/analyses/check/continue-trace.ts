@@ -15,7 +15,7 @@ import type { Tables } from "../../engine/states/tables.ts";
 import { disabledReductionsIn, type PlainPath } from "../../semantics/traces/counterexample.ts";
 import { UnreducedRun } from "../../semantics/traces/unreduced.ts";
 import { instanceWithout } from "../../model/instance.ts";
-import type { CheckQuestion } from "./task.ts";
+import type { CheckQuestion } from "./options.ts";
 
 /**
  * If the option `from` is a scripted run, returns the options with that run's scenario, bug,

@@ -29,8 +29,9 @@ import { isSameAction } from "../../semantics/actions.ts";
 import { traceShape } from "../../semantics/explanation/causal-graph.ts";
 import { minRounds, MAX_ROUNDS } from "../../semantics/rounds/run.ts";
 import { counterexampleOf } from "../../semantics/traces/replayer.ts";
+import type { CheckQuestion } from "./options.ts";
 import type { FoundViolation } from "./result.ts";
-import { type CheckQuestion, type CheckTask, runOptionsOf } from "./task.ts";
+import { type CheckTask, runOptionsOf } from "./task.ts";
 
 /** The maximum number of paths compared when looking for causally distinct counterexamples. */
 const MAX_CANDIDATES = 2_000;

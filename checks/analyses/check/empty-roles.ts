@@ -10,7 +10,7 @@ import type { Instance } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { withSourceLocation } from "../../model/warnings.ts";
-import type { InstanceResult } from "./result.ts";
+import type { CheckReport } from "../../results/report.ts";
 
 /**
  * Warns if a violation may be due only to an empty list of nodes. Properties are given only loyal
@@ -20,7 +20,7 @@ import type { InstanceResult } from "./result.ts";
  */
 export const emptyRolesOfViolation = (
   instance: Instance,
-  { property, counterexample }: InstanceResult,
+  { property, counterexample }: Pick<CheckReport, "property" | "counterexample">,
 ): readonly string[] => {
   if (property === null || counterexample === null) return [];
 

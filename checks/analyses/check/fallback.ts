@@ -9,13 +9,18 @@ import { distinctStarts } from "../../engine/states/starts.ts";
 import { type Tables, tablesOf } from "../../engine/states/tables.ts";
 import type { Instance } from "../../model/instance.ts";
 import { KINDS, type PropertyKind } from "../../model/kinds.ts";
+import {
+  type CheckedProperty,
+  isViolation,
+  isWitness,
+} from "../../model/properties/checked-property.ts";
 import { NotReducible } from "../../model/reductions.ts";
 import { assume } from "../../results/assumptions.ts";
 import type { Fallback } from "../../results/report.ts";
 import { RelayedVote } from "../../semantics/network/votes.ts";
 import { assuming, isAboutAllRuns } from "./caveats.ts";
+import type { CheckQuestion } from "./options.ts";
 import type { InstanceResult } from "./result.ts";
-import type { CheckQuestion } from "./task.ts";
 
 /** A reduction that does not apply, could change the verdict, or costs more than it saves. */
 export interface RejectedReduction {
@@ -23,8 +28,8 @@ export interface RejectedReduction {
   /** A reduction of the scenario, `reduce` for partial-order reduction, or `versions`. */
   readonly reduction: NotReducible["reduction"];
   readonly reason: string;
-  /** The names of the properties that the search with the reduction had found violated. */
-  readonly violated: readonly string[];
+  /** The properties that the search with the reduction had violated or met. */
+  readonly reached: readonly CheckedProperty[];
   /**
    * The error to report if the check finds no safety violation after switching this reduction off.
    * It is set if a rule works only under `countsVotes`, because it expects a whole quorum in one
@@ -39,7 +44,7 @@ export interface RejectedReduction {
 export const rejectReduction = (
   reduction: RejectedReduction["reduction"],
   reason: string,
-): RejectedReduction => ({ kind: "rejected", reduction, reason, violated: [] });
+): RejectedReduction => ({ kind: "rejected", reduction, reason, reached: [] });
 
 /**
  * Returns the reduction to blame for an exception from the engine.
@@ -131,23 +136,26 @@ const ASSUMED_WITHOUT: Partial<
 /**
  * Adds "assuming that ..." to a result in which a property may hold, or a witness may be missed,
  * only because `reduction` was switched off. That is suspected in two cases:
- * - the earlier search, with the reduction, found the property violated;
+ * - the earlier search, with the reduction, violated the property or met the witness;
  * - the reduction is `countsVotes`, which delivers a whole quorum at once, and a rule rejects every
  *   vote now that votes arrive singly.
  */
 const qualifyPasses = (
   result: InstanceResult,
   model: Model,
-  { reduction, violated }: RejectedReduction,
+  { reduction, reached }: RejectedReduction,
 ): InstanceResult => {
   const holding = result.properties.filter(isAboutAllRuns).map(({ name }) => name);
   const assumption = ASSUMED_WITHOUT[reduction];
   if (assumption === undefined || holding.length === 0) return result;
 
-  const cleared = violated.filter((name) => holding.includes(name));
+  const changed = reached.filter(({ name }) => holding.includes(name));
+  const cleared = changed.filter(isViolation).map(({ name }) => name);
+  const missed = changed.filter(isWitness).map(({ name }) => name);
   const declining = reduction === "countsVotes" ? decliningRules(model, result) : [];
   const reasons = [
     ...(cleared.length > 0 ? [`${reduction} violates ${listed(cleared)}`] : []),
+    ...(missed.length > 0 ? [`${reduction} meets ${listed(missed)}`] : []),
     ...(declining.length > 0 ? [`none is accepted by ${listed(declining)}`] : []),
   ];
   return reasons.length === 0 ? result : assuming(result, assume(assumption, reasons.join("; ")));

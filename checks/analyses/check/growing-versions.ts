@@ -9,7 +9,7 @@ import { hasGrowingVersions } from "../../engine/reductions/versions/growth.ts";
 import { findMisusingRule } from "../../engine/reductions/versions/verification.ts";
 import { versionedStoresOf } from "../../model/versions/renaming.ts";
 import type { Fallback } from "../../results/report.ts";
-import type { CheckQuestion } from "./task.ts";
+import type { CheckQuestion } from "./options.ts";
 
 /** Aborts a search whose versions grow without bound. */
 export class VersionsGrow extends Error {

@@ -6,25 +6,15 @@
 import { distinctBy } from "../../base/collections.ts";
 import { checkLivenessProperty } from "../../engine/liveness/check.ts";
 import { livenessCounterexample } from "../../engine/liveness/counterexample.ts";
-import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
+import type { LivenessFallback } from "../../engine/liveness/result.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
-import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { runRequiredPass } from "../../engine/search/graph-passes.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { EarlyViolation } from "./early-liveness.ts";
+import type { LivenessOutcome } from "./search-evidence.ts";
 import type { FinishedSearch } from "./search.ts";
 import { type CheckTask, runOptionsOf } from "./task.ts";
 import type { FoundViolation } from "./result.ts";
-
-export interface LivenessOutcome {
-  readonly property: CheckedProperty;
-  /** The search whose state space the liveness property was checked on. */
-  readonly search: CheckingSearch;
-  /** Null if the search or the liveness check is incomplete, and no violation was found. */
-  readonly result: LivenessResult | null;
-  /** Reductions that were dropped because the liveness check was inconclusive with them. */
-  readonly fallbacks: readonly LivenessFallback[];
-}
 
 /** Checks each liveness property, unless a safety violation ended the search early. */
 export const checkLiveness = async (

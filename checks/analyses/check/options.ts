@@ -5,10 +5,12 @@
  * handed, so it cannot overwrite a checkpoint or draw a graph by accident.
  */
 import { Deadline } from "../../base/deadline.ts";
-import { host } from "../../base/host/machine.ts";
+import { host } from "../../base/host/host.ts";
 import { picked } from "../../base/values.ts";
 import { type SearchLimits, limitsOf } from "../../engine/search/limits.ts";
 import type { SearchTuning } from "../../engine/search/settings.ts";
+import type { Instance } from "../../model/instance.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
 
@@ -95,6 +97,13 @@ const SETTINGS = [
 ] as const;
 
 export type CheckSettings = Pick<InternalCheckOptions, (typeof SETTINGS)[number]>;
+
+/** What is to be checked: some properties of a model in one scenario, with the user's options. */
+export interface CheckQuestion {
+  readonly instance: Instance;
+  readonly properties: readonly CheckedProperty[];
+  readonly options: CheckSettings;
+}
 
 export type CheckObservers = Pick<CheckOptions, (typeof OBSERVERS)[number]>;
 

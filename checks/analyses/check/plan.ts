@@ -8,8 +8,12 @@ import { type Instance, instanceWithout } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import { type CheckedProperty, propertiesOf } from "../../model/properties/checked-property.ts";
 import type { RejectedReduction } from "./fallback.ts";
-import { type CheckObservers, type CheckSettings, observersOfRepetition } from "./options.ts";
-import type { CheckQuestion } from "./task.ts";
+import {
+  type CheckObservers,
+  type CheckSettings,
+  observersOfRepetition,
+  type CheckQuestion,
+} from "./options.ts";
 
 export interface CheckPlan extends CheckQuestion {
   readonly observers: CheckObservers;

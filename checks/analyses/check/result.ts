@@ -4,11 +4,16 @@
  */
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { UNSTOPPED } from "../../results/constants.ts";
-import type { CheckReport, Counterexample, PropertyReport, ReportSubject } from "../../results/report.ts";
+import type {
+  CheckReport,
+  Counterexample,
+  PropertyReport,
+  ReportSubject,
+} from "../../results/report.ts";
 import { unfiredRules } from "./coverage.ts";
 import { Ledger } from "./evidence/ledger.ts";
-import { decideVerdict, propertyReportsOf, vacuityOf } from "./evidence/verdict.ts";
-import type { CheckQuestion } from "./task.ts";
+import { decideVerdict, propertyReportsOf, vacuityReasonsOf } from "./evidence/verdict.ts";
+import type { CheckQuestion } from "./options.ts";
 
 /**
  * A verdict with its counts, traces and caveats: a report without the fields that identify the
@@ -79,7 +84,7 @@ export const resultOfLedger = (
   ...fields,
   verdict: decideVerdict(ledger),
   properties: propertyReportsOf(ledger, properties),
-  vacuity: vacuityOf(ledger),
+  vacuity: vacuityReasonsOf(ledger),
   ledger,
 });
 

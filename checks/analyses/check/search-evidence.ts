@@ -1,13 +1,23 @@
 /** Records in a ledger what a search and its liveness checks have found. */
 import { lowerBound } from "../../base/collections.ts";
+import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
 import { type Evidence, type EvidenceSource, Ledger, NO_EVIDENCE } from "./evidence/ledger.ts";
 import { requiredBudgets } from "./evidence/obligations.ts";
 import { type Technique, reductionsOfTables } from "./evidence/techniques.ts";
-import type { LivenessOutcome } from "./liveness.ts";
-import type { CheckQuestion } from "./task.ts";
+import type { CheckQuestion } from "./options.ts";
+
+export interface LivenessOutcome {
+  readonly property: CheckedProperty;
+  /** The search whose state space the liveness property was checked on. */
+  readonly search: CheckingSearch;
+  /** Null if the search or the liveness check is incomplete, and no violation was found. */
+  readonly result: LivenessResult | null;
+  /** Reductions that were dropped because the liveness check was inconclusive with them. */
+  readonly fallbacks: readonly LivenessFallback[];
+}
 
 /** The evidence still needs the confirmations of the search's reductions. */
 export const recordSearch = (

@@ -8,7 +8,7 @@ import type { Decision } from "./decide.ts";
 import { sampledPurity } from "./caveats.ts";
 import { obsoleteAssumedByRun } from "./confirm-obsolete.ts";
 import { Ledger, NO_EVIDENCE } from "./evidence/ledger.ts";
-import { isOfProperty } from "./evidence/obligations.ts";
+import { isPropertyObligation } from "./evidence/obligations.ts";
 import { unnormalisedVersions } from "./growing-versions.ts";
 import type { Traces } from "./minimise.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
@@ -68,7 +68,7 @@ const recordViolation = (
   { ledger, unverified }: Decision,
 ): Ledger =>
   ledger.record(["search"], (obligation) => {
-    if (!isOfProperty(obligation) || obligation.name !== property.name) return NO_EVIDENCE;
+    if (!isPropertyObligation(obligation) || obligation.name !== property.name) return NO_EVIDENCE;
     const ofVotes = unverified.filter(({ kind }) => kind === "votes-as-guards");
     return { answer: "run", assumes: [...ofVotes, ...obsoleteAssumedByRun(property, search)] };
   });

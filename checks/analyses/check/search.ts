@@ -20,19 +20,14 @@ import { EarlyLivenessCheck } from "./early-liveness.ts";
 import { type Confirmation, Ledger } from "./evidence/ledger.ts";
 import { obligationsOf } from "./evidence/obligations.ts";
 import type { Technique } from "./evidence/techniques.ts";
-import { vacuityOf } from "./evidence/verdict.ts";
+import { vacuityReasonsOf } from "./evidence/verdict.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import { watchingVersions } from "./growing-versions.ts";
+import type { CheckQuestion } from "./options.ts";
 import type { CheckPlan } from "./plan.ts";
 import type { InstanceResult } from "./result.ts";
 import { evidenceOfSearch } from "./search-evidence.ts";
-import {
-  type CheckQuestion,
-  type CheckTask,
-  searchSettingsOf,
-  tablesWithout,
-  runOptionsOf,
-} from "./task.ts";
+import { type CheckTask, searchSettingsOf, tablesWithout, runOptionsOf } from "./task.ts";
 import { findUnboundedChannel } from "./unbounded.ts";
 
 export interface FinishedSearch {
@@ -156,7 +151,7 @@ const findDoubtfulVacuity = (
   if (search.monitor.hasSeenEnough) return undefined;
 
   const vacuityUnder = (technique: Technique): readonly string[] =>
-    vacuityOf(
+    vacuityReasonsOf(
       Ledger.open(obligationsOf(question))
         .record([technique], evidenceOfSearch(question, search))
         .confirm(...confirmPartialOrder(search)),

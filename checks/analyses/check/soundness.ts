@@ -24,9 +24,9 @@ import { type Assumption, assume, partlyVerified } from "../../results/assumptio
 import { confirmExercised } from "./confirm-exercised.ts";
 import { BUDGETS_ARE_USED, confirmUsage } from "./confirm-usage.ts";
 import type { Confirmation } from "./evidence/ledger.ts";
-import { isOfProperty } from "./evidence/obligations.ts";
+import { isPropertyObligation } from "./evidence/obligations.ts";
 import { type RejectedReduction, rejectReduction } from "./fallback.ts";
-import type { LivenessOutcome } from "./liveness.ts";
+import type { LivenessOutcome } from "./search-evidence.ts";
 import { type CheckTask, runOptionsOf } from "./task.ts";
 
 interface Findings extends CheckTask {
@@ -77,13 +77,11 @@ export const verifyReductions = async (
   const rejection = soundness.kind === "rejected" ? soundness : findHiddenViolation(findings);
   if (rejection === null) return soundness;
 
-  const violated = task.properties
-    .filter((property) => isViolation(property) && isReached(findings, property))
-    .map(({ name }) => name);
+  const reached = task.properties.filter((property) => isReached(findings, property));
   const isNeeded = guard !== null && rejection.reduction === "countsVotes";
   return {
     ...rejection,
-    violated,
+    reached,
     ...(isNeeded && { errorUnlessUnsafe: voteGuardError(guard, rejection.reason) }),
   };
 };
@@ -162,7 +160,11 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
     const passes = await confirmPasses(findings);
     const confirmations: readonly Confirmation[] = [
       { technique, answer: "no-run", assumes },
-      { technique, answer: "run", covers: (obligation) => isConfirmed && isOfProperty(obligation) },
+      {
+        technique,
+        answer: "run",
+        covers: (obligation) => isConfirmed && isPropertyObligation(obligation),
+      },
       ...passes.confirmations,
     ];
     return { ...passes, confirmations };

@@ -6,18 +6,11 @@ import { type Tables, tablesOf } from "../../engine/states/tables.ts";
 import { VersionNormaliser } from "../../engine/memos/version-normaliser.ts";
 import { verifyObservedVersions } from "../../engine/reductions/versions/observed-versions.ts";
 import { verifyVersionUse } from "../../engine/reductions/versions/verification.ts";
-import { type Instance, instanceWithout } from "../../model/instance.ts";
+import { instanceWithout } from "../../model/instance.ts";
 import { type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
 import type { Reduction } from "../../results/constants.ts";
-import type { CheckObservers, CheckResources, CheckSettings } from "./options.ts";
+import type { CheckObservers, CheckResources, CheckQuestion } from "./options.ts";
 import type { InstanceResult } from "./result.ts";
-
-/** What is to be checked: some properties of a model in one scenario, with the user's options. */
-export interface CheckQuestion {
-  readonly instance: Instance;
-  readonly properties: readonly CheckedProperty[];
-  readonly options: CheckSettings;
-}
 
 /** What all searches of one check share, including those that repeat it or verify its result. */
 export interface CheckContext extends CheckResources {

@@ -12,8 +12,8 @@ import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import { modelWarningsOf, warn, withSourceLocation } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { emptyRolesOfError, emptyRolesOfViolation } from "./empty-roles.ts";
-import type { LivenessOutcome } from "./liveness.ts";
 import type { InstanceResult } from "./result.ts";
+import type { LivenessOutcome } from "./search-evidence.ts";
 
 /** Collects all warnings. Call it last, since running the model's functions can add warnings. */
 export const collectWarnings = (

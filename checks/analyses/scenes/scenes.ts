@@ -25,8 +25,14 @@ import type { ScenesOptions, ScenesReport } from "../../results/scenes-report.ts
 import { hasTooFewLoyal } from "../../semantics/adversary/coalitions.ts";
 import { confirmFaults } from "../check/caveats.ts";
 import { openLedger } from "../check/evidence/ledger.ts";
-import { isOfProperty } from "../check/evidence/obligations.ts";
-import { assumptionsOfLedger, decideVerdict, failedObligations, isViolable, vacuityOf } from "../check/evidence/verdict.ts";
+import { isPropertyObligation } from "../check/evidence/obligations.ts";
+import {
+  assumptionsOfLedger,
+  decideVerdict,
+  failedObligations,
+  isViolable,
+  vacuityReasonsOf,
+} from "../check/evidence/verdict.ts";
 import { exceedsStrategies, MAX_SEARCHED_STRATEGIES, chooseCheckMethod } from "../check/method.ts";
 import { recordSearch } from "../check/search-evidence.ts";
 import { casesOf } from "./cases.ts";
@@ -200,7 +206,7 @@ const verdictOfModel = (
 
   const verdict = decideVerdict(ledger);
   const failing = failedObligations(ledger).flatMap(({ obligation }) =>
-    isOfProperty(obligation) && (verdict !== "violated" || isViolable(obligation))
+    isPropertyObligation(obligation) && (verdict !== "violated" || isViolable(obligation))
       ? [obligation.name]
       : [],
   );
@@ -208,7 +214,7 @@ const verdictOfModel = (
   return {
     verdict,
     failing,
-    ...(verdict === "vacuous" && { vacuity: vacuityOf(ledger) }),
+    ...(verdict === "vacuous" && { vacuity: vacuityReasonsOf(ledger) }),
     ...(assumptions.length > 0 && { assumptions }),
   };
 };

@@ -11,7 +11,7 @@
 import { levelsAtLeast, type Order, ORDERS } from "../../results/levels.ts";
 import type { TxnFindings } from "./finding.ts";
 import { MISSING } from "./history.ts";
-import type { Evidence } from "./version-order.ts";
+import type { OrderEvidence } from "./version-order.ts";
 
 const MAX_STEPS = 1000;
 /**
@@ -32,7 +32,7 @@ const IN_ORDER: Readonly<Record<Order, string>> = {
  * order of transactions that satisfies it, and adds an anomaly if there is none.
  * @returns false if the history was too long, or the budget too small, to decide every level.
  */
-export const searchOrders = (evidence: Evidence, findings: TxnFindings): boolean => {
+export const searchOrders = (evidence: OrderEvidence, findings: TxnFindings): boolean => {
   const { history, graph } = evidence;
   if (history.steps > MAX_STEPS || history.size > MAX_STEPS) return false;
 
@@ -102,7 +102,7 @@ const rulesOf = (
   members: readonly number[],
   order: Order,
   isolation: keyof typeof ANOMALY_OF,
-  { history, writers }: Evidence,
+  { history, writers }: OrderEvidence,
   budget: Budget,
 ): readonly Constraints[] => {
   const { starts, ends, processes, outcomes } = history;

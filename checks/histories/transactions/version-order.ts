@@ -43,7 +43,7 @@ export interface VersionOrder {
   readonly successors: ReadonlyMap<number, ReadonlyMap<number, Succession>>;
 }
 
-export interface Evidence {
+export interface OrderEvidence {
   readonly history: TxnHistory;
   readonly graph: Dependencies;
   /**
@@ -71,7 +71,7 @@ interface Access {
  */
 const NEAR = 16;
 
-export const versionOrderOf = (register: Register, evidence: Evidence): VersionOrder => {
+export const versionOrderOf = (register: Register, evidence: OrderEvidence): VersionOrder => {
   const { history, graph, writers } = evidence;
   const { steps, writeOf, lastWriteOf, initial } = register;
   const readers = new Map<number, Set<number>>();

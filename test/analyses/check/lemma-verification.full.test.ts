@@ -3,9 +3,18 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { check } from "../../../checks/analyses/check/check.ts";
 import { range } from "../../../checks/base/collections.ts";
-import { add, always, become, empty, int, NodeId, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  become,
+  empty,
+  int,
+  NodeId,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
-const ONLY_COUNTING = "nodes only count votes (partly verified; check --verify-reductions verifies it fully)";
+const ONLY_COUNTING =
+  "nodes only count votes (partly verified; check --verify-reductions verifies it fully)";
 
 const PASS = "holds-within-bounds";
 /** The random runs with which lemmas begin are too short to count this far. */

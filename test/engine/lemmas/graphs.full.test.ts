@@ -10,7 +10,15 @@ import { assume, partlyVerified } from "../../../checks/results/assumptions.ts";
 import { coalitionsOf } from "../../../checks/semantics/adversary/coalitions.ts";
 import { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
 import { catalogue } from "../../../models/index.ts";
-import { add, become, empty, int, type Model, NodeId, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  add,
+  become,
+  empty,
+  int,
+  type Model,
+  NodeId,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 import { modelOf } from "../../fuzz/interpret.ts";
 import { choosingRecipes, randomByzantineRecipe, randomRecipe } from "../../fuzz/models.ts";
 import { type Prng, prngOf } from "../../fuzz/prng.ts";

@@ -1,7 +1,21 @@
 /** Abandoning a reduction never turns a violation into a pass without an assumption. */
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
-import { add, always, alwaysPossible, atQuiescence, become, empty, eventually, int, type Model, NodeId, type Property, sometimes, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  alwaysPossible,
+  atQuiescence,
+  become,
+  empty,
+  eventually,
+  int,
+  type Model,
+  NodeId,
+  type Property,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 import { checked, varied } from "../../laws/outcome.ts";
 
 const VOTES_AS_GUARDS = "nodes only count votes, and count those in flight";

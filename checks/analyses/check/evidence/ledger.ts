@@ -10,9 +10,15 @@
  */
 import type { Assumption } from "../../../results/assumptions.ts";
 import type { PropertyReport } from "../../../results/report.ts";
-import type { CheckQuestion } from "../task.ts";
+import type { CheckQuestion } from "../options.ts";
 import { type Obligation, type RunAnswer, obligationsOf } from "./obligations.ts";
-import { type EvidencedKind, TECHNIQUES, type Technique, simplificationsOf, trustIn } from "./techniques.ts";
+import {
+  type EvidencedKind,
+  TECHNIQUES,
+  type Technique,
+  simplificationsOf,
+  trustIn,
+} from "./techniques.ts";
 
 export interface Evidence {
   /** Whether some run has the event that the obligation is about. */

@@ -7,11 +7,15 @@ import { assumptionsOfScenario } from "../../../engine/reductions/assumptions.ts
 import { stoppedSteps } from "../../../engine/reductions/stopped-joint-steps.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { type PropertyScope, isLiveness } from "../../../model/kinds.ts";
-import { type CheckedProperty, isWitness, propertyScope } from "../../../model/properties/checked-property.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  propertyScope,
+} from "../../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../../results/assumptions.ts";
 import { TOO_FEW_LOYAL, hasTooFewLoyal } from "../../../semantics/adversary/coalitions.ts";
 import { blindProperties } from "../empty-roles.ts";
-import type { CheckQuestion } from "../task.ts";
+import type { CheckQuestion } from "../options.ts";
 
 /**
  * The event that an obligation is about. A pass requires that no run has the first five:
@@ -68,7 +72,7 @@ export interface Obligation {
 }
 
 /** Whether the evidence for an obligation gives a property its status. */
-export const isOfProperty = ({ kind }: Obligation): boolean =>
+export const isPropertyObligation = ({ kind }: Obligation): boolean =>
   OF_PROPERTIES.some((candidate) => candidate === kind);
 
 export const VALIDITY: Obligation = {

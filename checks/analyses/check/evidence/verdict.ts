@@ -1,10 +1,14 @@
 /** Reads a ledger: its verdict, the statuses of its properties, and what these assume. */
 import { groupedBy } from "../../../base/collections.ts";
-import { type CheckedProperty, isWitness, propertyScope } from "../../../model/properties/checked-property.ts";
+import {
+  type CheckedProperty,
+  isWitness,
+  propertyScope,
+} from "../../../model/properties/checked-property.ts";
 import { listAssumptions, type Assumption } from "../../../results/assumptions.ts";
 import type { PropertyReport, Verdict } from "../../../results/report.ts";
 import { type Evidence, Ledger, NO_EVIDENCE, type Standing } from "./ledger.ts";
-import { type Obligation, isOfProperty } from "./obligations.ts";
+import { type Obligation, isPropertyObligation } from "./obligations.ts";
 
 /** The only function that can return a pass of a model. */
 export const decideVerdict = (ledger: Ledger): Exclude<Verdict, "invalid-model"> => {
@@ -13,7 +17,7 @@ export const decideVerdict = (ledger: Ledger): Exclude<Verdict, "invalid-model">
 
   // A vacuous verdict says that nothing is violated, so it needs all properties decided too.
   const open = openObligations(ledger);
-  if (open.some((obligation) => isOfProperty(obligation) || obligation.kind === "validity"))
+  if (open.some((obligation) => isPropertyObligation(obligation) || obligation.kind === "validity"))
     return "budget-exceeded";
   if (failed.length > 0) return "vacuous";
 
@@ -23,7 +27,7 @@ export const decideVerdict = (ledger: Ledger): Exclude<Verdict, "invalid-model">
 
 /** Whether the failure of an obligation is a violation. Any other failure is a vacuity. */
 export const isViolable = (obligation: Obligation): boolean =>
-  isOfProperty(obligation) && obligation.requires === "no-run";
+  isPropertyObligation(obligation) && obligation.requires === "no-run";
 
 /** Lists the obligations of the verdict whose evidence contradicts them. */
 export const failedObligations = ({ standings }: Ledger): readonly Standing[] =>
@@ -39,7 +43,7 @@ export const openObligations = ({ standings }: Ledger): readonly Obligation[] =>
   );
 
 /** Lists the reasons why a check is vacuous. Empty unless it has covered all runs. */
-export const vacuityOf = (ledger: Ledger): readonly string[] =>
+export const vacuityReasonsOf = (ledger: Ledger): readonly string[] =>
   openObligations(ledger).some(({ kind }) => kind === "validity")
     ? []
     : failedObligations(ledger).flatMap(
@@ -55,7 +59,7 @@ export const propertyReportsOf = (
     const { name, definition } = property;
     const related = byName.get(name) ?? [];
     const { answer, details } =
-      related.find(({ obligation }) => isOfProperty(obligation)) ?? NO_EVIDENCE;
+      related.find(({ obligation }) => isPropertyObligation(obligation)) ?? NO_EVIDENCE;
     const isTruncated = related.some(
       (standing) => standing.obligation.kind === "truncation" && standing.answer === "run",
     );
@@ -87,7 +91,7 @@ export const assumptionsOfLedger = (
 ): Readonly<Record<"ofVerdict" | "ofStatuses", readonly Assumption[]>> => {
   const { standings } = ledger;
   const verdict = decideVerdict(ledger);
-  const ofProperties = standings.filter(({ obligation }) => isOfProperty(obligation));
+  const ofProperties = standings.filter(({ obligation }) => isPropertyObligation(obligation));
   const basis =
     verdict === "holds-within-bounds" || verdict === "vacuous"
       ? standings

@@ -5,8 +5,14 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../../results/assumptions.ts";
 import type { CheckReport, Counterexample } from "../../../results/report.ts";
-import { type Confirmation, type Evidence, Ledger, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
-import { type Obligation, isOfProperty } from "../evidence/obligations.ts";
+import {
+  type Confirmation,
+  type Evidence,
+  Ledger,
+  NO_EVIDENCE,
+  openLedger,
+} from "../evidence/ledger.ts";
+import { type Obligation, isPropertyObligation } from "../evidence/obligations.ts";
 import { reductionsOfTables } from "../evidence/techniques.ts";
 import { openObligations } from "../evidence/verdict.ts";
 import { type InstanceResult, isCompleteWithoutViolation, resultOfLedger } from "../result.ts";
@@ -67,7 +73,9 @@ export class LemmaFindings {
     if (runs === null) return openLedger(task);
 
     const propertyOf = (obligation: Obligation): CheckedProperty | undefined =>
-      task.properties.find(({ name }) => isOfProperty(obligation) && name === obligation.name);
+      task.properties.find(
+        ({ name }) => isPropertyObligation(obligation) && name === obligation.name,
+      );
     const hasRun = (obligation: Obligation): boolean => {
       const property = propertyOf(obligation);
       if (property !== undefined) return this.settled.has(property);

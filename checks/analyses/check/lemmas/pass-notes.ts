@@ -36,7 +36,7 @@ export const collectPassNotes = (
   runs: RealRunFinder,
 ): PassNotes => {
   const { instance, properties, options, deadline } = task;
-  const hasTime = (): boolean => deadline.remainingSeconds > 0 && !isAborted(options.signal);
+  const hasTime = (): boolean => deadline.remainingSeconds > 0 && !isAborted(task.signal);
   const certain = findGapsOfGraphs(task, graphs, runs.tables);
   const isCertain = (entry: Unexercised): boolean =>
     certain.unexercised.some((other) => equal(entry, other));

@@ -18,7 +18,11 @@ import type { Fallback } from "../../../results/report.ts";
 import { claimsAbsence, confirming } from "../caveats.ts";
 import { withEarlierFallback } from "../fallback.ts";
 import type { InstanceResult } from "../result.ts";
-import { runSecondSearch, type SecondSearchOutcome, verifyBySecondSearch } from "../second-search.ts";
+import {
+  runSecondSearch,
+  type SecondSearchOutcome,
+  verifyBySecondSearch,
+} from "../second-search.ts";
 import type { CheckTask } from "../task.ts";
 
 /** Returns the timers that may have kept time from passing, by being due with no firings left. */
