@@ -11,8 +11,10 @@ import type { Counterexample } from "../../results/report.ts";
 import { counterexampleOfStrategy } from "../../semantics/traces/round-counterexample.ts";
 import { type EvidenceSource, NO_EVIDENCE, openLedger } from "./evidence/ledger.ts";
 import type { CheckQuestion } from "./options.ts";
-import { type InstanceResult, resultOfLedger } from "./result.ts";
+import { type InstanceResult, resultOfLedger, isCompleteWithoutViolation } from "./result.ts";
 import { type CheckTask, searchSettingsOf, runOptionsOf } from "./task.ts";
+import { sparedByFaults } from "./unexercised/faults.ts";
+import { unlistedPropertiesOf } from "./unexercised/unexercised.ts";
 
 export const checkByComposition = async (task: CheckTask): Promise<InstanceResult> => {
   const { instance, properties, options, limits, deadline } = task;
@@ -26,7 +28,15 @@ export const checkByComposition = async (task: CheckTask): Promise<InstanceResul
     ...composition,
     seconds: deadline.elapsedSeconds,
   });
-  return { ...result, memoryLimit: memoryLimitOf(limits, composition.stopped) };
+  // Composition runs no rules, so only the model's declarations can show what was not exercised.
+  const unexercised = isCompleteWithoutViolation(result)
+    ? [...sparedByFaults(instance, null), ...unlistedPropertiesOf(task)]
+    : [];
+  return {
+    ...result,
+    memoryLimit: memoryLimitOf(limits, composition.stopped),
+    ...(unexercised.length > 0 && { unexercised }),
+  };
 };
 
 /**

@@ -7,15 +7,15 @@ import { equal } from "../../../../models/language/protocol.ts";
 import { isAborted } from "../../../base/pacer.ts";
 import type { LocalRules } from "../../../engine/lemmas/graphs/local-rules.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
-import { writtenModelOf } from "../../../model/store-clients.ts";
 import type { CheckReport, Coverage, Unexercised } from "../../../results/report.ts";
 import { actionCountsOf } from "../coverage.ts";
 import type { CheckTask } from "../task.ts";
 import { inactiveParts, rulesThatNeverFire } from "../unexercised/activity.ts";
 import { discardedValuesOf } from "../unexercised/discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "../unexercised/faults.ts";
-import { missingProperties, weakProperties } from "../unexercised/properties.ts";
+import { weakProperties } from "../unexercised/properties.ts";
 import { callsOfBranches, sampledCalls } from "../unexercised/rule-calls.ts";
+import { unlistedPropertiesOf } from "../unexercised/unexercised.ts";
 import { unofferedOutcomeWarningsOf } from "../unoffered-outcomes.ts";
 import type { RealRunFinder } from "./run-finder.ts";
 
@@ -35,7 +35,7 @@ export const collectPassNotes = (
   graphs: LocalRules,
   runs: RealRunFinder,
 ): PassNotes => {
-  const { instance, properties, options, deadline } = task;
+  const { properties, options, deadline } = task;
   const hasTime = (): boolean => deadline.remainingSeconds > 0 && !isAborted(task.signal);
   const certain = findGapsOfGraphs(task, graphs, runs.tables);
   const isCertain = (entry: Unexercised): boolean =>
@@ -67,7 +67,7 @@ export const collectPassNotes = (
     ...weakProperties(runs.tables, properties, mayProbe).filter(
       (entry) => entry.kind === "always-true" || isCertain(entry),
     ),
-    ...(options.properties ? [] : missingProperties(writtenModelOf(instance.model), properties)),
+    ...unlistedPropertiesOf(task),
   ];
 
   const doubts = doubtsIn(seen);

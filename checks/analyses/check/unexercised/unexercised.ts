@@ -9,6 +9,7 @@ import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { writtenModelOf } from "../../../model/store-clients.ts";
 import type { CheckReport, Unexercised } from "../../../results/report.ts";
+import type { CheckQuestion } from "../options.ts";
 import { type InstanceResult, isCompleteWithoutViolation } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import { inactiveParts } from "./activity.ts";
@@ -46,14 +47,22 @@ export const withUnexercised = (
     ...inactiveParts(tables, (rule) => !unfired.has(rule)),
     ...discarded.unexercised,
     ...weakProperties(tables, properties, mayProbe),
-    ...(options.properties === undefined
-      ? missingProperties(writtenModelOf(instance.model), properties)
-      : []),
+    ...unlistedPropertiesOf({ instance, properties, options }),
   ];
 
   const warnings = [...restartWarningsOf(tables), ...discarded.warnings];
   return { ...result, warnings, ...(unexercised.length > 0 && { unexercised }) };
 };
+
+/** Notes the properties that a model lacks, unless the user has chosen which to check. */
+export const unlistedPropertiesOf = ({
+  instance,
+  properties,
+  options,
+}: CheckQuestion): readonly Unexercised[] =>
+  options.properties === undefined
+    ? missingProperties(writtenModelOf(instance.model), properties)
+    : [];
 
 /**
  * Keeps an entry of `result.unexercised` or `result.warnings` only if every pass among `others` has
