@@ -5,6 +5,7 @@
  */
 import { attempt } from "../base/errors.ts";
 import { misspelt } from "../base/names.ts";
+import { modelWarning } from "../results/warnings.ts";
 import { callModel } from "./apply.ts";
 import type { Node } from "./instance.ts";
 import type { Input } from "./instance/inputs.ts";
@@ -30,11 +31,10 @@ export const warnOfMisspeltCountdown = (node: Node, timer: Input, state: object)
   );
   const warnOfField = (fieldName: string): void => {
     const suggestion = misspelt(fieldName, fields);
-    const text = `the time left of ${name} reads ${fieldName}, but a ${node.role} has no such field`;
     warn(
       node.context.parameters,
       rule,
-      suggestion === null ? text : `${text}; did you mean ${suggestion}?`,
+      modelWarning("misspelt-countdown", name, fieldName, node.role, suggestion),
     );
   };
 

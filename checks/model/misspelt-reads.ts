@@ -8,6 +8,7 @@ import { throwLocation } from "../base/host/host.ts";
 import { misspelt, nearestOf } from "../base/names.ts";
 import { listed } from "../base/text.ts";
 import { isHiddenField } from "../results/hidden-fields.ts";
+import { modelWarning, modelWarningText } from "../results/warnings.ts";
 
 /**
  * The misspelt field names that each model instance has read. The key is the Proxy prototype that
@@ -115,8 +116,9 @@ const guardPrototypeOf = (
     if (hint === null || isProbe) return undefined;
 
     const place = throwLocation(new Error("read here"));
-    const where = place === null ? "" : `${place}: `;
-    misspeltReads.add(`${where}${objectName} has no ${name}; ${hint}`);
+    misspeltReads.add(
+      modelWarningText({ ...modelWarning("misspelt-read", objectName, name, hint), place }),
+    );
     return undefined;
   };
   return new Proxy({}, { get });

@@ -37,8 +37,8 @@ export const gatherEvidence = async (
   if (soundness.kind === "rejected") return soundness;
 
   warnOfTrivialGoals(liveness);
-  for (const text of unofferedOutcomeWarningsOf(search.tables, "this search"))
-    warn(search.tables.instance.parameters, null, text);
+  for (const warning of unofferedOutcomeWarningsOf(search.tables, "this search"))
+    warn(search.tables.instance.parameters, null, warning);
 
   const { tables } = search;
   const { confirmations, assumptions } = soundness;

@@ -10,7 +10,6 @@ import { getOrCreate } from "../../base/collections.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer, unlessExhausted } from "../../base/pacer.ts";
-import { grouped } from "../../base/text.ts";
 import { seekViolation } from "../../engine/liveness/check.ts";
 import type { LivenessFallback, LivenessViolation } from "../../engine/liveness/result.ts";
 import type { IsOver } from "../../engine/search/budget.ts";
@@ -22,6 +21,7 @@ import { isNamed } from "../../model/instance/for-each.ts";
 import { propertyScope, type CheckedProperty } from "../../model/properties/checked-property.ts";
 import { warn } from "../../model/warnings.ts";
 import type { Reduction } from "../../results/constants.ts";
+import { modelWarning } from "../../results/warnings.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import type { EarlyLivenessTuning } from "./options.ts";
 import { type CheckTask, searchSettingsOf, tablesWithout, runOptionsOf } from "./task.ts";
@@ -130,9 +130,13 @@ export class EarlyLivenessCheck {
 
     for (const { property, search } of open.filter(isOpen)) {
       const covered = this.#covered.get(property) ?? 0;
-      const part = `${grouped(covered)} of the ${grouped(search.found.expanded)} expanded states`;
-      const text = `${property.name} was checked on only ${part}; under --max-states it is on all`;
-      warn(this.#task.instance.parameters, null, text);
+      const warning = modelWarning(
+        "liveness-in-part",
+        property.name,
+        covered,
+        search.found.expanded,
+      );
+      warn(this.#task.instance.parameters, null, warning);
     }
   }
 

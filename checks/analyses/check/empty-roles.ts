@@ -9,8 +9,8 @@ import { mayBeTraitor } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
-import { withSourceLocation } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { type ModelWarning, modelWarning } from "../../results/warnings.ts";
 
 /**
  * Warns if a violation may be due only to an empty list of nodes. Properties are given only loyal
@@ -21,7 +21,7 @@ import type { CheckReport } from "../../results/report.ts";
 export const emptyRolesOfViolation = (
   instance: Instance,
   { property, counterexample }: Pick<CheckReport, "property" | "counterexample">,
-): readonly string[] => {
+): readonly ModelWarning[] => {
   if (property === null || counterexample === null) return [];
 
   const { traitors, steps } = counterexample;
@@ -40,7 +40,7 @@ export const emptyRolesOfViolation = (
 export const emptyRolesOfError = (
   instance: Instance,
   { rule }: InvalidModel,
-): readonly string[] => {
+): readonly ModelWarning[] => {
   const [, checked] = /^(?:predicate \S+ of )?property (.*)/s.exec(rule) ?? [];
   if (checked === undefined) return [];
 
@@ -89,7 +89,7 @@ const confinementHints = (
   instance: Instance,
   property: string,
   empty: readonly string[],
-): readonly string[] => {
+): readonly ModelWarning[] => {
   const { model, nodes } = instance;
   const other = nodes.find(({ role }) => !empty.includes(role))?.role;
   if (typeof model.traitors !== "string" || empty.length === 0 || other === undefined) return [];
@@ -97,9 +97,5 @@ const confinementHints = (
   const declared = model.properties[property]!;
   const parts = Object.values(declared.kind === "temporal" ? declared.predicates : declared);
   const [place = null] = locateRules(parts.filter((part) => typeof part === "function"));
-  const text =
-    `${property} sees only loyal nodes, so it gets an empty list if every ${empty[0]} is a ` +
-    `traitor; to keep that role loyal, confine the traitors to others: ` +
-    `traitors: { ${other}: "${model.traitors}" }`;
-  return [withSourceLocation(place, text)];
+  return [{ ...modelWarning("no-loyal-node", property, empty[0]!, other, model.traitors), place }];
 };

@@ -10,6 +10,7 @@ import type {
   PropertyReport,
   ReportSubject,
 } from "../../results/report.ts";
+import type { ModelWarning } from "../../results/warnings.ts";
 import { unfiredRules } from "./coverage.ts";
 import { Ledger } from "./evidence/ledger.ts";
 import { decideVerdict, propertyReportsOf, vacuityReasonsOf } from "./evidence/verdict.ts";
@@ -37,7 +38,8 @@ type ResultFields = Omit<
   | "assumptions"
   | "holdingAssumptions"
   | "assumed"
->;
+  | "warnings"
+> & { readonly warnings: readonly ModelWarning[] };
 
 export interface FoundViolation {
   readonly property: CheckedProperty;

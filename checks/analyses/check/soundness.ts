@@ -9,9 +9,9 @@ import { confirmPath } from "../../engine/reductions/votes/confirm-path.ts";
 import { verifyCountedVotes } from "../../engine/reductions/votes/counted-votes.ts";
 import { verifyLossy } from "../../engine/reductions/lossy.ts";
 import {
-  guardAdvice,
   findVoteGuard,
   voteGuardError,
+  guardWarning,
 } from "../../engine/reductions/votes/vote-guards.ts";
 import { dependsOnProgress } from "../../engine/reductions/votes/vote-simulation.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
@@ -170,7 +170,7 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
     return { ...passes, confirmations };
   }
 
-  warn(search.tables.instance.parameters, guard.rule, `${guard.name} ${guardAdvice(guard)}`);
+  warn(search.tables.instance.parameters, guard.rule, guardWarning(guard));
   // `guard` is a type of vote whose rule expects a whole quorum at once, and stores no single
   // votes. The verification delivers votes one by one, so it never sees what follows that quorum.
   // The verdict therefore needs an assumption, unless it rests only on runs that were replayed with

@@ -3,12 +3,16 @@ import { LABEL_SEPARATOR } from "../../../models/language/one-of.ts";
 import { misspelt } from "../../base/names.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
+import { type ModelWarning, modelWarning } from "../../results/warnings.ts";
 
 /**
  * Call it after running the model, since labels are known only once their rules have run.
  * @param scope names the runs that were seen, such as `this search`.
  */
-export const unofferedOutcomeWarningsOf = (tables: Tables, scope: string): readonly string[] =>
+export const unofferedOutcomeWarningsOf = (
+  tables: Tables,
+  scope: string,
+): readonly ModelWarning[] =>
   fairOutcomesOf(tables.instance.model, tables.instance.scenario).flatMap(({ tag, label }) => {
     const offered = offeredLabelsOf(tables, tag);
     const labels = [...new Set(offered.flatMap((joined) => joined.split(LABEL_SEPARATOR)))];
@@ -16,9 +20,12 @@ export const unofferedOutcomeWarningsOf = (tables: Tables, scope: string): reado
 
     const meant = misspelt(label, labels);
     const hint = labels.length === 0 ? "it never chose" : `it offered ${labels.join(", ")}`;
-    return (
-      `stronglyFair: ${tag}:${label} assumes nothing in ${scope}, where ${tag} had no such ` +
-      `outcome (${meant === null ? hint : `did you mean ${meant}?`})`
+    return modelWarning(
+      "unoffered-outcome",
+      tag,
+      label,
+      scope,
+      meant === null ? hint : `did you mean ${meant}?`,
     );
   });
 

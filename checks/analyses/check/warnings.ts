@@ -9,8 +9,9 @@ import { declaredName } from "../../model/instance/for-each.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
-import { modelWarningsOf, warn, withSourceLocation } from "../../model/warnings.ts";
+import { modelWarningsOf, warn } from "../../model/warnings.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { type ModelWarning, modelWarning, modelWarningText } from "../../results/warnings.ts";
 import { emptyRolesOfError, emptyRolesOfViolation } from "./empty-roles.ts";
 import type { InstanceResult } from "./result.ts";
 import type { LivenessOutcome } from "./search-evidence.ts";
@@ -30,7 +31,7 @@ export const collectWarnings = (
     ...emptyRolesOfViolation(instance, result),
     ...result.warnings,
   ];
-  return { misread, warnings: [...misread, ...others] };
+  return { misread, warnings: [...misread, ...others.map(modelWarningText)] };
 };
 
 /** Collects the warnings that may explain an error of the model. */
@@ -40,11 +41,11 @@ export const warningsOfError = (
 ): Pick<CheckReport, "misread" | "warnings"> => {
   const misread = [...misspeltReadsOf(instance.parameters)];
   const others = [...extraArgumentsOf(instance), ...emptyRolesOfError(instance, error)];
-  return { misread, warnings: [...misread, ...others] };
+  return { misread, warnings: [...misread, ...others.map(modelWarningText)] };
 };
 
 /** Warns about predicates that declare more arguments than they get, which are then undefined. */
-const extraArgumentsOf = ({ model }: Instance): readonly string[] =>
+const extraArgumentsOf = ({ model }: Instance): readonly ModelWarning[] =>
   Object.entries(model.properties).flatMap(([name, property]) => {
     const counts = [
       property.holds.length,
@@ -55,8 +56,9 @@ const extraArgumentsOf = ({ model }: Instance): readonly string[] =>
     ];
     const given = KINDS[property.kind].scope === "step" ? 2 : 1;
     if (Math.max(...counts) <= given) return [];
-    const text = `property ${name} takes an argument that is always undefined: ${NO_CONTEXT}`;
-    return [withSourceLocation(locateProperty(model, name), text)];
+    return [
+      { ...modelWarning("extra-argument", name, NO_CONTEXT), place: locateProperty(model, name) },
+    ];
   });
 
 /**
@@ -81,11 +83,9 @@ const warnOfIgnoredObsolete = ({ model, bug, nodes, parameters }: Instance): voi
         about.length > 0 &&
         about.every(({ network }) => isInOrder(network))
       )
-        warn(parameters, predicate, `obsolete.${name} has no effect: ${KEPT_BY_FIFO}`);
+        warn(parameters, predicate, modelWarning("obsolete-ignored", name));
   }
 };
-
-const KEPT_BY_FIFO = "a fifo or queue network keeps obsolete messages";
 
 /** Warns about message fields named `from` or `round`, which the engine overwrites on delivery. */
 const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => {
@@ -94,8 +94,8 @@ const warnOfHiddenFields = ({ model, inRounds, parameters }: Instance): void => 
     for (const [tag, fields] of Object.entries(receives))
       for (const [name, meaning] of Object.entries(reserved))
         if (name in fields) {
-          const text = `${role}.${tag} reads ${meaning} instead of its field ${name}; rename it`;
-          warn(parameters, model.rules[role]![tag]!, text);
+          const warning = modelWarning("hidden-field", `${role}.${tag}`, meaning, name);
+          warn(parameters, model.rules[role]![tag]!, warning);
         }
 };
 
@@ -109,15 +109,15 @@ export const warnOfTrivialGoals = (liveness: readonly LivenessOutcome[]): void =
 
     const { model, parameters } = search.tables.instance;
     const place = locateProperty(model, declaredName(model, property.name));
-    warn(parameters, place, `property ${property.name} holds trivially: ${why}`);
+    warn(parameters, place, modelWarning(why, property.name));
   }
 };
 
-const whyTrivial = ({ property, search }: LivenessOutcome): string | null => {
+const whyTrivial = ({ property, search }: LivenessOutcome) => {
   const { name, definition } = property;
   const { found, tables } = search;
   if (definition.kind === "temporal")
-    return isSettledInitially(search, property, definition) ? SETTLED_INITIALLY : null;
+    return isSettledInitially(search, property, definition) ? "settled-initially" : null;
 
   const isResponse = definition.kind === "leadsTo";
   if (!isResponse && definition.kind !== "eventually") return null;
@@ -135,12 +135,5 @@ const whyTrivial = ({ property, search }: LivenessOutcome): string | null => {
 
   const rows = isResponse ? found.size : found.starts.length;
   for (let row = 0; row < rows; row++) if (found.holding(view, row) !== 0) return null;
-  return isResponse ? TRUE_WHEN_TRIGGERED : TRUE_INITIALLY;
+  return isResponse ? "true-when-triggered" : "true-initially";
 };
-
-const SETTLED_INITIALLY =
-  "every initial state satisfies it, whatever follows; to require it later too, write [](...)";
-const TRUE_WHEN_TRIGGERED = "its goal is already true in every state that triggers it";
-const TRUE_INITIALLY =
-  "its goal is already true in every initial state; for a goal that must recur, use " +
-  "infinitelyOften or leadsTo";

@@ -8,6 +8,7 @@ import type { Tables } from "../../engine/states/tables.ts";
 import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
 import type { Instance } from "../../model/instance.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
+import { type ModelWarning, modelWarningText } from "../../results/warnings.ts";
 import { discardedValuesOf } from "../check/unexercised/discarded.ts";
 import { restartWarningsOf } from "../check/unexercised/faults.ts";
 import { sampledCalls } from "../check/unexercised/rule-calls.ts";
@@ -45,15 +46,15 @@ export const simulationWarningsOf = (
 
   const tables = sampleSchedules(instance, simulated, isOver);
   const ofFairness = isOver() ? [] : unofferedOutcomeWarningsOf(tables, "a sample of schedules");
-  if (!isPass) return ofFairness;
+  if (!isPass) return ofFairness.map(modelWarningText);
 
   const { warnings } = discardedValuesOf(tables, sampledCalls(tables));
-  return [
-    ...misspeltReadsOf(instance.parameters),
+  const found = [
     ...restartWarningsOf(tables),
-    ...warnings.map((text) => `${text} (seen in a sample of schedules)`),
+    ...warnings.map((warning): ModelWarning => ({ ...warning, seenIn: "sample" })),
     ...ofFairness,
   ];
+  return [...misspeltReadsOf(instance.parameters), ...found.map(modelWarningText)];
 };
 
 /** Runs the extra schedules, and returns the tables that have memoised their steps. */

@@ -5,6 +5,7 @@
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
 import { modelWarningsOf, warn } from "../../model/warnings.ts";
+import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 import type { EncodedKind } from "../../semantics/actions.ts";
 import type { CheckingSearch } from "../search/checking-search.ts";
 
@@ -70,7 +71,7 @@ export const findingsOf = (search: CheckingSearch, properties: Properties): Find
     },
     widths: [...tables.adversary.widths],
     sets: Object.fromEntries(setsOf(search, properties).map(([name, set]) => [name, [...set]])),
-    warnings: modelWarningsOf(tables.instance.parameters),
+    warnings: modelWarningsOf(tables.instance.parameters).map(modelWarningText),
     sawQuiescence: monitor.sawQuiescence,
     dependsOnInbox: tables.observed.dependsOnInbox,
     hasDropped: tables.obsolete.hasDropped,
@@ -112,7 +113,8 @@ export const restoreFindings = (
   for (const [rule, width] of findings.widths) tables.adversary.widths.set(rule, width);
   for (const [name, set] of setsOf(search, properties))
     for (const member of findings.sets[name]!) set.add(member);
-  for (const text of findings.warnings) warn(tables.instance.parameters, null, text);
+  for (const text of findings.warnings)
+    warn(tables.instance.parameters, null, modelWarning("restored", text));
 
   monitor.sawQuiescence = findings.sawQuiescence;
   tables.observed.dependsOnInbox = findings.dependsOnInbox;

@@ -1,5 +1,6 @@
 /** A model's `obsolete` predicates, which declare that a message can never have an effect again. */
 import type { Bug, Model } from "../../../models/language/protocol.ts";
+import { modelWarning } from "../../results/warnings.ts";
 import { describeValue } from "../schema/print.ts";
 import { warn } from "../warnings.ts";
 
@@ -23,9 +24,12 @@ export const obsoleteOf = (
   return (state, message, context) => {
     const result: unknown = predicate(state, message, context);
     if (typeof result !== "boolean") {
-      const text = `returns ${describeValue(result)}, which counts as ${Boolean(result)}`;
       const name = `obsolete.${role}${isForAll ? "" : `.${tag}`}`;
-      warn(context.parameters, predicate, `${name} ${text}; return true or false`);
+      warn(
+        context.parameters,
+        predicate,
+        modelWarning("obsolete-not-boolean", name, describeValue(result), Boolean(result)),
+      );
     }
     // Return non-booleans unchanged, so that the caller can detect and reject a Promise.
     return result as boolean;

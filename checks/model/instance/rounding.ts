@@ -7,6 +7,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { parseQuantity, valueOfQuantity } from "../../base/arithmetic.ts";
 import { integerFormsOf } from "../../base/integer-division.ts";
 import type { Fields } from "../../base/values.ts";
+import { modelWarning } from "../../results/warnings.ts";
 import { warn } from "../warnings.ts";
 import { formulaTextsOf, sizeNamesOf, sizeReaderOf } from "./thresholds.ts";
 
@@ -28,12 +29,6 @@ export const warnOfIntegerDivision = (model: Model, given: Fields, parameters: F
     if (exact === integer) continue;
 
     const form = valueOf(forms.floor) === integer ? forms.floor : forms.trunc;
-    warn(
-      parameters,
-      null,
-      `thresholds.${name}: "${text}" is ${exact} here, by exact division, rounded up. With integer ` +
-        `division, as in Go or Rust, it is ${integer}, which was not checked: write "${form}" for ` +
-        "that, or use ceil",
-    );
+    warn(parameters, null, modelWarning("rounding", name, text, exact, integer, form));
   }
 };

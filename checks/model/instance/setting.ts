@@ -6,6 +6,7 @@ import type { Bug, Model, NodeId, Scenario, Setting } from "../../../models/lang
 import { range } from "../../base/collections.ts";
 import { InvalidModel, WrongCall } from "../../base/errors.ts";
 import { unknownName } from "../../base/names.ts";
+import { modelWarning } from "../../results/warnings.ts";
 import { callModel } from "../apply.ts";
 import { twoWayCut, sideOf, type Cut } from "../faults/partitions.ts";
 import { deepFreeze } from "../freeze.ts";
@@ -21,7 +22,7 @@ export const settingOf = (model: Model, parameters: object, bug: Bug | null): Se
   );
   for (const name of Object.keys(counts).filter((key) => !Object.hasOwn(nodes, key))) {
     const unknown = unknownName("role", name, Object.keys(nodes));
-    warn(parameters, model.population, `population: ${unknown}; it has no effect`);
+    warn(parameters, model.population, modelWarning("unknown-role", unknown));
   }
 
   const everyone = Object.values(nodes).flat();

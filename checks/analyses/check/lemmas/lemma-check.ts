@@ -36,6 +36,7 @@ import {
   readsHistory,
 } from "../../../model/properties/checked-property.ts";
 import { assumptionText } from "../../../results/assumptions.ts";
+import { modelWarning } from "../../../results/warnings.ts";
 import { counterexampleOf } from "../../../semantics/traces/replayer.ts";
 import { sampledPurity, confirmFaults } from "../caveats.ts";
 import { BUDGETS_ARE_USED, confirmUsage } from "../confirm-usage.ts";
@@ -52,10 +53,6 @@ import { describeUnconfirmed } from "./unconfirmed.ts";
 
 /** A property is given up after this many proposals for which no real run is found. */
 const MAX_PROPOSALS = 4;
-
-const OBSOLETE_IN_DOUBT =
-  "lemmas could not verify obsolete, so a search may find the model invalid. Their proof does " +
-  "not rely on it; --verify-reductions shows what is in doubt";
 
 /** Checks a scenario by lemmas alone. What they do not decide is reported as unknown. */
 export const decideByLemmas = async (task: CheckTask): Promise<InstanceResult> => {
@@ -150,7 +147,7 @@ class LemmaCheck {
     if (this.#builder.skipsObsolete)
       findings.notes = {
         ...findings.notes,
-        warnings: [...findings.notes.warnings, OBSOLETE_IN_DOUBT],
+        warnings: [...findings.notes.warnings, modelWarning("obsolete-in-doubt")],
       };
     findings.hasEndedProofs = true;
     await this.#confirm();

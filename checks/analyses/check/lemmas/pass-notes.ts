@@ -7,8 +7,15 @@ import { equal } from "../../../../models/language/protocol.ts";
 import { isAborted } from "../../../base/pacer.ts";
 import type { LocalRules } from "../../../engine/lemmas/graphs/local-rules.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
-import type { CheckReport, Coverage, Unexercised } from "../../../results/report.ts";
+import type { Coverage, Unexercised } from "../../../results/report.ts";
+import {
+  type ModelWarning,
+  includesWarning,
+  modelWarning,
+  modelWarningText,
+} from "../../../results/warnings.ts";
 import { actionCountsOf } from "../coverage.ts";
+import type { InstanceResult } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import { inactiveParts, rulesThatNeverFire } from "../unexercised/activity.ts";
 import { discardedValuesOf } from "../unexercised/discarded.ts";
@@ -19,10 +26,10 @@ import { unlistedPropertiesOf } from "../unexercised/unexercised.ts";
 import { unofferedOutcomeWarningsOf } from "../unoffered-outcomes.ts";
 import type { RealRunFinder } from "./run-finder.ts";
 
-export type PassNotes = Pick<CheckReport, "warnings" | "unexercised">;
+export type PassNotes = Pick<InstanceResult, "warnings" | "unexercised">;
 
 interface Gaps {
-  readonly warnings: readonly string[];
+  readonly warnings: readonly ModelWarning[];
   readonly unexercised: readonly Unexercised[];
 }
 
@@ -43,8 +50,8 @@ export const collectPassNotes = (
   const doubtsIn = ({ unexercised, warnings }: Gaps): readonly string[] => [
     ...unexercised.filter((entry) => !isCertain(entry)).map(doubtOf),
     ...warnings
-      .filter((text) => !certain.warnings.includes(text))
-      .map((text) => `avoids this: ${text}`),
+      .filter((warning) => !includesWarning(certain.warnings, warning))
+      .map((warning) => `avoids this: ${modelWarningText(warning)}`),
   ];
 
   const simulation = runs.simulate([], () => !hasTime());
@@ -73,19 +80,15 @@ export const collectPassNotes = (
   const doubts = doubtsIn(seen);
   const ofRestarts = restartWarningsOf(runs.tables);
   const warnings = [
-    ...restartWarningsOf(graphs.tables).map((text) =>
-      ofRestarts.includes(text) ? text : `${text} (${ONLY_IN_GRAPHS})`,
+    ...restartWarningsOf(graphs.tables).map((warning): ModelWarning =>
+      includesWarning(ofRestarts, warning) ? warning : { ...warning, seenIn: "local-graph" },
     ),
     ...certain.warnings,
     ...unofferedOutcomeWarningsOf(runs.tables, "a sample of runs"),
-    ...(doubts.length > 0 ? [`${IN_DOUBT} ${doubts.join("; or ")}`] : []),
+    ...(doubts.length > 0 ? [modelWarning("activity-in-doubt", doubts)] : []),
   ];
   return { warnings, ...(unexercised.length > 0 && { unexercised }) };
 };
-
-const IN_DOUBT =
-  "lemmas may have proved less than intended, which a search at a smaller size would show: no run was found that";
-const ONLY_IN_GRAPHS = "in a local state that no run was found to reach";
 
 /** Lists what no local graph does. The search's tests read the step memo, so this fills it first. */
 const findGapsOfGraphs = (task: CheckTask, graphs: LocalRules, ofRuns: Tables): Gaps => {

@@ -15,7 +15,7 @@ import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { asModelCode } from "../../../model/apply.ts";
 import { print } from "../../../model/schema/print.ts";
-import { withSourceLocation } from "../../../model/warnings.ts";
+import { type ModelWarning, modelWarning, modelWarningText } from "../../../results/warnings.ts";
 import { type CallFinder, callsSending, type RuleCall } from "./rule-calls.ts";
 
 /**
@@ -163,7 +163,7 @@ export const discardedValuesOf = (
     .map(({ rule, built }) => ({ kind: "no-receiver", name: tagsOf(built)[0]!, of: rule }) as const)
     .filter(({ name }) => received.has(name));
   return {
-    warnings: [...new Set(warnings)],
+    warnings: distinctBy(warnings, modelWarningText),
     unexercised: distinctBy(unaddressed, ({ name, of }) => `${name} ${of}`),
   };
 };
@@ -199,18 +199,10 @@ const tagsOf = ({ value }: Built): readonly string[] => {
   return [...new Set(value.sends.filter(({ to }) => to.length > 0).map(({ tag }) => tag))];
 };
 
-const warningOf = ({ rule, built }: Suspect): string => {
+const warningOf = ({ rule, built }: Suspect): ModelWarning => {
   const [place = null, ...callers] = built.frames!.locate();
   const caller = callers.findLast((line) => line !== place);
   const subject = caller === undefined ? rule : `${rule} (from ${caller})`;
-  return withSourceLocation(place, `${subject} ${mistakeOf(built)}`);
-};
-
-const mistakeOf = (built: Built): string => {
-  const tags = listed(tagsOf(built));
-  if (isSend(built.value))
-    return `builds ${tags} here but never sends it: pass it on, as in become(node, to(...))`;
-
-  const lost = tags === "" ? "" : `, so it never sends this ${tags}`;
-  return `calls become(...) here but never returns the result${lost}: write return become(...)`;
+  const kind = isSend(built.value) ? "unsent-message" : "unreturned-outcome";
+  return { ...modelWarning(kind, subject, listed(tagsOf(built))), place };
 };

@@ -5,9 +5,9 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import { fieldNamesOf } from "../../../model/faults/restarts.ts";
 import { isStore } from "../../../model/faults/store.ts";
 import { type Instance, mayBeDown, type Node } from "../../../model/instance.ts";
-import { withSourceLocation } from "../../../model/warnings.ts";
 import { FAULTS } from "../../../results/faults.ts";
 import type { Coverage, Unexercised } from "../../../results/report.ts";
+import { type ModelWarning, modelWarning } from "../../../results/warnings.ts";
 
 /** The faults for which coverage statistics record the affected node. */
 const COUNTED = [
@@ -125,23 +125,18 @@ const harmlessCrashes =
  * Warns of the roles that stay down although the scenario has a budget for restarts. Such a model
  * cannot show the bugs of state that is kept only in memory.
  */
-export const restartWarningsOf = ({ instance, steps }: Tables): readonly string[] =>
+export const restartWarningsOf = ({ instance, steps }: Tables): readonly ModelWarning[] =>
   representativesOf(instance).flatMap((node) => {
     const { role, faults, inputs } = node;
     if (isExcused(instance, "restart") || !isExpected(instance, "restart", node)) return [];
 
-    if (faults.restart < 0)
-      return [
-        `${role} never restarts, since it declares no durable fields: add durable: [] to the role, ` +
-          `or give restart a budget by role if it should stay down`,
-      ];
+    if (faults.restart < 0) return [modelWarning("nothing-durable", role)];
 
     const counts = steps.coverage.rules.find(({ rule }) => rule === `${role}.Restart`);
     if ((counts?.declined ?? 0) === 0) return [];
 
     const written = inputs.find(({ kind }) => kind === "restart")?.written ?? {};
-    const text =
-      `${role}.Restart returns null, which keeps the node down: return become(node) to restart ` +
-      `it, or add unused: ["restart"] to the scenario if it should stay down`;
-    return [withSourceLocation(locateRules([written])[0] ?? null, text)];
+    return [
+      { ...modelWarning("restart-declined", role), place: locateRules([written])[0] ?? null },
+    ];
   });

@@ -9,6 +9,7 @@ import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { writtenModelOf } from "../../../model/store-clients.ts";
 import type { CheckReport, Unexercised } from "../../../results/report.ts";
+import { includesWarning } from "../../../results/warnings.ts";
 import type { CheckQuestion } from "../options.ts";
 import { type InstanceResult, isCompleteWithoutViolation } from "../result.ts";
 import type { CheckTask } from "../task.ts";
@@ -79,8 +80,8 @@ export const withoutExercisedBy = (
     list.some((entry) => entry.kind === kind && entry.name === name && entry.of === of);
 
   const unexercised = all.filter((entry) => passes.every((pass) => isIn(pass.unexercised, entry)));
-  const warnings = result.warnings.filter((text) =>
-    passes.every((pass) => pass.warnings.includes(text)),
+  const warnings = result.warnings.filter((warning) =>
+    passes.every((pass) => includesWarning(pass.warnings, warning)),
   );
   return { ...rest, warnings, ...(unexercised.length > 0 && { unexercised }) };
 };

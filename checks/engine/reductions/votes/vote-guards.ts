@@ -10,6 +10,7 @@ import { PairMap } from "../../../base/memory/pair-map.ts";
 import { outcomesOfRule } from "../../../model/apply.ts";
 import type { MessageType, Node } from "../../../model/instance.ts";
 import { holdsVote } from "../../../model/instance/votes.ts";
+import { type ModelWarning, modelWarning, modelWarningText } from "../../../results/warnings.ts";
 import type { Tables } from "../../states/tables.ts";
 
 /**
@@ -93,17 +94,9 @@ export const hasStored = ({ envelopes }: Tables, state: object, vote: number): b
   return holdsVote(state, envelopes.type(vote).votes!, { by: from, payload });
 };
 
-/**
- * Returns the advice for a rule that fires on a quorum without storing earlier votes: what is
- * wrong, and the code to write instead. The text follows the rule's name in a sentence.
- */
-export const guardAdvice = ({ votes }: MessageType): string => {
-  const { field } = votes!;
-  return (
-    "stores no vote below its quorum, so single deliveries never reach it; " +
-    `write become({ ...node, ${field}: add(node.${field}, vote) }) there`
-  );
-};
+/** Warns of a rule that fires on a quorum without storing earlier votes. */
+export const guardWarning = (guard: MessageType, subject = guard.name): ModelWarning =>
+  modelWarning("vote-as-guard", subject, guard.votes!.field);
 
 /**
  * Returns the error for a model that needs the `countsVotes` reduction, but cannot use it.
@@ -112,6 +105,9 @@ export const guardAdvice = ({ votes }: MessageType): string => {
  * @param reason why the reduction cannot be used.
  */
 export const voteGuardError = (guard: MessageType, reason: string): InvalidModel =>
-  new InvalidModel(`it ${guardAdvice(guard)}. countsVotes cannot be used: ${reason}`, {
-    rule: guard.name,
-  });
+  new InvalidModel(
+    `${modelWarningText(guardWarning(guard, "it"))}. countsVotes cannot be used: ${reason}`,
+    {
+      rule: guard.name,
+    },
+  );
