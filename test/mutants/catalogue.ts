@@ -3,6 +3,7 @@ import type { Mutant } from "./mutant.ts";
 import { ANALYSES } from "./of-analyses.ts";
 import { CHOICES } from "./of-choices.ts";
 import { COUNTEREXAMPLES } from "./of-counterexamples.ts";
+import { EVIDENCE } from "./of-evidence.ts";
 import { EXPLORATION } from "./of-exploration.ts";
 import { FAULTS } from "./of-faults.ts";
 import { FLOWS } from "./of-flows.ts";
@@ -41,6 +42,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LIVENESS,
   ...FORMULAS,
   ...SOUNDNESS,
+  ...EVIDENCE,
   ...VERSIONS,
   ...PARTIAL_ORDER,
   ...DEFERRAL,

@@ -60,6 +60,13 @@ describe("a history that records restarts in place of crashes", () => {
     expect([plain.verdict, plain.assumptions]).toEqual(["holds-within-bounds", undefined]);
   });
 
+  it("is an assumption of a pass by lemmas too", async () => {
+    expect(await check(watchers, { scenario: "perfect", method: "lemmas" })).toMatchObject({
+      verdict: "holds-within-bounds",
+      assumptions: ["the history may record a crash as late as the restart"],
+    });
+  });
+
   it("is an assumption even if the role also has facts", async () => {
     const fits = consistent(facts(S.Boolean, observe({ node: () => [] })), { unique: true });
     const model = { ...watchers, properties: { ...watchers.properties, fits } };

@@ -16,6 +16,8 @@ import {
   type Property,
   refines,
   vocabulary,
+  always,
+  sometimes,
 } from "../../../models/language/protocol.ts";
 
 const latch = vocabulary({
@@ -138,4 +140,46 @@ it("names an assumption if a limit ends the search for a run with single votes",
 it("passes a refinement in outOfReach that only a second count would move", async () => {
   const { verdict } = await check(modelOf(REFINES, 2, 2, { outOfReach: ["property"] }));
   expect(verdict).toBe("holds-within-bounds");
+});
+
+describe.each([{}, { reduce: true }, { method: "lemmas" } as const])(
+  "a limit, with %o",
+  (options) => {
+    const safe = { property: always(isDone, () => true) };
+    const limits = { limits: { Announce: 1 } };
+
+    it("does not count as used if only a second count uses it", async () => {
+      const report = await check(modelOf(safe, 2, 2, limits), options);
+      expect(report.verdict).toBe("method" in options ? "budget-exceeded" : "vacuous");
+      expect(report.skipped ?? report.vacuity[0]).toContain("Announce");
+    });
+
+    it.each([
+      [1, 2],
+      [2, 4],
+    ])("is used after %i quorums of %i voters", async (needed, voters) => {
+      const { verdict, fallbacks, assumptions } = await check(
+        modelOf(safe, needed, voters, limits),
+        options,
+      );
+      expect([verdict, fallbacks, assumptions]).toEqual([
+        "holds-within-bounds",
+        undefined,
+        undefined,
+      ]);
+    });
+  },
+);
+
+it("does not count a rule as fired if only a second count enables it", async () => {
+  const { rules } = await check(modelOf({ property: always(isDone, () => true) }, 2));
+  expect(rules).toContainEqual(expect.objectContaining({ rule: "learner.Announce", fired: false }));
+});
+
+it("says that a missed witness is met if votes are counted again", async () => {
+  const property = sometimes(isDone, ({ learner }) => learner[0]!);
+  expect(await check(modelOf({ property }, 2))).toMatchObject({
+    verdict: "vacuous",
+    assumptions: ["votes arrive one by one (countsVotes meets property)"],
+  });
 });
