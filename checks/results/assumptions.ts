@@ -159,6 +159,15 @@ const ASSUMPTIONS = {
     remedy: "give disconnect, crash and restart small budgets, so that fewer connections break",
   }),
 
+  "sampled-sizes": (part: string) => ({
+    text: `${part} acts at every size as at those that were sampled`,
+    remedy: "write that function in the form that prove suggests, so that it needs no samples",
+  }),
+  "not-replayed": (reason: string) => ({
+    text: `the rules allow the violation (${reason})`,
+    remedy: "prove replays the run with more time, or with --assume for a smaller size",
+  }),
+
   // The caller's `Checkpoints` object and the queue supply these two texts.
   "checkpoint-inputs": (text: string) => ({
     text,

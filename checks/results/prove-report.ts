@@ -171,6 +171,7 @@ const familyFields = {
   automaton: S.NullOr(S.Struct({ locations: count, moves: count, synchronous: S.Boolean })),
   /** Assumptions that were tested but not proved. Each completes the phrase "assuming that". */
   assumptions: described(Texts, 'Tested, but not proved; each completes "assuming that".'),
+  assumed: reportFields.assumed,
   sampled: SampledParts,
   crossChecks: S.Array(struct<CrossCheck>(crossCheckFields, "CrossCheck")),
   queries: count,

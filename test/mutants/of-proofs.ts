@@ -19,6 +19,12 @@ const inCounting = (file: string) =>
 
 export const PROOFS: readonly Mutant[] = [
   {
+    name: "a-proof-needs-no-cross-check",
+    ...inReview("verdict"),
+    find: 'isCrossChecked || requires === "run"',
+    replace: "true",
+  },
+  {
     name: "at-least-counts-merged-votes",
     ...inCounting("models/language/votes.ts"),
     find: "mayBeMore && count < threshold",

@@ -3,6 +3,7 @@
  * can be printed, saved and replayed like any other.
  */
 import { toJsonRecord } from "../../model/schema/to-json.ts";
+import { assume, withAssumptions } from "../../results/assumptions.ts";
 import type { FaultSize } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { modelDigest, reportIdentityOf } from "../../analyses/check/identity.ts";
@@ -65,5 +66,5 @@ export const checkReportOf = (
     property: goal.name,
     properties: [{ name: goal.name, kind: goal.kind, status: "violated", depth: null }],
     counterexample: trace(),
-    ...(notReplayed && { assumptions: [`the rules allow the violation (${notReplayed})`] }),
+    ...(notReplayed && withAssumptions({}, [assume("not-replayed", notReplayed)])),
   };

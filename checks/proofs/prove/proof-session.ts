@@ -315,6 +315,7 @@ export class ProofSession {
         ? { locations: automaton.locations.length, moves, synchronous: instance.inRounds }
         : null,
       assumptions: [...(this.prover?.assumptions ?? [])],
+      ...(this.prover?.assumed.length ? { assumed: this.prover.assumed } : {}),
       ...(this.prover?.sampled.length ? { sampled: this.prover.sampled } : {}),
       crossChecks: (this.#crossChecks ?? []).map(({ size, report }) => ({
         size,

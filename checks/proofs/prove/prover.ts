@@ -8,11 +8,12 @@
  *
  * `refine` makes the approximations tighter and slower. `decide.ts` combines these operations.
  */
-import { getOrCreate } from "../../base/collections.ts";
+import { distinctBy, getOrCreate } from "../../base/collections.ts";
 import type { Deadline } from "../../base/deadline.ts";
 import { InvalidModel, isUsageError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { cancellationAt, Pacer } from "../../base/pacer.ts";
+import { assume, type Assumption, assumptionText } from "../../results/assumptions.ts";
 import type { FaultSize, ProveOptions, Sampled } from "../../results/prove-report.ts";
 import type { CheckOptions } from "../../results/check-options.ts";
 import type { CheckReport } from "../../results/report.ts";
@@ -63,10 +64,9 @@ export class Prover {
    * reachability (`sometimes`) properties use are not listed.
    */
   readonly sampled: readonly Sampled[];
-  /** The statements that the verdict relies on, but that were only tested. Reports print them. */
-  readonly assumptions: Set<string>;
   /** The sizes that a search has settled, with the scenario's network and with leaders in rotation. */
   readonly searchedSizes: FaultSize[] = [];
+  readonly #assumed: Assumption[];
   readonly #options: ProverOptions;
   readonly #deadline: Deadline;
   readonly #knownRuns = new Map<PropertyGoal, SolverRun[]>();
@@ -123,12 +123,19 @@ export class Prover {
       ...abstraction.samplingCauses.map((samplingCause) => ({ property: null, ...samplingCause })),
       ...this.violationGoals.flatMap(causesOf),
     ];
-    this.assumptions = new Set(
-      [...this.sampled, ...this.witnesses.flatMap(causesOf)].map(
-        (samplingCause) =>
-          `${partText(samplingCause)} acts at every size as at those that were sampled`,
-      ),
+    this.#assumed = [...this.sampled, ...this.witnesses.flatMap(causesOf)].map((samplingCause) =>
+      assume("sampled-sizes", partText(samplingCause)),
     );
+  }
+
+  /** The statements that the verdict relies on, but that were only tested. */
+  get assumed(): readonly Assumption[] {
+    return distinctBy(this.#assumed, assumptionText);
+  }
+
+  /** The texts of `assumed`, which reports print. */
+  get assumptions(): ReadonlySet<string> {
+    return new Set(this.#assumed.map(assumptionText));
   }
 
   /** The encodings of the properties that must never be violated: every kind but `sometimes`. */
@@ -321,9 +328,8 @@ export class Prover {
   }
 
   /** Takes over what a search assumes, since the proof relies on one of its statuses. */
-  inheritAssumptions({ assumptions = [], holdingAssumptions = [] }: CheckReport): void {
-    for (const assumption of [...assumptions, ...holdingAssumptions])
-      this.assumptions.add(assumption);
+  inheritAssumptions({ assumed = [] }: CheckReport): void {
+    this.#assumed.push(...assumed);
   }
 
   #optionsAt(size: FaultSize) {

@@ -196,10 +196,13 @@ const deriveExtracted = async (
   const { suffices = true } = sufficiency.declared ?? {};
 
   const claims = [
-    ...results.filter(({ name }) => name === AVAILABILITY),
-    { name: "a size within the bound", status: isEmpty ? "not-met" : "met" },
+    ...results
+      .filter(({ name }) => name === AVAILABILITY)
+      .map((result) => ({ ...result, kind: "always" as const })),
+    { name: "a size within the bound", kind: "sometimes", status: isEmpty ? "not-met" : "met" },
     {
       name: "the declared resilience",
+      kind: "always",
       status: suffices === null ? "unknown" : suffices ? "proved" : "violated",
     },
   ] as const;

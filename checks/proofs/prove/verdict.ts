@@ -1,4 +1,16 @@
-/** The only place that can give the verdict `proved`. Every selected property starts open. */
+/** Enters the results of a proof in a ledger, in which every property starts open, for its verdict. */
+import type { Property } from "../../../models/language/protocol.ts";
+import { Ledger } from "../../analyses/check/evidence/ledger.ts";
+import {
+  isPropertyObligation,
+  type Obligation,
+} from "../../analyses/check/evidence/obligations.ts";
+import {
+  decideVerdict,
+  failedObligations,
+  vacuityReasonsOf,
+} from "../../analyses/check/evidence/verdict.ts";
+import { isLiveness } from "../../model/kinds.ts";
 import type { PropertyProof, ProveReport } from "../../results/prove-report.ts";
 import type { Family } from "./family.ts";
 import type { PremiseStatus } from "./premises.ts";
@@ -32,26 +44,62 @@ export const decideProofVerdict = (
   { properties, model }: Family,
   results: readonly NamedStatus[],
   { isCrossChecked, premises }: ProofReview,
-  claims: readonly NamedStatus[] = [],
+  claims: readonly (NamedStatus & Pick<Property, "kind">)[] = [],
 ): Pick<ProveReport, "verdict" | "vacuity"> => {
-  const statuses = [
-    ...properties.map(
-      (name) => results.find((result) => result.name === name)?.status ?? "unknown",
-    ),
-    ...claims.map(({ status }) => status),
-    ...premises.values(),
-  ];
-  if (statuses.includes("violated")) return { verdict: "violated" };
+  if (properties.length === 0) return { verdict: "vacuous" };
 
-  const vacuity = properties
-    .filter((name) => premises.get(name) === "not-met")
-    .map((name) =>
-      model.properties[name]!.kind === "atQuiescence"
-        ? `${name} is never checked: no reachable state is quiescent`
-        : `${name} is never triggered`,
-    );
-  if (statuses.includes("not-met") || properties.length === 0)
-    return { verdict: "vacuous", ...(vacuity.length > 0 && { vacuity }) };
-  const isOpen = statuses.includes("unknown") || (statuses.includes("proved") && !isCrossChecked);
-  return { verdict: isOpen ? "unknown" : "proved" };
+  const statuses = new Map([...results, ...claims].map(({ name, status }) => [name, status]));
+  const obligations = [
+    ...properties.flatMap((name) => obligationsFor(name, model.properties[name]!.kind)),
+    ...claims.flatMap(({ name, kind }) => obligationsFor(name, kind)),
+  ];
+  const ledger = Ledger.open(obligations)
+    .record(["proof"], (obligation) => {
+      const status = (isPropertyObligation(obligation) ? statuses : premises).get(obligation.name);
+      return { answer: ANSWERS[status ?? "unknown"] };
+    })
+    // An unmet witness or premise needs no cross-check, since it cannot lead to a pass.
+    .confirm({
+      technique: "proof",
+      answer: "no-run",
+      covers: ({ requires }) => isCrossChecked || requires === "run",
+    });
+
+  const verdict = decideVerdict(ledger);
+  if (verdict === "holds-within-bounds") return { verdict: "proved" };
+  if (verdict === "violated") return { verdict };
+  if (failedObligations(ledger).length === 0) return { verdict: "unknown" };
+
+  const vacuity = vacuityReasonsOf(ledger);
+  return { verdict: "vacuous", ...(vacuity.length > 0 && { vacuity }) };
+};
+
+const ANSWERS = {
+  proved: "no-run",
+  "not-met": "no-run",
+  violated: "run",
+  met: "run",
+  unknown: "open",
+} as const;
+
+/** Lists what a proof asserts of one property: the property itself, and its premise. */
+const obligationsFor = (name: string, kind: Property["kind"]): readonly Obligation[] => {
+  const noRun = { name, requires: "no-run", decides: true } as const;
+  const someRun = { name, requires: "run", decides: true } as const;
+  if (kind === "sometimes") return [{ ...someRun, kind: "witness" }];
+  if (kind === "atQuiescence")
+    return [
+      { ...noRun, kind: "terminal" },
+      {
+        ...someRun,
+        kind: "quiescence",
+        vacuity: `${name} is never checked: no reachable state is quiescent`,
+      },
+    ];
+  if (isLiveness(kind))
+    return [
+      { ...noRun, kind: "liveness" },
+      { ...someRun, kind: "trigger", vacuity: `${name} is never triggered` },
+    ];
+  return [{ ...noRun, kind: "invariant" }];
 };
