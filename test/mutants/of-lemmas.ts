@@ -131,6 +131,18 @@ export const LEMMAS: readonly Mutant[] = [
     replace: "false",
   },
   {
+    name: "lemmas-trust-a-run-with-counted-votes",
+    ...inCheck("lemma-check", "test/engine/reductions/recounted-votes.test.ts"),
+    find: "confirmPath(tables, property, path);",
+    replace: "",
+  },
+  {
+    name: "lemmas-trust-an-empty-inbox",
+    ...inCheck("lemma-check", REPORTS),
+    find: "if (tables.observed.dependsOnInbox)",
+    replace: "if (false)",
+  },
+  {
     name: "a-local-graph-spends-a-limit-at-once",
     ...inLemmas("graphs/spending", BUGS),
     find: "(spent & counter) !== counter",

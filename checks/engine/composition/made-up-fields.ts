@@ -12,7 +12,7 @@ import { fieldNamesOf } from "../../model/faults/restarts.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import { commanderStartsOf, rolesOf } from "./recursion.ts";
-import { instanceToSample, lieutenantSamplesOf, runAlone } from "./sample-runs.ts";
+import { instanceToSample, lieutenantSamplesOf, runSingleNode } from "./sample-runs.ts";
 import { type ComposedInstance, toModelMessage } from "./strategy.ts";
 
 type Setup = Omit<ComposedInstance, "outcomes">;
@@ -75,7 +75,7 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
   const { instance, roles, starts } = setup;
   return lieutenantSamplesOf(instance, roles).flatMap((sample) => {
     const { node, initial, decision } = sample;
-    const run = attempt(() => runAlone(instance, roles, sample));
+    const run = attempt(() => runSingleNode(instance, roles, sample));
     if (run instanceof InvalidModel)
       return allFieldsOf(
         setup,
@@ -105,7 +105,7 @@ const wrongOfCommander = (setup: Setup): readonly MadeUpField[] => {
 
   return starts.outcomes.flatMap((start, order) => {
     if (start === null) return [];
-    const { states, sends } = runAlone(instance, roles, {
+    const { states, sends } = runSingleNode(instance, roles, {
       node,
       initial: start.state,
       messages: [],

@@ -94,7 +94,7 @@ export const lieutenantSamplesOf = (
  * that it has sent.
  * @throws InvalidModel
  */
-export const runAlone = (
+export const runSingleNode = (
   { nodes }: Instance,
   { relays }: Roles,
   { node, initial, messages }: Omit<LieutenantSample, "decision">,

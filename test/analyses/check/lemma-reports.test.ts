@@ -9,6 +9,7 @@ import {
   type Model,
   Peer,
   type Scenario,
+  sometimes,
   vocabulary,
   within,
 } from "../../../models/language/protocol.ts";
@@ -129,6 +130,15 @@ describe("an unknown result", () => {
       verdict: "budget-exceeded",
       skipped: expect.stringMatching(text),
     });
+  });
+
+  it("names inboxEmpty, even if a run seems to meet the witness", async () => {
+    const inboxes = observe({ node: (_, { inboxEmpty }) => inboxEmpty });
+    const drained = sometimes(inboxes, ({ node }) => node.every(Boolean));
+    const { properties } = await byLemmas({ ...pairWith({}), properties: { drained } });
+    expect(properties).toMatchObject([
+      { status: "unknown", reason: expect.stringContaining("inboxEmpty") },
+    ]);
   });
 
   it("blames a limit that the nodes share", async () => {

@@ -5,6 +5,7 @@ import type { BuiltSystem } from "../../../checks/engine/lemmas/graphs/built-sys
 import { type AtomId, TRUE_ATOM } from "../../../checks/engine/lemmas/local-system.ts";
 import { initialOutcomes } from "../../../checks/model/initial.ts";
 import type { Interpreter } from "../../../checks/semantics/interpreter/interpreter.ts";
+import { satisfiesWithin } from "../../../checks/semantics/traces/state-bounds.ts";
 import { equal } from "../../../models/language/protocol.ts";
 
 const STEPS = 40;
@@ -40,6 +41,7 @@ export const followRandomRun = (
   let edges = 0;
   for (let step = 0; step < STEPS; step++) {
     const before = world;
+    if (attempt(() => satisfiesWithin(interpreter.snapshot(before))) === false) break;
     const actions = attempt(() => interpreter.enabled.all(before));
     if (actions instanceof InvalidModel && built.system.goals.length === 0) throw actions;
     if (actions instanceof InvalidModel || actions.length === 0) break;

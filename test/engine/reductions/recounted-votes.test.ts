@@ -121,6 +121,12 @@ describe.each(OPTIONS)("with %o", (options) => {
   });
 });
 
+it("lemmas do not meet a witness by a second count", async () => {
+  const property = sometimes(isDone, ({ learner }) => learner[0]!);
+  const { properties } = await check(modelOf({ property }, 2), { method: "lemmas" });
+  expect(properties).toMatchObject([{ status: "unknown" }]);
+});
+
 it("keeps the reduction if the first run counts twice, but another run does not", async () => {
   const { verdict, fallbacks } = await check(modelOf(REFINES, 2, 4));
   expect([verdict, fallbacks]).toEqual(["holds-within-bounds", undefined]);

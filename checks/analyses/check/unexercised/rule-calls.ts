@@ -9,7 +9,7 @@
 import { alternativesOf } from "../../../../models/language/one-of.ts";
 import type { Outcome } from "../../../../models/language/protocol.ts";
 import { getOrCreate } from "../../../base/collections.ts";
-import type { RuleBranch } from "../../../engine/lemmas/graphs/rule-branches.ts";
+import type { CallBranch } from "../../../engine/lemmas/graphs/rule-branches.ts";
 import { EvenSample } from "../../../engine/memos/sample.ts";
 import type { FoundStates } from "../../../engine/search/found.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
@@ -122,7 +122,7 @@ export type CallFinder = (rule: string, tags: readonly string[]) => Iterable<Rul
 /** Like `sampledCalls` and `callsSending`, but for the calls behind local graphs. */
 export const callsOfBranches = (
   tables: Tables,
-  branches: readonly RuleBranch[],
+  branches: readonly CallBranch[],
 ): { readonly sample: readonly RuleCall[]; readonly sending: CallFinder } => ({
   sample: branches
     .flatMap(({ calls }) => spreadOver(calls))

@@ -5,7 +5,7 @@
 import { getOrCreate } from "../../../base/collections.ts";
 
 /** The calls of one rule that have the same kind of effect. */
-export interface RuleBranch {
+export interface CallBranch {
   readonly rule: string;
   readonly isEnabled: boolean;
   /** The types of the messages that each of the calls sends. */
@@ -18,28 +18,28 @@ export interface RuleBranch {
 const MAX_CALLS = 2 ** 13;
 
 export class RuleBranches {
-  readonly #branches = new Map<string, RuleBranch>();
+  readonly #branches = new Map<string, CallBranch>();
   /** Finds a branch without building its key, by the rule and then the number of an effect. */
-  readonly #byEffect = new Map<string, Map<number, RuleBranch>>();
+  readonly #byEffect = new Map<string, Map<number, CallBranch>>();
   readonly #tagsOf: (output: number) => readonly string[];
 
   constructor(tagsOf: (output: number) => readonly string[]) {
     this.#tagsOf = tagsOf;
   }
 
-  get all(): readonly RuleBranch[] {
+  get all(): readonly CallBranch[] {
     return [...this.#branches.values()];
   }
 
   /** @param output the id of what the call sends; null if the rule is not enabled. */
   add(
     rule: string,
-    call: RuleBranch["calls"][number],
+    call: CallBranch["calls"][number],
     output: number | null,
     changesState: boolean,
   ): void {
     const isEnabled = output !== null;
-    const known = getOrCreate(this.#byEffect, rule, () => new Map<number, RuleBranch>());
+    const known = getOrCreate(this.#byEffect, rule, () => new Map<number, CallBranch>());
     const { calls } = getOrCreate(known, 2 * (output ?? -1) + Number(changesState), () => {
       const tags = isEnabled ? [...new Set(this.#tagsOf(output))].toSorted() : [];
       const key = [rule, isEnabled, changesState, ...tags].join();
