@@ -97,7 +97,7 @@ it("cuts links by who printed a line, but none to a service or the node itself",
 
 it("delivers a duplicate between nodes, and counts it once", async () => {
   const { cluster, on, typesAt } = await started();
-  cluster.network.fault = { repeats: () => 0 };
+  cluster.network.fault = { name: "duplicate", repeats: () => 0 };
   await on("n0", 'send("n1", {type: "a"})');
   expect(await typesAt("n1")).toEqual(["init", "topology", "a", "a"]);
   expect(cluster.network.counts.servers).toBe(1);
