@@ -251,13 +251,9 @@ export default model({
       server.every((one) => server.every((other) => logsMatch(one, other))),
     ),
     /** A committed entry is in the logs of the leaders of all later terms. */
-    "leader-completeness": always(leading, ({ server, history }) =>
-      server.every((leader) => areComplete([leader], history)),
-    ),
+    "leader-completeness": always(leading, ({ server, history }) => areComplete(server, history)),
     /** No two servers ever apply different entries at the same index. */
-    "state-machine-safety": always(applied, ({ server, history }) =>
-      server.every((one) => server.every((other) => applyAlike([one, other], history))),
-    ),
+    "state-machine-safety": always(applied, ({ server, history }) => applyAlike(server, history)),
     "votes-once": alwaysStep(votes, (before, after) =>
       before.server.every(({ term, votedFor }, at) => {
         const now = after.server[at]!;

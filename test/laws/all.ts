@@ -11,6 +11,7 @@ import { OF_PROOFS } from "./of-proofs.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
 import { OF_REFINEMENT } from "./of-refinement.ts";
 import { OF_RUNS } from "./of-runs.ts";
+import { OF_SPELLING } from "./of-spelling.ts";
 import { OF_THREADS } from "./of-threads.ts";
 import { OF_TIME } from "./of-time.ts";
 import { OF_COMMANDS } from "./of-commands.ts";
@@ -29,6 +30,7 @@ export const LAWS: readonly Law[] = [
   ...OF_CLIENTS,
   ...OF_TIME,
   ...OF_REFINEMENT,
+  ...OF_SPELLING,
   ...OF_THREADS,
   ...OF_PROOFS,
   ...OF_FLOWS,

@@ -9,6 +9,7 @@ import { FAULTS } from "./of-faults.ts";
 import { FLOWS } from "./of-flows.ts";
 import { FORMULAS } from "./of-formulas.ts";
 import { COMPOSITION } from "./of-composition.ts";
+import { FUNCTIONS } from "./of-functions.ts";
 import { LEMMAS } from "./of-lemmas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
@@ -47,6 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...PARTIAL_ORDER,
   ...DEFERRAL,
   ...REFINEMENT,
+  ...FUNCTIONS,
   ...PROOFS,
   ...FLOWS,
   ...LEMMAS,

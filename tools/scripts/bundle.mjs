@@ -43,7 +43,7 @@ const OPTIONAL = /^@nats-io\//;
  * `base/memory` is a separate chunk, since `linearize` needs it without the rest of the engine.
  */
 const ENGINE =
-  /checks.(?:model.(?!schema)|semantics|engine.(?!composition|lemmas|shortest|liveness|reductions))/;
+  /checks.(?:model.(?!schema|functions.syntax)|semantics|engine.(?!composition|lemmas|shortest|liveness|reductions))/;
 
 const EFFECT_CHUNK = { name: "effect", test: /node_modules.@effect.schema/ };
 

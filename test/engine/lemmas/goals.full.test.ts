@@ -1,6 +1,7 @@
 import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { recordBlindly } from "../../../checks/engine/lemmas/goals/blind-recording.ts";
+import { check } from "../../../checks/index.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
 import { structFields } from "../../../checks/model/schema/shape.ts";
 import multiPaxos from "../../../models/consensus/multi-paxos.ts";
@@ -42,46 +43,41 @@ const { model, observe, to } = vocabulary({
 });
 
 /** A leader sends one value to all followers. `Hint` sends 1 without recording it. */
-const outcomeOf = (property: Property, followers = 2, hints = 0) =>
-  provedByLemmas(
-    model({
-      name: "offers",
-      source: "a test",
-      population: () => ({ leader: 1, follower: followers }),
-      initial: { leader: () => [become({ value: 0 })], follower: () => [become({ value: 0 })] },
-      rules: {
+const modelWith = (property: Property, followers = 2, hints = 0) =>
+  model({
+    name: "offers",
+    source: "a test",
+    population: () => ({ leader: 1, follower: followers }),
+    initial: { leader: () => [become({ value: 0 })], follower: () => [become({ value: 0 })] },
+    rules: {
+      leader: {
+        Offer: (node, { value }, { nodes }) =>
+          node.value === 0 ? become({ value }, to(nodes.follower, "Take", { value })) : null,
+        Hint: (node, _, { nodes }) =>
+          node.value === 0 ? become({ value: 1 }, to(nodes.follower, "Take", { value: 1 })) : null,
+      },
+      follower: { Take: (_, { value }) => become({ value }) },
+    },
+    history: {
+      initial: { offered: empty, repeated: empty, sawFive: false },
+      record: {
         leader: {
-          Offer: (node, { value }, { nodes }) =>
-            node.value === 0 ? become({ value }, to(nodes.follower, "Take", { value })) : null,
-          Hint: (node, _, { nodes }) =>
-            node.value === 0
-              ? become({ value: 1 }, to(nodes.follower, "Take", { value: 1 }))
-              : null,
+          Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }),
         },
-        follower: { Take: (_, { value }) => become({ value }) },
-      },
-      history: {
-        initial: { offered: empty, repeated: empty, sawFive: false },
-        record: {
-          leader: {
-            Offer: (history, { value }) => ({ ...history, offered: add(history.offered, value) }),
-          },
-          follower: (history, _, { after }) => {
-            const offered = add(history.offered, 5);
-            if (offered !== history.offered) return history;
-            const repeated = history.sawFive
-              ? add(history.repeated, after.value)
-              : history.repeated;
-            return { offered, repeated, sawFive: true };
-          },
+        follower: (history, _, { after }) => {
+          const offered = add(history.offered, 5);
+          if (offered !== history.offered) return history;
+          const repeated = history.sawFive ? add(history.repeated, after.value) : history.repeated;
+          return { offered, repeated, sawFive: true };
         },
       },
-      properties: { property },
-      scenarios: {
-        only: { parameters: { followers }, limits: { Hint: hints }, faults: { crash: 1 } },
-      },
-    }),
-  )!;
+    },
+    properties: { property },
+    scenarios: {
+      only: { parameters: { followers }, limits: { Hint: hints }, faults: { crash: 1 } },
+    },
+  });
+const outcomeOf = (...given: Parameters<typeof modelWith>) => provedByLemmas(modelWith(...given))!;
 const isProved = (...given: Parameters<typeof outcomeOf>): boolean =>
   outcomeOf(...given).proved.length > 0;
 
@@ -97,13 +93,37 @@ describe("an opaque predicate", () => {
       expect(outcomeOf(property, 4)).toMatchObject({ proved: ["property"], assumptions: [] });
   });
 
-  it("is read through its quantifiers if it has many, with an assumption unless they come first", () => {
-    expect(outcomeOf(pairwise, 9)).toMatchObject({ proved: ["property"], assumptions: [] });
-    const indirect = always(values, (seen) => pairwise.holds(seen));
-    expect(outcomeOf(indirect, 9)).toMatchObject({
+  it("is read through its quantifiers if it has many, also within a helper", () => {
+    for (const property of [pairwise, always(values, (seen) => pairwise.holds(seen))])
+      expect(outcomeOf(property, 9)).toMatchObject({ proved: ["property"], assumptions: [] });
+  });
+
+  it("has an assumption if a helper cannot be read, or else is the only one left open", async () => {
+    const bound = pairwise.holds.bind(null);
+    const unreadable = always(values, (seen) => bound(seen));
+    expect(outcomeOf(unreadable, 9)).toMatchObject({
       proved: ["property"],
       assumptions: [expect.stringContaining("no side effects")],
     });
+
+    const both = { ...modelWith(pairwise, 9), properties: { unreadable, pairwise } };
+    const { properties } = await check(both, { method: "lemmas", fastest: true });
+    expect(properties.map(({ status }) => status)).toEqual(["unknown", "holds"]);
+  });
+
+  it("is tabulated by multisets if it ignores the order of nodes", () => {
+    const atMost = (most: number) =>
+      always(values, ({ follower }) => follower.filter((value) => value > 3).length <= most);
+    expect(outcomeOf(bySet, 9)).toMatchObject({ proved: ["property"], assumptions: [] });
+    expect(outcomeOf(atMost(8), 9)).toMatchObject({ proved: [], reasons: new Map() });
+  });
+
+  it("is not proved by multisets if it throws for some order of the nodes", () => {
+    const fragile = always(values, ({ follower }) => {
+      const all = [...follower];
+      return !all.includes(0) || all.some((value) => ["a"][value]!.length > 0);
+    });
+    expect(outcomeOf(fragile, 9)).toMatchObject({ proved: [], reasons: new Map() });
   });
 
   it("is not taken to be symmetric or pairwise", () => {
@@ -120,6 +140,16 @@ describe("an opaque predicate", () => {
       return follower.every((one) => count(one) < 3);
     });
     expect(isProved(hidden, 9)).toBe(false);
+  });
+
+  it("does not skip a helper with a side effect, even if no sample shows it", () => {
+    let last = "";
+    const remember = (value: number): boolean => (last += value) !== "505005055";
+    const rare = always(values, ({ follower }) => {
+      last = "";
+      return follower.every((value) => remember(value));
+    });
+    expect(isProved(rare, 9)).toBe(false);
   });
 
   it("is not proved if it or its observation throws in a reachable state", () => {
@@ -145,7 +175,8 @@ describe("an opaque predicate", () => {
     expect(outcomeOf(idle).reasons.get("property")).toMatch(
       /goals.full.test.ts:\d+\) reads inboxEmpty$/,
     );
-    expect(outcomeOf(bySet, 9).reasons.get("property")).toContain("too many combinations");
+    const ordered = always(values, ({ follower }) => !follower.join().includes("5,0"));
+    expect(outcomeOf(ordered, 9).reasons.get("property")).toContain("too many combinations");
   });
 });
 

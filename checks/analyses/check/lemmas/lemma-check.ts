@@ -279,7 +279,14 @@ class LemmaCheck {
     const sought = open.map((one) => (isWitness(one) ? { ...one, outOfReach: true } : one));
     const settled = this.#task.properties.filter((one) => !open.includes(one));
     const goals = await this.#runPhase(() =>
-      withPropertyGoals(this.#task.instance, built, sought, this.#poll, settled),
+      withPropertyGoals(
+        this.#task.instance,
+        built,
+        sought,
+        this.#poll,
+        settled,
+        this.#task.options.fastest !== true,
+      ),
     );
     for (const { property, reason } of goals.undecided)
       findings.reasons.set(

@@ -14,6 +14,7 @@ import { Random } from "../../../base/random.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { asModelCode } from "../../../model/apply.ts";
+import { seemsToHaveSideEffects } from "../../../model/functions/syntax/effects-guess.ts";
 import { canonicalNodeState, type Node } from "../../../model/instance.ts";
 import { deepFreeze } from "../../../model/freeze.ts";
 import { type ObserveFunction, runObservation } from "../../../model/observed.ts";
@@ -33,26 +34,6 @@ const ROUNDS = [
 /** The time limit for a batch of calls, since a property may loop forever on unreachable states. */
 const MAX_SECONDS = 0.5;
 
-const LOGGING = /\b(?:console|stdout|stderr)\b/;
-/** Matches `seen.add(`, `count += `, `seen[key] = ` and the like, and captures the name that is changed. */
-const MUTATION =
-  /\+\+(\w+)|(\w+)(?:\.\w+|\[[^\]]*\]+)*(?:\.(?:add|push|set)\(|\+\+|\s*(?:[-+]|\|\||\?\?)?=(?![=>]))/g;
-
-/**
- * Guesses from a function's source text whether it logs, or changes a variable outside itself. Such
- * a function is not called on random states, which would mislead whoever reads its output. A wrong
- * guess affects only a note in the report, never a verdict.
- *
- * It uses patterns because loading the parser of `syntax.ts` takes longer than a small check, and
- * ordinary passing checks get here. Nor can parsing wait until a note is due: by then the function
- * has been called.
- */
-const seemsToRecord = (text: string): boolean => {
-  const locals = new Set([...text.matchAll(/\b(?:const|let|var) (\w+)/g)].map(([, name]) => name));
-  const changed = [...text.matchAll(MUTATION)].map(([, prefixed, name]) => prefixed ?? name);
-  return LOGGING.test(text) || changed.some((name) => !locals.has(name));
-};
-
 /**
  * Whether a safety property is never false on randomly generated states. It may throw on some of
  * them, but must return true on more than half.
@@ -61,7 +42,9 @@ export const seemsAlwaysTrue = (tables: Tables, property: CheckedProperty): bool
   const { definition, name } = property;
   if (definition.observation["history"] !== undefined) return false;
   const functions = [Reflect.get(definition, "holds"), ...Object.values(definition.observation)];
-  if (functions.some((callable) => seemsToRecord(String(callable)))) return false;
+  // Made-up states would mislead whoever reads what such a function logs or collects.
+  if (functions.some((part) => typeof part === "function" && seemsToHaveSideEffects(part)))
+    return false;
 
   const random = new Random(1);
   const roles = Object.keys(definition.observation);

@@ -1,5 +1,6 @@
 /** The types that all translations of properties into goals share. */
 import type { Observed } from "../../../../models/language/protocol.ts";
+import type { Sources } from "../../../model/functions/syntax/sources.ts";
 import type { Instance } from "../../../model/instance.ts";
 import type { AtomId } from "../local-system.ts";
 import type { DescribedSystem } from "./described-system.ts";
@@ -8,6 +9,9 @@ import type { FactAtoms } from "./fact-atoms.ts";
 export interface GoalContext extends DescribedSystem {
   readonly instance: Instance;
   readonly facts: FactAtoms;
+  readonly sources: Sources;
+  /** Whether goals may assume that a function which cannot be read has no side effects. */
+  readonly mayAssume: boolean;
   /** Is called often, and may throw to cancel. */
   readonly poll: () => void;
 }

@@ -6,14 +6,24 @@ import type { Observed } from "../../../../models/language/protocol.ts";
 import { range } from "../../../base/collections.ts";
 import { combinations } from "../../../base/combinatorics.ts";
 import { attempt, InvalidModel, notDeterministic } from "../../../base/errors.ts";
+import {
+  ignoresListOrder,
+  withoutShortCircuits,
+} from "../../../model/functions/syntax/list-order.ts";
 import { evaluateOnce, type ObserveFunction } from "../../../model/observed.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../../results/assumptions.ts";
 import { NoGoals } from "./described-system.ts";
 import type { AtomCondition, GoalContext, ObservedInput, ValueCube } from "./goal-context.ts";
 import type { HistoryValues } from "./history-values.ts";
+import { MultisetTable } from "./multiset-table.ts";
 import { changesOfNode, valuesOfNode } from "./node-values.ts";
-import { cubesByQuantifiers, type InputReader, readerOfTuple } from "./quantifiers.ts";
+import {
+  cubesByQuantifiers,
+  type InputReader,
+  readerOfTuple,
+  SEARCH_METHODS,
+} from "./quantifiers.ts";
 import { cubesByTable, tupleCount } from "./truth-table.ts";
 
 /** Up to this many tuples, a truth table is quicker than loading the parser for lazy evaluation. */
@@ -108,11 +118,8 @@ export class PredicateGoals {
   /** @param mover for `alwaysStep`, the input of the node that steps. Every goal includes it. */
   #goalsOver(inputs: readonly ObservedInput[], mover = -1): AtomCondition {
     const goals = [];
-    for (const cube of this.#cubesOver(inputs)) {
+    for (const conditions of this.#violationsOver(inputs, mover)) {
       this.#context.poll();
-      const conditions = inputs.flatMap(({ values, conditionOf }, at) =>
-        cube[at] === null && at !== mover ? [] : [conditionOf(cube[at] ?? range(values.length))],
-      );
       for (const parts of combinations(conditions))
         if (goals.push(parts.flat()) > MAX_GOALS)
           throw new NoGoals("can be violated in too many ways");
@@ -120,24 +127,73 @@ export class PredicateGoals {
     return goals;
   }
 
-  #cubesOver(inputs: readonly ObservedInput[]): readonly ValueCube[] {
+  /** Lists the ways to violate the property, each as conditions that then hold together. */
+  *#violationsOver(
+    inputs: readonly ObservedInput[],
+    mover: number,
+  ): Generator<readonly AtomCondition[]> {
+    const anyValueOf = ({ values, conditionOf }: ObservedInput) =>
+      conditionOf(range(values.length));
+    const cubes = this.#cubesOver(inputs);
+    if (cubes === null)
+      for (const conditions of this.#multisetsOver(inputs).violations())
+        yield mover < 0 ? conditions : [...conditions, anyValueOf(inputs[mover]!)];
+    else
+      for (const cube of cubes)
+        yield inputs.flatMap((input, at) => {
+          if (cube[at] !== null) return [input.conditionOf(cube[at]!)];
+          return at === mover ? [anyValueOf(input)] : [];
+        });
+  }
+
+  /** @throws NoGoals if the order of the nodes may matter, or there are too many multisets. */
+  #multisetsOver(inputs: readonly ObservedInput[]): MultisetTable {
+    const { definition } = this.#property;
+    const violates = this.#testOver(inputs, withoutShortCircuits);
+    const table = new MultisetTable(this.#context, inputs, (tuple) =>
+      violates(readerOfTuple(tuple)),
+    );
+
+    const itemsOf = (role: string) => {
+      const members = inputs.filter(({ name }) => name === role);
+      return members.length < 2 ? null : members.flatMap(({ values }) => values.flat());
+    };
+    const lists = new Map(Object.keys(definition.observation).map((key) => [key, itemsOf(key)]));
+    if (!table.isTooLarge && ignoresListOrder(this.#context.sources, this.#predicate, lists))
+      return table;
+    throw new NoGoals(
+      "observes too many combinations of values; observe less, or write it with every or consistent",
+    );
+  }
+
+  get #predicate(): object {
+    return Reflect.get(this.#property.definition, "holds");
+  }
+
+  /** Returns null if there are too many tuples. */
+  #cubesOver(inputs: readonly ObservedInput[]): readonly ValueCube[] | null {
     const sizes = inputs.map(({ values }) => values.length);
     const violates = this.#testOver(inputs);
-    const { name, definition } = this.#property;
+    const { name } = this.#property;
+    const { sources, mayAssume } = this.#context;
     const tuples = tupleCount(sizes);
+    // Skolemising may add cases, so a search for a node is tabulated exactly while that is cheap.
+    const excluded = new Set(tuples > CHEAP_TABLE ? [] : SEARCH_METHODS);
     const lazy =
       tuples > SMALL_TABLE
-        ? cubesByQuantifiers(sizes, violates, definition.holds.toString())
+        ? cubesByQuantifiers(sizes, violates, this.#predicate, sources, excluded)
         : null;
     if (lazy?.isAssumed === false) return lazy.cubes;
-    if (lazy !== null && tuples > CHEAP_TABLE) {
+    if (lazy !== null && mayAssume && tuples > CHEAP_TABLE) {
       this.assumptions.add(assume("pure-quantifiers", name));
       return lazy.cubes;
     }
-    if (tuples > MAX_TABLE)
+    if (tuples > MAX_TABLE) {
+      if (lazy === null) return null;
       throw new NoGoals(
-        "observes too many combinations of values; observe less, or write it with every or consistent",
+        "calls a function that may have side effects; only --method lemmas without --fastest assumes that it has none",
       );
+    }
 
     const test = (tuple: readonly number[]): boolean => violates(readerOfTuple(tuple));
     return cubesByTable(sizes, test, this.#context.poll);
@@ -147,7 +203,10 @@ export class PredicateGoals {
    * Returns a test of whether input values violate the property. A predicate that throws counts as
    * violated, so the prover must show that those values are unreachable.
    */
-  #testOver(inputs: readonly ObservedInput[]): (reader: InputReader) => boolean {
+  #testOver(
+    inputs: readonly ObservedInput[],
+    run = (call: () => boolean) => call(),
+  ): (reader: InputReader) => boolean {
     const { name, definition } = this.#property;
     const groups = Object.keys(definition.observation).map((key) => ({
       key,
@@ -171,7 +230,8 @@ export class PredicateGoals {
     const violates = (reader: InputReader): boolean => {
       if (calls++ % 1024 === 0) this.#context.poll();
       const seen = sides.map((side) => argumentOf(reader, side));
-      const result = attempt(() => evaluateOnce(() => definition.holds(...seen), [], label));
+      const holds = () => run(() => definition.holds(...seen));
+      const result = attempt(() => evaluateOnce(holds, [], label));
       if (needsHistory) throw new HistoryNeeded();
       return result instanceof InvalidModel || result === this.#violating;
     };

@@ -2,6 +2,7 @@
 import { distinctBy } from "../../../base/collections.ts";
 import { InvalidModel } from "../../../base/errors.ts";
 import { locateProperty } from "../../../base/host/host.ts";
+import { Sources } from "../../../model/functions/syntax/sources.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { declaredName } from "../../../model/instance/for-each.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
@@ -32,6 +33,7 @@ export const isSafetyGoal = ({ definition: { kind }, outOfReach }: CheckedProper
 /**
  * Adds the goals of some properties to a system, whose atoms keep their numbers.
  * @param settled the check's other properties, such as witnesses that a run has already met.
+ * @param mayAssume if false, a property whose goals would need an assumption stays undecided.
  */
 export const withPropertyGoals = (
   instance: Instance,
@@ -39,9 +41,17 @@ export const withPropertyGoals = (
   properties: readonly CheckedProperty[],
   poll: () => void,
   settled: readonly CheckedProperty[] = [],
+  mayAssume = true,
 ): SystemWithGoals => {
   const described = describeBuiltSystem(built, poll);
-  const context = { ...described, instance, facts: new FactAtoms(described), poll };
+  const context = {
+    ...described,
+    instance,
+    facts: new FactAtoms(described),
+    sources: new Sources(),
+    mayAssume,
+    poll,
+  };
   const history = new HistoryValues(context);
   const assumptions = new Set<Assumption>();
   const conditionOf = (property: CheckedProperty): AtomCondition => {

@@ -2,16 +2,18 @@
  * Finds the violations of a predicate without trying all tuples, by lazy evaluation. A node's value
  * is chosen only once it is read. `every` and `some` on a role's list are Skolemised: either one
  * chosen node settles the result, or none does, and then nothing is read. So a predicate about all
- * pairs of nodes is called once for each pair of values.
+ * pairs of nodes is called once for each pair of values. `includes`, `find` and the like are forms
+ * of `some`; that their node is the first or the last to match is ignored, which only adds cases.
  *
- * This covers all violations, provided that the functions passed to `every` and `some` have no side
- * effects: they are not called for the other nodes. `prenex.ts` shows that for the common form.
+ * This covers all violations, provided that the functions passed to these methods have no side
+ * effects: they are not called for the other nodes.
  */
 import type { Observed } from "../../../../models/language/protocol.ts";
-import { groupedBy } from "../../../base/collections.ts";
+import { cached, groupedBy } from "../../../base/collections.ts";
 import { Random } from "../../../base/random.ts";
+import { findSideEffects } from "../../../model/functions/syntax/side-effects.ts";
+import type { Sources } from "../../../model/functions/syntax/sources.ts";
 import type { ValueCube } from "./goal-context.ts";
-import { hasPureSyntax, isLeadingQuantifier } from "./prenex.ts";
 
 const MAX_CALLS = 400_000;
 const SAMPLES = 1_000;
@@ -34,28 +36,54 @@ export const readerOfTuple = (tuple: readonly number[]): InputReader => ({
 
 type ItemTest = (value: Observed, at: number, list: readonly Observed[]) => unknown;
 
+interface Quantifier {
+  /** Whether the method takes a value to look for, instead of a test. */
+  readonly takesValue?: true;
+  /** The method's result, given the position of the node that settles it, or -1. */
+  readonly resultAt: (at: number, value?: Observed) => unknown;
+}
+
+const QUANTIFIERS = new Map<string, Quantifier>([
+  ["every", { resultAt: (at) => at < 0 }],
+  ["some", { resultAt: (at) => at >= 0 }],
+  ["find", { resultAt: (_, value) => value }],
+  ["findLast", { resultAt: (_, value) => value }],
+  ["findIndex", { resultAt: (at) => at }],
+  ["findLastIndex", { resultAt: (at) => at }],
+  ["includes", { resultAt: (at) => at >= 0, takesValue: true }],
+  ["indexOf", { resultAt: (at) => at, takesValue: true }],
+  ["lastIndexOf", { resultAt: (at) => at, takesValue: true }],
+]);
+
+/** `includes`, `find` and the other forms of `some`. */
+export const SEARCH_METHODS = [...QUANTIFIERS.keys()].filter(
+  (name) => name !== "every" && name !== "some",
+);
+
 /** A depth-first search over the choices of a predicate's calls, each replayed from its start. */
 class LazyReader implements InputReader {
   readonly tuple: (number | null)[];
   /** Whether this call must be discarded, because a guessed node does not settle its quantifier. */
   isVoid = false;
-  /**
-   * Maps the source of each Skolemised callback of `every` or `some` to whether its quantifier was
-   * always the first that the predicate evaluated.
-   */
-  readonly skolemised = new Map<string, boolean>();
+  /** The methods that have been Skolemised. */
+  readonly skolemised = new Set<string>();
+  /** The callbacks that have been skipped for some nodes: the first with each text. */
+  readonly skipped = new Map<string, ItemTest>();
+  readonly #excluded: ReadonlySet<string>;
   readonly #sizes: readonly number[];
   readonly #choices: { taken: number; readonly count: number }[] = [];
-  #quantifiers = 0;
   #depth = 0;
 
-  constructor(sizes: readonly number[]) {
+  /** @param excluded the names of methods, and the texts of callbacks, to evaluate in full. */
+  constructor(sizes: readonly number[], excluded: ReadonlySet<string>) {
+    this.#excluded = excluded;
     this.#sizes = sizes;
     this.tuple = sizes.map(() => null);
   }
 
   rewind(): void {
-    [this.#depth, this.#quantifiers, this.isVoid] = [0, 0, false];
+    this.#depth = 0;
+    this.isVoid = false;
     this.tuple.fill(null);
   }
 
@@ -72,20 +100,26 @@ class LazyReader implements InputReader {
   }
 
   listOf(inputs: readonly number[], read: (input: number) => Observed): readonly Observed[] {
-    const quantify = (name: "every" | "some", test: ItemTest, self: unknown): boolean => {
-      const [source, isFirst] = [String(test), this.#quantifiers++ === 0];
-      if (!hasPureSyntax(source)) return Array.prototype[name].call(list, test, self);
-      this.skolemised.set(source, isFirst && this.skolemised.get(source) !== false);
+    const quantify = (name: string, given: readonly unknown[]): unknown => {
+      const { takesValue = false, resultAt } = QUANTIFIERS.get(name)!;
+      const [first, self] = given;
+      const test: ItemTest = takesValue ? (value) => value === first : (first as ItemTest);
+      const text = String(test);
+      const isUsual = takesValue ? given.length === 1 : typeof test === "function";
+      if (!isUsual || this.#excluded.has(name) || this.#excluded.has(text))
+        return Reflect.apply(Reflect.get(inputs, name) as Function, list, given);
+      this.skolemised.add(name);
+      if (!takesValue && !this.skipped.has(text)) this.skipped.set(text, test);
 
-      const settled = name === "some";
       const at = this.#choose(inputs.length + 1) - 1;
-      if (at < 0) return !settled;
-      if (Boolean(test.call(self, read(inputs[at]!), at, list)) !== settled) this.isVoid = true;
-      return settled;
+      if (at < 0) return resultAt(at);
+      const value = read(inputs[at]!);
+      if (Boolean(test.call(self, value, at, list)) === (name === "every")) this.isVoid = true;
+      return resultAt(at, value);
     };
     const get = (target: object, key: string | symbol): unknown => {
-      if (key === "every" || key === "some")
-        return (test: ItemTest, self: unknown) => quantify(key, test, self);
+      if (typeof key === "string" && QUANTIFIERS.has(key))
+        return (...given: readonly unknown[]) => quantify(key, given);
       const found: unknown = Reflect.get(target, key);
       return typeof found === "number" && key !== "length" ? read(found) : found;
     };
@@ -106,14 +140,17 @@ class LazyReader implements InputReader {
  * Covers the violating tuples by cubes. Returns null if laziness gains nothing or takes too many
  * calls, or if a sample of tuples contradicts the cubes. `isAssumed` says that the syntax does not
  * show the callbacks to be free of side effects.
- * @param predicate the predicate's source.
+ * @param excluded the names of methods, and the texts of callbacks, to evaluate in full.
  */
 export const cubesByQuantifiers = (
   sizes: readonly number[],
   violates: (reader: InputReader) => boolean,
-  predicate: string,
+  predicate: object,
+  sources: Sources,
+  excluded: ReadonlySet<string>,
 ): { readonly cubes: readonly ValueCube[]; readonly isAssumed: boolean } | null => {
-  const reader = new LazyReader(sizes);
+  const reader = new LazyReader(sizes, excluded);
+  const hasSideEffects = cached((test: ItemTest) => findSideEffects(test, sources) === "found");
   const found = new Map<string, ValueCube>();
   let calls = 0;
   do {
@@ -123,17 +160,26 @@ export const cubesByQuantifiers = (
         reader.tuple.join(),
         reader.tuple.map((value) => (value === null ? null : [value])),
       );
+    for (const [text, test] of reader.skipped)
+      if (hasSideEffects(test))
+        return cubesByQuantifiers(
+          sizes,
+          violates,
+          predicate,
+          sources,
+          new Set([...excluded, text]),
+        );
+
     // A predicate that reads everything gains nothing from laziness.
-    if (reader.skolemised.size === 0 && !reader.tuple.includes(null)) return null;
+    const isQuantified = reader.skolemised.has("every") || reader.skolemised.has("some");
+    if (!isQuantified && !reader.tuple.includes(null)) return null;
   } while (reader.advance());
 
   const cubes = sizes.reduceRight(mergedAlong, [...found.values()]);
   const isRight = (tuple: readonly number[]): boolean =>
     violates(readerOfTuple(tuple)) ===
     cubes.some((cube) => cube.every((values, at) => values?.includes(tuple[at]!) ?? true));
-  const isAssumed = [...reader.skolemised].some(
-    ([passed, isFirst]) => !isLeadingQuantifier(predicate, passed, isFirst),
-  );
+  const isAssumed = reader.skipped.size > 0 && findSideEffects(predicate, sources) !== "none";
   return sampleTuples(sizes).every(isRight) ? { cubes, isAssumed } : null;
 };
 

@@ -1,19 +1,13 @@
 /**
- * Gives the symbolic interpreter the code of a live function: the syntax tree, parsed from
+ * Reads the code of a live function: the syntax tree, parsed from
  * `toString()`, and the values of its closure variables, read through the V8 inspector.
+ * Coverage counters are left out of the tree. Digests do not use it: they hash the raw text.
  */
+import { cached } from "../../../base/collections.ts";
 import { closedOver, loadParser } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
-import { descendantsOf, type FunctionNode, isFunctionNode } from "./tree.ts";
-
-export interface FunctionSource {
-  /** The syntax tree of the function or, for a class, of its constructor. */
-  readonly node: FunctionNode;
-  /**
-   * The values of the closure variables that the function's source mentions. Globals are left out.
-   */
-  readonly variables: ReadonlyMap<string, unknown>;
-}
+import { removeInstrumentation } from "./instrumentation.ts";
+import { descendantsOf, type FunctionSource, isFunctionNode } from "./tree.ts";
 
 const NAME = /[$\p{ID_Continue}]+/gu;
 
@@ -45,24 +39,28 @@ export const builtInOf = (callee: object): BuiltIn | undefined =>
  * is enough, since rules may not assign to its variables.
  */
 export class Sources {
-  readonly #parse = loadParser();
   readonly #known = new WeakMap<object, FunctionSource | null>();
+  readonly #asWritten = cached((callee: object) => this.#read(callee));
 
   /**
    * Returns a function's syntax tree and closure. Returns null for a native or bound function, and
    * for a class with fields or a superclass.
    */
   of(callee: object): FunctionSource | null {
-    if (!this.#known.has(callee)) this.#known.set(callee, this.#read(callee));
+    if (!this.#known.has(callee)) {
+      const source = this.#read(callee);
+      if (source !== null) removeInstrumentation(source, this.#asWritten);
+      this.#known.set(callee, source);
+    }
     return this.#known.get(callee)!;
   }
 
   #read(callee: object): FunctionSource | null {
+    const parse = loadParser();
     const text = Function.prototype.toString.call(callee);
     // A method parses only inside an object literal. In both forms the source starts on line 2,
     // which `samplingCauseOf` relies on to report positions.
-    const program =
-      orNull(() => this.#parse(`(\n${text}\n)`)) ?? orNull(() => this.#parse(`({\n${text}\n})`));
+    const program = orNull(() => parse(`(\n${text}\n)`)) ?? orNull(() => parse(`({\n${text}\n})`));
     if (program === null) return null;
 
     const outer = descendantsOf(program, (inner) => !isFunctionNode(inner));

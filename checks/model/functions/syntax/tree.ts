@@ -46,7 +46,7 @@ interface Keyed {
   computed: boolean;
 }
 
-type Identifier = NodeOf<{ Identifier: { name: string } }>;
+export type Identifier = NodeOf<{ Identifier: { name: string } }>;
 export type Spread = NodeOf<{ SpreadElement: { argument: Expression } }>;
 export type Member = NodeOf<{ MemberExpression: Access; OptionalMemberExpression: Access }>;
 export type CallNode = NodeOf<{ CallExpression: Invocation; OptionalCallExpression: Invocation }>;
@@ -135,6 +135,7 @@ export type StatementNode =
         }[];
       };
       ForOfStatement: { left: Declaration | PatternNode; right: Expression; body: StatementNode };
+      ForInStatement: { left: Declaration | PatternNode; right: Expression; body: StatementNode };
       TryStatement: { block: BlockNode; finalizer: BlockNode | null };
       WhileStatement: { test: Expression; body: StatementNode };
       ForStatement: {
@@ -145,13 +146,47 @@ export type StatementNode =
       };
     }>;
 
-export type SyntaxNode = Expression | StatementNode | PatternNode | FunctionNode;
+export type SyntaxNode =
+  | Expression
+  | StatementNode
+  | PatternNode
+  | FunctionNode
+  | NodeOf<{ CatchClause: { param: PatternNode | null } }>;
+
+export interface FunctionSource {
+  /** The syntax tree of the function or, for a class, of its constructor. */
+  readonly node: FunctionNode;
+  /**
+   * The values of the closure variables that the function's source mentions. Globals are left out.
+   */
+  readonly variables: ReadonlyMap<string, unknown>;
+}
 
 export const isFunctionNode = (node: object): node is FunctionNode => "params" in node;
 
 /** Returns a call's callee, without the `(0, module.name)` that transpilers wrap around imports. */
-export const calleeOf = ({ callee }: CallNode): Expression =>
+export const calleeOf = ({ callee }: Invocation): Expression =>
   callee.type === "SequenceExpression" ? callee.expressions.at(-1)! : callee;
+
+/** The name `b` of `a.b`, `a["b"]` or `{ b: c }`; null if it is computed, and for other nodes. */
+export const memberNameOf = (node: object): string | null => {
+  const { property, key = property, computed } = node as Partial<Access & Keyed>;
+  if (key?.type === "StringLiteral") return key.value;
+  return key?.type === "Identifier" && !computed ? key.name : null;
+};
+
+/** The variables and fields to which a pattern assigns. */
+export const targetsIn = (pattern: PatternNode | null): readonly (Identifier | Member)[] => {
+  if (pattern === null) return [];
+  if (pattern.type === "RestElement") return targetsIn(pattern.argument);
+  if (pattern.type === "AssignmentPattern") return targetsIn(pattern.left);
+  if (pattern.type === "ArrayPattern") return pattern.elements.flatMap(targetsIn);
+  if (pattern.type !== "ObjectPattern") return [pattern];
+  return pattern.properties.flatMap((field) => targetsIn("value" in field ? field.value : field));
+};
+
+export const identifiersIn = (pattern: PatternNode | null): readonly Identifier[] =>
+  targetsIn(pattern).filter((target) => target.type === "Identifier");
 
 export const childrenOf = (node: object): readonly SyntaxNode[] =>
   Object.values(node)

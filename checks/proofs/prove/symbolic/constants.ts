@@ -9,15 +9,12 @@ import { globalScope, locateRules } from "../../../base/host/host.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
 import { isObject } from "./opaque.ts";
 import { computeConstant } from "./operators.ts";
-import {
-  builtInOf,
-  type FunctionSource,
-  type Sources,
-} from "../../../model/functions/syntax/sources.ts";
+import { builtInOf, type Sources } from "../../../model/functions/syntax/sources.ts";
 import {
   calleeOf,
   type CallNode,
   descendantsOf,
+  type FunctionSource,
   type SyntaxNode,
 } from "../../../model/functions/syntax/tree.ts";
 import { SizeFlow, type SizeShape } from "./size-flow.ts";

@@ -303,6 +303,12 @@ class Evaluator implements Expressions {
   ): unknown {
     if (typeof callee !== "function") return giveUp("it calls a value that is no function");
     const { execution, apply } = this;
+    if ((key === "call" || key === "apply") && callee === Reflect.get(Function.prototype, key)) {
+      const [self, ...rest] = requireNoSpread(given);
+      const passed = key === "call" ? rest : itemsOf(rest[0] ?? []);
+      return this.#call(receiver, self, (receiver as Function).name, passed);
+    }
+
     const builtIn = builtInOf(callee);
     if (builtIn === "equal") return this.#areEqual(requireNoSpread(given));
     if (builtIn === "put" || builtIn === "remove")

@@ -4,6 +4,11 @@
  * and receives a symbolic value only if it moves the value without inspecting it, as `push` does.
  */
 import { globalScope } from "../../../base/host/host.ts";
+import {
+  LISTING_NATIVES,
+  MUTATING_METHODS,
+  PURE_NATIVES,
+} from "../../../model/functions/syntax/natives.ts";
 import { knownVotesOf } from "../extraction/opaque-votes.ts";
 import type { Execution } from "./execution.ts";
 import { type Apply, flatten, isSameItem, setOf } from "./lists.ts";
@@ -29,35 +34,16 @@ const MAPPING = words("map forEach reduce reduceRight");
 const MOVING = words("push unshift pop shift reverse toReversed entries keys values");
 /** Methods of arrays that select items by index. The items may be symbolic, but the indices not. */
 const INDEXING = words("at slice");
-export const MUTATING_METHODS = words(
-  "push unshift pop shift reverse sort splice fill add set delete clear",
-);
 const READING = words(
   "join indexOf lastIndexOf toSorted toSpliced with has get entries keys values forEach",
 );
 /** The methods that return a new collection. */
 const CREATING = words("map filter slice split toReversed toSorted toSpliced with");
 
-const methodsOf = (holder: object, except = ""): readonly unknown[] =>
-  Object.getOwnPropertyNames(holder).flatMap((name): unknown =>
-    name === except ? [] : [Reflect.get(holder, name)],
-  );
-
-/** Built-in functions without side effects, which may run natively if no argument is symbolic. */
-const PURE = new Set<unknown>([
-  ...methodsOf(Math, "random"),
-  ...methodsOf(Number),
-  parseInt,
-  parseFloat,
-  isNaN,
-  isFinite,
-  JSON.stringify,
-  JSON.parse,
-  Array.of,
-]);
-
-/** Functions that list the fields of their first argument. */
-const LISTING = new Set<unknown>([Object.keys, Object.values, Object.entries, Reflect.ownKeys]);
+/** The methods with which a compiler's helpers for `{ ...record }` test a field. */
+const FIELD_TESTS = new Set(
+  words("hasOwnProperty propertyIsEnumerable").map((name): unknown => Reflect.get({}, name)),
+);
 
 /** The methods of `console` that only print. */
 const LOGGING = words("log info debug warn error trace dir table");
@@ -87,6 +73,9 @@ export const callNative = (call: NativeCall, name: PropertyKey | null): unknown 
     return undefined;
   }
 
+  if (FIELD_TESTS.has(callee))
+    return Reflect.apply(callee, requireFields(receiver), requirePlain(call.given, "looks up"));
+
   const prototype = prototypeOf(receiver);
   const isMethod = typeof name === "string" && prototype && Reflect.get(prototype, name) === callee;
   if (!isMethod) return callFunction(call);
@@ -113,8 +102,8 @@ const prototypeOf = (receiver: unknown): object | undefined => {
 const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown => {
   const [first, second] = given;
   const run = (...values: readonly unknown[]): unknown => Reflect.apply(callee, undefined, values);
-  if (PURE.has(callee)) return run(...requirePlain(given, `calls ${callee.name} with`));
-  if (LISTING.has(callee)) return execution.markCreated(run(requireFields(first)));
+  if (PURE_NATIVES.has(callee)) return run(...requirePlain(given, `calls ${callee.name} with`));
+  if (LISTING_NATIVES.has(callee)) return execution.markCreated(run(requireFields(first)));
 
   switch (callee) {
     case Number:
@@ -122,6 +111,8 @@ const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown 
       // Pass only the first argument. In `list.map(Number)`, `Number` also gets the item's index,
       // which it ignores but which may be symbolic.
       return run(...requirePlain(given.slice(0, 1), `calls ${callee.name} with`));
+    case Object:
+      return requireFields(first);
     case Boolean:
       return execution.isTruthy(requireNoSpread(given)[0]);
     case Array.isArray:
@@ -133,6 +124,9 @@ const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown 
         : Object.is(first, second);
     case Object.freeze:
       return requireNoSpread(given)[0];
+    case Object.getOwnPropertyDescriptors:
+      return run(requireFields(first));
+    case Object.getOwnPropertyDescriptor:
     case Object.hasOwn:
       return run(requireFields(first), requirePlain(second, "looks up"));
     case Object.assign:
@@ -147,11 +141,28 @@ const callFunction = ({ execution, apply, callee, given }: NativeCall): unknown 
     case RegExp:
       return constructNative(execution, callee, given);
     case Object.defineProperty:
-      // Transpilers emit `Object.defineProperty(fn, "name", ...)` to keep names. It is skipped.
-      return typeof first === "function" && second === "name" ? first : NOT_NATIVE;
+      // Compilers emit `Object.defineProperty(fn, "name", ...)` to keep names. It is skipped.
+      if (typeof first === "function" && second === "name") return first;
+      return defineFields(execution, first, {
+        [requirePlain(second as string, "looks up")]: given[2],
+      });
+    case Object.defineProperties:
+      return defineFields(execution, first, requireFields(second));
     default:
       return NOT_NATIVE;
   }
+};
+
+/** Defines plain fields of a new record, as a compiler's helpers for `{ ...record }` do. */
+const defineFields = (execution: Execution, record: unknown, descriptors: object): unknown => {
+  execution.requireMutable(record);
+  for (const key of Reflect.ownKeys(descriptors)) {
+    const descriptor: PropertyDescriptor = requireFields(Reflect.get(descriptors, key));
+    if (Array.isArray(record) || !("value" in descriptor) || descriptor.enumerable !== true)
+      giveUp("it defines a getter, a setter or a hidden field; use a plain field");
+    requirePlain([descriptor.writable, descriptor.configurable], "defines a field with");
+  }
+  return Object.defineProperties(record, descriptors as PropertyDescriptorMap);
 };
 
 /** Records that the running code has created a value and all objects in it, and may mutate them. */

@@ -9,9 +9,9 @@
  */
 import { getOrCreate } from "../../../base/collections.ts";
 import { type Fields, orNull } from "../../../base/values.ts";
-import { MUTATING_METHODS } from "./natives.ts";
+import { MUTATING_METHODS } from "../../../model/functions/syntax/natives.ts";
 import { isObject } from "./opaque.ts";
-import { builtInOf, type FunctionSource } from "../../../model/functions/syntax/sources.ts";
+import { builtInOf } from "../../../model/functions/syntax/sources.ts";
 import {
   calleeOf,
   type CallNode,
@@ -20,6 +20,7 @@ import {
   isFunctionNode,
   type Declaration,
   type PatternNode,
+  type FunctionSource,
   type SyntaxNode,
 } from "../../../model/functions/syntax/tree.ts";
 

@@ -21,6 +21,7 @@ import {
   descendantsOf,
   type Expression,
   type FunctionNode,
+  identifiersIn,
   isFunctionNode,
   type PatternNode,
   type StatementNode,
@@ -66,19 +67,10 @@ export const withSite = (
 export const giveUpAt = ({ type }: { readonly type: string }): never =>
   giveUp(`it uses a ${type.replaceAll(/\B[A-Z]/g, " $&").toLowerCase()}; write it without`);
 
-const namesIn = (pattern: PatternNode | null): readonly string[] => {
-  if (pattern?.type === "Identifier") return [pattern.name];
-  if (pattern?.type === "RestElement") return namesIn(pattern.argument);
-  if (pattern?.type === "AssignmentPattern") return namesIn(pattern.left);
-  if (pattern?.type === "ArrayPattern") return pattern.elements.flatMap(namesIn);
-  if (pattern?.type !== "ObjectPattern") return [];
-  return pattern.properties.flatMap((field) => namesIn("value" in field ? field.value : field));
-};
-
 const namesDeclaredBy = (nodes: readonly SyntaxNode[], isVar: boolean): readonly string[] =>
   nodes.flatMap((node) =>
     node.type === "VariableDeclaration" && (node.kind === "var") === isVar
-      ? node.declarations.flatMap(({ id }) => namesIn(id))
+      ? node.declarations.flatMap(({ id }) => identifiersIn(id)).map(({ name }) => name)
       : [],
   );
 
@@ -87,6 +79,13 @@ const HOISTED = new WeakMap<BlockNode, readonly string[]>();
 
 /** The names that each block declares with `let` and `const`. */
 const BLOCK_SCOPED = new WeakMap<readonly StatementNode[], readonly string[]>();
+
+/** The keys that `for...in` visits. */
+const enumerableKeysOf = (value: unknown): readonly string[] => {
+  const keys = [];
+  for (const key in requireFields(value)) keys.push(key);
+  return keys;
+};
 
 export class Statements {
   readonly #expressions: Expressions;
@@ -228,6 +227,7 @@ export class Statements {
       }
       case "SwitchStatement":
         return this.#switch(node, scope);
+      case "ForInStatement":
       case "ForOfStatement":
         return this.#forOf(node, scope);
       case "WhileStatement":
@@ -282,10 +282,14 @@ export class Statements {
     return completion === "break" ? undefined : completion;
   }
 
-  #forOf({ left, right, body }: Of<"ForOfStatement">, outer: Scope): Completion {
+  #forOf(
+    { type, left, right, body }: Of<"ForOfStatement" | "ForInStatement">,
+    outer: Scope,
+  ): Completion {
     const isDeclared = left.type === "VariableDeclaration";
     const pattern = isDeclared ? left.declarations[0]!.id : left;
-    const source = this.#expressions.evaluate(right, outer);
+    const value = this.#expressions.evaluate(right, outer);
+    const source = type === "ForInStatement" ? enumerableKeysOf(value) : value;
     const iterate = (item: unknown): Completion => {
       const scope = outer.child();
       this.bind(pattern, item, scope, isDeclared && left.kind !== "var");
