@@ -99,6 +99,7 @@ const WARNINGS = {
       "lemmas may have proved less than intended, which a search at a smaller size would show: " +
       `no run was found that ${doubts.join("; or ")}`,
   }),
+  "vacuous-at-size": (size: string, reason: string) => ({ text: `at ${size}, ${reason}` }),
 
   // A checkpoint stores only the texts of its warnings.
   restored: (text: string) => ({ text }),

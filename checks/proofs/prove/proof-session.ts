@@ -16,6 +16,7 @@ import { lookUpModelPart } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
 import type { FamilyReport, PropertyProof } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
+import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
 import { and, type Formula, TRUE } from "../solver/formula.ts";
 import { type Ambiguity, findAmbiguity, type ReadingFormulas } from "../solver/readings.ts";
@@ -275,7 +276,9 @@ export class ProofSession {
       .slice(-1)
       .flatMap(({ size, report: { warnings, vacuity } }) => [
         ...warnings,
-        ...vacuity.map((reason) => `at ${faultSizeText(size)}, ${reason}`),
+        ...vacuity.map((reason) =>
+          modelWarningText(modelWarning("vacuous-at-size", faultSizeText(size), reason)),
+        ),
       ]);
   }
 

@@ -17,7 +17,7 @@ type Emitter = "all" | "self" | number;
 
 export const stepsOfFlows = (automaton: FlowAutomaton): StepSystem => {
   const { family, parties, steps } = automaton;
-  const emitters = cached((_: FlowOutput) => new Set<Emitter>());
+  const emitters = cached<Set<Emitter>, FlowOutput>(() => new Set());
   const ids = new Map<FlowOutput, number>();
   const counted = new Map<string, readonly FlowOutput[]>();
 
@@ -60,11 +60,13 @@ export const stepsOfFlows = (automaton: FlowAutomaton): StepSystem => {
     },
     take: () => {
       const led = step.leaders.find(({ leader }) => leader === "self");
-      const toSelf = step.sends
-        .filter(({ to }) => to.every((recipient) => recipient === "self"))
-        .map(({ message }) => automaton.outputOf(step.to.party, message));
+      const toSelf = new Set(
+        step.sends
+          .filter(({ to }) => to.every((recipient) => recipient === "self"))
+          .map(({ message }) => automaton.outputOf(step.to.party, message)),
+      );
       for (const output of step.outputs)
-        emitters(output).add(toSelf.includes(output) ? "self" : (led?.round ?? "all"));
+        emitters(output).add(toSelf.has(output) ? "self" : (led?.round ?? "all"));
     },
   });
 
