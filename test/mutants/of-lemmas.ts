@@ -96,15 +96,15 @@ export const LEMMAS: readonly Mutant[] = [
   },
   {
     name: "lemmas-pass-with-an-unused-budget",
-    ...inCheck("lemma-check", REPORTS),
-    find: "if (unused !== undefined)",
-    replace: "if (false)",
+    ...inCheck("findings", REPORTS),
+    find: "runs.tables.environment.spent.has(obligation.pool!)",
+    replace: "true",
   },
   {
     name: "lemmas-pass-without-a-step",
-    ...inCheck("lemma-check", REPORTS),
-    find: "this.#runs.hasMoved ?",
-    replace: "true ?",
+    ...inCheck("findings", REPORTS),
+    find: " && runs.hasMoved",
+    replace: "",
   },
   {
     name: "lemmas-ignore-an-unconfirmed-run",
