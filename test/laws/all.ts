@@ -7,6 +7,7 @@ import { OF_FORMULAS } from "./of-formulas.ts";
 import { OF_LANGUAGE } from "./of-language.ts";
 import { OF_LEMMAS } from "./of-lemmas.ts";
 import { OF_LIVENESS } from "./of-liveness.ts";
+import { OF_METHODS } from "./of-methods.ts";
 import { OF_PROOFS } from "./of-proofs.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
 import { OF_REFINEMENT } from "./of-refinement.ts";
@@ -18,6 +19,7 @@ import { OF_COMMANDS } from "./of-commands.ts";
 import { OF_TRAITORS } from "./of-traitors.ts";
 
 export const LAWS: readonly Law[] = [
+  ...OF_METHODS,
   ...OF_REDUCTIONS,
   ...OF_DEFERRAL,
   ...OF_CHOICES,

@@ -28,6 +28,8 @@ export interface RuleSpec {
   /** `overflow` increments a field without regard to its schema. */
   readonly update: readonly [Field, "set" | "max" | "increment" | "overflow", number] | null;
   readonly send: readonly [to: "from" | "peers" | "self", tag: string] | null;
+  /** Whether the rule builds its message, but forgets to send it. */
+  readonly forgets?: boolean;
 }
 
 export interface MessageSpec {
@@ -116,13 +118,13 @@ const updated = (state: Any, [field, kind, value]: NonNullable<RuleSpec["update"
 };
 
 const ruleOf =
-  ({ guard, ignores, update, send }: RuleSpec, to: Any) =>
+  ({ guard, ignores, update, send, forgets }: RuleSpec, to: Any) =>
   (state: Any, { from }: Any, { peers, self }: Any) => {
     const [field, test, value] = guard ?? ["y", "<", Infinity];
     if (test === "<" ? state[field] >= value : state[field] !== value)
       return ignores ? become(state) : null;
     const sends = send === null ? [] : [to({ from: from ?? peers, peers, self }[send[0]], send[1])];
-    return become(update === null ? state : updated(state, update), ...sends);
+    return become(update === null ? state : updated(state, update), ...(forgets ? [] : sends));
   };
 
 /** By default there is a property for each observable state and step, to expose any that is missed. */

@@ -188,7 +188,7 @@ const comparedWithFastest = async (model: Model): Promise<readonly string[] | nu
 
 const fastest = law({
   name: "fastest",
-  statement: "fastest changes no status, and adds no assumption",
+  statement: "fastest changes no status, and neither adds nor loses an assumption",
   draw: (prng) => nearlySymmetric(prng),
   test: (spec) => comparedWithFastest(modelOf(spec)),
   covers: ["symmetric", "deferredSteps"],

@@ -12,7 +12,7 @@ import {
   put,
 } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
-import { checked, expectSame, reference, varied } from "./outcome.ts";
+import { checked, expectSameStatuses, reference, varied } from "./outcome.ts";
 import type { Any } from "./table-models.ts";
 
 /** Builds a model with one scenario. `partsOf` receives the builders for its declared roles. */
@@ -98,7 +98,7 @@ const values = law({
       await checked(modelOf(CODINGS.number)),
     ];
     assert.equal(coded.states, plain.states);
-    return expectSame(coded, plain);
+    return expectSameStatuses(coded, plain);
   },
   covers: ["violated", "holds-within-bounds"],
   quickModels: 100,
@@ -179,7 +179,7 @@ const certificates = law({
       await checked(modelOf(true), limits),
       await checked(modelOf(false), limits),
     ];
-    if (anonymous.assumptions === undefined) return expectSame(anonymous, named);
+    if (anonymous.assumptions === undefined) return expectSameStatuses(anonymous, named);
     assert.ok(shown > made, "a smaller certificate needs no assumption");
     return ["assumed"];
   },

@@ -1,9 +1,10 @@
 /** Metamorphic laws: each state-space reduction preserves the verdict, or names its assumption. */
 import { strict as assert } from "node:assert";
 import type { Prng } from "../fuzz/prng.ts";
+import { assumptionsOf } from "./claims.ts";
 import * as edges from "./edges.ts";
 import { law } from "./law.ts";
-import { assumptionsOf, checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
+import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
 import { KINDS, modelOf, randomSpec, type Spec } from "./table-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
 import { randomMessages, messageModelOf } from "./message-models.ts";
@@ -123,7 +124,7 @@ const lossy = law({
   draw: (prng) => edges.steered(prng, randomSpec(prng), edges.OF_LOSS),
   test: async (spec) => {
     const model = modelOf(spec);
-    const plain = await reference(varied(model, { faults: { drop: Infinity } }));
+    const plain = await reference(varied(model, { faults: { drop: Infinity }, unused: ["drop"] }));
     if (plain === null) return null;
     const reduced = await checked(varied(model, { lossy: true }));
     return reduced.stopped === null ? expectSame(reduced, plain) : null;

@@ -8,7 +8,7 @@ import * as edges from "./edges.ts";
 import { law } from "./law.ts";
 import {
   checked,
-  expectSame,
+  expectSameStatuses,
   expectStillViolated,
   reference,
   statusesOf,
@@ -81,7 +81,10 @@ const jointSteps = law({
   },
   test: async (spec) => {
     const request = await reference(modelOf(spec));
-    return request && expectSame(await checked(modelOf({ ...spec, picksJointly: true })), request);
+    return (
+      request &&
+      expectSameStatuses(await checked(modelOf({ ...spec, picksJointly: true })), request)
+    );
   },
   covers: ["violated", "holds-within-bounds"],
   quickModels: 150,
@@ -150,7 +153,7 @@ const renaming = law({
     if (named === null) return null;
     const renamed = await checked(varied(modelOf({ ...spec, isRenamed: true }), more));
     assert.deepEqual([renamed.verdict, renamed.states], [named.verdict, named.states]);
-    return expectSame(renamed, named);
+    return expectSameStatuses(renamed, named);
   },
   covers: ["violated", "holds-within-bounds"],
   quickModels: 100,

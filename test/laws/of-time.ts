@@ -8,12 +8,13 @@ import { withObsolete } from "../fuzz/obsolete.ts";
 import type { Recipe } from "../fuzz/recipe.ts";
 import { explore } from "../fuzz/reference.ts";
 import { systemOf } from "../fuzz/semantics.ts";
+import { assumptionsOf } from "./claims.ts";
 import { law } from "./law.ts";
 import { comparedWithReduce } from "./of-reductions.ts";
 import {
-  assumptionsOf,
   checked,
   expectSame,
+  expectSameStatuses,
   expectStillViolated,
   MAX_STATES,
   reference as referenceWith,
@@ -130,7 +131,10 @@ const idling = law({
     const skipping = await reference(model);
     const idle = skipping && (await referenceWith(withIdling(model)));
     if (skipping === null || idle === null) return null;
-    return [...expectSame(idle, skipping), ...(idle.states > skipping.states ? ["skips"] : [])];
+    return [
+      ...expectSameStatuses(idle, skipping),
+      ...(idle.states > skipping.states ? ["skips"] : []),
+    ];
   },
   covers: [...VERDICTS, "skips"],
   quickModels: 12,

@@ -3,7 +3,14 @@ import { strict as assert } from "node:assert";
 import type { Schema as S } from "@effect/schema";
 import { type Model, passesFor } from "../../models/language/protocol.ts";
 import { law } from "./law.ts";
-import { checked, expectSame, MAX_STATES, reference, varied } from "./outcome.ts";
+import {
+  checked,
+  expectSame,
+  expectSameStatuses,
+  MAX_STATES,
+  reference,
+  varied,
+} from "./outcome.ts";
 import { FLAWS, randomSignatures, signatureModelOf } from "./signature-models.ts";
 import { randomVotes, voteModelOf } from "./vote-models.ts";
 
@@ -48,7 +55,7 @@ const flaws = law({
     const model = signatureModelOf(spec, true);
     const written = await checked(signatureModelOf(spec, false));
     const flawed = await checked(model, { bug: "weak" });
-    expectSame(flawed, written);
+    expectSameStatuses(flawed, written);
     const isFlawsFault =
       flawed.verdict === "violated" && (await checked(model)).verdict !== "violated";
     return isFlawsFault ? spec.flaws : [flawed.properties[0]!.status];

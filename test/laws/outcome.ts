@@ -5,16 +5,19 @@ import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { exceedsLimits } from "../fuzz/compare.ts";
+import { excessClaims, isIndependentOfSteps } from "./claims.ts";
 import { Skipped } from "./law.ts";
 
 /** Larger models are skipped: many generated state spaces are infinite. */
 export const MAX_STATES = 600;
 
+export const scenarioOf = ({ scenarios }: Model): Scenario => Object.values(scenarios)[0]!;
+
 /** Returns the model with fields of its only scenario overridden; fault budgets are merged. */
 export const varied = (model: Model, more: object): Model => {
   const [[name, one], other] = [Object.entries(model.scenarios)[0]!, more as Partial<Scenario>];
-  const faults = { ...one.faults, ...other.faults };
-  return { ...model, scenarios: { [name]: { ...one, ...other, faults } } };
+  const merged = other.faults && { faults: { ...one.faults, ...other.faults } };
+  return { ...model, scenarios: { [name]: { ...one, ...other, ...merged } } };
 };
 
 /** Like `replayed`, but skips a model whose report is that of a search beyond its limits. */
@@ -40,25 +43,25 @@ export const reference = async (model: Model, options: CheckOptions = {}) => {
   return report.stopped === null && report.problem === null ? report : null;
 };
 
-/** The assumptions of a verdict, and those on which only individual properties rely. */
-export const assumptionsOf = ({ assumptions = [], holdingAssumptions = [] }: CheckReport) => [
-  ...assumptions,
-  ...holdingAssumptions,
-];
-
 export const statusesOf = ({ properties, problem }: CheckReport): readonly string[] =>
   problem === null
     ? properties.map(({ name, status }) => `${name} ${status}`)
     : [`invalid: ${problem.rule}: ${problem.message}`];
 
 /**
- * Asserts that checks with and without a state-space reduction agree. Returns whether the reduction
- * was abandoned, and the verdict.
+ * Asserts that the checks of two related models give each property the same status. Returns whether
+ * the first has abandoned a reduction, and the verdict.
  */
+export const expectSameStatuses = (first: CheckReport, second: CheckReport): readonly string[] => {
+  assert.deepEqual(statusesOf(first), statusesOf(second));
+  assert.equal(first.verdict === "violated", second.verdict === "violated");
+  return [first.fallbacks === undefined ? "reduced" : "fell back", second.verdict];
+};
+
+/** Asserts that a check with a reduction decides all that the plain search does, and claims no more. */
 export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly string[] => {
-  assert.deepEqual(statusesOf(reduced), statusesOf(plain));
-  assert.equal(reduced.verdict === "violated", plain.verdict === "violated");
-  return [reduced.fallbacks === undefined ? "reduced" : "fell back", plain.verdict];
+  assert.deepEqual(excessClaims(reduced, plain, isIndependentOfSteps), []);
+  return expectSameStatuses(reduced, plain);
 };
 
 /**

@@ -51,6 +51,10 @@ export interface VoteSpec {
   readonly hazards: readonly (typeof HAZARDS)[number][];
   readonly kinds: readonly (typeof KINDS)[number][];
   readonly scenario: object;
+  /** What a learner does with a vote that completes no quorum. Default: it stores the vote. */
+  readonly belowQuorum?: "declines" | "discards";
+  /** Whether a learner's timer flips a bit until it decides, so that it is not quiescent before. */
+  readonly polls?: boolean;
 }
 
 export const randomVotes = (prng: Prng): VoteSpec => {
@@ -80,11 +84,16 @@ export const randomVotes = (prng: Prng): VoteSpec => {
   };
 };
 
-const vocabularyOf = ({ holds, values, hazards }: VoteSpec): Any => {
+const vocabularyOf = ({ holds, values, hazards, polls }: VoteSpec): Any => {
   const value = int(0, values - 1);
   const Vote = signed({ value });
   const held = { nodes: NodeId, records: S.Struct({ by: NodeId, value }), signed: Vote }[holds];
-  const state = { decided: S.NullOr(value), ready: S.Boolean, round: int(0, 2) };
+  const state = {
+    decided: S.NullOr(value),
+    ready: S.Boolean,
+    round: int(0, 2),
+    ...(polls && { bit: S.Boolean }),
+  };
   return language.vocabulary({
     parameters: S.Struct({ traitors: int(0, 1) }),
     history: S.Struct({ mixed: S.Boolean }),
@@ -115,7 +124,7 @@ const isIgnored = (
   (hazards.includes("forwarded votes are obsolete") && from !== by) ||
   (hazards.includes("what the first voter sends is obsolete") && from === nodes.voter[0]);
 
-const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
+const learnerOf = ({ holds, quorum, hazards, belowQuorum, polls }: VoteSpec, to: Any) => {
   const has = (hazard: VoteSpec["hazards"][number]): boolean => hazards.includes(hazard);
   const count = (node: Any, value: number, { nodes }: Any, ...sends: Any[]) => {
     const same = [...node.votes]
@@ -141,6 +150,8 @@ const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
     if (isKnown || node.decided !== null || isIgnored(hazards, from, by, context)) return null;
     if (!node.ready && has("votes are thrown away until it is ready")) return become(node);
     const votes = add(node.votes, holds === "nodes" ? by : { by, value });
+    if (belowQuorum !== undefined && votes.size < quorum)
+      return belowQuorum === "declines" ? null : become(node);
     const thanks = has("answers the last voter") && context.nodes.voter.includes(by);
     return count({ ...node, votes }, value, context, ...(thanks ? [to(by, "Thanks")] : []));
   };
@@ -150,6 +161,7 @@ const learnerOf = ({ holds, quorum, hazards }: VoteSpec, to: Any) => {
       const ready = { ...node, ready: true };
       return has("does not count again when ready") ? become(ready) : count(ready, 0, context);
     }
+    if (polls) return become({ ...node, bit: !node.bit });
     if (has("a timer reads the votes") && node.votes.size === 1)
       return become({ ...node, decided: 0 });
     return has("a timer clears the votes") ? become({ ...node, votes: empty }) : null;
@@ -195,7 +207,13 @@ export const voteModelOf = (spec: VoteSpec): Model => {
     );
   };
   const seen = observe(observationOf(spec));
-  const start = { decided: null, ready: !waits, round: 0, votes: empty };
+  const start = {
+    decided: null,
+    ready: !waits,
+    round: 0,
+    votes: empty,
+    ...(spec.polls && { bit: false }),
+  };
   return model({
     name: "votes",
     source: "generated",

@@ -13,6 +13,7 @@ import { FUNCTIONS } from "./of-functions.ts";
 import { LEMMAS } from "./of-lemmas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
+import { METHODS } from "./of-methods.ts";
 import { PROOFS } from "./of-proofs.ts";
 import { REFINEMENT } from "./of-refinement.ts";
 import { REPORTS } from "./of-reports.ts";
@@ -52,6 +53,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...PROOFS,
   ...FLOWS,
   ...LEMMAS,
+  ...METHODS,
   ...COMPOSITION,
   ...REPORTS,
 ];

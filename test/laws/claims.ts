@@ -1,0 +1,147 @@
+/**
+ * Compares all that a user reads in a result with the report of the plain search. A result may
+ * leave anything unknown, and may add caveats. It must not contradict the search, or lose a caveat.
+ */
+import type { CheckReport, PropertyReport, Unexercised } from "../../checks/index.ts";
+import { isLiveness } from "../../checks/model/kinds.ts";
+
+type Status = Pick<PropertyReport, "name" | "kind" | "status" | "refinement">;
+
+/** A report of `check`, or as much of one as the report of another command has. */
+export interface Claims extends Partial<Omit<CheckReport, "properties">> {
+  readonly verdict: CheckReport["verdict"];
+  readonly properties: readonly Status[];
+}
+
+const PASS = "holds-within-bounds";
+
+/**
+ * The assumptions by which a result admits that its runs may differ from the model's. No other
+ * assumption excuses a difference. Composition, for example, assumes that the rules follow the
+ * declared recursion, but in the tested models they do.
+ */
+const ADDS_RUNS = /^obsolete messages are no longer|count those in flight|^a run with single votes/;
+const OMITS_RUNS = /(^nodes only count votes|are symmetric) \(partly verified/;
+
+const admitsDifference = (assumptions: readonly string[]): boolean =>
+  assumptions.some((text) => ADDS_RUNS.test(text) || OMITS_RUNS.test(text));
+
+/** The assumptions of a verdict, and those on which only individual properties rely. */
+export const assumptionsOf = ({ assumptions = [], holdingAssumptions = [] }: Claims) => [
+  ...assumptions,
+  ...holdingAssumptions,
+];
+
+const isAboutAllRuns = ({ status }: Status): boolean =>
+  ["holds", "not-met", "out-of-reach"].includes(status);
+const hasRun = ({ status }: Status): boolean => status === "violated" || status === "met";
+
+const missingFrom = (found: readonly string[], expected: readonly string[]): readonly string[] =>
+  expected.filter((text) => !found.includes(text));
+
+const counterpartOf = ({ name }: Status, { properties }: Claims): Status =>
+  properties.find((property) => property.name === name)!;
+
+const wrongVerdict = ({ verdict, assumptions = [] }: Claims, plain: Claims): readonly string[] => {
+  if (verdict === plain.verdict || verdict === "budget-exceeded") return [];
+
+  // A vacuous model lacks a run, which a technique cannot supply by omitting others.
+  const isAdmitted =
+    plain.verdict === "vacuous"
+      ? assumptions.some((text) => ADDS_RUNS.test(text))
+      : admitsDifference(assumptions);
+  return isAdmitted ? [] : [`the verdict is ${verdict}, not ${plain.verdict}`];
+};
+
+const wrongStatuses = (result: Claims, plain: Claims): readonly string[] =>
+  result.properties.flatMap((property) => {
+    const { name, status, refinement } = property;
+    const expected = counterpartOf(property, plain);
+    const isClaimed = result.verdict === PASS || isAboutAllRuns(property) || hasRun(property);
+    if (!isClaimed) return [];
+    if (status !== expected.status) return [`${name} is ${status}, not ${expected.status}`];
+    if (result.verdict !== PASS) return [];
+
+    const taken = missingFrom(refinement?.untaken ?? [], expected.refinement?.untaken ?? []);
+    return taken.map((rule) => `${name} is said to take ${rule}`);
+  });
+
+/** Drops the explanation after a colon or in parentheses, which may differ between searches. */
+const gistOf = (text: string): string => text.replace(/(: | \().*/s, "");
+
+/** One reason suffices for a vacuous verdict, but each reason that is given must be true. */
+const wrongVacuity = ({ verdict, vacuity }: Claims, plain: CheckReport): readonly string[] => {
+  if (verdict !== "vacuous" || plain.verdict !== "vacuous" || vacuity === undefined) return [];
+
+  const invented = missingFrom(plain.vacuity.map(gistOf), vacuity.map(gistOf));
+  return invented.map((reason) => `false vacuity: ${reason}`);
+};
+
+/** Lists the assumptions of `other` that a result lacks, although it makes a claim about all runs. */
+export const lostAssumptions = (result: Claims, other: Claims): readonly string[] => {
+  const claimed = result.properties.filter(isAboutAllRuns);
+  if (result.verdict !== PASS && claimed.length === 0) return [];
+
+  const named = result.verdict === PASS ? (result.assumptions ?? []) : assumptionsOf(result);
+  const needsFairness = claimed.some(({ kind }) => isLiveness(kind));
+  return missingFrom(named.map(gistOf), assumptionsOf(other).map(gistOf))
+    .filter((text) => needsFairness || !text.startsWith("fairness"))
+    .map((text) => `lost assumption: ${text}`);
+};
+
+/**
+ * Whether a note on what was not exercised can be given without knowing which steps are reachable. A
+ * method that also evaluates unreachable steps may miss the other notes: if only such a step sends a
+ * message, the message seems to be sent.
+ */
+export const isIndependentOfSteps = ({ kind }: Unexercised): boolean =>
+  !["fault", "unsent", "no-receiver", "no-effect", "constant", "constant-observation"].includes(
+    kind,
+  );
+
+const noteText = ({ kind, name, of }: Unexercised): string => [kind, name, of].join(" ").trim();
+
+const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => {
+  if (result.verdict !== PASS || plain.verdict !== PASS || result.warnings === undefined) return [];
+
+  const notesOf = ({ unexercised = [] }: Claims) => unexercised.map(noteText);
+  return [
+    ...missingFrom(result.warnings, plain.warnings).map((text) => `lost warning: ${text}`),
+    ...missingFrom(notesOf(result), notesOf(plain)).map((text) => `lost note: ${text}`),
+  ];
+};
+
+/**
+ * Lists what a result claims beyond the plain search.
+ * @param plain the report of a complete search that went on after violations.
+ * @param isRequired whether a pass must repeat this note of the search.
+ */
+export const excessClaims = (
+  result: Claims,
+  plain: CheckReport,
+  isRequired: (note: Unexercised) => boolean,
+): readonly string[] => {
+  // A check may end at a violation before it reaches the defect of an invalid model.
+  if (plain.verdict === "invalid-model")
+    return result.verdict === PASS ? wrongVerdict(result, plain) : [];
+
+  const comparisons = admitsDifference(assumptionsOf(result))
+    ? [wrongVerdict, lostAssumptions]
+    : [wrongVerdict, lostAssumptions, wrongStatuses, wrongVacuity, lostWarnings];
+  const expected = { ...plain, unexercised: plain.unexercised?.filter(isRequired) ?? [] };
+  return comparisons.flatMap((compare) => compare(result, expected));
+};
+
+/**
+ * Lists the claims about all runs that a search with more runs refutes.
+ * @param admission matches the assumption by which a result admits that it has omitted such runs.
+ */
+export const refutedClaims = (result: Claims, wider: Claims, admission: RegExp) => {
+  const assumptions = assumptionsOf(result);
+  if (wider.verdict === "invalid-model" || admitsDifference(assumptions)) return [];
+  if (assumptions.some((text) => admission.test(text))) return [];
+
+  return result.properties
+    .filter((property) => isAboutAllRuns(property) && hasRun(counterpartOf(property, wider)))
+    .map(({ name, status }) => `${name} is ${status}, but an omitted run refutes that`);
+};

@@ -1,0 +1,69 @@
+/**
+ * Enumerates simple questions. Some faults show only if one kind of property meets one value of a
+ * field, which a small random sample would miss.
+ */
+import { distinctBy } from "../../../checks/base/collections.ts";
+import { ALL_KINDS, type Atom, type DrawnProperty, NEVER } from "./properties.ts";
+import type { Trial } from "./trial.ts";
+import { type VariantName, VARIANTS } from "./variants.ts";
+
+export interface Sweep {
+  readonly variants: readonly VariantName[];
+  readonly kinds: readonly DrawnProperty["kind"][];
+  readonly options?: Trial["options"];
+  /** Whether each condition also asks for an empty inbox, and for one that is not. */
+  readonly readsInbox?: true;
+  /** Whether a false invariant determines the verdict, so that only a status can be wrong. */
+  readonly isBesideViolation?: true;
+}
+
+const about = (kind: DrawnProperty["kind"], goal: DrawnProperty["goal"]): DrawnProperty => ({
+  kind,
+  goal,
+  other: goal,
+});
+
+const trialOf = (
+  variants: Trial["variants"],
+  properties: Trial["properties"],
+  options: Trial["options"] = {},
+): Trial => ({ variants, properties, options: { goOn: true, ...options } });
+
+/** Returns a trial for each kind and atom, and for one impossible atom of each role. */
+export const trialsOfSweep = (sweep: Sweep, atoms: readonly Atom[]): readonly Trial[] => {
+  const impossible = distinctBy(atoms, ({ role }) => role).map((atom) => ({
+    ...atom,
+    value: NEVER,
+  }));
+  const beside = sweep.isBesideViolation
+    ? [about("always", { ...impossible[0]!, of: "none" })]
+    : [];
+  const standings = sweep.readsInbox
+    ? [true, false].map((isEmpty) => ({ standing: ["inboxEmpty", isEmpty] as const }))
+    : [{}];
+
+  return [...atoms, ...impossible]
+    .flatMap((atom) => standings.map((standing) => ({ ...atom, ...standing, of: "some" as const })))
+    .flatMap((goal) =>
+      sweep.kinds.map((kind) =>
+        trialOf(sweep.variants, [...beside, about(kind, goal)], sweep.options),
+      ),
+    );
+};
+
+/** Returns a trial with every kind of property, and a true invariant with each partner. */
+export const trialsOfVariant = (
+  name: VariantName,
+  partners: readonly VariantName[],
+  atom: Atom,
+): readonly Trial[] => {
+  const { kinds = ALL_KINDS } = VARIANTS[name];
+  const invariant = about("always", { ...atom, value: NEVER, of: "some" });
+  return [
+    trialOf(
+      [name],
+      kinds.map((kind) => about(kind, { ...atom, of: "some" })),
+    ),
+    ...partners.map((partner) => trialOf([name, partner], [invariant])),
+  ];
+};

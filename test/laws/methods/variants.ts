@@ -1,0 +1,200 @@
+/** The ways to decide a scenario other than by the plain search, and which of them combine. */
+import type { Technique } from "../../../checks/analyses/check/evidence/techniques.ts";
+import type { InternalCheckOptions } from "../../../checks/analyses/check/options.ts";
+import type { CheckOptions, CheckReport } from "../../../checks/index.ts";
+import type { Model } from "../../../models/language/protocol.ts";
+import type { Claims } from "../claims.ts";
+import { scenarioOf, varied } from "../outcome.ts";
+import { claimsOfBounds, claimsOfProof, claimsOfScenes } from "./commands.ts";
+import type { DrawnProperty } from "./properties.ts";
+
+/**
+ * Every technique needs a variant, except the two of the plain search itself: no option switches
+ * off the simplifications of `faults`. The other names are ways in which commands choose techniques.
+ */
+export type VariantName =
+  | Exclude<Technique, "search" | "faults">
+  | "fastest"
+  | "race"
+  | "scenes"
+  | "bounds";
+
+export interface Variant {
+  /** Switches it on in the scenario. */
+  readonly enable?: (model: Model) => Model;
+  readonly options?: InternalCheckOptions;
+  /** Default: `check`. */
+  readonly command?: (model: Model, options: CheckOptions) => Promise<Claims>;
+  /** Returns the model for the plain search, if that needs another scenario to mean the same. */
+  readonly baseline?: (model: Model) => Model;
+  /** Set if the baseline has more runs. Matches the assumption that must then name the omission. */
+  readonly omission?: RegExp;
+  /** Whether a search with it also evaluates steps that no run takes. */
+  readonly addsSteps?: true;
+  /** The kinds of properties that it usually decides, and that are drawn most often. Default: all. */
+  readonly kinds?: readonly DrawnProperty["kind"][];
+  /** Whether it has contributed to a result, and the check as a whole has not fallen back. */
+  readonly wasUsed: (result: Claims, plain: CheckReport) => boolean;
+}
+
+const keeps =
+  (name: string) =>
+  ({ fallbacks = [] }: Claims): boolean =>
+    fallbacks.every(({ reduction, property }) => reduction !== name || property !== null);
+
+/** Only a search has a number of states that shows the effect of a reduction. */
+const changesStates =
+  (name: string) =>
+  (result: Claims, plain: CheckReport): boolean =>
+    keeps(name)(result) && (result.method !== "search" || result.states !== plain.states);
+
+const byMethod = (method: NonNullable<CheckOptions["method"]>) => ({
+  options: { method },
+  wasUsed: (result: Claims) => result.method === method,
+});
+
+const OF_ROUNDS = ["always", "sometimes", "atQuiescence"] as const;
+const OF_LEMMAS = ["always", "sometimes", "alwaysStep", "budget"] as const;
+
+export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
+  symmetric: {
+    enable: (model) => varied(model, { symmetric: true }),
+    wasUsed: changesStates("symmetric"),
+  },
+  reduce: {
+    addsSteps: true,
+    kinds: [...OF_LEMMAS, "atQuiescence", "noDeadlock", "refines"],
+    options: { reduce: true },
+    wasUsed: ({ reduced }) => reduced !== undefined,
+  },
+  countsVotes: {
+    addsSteps: true,
+    enable: (model) => varied(model, { countsVotes: true }),
+    wasUsed: changesStates("countsVotes"),
+  },
+  lossy: {
+    enable: (model) => varied(model, { lossy: true }),
+    baseline: (model) =>
+      varied(model, {
+        faults: { drop: Infinity },
+        unused: [...(scenarioOf(model).unused ?? []), "drop"],
+      }),
+    wasUsed: changesStates("lossy"),
+  },
+  // All other variants, and the plain search, get the model without its `obsolete`.
+  obsolete: { wasUsed: changesStates("obsolete") },
+  // A check normalises versions only if they grow without bound, and then no plain search ends.
+  versions: {
+    options: { versions: "normalised" },
+    wasUsed: ({ normalisedVersions }) => normalisedVersions === true,
+  },
+  timeUnit: {
+    enable: (model) => varied(model, { discrete: undefined }),
+    baseline: (model) => varied(model, { resolution: 1 }),
+    omission: /^time /,
+    wasUsed: changesStates("resolution"),
+  },
+  timerLimits: {
+    enable: (model) => varied(model, { limits: { ...scenarioOf(model).limits, Tick: 1 } }),
+    omission: /^runs end /,
+    wasUsed: (result, plain) => result.states !== plain.states || !keeps("limits")(result),
+  },
+  connections: {
+    enable: (model) => varied(model, { connections: {} }),
+    baseline: (model) => {
+      const readsAfterClose = Object.keys(model.vocabulary.roles);
+      return varied(model, { connections: { closesFirst: [], readsAfterClose } });
+    },
+    omission: /connection/,
+    wasUsed: changesStates("connections"),
+  },
+  composition: { ...byMethod("composition"), kinds: OF_ROUNDS },
+  abstraction: { ...byMethod("abstraction"), kinds: OF_ROUNDS },
+  lemmas: { ...byMethod("lemmas"), kinds: OF_LEMMAS },
+  proof: {
+    command: claimsOfProof,
+    kinds: [...OF_ROUNDS, "leadsTo", "eventually"],
+    wasUsed: ({ method }) => method === "proof",
+  },
+  fastest: {
+    addsSteps: true,
+    options: { fastest: true },
+    wasUsed: ({ fastest }) => fastest?.length !== 0,
+  },
+  // Lemmas join only a search of half a million transitions, so the race is scaled down.
+  race: {
+    addsSteps: true,
+    options: {
+      fastest: true,
+      maxStates: 2,
+      raceTuning: { delay: Infinity, headStart: 1, ownTrace: 1, perLemmaWork: 0.1 },
+    },
+    kinds: OF_LEMMAS,
+    wasUsed: ({ fastest = [] }) => fastest.includes("lemmas"),
+  },
+  scenes: { command: claimsOfScenes, kinds: OF_ROUNDS, wasUsed: () => true },
+  bounds: { command: claimsOfBounds, kinds: OF_ROUNDS, wasUsed: () => true },
+};
+
+export const NAMES = Object.keys(VARIANTS) as readonly VariantName[];
+
+const METHODS = [
+  "composition",
+  "abstraction",
+  "lemmas",
+  "proof",
+  "race",
+  "scenes",
+  "bounds",
+] as const;
+const ASYNCHRONOUS = [
+  "reduce",
+  "countsVotes",
+  "lossy",
+  "obsolete",
+  "versions",
+  "timeUnit",
+  "timerLimits",
+  "connections",
+] as const;
+
+/** No variant of a row's first list combines with one of its second. All other pairs must be tested. */
+const EXCLUSIONS: readonly (readonly [readonly VariantName[], readonly VariantName[]])[] = [
+  // A result comes from one method.
+  [METHODS, METHODS],
+  [["fastest"], ["race", "proof", "scenes", "composition"]],
+  // Synchronous rounds have no reductions.
+  [
+    ["composition", "abstraction", "scenes"],
+    ["symmetric", ...ASYNCHRONOUS],
+  ],
+  // These methods have no interleavings, stores, time or connections. For a model that has them,
+  // `bounds` only calls `check`.
+  [
+    ["lemmas", "race", "proof", "bounds"],
+    ["reduce", "versions", "timeUnit", "timerLimits", "connections"],
+  ],
+  // A check refuses these pairs, or always falls back from one of the two.
+  [
+    ["versions", "connections"],
+    ["lossy", "countsVotes", "reduce"],
+  ],
+  [["proof"], ["lossy"]],
+  [["countsVotes"], ["lossy", "timeUnit", "timerLimits"]],
+];
+
+export const canCombine = (first: VariantName, second: VariantName): boolean =>
+  first !== second &&
+  !EXCLUSIONS.some(
+    ([left, right]) =>
+      (left.includes(first) && right.includes(second)) ||
+      (left.includes(second) && right.includes(first)),
+  );
+
+/** Each variant alone, and each pair that combines. */
+export const COMBINATIONS: readonly (readonly VariantName[])[] = NAMES.flatMap((first, at) => [
+  [first],
+  ...NAMES.slice(at)
+    .filter((second) => canCombine(first, second))
+    .map((second) => [first, second]),
+]);
