@@ -84,7 +84,9 @@ export const lostAssumptions = (result: Claims, other: Claims): readonly string[
 
   const named = result.verdict === PASS ? (result.assumptions ?? []) : assumptionsOf(result);
   const needsFairness = claimed.some(({ kind }) => isLiveness(kind));
-  return missingFrom(named.map(gistOf), assumptionsOf(other).map(gistOf))
+  // A smaller search may complete a verification that the limit on states has cut short.
+  const expected = assumptionsOf(other).filter((text) => !text.includes("(partly verified, in "));
+  return missingFrom(named.map(gistOf), expected.map(gistOf))
     .filter((text) => needsFairness || !text.startsWith("fairness"))
     .map((text) => `lost assumption: ${text}`);
 };
@@ -104,9 +106,13 @@ const noteText = ({ kind, name, of }: Unexercised): string => [kind, name, of].j
 const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => {
   if (result.verdict !== PASS || plain.verdict !== PASS || result.warnings === undefined) return [];
 
+  // Counted votes are not queued, so `obsolete` does have an effect on them.
+  const warnings = plain.warnings.filter(
+    (text) => !text.endsWith("network keeps obsolete messages"),
+  );
   const notesOf = ({ unexercised = [] }: Claims) => unexercised.map(noteText);
   return [
-    ...missingFrom(result.warnings, plain.warnings).map((text) => `lost warning: ${text}`),
+    ...missingFrom(result.warnings, warnings).map((text) => `lost warning: ${text}`),
     ...missingFrom(notesOf(result), notesOf(plain)).map((text) => `lost note: ${text}`),
   ];
 };
