@@ -87,7 +87,10 @@ export const boundsWith = async (
   const record = (plan: CellPlan, { report, fields }: ProvedCell): void => {
     onReport?.(report, sizeOf(plan, axes));
     if (report.verdict === "invalid-model") throw invalidModelError(report);
-    const why = report.verdict === "budget-exceeded" ? (whyNoProof ?? report.skipped) : undefined;
+    const why =
+      report.verdict === "budget-exceeded"
+        ? (whyNoProof ?? report.skipped ?? reasonOf(report))
+        : undefined;
     const cell = cellOf(plan.blank, report, report.verdict);
     results.set(plan, { ...cell, ...fields, ...(why !== undefined && { reason: why }) });
   };
@@ -121,7 +124,25 @@ export const boundsWith = async (
       ...(onPile && { onPile: (pile) => onPile(pile, sizeOf(plan, axes)) }),
     },
   }));
-  for await (const { report } of runner(checks, signal)) record(searched.shift()!, { report });
+
+  // Composition may have been chosen only for its speed. If it leaves a property open, the default
+  // method gets a turn.
+  const retries: SuiteCheck[] = [];
+  const pending = [...checks];
+  for await (const { report } of runner(checks, signal)) {
+    const plan = searched.shift()!;
+    const { method, ...byDefault } = pending.shift()!.options;
+    if (
+      method === "composition" &&
+      report.verdict === "budget-exceeded" &&
+      report.stopped === null
+    ) {
+      retries.push({ model, options: byDefault });
+      searched.push(plan);
+    } else record(plan, { report });
+  }
+  if (retries.length > 0 && pending.length === 0)
+    for await (const { report } of runner(retries, signal)) record(searched.shift()!, { report });
 
   // Parameter combinations that an interrupt left unchecked are reported as `budget-exceeded`.
   const cells = plans.map((plan): Cell => {
@@ -131,6 +152,9 @@ export const boundsWith = async (
   const varied = isNodesByTraitors ? {} : { axes };
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
 };
+
+const reasonOf = ({ properties }: CheckReport): string | undefined =>
+  properties.find(({ reason }) => reason !== undefined)?.reason;
 
 const sizeOf = ({ blank }: CellPlan, axes: readonly string[]): CellSize => {
   const { nodes, traitors, parameters } = blank;

@@ -5,12 +5,16 @@
  * size.
  */
 import type { Model } from "../../models/language/protocol.ts";
+import { decideVerdict, vacuityReasonsOf } from "../analyses/check/evidence/verdict.ts";
 import { isUsageError } from "../base/errors.ts";
 import { host } from "../base/host/host.ts";
 import { sizeParametersOf } from "../model/instance/thresholds.ts";
 import { sameJson, toJsonRecord } from "../model/schema/to-json.ts";
+import { type PremiseStatus, decidePremise } from "../proofs/prove/premises.ts";
+import { ledgerOfProof } from "../proofs/prove/verdict.ts";
+import { withAssumptions } from "../results/assumptions.ts";
 import type { Cell } from "../results/bounds-report.ts";
-import type { FaultSize, ProveOptions } from "../results/prove-report.ts";
+import type { FaultSize, ProveOptions, PropertyProof } from "../results/prove-report.ts";
 import type { CheckReport } from "../results/report.ts";
 import { FALSE, type Formula } from "../proofs/solver/formula.ts";
 import { checkReportOf, reportAt } from "../proofs/prove/check-report.ts";
@@ -169,18 +173,24 @@ const decideSize = async (
     }
   }
 
-  const statuses = [];
-  for (const goal of witnesses) statuses.push(await decideWitnessAt(prover, goal, size, false));
-  if (statuses.includes("unknown")) return null;
+  const results: Pick<PropertyProof, "name" | "status">[] = [];
+  const premises = new Map<string, PremiseStatus>();
+  for (const goal of prover.violationGoals) {
+    results.push({ name: goal.name, status: "proved" });
+    premises.set(goal.name, await decidePremise(prover, goal, isSize(size), faultSizeText(size)));
+  }
+  for (const goal of witnesses)
+    results.push({ name: goal.name, status: await decideWitnessAt(prover, goal, size, false) });
 
-  const verdict = statuses.includes("not-met") ? "vacuous" : "holds-within-bounds";
-  const { sampled, assumptions } = prover;
+  // `startSession` gives a prover only after its cross-check.
+  const ledger = ledgerOfProof(family, results, { isCrossChecked: true, premises });
+  const verdict = decideVerdict(ledger);
+  if (verdict === "budget-exceeded") return null;
+
+  const { sampled, assumed } = prover;
+  const report = { ...reportAt(family, size), verdict, vacuity: vacuityReasonsOf(ledger) };
   return {
-    report: {
-      ...reportAt(family, size),
-      verdict,
-      ...(assumptions.size > 0 && { assumptions: [...assumptions] }),
-    },
+    report: withAssumptions(report, assumed),
     ...(sampled.length > 0 && { fields: { sampled } }),
   };
 };

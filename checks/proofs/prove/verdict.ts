@@ -36,35 +36,47 @@ export const whyUnconfirmed = (name: string, { isCrossChecked, premises }: Proof
 };
 
 /**
- * A violation counts even if other properties are unknown. With no property, or with a witness or a
- * premise that no run meets, the proof is vacuous.
+ * Returns the ledger of a proof.
  * @param claims what the verdict asserts besides the properties, such as a declared resilience.
  */
-export const decideProofVerdict = (
+export const ledgerOfProof = (
   { properties, model }: Family,
   results: readonly NamedStatus[],
   { isCrossChecked, premises }: ProofReview,
   claims: readonly (NamedStatus & Pick<Property, "kind">)[] = [],
-): Pick<ProveReport, "verdict" | "vacuity"> => {
-  if (properties.length === 0) return { verdict: "vacuous" };
-
+): Ledger => {
   const statuses = new Map([...results, ...claims].map(({ name, status }) => [name, status]));
   const obligations = [
     ...properties.flatMap((name) => obligationsFor(name, model.properties[name]!.kind)),
     ...claims.flatMap(({ name, kind }) => obligationsFor(name, kind)),
   ];
-  const ledger = Ledger.open(obligations)
-    .record(["proof"], (obligation) => {
-      const status = (isPropertyObligation(obligation) ? statuses : premises).get(obligation.name);
-      return { answer: ANSWERS[status ?? "unknown"] };
-    })
-    // An unmet witness or premise needs no cross-check, since it cannot lead to a pass.
-    .confirm({
-      technique: "proof",
-      answer: "no-run",
-      covers: ({ requires }) => isCrossChecked || requires === "run",
-    });
+  return (
+    Ledger.open(obligations)
+      .record(["proof"], (obligation) => {
+        const status = (isPropertyObligation(obligation) ? statuses : premises).get(
+          obligation.name,
+        );
+        return { answer: ANSWERS[status ?? "unknown"] };
+      })
+      // An unmet witness or premise needs no cross-check, since it cannot lead to a pass.
+      .confirm({
+        technique: "proof",
+        answer: "no-run",
+        covers: ({ requires }) => isCrossChecked || requires === "run",
+      })
+  );
+};
 
+/**
+ * A violation counts even if other properties are unknown. With no property, or with a witness or a
+ * premise that no run meets, the proof is vacuous.
+ */
+export const decideProofVerdict = (
+  ...[family, ...findings]: Parameters<typeof ledgerOfProof>
+): Pick<ProveReport, "verdict" | "vacuity"> => {
+  if (family.properties.length === 0) return { verdict: "vacuous" };
+
+  const ledger = ledgerOfProof(family, ...findings);
   const verdict = decideVerdict(ledger);
   if (verdict === "holds-within-bounds") return { verdict: "proved" };
   if (verdict === "violated") return { verdict };
