@@ -36,73 +36,90 @@ export const refuseMergedCountsInRule = (
       outcome.state,
       new Set(outcome.sends),
     ]);
-  const withThrees = () => {
+  const withParameters = (raise: (value: number) => number) => () => {
     const raised = Object.entries(context.parameters as object).map(([name, value]) => [
       name,
-      value === 2 ? 3 : value,
+      typeof value === "number" ? raise(value) : value,
     ]);
     return orNull(() => effectsIn({ ...context, parameters: Object.fromEntries(raised) }));
   };
-  refuseMergedCounts(() => effectsIn(context), withThrees);
+  refuseMergedCounts(
+    () => effectsIn(context),
+    [withParameters((value) => (value === 2 ? 3 : value)), withParameters((value) => 2 * value)],
+  );
 };
 
 /**
  * Repeats a call that has read merged votes, with the multiplicities that they may have had.
- * @param withThrees is the call with 3 for each parameter that is 2. It tells `size >= quorum` from
+ * @param larger the same call with larger parameters. These calls tell `size >= quorum` from
  * `size > 1` where the quorum is 2.
  * @throws MergedCount with the stack of the read on which the result depends.
  */
-export const refuseMergedCounts = (call: Call, withThrees = call): void => {
+export const refuseMergedCounts = (call: Call, larger: readonly Call[] = []): void => {
   if (mergeWatch.probe !== null) return;
 
   const reads: { readonly votes: MergedVotes; readonly read: "size" | "members" }[] = [];
-  const expected = callProbed(call, undefined, (votes, read) => {
+  const expected = callProbed(call, [], (votes, read) => {
     if (!reads.some((known) => known.votes === votes && known.read === read))
       reads.push({ votes, read });
     return 0;
   });
 
   for (const { votes, read } of reads)
-    if (read === "size") refuseSizeThreshold(call, withThrees, votes);
+    if (read === "size") refuseSizeThreshold(call, larger, votes);
     else refuseTally(call, expected, votes);
 };
 
+/** Beyond this many ways to distribute the merged votes, only one member at a time is repeated. */
+const MAX_DISTRIBUTIONS = 200;
+
 const refuseTally = (call: Call, expected: unknown, votes: MergedVotes): void => {
-  for (const member of distinctIn(votes))
-    for (let copies = 1; copies <= surplusOf(votes); copies++) {
-      const differs = (copiesFor: MergeProbe["copiesFor"]): boolean =>
-        !equal(callProbed(call, member, copiesFor), expected);
-      // The first test spares `size > 1`, and the second `valid.length === size`.
-      if (differs((_, read) => (read === "size" ? 0 : copies)) && differs(() => copies))
-        throw errorAtCount(call, member, copies);
-    }
+  const distinct = [...distinctIn(votes)];
+  const distributions = distinct.map((member) => [member]);
+  for (const members of distributions) {
+    const copies = members.length;
+    const differs = (copiesFor: MergeProbe["copiesFor"]): boolean =>
+      !equal(callProbed(call, members, copiesFor), expected);
+    // The first test spares `size > 1`, and the second `valid.length === size`.
+    if (differs((_, read) => (read === "size" ? 0 : copies)) && differs(() => copies))
+      throw errorAtCount(call, members, copies);
+    if (copies >= surplusOf(votes)) continue;
+
+    for (const next of distinct.slice(distinct.indexOf(members.at(-1))))
+      if (next === members[0] || distributions.length < MAX_DISTRIBUTIONS)
+        distributions.push([...members, next]);
+  }
 };
 
-const refuseSizeThreshold = (call: Call, withThrees: Call, votes: MergedVotes): void => {
-  const [member, ...others] = distinctIn(votes);
-  const size = 1 + others.length;
+const refuseSizeThreshold = (call: Call, larger: readonly Call[], votes: MergedVotes): void => {
+  const distinct = [...distinctIn(votes)];
+  const members = distinct.slice(0, 1);
+  const size = distinct.length;
   const signers = size + surplusOf(votes);
   const changesAt = (count: number, probed = call): boolean =>
     !equal(
-      callProbed(probed, member, () => count - size - 1),
-      callProbed(probed, member, () => count - size),
+      callProbed(probed, members, () => count - size - 1),
+      callProbed(probed, members, () => count - size),
     );
+  const movesBeyondTwo = (probed: Call): boolean =>
+    !changesAt(2, probed) && range(2 * signers).some((above) => changesAt(3 + above, probed));
   const isThreshold = (count: number): boolean =>
-    changesAt(count) && (count > 2 || (!changesAt(2, withThrees) && changesAt(3, withThrees)));
+    changesAt(count) && (count > 2 || larger.some(movesBeyondTwo));
 
   const threshold = range(signers + 1).find((count) => count > size && isThreshold(count));
-  // A result that still changes beyond all signers holds the size itself, and no comparison.
+  // No threshold exceeds the number of signers. So if the result changes there too, the code stores
+  // or sends the number of distinct values, which is allowed.
   if (threshold !== undefined && !changesAt(signers + 2))
-    throw errorAtCount(call, member, threshold - size);
+    throw errorAtCount(call, members, threshold - size);
 };
 
-/** Shows the last of the copies to ever more reads, to find the read that changes the result. */
-const errorAtCount = (call: Call, member: unknown, copies: number): MergedCount => {
-  const expected = callProbed(call, member, () => copies - 1);
+/** Locates the counting read: only the first k reads see the last copy, for k = 1, 2, and so on. */
+const errorAtCount = (call: Call, members: readonly unknown[], copies: number): MergedCount => {
+  const expected = callProbed(call, members, () => copies - 1);
   for (let last = 1; ; last++) {
     let error = new MergedCount();
     let reads = 0;
-    const result = callProbed(call, member, () => {
+    const result = callProbed(call, members, () => {
       if (++reads === last) error = new MergedCount();
       return reads <= last ? copies : copies - 1;
     });
@@ -110,8 +127,12 @@ const errorAtCount = (call: Call, member: unknown, copies: number): MergedCount 
   }
 };
 
-const callProbed = (call: Call, member: unknown, copiesFor: MergeProbe["copiesFor"]): unknown => {
-  mergeWatch.probe = { member, copiesFor, repeated: [] };
+const callProbed = (
+  call: Call,
+  members: readonly unknown[],
+  copiesFor: MergeProbe["copiesFor"],
+): unknown => {
+  mergeWatch.probe = { members, copiesFor, repeated: [] };
   try {
     return call();
   } finally {

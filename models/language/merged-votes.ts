@@ -25,10 +25,11 @@ export const isMergedCount = (error: unknown): error is MergedCount =>
 
 /** Decides what sets of merged votes show during one call. */
 export interface MergeProbe {
-  /** Is called for each read, and returns how many further copies of `member` the reader sees. */
+  /** Is called for each read, and returns how many further votes the reader sees. */
   readonly copiesFor: (votes: MergedVotes, read: "size" | "members") => number;
-  readonly member: unknown;
-  /** Collects the objects that were repeated, by which `atLeast` knows a copy of the set. */
+  /** The members that those votes equal, in order. The last stands for all later votes too. */
+  readonly members: readonly unknown[];
+  /** The members that were shown repeatedly. `atLeast` refuses to count them in any other set too. */
   readonly repeated: unknown[];
 }
 
@@ -86,10 +87,14 @@ export class MergedVotes<Vote = unknown> extends Set<Vote> {
     const copies = probe?.copiesFor(this, read) ?? 0;
     if (probe === null || copies === 0) return members;
 
+    const further = Array.from(
+      { length: copies },
+      (_, at) => probe.members[Math.min(at, probe.members.length - 1)],
+    );
     return members.flatMap((member) => {
-      if (!equal(member, probe.member)) return [member];
-      probe.repeated.push(member);
-      return Array.from({ length: 1 + copies }, () => member);
+      const equals = further.filter((vote) => equal(member, vote));
+      if (equals.length > 0) probe.repeated.push(member);
+      return [member, ...equals.map(() => member)];
     });
   }
 }
@@ -113,4 +118,4 @@ export const distinctIn = <Vote>(votes: ReadonlySet<Vote>): Iterable<Vote> =>
 
 /** Whether a member of a set may stand for several votes. */
 export const mayBeMerged = (votes: ReadonlySet<unknown>, vote: unknown): boolean =>
-  surplusOf(votes) > 0 || mergeWatch.probe?.repeated.includes(vote) === true;
+  surplusOf(votes) > 0 || mergeWatch.probe?.repeated.some((member) => equal(member, vote)) === true;

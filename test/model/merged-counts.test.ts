@@ -1,6 +1,7 @@
 /** A count over a certificate whose equal votes have merged is refused, however it is written. */
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../checks/index.ts";
+import { refuseMergedCounts } from "../../checks/model/merged-counts.ts";
 import {
   add,
   atLeast,
@@ -51,6 +52,10 @@ const forwarding = (test: Test, more: Partial<Toy> = {}, maySend: Test = () => t
 describe.each<[string, Test]>([
   ["atLeast", (proof) => atLeast(2, proof, { value: "b" })],
   ["atLeast on a copy", (proof) => atLeast(2, new Set([...proof].filter(isB)), isB)],
+  [
+    "atLeast on copied votes",
+    (proof) => atLeast(2, new Set([...proof].map((vote) => ({ ...vote }))), isB),
+  ],
   ["atLeast after dropVotes", (proof) => atLeast(2, dropVotes(proof, { value: "a" }), isB)],
   ["a length", (proof) => [...proof].filter(isB).length === 2],
   ["a sum", (proof) => Array.from(proof.values()).reduce((sum) => sum + 1, 0) > 2],
@@ -95,4 +100,19 @@ it.each<[string, Test]>([
   ["distinct values", (proof) => new Set(proof).size < 3],
 ])("allows a test of %s", async (_, test) => {
   expect((await check(forwarding(test))).verdict).toBe("violated");
+});
+
+it("refuses a comparison of size with half of three nodes", async () => {
+  const model = forwarding((proof, { parameters }) => proof.size > parameters.nodes / 2, {
+    quorum: "3",
+    scenario: { parameters: { nodes: 3, traitors: 0 } },
+  });
+  expect((await check(model)).problem?.message).toMatch(REFUSAL);
+});
+
+it("refuses a test that needs two values repeated at once", () => {
+  const proof: Any = contentsOf(new Set(["a", "a", "b", "b"].map((value, by) => ({ by, value }))));
+  const isSplit = () =>
+    ["a", "b"].every((value) => [...proof].filter((vote) => vote.value === value).length >= 2);
+  expect(() => refuseMergedCounts(isSplit)).toThrow(REFUSAL);
 });

@@ -33,8 +33,8 @@ export const PROOFS: readonly Mutant[] = [
   {
     name: "a-rule-tallies-merged-votes",
     ...inCounting("checks/model/merged-counts.ts"),
-    find: "copies <= surplusOf(votes)",
-    replace: "copies <= 0",
+    find: "const members of distributions",
+    replace: "const members of []",
   },
   {
     name: "a-size-counts-as-signers",
