@@ -110,7 +110,11 @@ const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => 
   const warnings = plain.warnings.filter(
     (text) => !text.endsWith("network keeps obsolete messages"),
   );
-  const notesOf = ({ unexercised = [] }: Claims) => unexercised.map(noteText);
+  // Composition has no local states from which to probe a property, as LIMITS.md says.
+  const notesOf = ({ unexercised = [] }: Claims) =>
+    unexercised
+      .filter(({ kind }) => kind !== "always-true" || result.method !== "composition")
+      .map(noteText);
   return [
     ...missingFrom(result.warnings, warnings).map((text) => `lost warning: ${text}`),
     ...missingFrom(notesOf(result), notesOf(plain)).map((text) => `lost note: ${text}`),

@@ -39,7 +39,7 @@ const { output } = await build({
       resolveId(id) {
         const [, name] = /\/host\/(host|sources|terminal)\.ts$/.exec(id) ?? [];
         if (name !== undefined) return join(root, `checks/base/host/browser/${name}.ts`);
-        if (id.endsWith("/side-effects.ts"))
+        if (/\/(side-effects|syntax\/list-order|syntax\/sources)\.ts$/.test(id))
           return join(root, "checks/model/functions/syntax/browser.ts");
         if (id.endsWith("/lemmas/method.ts"))
           return join(root, "checks/analyses/check/lemmas/browser.ts");

@@ -7,7 +7,7 @@ import { proveByAbstraction } from "../../engine/abstraction/abstraction.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
 import { sampledPurity, confirmFaults } from "./caveats.ts";
-import { openLedger } from "./evidence/ledger.ts";
+import { openLedger, NO_EVIDENCE } from "./evidence/ledger.ts";
 import { openObligations } from "./evidence/verdict.ts";
 import { needsGlobalStates } from "./options.ts";
 import { type InstanceResult, resultOfLedger } from "./result.ts";
@@ -41,11 +41,12 @@ export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResul
 
   // A proof succeeds only if no abstract run fails, and the interpreter has met every witness.
   const ledger = openLedger(task)
-    .record(["abstraction"], ({ requires }) =>
-      requires === "run"
-        ? { answer: "run", details: { depth: proof.depth } }
-        : { answer: "no-run" },
-    )
+    .record(["abstraction"], ({ kind }) => {
+      if (kind === "witness" || kind === "quiescence")
+        return { answer: "run", details: { depth: proof.depth } };
+      const isProved = kind === "validity" || kind === "invariant" || kind === "terminal";
+      return isProved ? { answer: "no-run" } : NO_EVIDENCE;
+    })
     .confirm(
       { technique: "abstraction", answer: "run", covers: ({ kind }) => kind === "witness" },
       confirmFaults(tables),

@@ -7,6 +7,7 @@
  * limit has stopped it. These checks never show that a property holds.
  */
 import { getOrCreate } from "../../base/collections.ts";
+import { Deadline } from "../../base/deadline.ts";
 import { Interrupted } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { Pacer, unlessExhausted } from "../../base/pacer.ts";
@@ -173,6 +174,7 @@ export class EarlyLivenessCheck {
     const extra = Math.max(GRACE_MEMORY.minBytes, GRACE_MEMORY.share * used);
     const maxMemory = Math.max(limits.maxMemory, used + extra);
 
+    const grace = new Deadline(timeout);
     const pacer = new Pacer(host, { timeout, maxMemory, signal });
     return {
       isOver: async () =>
@@ -180,7 +182,7 @@ export class EarlyLivenessCheck {
       settingsNow: () => ({
         ...searchSettingsOf(this.#task),
         maxMemory,
-        timeout: timeout - pacer.seconds,
+        timeout: grace.remainingSeconds,
       }),
       signal,
     };

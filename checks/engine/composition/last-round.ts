@@ -5,6 +5,8 @@
  * first decision, and two with both.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
+import { ignoresListOrder } from "../../model/functions/syntax/list-order.ts";
+import { Sources } from "../../model/functions/syntax/sources.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { evaluatePredicate } from "../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
@@ -12,7 +14,7 @@ import type { RecursiveCall } from "./outcomes.ts";
 import type { Roles } from "./recursion.ts";
 import type { ShownValues } from "./shown-values.ts";
 
-/** Beyond either limit, a property is evaluated on only one arrangement of each outcome. */
+/** Beyond either limit, a property is evaluated on one arrangement of each set of decisions. */
 const MAX_LOYAL = 10;
 const MAX_STATES = 200_000;
 
@@ -31,6 +33,8 @@ export class LastRound {
   readonly #roles: Roles;
   readonly #values: ShownValues;
   #states = 0;
+  #hasSkipped = false;
+  #ignoresOrder: boolean | undefined;
 
   constructor(roles: Roles, property: CheckedProperty, values: ShownValues) {
     this.#roles = roles;
@@ -38,10 +42,32 @@ export class LastRound {
     this.#values = values;
   }
 
-  /** Searches the arrangements of `pending` after `decided`, beginning with the given one. */
-  findSettling(
+  findSettling(call: RecursiveCall, outcome: readonly number[]): SettlingRun | null {
+    this.#hasSkipped = false;
+    const run = this.#searchArrangements(call, outcome);
+    if (run !== null || !this.#hasSkipped) return run;
+
+    const { definition } = this.property;
+    const lists = new Map(
+      Object.keys(definition.observation).map((role) => [
+        role,
+        role === this.#roles.recursion.lieutenants ? this.#values.lieutenant : null,
+      ]),
+    );
+    this.#ignoresOrder ??= ignoresListOrder(new Sources(), Reflect.get(definition, "holds"), lists);
+    if (this.#ignoresOrder) return this.#searchArrangements(call, outcome, true);
+    this.isExhaustive = false;
+    return null;
+  }
+
+  /**
+   * Searches the arrangements of `pending` after `decided`, beginning with the given one.
+   * @param isSorted tries only ascending decisions, which suffices if the predicate ignores order.
+   */
+  #searchArrangements(
     call: RecursiveCall,
     pending: readonly number[],
+    isSorted = false,
     decided: readonly number[] = [],
   ): SettlingRun | null {
     this.#states++;
@@ -52,11 +78,15 @@ export class LastRound {
 
     for (const order of new Set(pending)) {
       const at = pending.indexOf(order);
-      if (at > 0 && (call.loyal > MAX_LOYAL || this.#states > MAX_STATES)) {
-        this.isExhaustive = false;
+      if (isSorted && order < (decided.at(-1) ?? 0)) continue;
+      if (!isSorted && at > 0 && (call.loyal > MAX_LOYAL || this.#states > MAX_STATES)) {
+        this.#hasSkipped = true;
         break;
       }
-      const run = this.findSettling(call, pending.toSpliced(at, 1), [...decided, order]);
+      const run = this.#searchArrangements(call, pending.toSpliced(at, 1), isSorted, [
+        ...decided,
+        order,
+      ]);
       if (run !== null) return run;
     }
     return null;

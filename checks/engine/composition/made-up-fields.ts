@@ -6,11 +6,12 @@
  * A field that `shows` leaves at its initial value, such as an empty set of received messages, is a
  * placeholder. Every other field is compared with sample runs of the rules.
  */
-import { equal } from "../../../models/language/protocol.ts";
+import { equal, type Send } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { fieldNamesOf } from "../../model/faults/restarts.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
+import type { StrategyMessage } from "../../semantics/adversary/strategy.ts";
 import { commanderStartsOf, rolesOf } from "./recursion.ts";
 import { instanceToSample, lieutenantSamplesOf, runSingleNode } from "./sample-runs.ts";
 import { type ComposedInstance, toModelMessage } from "./strategy.ts";
@@ -71,6 +72,12 @@ const undeclaredFields = (setup: Setup): readonly MadeUpField[] => {
   });
 };
 
+const isAmong = (
+  sends: readonly Send[],
+  { to, payload }: StrategyMessage,
+  { nodes }: Instance,
+): boolean => sends.some((send) => send.to.includes(nodes[to]!.id) && equal(send.payload, payload));
+
 const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
   const { instance, roles, starts } = setup;
   return lieutenantSamplesOf(instance, roles).flatMap((sample) => {
@@ -81,6 +88,13 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
         setup,
         node,
         `is unknown since ${run.rule} fails on sample messages (${run.message})`,
+      );
+
+    if (!sample.relayed.every((message) => isAmong(run.sends, message, instance)))
+      return allFieldsOf(
+        setup,
+        node,
+        "depends on a relay that recursion.tells declares, but the rules do not send",
       );
 
     const { role } = node;
@@ -110,10 +124,9 @@ const wrongOfCommander = (setup: Setup): readonly MadeUpField[] => {
       initial: start.state,
       messages: [],
     });
-    const givesOrder = lieutenants.every(({ index, id }) => {
-      const { payload } = toModelMessage(setup, { path: [], to: index, order });
-      return sends.some((send) => send.to.includes(id) && equal(send.payload, payload));
-    });
+    const givesOrder = lieutenants.every(({ index }) =>
+      isAmong(sends, toModelMessage(setup, { path: [], to: index, order }), instance),
+    );
     if (!givesOrder) return allFieldsOf(setup, node, "is not the order that the rules send");
     return allFieldsOf(setup, node, "changes during a run").filter(
       ({ field }) => !agreeIn(field, [start.state, ...states]),

@@ -48,6 +48,8 @@ export interface LieutenantSample {
   readonly node: Node;
   readonly initial: object;
   readonly messages: readonly StrategyMessage[];
+  /** What the recursion has the node relay; empty if a message is missing. */
+  readonly relayed: readonly StrategyMessage[];
   /** The order that the recursion decides; null if a message is missing, as it has no default. */
   readonly decision: number | null;
 }
@@ -67,23 +69,30 @@ export const lieutenantSamplesOf = (
     const node = lieutenants[run % lieutenants.length]!;
     const initial = starts[node.index]![random.below(starts[node.index]!.length)]!.state;
     const messages: StrategyMessage[] = [];
+    const relayed: StrategyMessage[] = [];
     const relayAlong = (path: readonly number[]): number => {
       const order = run < orders ? run : random.below(orders);
       messages.push(toModelMessage({ instance, roles }, { path, to: node.index, order }));
       const tally = range(orders).map(() => 0);
       for (const { index } of path.length < relays ? lieutenants : [])
-        if (index !== node.index && !path.includes(index)) tally[relayAlong([...path, index])]!++;
+        if (index !== node.index && !path.includes(index)) {
+          relayed.push(
+            toModelMessage({ instance, roles }, { path: [...path, node.index], to: index, order }),
+          );
+          tally[relayAlong([...path, index])]!++;
+        }
       return vote(order, tally);
     };
 
     const decision = relayAlong([]);
     messages.sort((a, b) => a.from - b.from);
     const silence = run - orders - RUNS_WITH_LIES;
-    if (silence < 0) return { node, initial, messages, decision };
+    if (silence < 0) return { node, initial, messages, relayed, decision };
     return {
       node,
       initial,
       messages: messages.filter(() => random.below(silence + 1) > 0),
+      relayed: [],
       decision: null,
     };
   });
@@ -97,7 +106,7 @@ export const lieutenantSamplesOf = (
 export const runSingleNode = (
   { nodes }: Instance,
   { relays }: Roles,
-  { node, initial, messages }: Omit<LieutenantSample, "decision">,
+  { node, initial, messages }: Omit<LieutenantSample, "relayed" | "decision">,
 ) => {
   const states: object[] = [];
   const sends: Send[] = [];

@@ -270,7 +270,7 @@ export class ProofSession {
     return (this.#crossChecks ?? []).filter(({ isInside }) => isInside);
   }
 
-  /** The warnings of the cross-check at the size with the most faults, and why it is vacuous. */
+  /** Repeats the warnings, and any reasons for vacuity, of the last search that cross-checks the proof. */
   get #warnings(): readonly string[] {
     return this.#searchesInside
       .slice(-1)

@@ -191,7 +191,7 @@ it("a counterexample that ends before the last decision is not called minimal", 
 
 it("a property is unknown if the decisions have too many arrangements", async () => {
   const { properties } = await checkWith(
-    atQuiescence(decisions, () => true),
+    atQuiescence(decisions, ({ lieutenant }: Any) => lieutenant[0] !== null),
     oral,
     { nodes: 20, m: 0 },
   );
@@ -208,4 +208,21 @@ it("the other properties are still decided, also by induction, and the advice gi
     /not decided by composition: .*lieutenant\.heard.*--method search/,
   );
   expect((await check(model, { method: "composition" })).verdict).toBe("violated");
+});
+
+it("a property that ignores the order of the decisions needs no arrangements of them", async () => {
+  expect((await checkWith(ic2, oral, { nodes: 14, m: 0 })).verdict).toBe("holds-within-bounds");
+});
+
+it("agreement is unknown if lieutenants forget to relay", async () => {
+  const rules: Any = oral.rules["lieutenant"];
+  const Round = (...given: Any[]) => {
+    const outcome = rules.Round(...given);
+    return outcome && become(outcome.state);
+  };
+  const silent: Model = { ...oral, rules: { ...oral.rules, lieutenant: { ...rules, Round } } };
+  expect(await checkWith(ic1, silent, { nodes: 7, traitors: 2 })).toMatchObject({
+    verdict: "budget-exceeded",
+    properties: [{ reason: expect.stringContaining("the rules do not send") }],
+  });
 });

@@ -58,3 +58,12 @@ it.each([
   "{ for (const term of terms) if (term) return true; else return false; }",
   "{ for (const leader of leaders) if (leader.term) return true; return false; }",
 ])("%s may depend on the order", (body) => expect(ignoresOrder(body)).toBe(false));
+
+it("accepts a sum that is written without +=", () => {
+  const isSmall = ({ node }: { node: number[] }) => {
+    let sum = 0;
+    for (const value of node) sum = sum + value;
+    return sum < 9;
+  };
+  expect(ignoresListOrder(new Sources(), isSmall, new Map([["node", [0, 1]]]))).toBe(true);
+});

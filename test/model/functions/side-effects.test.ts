@@ -81,3 +81,15 @@ it("the quick test distinguishes a coverage counter from a model's counter", () 
   );
   expect(functions.map(seemsToHaveSideEffects)).toEqual([false, true]);
 });
+
+it("does not trust a borrowed native, or an own method with the name of a list's", () => {
+  const borrows = (key: "push") => {
+    const seen: number[] = [];
+    return [1].every((item) => [item].map(seen[key] as () => number, seen));
+  };
+  const disguises = (list: number[]) => {
+    let count = 0;
+    return { map: (test: () => boolean) => list.every(test) }.map(() => count++ < 3);
+  };
+  expect([findSideEffects(borrows), findSideEffects(disguises)]).toEqual(["unknown", "unknown"]);
+});

@@ -1,8 +1,8 @@
 /**
  * What each *technique* preserves: each method, reduction, and simplification of the semantics. A
  * technique that adds runs cannot be trusted when it finds a run, and a technique that omits runs
- * cannot be trusted when it finds none. A new technique, or a new kind of obligation, does not
- * compile until this table considers it.
+ * cannot be trusted when it finds none. A new technique does not compile until it has a row, and a
+ * new kind of obligation until each row that tells kinds apart has considered it.
  */
 import type { Tables } from "../../../engine/states/tables.ts";
 import { isInterruptible } from "../../../model/faults/file-crashes.ts";

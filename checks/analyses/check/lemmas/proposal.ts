@@ -78,7 +78,8 @@ export const proposedPathsOf = (
     const size = plain.firstEdge.length - 1;
     const path = shortestEmittingPath(withGoals, at, atoms, goal.atoms);
 
-    // Facts add edges and atoms to a graph. This finds the original of each edge that has one.
+    // The path is in a graph that was extended for the goals. Map its edges back to steps of the
+    // node, and skip the edges that only the extension has.
     const steps = path.flatMap(({ vertex, edge }) => {
       const from = vertex % size;
       const sent = emissions[emits[edge]!]!.filter((atom) => atom < built.system.atoms.length);

@@ -24,7 +24,7 @@ export interface ProposedRun {
   readonly hasMessage: (envelope: number) => boolean;
   /** By a node's index, its first waypoint; null if the node may take any step. */
   readonly waypoints: readonly (Waypoint | null)[];
-  /** Translate the ids of a real run into those of the local graphs, which waypoints have. */
+  /** Waypoints use the ids of the local graphs. These functions translate a real run's ids to them. */
   readonly messageInGraphs: (envelope: number) => number;
   readonly stateInGraphs: (node: number, local: number) => number;
 }

@@ -68,7 +68,8 @@ const libertiesIn = (
 const forgottenIn = ({ instance: { scenario, nodes } }: Tables): readonly string[] => {
   const networks = nodes.flatMap(({ receives }) => receives.map(({ network }) => network));
   return [
-    scenario.within !== undefined && "what within says about the history or several nodes together",
+    scenario.within !== undefined &&
+      "what within says about a run's last state, the history or several nodes together",
     scenario.caps !== undefined && "the caps on messages",
     networks.some(isInOrder) && "the order of messages in a channel",
     networks.includes("latest") && "that a message replaces an earlier one",

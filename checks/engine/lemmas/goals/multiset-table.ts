@@ -133,7 +133,7 @@ export class MultisetTable {
       const conditions = this.#groups[group]!.members.map(({ at, indices }) =>
         this.#inputs[at]!.conditionOf(merged.map((value) => indices[value]!)),
       );
-      // Only the history and a node that steps have compound conditions, and each is a group alone.
+      // In a group of several nodes, each node's condition is a single atom, so `atLeast` can count them.
       if (conditions.length === 1) return conditions;
       return [[[this.#context.facts.atLeast(count, conditions.flat(2))]]];
     });

@@ -161,8 +161,9 @@ export class PredicateGoals {
     const lists = new Map(Object.keys(definition.observation).map((key) => [key, itemsOf(key)]));
     if (!table.isTooLarge && ignoresListOrder(this.#context.sources, this.#predicate, lists))
       return table;
+    const order = table.isTooLarge ? "" : ", and its code may depend on the order of the nodes";
     throw new NoGoals(
-      "observes too many combinations of values; observe less, or write it with every or consistent",
+      `observes too many combinations of values${order}; observe less, or write it with every or consistent`,
     );
   }
 
@@ -177,7 +178,8 @@ export class PredicateGoals {
     const { name } = this.#property;
     const { sources, mayAssume } = this.#context;
     const tuples = tupleCount(sizes);
-    // Skolemising may add cases, so a search for a node is tabulated exactly while that is cheap.
+    // Treating methods such as `find` as quantifiers can add spurious violations. So a predicate that
+    // uses them gets an exact truth table, as long as that is cheap.
     const excluded = new Set(tuples > CHEAP_TABLE ? [] : SEARCH_METHODS);
     const lazy =
       tuples > SMALL_TABLE

@@ -1,6 +1,16 @@
-/** Replaces `side-effects.ts` in a browser, which can neither parse a function nor read its closure. */
+/**
+ * Replaces `side-effects.ts`, `list-order.ts` and `sources.ts` in a browser, which can neither parse
+ * a function nor read its closure.
+ */
 import type * as node from "./side-effects.ts";
 
 const giveUp: typeof node.findSideEffects = () => "unknown";
+const isNeverShown = (): boolean => false;
 
-export { giveUp as findSideEffects };
+class NoSources {
+  of(): null {
+    return null;
+  }
+}
+
+export { giveUp as findSideEffects, isNeverShown as ignoresListOrder, NoSources as Sources };

@@ -192,6 +192,10 @@ class Frame {
       return void this.#evaluate(node);
 
     const { operator, left, right } = node;
+    const isSum = operator === "=" && right.type === "BinaryExpression" && right.operator === "+";
+    if (isSum && this.#variables.localOf(right.left) === this.#variables.localOf(left))
+      return this.#assign(left, this.#fixedOf(right.right), "add");
+
     const use = operator === "=" ? literalOf(right) : "add";
     if (!["=", "+=", "-="].includes(operator)) refuse();
     this.#assign(left, this.#fixedOf(right), use);

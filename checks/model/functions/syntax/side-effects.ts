@@ -49,6 +49,9 @@ const ITERATING = setOf("keys values entries matchAll");
 const COPYING = setOf("map filter flat flatMap slice concat split toSorted toReversed toSpliced");
 /** Methods that call their callback for every item before they return. */
 const LOOPING = setOf("forEach map filter flatMap reduce");
+const BINDING = setOf(
+  "forEach map filter flatMap every some find findIndex findLast findLastIndex",
+);
 
 const CREATING = new Set<unknown>([
   ...LISTING_NATIVES,
@@ -189,6 +192,14 @@ class OwnEffects {
   #isUnderstood(node: SyntaxNode): boolean {
     if (isFunctionNode(node) && (node.async || node.generator)) return false;
     if (node.type === "RegExpLiteral") return !/[gy]/.test(node.flags);
+    // The methods of lists are recognised by name, so no other object may have such a method.
+    if (node.type === "ObjectExpression")
+      return !node.properties
+        .map(memberNameOf)
+        .some((name) => LOOPING.has(name) || COPYING.has(name));
+    // A second argument becomes the callback's `this`, which a native such as `push` would change.
+    if ("callee" in node && node.arguments.length > 1 && BINDING.has(memberNameOf(node.callee)))
+      return false;
     if (node.type !== "ObjectPattern") return KNOWN_SYNTAX.has(node.type);
     const names = node.properties.map(memberNameOf);
     return !names.some((name) => REFLECTIVE.has(name) || MUTATING_METHODS.includes(name!));

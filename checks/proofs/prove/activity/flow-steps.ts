@@ -47,8 +47,8 @@ export const stepsOfFlows = (automaton: FlowAutomaton): StepSystem => {
     cause: causeOf(step.event),
     sends: step.sends.map(({ message }) => message),
     guards: () => {
-      // A node may count a vote in the very step that casts it. With stake, the guard on that vote
-      // refers to all outputs of the step.
+      // A node may count a vote in the very step that casts it. With stake, the automaton does not
+      // say which output is the node's own vote, so every output of the step may be.
       for (const output of step.outputs)
         if (
           step.added.some(

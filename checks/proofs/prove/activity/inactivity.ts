@@ -99,8 +99,9 @@ const unreachedRoundsOf = (
 const LAST_ROUND = /^(max|last).*[^s]$/i;
 
 /**
- * Finds the fields that hold rounds, and their values in the steps. A field such as `view` in a node's
- * state decides alone. Without one, a round is also reached if its message or request moves a node.
+ * Finds the fields that hold rounds, and their values in the steps. If nodes have a state field such
+ * as `view`, only its values count as reached rounds. Otherwise a round also counts if a message or
+ * request of that round moves a node.
  */
 const roundRecordsOf = (family: Family, steps: readonly ActiveStep[], parameter: string) => {
   const own = ROUND_NAMES.filter((name) => parameter.toLowerCase().includes(name));
