@@ -17,7 +17,7 @@ import {
   timeout,
   vocabulary,
 } from "../../models/language/protocol.ts";
-import { QuietFolder } from "../../engine/checkpoint/resumed.ts";
+import { QuietFolder } from "../engine/checkpoint/resumed.ts";
 
 /** Stops the checker's clock for one test. Returns a function that sets the seconds since then. */
 const stopClock = (): ((seconds: number) => void) => {

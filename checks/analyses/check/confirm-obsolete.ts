@@ -5,7 +5,7 @@
 import { InvalidModel, unlessThrows } from "../../base/errors.ts";
 import { View } from "../../engine/evaluation/view.ts";
 import { passReliesOnObsolete, runReliesOnObsolete } from "../../engine/reductions/assumptions.ts";
-import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { Tables } from "../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../results/assumptions.ts";

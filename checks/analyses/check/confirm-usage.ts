@@ -11,7 +11,7 @@ import { catchError } from "../../base/errors.ts";
 import { host } from "../../base/host/host.ts";
 import { picked } from "../../base/values.ts";
 import type { RuleCoverage } from "../../engine/memos/coverage.ts";
-import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { Search } from "../../engine/search/search.ts";
 import type { Path } from "../../engine/states/path.ts";
 import type { Start } from "../../engine/states/starts.ts";

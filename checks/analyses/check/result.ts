@@ -12,7 +12,7 @@ import type {
 } from "../../results/report.ts";
 import type { ModelWarning } from "../../results/warnings.ts";
 import { unfiredRules } from "./coverage.ts";
-import { Ledger } from "./evidence/ledger.ts";
+import type { Ledger } from "./evidence/ledger.ts";
 import { decideVerdict, propertyReportsOf, vacuityReasonsOf } from "./evidence/verdict.ts";
 import type { CheckQuestion } from "./options.ts";
 

@@ -2,9 +2,10 @@
 import { lowerBound } from "../../base/collections.ts";
 import type { LivenessFallback, LivenessResult } from "../../engine/liveness/result.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
-import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
-import { type Evidence, type EvidenceSource, Ledger, NO_EVIDENCE } from "./evidence/ledger.ts";
+import type { Ledger } from "./evidence/ledger.ts";
+import { type Evidence, type EvidenceSource, NO_EVIDENCE } from "./evidence/ledger.ts";
 import { requiredBudgets } from "./evidence/obligations.ts";
 import { type Technique, reductionsOfTables } from "./evidence/techniques.ts";
 import type { CheckQuestion } from "./options.ts";

@@ -1,13 +1,14 @@
 /** Combines what the phases of one search have found into a result. */
 import { reductionsIn } from "../../engine/reductions/partial-order/applicability.ts";
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
-import { CheckingSearch } from "../../engine/search/checking-search.ts";
+import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { Decision } from "./decide.ts";
 import { sampledPurity } from "./caveats.ts";
 import { obsoleteAssumedByRun } from "./confirm-obsolete.ts";
-import { Ledger, NO_EVIDENCE } from "./evidence/ledger.ts";
+import type { Ledger } from "./evidence/ledger.ts";
+import { NO_EVIDENCE } from "./evidence/ledger.ts";
 import { isPropertyObligation } from "./evidence/obligations.ts";
 import { unnormalisedVersions } from "./growing-versions.ts";
 import type { Traces } from "./minimise.ts";

@@ -24,7 +24,7 @@ export interface CheckContext extends CheckResources {
 }
 
 /** A further check within a check, which may have a lower limit on its states. */
-export interface CheckVariant extends Pick<CheckTask, "instance" | "options" | "observers"> {
+interface CheckVariant extends Pick<CheckTask, "instance" | "options" | "observers"> {
   readonly limits?: CheckResources["limits"];
 }
 

@@ -2,7 +2,11 @@
 import { writtenRecordersOf } from "../../model/facts/fact-records.ts";
 import type { Instance } from "../../model/instance.ts";
 import { timeUnitsText } from "../../model/instance/time.ts";
-import { propertyScope, type CheckedProperty, readsHistory } from "../../model/properties/checked-property.ts";
+import {
+  propertyScope,
+  type CheckedProperty,
+  readsHistory,
+} from "../../model/properties/checked-property.ts";
 import { isSignedShape, partsOf, type Shape } from "../../model/schema/shape.ts";
 import { type Assumption, assume, partlyVerified } from "../../results/assumptions.ts";
 import type { Tables } from "../states/tables.ts";

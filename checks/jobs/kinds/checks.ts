@@ -1,6 +1,12 @@
 /** Runs a suite of model checks, such as `check --all` or `bounds`, with one job for each check. */
 import { checkNameOf } from "../../analyses/suite/model-checks.ts";
-import { type CheckOutcome, type CheckRunner, interruptedOutcome, runWithMemoryShare, type SuiteCheck } from "../../analyses/suite/runner.ts";
+import {
+  type CheckOutcome,
+  type CheckRunner,
+  interruptedOutcome,
+  runWithMemoryShare,
+  type SuiteCheck,
+} from "../../analyses/suite/runner.ts";
 import { cancellationBy } from "../../base/pacer.ts";
 import type { Loaded } from "../../io/loaders/load-model.ts";
 import { print } from "../../model/schema/print.ts";

@@ -8,7 +8,16 @@ import { type Assumption, assume } from "../../results/assumptions.ts";
 import { payloadsOf } from "../schema/domain.ts";
 import { accepts } from "../schema/explain.ts";
 import { shapeOf } from "../schema/read.ts";
-import { type Field, isSignedShape, isCertificate, isSameSigned, type Shape, type SignedShape, signedShapesIn, type StructShape } from "../schema/shape.ts";
+import {
+  type Field,
+  isSignedShape,
+  isCertificate,
+  isSameSigned,
+  type Shape,
+  type SignedShape,
+  signedShapesIn,
+  type StructShape,
+} from "../schema/shape.ts";
 import { nameCheckerIn, refuserIn } from "../validation/assertions.ts";
 
 /**

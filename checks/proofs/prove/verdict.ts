@@ -5,11 +5,7 @@ import {
   isPropertyObligation,
   type Obligation,
 } from "../../analyses/check/evidence/obligations.ts";
-import {
-  decideVerdict,
-  failedObligations,
-  vacuityReasonsOf,
-} from "../../analyses/check/evidence/verdict.ts";
+import { decideVerdict, vacuityReasonsOf } from "../../analyses/check/evidence/verdict.ts";
 import { isLiveness } from "../../model/kinds.ts";
 import type { PropertyProof, ProveReport } from "../../results/prove-report.ts";
 import type { Family } from "./family.ts";
@@ -69,7 +65,7 @@ export const ledgerOfProof = (
 
 /**
  * A violation counts even if other properties are unknown. With no property, or with a witness or a
- * premise that no run meets, the proof is vacuous.
+ * premise that no run meets, the proof is vacuous, unless a property is unknown.
  */
 export const decideProofVerdict = (
   ...[family, ...findings]: Parameters<typeof ledgerOfProof>
@@ -80,7 +76,7 @@ export const decideProofVerdict = (
   const verdict = decideVerdict(ledger);
   if (verdict === "holds-within-bounds") return { verdict: "proved" };
   if (verdict === "violated") return { verdict };
-  if (failedObligations(ledger).length === 0) return { verdict: "unknown" };
+  if (verdict === "budget-exceeded") return { verdict: "unknown" };
 
   const vacuity = vacuityReasonsOf(ledger);
   return { verdict: "vacuous", ...(vacuity.length > 0 && { vacuity }) };

@@ -85,7 +85,7 @@ it("the quick test distinguishes a coverage counter from a model's counter", () 
 it("does not trust a borrowed native, or an own method with the name of a list's", () => {
   const borrows = (key: "push") => {
     const seen: number[] = [];
-    return [1].every((item) => [item].map(seen[key] as () => number, seen));
+    return [1].every((item) => [item].map(seen[key] as never, seen));
   };
   const disguises = (list: number[]) => {
     let count = 0;

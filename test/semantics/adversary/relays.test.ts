@@ -3,7 +3,15 @@ import { Schema as S } from "@effect/schema";
 import { describe, expect, it } from "vitest";
 import { resultOfComposition } from "../../../checks/analyses/check/composition.ts";
 import { check } from "../../../checks/index.ts";
-import { add, always, become, empty, int, sometimes, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  add,
+  always,
+  become,
+  empty,
+  int,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import { composed, generals } from "../../engine/composition/generals.ts";
 import { calls, heard, observe } from "../round-toys.ts";

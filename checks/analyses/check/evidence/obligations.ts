@@ -91,7 +91,7 @@ const KIND_BY_SCOPE: Readonly<Record<PropertyScope, PropertyObligationKind>> = {
 };
 
 /** The obligation that no run violates a property or, for a witness, that some run meets it. */
-export const propertyObligation = (property: CheckedProperty): Obligation => {
+const propertyObligation = (property: CheckedProperty): Obligation => {
   const { name, decides } = property;
   return isWitness(property)
     ? { ...someRun("witness", name, `${name} is never met`), decides }

@@ -7,7 +7,8 @@ import {
 } from "../../../model/properties/checked-property.ts";
 import { listAssumptions, type Assumption } from "../../../results/assumptions.ts";
 import type { PropertyReport, Verdict } from "../../../results/report.ts";
-import { type Evidence, Ledger, NO_EVIDENCE, type Standing } from "./ledger.ts";
+import type { Ledger } from "./ledger.ts";
+import { type Evidence, NO_EVIDENCE, type Standing } from "./ledger.ts";
 import { type Obligation, isPropertyObligation } from "./obligations.ts";
 
 /** The only function that can return a pass of a model. */

@@ -5,20 +5,15 @@ import type { Tables } from "../../../engine/states/tables.ts";
 import type { CheckedProperty } from "../../../model/properties/checked-property.ts";
 import { type Assumption, assume } from "../../../results/assumptions.ts";
 import type { CheckReport, Counterexample } from "../../../results/report.ts";
-import {
-  type Confirmation,
-  type Evidence,
-  Ledger,
-  NO_EVIDENCE,
-  openLedger,
-} from "../evidence/ledger.ts";
+import type { Ledger } from "../evidence/ledger.ts";
+import { type Confirmation, type Evidence, NO_EVIDENCE, openLedger } from "../evidence/ledger.ts";
 import { type Obligation, isPropertyObligation } from "../evidence/obligations.ts";
 import { reductionsOfTables } from "../evidence/techniques.ts";
 import { openObligations } from "../evidence/verdict.ts";
 import { type InstanceResult, isCompleteWithoutViolation, resultOfLedger } from "../result.ts";
 import type { CheckTask } from "../task.ts";
 import type { PassNotes } from "./pass-notes.ts";
-import { RealRunFinder } from "./run-finder.ts";
+import type { RealRunFinder } from "./run-finder.ts";
 
 export class LemmaFindings {
   /** The properties that no run violates or meets, by a checked proof for every coalition. */

@@ -3,7 +3,12 @@ import { attempt, InvalidModel, OutsideSchema } from "../../../base/errors.ts";
 import type { Instance, Node } from "../../../model/instance.ts";
 import { symmetryClasses } from "../../../model/instance/permutations.ts";
 import { NotReducible } from "../../../model/reductions.ts";
-import { type Assumption, assume, listAssumptions, partlyVerified } from "../../../results/assumptions.ts";
+import {
+  type Assumption,
+  assume,
+  listAssumptions,
+  partlyVerified,
+} from "../../../results/assumptions.ts";
 import type { EnvelopeTable } from "../../../semantics/network/envelopes.ts";
 import { assumptionsOfFaults } from "../../reductions/assumptions.ts";
 import { type Tables, tablesOf } from "../../states/tables.ts";

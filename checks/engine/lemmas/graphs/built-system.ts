@@ -4,7 +4,12 @@ import type { Permutation } from "../../../model/instance/permutations.ts";
 import type { Assumption } from "../../../results/assumptions.ts";
 import { NONE } from "../../../semantics/network/events.ts";
 import type { AtomId, LocalGraph, LocalSystem } from "../local-system.ts";
-import { countDraftEdges, type DraftGraph, EDGE_WIDTH, type LocalExploration } from "./exploration.ts";
+import {
+  countDraftEdges,
+  type DraftGraph,
+  EDGE_WIDTH,
+  type LocalExploration,
+} from "./exploration.ts";
 import { MessageAtoms } from "./message-atoms.ts";
 import { FAILED_OUTPUT, type LocalRules } from "./local-rules.ts";
 import type { ClassMember, NodeSwap } from "./swaps.ts";
