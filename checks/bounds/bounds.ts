@@ -89,7 +89,7 @@ export const boundsWith = async (
     if (report.verdict === "invalid-model") throw invalidModelError(report);
     const why =
       report.verdict === "budget-exceeded"
-        ? (whyNoProof ?? report.skipped ?? reasonOf(report))
+        ? (reasonOf(report) ?? whyNoProof ?? report.skipped)
         : undefined;
     const cell = cellOf(plan.blank, report, report.verdict);
     results.set(plan, { ...cell, ...fields, ...(why !== undefined && { reason: why }) });

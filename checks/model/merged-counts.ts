@@ -43,15 +43,26 @@ export const refuseMergedCountsInRule = (
     ]);
     return orNull(() => effectsIn({ ...context, parameters: Object.fromEntries(raised) }));
   };
+  const withNodesTwice = () => {
+    const twice = <T>(ids: readonly T[]): readonly T[] => [...ids, ...ids];
+    const nodes = Object.entries(context.nodes).map(([role, ids]) => [role, twice(ids)]);
+    return orNull(() =>
+      effectsIn({ ...context, nodes: Object.fromEntries(nodes), peers: twice(context.peers) }),
+    );
+  };
   refuseMergedCounts(
     () => effectsIn(context),
-    [withParameters((value) => (value === 2 ? 3 : value)), withParameters((value) => 2 * value)],
+    [
+      withParameters((value) => (value === 2 ? 3 : value)),
+      withParameters((value) => 2 * value),
+      withNodesTwice,
+    ],
   );
 };
 
 /**
  * Repeats a call that has read merged votes, with the multiplicities that they may have had.
- * @param larger the same call with larger parameters. These calls tell `size >= quorum` from
+ * @param larger the same call with larger parameters, or more nodes. These calls tell `size >= quorum` from
  * `size > 1` where the quorum is 2.
  * @throws MergedCount with the stack of the read on which the result depends.
  */
@@ -107,7 +118,7 @@ const refuseSizeThreshold = (call: Call, larger: readonly Call[], votes: MergedV
     changesAt(count) && (count > 2 || larger.some(movesBeyondTwo));
 
   const threshold = range(signers + 1).find((count) => count > size && isThreshold(count));
-  // No threshold exceeds the number of signers. So if the result changes there too, the code stores
+  // No threshold exceeds the number of signers. So if the result changes beyond it, the code stores
   // or sends the number of distinct values, which is allowed.
   if (threshold !== undefined && !changesAt(signers + 2))
     throw errorAtCount(call, members, threshold - size);

@@ -96,7 +96,7 @@ const WARNINGS = {
   }),
   "activity-in-doubt": (doubts: readonly string[]) => ({
     text:
-      "lemmas may have proved less than intended, which a search at a smaller size would show: " +
+      "the model may do less than intended, which a search at a smaller size would show: " +
       `no run was found that ${doubts.join("; or ")}`,
   }),
   "vacuous-at-size": (size: string, reason: string) => ({ text: `at ${size}, ${reason}` }),

@@ -102,8 +102,11 @@ it.each<[string, Test]>([
   expect((await check(forwarding(test))).verdict).toBe("violated");
 });
 
-it("refuses a comparison of size with half of three nodes", async () => {
-  const model = forwarding((proof, { parameters }) => proof.size > parameters.nodes / 2, {
+it.each<Test>([
+  (proof, { parameters }) => proof.size > parameters.nodes / 2,
+  (proof, { nodes }) => proof.size > nodes.node.length / 2,
+])("refuses a comparison of size with half of three nodes (%#)", async (test) => {
+  const model = forwarding(test, {
     quorum: "3",
     scenario: { parameters: { nodes: 3, traitors: 0 } },
   });

@@ -5,7 +5,8 @@
  * first decision, and two with both.
  */
 import type { Observed } from "../../../models/language/protocol.ts";
-import { ignoresListOrder } from "../../model/functions/syntax/list-order.ts";
+import { InvalidModel, attempt } from "../../base/errors.ts";
+import { ignoresListOrder, withoutShortCircuits } from "../../model/functions/syntax/list-order.ts";
 import { Sources } from "../../model/functions/syntax/sources.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { evaluatePredicate } from "../../model/observed.ts";
@@ -14,8 +15,9 @@ import type { RecursiveCall } from "./outcomes.ts";
 import type { Roles } from "./recursion.ts";
 import type { ShownValues } from "./shown-values.ts";
 
-/** Beyond either limit, a property is evaluated on one arrangement of each set of decisions. */
+/** With more loyal lieutenants, only a predicate that ignores their order can be shown to hold. */
 const MAX_LOYAL = 10;
+/** The most states on which one property is evaluated before it is left open. */
 const MAX_STATES = 200_000;
 
 /** A run that violates a property, or meets a witness. */
@@ -55,7 +57,13 @@ export class LastRound {
       ]),
     );
     this.#ignoresOrder ??= ignoresListOrder(new Sources(), Reflect.get(definition, "holds"), lists);
-    if (this.#ignoresOrder) return this.#searchArrangements(call, outcome, true);
+    if (this.#ignoresOrder && this.#states <= MAX_STATES) {
+      const sorted = attempt(() =>
+        withoutShortCircuits(() => this.#searchArrangements(call, outcome, true)),
+      );
+      // The predicate may throw for only some orders, which no run need have.
+      if (!(sorted instanceof InvalidModel)) return sorted;
+    }
     this.isExhaustive = false;
     return null;
   }

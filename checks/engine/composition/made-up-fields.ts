@@ -6,14 +6,19 @@
  * A field that `shows` leaves at its initial value, such as an empty set of received messages, is a
  * placeholder. Every other field is compared with sample runs of the rules.
  */
-import { equal, type Send } from "../../../models/language/protocol.ts";
+import { equal } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { fieldNamesOf } from "../../model/faults/restarts.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import type { Instance, Node } from "../../model/instance.ts";
 import type { StrategyMessage } from "../../semantics/adversary/strategy.ts";
 import { commanderStartsOf, rolesOf } from "./recursion.ts";
-import { instanceToSample, lieutenantSamplesOf, runSingleNode } from "./sample-runs.ts";
+import {
+  instanceToSample,
+  lieutenantSamplesOf,
+  runSingleNode,
+  type SampleSend,
+} from "./sample-runs.ts";
 import { type ComposedInstance, toModelMessage } from "./strategy.ts";
 
 type Setup = Omit<ComposedInstance, "outcomes">;
@@ -73,10 +78,19 @@ const undeclaredFields = (setup: Setup): readonly MadeUpField[] => {
 };
 
 const isAmong = (
-  sends: readonly Send[],
-  { to, payload }: StrategyMessage,
+  sends: readonly SampleSend[],
+  message: StrategyMessage,
   { nodes }: Instance,
-): boolean => sends.some((send) => send.to.includes(nodes[to]!.id) && equal(send.payload, payload));
+): boolean => {
+  const { id, tagNumber } = nodes[message.to]!;
+  return sends.some(
+    ({ send, round }) =>
+      round === message.round &&
+      send.to.includes(id) &&
+      tagNumber.get(send.tag) === message.tag &&
+      equal(send.payload, message.payload),
+  );
+};
 
 const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
   const { instance, roles, starts } = setup;
@@ -94,7 +108,7 @@ const wrongOfLieutenants = (setup: Setup): readonly MadeUpField[] => {
       return allFieldsOf(
         setup,
         node,
-        "depends on a relay that recursion.tells declares, but the rules do not send",
+        "depends on a relay that recursion.tells declares, but the rules do not send in its round",
       );
 
     const { role } = node;

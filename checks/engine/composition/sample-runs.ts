@@ -98,6 +98,12 @@ export const lieutenantSamplesOf = (
   });
 };
 
+export interface SampleSend {
+  readonly send: Send;
+  /** The round in which the message arrives. */
+  readonly round: number;
+}
+
 /**
  * Runs one node until it is idle after the last relay. Returns its state after each round, and all
  * that it has sent.
@@ -109,12 +115,12 @@ export const runSingleNode = (
   { node, initial, messages }: Omit<LieutenantSample, "relayed" | "decision">,
 ) => {
   const states: object[] = [];
-  const sends: Send[] = [];
+  const sends: SampleSend[] = [];
   let state = initial;
   const fire = ({ rule, name }: NamedRule, event: object): boolean => {
     const outcome = applyRule(rule, state, Object.freeze(event), node.context, { rule: name });
     state = outcome?.state ?? state;
-    sends.push(...(outcome?.sends ?? []));
+    for (const send of outcome?.sends ?? []) sends.push({ send, round: states.length + 1 });
     return outcome !== null;
   };
 

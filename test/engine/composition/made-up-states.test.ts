@@ -226,3 +226,21 @@ it("agreement is unknown if lieutenants forget to relay", async () => {
     properties: [{ reason: expect.stringContaining("the rules do not send") }],
   });
 });
+
+it("a predicate that throws for some orders of the decisions does not hold", async () => {
+  const flags = ofLieutenants(({ decision }) => (decision === "retreat" ? null : { ok: true }));
+  const claim = atQuiescence(
+    flags,
+    ({ lieutenant }: Any) =>
+      lieutenant.every((flag: Any) => flag === null) || lieutenant.some((flag: Any) => flag.ok),
+  );
+  expect((await checkWith(claim, oral, { nodes: 14, m: 0 })).verdict).toBe("budget-exceeded");
+});
+
+it("validity is unknown if the commander sends a round late", async () => {
+  const rules: Any = oral.rules["commander"];
+  const Round = (node: Any, { round }: Any, context: Any) =>
+    round === 0 ? become(node) : rules.Round(node, { round: round - 1 }, context);
+  const late: Model = { ...oral, rules: { ...oral.rules, commander: { ...rules, Round } } };
+  expect((await checkWith(ic2, late)).verdict).toBe("budget-exceeded");
+});

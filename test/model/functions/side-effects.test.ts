@@ -93,3 +93,13 @@ it("does not trust a borrowed native, or an own method with the name of a list's
   };
   expect([findSideEffects(borrows), findSideEffects(disguises)]).toEqual(["unknown", "unknown"]);
 });
+
+it("tells data with the name of a list's method from a method that is assigned later", () => {
+  const assigns = (list: number[]) => {
+    const holder: { map?: object } = {};
+    holder.map = () => list.every(Boolean);
+    return holder;
+  };
+  expect(findSideEffects(assigns)).toBe("unknown");
+  expect(findSideEffects((list: number[]) => ({ split: list.length > 1 }))).toBe("none");
+});

@@ -6,6 +6,7 @@ import type * as node from "./side-effects.ts";
 
 const giveUp: typeof node.findSideEffects = () => "unknown";
 const isNeverShown = (): boolean => false;
+const runAsWritten = <T>(run: () => T): T => run();
 
 class NoSources {
   of(): null {
@@ -13,4 +14,9 @@ class NoSources {
   }
 }
 
-export { giveUp as findSideEffects, isNeverShown as ignoresListOrder, NoSources as Sources };
+export {
+  giveUp as findSideEffects,
+  isNeverShown as ignoresListOrder,
+  NoSources as Sources,
+  runAsWritten as withoutShortCircuits,
+};

@@ -127,6 +127,15 @@ const isPatternMatcher = (node: SyntaxNode, value: unknown): boolean =>
   typeof value === "function" &&
   /node_modules.ts-pattern[/\\]/.test(locateRules([value])[0] ?? "");
 
+/** Whether a field has the name of a list's method, and may hold a function. */
+const mayImitateListMethod = (field: Parameters<typeof memberNameOf>[0]): boolean => {
+  const name = memberNameOf(field);
+  const isData =
+    field.type === "ObjectProperty" &&
+    /Literal$|^(Binary|Unary|Array)Expression$/.test(field.value.type);
+  return !isData && (LOOPING.has(name) || COPYING.has(name));
+};
+
 /** Examines the code of one function, without its helpers. */
 class OwnEffects {
   readonly #source: FunctionSource;
@@ -193,10 +202,10 @@ class OwnEffects {
     if (isFunctionNode(node) && (node.async || node.generator)) return false;
     if (node.type === "RegExpLiteral") return !/[gy]/.test(node.flags);
     // The methods of lists are recognised by name, so no other object may have such a method.
-    if (node.type === "ObjectExpression")
-      return !node.properties
-        .map(memberNameOf)
-        .some((name) => LOOPING.has(name) || COPYING.has(name));
+    if (node.type === "ObjectExpression") return !node.properties.some(mayImitateListMethod);
+    if (targetsIn(assignmentTargetOf(node)).some(mayImitateListMethod)) return false;
+    if ("callee" in node && this.#outer.get(node.callee) === Array.from)
+      return node.arguments.length < 3;
     // A second argument becomes the callback's `this`, which a native such as `push` would change.
     if ("callee" in node && node.arguments.length > 1 && BINDING.has(memberNameOf(node.callee)))
       return false;
