@@ -92,7 +92,7 @@ const crossCheckFields = {
   complete: S.Boolean,
 };
 /** An explicit-state search at one system size, which was run to confirm the solver's results. */
-interface CrossCheck extends Decoded<typeof crossCheckFields> {}
+export interface CrossCheck extends Decoded<typeof crossCheckFields> {}
 
 const sampledFields = {
   property: described(Text, "The property that rests on it; null if all do."),

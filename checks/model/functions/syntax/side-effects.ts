@@ -128,7 +128,9 @@ const isPatternMatcher = (node: SyntaxNode, value: unknown): boolean =>
   /node_modules.ts-pattern[/\\]/.test(locateRules([value])[0] ?? "");
 
 /** Whether a field has the name of a list's method, and may hold a function. */
-const mayImitateListMethod = (field: Parameters<typeof memberNameOf>[0]): boolean => {
+const mayImitateListMethod = (
+  field: SyntaxNode | Extract<SyntaxNode, { type: "ObjectExpression" }>["properties"][number],
+): boolean => {
   const name = memberNameOf(field);
   const isData =
     field.type === "ObjectProperty" &&
