@@ -3,7 +3,15 @@
  * package is copied into it once, as users install it: Vitest treats a symlinked package as project
  * source, and would recompile it each time.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  symlinkSync,
+} from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -42,6 +50,8 @@ export default ({ provide }: TestProject): (() => Promise<void>) => {
   // Mutation tests run in a copy of the sources that has no `dist`.
   for (const part of PARTS.filter((name) => existsSync(name)))
     cpSync(part, join(modules, "strategos", part), { recursive: true });
+  // Under root, servers run as another user, who must reach the base tools too.
+  chmodSync(folders, 0o711);
   linkBaseTools(join(folders, "bin"));
   provide("baseTools", join(folders, "bin"));
   provide("folders", folders);
