@@ -3,7 +3,7 @@
  * state, and each further number is an index into the canonically ordered enabled actions.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { optionError, UsageError } from "../../base/errors.ts";
+import { optionError } from "../../base/errors.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { PATH_VERSION } from "../../engine/states/path.ts";
 import { hasStoreFaults } from "../../model/faults/store.ts";
@@ -81,7 +81,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const picks = actions.map((number, at): PickMove => (possible) => {
     const move = possible[number];
     if (move === undefined)
-      throw new UsageError(impossibleStepText(at + 1, number, possible.length));
+      throw optionError("path", impossibleStepText(at + 1, number, possible.length));
     return move;
   });
   const walked = walker.walk(initial, picks, (moment) => {
@@ -96,7 +96,7 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   if (taken < actions.length && isOutside)
     throw optionError("path", `step ${taken + 1} is beyond the bounds of the scenario`);
   if (taken < actions.length && !walked.isStopped)
-    throw new UsageError(impossibleStepText(taken + 1, 0, 0));
+    throw optionError("path", impossibleStepText(taken + 1, 0, 0));
 
   if (!walked.isStopped) settled = walker.checker.settledProperties(lastStateAmongLoyal(walked));
   const violated = settled.filter(isViolation);

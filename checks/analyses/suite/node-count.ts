@@ -23,7 +23,8 @@ export const validParametersOf = (model: Model, given: object, replaced: Fields)
  */
 export const namesReadBy = (model: Model, rule: "predicts" | "population"): readonly string[] => {
   const reads = new FieldReads();
-  const parameters = reads.watch(defaultParameters(model));
+  // Only a plain record can be watched, and parameters have a prototype that detects misspellings.
+  const parameters = reads.watch({ ...defaultParameters(model) });
   callModel(() => model[rule]?.(parameters), { rule });
   return rangesOf(model).flatMap(({ name }) => (reads.has(name) ? [name] : []));
 };

@@ -14,7 +14,7 @@ import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { nameCheckerIn } from "../../model/validation/assertions.ts";
 import { lookUpModelPart } from "../../model/validation/named.ts";
 import { validateParts } from "../../model/validation/parts.ts";
-import type { FamilyReport, PropertyProof } from "../../results/prove-report.ts";
+import type { FamilyReport, PropertyProof, CrossCheck } from "../../results/prove-report.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 import { type Narrowing, findDomainNarrowing } from "../solver/domain.ts";
@@ -320,7 +320,7 @@ export class ProofSession {
       assumptions: [...(this.prover?.assumptions ?? [])],
       ...(this.prover?.assumed.length ? { assumed: this.prover.assumed } : {}),
       ...(this.prover?.sampled.length ? { sampled: this.prover.sampled } : {}),
-      crossChecks: (this.#crossChecks ?? []).map(({ size, report }) => ({
+      crossChecks: (this.#crossChecks ?? []).map(({ size, report }): CrossCheck => ({
         size,
         states: report.states,
         complete: report.stopped === null,
