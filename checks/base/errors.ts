@@ -9,7 +9,10 @@ export class UsageError extends Error {
   override readonly name: string = "UsageError";
 }
 
-/** No subclass holds these, since users' tests compare an error's class with `UsageError`. */
+/**
+ * The option that each error of `optionError` is about. A subclass would be simpler, but users'
+ * tests compare an error's class with `UsageError`.
+ */
 const misusedOptions = new WeakMap<object, { readonly option: string; readonly problem: string }>();
 
 /** Creates the error for one option of the library, which the command line names by its flag. */

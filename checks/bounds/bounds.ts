@@ -125,24 +125,8 @@ export const boundsWith = async (
     },
   }));
 
-  // Composition may have been chosen only for its speed. If it leaves a property open, the default
-  // method gets a turn.
-  const retries: SuiteCheck[] = [];
-  const pending = [...checks];
-  for await (const { report } of runner(checks, signal)) {
-    const plan = searched.shift()!;
-    const { method, ...byDefault } = pending.shift()!.options;
-    if (
-      method === "composition" &&
-      report.verdict === "budget-exceeded" &&
-      report.stopped === null
-    ) {
-      retries.push({ model, options: byDefault });
-      searched.push(plan);
-    } else record(plan, { report });
-  }
-  if (retries.length > 0 && pending.length === 0)
-    for await (const { report } of runner(retries, signal)) record(searched.shift()!, { report });
+  for await (const [index, report] of checkCells(runner, checks, signal))
+    record(searched[index]!, { report });
 
   // Parameter combinations that an interrupt left unchecked are reported as `budget-exceeded`.
   const cells = plans.map((plan): Cell => {
@@ -151,6 +135,41 @@ export const boundsWith = async (
   });
   const varied = isNodesByTraitors ? {} : { axes };
   return { version: 1, model: model.name, bug: options.bug ?? null, ...varied, cells };
+};
+
+/**
+ * Yields the index of each check with its report. Composition is chosen only for its speed, so if it
+ * leaves a property open, the default method gets the rest of that check's time.
+ */
+async function* checkCells(
+  runner: CheckRunner,
+  checks: readonly SuiteCheck[],
+  signal: BoundsOptions["signal"],
+): AsyncGenerator<readonly [index: number, report: CheckReport]> {
+  const retries = new Map<number, SuiteCheck>();
+  let index = 0;
+  for await (const { report } of runner(checks, signal)) {
+    const retry = retryAfterComposition(checks[index]!, report);
+    if (retry === null) yield [index, report];
+    else retries.set(index, retry);
+    index++;
+  }
+  if (retries.size === 0 || index < checks.length) return;
+
+  const indices = [...retries.keys()];
+  for await (const { report } of runner([...retries.values()], signal))
+    yield [indices.shift()!, report];
+}
+
+const retryAfterComposition = (
+  { model, options: { method, ...options } }: SuiteCheck,
+  { verdict, stopped, seconds }: CheckReport,
+): SuiteCheck | null => {
+  if (method !== "composition" || verdict !== "budget-exceeded" || stopped !== null) return null;
+  if (options.timeout === undefined) return { model, options };
+
+  const timeout = options.timeout - seconds;
+  return timeout > 0 ? { model, options: { ...options, timeout } } : null;
 };
 
 const reasonOf = ({ properties }: CheckReport): string | undefined =>

@@ -22,7 +22,7 @@ import { type Assumption, assume } from "../../results/assumptions.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { Impossible } from "../../semantics/interpreter/world.ts";
 import { UnreducedRun } from "../../semantics/traces/unreduced.ts";
-import { columnsOf } from "./continue-trace.ts";
+import { startAfter } from "./continue-trace.ts";
 import type { Confirmation } from "./evidence/ledger.ts";
 import { requiredBudgets } from "./evidence/obligations.ts";
 import { withReachedLimit, secondSearchSetup } from "./second-search.ts";
@@ -39,6 +39,7 @@ export const BUDGETS_ARE_USED: Confirmation = {
 };
 
 /**
+ * Seeks runs with single votes that use each budget and rule which the reduced runs have used.
  * @param reduced the tables on which the budgets were used.
  * @param search the search on those tables, if there was one. Only then are rules confirmed too.
  * @returns the assumptions for what a limit has left unconfirmed; null after an interrupt.
@@ -97,9 +98,7 @@ const replayWithSingleVotes = (path: Path, reduced: Tables, plain: Tables): Star
     new Interpreter(instance, history.isKept, envelopes);
   const run = new UnreducedRun(interpreterOf(reduced), interpreterOf(plain), path);
   if (catchError(Impossible, () => run.advance()) instanceof Impossible) return null;
-
-  const { outcomes, traitors } = path;
-  return { columns: columnsOf(plain, run.world), outcomes, traitors, past: run.actions, key: [] };
+  return startAfter(run, path, plain);
 };
 
 const searchUntil = async (

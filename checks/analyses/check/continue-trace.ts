@@ -94,10 +94,22 @@ export const startAtEndOf = (question: CheckQuestion, tables: Tables): Start | u
     : null;
 
   const path = endOf(reduced ?? interpreter, recorded);
-  const { world, actions } = reduced === null ? path : replayUnreduced(reduced, interpreter, path);
-  const { outcomes, traitors } = path;
-  return { columns: columnsOf(tables, world), outcomes, traitors, past: actions, key: [] };
+  const run = reduced === null ? path : replayUnreduced(reduced, interpreter, path);
+  return startAfter(run, path, tables);
 };
+
+/** Returns the start of a search that continues `run`, which has replayed the given path. */
+export const startAfter = (
+  run: Pick<PlainPath, "actions"> & { readonly world: GlobalState },
+  { outcomes, traitors }: Pick<Start, "outcomes" | "traitors">,
+  tables: Tables,
+): Start => ({
+  columns: columnsOf(tables, run.world),
+  outcomes,
+  traitors,
+  past: run.actions,
+  key: [],
+});
 
 const replayUnreduced = (
   reduced: Interpreter,

@@ -4,8 +4,7 @@ import { type Assumption, assume } from "../../results/assumptions.ts";
 import { confirmFaults } from "./caveats.ts";
 import { confirmObsolete } from "./confirm-obsolete.ts";
 import { warn } from "../../model/warnings.ts";
-import type { Ledger } from "./evidence/ledger.ts";
-import { openLedger } from "./evidence/ledger.ts";
+import { type Ledger, openLedger } from "./evidence/ledger.ts";
 import type { RejectedReduction } from "./fallback.ts";
 import type { InstanceResult } from "./result.ts";
 import { recordSearch, type LivenessOutcome } from "./search-evidence.ts";
@@ -45,13 +44,14 @@ export const gatherEvidence = async (
   const { confirmations, assumptions } = soundness;
   const reached = task.properties.filter((property) => isReached({ search, liveness }, property));
   const readsBrokenInbox = tables.observed.dependsOnInbox && tables.instance.connections.length > 0;
-  const ledger = recordSearch(openLedger(task), task, search, liveness)
+  const recorded = recordSearch(openLedger(task), task, search, liveness);
+  const ledger = recorded
     .confirm(
       ...confirmations,
       ...confirmObsolete(search, task.properties, reached),
       ...confirmPartialOrder(search),
       { technique: "symmetric", answer: "no-run", assumes: assumptionsOfSymmetry(tables) },
-      confirmFaults(tables),
+      ...(recorded.awaits("faults") ? [confirmFaults(tables)] : []),
     )
     .assuming(...assumptions, ...(readsBrokenInbox ? [assume("inbox-of-broken-connection")] : []));
 

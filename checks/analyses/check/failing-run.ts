@@ -42,7 +42,7 @@ export const traceCheckFailure = async (
   failed: CheckingSearch | null,
   error: InvalidModel,
 ): Promise<Partial<Problem>> => {
-  const isLate = () => task.deadline.remainingSeconds <= 0 || isAborted(task.signal);
+  const isLate = () => task.deadline.isPast || isAborted(task.signal);
   if (isLate()) throw new Interrupted(LIMIT_REACHED);
 
   const sought = soughtLike(error, task.properties);

@@ -52,7 +52,7 @@ export interface RaceTuning {
   readonly delay: number;
   /** A search that ends with fewer transitions is reported as if lemmas had not run. */
   readonly headStart: number;
-  /** A search that finds a violation with less than this always reports its own trace. */
+  /** A search that finds a violation within this many transitions always reports its own trace. */
   readonly ownTrace: number;
   /** The transitions that take about as long as one unit of the lemmas' work. */
   readonly perLemmaWork: number;

@@ -4,8 +4,7 @@ import type { LivenessFallback, LivenessResult } from "../../engine/liveness/res
 import { ReducedSearch } from "../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
-import type { Ledger } from "./evidence/ledger.ts";
-import { type Evidence, type EvidenceSource, NO_EVIDENCE } from "./evidence/ledger.ts";
+import { type Ledger, type Evidence, type EvidenceSource, NO_EVIDENCE } from "./evidence/ledger.ts";
 import { requiredBudgets } from "./evidence/obligations.ts";
 import { type Technique, reductionsOfTables } from "./evidence/techniques.ts";
 import type { CheckQuestion } from "./options.ts";
@@ -20,7 +19,7 @@ export interface LivenessOutcome {
   readonly fallbacks: readonly LivenessFallback[];
 }
 
-/** The evidence still needs the confirmations of the search's reductions. */
+/** Records a search's evidence. The caller must still confirm the search's reductions. */
 export const recordSearch = (
   ledger: Ledger,
   question: CheckQuestion,
@@ -123,7 +122,7 @@ const ofLiveness = ({
     case "never-due": {
       const why = result.premise === undefined ? "" : `: no fair run satisfies ${result.premise}`;
       const vacuity = [`${name} is never triggered${why}`];
-      // The missing trigger is the one reason to give, even if the scenario expects a truncation.
+      // A property that is never triggered is vacuous for that reason alone, even in `outOfReach`.
       const truncation: Evidence = { answer: "no-run", vacuity: [] };
       return { liveness, trigger: { answer: "no-run", vacuity }, truncation };
     }

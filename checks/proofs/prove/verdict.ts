@@ -3,10 +3,9 @@ import type { Property } from "../../../models/language/protocol.ts";
 import { Ledger } from "../../analyses/check/evidence/ledger.ts";
 import {
   isPropertyObligation,
-  type Obligation,
+  obligationsOfProof,
 } from "../../analyses/check/evidence/obligations.ts";
 import { decideVerdict, vacuityReasonsOf } from "../../analyses/check/evidence/verdict.ts";
-import { isLiveness } from "../../model/kinds.ts";
 import type { PropertyProof, ProveReport } from "../../results/prove-report.ts";
 import type { Family } from "./family.ts";
 import type { PremiseStatus } from "./premises.ts";
@@ -43,8 +42,8 @@ export const ledgerOfProof = (
 ): Ledger => {
   const statuses = new Map([...results, ...claims].map(({ name, status }) => [name, status]));
   const obligations = [
-    ...properties.flatMap((name) => obligationsFor(name, model.properties[name]!.kind)),
-    ...claims.flatMap(({ name, kind }) => obligationsFor(name, kind)),
+    ...properties.flatMap((name) => obligationsOfProof(name, model.properties[name]!.kind)),
+    ...claims.flatMap(({ name, kind }) => obligationsOfProof(name, kind)),
   ];
   return (
     Ledger.open(obligations)
@@ -89,25 +88,3 @@ const ANSWERS = {
   met: "run",
   unknown: "open",
 } as const;
-
-/** Lists what a proof asserts of one property: the property itself, and its premise. */
-const obligationsFor = (name: string, kind: Property["kind"]): readonly Obligation[] => {
-  const noRun = { name, requires: "no-run", decides: true } as const;
-  const someRun = { name, requires: "run", decides: true } as const;
-  if (kind === "sometimes") return [{ ...someRun, kind: "witness" }];
-  if (kind === "atQuiescence")
-    return [
-      { ...noRun, kind: "terminal" },
-      {
-        ...someRun,
-        kind: "quiescence",
-        vacuity: `${name} is never checked: no reachable state is quiescent`,
-      },
-    ];
-  if (isLiveness(kind))
-    return [
-      { ...noRun, kind: "liveness" },
-      { ...someRun, kind: "trigger", vacuity: `${name} is never triggered` },
-    ];
-  return [{ ...noRun, kind: "invariant" }];
-};

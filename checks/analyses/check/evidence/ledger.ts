@@ -98,6 +98,11 @@ export class Ledger {
     });
   }
 
+  /** Whether some evidence still needs a confirmation for this technique. */
+  awaits(technique: Technique): boolean {
+    return this.#entries.some(({ unconfirmed }) => unconfirmed.includes(technique));
+  }
+
   /** Applies confirmations to the evidence that is recorded so far. */
   confirm(...confirmations: readonly Confirmation[]): Ledger {
     return this.#map((entry) => confirmations.reduce(applyConfirmation, entry));

@@ -3,6 +3,7 @@
  * invariant, or that some run does something, such as use a fault budget. Obligations follow from
  * the scenario and its properties alone, so they are the same for every method.
  */
+import type { Property } from "../../../../models/language/protocol.ts";
 import { assumptionsOfScenario } from "../../../engine/reductions/assumptions.ts";
 import { stoppedSteps } from "../../../engine/reductions/stopped-joint-steps.ts";
 import type { Instance } from "../../../model/instance.ts";
@@ -95,8 +96,15 @@ const propertyObligation = (property: CheckedProperty): Obligation => {
   const { name, decides } = property;
   return isWitness(property)
     ? { ...someRun("witness", name, `${name} is never met`), decides }
-    : { kind: KIND_BY_SCOPE[propertyScope(property)], name, requires: "no-run", decides };
+    : { ...noRun(KIND_BY_SCOPE[propertyScope(property)], name), decides };
 };
+
+const noRun = (kind: ObligationKind, name: string): Obligation => ({
+  kind,
+  name,
+  requires: "no-run",
+  decides: true,
+});
 
 const someRun = (kind: ObligationKind, name: string, vacuity?: string): Obligation => ({
   kind,
@@ -153,6 +161,18 @@ export const obligationsOf = (question: CheckQuestion): readonly Obligation[] =>
   );
 };
 
+/**
+ * Lists what a proof for all sizes asserts of one property: that no run violates it, and that some
+ * run evaluates it. A proof has no budgets, and no bounds that could end a run.
+ */
+export const obligationsOfProof = (name: string, kind: Property["kind"]): readonly Obligation[] => {
+  if (kind === "sometimes") return [someRun("witness", name)];
+  if (kind === "atQuiescence") return [noRun("terminal", name), someQuiescentState(name)];
+  return isLiveness(kind)
+    ? [noRun("liveness", name), someRun("trigger", name, `${name} is never triggered`)]
+    : [noRun("invariant", name)];
+};
+
 const assumedFairness = (
   { scenario: { stronglyFair = [] } }: Instance,
   { definition }: CheckedProperty,
@@ -161,12 +181,11 @@ const assumedFairness = (
     ? [assume("strong-fairness", stronglyFair.join(", "))]
     : [];
 
-const ofQuiescence = (property: CheckedProperty): readonly Obligation[] => {
-  const { name } = property;
-  return propertyScope(property) === "final"
-    ? [someRun("quiescence", name, `${name} is never checked: no reachable state is quiescent`)]
-    : [];
-};
+const ofQuiescence = (property: CheckedProperty): readonly Obligation[] =>
+  propertyScope(property) === "final" ? [someQuiescentState(property.name)] : [];
+
+const someQuiescentState = (name: string): Obligation =>
+  someRun("quiescence", name, `${name} is never checked: no reachable state is quiescent`);
 
 /** A model that only stutters would refine any specification with the same initial state. */
 const ofRefinement = ({ name, outOfReach, refinement }: CheckedProperty): readonly Obligation[] => {

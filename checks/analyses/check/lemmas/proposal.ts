@@ -1,4 +1,4 @@
-/** Translates the prover's proposed atoms into a guide for `RealRunFinder`, or steps to show. */
+/** Turns a run that the solver proposes into waypoints for a search, or into steps for a report. */
 import { cached, range } from "../../../base/collections.ts";
 import type { BuiltSystem, EdgeCall } from "../../../engine/lemmas/graphs/built-system.ts";
 import type { AtomGoal, AtomId, LocalSystem } from "../../../engine/lemmas/local-system.ts";
@@ -12,7 +12,7 @@ interface Graphs {
   readonly built: BuiltSystem;
   /** The system of `built`, with the facts and goals of the properties. */
   readonly withGoals: LocalSystem;
-  /** The tables that number the states and messages of `built`. */
+  /** The tables in which the states and messages of `built` are interned. */
   readonly tables: Tables;
 }
 

@@ -17,7 +17,7 @@ import type { ProposedPath } from "./proposal.ts";
 /** A proposal does not say how often a step is recorded, so its steps are recorded repeatedly. */
 const MAX_RECORDINGS = 10_000;
 
-/** @param ofGraphs the tables that number the paths' events. */
+/** @param ofGraphs the tables of the local graphs, in which the paths' events are interned. */
 export const describeProposedDefect = (
   ofGraphs: Tables,
   properties: readonly CheckedProperty[],
@@ -38,7 +38,11 @@ const defectText = (error: InvalidModel, callee: object | null): string => {
   return `${rule}${source ? ` (${source})` : ""} may fail${field ? ` at ${field}` : ""} (${message})`;
 };
 
-/** Yields each function of the model before calling it; null if it is not known. @throws InvalidModel */
+/**
+ * Calls the model's functions along the paths. Before each call it yields the function, or null if
+ * that is not known, so that the caller can name the function that has thrown.
+ * @throws InvalidModel
+ */
 function* callModelAlong(
   ofGraphs: Tables,
   properties: readonly CheckedProperty[],

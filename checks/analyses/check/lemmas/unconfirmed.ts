@@ -12,7 +12,7 @@ import type { ProposedPath } from "./proposal.ts";
 /** Of a longer path, only the last steps are shown. */
 const MAX_SHOWN_STEPS = 6;
 
-/** @param tables those of the local graphs, which number the paths' events. */
+/** @param tables the tables of the local graphs, in which the paths' events are interned. */
 export const describeUnconfirmed = (tables: Tables, paths: readonly ProposedPath[]): string => {
   const moving = paths.filter(({ steps }) => steps.length > 0);
   const run = moving.map((path) => pathText(tables, path)).join("; ") || "no rule needs to fire";
@@ -68,8 +68,7 @@ const libertiesIn = (
 const forgottenIn = ({ instance: { scenario, nodes } }: Tables): readonly string[] => {
   const networks = nodes.flatMap(({ receives }) => receives.map(({ network }) => network));
   return [
-    scenario.within !== undefined &&
-      "what within says about a run's last state, the history or several nodes together",
+    scenario.within !== undefined && "the parts of `within` that no single node's state decides",
     scenario.caps !== undefined && "the caps on messages",
     networks.some(isInOrder) && "the order of messages in a channel",
     networks.includes("latest") && "that a message replaces an earlier one",

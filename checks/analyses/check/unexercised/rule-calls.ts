@@ -119,7 +119,7 @@ export function* callsSending(
 /** Lists the calls in which a rule sends a message of every type in `tags`. */
 export type CallFinder = (rule: string, tags: readonly string[]) => Iterable<RuleCall>;
 
-/** Like `sampledCalls` and `callsSending`, but for the calls behind local graphs. */
+/** Like `sampledCalls` and `callsSending`, but for the rule calls that have built the local graphs. */
 export const callsOfBranches = (
   tables: Tables,
   branches: readonly CallBranch[],

@@ -61,7 +61,7 @@ export class LocalSystemBuilder {
     this.envelopes = this.#tables.envelopes;
   }
 
-  /** The calls of rules behind the graphs of all coalitions so far. */
+  /** The memo of all rule calls that were made to build graphs, for any coalition. */
   get calls(): LocalRules {
     return (this.#calls ??= new LocalRules(this.#tables, this.#options.poll));
   }

@@ -35,7 +35,7 @@ export interface BuiltNode {
     readonly event: object;
     readonly choice: string | undefined;
   } | null;
-  /** Returns the call behind an edge that leaves a vertex with a state, even if its rule fails. */
+  /** Returns the rule call of an edge, even if the rule throws. `vertex` must have a local state. */
   readonly callAt: (vertex: number, edge: number) => EdgeCall;
 }
 

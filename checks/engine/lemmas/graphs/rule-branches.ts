@@ -1,5 +1,5 @@
 /**
- * Groups the rule calls behind local graphs by their effect. The graphs cover every run, so an
+ * Groups the rule calls of the local graphs by their effect. The graphs cover every run, so an
  * effect that no group has, such as sending some message, occurs in no run.
  */
 import { getOrCreate } from "../../../base/collections.ts";
@@ -14,7 +14,10 @@ export interface CallBranch {
   readonly calls: (readonly [node: number, local: number, event: number])[];
 }
 
-/** More than `discarded.ts` repeats before it gives up, so it never takes a part for the whole. */
+/**
+ * The most calls that a branch stores. `discarded.ts` gives up after fewer calls, so it never
+ * mistakes a truncated list for a complete list.
+ */
 const MAX_CALLS = 2 ** 13;
 
 export class RuleBranches {

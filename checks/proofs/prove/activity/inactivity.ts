@@ -58,7 +58,7 @@ const statesOf = (role: FamilyRole, steps: readonly ActiveStep[]): readonly Fiel
   ...new Set(steps.filter((step) => step.role === role).map(({ to }) => to.state as Fields)),
 ];
 
-/** Sets are left out, since a location does not record the votes in them. */
+/** Lists the fields that never change, except sets, whose votes the automaton does not record. */
 const constantFieldsOf = (role: FamilyRole, states: readonly Fields[]): readonly string[] =>
   structFields(role.node.shape)
     .filter(({ name }) => !isHiddenField(name))

@@ -28,7 +28,7 @@ export interface ActiveStep {
   /** The rule's name, such as `replica.Vote`, and the fields of its event; null for a start. */
   readonly cause: { readonly rule: string; readonly payload: object } | null;
   readonly sends: readonly StepMessage[];
-  /** Returns necessary conditions. Equal conditions should be the same object. */
+  /** Returns conditions that hold whenever the step is taken. Equal ones should be one object. */
   readonly guards: () => readonly Formula[];
   /** Notes that the step is possible, which can raise the `supplies`. */
   readonly take: () => void;
@@ -42,7 +42,10 @@ export interface StepSystem {
   readonly supplies: () => readonly (readonly [variable: string, most: Term])[];
 }
 
-/** @throws Undecided */
+/**
+ * Returns a superset of the steps that runs take.
+ * @throws Undecided if a limit stops the solver.
+ */
 export const findPossibleSteps = async (
   { steps, faults, supplies }: StepSystem,
   condition: Formula,
@@ -71,7 +74,7 @@ export const findPossibleSteps = async (
     }
     if (blocking.size === 0) return possible;
 
-    // The size of the last solution mostly serves again, which saves a query.
+    // The guards often hold at the size that the solver found last, which saves a query.
     const limits = supplies();
     const holdingAt = (values: Solution) => [...blocking].filter((guard) => isTrue(guard, values));
     let holding = sample === null ? [] : holdingAt(withFullSupplies(sample, new Map(limits)));
