@@ -27,6 +27,7 @@ import {
 import { firstDifference } from "./first-difference.ts";
 import { isMutation } from "./freeze.ts";
 import { refuseMergedCounts, refuseMergedCountsInRule } from "./merged-counts.ts";
+import { isModelPart } from "./model-part.ts";
 import { describeValue } from "./schema/print.ts";
 
 export type AnyRule = Rule<object, object, Context>;
@@ -159,8 +160,10 @@ export const asModelCode = <T>(rule: string, run: () => T): T => {
   }
 };
 
-/** Matches the names of the functions that get observed values, and no context. */
-const PREDICATE = /^(?:(?:message of )?property |predicate |within$|initially$)/;
+/** Whether a function gets only observed values, and no context. */
+const lacksContext = ({ rule }: DefectLocation): boolean =>
+  isModelPart(rule, "property", "property-message", "within", "initially");
+
 /** Matches the errors of reading a field of a context from an argument that is not given. */
 const READS_CONTEXT =
   /^Cannot (?:destructure property '(?:parameters|nodes|everyone|quorum)' of 'undefined'|read properties of undefined \(reading 'parameters'\))/;
@@ -185,7 +188,7 @@ const toInvalidModel = (
     return new InvalidModel(error.message, place, thrown);
 
   const text = error instanceof Error ? explainedMessage(error) : thrownText(error);
-  if (PREDICATE.test(place.rule) && READS_CONTEXT.test(text))
+  if (lacksContext(place) && READS_CONTEXT.test(text))
     return new InvalidModel(`it throws: ${text.replace(/\.$/, "")}; ${NO_CONTEXT}`, place, thrown);
   if (!isMutation(error)) return new InvalidModel(`it throws: ${text}`, place, thrown);
 
@@ -205,7 +208,7 @@ export const validateRuleResult = (result: unknown, place: DefectLocation): Rule
   if (result === null) return null;
   if (detectAndSilencePromise(result)) throw new InvalidModel("it is asynchronous", place);
   if (isOutcome(result)) return result;
-  const isList = Array.isArray(result) && !place.rule.startsWith("initial.");
+  const isList = Array.isArray(result) && !isModelPart(place.rule, "initial");
   const advice = isList ? `; ${HOW_TO_CHOOSE}` : "";
   const actual = Array.isArray(result) && result.some(isOutcome) ? "a list" : describeValue(result);
   throw new InvalidModel(`expected null or become(...), actual ${actual}${advice}`, place);

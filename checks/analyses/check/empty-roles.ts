@@ -8,6 +8,7 @@ import { locateRules } from "../../base/host/host.ts";
 import { mayBeTraitor } from "../../model/byzantine/traitors.ts";
 import type { Instance } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
+import { modelPartOf } from "../../model/model-part.ts";
 import type { CheckedProperty } from "../../model/properties/checked-property.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { type ModelWarning, modelWarning } from "../../results/warnings.ts";
@@ -41,10 +42,10 @@ export const emptyRolesOfError = (
   instance: Instance,
   { rule }: InvalidModel,
 ): readonly ModelWarning[] => {
-  const [, checked] = /^(?:predicate \S+ of )?property (.*)/s.exec(rule) ?? [];
-  if (checked === undefined) return [];
+  const part = modelPartOf(rule);
+  if (part.kind !== "property") return [];
 
-  const property = declaredName(instance.model, checked);
+  const property = declaredName(instance.model, part.property);
   const isSmall = (role: string): boolean => idsOf(instance, role).length <= instance.traitors;
   return confinementHints(instance, property, observedRoles(instance, property).filter(isSmall));
 };

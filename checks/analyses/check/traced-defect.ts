@@ -1,12 +1,10 @@
 /** Adds to the report of an invalid model the run that leads to its error. */
 import type { InvalidModel } from "../../base/errors.ts";
+import { isModelPart } from "../../model/model-part.ts";
 import { Stuck, unlessStuck } from "../../model/stuck.ts";
 import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import type { Problem } from "../../results/report.ts";
 import { thrownAtOf } from "../../semantics/traces/failure.ts";
-
-/** The functions that are called before any run begins. */
-const BEFORE_RUNS = /^(?:initial\.|initially$|recursion\b)/;
 
 const NOT_REPRODUCED = "the error does not recur when the steps are replayed one by one";
 const NEVER_RETURNS = "a replay of the call might not return either";
@@ -29,7 +27,8 @@ export const withFailingRun = async <Defect extends { readonly problem: Problem 
     return { ...defect, problem: { ...problem, untraced: NEVER_RETURNS } };
 
   const seconds = timeout === Infinity ? undefined : Math.max(0, timeout);
-  const run: Partial<Problem> = BEFORE_RUNS.test(error.rule)
+  const isBeforeRuns = isModelPart(error.rule, "initial", "initially", "recursion");
+  const run: Partial<Problem> = isBeforeRuns
     ? { untraced: BEFORE_ANY_RUN }
     : await unlessStuck(seconds, trace).catch((reason: unknown) => ({
         untraced: reason instanceof Error ? reason.message : String(reason),

@@ -4,6 +4,7 @@
  */
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { throwLocation } from "../../base/host/host.ts";
+import { isModelPart } from "../../model/model-part.ts";
 import { type CheckedProperty, propertyScope } from "../../model/properties/checked-property.ts";
 import { letterIn, settles, type Snapshot } from "../../model/properties/evaluate.ts";
 import type { Counterexample, Problem } from "../../results/report.ts";
@@ -27,7 +28,7 @@ export interface SoughtError {
 
 /** Whether a function's name is that of an observation or a predicate, which takes no step. */
 export const isOfProperty = (rule: string): boolean =>
-  /^(?:property |predicate |observation of |within$)/.test(rule);
+  isModelPart(rule, "property", "observation", "within");
 
 /** Runs some calls of the model, and returns their error if it is the one sought; else null. */
 export const soughtErrorOf = (sought: SoughtError, call: () => unknown): InvalidModel | null => {
