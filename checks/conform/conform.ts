@@ -125,7 +125,7 @@ export const conform = async (
     const result = {
       ...RESULT_DEFAULTS,
       ...resolvedParameters,
-      ...(await testAdapter(instance, adapter, options)),
+      ...(await testAdapter(instance, adapter, options, deadline)),
     };
     const isPass = conclusionOf(result.verdict) === "passed";
     const gaps = isPass && { unchecked: uncheckedBy(instance, adapter) };
@@ -188,9 +188,10 @@ const testAdapter = async (
   instance: Instance,
   adapter: Adapter | AsyncAdapter,
   options: ConformOptions,
+  deadline: Deadline,
 ): Promise<Partial<ConformResult>> => {
   const result = await withImplementation(instance, adapter, (implementation) =>
-    testImplementation(instance, implementation, options),
+    testImplementation(instance, implementation, options, deadline),
   );
   if (result.difference && !isAsync(adapter))
     assertNeedsNoHost(instance, adapter, result.difference);
@@ -216,8 +217,8 @@ const testImplementation = async (
   instance: Instance,
   implementation: Implementation,
   options: ConformOptions,
+  deadline: Deadline,
 ): Promise<Partial<ConformResult>> => {
-  const { timeout = Infinity, signal } = options;
   const { adapter } = implementation;
   assertFits(instance, adapter);
   if (hasTooFewLoyal(instance))
@@ -231,11 +232,11 @@ const testImplementation = async (
   );
   if (difference !== null) return { verdict: "differs", nodes: [difference.node], difference };
 
-  if (options.random === undefined) return compareExhaustively(instance, implementation, options);
+  if (options.random === undefined) return compareExhaustively(instance, implementation, options, deadline);
   // Imported lazily: fast-check is slow to load and rarely needed.
   const { compareRandomRuns } = await import("./random.ts");
   const steps = instance.inRounds ? DEFAULT_DEVIATIONS : DEFAULT_STEPS;
-  const randomOptions = { seed: 1, steps, timeout, signal, ...options.random };
+  const randomOptions = { seed: 1, steps, deadline, signal: options.signal, ...options.random };
   return compareRandomRuns(instance, implementation, randomOptions);
 };
 

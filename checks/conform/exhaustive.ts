@@ -8,6 +8,7 @@
  * crash, to test that the handler is atomic like the model's rule.
  */
 import { unspentBudgetsOf } from "../analyses/simulate/spending.ts";
+import type { Deadline } from "../base/deadline.ts";
 import { host } from "../base/host/host.ts";
 import { Pacer } from "../base/pacer.ts";
 import { limitsOf, memoryLimitOf } from "../engine/search/limits.ts";
@@ -44,9 +45,11 @@ export const compareExhaustively = async (
   instance: Instance,
   implementation: Implementation,
   options: CheckOptions,
+  deadline: Deadline,
 ): Promise<Partial<ConformResult>> => {
   const { adapter, isSimulated, overlaps, counts } = implementation;
-  const { maxStates, maxMemory, timeout = Infinity, signal, onProgress } = options;
+  const { maxStates, maxMemory, signal, onProgress } = options;
+  const timeout = deadline.remainingSeconds;
 
   /** The number of states still to compare. */
   let frontier = 0;

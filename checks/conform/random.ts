@@ -5,6 +5,7 @@
 import * as fc from "fast-check";
 import { raiseSpending, type Spending, unspentBudgetsOf } from "../analyses/simulate/spending.ts";
 import { ddminAsync } from "../base/ddmin.ts";
+import type { Deadline } from "../base/deadline.ts";
 import { host } from "../base/host/host.ts";
 import { Pacer, type PacerOptions } from "../base/pacer.ts";
 import type { Instance } from "../model/instance.ts";
@@ -18,7 +19,8 @@ import type { RandomRunResult, RandomRun } from "./random-run.ts";
 import { noEvents } from "./test-cases.ts";
 import { unexercisedByTest } from "./unexercised.ts";
 
-interface RandomOptions extends Omit<RandomRuns, "done">, Pick<PacerOptions, "timeout" | "signal"> {
+interface RandomOptions extends Omit<RandomRuns, "done">, Pick<PacerOptions, "signal"> {
+  readonly deadline: Deadline;
   readonly onRuns?: (done: number, seconds: number) => void;
 }
 
@@ -35,14 +37,14 @@ const runAll = async <T>(
   { arbitraryOf: valueOf, play }: RandomRun<T>,
   instance: Instance,
   implementation: Implementation,
-  { runs, seed, steps, timeout, signal, onRuns }: RandomOptions,
+  { runs, seed, steps, deadline, signal, onRuns }: RandomOptions,
 ): Promise<Partial<ConformResult>> => {
   const nodes = new Set<string>();
   const untaken = new Set<string>();
   const spending: Spending = new Map();
   let done = 0;
   let pairs = 0;
-  const pacer = new Pacer(host, { timeout, signal, onPause: (seconds) => onRuns?.(done, seconds) });
+  const pacer = new Pacer(host, { timeout: deadline.remainingSeconds, signal, onPause: (seconds) => onRuns?.(done, seconds) });
   /** The smallest failing run so far. */
   let failing: RandomRunResult<T> | undefined;
   const differs = ({ run }: RandomRunResult<T>): boolean => hasDiverged(run);

@@ -57,7 +57,7 @@ export const validateSources = async (
   const runValidation = async (): Promise<ValidateReport> => {
     const setup = setupOf(model, identity.scenario, options, inWorld !== undefined);
     const parameters = toJsonRecord(setup.instance.parameters);
-    const { ofTime: timeAssumptions, ...result } = await runSearch(setup, sources, options);
+    const { ofTime: timeAssumptions, ...result } = await runSearch(setup, sources, options, deadline);
     inWorld?.(timeAssumptions);
     return { ...header, parameters, ...result, problem: null, seconds: deadline.elapsedSeconds };
   };
@@ -83,6 +83,7 @@ const runSearch = async (
   setup: LogSetup,
   sources: readonly LogSource[],
   options: ValidateOptions,
+  deadline: Deadline,
 ) => {
   const invariants = new LogInvariants(setup, options.properties);
   const usage = new RuleUsage(setup);
@@ -100,7 +101,7 @@ const runSearch = async (
 
   let stop: Stop;
   try {
-    stop = await searchUntilStopped(search, feed, options, lineCounts);
+    stop = await searchUntilStopped(search, feed, options, deadline, lineCounts);
   } finally {
     await feed.close();
   }
@@ -153,10 +154,11 @@ const runSearch = async (
 const searchUntilStopped = async (
   search: LogSearch,
   feed: Feed,
-  { signal, follow, onLines, maxMemory, timeout }: ValidateOptions,
+  { signal, follow, onLines, maxMemory }: ValidateOptions,
+  deadline: Deadline,
   lineCounts: () => LineCounts,
 ): Promise<Stop> => {
-  const limits = limitsOf({ ...(maxMemory && { maxMemory }), ...(timeout && { timeout }) }, host);
+  const limits = limitsOf({ ...(maxMemory && { maxMemory }), timeout: deadline.remainingSeconds }, host);
   const pacer = new Pacer(host, { ...limits, signal });
   const cursorOf = (node: number) => search.parts.run.nodes[node]!.cursor;
   /**

@@ -3,6 +3,7 @@
  * are the same on every machine. The clock ends them only after a timeout, or as a last resort.
  */
 import type { Model, Scenario } from "../../../../models/language/protocol.ts";
+import { Deadline } from "../../../base/deadline.ts";
 import { InvalidModel, UsageError } from "../../../base/errors.ts";
 import { host } from "../../../base/host/host.ts";
 import { Pacer } from "../../../base/pacer.ts";
@@ -61,7 +62,7 @@ export class Trials {
   /** The last trial that has found a violation. */
   violation: SmallerScenario | null = null;
   readonly #model: Model;
-  readonly #seconds: number;
+  readonly #deadline: Deadline;
   #isOutOfResources = false;
 
   constructor(model: Model, options: CheckOptions, report: CheckReport) {
@@ -70,12 +71,12 @@ export class Trials {
     this.scenario = model.scenarios[report.scenario]!;
     this.statesLeft = statesAfter(report);
     this.#model = model;
-    this.#seconds = secondsAfter(report, options);
-    this.pacer = new Pacer(host, { timeout: this.#seconds, signal: options.signal });
+    this.#deadline = new Deadline(secondsAfter(report, options));
+    this.pacer = new Pacer(host, { timeout: this.secondsLeft, signal: options.signal });
   }
 
   get secondsLeft(): number {
-    return this.#seconds - this.pacer.seconds;
+    return this.#deadline.remainingSeconds;
   }
 
   /** Whether time, memory or an interrupt has ended the trials. */
