@@ -15,13 +15,6 @@ type Amount<Key extends string> = Readonly<Record<Key, number>>;
 type Wording = string | readonly [text: string, remedy: string];
 type Table = Readonly<Record<string, (details: never) => Wording>>;
 
-/** A kind of a table, with the details that its wording takes. */
-type CaveatOf<T extends Table> = {
-  [Kind in keyof T]: { readonly kind: Kind } & (T[Kind] extends (details: infer Details) => Wording
-    ? Details
-    : never);
-}[keyof T];
-
 /** Each text completes the phrase "assuming that". */
 const ASSUMPTIONS = {
   /** Worded outside the simulator: by a user's driver, or by the check of a history or of logs. */
@@ -205,16 +198,25 @@ const WARNINGS = {
   ],
 } satisfies Table;
 
-export type WorldAssumption = CaveatOf<typeof ASSUMPTIONS>;
-export type WorldWarning = CaveatOf<typeof WARNINGS>;
+type Wordings = typeof ASSUMPTIONS & typeof WARNINGS;
+type Kind = keyof Wordings;
+
+/** For each kind, the details that its wording takes. */
+type Details = { [K in Kind]: Wordings[K] extends (details: infer Taken) => Wording ? Taken : never };
+type Caveat<Kinds extends Kind> = { [K in Kinds]: { readonly kind: K } & Details[K] }[Kinds];
+
+export type WorldAssumption = Caveat<keyof typeof ASSUMPTIONS>;
+export type WorldWarning = Caveat<keyof typeof WARNINGS>;
 
 /** `pass` if an assumption can hide a violation but not cause one, so that a violation omits it. */
 export type AssumptionScope = "any" | "pass";
 
-const WORDINGS: Table = { ...ASSUMPTIONS, ...WARNINGS };
+const WORDINGS: { readonly [K in Kind]: (details: Details[K]) => Wording } = { ...ASSUMPTIONS, ...WARNINGS };
+
+const wordingOf = <K extends Kind>(kind: K, details: Details[K]): Wording => WORDINGS[kind](details);
 
 export const worldCaveatText = (caveat: WorldAssumption | WorldWarning): string => {
-  const wording = WORDINGS[caveat.kind]!(caveat as never);
+  const wording = wordingOf(caveat.kind, caveat);
   return typeof wording === "string" ? wording : wording.join(": ");
 };
 

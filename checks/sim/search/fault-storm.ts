@@ -10,8 +10,56 @@ import type { Random } from "../../base/random.ts";
 import type { ChoicePoint, ChoiceStrategy } from "../kernel/choices.ts";
 import { amountOfFault } from "../kernel/faults.ts";
 
-/** A storm that draws its size aims at n faults or more with the probability `MIN_SIZE / n`. */
+/** The fewest faults that a storm aims at, if its budget allows them. */
 const MIN_SIZE = 5;
+
+interface Storm {
+  /** The most faults to inject. */
+  readonly size: number;
+  /** How many opportunities pass before the storm begins. */
+  readonly start: number;
+  /** The probability of a fault at each later opportunity. */
+  readonly rate: number;
+  /**
+   * Whether each fault takes its shortest variant, such as a crash with the quickest restart. Long
+   * outages may use up the run's duration before its budget.
+   */
+  readonly usesShortestFaults: boolean;
+  /**
+   * Whether to repeat the previous fault at the same choice point while its budget lasts. Faults
+   * that are drawn independently would seldom crash one host five times, for example.
+   */
+  readonly repeatsFault: boolean;
+}
+
+const drawStorm = (random: Random, budget: number, opportunities: number): Storm => ({
+  size: drawSize(random, budget),
+  start: random.next() < 0.5 ? 0 : random.below(opportunities),
+  rate: drawRate(random, opportunities),
+  usesShortestFaults: random.next() < 0.5,
+  repeatsFault: random.next() < 0.4,
+});
+
+/**
+ * Half of the storms aim at all of a finite budget. Other sizes follow a Pareto distribution: n
+ * faults or more have the probability `MIN_SIZE / n`, so most storms are small, but any size occurs.
+ */
+const drawSize = (random: Random, budget: number): number => {
+  if (budget < Infinity && random.next() < 0.5) return budget;
+  return Math.min(budget, Math.floor(MIN_SIZE / (1 - random.next())));
+};
+
+/**
+ * A quarter of the storms take every opportunity. Other rates are log-uniform between about one
+ * fault in a run and 1: a rate from 0.01 to 0.1 is as likely as one from 0.1 to 1.
+ */
+const drawRate = (random: Random, opportunities: number): number => {
+  if (random.next() < 0.25) return 1;
+
+  // Faults add opportunities, so even a run that has hardly any gets a range of rates.
+  const lowestRate = 1 / (opportunities + MIN_SIZE);
+  return lowestRate ** random.next();
+};
 
 /**
  * Creates the strategy of one run for one kind of choice, such as the faults after a step.
@@ -23,39 +71,33 @@ export const faultStorm = (
   budget: number,
   opportunities: number,
 ): ChoiceStrategy => {
-  const spendsAll = budget < Infinity && random.next() < 0.5;
-  let left = spendsAll ? budget : Math.min(budget, Math.floor(MIN_SIZE / (1 - random.next())));
-  let wait = random.next() < 0.5 ? 0 : random.below(opportunities);
-  const rate = random.next() < 0.25 ? 1 : (1 / (opportunities + MIN_SIZE)) ** random.next();
-
-  // Long outages would use up the run's duration before its budget.
-  const isBrief = random.next() < 0.5;
-  // Faults of several kinds on several hosts would seldom hit one host often in the same way.
-  const repeatsFirst = random.next() < 0.4;
-  let first: { readonly point: ChoicePoint; readonly value: string } | undefined;
+  const { size, start, rate, usesShortestFaults, repeatsFault } = drawStorm(random, budget, opportunities);
+  let passed = 0;
+  let injected = 0;
+  let previous: { readonly point: ChoicePoint; readonly value: string } | undefined;
 
   return (point) => {
-    if (wait-- > 0 || left === 0 || random.next() >= rate) return null;
+    if (passed++ < start || injected === size || random.next() >= rate) return null;
 
-    const repeated = repeatsFirst && first?.point.allows(first.value) ? first : null;
+    const repeated = repeatsFault && previous?.point.allows(previous.value) ? previous : null;
     if (repeated !== null && repeated.point !== point) return null;
-    const value = repeated?.value ?? drawFault(point, random, isBrief);
+    const value = repeated?.value ?? drawFault(point, random, usesShortestFaults);
     if (value === null) return null;
 
-    first = { point, value };
-    left--;
+    previous = { point, value };
+    injected++;
     return value;
   };
 };
 
 /** Draws a fault that the budgets still allow at a choice point; null if there is none. */
-const drawFault = (point: ChoicePoint, random: Random, isBrief: boolean): string | null => {
+const drawFault = (point: ChoicePoint, random: Random, usesShortestFaults: boolean): string | null => {
   const groups = point.menu();
   const group = groups[random.below(groups.length)];
   if (group === undefined) return null;
 
   // A menu lists the shortest variants of each fault first.
-  const variants = isBrief
+  const variants = usesShortestFaults
     ? group.filter((value) => amountOfFault(value) === amountOfFault(group[0]!))
     : group;
   return variants[random.below(variants.length)]!;
