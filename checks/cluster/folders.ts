@@ -157,6 +157,15 @@ export const storedConfig = (root: string): ClusterConfig | null => {
   return best ?? null;
 };
 
+/** Why a node cannot start. */
+export interface StartProblem {
+  readonly reason: string;
+  /** Whether its files are lost or damaged, as opposed to a passing problem such as a busy port. */
+  readonly isDataLoss: boolean;
+}
+
+const dataLoss = (reason: string): StartProblem => ({ reason, isDataLoss: true });
+
 /**
  * Writes `config` to each node folder whose `cluster.json` is outdated or lost. Unlike a node's
  * data, this file holds no votes, so recreating it is safe. Returns the reason for each node whose
@@ -165,21 +174,21 @@ export const storedConfig = (root: string): ClusterConfig | null => {
 export const syncConfigCopies = async (
   root: string,
   config: ClusterConfig,
-): Promise<ReadonlyMap<number, string>> => {
-  const problems = new Map<number, string>();
+): Promise<ReadonlyMap<number, StartProblem>> => {
+  const problems = new Map<number, StartProblem>();
   for (const node of config.nodes.keys()) {
     const folder = nodeFolder(root, node);
     const copy = tryReadConfig(folder);
     const owner = ownerOf(folder) ?? node;
-    if (!isFolder(folder)) problems.set(node, `its folder ${folder} is missing`);
+    if (!isFolder(folder)) problems.set(node, dataLoss(`its folder ${folder} is missing`));
     // A copy of another node's folder would run as that node, and may have forgotten its votes.
-    else if (owner !== node) problems.set(node, `${folder} was created for ${nodeName(owner)}`);
+    else if (owner !== node) problems.set(node, dataLoss(`${folder} was created for ${nodeName(owner)}`));
     else if (copy instanceof Error && isOfNewerRelease(folder)) throw copy;
     else if (!(copy instanceof Error) && copy.cluster !== config.cluster)
-      problems.set(node, `${configFile(folder)} was created for another cluster`);
+      problems.set(node, dataLoss(`${configFile(folder)} was created for another cluster`));
     else if (JSON.stringify(copy) !== JSON.stringify(config))
       await writeJson(configFile(folder), config).catch((error: Error) =>
-        problems.set(node, error.message),
+        problems.set(node, { reason: error.message, isDataLoss: false }),
       );
   }
   return problems;

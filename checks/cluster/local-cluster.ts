@@ -16,7 +16,7 @@ import { Lines } from "../harness/processes/lines.ts";
 import { abortableSleep } from "../harness/processes/sleep.ts";
 import { Supervisor } from "../harness/processes/supervisor.ts";
 import { urlOf } from "./addresses.ts";
-import { nodeFolder } from "./folders.ts";
+import { nodeFolder, type StartProblem } from "./folders.ts";
 import {
   currentVoters,
   fetchStatuses,
@@ -30,7 +30,6 @@ import { type FolderOptions, type LocalFolder, openLocalFolder } from "./local-f
 import { exitText, type NodeProcess, startNodeProcess } from "./node-process.ts";
 import {
   canReplace,
-  isDataLossError,
   NEVER_RESTORE,
   replaceMember,
   saveReplacement,
@@ -86,7 +85,7 @@ class LocalCluster {
   readonly #supervisor = new Supervisor();
   readonly #processes = new Map<number, NodeProcess>();
   /** The nodes that cannot start, each with the reason. */
-  readonly #absent = new Map<number, string>();
+  readonly #absent = new Map<number, StartProblem>();
   /**
    * The nodes that no longer have a child process here. If the user has restarted such a node with
    * `strategos serve`, the value is that process's pid.
@@ -111,8 +110,8 @@ class LocalCluster {
         else this.#processes.set(node, await this.#start(node));
       }
       for (const [node, { ended }] of this.#processes)
-        void ended.then(({ error, how }) => {
-          if (!this.#isReady) this.#absent.set(node, error ?? how);
+        void ended.then(({ error, how, isDataLoss }) => {
+          if (!this.#isReady) this.#absent.set(node, { reason: error ?? how, isDataLoss });
         });
 
       let statuses = await this.#waitUntilServing();
@@ -121,7 +120,7 @@ class LocalCluster {
       if (replaced.length > 0) statuses = await this.#waitUntilServing();
       if (signal.aborted) return;
 
-      for (const [node, reason] of this.#absent) printError(this.#advice(node, reason));
+      for (const [node, problem] of this.#absent) printError(this.#advice(node, problem));
       this.#isReady = true;
       for (const event of [this.#readyEvent(statuses), ...replaced]) onEvent(event);
       await this.#watch(statuses);
@@ -165,10 +164,10 @@ class LocalCluster {
     return next === undefined ? node : this.#successorOf(next.by);
   }
 
-  #advice(node: number, reason: string): string {
+  #advice(node: number, { reason, isDataLoss }: StartProblem): string {
     const { argument, service, root } = this.#setting;
     const start = `${nodeName(node)} cannot start: ${reason}. The cluster runs without it`;
-    if (!isDataLossError(reason)) return `${start}. To start it later: ${this.#commandOf(node)}`;
+    if (!isDataLoss) return `${start}. To start it later: ${this.#commandOf(node)}`;
     const command = commandLine("cluster", argument, "--data", root, "--replace", nodeName(node));
     return canReplace(service)
       ? `${start}. To replace it, stop the cluster and run: ${command}`
@@ -199,8 +198,8 @@ class LocalCluster {
     if (hasQuorum && !(isNew && this.#absent.size > 0)) return;
 
     const absent = [...this.#absent].toSorted(([left], [right]) => left - right);
-    const failures = absent.map(([node, reason]) => `${nodeName(node)} cannot start: ${reason}`);
-    const hasLoss = !isNew && absent.some(([, reason]) => isDataLossError(reason));
+    const failures = absent.map(([node, { reason }]) => `${nodeName(node)} cannot start: ${reason}`);
+    const hasLoss = !isNew && absent.some(([, { isDataLoss }]) => isDataLoss);
     if (replace === undefined && absent.length > 0 && !hasLoss) throw new UsageError(failures[0]);
     const without = replace === undefined ? "" : ` without ${replace}`;
     const outcome =
@@ -313,7 +312,7 @@ class LocalCluster {
       leader,
       url: urlOf(config.nodes[entry]!),
       nodes,
-      absent: [...this.#absent].map(([node, reason]) => ({ node, reason })),
+      absent: [...this.#absent].map(([node, { reason }]) => ({ node, reason })),
     };
   }
 }

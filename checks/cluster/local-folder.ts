@@ -15,7 +15,7 @@ import {
   localAddresses,
   type NodeAddress,
 } from "./addresses.ts";
-import { appendNode, createFolders, syncConfigCopies, storedConfig } from "./folders.ts";
+import { appendNode, createFolders, type StartProblem, storedConfig, syncConfigCopies } from "./folders.ts";
 import { fetchStatuses } from "./http-client.ts";
 import { argumentOf } from "./load-service.ts";
 import {
@@ -37,7 +37,7 @@ export interface LocalFolder {
   readonly config: ClusterConfig;
   readonly isNew: boolean;
   /** For each node whose folder cannot be used, the reason, keyed by node number. */
-  readonly problems: ReadonlyMap<number, string>;
+  readonly problems: ReadonlyMap<number, StartProblem>;
   /**
    * The node replacements that are complete, or that this start must complete. The replaced nodes
    * must not be started.

@@ -1,9 +1,9 @@
 /** Starts a cluster node as a supervised child process, and extracts the reason if it exits. */
 import { assertPlatformRuns } from "../base/host/platform-support.ts";
 import type { Supervisor } from "../harness/processes/supervisor.ts";
-import { once } from "node:events";
 import { moduleFile } from "../base/host/paths.ts";
 import { Lines } from "../harness/processes/lines.ts";
+import { NODE_NOTICES } from "./node-notices.ts";
 import type { ServeOptions } from "./serve-node.ts";
 
 /** The options of a node's process, passed to `node-program.ts` as one JSON argument. */
@@ -20,6 +20,7 @@ interface NodeExit {
   /** How the process ended, such as `was killed by SIGKILL` or `exited with status 1`. */
   readonly how: string;
   readonly error: string | null;
+  readonly isDataLoss: boolean;
 }
 
 export const exitText = ({ how, error }: NodeExit): string =>
@@ -47,9 +48,19 @@ export const startNodeProcess = async (
   const lines = new Lines(2 ** 16, (line) => (error = errorIn(line) ?? error));
   child.stderr.on("data", (chunk: Buffer) => lines.push(chunk));
 
+  let isDataLoss = false;
+  const ready = new Promise<void>((resolve) => {
+    // A user's protocol may have printed the start of the line.
+    const notices = new Lines(2 ** 16, (line) => {
+      if (line.endsWith(NODE_NOTICES.serving)) resolve();
+      isDataLoss = line.endsWith(NODE_NOTICES.dataLoss);
+    });
+    child.stdout.on("data", (chunk: Buffer) => notices.push(chunk));
+  });
+
   /** Resolves when the process has ended, with the last error message that it printed, if any. */
-  const ended = child.ended.then((how): NodeExit => ({ how, error }));
+  const ended = child.ended.then((how): NodeExit => ({ how, error, isDataLoss }));
   /** Resolves when the node prints that it is serving, or when its process ends. */
-  const serving = Promise.race([once(child.stdout, "data"), ended]);
+  const serving = Promise.race([ready, ended]);
   return { process: child, serving, ended };
 };

@@ -101,15 +101,6 @@ const nextMembers = (view: MembersView, { node, by }: Replacement) => {
  */
 const MAX_LEARNER_LAG = 100;
 
-/**
- * Whether a node's start-up error means that its files are lost or damaged, rather than a temporary
- * problem such as a busy port.
- */
-export const isDataLossError = (message: string): boolean =>
-  /is (?:damaged|missing|not a data folder|not a private key)|was created for|does not match the publicKey/.test(
-    message,
-  );
-
 export const NEVER_RESTORE =
   "Never give it a new folder or an older copy: it would have forgotten its votes";
 

@@ -10,6 +10,7 @@ import {
   serveHttp,
   startNode,
 } from "../../impl/runtime.ts";
+import { DataLossError } from "../../impl/runtime/node-error.ts";
 import { type Api, failure } from "../../impl/services/api.ts";
 import type { ServiceRequest } from "../../impl/services/state-machine.ts";
 import { UsageError } from "../base/errors.ts";
@@ -44,7 +45,7 @@ export const serveNode = async (
   onServing: (node: number, url: string) => void,
 ): Promise<void> => {
   const stop = stopSignal();
-  if (!isNodeFolder(folder)) throw new UsageError(whyNotNodeFolder(folder));
+  if (!isNodeFolder(folder)) throw notNodeFolderError(folder);
   const config = readConfig(folder);
   const { node: self, privateKey } = readDataFolder(dataFolder(folder));
   if (module === undefined && !isBundled(argumentOf(config.protocol)))
@@ -95,13 +96,13 @@ export const serveNode = async (
   if (failure !== null) throw failure;
 };
 
-const whyNotNodeFolder = (folder: string): string => {
+const notNodeFolderError = (folder: string): Error => {
   const [inner] = nodeFoldersIn(folder);
   if (inner !== undefined)
-    return `${folder} holds a whole cluster: name one node's folder, such as ${inner}`;
+    return new UsageError(`${folder} holds a whole cluster: name one node's folder, such as ${inner}`);
   return existsSync(dataFolder(folder))
-    ? `${folder} has lost its cluster.json: copy that file, and no other, from another node`
-    : `${folder} is not a node's folder: ${existsSync(folder) ? "its cluster.json" : "it"} is missing`;
+    ? new UsageError(`${folder} has lost its cluster.json: copy that file, and no other, from another node`)
+    : new DataLossError(`${folder} is not a node's folder: ${existsSync(folder) ? "its cluster.json" : "it"} is missing`);
 };
 
 /**

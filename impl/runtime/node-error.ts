@@ -3,6 +3,9 @@ export class NodeError extends Error {
   override readonly name = "NodeError";
 }
 
+/** A node's files are missing, damaged or another node's, so starting it again cannot help. */
+export class DataLossError extends NodeError {}
+
 export const messageOf = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
 
@@ -19,7 +22,7 @@ export const quoted = (value: unknown): string => {
 export const inFolder = (folder: string, cause: unknown): unknown => {
   const { path } = Object(cause) as { path?: unknown };
   if (codeOf(cause) === "ENOENT" && typeof path === "string")
-    return new NodeError(`cannot use the folder ${folder}: ${path} is missing`, { cause });
+    return new DataLossError(`cannot use the folder ${folder}: ${path} is missing`, { cause });
   return /^E[A-Z]+$/.test(String(codeOf(cause)))
     ? new NodeError(`cannot use the folder ${folder}: ${messageOf(cause)}`, { cause })
     : cause;

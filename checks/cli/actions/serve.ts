@@ -1,7 +1,8 @@
 /** `strategos serve`: runs one node of a cluster from its folder. */
 import { isIP } from "node:net";
+import { DataLossError } from "../../../impl/runtime/node-error.ts";
 import { UsageError } from "../../base/errors.ts";
-import { isDataLossError, NEVER_RESTORE } from "../../cluster/replacements.ts";
+import { NEVER_RESTORE } from "../../cluster/replacements.ts";
 import { serveNode } from "../../cluster/serve-node.ts";
 import { nodeName } from "../../harness/maelstrom/names.ts";
 import { printError } from "../../io/process/print-error.ts";
@@ -20,7 +21,7 @@ export const runServe = async (folder: string, flags: Flags<"serve">): Promise<v
   await serveNode({ folder, ...flags }, (node, url) =>
     process.stdout.write(`${nodeName(node)} serves ${url}\n`),
   ).catch((error: unknown) => {
-    if (!(error instanceof Error) || !isDataLossError(error.message)) throw error;
+    if (!(error instanceof DataLossError)) throw error;
     const remedy =
       "If a node has lost its data, the others go on without it; with Raft, cluster --replace or a spare takes its place";
     throw new UsageError(`${error.message}. ${remedy}. ${NEVER_RESTORE}`, { cause: error });

@@ -2,7 +2,7 @@
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { join } from "node:path";
 import { type ClusterConfig, nodeOf, parseConfig } from "../config.ts";
-import { codeOf, inFolder, NodeError, quoted } from "../node-error.ts";
+import { codeOf, DataLossError, inFolder, NodeError, quoted } from "../node-error.ts";
 import { type Disk, nodeDisk } from "./disk.ts";
 import { writeAll } from "./log-file.ts";
 import { PROGRESS } from "./progress.ts";
@@ -86,13 +86,13 @@ export const isDataFolder = (folder: string, disk: Disk = nodeDisk): boolean => 
  */
 export const readDataFolder = (folder: string, disk: Disk = nodeDisk): Identity => {
   if (!isDataFolder(folder, disk))
-    throw new NodeError(
+    throw new DataLossError(
       `${folder} is not a data folder. Create it only for a node that has never run: ` +
         "one that lost its data must be replaced with a spare node",
     );
   // The decoder drops the byte order mark that an editor may have added.
   const read = (name: string) => new TextDecoder().decode(disk.read(join(folder, name)));
-  const damaged = () => new NodeError(`${join(folder, IDENTITY)} is damaged`);
+  const damaged = () => new DataLossError(`${join(folder, IDENTITY)} is damaged`);
   try {
     const { format, cluster, protocol, node, founders } = Object(JSON.parse(read(IDENTITY)));
     if (typeof format === "number" && format > FORMAT)
@@ -116,7 +116,7 @@ export const assertOwnFolder = (
   const expected = { ...config, node: self };
   for (const field of ["cluster", "protocol", "node", "founders"] as const)
     if (JSON.stringify(identity[field]) !== JSON.stringify(expected[field]))
-      throw new NodeError(
+      throw new DataLossError(
         `${folder} was created for ${field} ${quoted(identity[field])}, not ${quoted(expected[field])}`,
       );
   assertOwnKey(join(folder, KEY), identity.privateKey, config, self);
@@ -129,7 +129,7 @@ const assertOwnKey = (source: string, key: string, config: ClusterConfig, self: 
     const actual = createPublicKey(createPrivateKey(key));
     isOwn = actual.asymmetricKeyType === "ed25519" && actual.equals(expected);
   } catch {
-    throw new NodeError(`${source} is not a private key in PEM`);
+    throw new DataLossError(`${source} is not a private key in PEM`);
   }
-  if (!isOwn) throw new NodeError(`${source} does not match the publicKey of node ${self}`);
+  if (!isOwn) throw new DataLossError(`${source} does not match the publicKey of node ${self}`);
 };

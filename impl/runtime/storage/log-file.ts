@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { bodyAt, frameOf, HEADER_BYTES, textOf, wordAt } from "../frames.ts";
-import { messageOf, NodeError } from "../node-error.ts";
+import { DataLossError, messageOf, NodeError } from "../node-error.ts";
 import type { Disk, DiskFile } from "./disk.ts";
 
 const SEAL = '"end"';
@@ -112,7 +112,7 @@ export interface Contents {
 export const damaged = ({ path, end }: Pick<Contents, "path" | "end">): NodeError => {
   const foreign = end === 0 ? ", or the file is another node's" : "";
   const why = `a frame that had been fsynced is missing or fails its check${foreign}`;
-  return new NodeError(`${path} is damaged at offset ${end}: ${why}. No file was changed`);
+  return new DataLossError(`${path} is damaged at offset ${end}: ${why}. No file was changed`);
 };
 
 const frameAt = (bytes: Uint8Array, offset: number, seed: number): Uint8Array | null => {

@@ -6,7 +6,7 @@
  * last one, `progress.ts` does that.
  */
 import { join } from "node:path";
-import { NodeError } from "../node-error.ts";
+import { DataLossError } from "../node-error.ts";
 import type { Disk } from "./disk.ts";
 import { type Contents, damaged, type LogFolder, readLogFile, writeAll } from "./log-file.ts";
 import { type Progress, readProgress, writeProgress } from "./progress.ts";
@@ -45,7 +45,7 @@ export interface Recovered {
 
 /**
  * Passes on all records, and makes them durable.
- * @throws NodeError if the log is damaged, before any file is changed
+ * @throws DataLossError if the log is damaged, before any file is changed
  */
 export const recover = async (
   place: LogFolder,
@@ -87,7 +87,7 @@ const readSegments = (
   const sizes: number[] = [];
   for (let number = first, previous: Contents | null = null; ; number++) {
     if (!numbers.includes(number))
-      throw new NodeError(
+      throw new DataLossError(
         `${pathOf(number)} is missing, and no base file replaces it. No file was changed`,
       );
     const current = readLogFile(place, nameOf("segment", number), take);
