@@ -25,6 +25,18 @@ export const optionError = (option: string, problem: string): UsageError => {
 /** The arguments with which `optionError` has created an error; undefined for any other value. */
 export const misusedOptionOf = (error: unknown) => misusedOptions.get(Object(error));
 
+const faultyLines = new WeakMap<object, { readonly line: number; readonly problem: string }>();
+
+/** Creates the error for one line of a history. A caller may name the place in its own way. */
+export const lineError = (line: number, problem: string): UsageError => {
+  const error = new UsageError(`line ${line}: ${problem}`);
+  faultyLines.set(error, { line, problem });
+  return error;
+};
+
+/** The arguments with which `lineError` has created an error; undefined for any other error. */
+export const faultyLineOf = (error: UsageError) => faultyLines.get(error);
+
 /** Tests for a `UsageError`. Unlike `instanceof`, it also works across copies of this package. */
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof UsageError || Reflect.get(Object(error), "name") === "UsageError";

@@ -5,7 +5,7 @@
 import { listed, truncated } from "../../base/text.ts";
 import type { CasRefusal } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
-import { Failed, type RecordedCall, type Request } from "../run/recorder.ts";
+import { Failed, type RecordedCall, type Request, thrownBy } from "../run/recorder.ts";
 import type { Workload } from "../run/workload.ts";
 import { counter } from "../workloads/counter.ts";
 import { keyValue } from "../workloads/key-value.ts";
@@ -62,6 +62,15 @@ export class MalformedReply extends Error {
   override readonly name = "MalformedReply";
 }
 
+/** An error reply whose code says that the request has had no effect, and never will. */
+class DefiniteError extends Failed {
+  readonly code: number;
+  constructor(message: string, code: number) {
+    super(message);
+    this.code = code;
+  }
+}
+
 const ERROR_NAMES = new Map(
   Object.entries<number>(ERROR_CODES).map(([name, code]) => [code, name]),
 );
@@ -76,9 +85,10 @@ export const assumptionsOfErrors = (calls: readonly RecordedCall[]): readonly st
   (["key-does-not-exist", "key-already-exists", "precondition-failed"] as const).flatMap(
     (error) => {
       const name = `${error} (${ERROR_CODES[error]})`;
-      const kinds = calls.flatMap(({ request, completion }) =>
-        completion?.outcome === "failed" && completion.error.startsWith(name) ? [request.do] : [],
-      );
+      const kinds = calls.flatMap((call) => {
+        const thrown = thrownBy(call);
+        return thrown instanceof DefiniteError && thrown.code === ERROR_CODES[error] ? [call.request.do] : [];
+      });
       return kinds.length === 0
         ? []
         : [`the error ${name} of ${listed([...new Set(kinds)])} says nothing about the key`];
@@ -128,10 +138,10 @@ const answerOf = (
     const name = ERROR_NAMES.get(code) ?? "error";
     if (observations?.[name] !== undefined) return observations[name];
 
-    // After a definite error, a request has had no effect, and never will.
     const isDefinite = name !== "error" && name !== "timeout" && name !== "crash";
     const detail = typeof text === "string" && text !== "" ? `: ${truncated(text, 200)}` : "";
-    throw new (isDefinite ? Failed : Error)(`${name} (${code})${detail}`);
+    const message = `${name} (${code})${detail}`;
+    throw isDefinite ? new DefiniteError(message, code) : new Error(message);
   }
 
   if (reply["type"] !== `${type}_ok`)

@@ -5,7 +5,7 @@
 import { listed } from "../../base/text.ts";
 import type { RunReport } from "./report.ts";
 
-export const ONE_SAMPLE = "other runs are like this one, which is one sample";
+const ONE_SAMPLE = "other runs are like this one, which is one sample";
 
 /** What the checker of the run's history assumed. */
 export const assumptionsOfCheck = ({ history, transactions }: RunReport): readonly string[] => [
@@ -30,6 +30,15 @@ export const assumptionsOfRun = (run: RunReport, known: readonly string[]): read
     ONE_SAMPLE,
     untried.length === 0 ? faults : `${faults} (not tried: ${untried.join(", ")})`,
   ];
+};
+
+/**
+ * Reads from a report what it assumes about faults and error replies. That is every assumption
+ * except those of the history's checker, and that the run is representative.
+ */
+export const assumptionsOfSystem = (run: RunReport): readonly string[] => {
+  const others = new Set([...assumptionsOfCheck(run), ONE_SAMPLE]);
+  return (run.assumptions ?? []).filter((assumption) => !others.has(assumption));
 };
 
 /**

@@ -190,11 +190,21 @@ const historyOf = (calls: readonly RecordedCall[]): readonly EntryFields[] => {
 
 const TIMED_OUT: Completion = { outcome: "unknown", error: "timeout" };
 
+/** The errors are kept apart from completions, which are public and plain JSON. */
+const thrownErrors = new WeakMap<Completion, unknown>();
+
+/** What a call has thrown; undefined if it has returned, has timed out or is pending. */
+export const thrownBy = ({ completion }: RecordedCall): unknown =>
+  completion === null ? undefined : thrownErrors.get(completion);
+
 const completionOf = async (perform: () => unknown): Promise<Completion> => {
   try {
     return { outcome: "ok", answer: jsonOf(await perform()) };
   } catch (error) {
-    return { outcome: error instanceof Failed ? "failed" : "unknown", error: textOf(error) };
+    const outcome = error instanceof Failed ? "failed" : "unknown";
+    const completion: Completion = { outcome, error: textOf(error) };
+    thrownErrors.set(completion, error);
+    return completion;
   }
 };
 

@@ -2,7 +2,7 @@
  * Adapts a user-defined sequential specification for the search, validating all that it returns.
  */
 import { firstFound } from "../../base/collections.ts";
-import { UsageError } from "../../base/errors.ts";
+import { lineError, UsageError } from "../../base/errors.ts";
 import { callUser } from "../../base/host/host.ts";
 import { isCompound, isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
@@ -47,7 +47,7 @@ export const ownObjectOf = (object: OwnObject): AnyObject => ({
     if (effect === null) return null;
 
     const refuse = (defect: string): never => {
-      throw new UsageError(`line ${line}: the object's apply, for ${call.do}, ${defect}`);
+      throw lineError(line, `the object's apply, for ${call.do}, ${defect}`);
     };
     if (!isRecord(effect) || !("state" in effect && "answer" in effect))
       return refuse("must return { state, answer }, or null if the call cannot take effect");
@@ -75,7 +75,7 @@ const callUserMethod = <T>(
     });
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`line ${line}: the object's ${name}, for ${call.do}, threw: ${message}`);
+    throw lineError(line, `the object's ${name}, for ${call.do}, threw: ${message}`);
   }
 };
 

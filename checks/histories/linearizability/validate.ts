@@ -1,5 +1,5 @@
 /** Validates a history's operations against the object's interface before checking starts. */
-import { UsageError } from "../../base/errors.ts";
+import { lineError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
 import type { Json } from "../../results/trace.ts";
 import type { ObjectKind, Operation, OwnObject } from "./history.ts";
@@ -81,7 +81,7 @@ export const validateOperations = (
       keyErrorOf(operation, object, isKeyed) ??
       (typeof object === "string" ? callErrorOf(operation, object) : null) ??
       timeErrorOf(operation);
-    if (error !== null) throw new UsageError(`line ${operation.line}: ${error}`);
+    if (error !== null) throw lineError(operation.line, error);
   }
 };
 

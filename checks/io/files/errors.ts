@@ -1,5 +1,5 @@
 /** Turns errors of file operations into usage errors that name the file or the option. */
-import { rewordUsageError, UsageError } from "../../base/errors.ts";
+import { faultyLineOf, rewordUsageError, UsageError } from "../../base/errors.ts";
 
 const messageIn = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);
@@ -29,15 +29,16 @@ export const whyUnreadable = (error: unknown): string => {
   return messageIn(error);
 };
 
-/** Prefixes a message with the file name, or `FILE:LINE` if it has a line. */
-const withFileName = (file: string, message: string): string => {
-  const rest = message.replace(/^line /, "");
-  return `${file}:${/^\d/.test(rest) ? "" : " "}${rest}`;
-};
+/** Prefixes a message with the file name. A parser's `LINE: ...` becomes `FILE:LINE: ...`. */
+const withFileName = (file: string, message: string): string =>
+  `${file}:${/^\d/.test(message) ? "" : " "}${message}`;
 
 /** Prefixes the message of a `UsageError` with a file name. Other errors are returned unchanged. */
-export const inFile = (file: string, error: unknown): unknown =>
-  error instanceof UsageError ? new UsageError(withFileName(file, error.message)) : error;
+export const inFile = (file: string, error: unknown): unknown => {
+  if (!(error instanceof UsageError)) return error;
+  const faulty = faultyLineOf(error);
+  return new UsageError(faulty ? `${file}:${faulty.line}: ${faulty.problem}` : withFileName(file, error.message));
+};
 
 /** Runs a check of a file's content, and prefixes any `UsageError` with the file's name. */
 export const withinFile = <T>(file: string, act: () => T): T =>

@@ -12,8 +12,8 @@ export type ExternalUse = { readonly line: number } & (
       readonly names: readonly string[];
     }
   | {
-      /** What the code does, such as `uses process`. */
-      readonly impurity: string;
+      /** The impure global that the code uses, such as `process`; null for a computed import. */
+      readonly global: string | null;
     }
 );
 
@@ -72,7 +72,7 @@ const importVisitor = (uses: ExternalUse[]) => ({
     void uses.push(importOf(node.expression, node)),
   MetaProperty: ({ node }: BabelNode) => {
     if (node.meta.name === "import")
-      uses.push({ line: lineOf(node), impurity: "uses import.meta" });
+      uses.push({ line: lineOf(node), global: "import.meta" });
   },
 });
 
@@ -82,7 +82,7 @@ const isValue = ({ importKind, exportKind }: BabelNode): boolean =>
 const importOf = (source: BabelNode | undefined, place: BabelNode, names = ["*"]): ExternalUse =>
   source?.type === "StringLiteral"
     ? { line: lineOf(place), specifier: source.value, names }
-    : { line: lineOf(place), impurity: "imports a computed name" };
+    : { line: lineOf(place), global: null };
 
 const usesOfName = ({ node, parent, key, scope }: BabelNode): readonly ExternalUse[] => {
   const { name } = node;
@@ -99,7 +99,7 @@ const usesOfName = ({ node, parent, key, scope }: BabelNode): readonly ExternalU
     parent.operator === "typeof" ||
     parent.operator === "instanceof" ||
     (name === "Math" ? member !== null && member !== "Math.random" : PURE.test(name));
-  return isHarmless ? [] : [{ line: lineOf(node), impurity: `uses ${member ?? name}` }];
+  return isHarmless ? [] : [{ line: lineOf(node), global: member ?? name }];
 };
 
 const lineOf = (node: BabelNode): number => node.loc.start.line;

@@ -42,7 +42,7 @@ export const findUnknownInput = (
     for (const use of uses) {
       if (isIgnored?.(use, source.text)) continue;
       const place = `${shownPath(file)}:${use.line}`;
-      if ("impurity" in use) return `${place} ${use.impurity}`;
+      if ("global" in use) return `${place} ${use.global === null ? "imports a computed name" : `uses ${use.global}`}`;
       if (isPureImport(use.specifier, use.names)) continue;
 
       const targets = source.imports.get(use.specifier) ?? [];
@@ -56,9 +56,10 @@ export const findUnknownInput = (
 };
 
 const isRecorded = (use: ExternalUse, text: string): boolean => {
-  const name = "impurity" in use ? use.impurity.replace("uses ", "") : use.specifier;
+  const name = "global" in use ? use.global : use.specifier;
+  if (name === null) return false;
   if (/^(?:node:|global(?:This)?\.)?process$/.test(name)) return !REST_OF_PROCESS.test(text);
-  return ("impurity" in use ? RECORDED_GLOBAL : RECORDED_MODULE).test(name);
+  return ("global" in use ? RECORDED_GLOBAL : RECORDED_MODULE).test(name);
 };
 
 /** Node's modules whose only inputs are files, which `recorder.ts` records at run time. */

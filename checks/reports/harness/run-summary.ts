@@ -13,7 +13,7 @@ import {
   truncated,
 } from "../../base/text.ts";
 import type { ProgramRun } from "../../harness/maelstrom/report.ts";
-import { assumptionsOfCheck, ONE_SAMPLE } from "../../harness/run/assumptions.ts";
+import { assumptionsOfCheck, assumptionsOfSystem } from "../../harness/run/assumptions.ts";
 import type { RecordedCall } from "../../harness/run/recorder.ts";
 import type { RunReport } from "../../harness/run/report.ts";
 import { conclusionOf } from "../../results/conclusion.ts";
@@ -114,15 +114,12 @@ const wordingOf = (report: AnyReport): Wording => {
   switch (verdict) {
     case "nothing-found": {
       const assumptions = assumptionsOfCheck(report);
-      const others = (report.assumptions ?? []).filter(
-        (assumption) => assumption !== ONE_SAMPLE && !assumptions.includes(assumption),
-      );
       return [
         `nothing found${caveatText({ assumptions })}`,
         `The history of this run ${history === null ? `has no anomaly that ${levels(false, "or")} forbids` : satisfiedText(history)}.`,
         ...(validation ? [`The model ${validation.model} explains its logs.`] : []),
         "This is a test, not a proof: it is one sample, and another run may fail.",
-        ...others.map((assumption) => `It assumes that ${assumption}.`),
+        ...assumptionsOfSystem(report).map((assumption) => `It assumes that ${assumption}.`),
       ];
     }
     case "violated": {

@@ -2,7 +2,7 @@
  * Records the calls that clients make through `w.record`, and checks after the run that their
  * history is linearizable, or meets the guarantee that the world asks for.
  */
-import { UsageError } from "../../base/errors.ts";
+import { faultyLineOf, UsageError } from "../../base/errors.ts";
 import { checkHistory } from "../../histories/linearizability/check-history.ts";
 import type { CheckHistoryResult, Operation } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
@@ -86,7 +86,8 @@ export class RunHistory {
       this.result = await checkHistory(this.operations, { ...options, signal });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      const message = error.message.replace(/^line/, "call");
+      const faulty = faultyLineOf(error);
+      const message = faulty ? `call ${faulty.line}: ${faulty.problem}` : error.message;
       run.report(`the history of "${name}": ${message}`, null, null);
     }
 
