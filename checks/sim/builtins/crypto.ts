@@ -7,6 +7,7 @@ import crypto, { type KeyObject } from "node:crypto";
 import { within } from "../kernel/context.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { type RefusalReason, unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { deliverFromThreadPool } from "./thread-pool.ts";
 import { validateCallback } from "./errors.ts";
 import { seededBytes } from "./random.ts";
@@ -21,17 +22,23 @@ export const UNSEEDED_ADVICE = {
   encryption: "encrypt with AES",
 };
 
-export const unseededMessage = (operation: string, advice: string): string =>
+const unseededMessage = (operation: string, advice: string): string =>
   `${operation} draws real random numbers, so its runs cannot be replayed: ${advice}`;
+
+export const unseededFeature = (operation: string, advice: string): RefusalReason =>
+  unsupportedFeature(unseededMessage(operation, advice));
 
 const adviseKeyPair = (member: string): string =>
   `${UNSEEDED_ADVICE.key}, and give the host the option replace: { "node:crypto": { ${member} } }`;
 
-const ADVICE_BY_REFUSED_FUNCTION = {
+const ADVICE_BY_KEY_PAIR_FUNCTION = {
   generateKeyPair: adviseKeyPair(
     "generateKeyPair: (...args) => args.at(-1)(null, keys.publicKey, keys.privateKey)",
   ),
   generateKeyPairSync: adviseKeyPair("generateKeyPairSync: () => keys"),
+};
+
+const ADVICE_BY_REFUSED_FUNCTION = {
   generatePrime: UNSEEDED_ADVICE.key,
   generatePrimeSync: UNSEEDED_ADVICE.key,
   publicEncrypt: UNSEEDED_ADVICE.encryption,
@@ -74,7 +81,7 @@ const assertRepeatable = (incarnation: Incarnation, key: unknown): void => {
   const operation = `a signature with ${isPss ? "PSS" : `a key of type ${type}`}`;
 
   if (isPss || !["rsa", "ed25519", "ed448", undefined].includes(type))
-    incarnation.refuse(unseededMessage(operation, UNSEEDED_ADVICE.signature));
+    incarnation.refuse(unseededFeature(operation, UNSEEDED_ADVICE.signature));
 };
 
 export const patchCrypto = (patches: Patches): void => {
@@ -82,6 +89,8 @@ export const patchCrypto = (patches: Patches): void => {
     if (name in crypto)
       patches.method(crypto, name, callbackFormOf(name, unpatched(`${name}Sync`)));
   for (const [name, advice] of Object.entries(ADVICE_BY_REFUSED_FUNCTION))
+    patches.refuseCalls(crypto, [name], unseededFeature(`crypto.${name}`, advice));
+  for (const [name, advice] of Object.entries(ADVICE_BY_KEY_PAIR_FUNCTION))
     patches.refuseCalls(crypto, [name], unseededMessage(`crypto.${name}`, advice));
 
   patchSignatures(patches);
@@ -120,7 +129,7 @@ const patchKeys = (patches: Patches): void => {
   patches.method(crypto, "generateKey", callbackFormOf("generateKey", generateSeededKey));
 
   for (const name of ["DiffieHellman", "DiffieHellmanGroup", "ECDH"] as const) {
-    const message = unseededMessage(`generateKeys of ${name}`, UNSEEDED_ADVICE.key);
-    patches.refuseCalls((crypto[name] as Function).prototype, ["generateKeys"], message);
+    const reason = unseededFeature(`generateKeys of ${name}`, UNSEEDED_ADVICE.key);
+    patches.refuseCalls((crypto[name] as Function).prototype, ["generateKeys"], reason);
   }
 };

@@ -6,6 +6,7 @@ import threads from "node:worker_threads";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { TICK } from "../kernel/time.ts";
 import { taskWithAsyncContext } from "./thread-pool.ts";
 
@@ -105,7 +106,7 @@ class Port extends EventTarget {
   postMessage(value: unknown, options: Transfer = []): void {
     const transfer = Symbol.iterator in options ? [...options] : [...(options.transfer ?? [])];
     if (transfer.some((item) => item instanceof Port))
-      this.#incarnation.refuse("transferring a MessagePort is not simulated");
+      this.#incarnation.refuse(unsupportedFeature("transferring a MessagePort is not simulated"));
 
     const message = structuredClone(value, { transfer: transfer as ArrayBuffer[] });
     if (this.#isClosed) return;

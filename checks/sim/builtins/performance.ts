@@ -6,6 +6,7 @@ import hooks, { performance, PerformanceObserver } from "node:perf_hooks";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { uptimeOf } from "./clock.ts";
 
 type EntryType = "mark" | "measure";
@@ -104,7 +105,7 @@ const observe = (
   options?: { type?: string; entryTypes?: string[] },
 ): void => {
   const type = (options?.entryTypes ?? [options?.type]).find((entryType) => entryType !== "gc");
-  if (type !== undefined) incarnation.refuse(`a PerformanceObserver of "${type}" is not simulated`);
+  if (type !== undefined) incarnation.refuse(unsupportedFeature(`a PerformanceObserver of "${type}" is not simulated`));
 };
 
 export const patchPerformance = (patches: Patches): void => {
@@ -126,7 +127,7 @@ export const patchPerformance = (patches: Patches): void => {
 
   patches.method(performance, "markResourceTiming", () => {});
   patches.method(performance, "eventLoopUtilization", utilization);
-  patches.refuseCalls(performance, ["timerify"], "performance.timerify is not simulated");
+  patches.refuseCalls(performance, ["timerify"], unsupportedFeature("performance.timerify is not simulated"));
   patches.method(hooks, "monitorEventLoopDelay", createEmptyDelayHistogram);
   patches.method(PerformanceObserver.prototype, "observe", observe);
 };

@@ -4,6 +4,7 @@ import { callersOf, isOurs, scriptPath } from "../../base/host/stack.ts";
 import { orNull } from "../../base/values.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { Refusal } from "../kernel/incarnation.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 
 /** Whether the project whose `node_modules` holds a file lists a package as its own dependency. */
 const isDirectDependency = (name: string, file: string): boolean => {
@@ -44,21 +45,14 @@ export const replacementAdvice = (module: string, member?: string): string => {
   return `${advice} ${option}${caller === null ? "" : `, or replace: { "${caller}": {} }`}`;
 };
 
-/** Matches the refusals of a feature, as opposed to those of a mistake in the world. */
-const UNSUPPORTED = /not simulated|cannot be replayed/;
-
 /**
- * Adds the option `replace` for the calling package or file to the refusal of a feature, unless
- * the message already names an option.
+ * Adds the option `replace` for the calling package or file to the refusal of a feature.
  * @param isReplaceable whether the host has imported a file, other than as its entry.
  */
 export const withReplacementAdvice = (
   message: string,
   isReplaceable: (file: string) => boolean,
 ): string => {
-  if (!UNSUPPORTED.test(message) || /the option \w+:|host\.import|`npm |`npx /.test(message))
-    return message;
-
   const caller = callingPackage() ?? callersOf(60)?.map(scriptPath).find(isReplaceable);
   const advice =
     caller === undefined
@@ -76,7 +70,7 @@ export const refusingFunction = (name: string): (() => never) => {
     const [, module, member] = /^(process|node:[\w/]+)\.(\w+)$/.exec(name) ?? [];
     const advice = module === undefined ? "" : `: ${replacementAdvice(module, member)}`;
     const message = `${name} is not simulated${advice}`;
-    currentIncarnation()?.refuse(message);
+    currentIncarnation()?.refuse(module === undefined ? unsupportedFeature(message) : message);
     throw new Refusal(message);
   };
   return Object.defineProperty(standIn, "name", { value: name.slice(name.lastIndexOf(".") + 1) });

@@ -7,7 +7,7 @@ import { webcrypto } from "node:crypto";
 import { within } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
-import { UNSEEDED_ADVICE, unseededMessage } from "./crypto.ts";
+import { UNSEEDED_ADVICE, unseededFeature } from "./crypto.ts";
 import { computeOnThreadPool } from "./thread-pool.ts";
 import { seededBytes } from "./random.ts";
 import { callSubtle } from "./subtle-thread.ts";
@@ -33,7 +33,7 @@ const assertRepeatable = (incarnation: Incarnation, method: string, args: unknow
   const algorithm = args[rule.at];
   const name: unknown = Reflect.get(Object(algorithm), "name") ?? algorithm;
   if (typeof name === "string" && !rule.allowed.test(name))
-    incarnation.refuse(unseededMessage(`crypto.subtle.${method} with ${name}`, rule.advice));
+    incarnation.refuse(unseededFeature(`crypto.subtle.${method} with ${name}`, rule.advice));
 };
 
 const compute = (incarnation: Incarnation, method: string, args: readonly unknown[]): unknown => {

@@ -7,6 +7,7 @@ import { Blob } from "node:buffer";
 import { currentIncarnation } from "../kernel/context.ts";
 import type { Patches } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { computeOnThreadPool } from "./thread-pool.ts";
 
 type Class = new (...args: unknown[]) => object;
@@ -65,7 +66,7 @@ const patchWebAssembly = (patches: Patches): void => {
   });
 
   for (const name of ["compileStreaming", "instantiateStreaming"])
-    patches.refuseCalls(wasm, [name], `WebAssembly.${name} is not simulated`);
+    patches.refuseCalls(wasm, [name], unsupportedFeature(`WebAssembly.${name} is not simulated`));
 };
 
 /**
@@ -79,7 +80,7 @@ const patchAtomics = (patches: Patches): void => {
       const outcome: unknown = name === "wait" ? result : Reflect.get(Object(result), "value");
       if (outcome === "not-equal" || Number(args[3]) <= 0) return result;
       return incarnation.refuse(
-        `Atomics.${name} waits in real time, and is not simulated: await a timer`,
+        unsupportedFeature(`Atomics.${name} waits in real time, and is not simulated: await a timer`),
       );
     });
 };

@@ -3,6 +3,7 @@ import { EventEmitter } from "node:events";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { getHandleReadArgs, getHandleWriteArgs } from "@jsonjoy.com/fs-node/lib/readWriteArgs.js";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { fchmod, fchown, fstat, futimes } from "./attribute-operations.ts";
 import type { FsOperation, CallSequence } from "./call.ts";
 import * as files from "./file-operations.ts";
@@ -103,7 +104,7 @@ export class FileHandle extends EventEmitter {
   }
 
   readableWebStream(): never {
-    return this.#runner.system.incarnation.refuse("FileHandle.readableWebStream is not simulated");
+    return this.#runner.system.incarnation.refuse(unsupportedFeature("FileHandle.readableWebStream is not simulated"));
   }
 
   /** As in Node, `close` is bound to its handle, so that it can be passed as a callback. */

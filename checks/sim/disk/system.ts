@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { FS_CONSTANTS, isWriting } from "./open-flags.ts";
 import { Directory } from "./directory.ts";
 import { Errno, throwErrno } from "./errno.ts";
@@ -92,7 +93,7 @@ export class System {
 
   open(path: string, flags: number, mode: number): number {
     if (/^\/dev\/(?:null|zero|u?random|tty|std|fd\/)/.test(path) && !this.volume.exists(path))
-      this.incarnation.refuse(`the device ${path} is not simulated`);
+      this.incarnation.refuse(unsupportedFeature(`the device ${path} is not simulated`));
 
     const real = isWriting(flags) || flags & O_CREAT ? null : this.#findRealFile(path);
     const inode = real ?? this.#openInode(path, flags, mode);
@@ -304,7 +305,7 @@ export class System {
   }
 
   #requireOpen(fd: number): OpenFile {
-    if (fd <= 2) this.incarnation.refuse(`the standard stream ${fd} is not simulated as a file`);
+    if (fd <= 2) this.incarnation.refuse(unsupportedFeature(`the standard stream ${fd} is not simulated as a file`));
     return this.#openFiles[fd - FIRST_FD] ?? throwErrno("EBADF");
   }
 
@@ -359,7 +360,7 @@ export class System {
 
   #assertFits(size: number): void {
     if (size > MAX_FILE_MB * 2 ** 20)
-      this.incarnation.refuse(`files of more than ${MAX_FILE_MB} MB are not simulated`);
+      this.incarnation.refuse(unsupportedFeature(`files of more than ${MAX_FILE_MB} MB are not simulated`));
   }
 
   #now(): number {

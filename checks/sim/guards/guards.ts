@@ -16,6 +16,7 @@ import { isInContext } from "../../base/host/main-realm.ts";
 import { nativeBinding } from "../builtins/binding.ts";
 import type { Patches, Real } from "../kernel/patch.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { type RefusalReason, unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { fakedGlobal, fakeTimersMessage } from "./fake-timers.ts";
 import { purposeOfAccess } from "./callers.ts";
 import { REAL_IMPORT, realRequire, realUse, takenEarlyMessage } from "./refusals.ts";
@@ -90,7 +91,7 @@ const guardFiles = (patches: Patches): void => {
 const REAL_SOCKET = realUse("a real socket", "net");
 const REAL_SERVER = realUse("a real server", "net");
 const REAL_LOOKUP = realUse("a real DNS query", "dns");
-const UDP = "UDP is not simulated, and a real socket would escape from the simulation";
+const UDP = unsupportedFeature("UDP is not simulated, and a real socket would escape from the simulation");
 const OPENED_OUTSIDE =
   "this real socket was opened outside of the world: connect inside a host, with a module " +
   "from host.import, or put a stand-in for its client behind host.remote";
@@ -136,8 +137,8 @@ const guardOpenSockets = (patches: Patches): void => {
     patches.wrap(net.Socket.prototype, name, guardSocketUse);
 };
 
-const notSimulated = (what: string): string =>
-  `${what} is not simulated: run its code as another host, or put a stand-in behind host.remote`;
+const notSimulated = (what: string): RefusalReason =>
+  unsupportedFeature(`${what} is not simulated: run its code as another host, or put a stand-in behind host.remote`);
 
 /** Keeps hosts from starting processes and threads, and from changing the real process. */
 const guardProcesses = (patches: Patches): void => {

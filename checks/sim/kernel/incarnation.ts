@@ -8,6 +8,7 @@ import { Extensible } from "./extensible.ts";
 import { hashPrefix } from "./hash.ts";
 import type { Death, Incarnation, Machine, Run, SimEvent, Task } from "./interfaces.ts";
 import { deepStack } from "./log.ts";
+import type { RefusalReason } from "./refusal-reason.ts";
 import { EPOCH } from "./time.ts";
 
 /**
@@ -76,8 +77,10 @@ export class KernelIncarnation extends Extensible implements Incarnation {
     this.run.report(message, this.machine.name, deepStack());
   }
 
-  refuse(message: string): never {
-    this.report(this.addAdvice?.(message) ?? message);
+  refuse(reason: RefusalReason): never {
+    const isComplete = typeof reason === "string";
+    const message = isComplete ? reason : reason.unsupported;
+    this.report(isComplete ? message : (this.addAdvice?.(message) ?? message));
     throw new Refusal(message);
   }
 

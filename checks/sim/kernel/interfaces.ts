@@ -19,6 +19,7 @@ import type { EventLoop, LoopTask } from "./event-loop.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { Extensible } from "./extensible.ts";
 import type { Origin, RunLog } from "./log.ts";
+import type { RefusalReason } from "./refusal-reason.ts";
 
 /** One execution of a world, from its setup to its last step. */
 export interface Run extends Extensible {
@@ -299,7 +300,7 @@ export interface Incarnation extends Extensible {
    * error is handled and is no violation.
    */
   handleUncaught: ((error: unknown, isRejection: boolean) => boolean) | null;
-  /** Adds to the message of a refusal how to get past it. The module loader sets this. */
+  /** Adds to the message of an unsupported feature how to do without it. Set by the module loader. */
   addAdvice?: (message: string) => string;
   /** Called once when the incarnation ends, outside of any host, but not at the end of a run. */
   readonly onDeath: Set<(death: Death) => void>;
@@ -328,7 +329,7 @@ export interface Incarnation extends Extensible {
   /** Ends the search, because the calling code does something that cannot be simulated. */
   report(message: string): void;
   /** Ends the search as `report` does, and throws a `Refusal` to stop the calling code. */
-  refuse(message: string): never;
+  refuse(reason: RefusalReason): never;
   /**
    * Ends the process and drops all its events. Its pending promises then never settle, so no
    * `catch` or `finally` runs.

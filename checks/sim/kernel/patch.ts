@@ -4,6 +4,7 @@
  */
 import { currentIncarnation } from "./context.ts";
 import type { Incarnation } from "./interfaces.ts";
+import type { RefusalReason } from "./refusal-reason.ts";
 
 /** The original of a patched function. */
 export type Real = (...args: unknown[]) => unknown;
@@ -92,26 +93,26 @@ export class Patches {
   }
 
   /**
-   * Makes a host's call of any named method end the search with `message`. Methods that this
+   * Makes a host's call of any named method end the search for `reason`. Methods that this
    * version of Node lacks are skipped.
    */
-  refuseCalls(target: object, names: readonly string[], message: string): void {
+  refuseCalls(target: object, names: readonly string[], reason: RefusalReason): void {
     for (const name of names)
-      if (name in target) this.method(target, name, (incarnation) => incarnation.refuse(message));
+      if (name in target) this.method(target, name, (incarnation) => incarnation.refuse(reason));
   }
 
   /**
-   * Ends the search with `message` if a host constructs an instance of a class. This works even if
+   * Ends the search for `reason` if a host constructs an instance of a class. This works even if
    * the host got the class before the search: the constructor's assignment to `field` reaches a
    * setter on the prototype. With `exact`, instances of subclasses are allowed.
    */
-  refuseInstances(prototype: object, field: string, message: string, { exact = false } = {}): void {
+  refuseInstances(prototype: object, field: string, reason: RefusalReason, { exact = false } = {}): void {
     const inherited: unknown = Reflect.get(prototype, field);
     this.accessor(prototype, field, {
       get: () => inherited,
       set(this: object, value: unknown) {
         const isSpared = exact && Object.getPrototypeOf(this) !== prototype;
-        if (!isSpared) currentIncarnation()?.refuse(message);
+        if (!isSpared) currentIncarnation()?.refuse(reason);
         Object.defineProperty(this, field, { value, ...ORDINARY_FIELD });
       },
     });

@@ -9,6 +9,7 @@ import { cached } from "../../base/collections.ts";
 import { nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { currentIncarnation } from "../kernel/context.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { outsideSimulation } from "./outside.ts";
 import { processOf } from "./process.ts";
 import { readRealText } from "./resolve.ts";
@@ -72,7 +73,7 @@ const createClientClass = (
   return class PrismaClient extends Client {
     constructor(options: ClientOptions = {}) {
       if (config.activeProvider !== "postgresql")
-        refuse(`it can be replaced only for PostgreSQL, and not for ${config.activeProvider}`);
+        refuseProvider(config.activeProvider);
       if (file.endsWith("binary.js"))
         refuse('remove engineType = "binary" from the schema, and run `npx prisma generate`');
       if (compile() === null)
@@ -89,6 +90,11 @@ const createClientClass = (
 };
 
 const refuse = (advice: string): never => currentIncarnation()!.refuse(`${NATIVE}: ${advice}`);
+
+const refuseProvider = (provider: string): never => {
+  const message = `${NATIVE}: it can be replaced only for PostgreSQL, and not for ${provider}`;
+  return currentIncarnation()!.refuse(unsupportedFeature(message));
+};
 
 /** Compiles the engine once for all runs; null if this version of Prisma has no such build. */
 const compileEngine = cached((stem: string): object | null => {

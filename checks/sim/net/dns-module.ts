@@ -3,6 +3,7 @@ import { isIP } from "node:net";
 import { promisify } from "node:util";
 import { deliverFromThreadPool } from "../builtins/thread-pool.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { LOOPBACK, machineAt, resolveHostName } from "./addresses.ts";
 import { nodeError, hostNotFoundError } from "./errors.ts";
 
@@ -51,7 +52,7 @@ const QUERIES: Readonly<Record<string, Query>> = {
   resolve: (incarnation, name, requestedType = "A") => {
     const type = RECORD_TYPES.find((candidate) => candidate.toUpperCase() === requestedType);
     if (type === undefined)
-      return incarnation.refuse(`DNS records of type ${String(requestedType)} are not simulated`);
+      return incarnation.refuse(unsupportedFeature(`DNS records of type ${String(requestedType)} are not simulated`));
     return recordQuery(type)(incarnation, name);
   },
   reverse: ({ machine }, address) => {
@@ -116,7 +117,7 @@ const moduleOf = (incarnation: Incarnation, wrap: Wrap): object => {
     setLocalAddress(): void {}
 
     cancel(): void {
-      incarnation.refuse("cancelling DNS queries is not simulated");
+      incarnation.refuse(unsupportedFeature("cancelling DNS queries is not simulated"));
     }
   }
   Object.assign(Resolver.prototype, methods);

@@ -4,6 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { Exchange, fetchFailed } from "./fetch-exchange.ts";
 import { type FetchRequest, prepareFetchRequest } from "./fetch-request.ts";
 import { Fetched } from "./fetch-response.ts";
@@ -24,7 +25,7 @@ export const fetchIn = async (
   // These checks precede the first `await`, so that their reports can show the caller's line.
   assertSimulated(incarnation, input instanceof Request ? input.url : String(input));
   if (Reflect.get(Object(init), "dispatcher"))
-    incarnation.refuse("the option dispatcher of fetch is not simulated");
+    incarnation.refuse(unsupportedFeature("the option dispatcher of fetch is not simulated"));
 
   const prepared = prepareFetchRequest(incarnation, input, init);
   let request = prepared instanceof Promise ? await prepared : prepared;
@@ -49,7 +50,7 @@ export const fetchIn = async (
 
 const assertSimulated = (incarnation: Incarnation, url: string): void => {
   if (/^\s*(?:data|blob):/i.test(url))
-    incarnation.refuse("fetch of data: and blob: URLs is not simulated");
+    incarnation.refuse(unsupportedFeature("fetch of data: and blob: URLs is not simulated"));
 };
 
 const requestAfterRedirect = (

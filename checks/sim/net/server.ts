@@ -3,6 +3,7 @@ import { addAbortListener } from "node:events";
 import { type AddressInfo, isIP, type Server as NetServer } from "node:net";
 import { deliverFromThreadPool } from "../builtins/thread-pool.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import {
   parseSocketArguments,
   type SocketAddressOptions,
@@ -47,7 +48,7 @@ export const startListening = (target: NetServer, args: readonly unknown[]): voi
     throw nodeError("ERR_SERVER_ALREADY_LISTEN", message);
   }
   if (options.fd !== undefined || "_handle" in options || "handle" in options)
-    incarnation.refuse("listening on a file descriptor or a handle is not simulated");
+    incarnation.refuse(unsupportedFeature("listening on a file descriptor or a handle is not simulated"));
 
   if (callback !== null) server.once("listening", callback);
   if (signal !== undefined) addAbortListener(signal, () => server.close());

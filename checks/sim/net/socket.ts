@@ -7,6 +7,7 @@ import net from "node:net";
 import { isUint8Array } from "node:util/types";
 import { deliverFromThreadPool } from "../builtins/thread-pool.ts";
 import type { Incarnation, Run, SimEvent } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import {
   parseSocketArguments,
   type SocketAddressOptions,
@@ -153,7 +154,7 @@ export class Socket extends net.Socket {
     }
     const portNumber = path ? NO_PORT : portOf(port);
     if (this._handle !== null)
-      this[STATE].incarnation.refuse("connect on a socket that is already open is not simulated");
+      this[STATE].incarnation.refuse(unsupportedFeature("connect on a socket that is already open is not simulated"));
 
     const endpoint = attachEndpoint(this);
     if (path) connectToAddress(this, endpoint, { address: path, port: portNumber });
@@ -330,7 +331,7 @@ export const initializeSocket = (
   options?: SocketOptions,
 ): void => {
   if (typeof options === "number" || options?.fd !== undefined)
-    incarnation.refuse("a socket on a file descriptor is not simulated");
+    incarnation.refuse(unsupportedFeature("a socket on a file descriptor is not simulated"));
 
   const state = new State(incarnation, socket, options?.onread);
   socket[STATE] = state;

@@ -6,6 +6,7 @@ import { PassThrough } from "node:stream";
 import type tls from "node:tls";
 import { refusingFunction } from "../builtins/refusing.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { unsupportedFeature } from "../kernel/refusal-reason.ts";
 import { parseSocketArguments } from "./addresses.ts";
 import { nodeError } from "./errors.ts";
 import {
@@ -126,7 +127,7 @@ const initialize = (
       value: { _parentWrap: { constructor: refusingFunction(OVER_STREAM) } },
     });
   if (wrapped && !(wrapped instanceof Socket))
-    incarnation.refuse(`${OVER_STREAM} is not simulated`);
+    incarnation.refuse(unsupportedFeature(`${OVER_STREAM} is not simulated`));
 
   const plain = wrapped instanceof Socket ? wrapped : null;
   initializeSocket(socket, incarnation, {

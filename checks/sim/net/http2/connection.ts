@@ -8,6 +8,7 @@ import type { Duplex } from "node:stream";
 import { taskWithAsyncContext } from "../../builtins/thread-pool.ts";
 import { deepStack } from "../../kernel/log.ts";
 import type { Incarnation } from "../../kernel/interfaces.ts";
+import { unsupportedFeature } from "../../kernel/refusal-reason.ts";
 import { TICK } from "../../kernel/time.ts";
 import {
   ACK,
@@ -168,7 +169,7 @@ export class H2Connection {
   ): void {
     const block = encodeFields(fields);
     if (block.length > this.remoteSettings.maxFrameSize!)
-      this.#incarnation.refuse("HTTP/2 headers that exceed one frame are not simulated");
+      this.#incarnation.refuse(unsupportedFeature("HTTP/2 headers that exceed one frame are not simulated"));
 
     const end = nextState === "ending" ? END_STREAM : 0;
     const [type, flags] = fields.length > 0 ? [FRAME.headers, END_HEADERS] : [FRAME.data, 0];
@@ -382,7 +383,7 @@ export class H2Connection {
   }
 
   #fieldsOf({ payload }: H2Frame): string[] {
-    return decodeFields(payload) ?? this.#incarnation.refuse("HPACK compression is not simulated");
+    return decodeFields(payload) ?? this.#incarnation.refuse(unsupportedFeature("HPACK compression is not simulated"));
   }
 
   #accept(frame: H2Frame): void {
