@@ -71,6 +71,8 @@ export interface ErrorAhead extends Decoded<typeof errorAheadFields> {}
 const trialFields = {
   /** Lines to put into the scenario. Each replaces the field of its name, if there is one. */
   lines: described(Texts, "Lines of the scenario; each replaces the field of its name."),
+  /** The names that `lines` need to import from `strategos/model`; absent if none. */
+  imports: optional(Texts, "The names that the lines need to import from strategos/model."),
   /** The parameters that differ from those of the unfinished check. */
   parameters: recordOf(S.JsonNumber),
   /** The verdict of a check with these changes; null if no such check has finished. */

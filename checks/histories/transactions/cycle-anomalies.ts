@@ -149,17 +149,28 @@ const findingOf = (
     return `T${numbers.get(txn)}`;
   };
 
-  const cycle = edges.map((edge) => dependencyOf(edge, name, history));
-  const why = edges.map((edge, at) => {
+  const links = edges.map((edge) => {
+    const evidence = new Set<number>();
+    const cite = (txn: number): string => {
+      const cited = txnName(txn);
+      const index = numbers.get(txn)! - 1;
+      if (index >= edges.length) evidence.add(index);
+      return cited;
+    };
+
     const before = txnName(edge.from);
     const after = txnName(edge.to);
-    const { kind, key } = cycle[at]!;
+    const { kind, key } = dependencyOf(edge, name, history);
     const orderReason =
       kind === "process"
         ? `the same process ran ${before} and then ${after}`
         : `${before} had ended when ${after} began`;
-    return `${before} before ${after}: ${key === null ? orderReason : explain(edge, txnName)}`;
+    const text = `${before} before ${after}: ${key === null ? orderReason : explain(edge, cite)}`;
+    return { text, dependency: { kind, key, ...(evidence.size > 0 && { evidence: [...evidence] }) } };
   });
+
+  const cycle = links.map(({ dependency }) => dependency);
+  const why = links.map(({ text }) => text);
   if (!isShortest) why.push("There may be a shorter cycle: the search hit its limit.");
   return { name, transactions: [...numbers.keys()], why, cycle };
 };

@@ -5,6 +5,9 @@
 import { nameParts } from "../../analyses/play/moves.ts";
 import { counted, sanitize } from "../../base/text.ts";
 import type { MoveView, OutlookView, PositionView } from "../../reports/explore/document.ts";
+import { withPlainSpaces } from "../../reports/render/terminal.ts";
+import { sendTexts } from "../../reports/trace/phrases.ts";
+import type { Step } from "../../results/report.ts";
 import { inWords } from "../trace/values.ts";
 import type { Phrase, Tour } from "./tours/tour.ts";
 
@@ -39,7 +42,7 @@ export const positionInTour = (tour: Tour, position: PositionView): PositionView
   const steps = last?.sentence
     ? [
         ...view.steps.slice(0, -1),
-        { ...last, sentence: captionOf(tour, played.at(-1)!, last.sentence) },
+        { ...last, sentence: captionOf(tour, played.at(-1)!, last.sentence, view.trace.steps.at(-1)!) },
       ]
     : view.steps;
 
@@ -50,16 +53,18 @@ export const positionInTour = (tour: Tour, position: PositionView): PositionView
   };
 };
 
+const PHRASED_ACTIONS: ReadonlySet<Step["action"]> = new Set(["request", "timer", "joint"]);
+
 /**
  * Returns the caption for the move just played in a guided tour. Usually it is based on the trace's
  * `sentence`, such as `server1 receives Vote from server2`. For a request, timer or multi-node
- * step, it is the tour's own phrase, such as `coordinator begins the transaction`, plus the
- * messages sent.
+ * step that completes, it is the tour's own phrase, such as `coordinator begins the transaction`,
+ * plus the messages sent.
  */
-const captionOf = (tour: Tour, move: string, sentence: string): string => {
-  if (!/^(?:request|timer|step) /.test(move)) return reword(tour, sentence);
-  const sends = /, (sends .*)/.exec(sentence)?.[1];
-  return `${moveInTour(tour, move)}${sends === undefined ? "" : `, and ${sends}`}`;
+const captionOf = (tour: Tour, move: string, sentence: string, step: Step): string => {
+  if (!PHRASED_ACTIONS.has(step.action) || step.unsent !== null || step.fails) return reword(tour, sentence);
+  const sends = withPlainSpaces(sendTexts(step.sends).join(", "));
+  return `${moveInTour(tour, move)}${sends === "" ? "" : `, and ${sends}`}`;
 };
 
 const rewordMove = (tour: Tour, move: MoveView): MoveView => ({

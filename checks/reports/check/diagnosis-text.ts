@@ -132,9 +132,9 @@ export const scenarioSuggestions = (
   if (diagnosis === undefined) return [];
 
   const { growth, bounded, largest, estimated, violation } = diagnosis;
-  const suggest = (text: string, { lines, parameters }: SmallerScenario): string =>
+  const suggest = (text: string, { lines, imports = [], parameters }: SmallerScenario): string =>
     adviceItem(
-      text + (lines.length === 0 ? "" : `. ${pasteText(lines, name)}`),
+      text + (lines.length === 0 ? "" : `. ${pasteText(imports, name)}`),
       ...lines.map((line) => `${line},`),
       ...(Object.keys(parameters).length === 0 ? [] : [lineOf(parameters)]),
     );
@@ -180,10 +180,10 @@ const AWAIT_NORMALISATION =
 const NEEDS_GUARD =
   "no line of a scenario bounds a field of a message: let the rule that raises it stop at a maximum";
 
-const pasteText = (lines: readonly string[], scenario: string): string => {
-  const needsImport = lines.some((line) => line.startsWith("within:"));
-  return `${needsImport ? 'Import within from "strategos/model", and set' : "Set"} in scenario ${scenario}`;
-};
+const pasteText = (imports: readonly string[], scenario: string): string =>
+  imports.length === 0
+    ? `Set in scenario ${scenario}`
+    : `Import ${imports.join(", ")} from "strategos/model", and set in scenario ${scenario}`;
 
 const trialText = (found: SmallerScenario, report: CheckReport): string => {
   const states = counted(found.states ?? 0, "state");

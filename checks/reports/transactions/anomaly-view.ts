@@ -55,9 +55,9 @@ export const anomalyViewOf = (anomaly: Anomaly): AnomalyView => {
         },
   );
 
-  const mentioned = new Set(cycle.flatMap(({ edge }) => edge.why.match(/\bT\d+/g) ?? []));
+  const mentioned = new Set(cycle.flatMap(({ edge }) => edge.evidence ?? []));
   const others = transactions.flatMap((_, index) =>
-    index >= edges.length && (hidden === 0 || mentioned.has(`T${index + 1}`)) ? viewAt(index) : [],
+    index >= edges.length && (hidden === 0 || mentioned.has(index)) ? viewAt(index) : [],
   );
   return sanitizeDeep({ name, title, cycle, others, why: why.slice(edges.length) });
 };

@@ -100,7 +100,8 @@ export class Trials {
   describe(variant: Variant, estimate: number | null): SmallerScenario {
     const lines = linesOf(this.scenario, variant);
     const parameters = changedParameters(variant);
-    return { lines, parameters, verdict: null, property: null, states: estimate };
+    const imports = variant.bounds.length > 0 && { imports: ["within"] };
+    return { lines, ...imports, parameters, verdict: null, property: null, states: estimate };
   }
 
   /** Checks a variant of the scenario, and subtracts the states of that check from `statesLeft`. */
