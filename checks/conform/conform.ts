@@ -49,6 +49,7 @@ import { compareExhaustively } from "./exhaustive.ts";
 import { type Implementation, isFound, synchronousImplementation } from "./implementation.ts";
 import { emptyMemos } from "./model-memos.ts";
 import { noEvents } from "./test-cases.ts";
+import { isVacuousTest } from "./unexercised.ts";
 
 /**
  * The options of `conform`: the scenario, the limits, and whether to test random runs instead of
@@ -126,10 +127,12 @@ export const conform = async (
       ...RESULT_DEFAULTS,
       ...resolvedParameters,
       ...(await testAdapter(instance, adapter, options, deadline)),
+      scenario,
+      seconds: deadline.elapsedSeconds,
     };
-    const isPass = conclusionOf(result.verdict) === "passed";
-    const gaps = isPass && { unchecked: uncheckedBy(instance, adapter) };
-    return { ...result, ...gaps, scenario, seconds: deadline.elapsedSeconds };
+    if (conclusionOf(result.verdict) !== "passed") return result;
+    if (isVacuousTest(instance, adapter, result)) return { ...result, verdict: "vacuous" };
+    return { ...result, unchecked: uncheckedBy(instance, adapter) };
   };
 
   return catchModelDefects(model, options, testScenario, (defect) => {

@@ -4,6 +4,7 @@ import { unspentBudgetText } from "../analyses/simulate/spending.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ConformResult } from "../results/conform-report.ts";
 import type { UnspentBudget } from "../results/simulate-report.ts";
+import type { AsyncAdapter } from "./async/async-adapter.ts";
 import { implementationOf } from "./implementation-calls.ts";
 
 /** @param compared the ids of the nodes at which an event was compared. */
@@ -23,4 +24,19 @@ export const unexercisedByTest = (
     ...unspent.map(unspentBudgetText),
   ];
   return unexercised.length > 0 ? { unexercised } : {};
+};
+
+/**
+ * Whether a test has compared too little to pass: no event, although the implemented roles have
+ * rules. A role without rules only starts, so comparing its start is a complete test.
+ */
+export const isVacuousTest = (
+  { model, nodes }: Instance,
+  { roles }: Adapter | AsyncAdapter,
+  result: Pick<ConformResult, "pairs">,
+): boolean => {
+  if (result.pairs > 0) return false;
+
+  const implemented = nodes.filter(({ role }) => roles[role] !== undefined && roles[role] !== "model");
+  return implemented.length === 0 || implemented.some(({ role }) => Object.keys(model.rules[role] ?? {}).length > 0);
 };

@@ -142,6 +142,16 @@ export const conclusionOfSimulation = (
   return isExpected ? "passed" : "failed";
 };
 
+/**
+ * Returns the conclusion of a conformance test of several scenarios. An adapter may implement a role
+ * that only some scenarios use, so the test is vacuous only if every scenario is.
+ */
+export const conclusionOfConformance = (results: readonly ConformResult[]): Conclusion => {
+  const conclusions = results.map(({ verdict }) => conclusionOf(verdict));
+  const exercised = conclusions.filter((conclusion) => conclusion !== "vacuous");
+  return exercised.length === 0 ? "vacuous" : worstConclusion(exercised);
+};
+
 /** Whether a report says what lemmas have decided, or why they could not. */
 export const hasLemmaFindings = ({ method, fastest = [], properties }: CheckReport): boolean =>
   method === "lemmas" ||

@@ -231,6 +231,8 @@ const conformResultFields = {
      */
     "no-difference-found",
     "differs",
+    /** The implementation got no event, so only its initial states were compared. */
+    "vacuous",
     "budget-exceeded",
     "invalid-model",
   ),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { conform } from "../../checks/index.ts";
 import { conformEnd } from "../../checks/reports/conform/conform-text.ts";
+import { conclusionOfConformance } from "../../checks/results/conclusion.ts";
 import type { Adapter } from "../../impl/adapter.ts";
 import { calls } from "../semantics/round-toys.ts";
 import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
@@ -63,5 +64,28 @@ describe("a role that only the model plays, without an implementation", () => {
     await expect(conform(one, nobody)).rejects.toThrow(
       "the implementation leaves all roles of questions to the model",
     );
+  });
+});
+
+describe("a scenario in which the implementation gets no event", () => {
+  const scenarios = { idle: { parameters: {}, limits: { Begin: 0 } }, busy: { parameters: {} } };
+  const model = { ...questions(2), scenarios };
+  const answerers = leaving(askers, "asker");
+
+  it.each([{}, { random: { runs: 5 } }])("is vacuous with the options %j", async (options) => {
+    const idle = await conform(model, answerers, options);
+    expect([idle.verdict, conclusionOfConformance([idle])]).toEqual(["vacuous", "vacuous"]);
+    expect(conformEnd([idle])).toContain("no event was compared");
+  });
+
+  it("is named by the pass of another scenario", async () => {
+    const results = [await conform(model, answerers), await conform(model, answerers, { scenario: "busy" })];
+    expect(conclusionOfConformance(results)).toBe("passed");
+    expect(conformEnd(results)).toMatch(/in\s+1\s+scenario,.*in idle, any event/s);
+  });
+
+  it("passes if the implemented role has no rule", async () => {
+    const deaf = { ...model, rules: { ...model.rules, answerer: {} } };
+    expect((await conform(deaf, answerers)).verdict).toBe("conforms-within-bounds");
   });
 });

@@ -53,4 +53,12 @@ export const SAMPLING: readonly Mutant[] = [
     replace: "idle",
     tests: MODELS,
   },
+  {
+    name: "conformance-passes-without-events",
+    class: "unsound verdict",
+    file: "checks/conform/unexercised.ts",
+    find: "result.pairs > 0",
+    replace: "result.pairs >= 0",
+    tests: ["test/conform/roles.test.ts"],
+  },
 ];

@@ -16,7 +16,7 @@ import {
 } from "../../reports/conform/conform-text.ts";
 import { assignmentsOf, assignmentWords } from "../../reports/render/command-lines.ts";
 import { warnIfNightly } from "../../reports/suite/nightly-notice.ts";
-import { conclusionOf, worstConclusion } from "../../results/conclusion.ts";
+import { conclusionOfConformance } from "../../results/conclusion.ts";
 import type { ConformResult } from "../../results/conform-report.ts";
 import type { Progress } from "../../results/check-options.ts";
 import type { Flags } from "../commands/all.ts";
@@ -66,7 +66,7 @@ export const runConform = async (name: string, flags: Flags<"conform">): Promise
         : skippedText(scenario, "too large to search", `${rerunCommandOf(scenario)} --runs 100`),
     );
     return {
-      conclusion: worstConclusion(results.map(({ verdict }) => conclusionOf(verdict))),
+      conclusion: conclusionOfConformance(results),
       document: {
         version: 1,
         model: model.name,

@@ -5,7 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { counted, listed, sanitize } from "../../base/text.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
-import { conclusionOf, isSampledPass } from "../../results/conclusion.ts";
+import { conclusionOf, conclusionOfConformance, isSampledPass } from "../../results/conclusion.ts";
 import type { AsyncCoverage, ConformResult, RandomRuns } from "../../results/conform-report.ts";
 import { confinementText } from "../check/adversary-text.ts";
 import { boundsText, networkOf, parametersText } from "../check/bounds-text.ts";
@@ -101,6 +101,8 @@ const rowOf = (result: ConformResult, { limits }: ConformTextOptions): string =>
       return `${paintVerdict("no difference found")}: ${counts}`;
     case "differs":
       return `${paintVerdict(`differs at ${difference?.node}`)}: ${counts}`;
+    case "vacuous":
+      return `${paintVerdict("vacuous")}: the implementation got no event: ${counts}`;
     case "budget-exceeded":
       return `${paintVerdict("budget exceeded")}: stopped by ${stopText(result, limits)}; no difference in ${counts}; the rest is unknown`;
     case "invalid-model":
@@ -156,6 +158,8 @@ export const conformEnd = (results: readonly ConformResult[]): string => {
   if (countOf("invalid-model") > 0) return `${paint("bad", "the model is invalid")}\n`;
   if (countOf("budget-exceeded") > 0)
     return `${paint("doubtful", "no verdict within these limits")}: no difference so far\n`;
+  if (conclusionOfConformance(results) === "vacuous")
+    return `${paint(TONES.vacuous, "vacuous")}: no event was compared; check the scenario's limits and the adapter's roles\n`;
 
   const unchecked = results.flatMap((result) => result.unchecked ?? []);
   const gaps = asyncText(results) + uncheckedText([...unexercisedPhrases(results), ...unchecked]);
@@ -168,7 +172,8 @@ export const conformEnd = (results: readonly ConformResult[]): string => {
     return `${paint("good", "no difference found")}: ${why}\n${gaps}`;
   }
 
-  const sentence = `: every reachable pair of a node's state and an event was compared in ${all},`;
+  const exercised = counted(results.length - countOf("vacuous"), "scenario");
+  const sentence = `: every reachable pair of a node's state and an event was compared in ${exercised},`;
   const histories = "each after one shortest path to it; --runs N tries others.";
   const bounds = "These bounds say nothing about larger ones.";
   const explanation = `${sentence} ${histories} ${bounds}`;
