@@ -161,6 +161,13 @@ const SessionSchema = S.Struct({
 });
 export type StepSession = typeof SessionSchema.Type;
 
+const DiskCallSchema = S.Struct({
+  paths: Texts,
+  isChange: described(S.Boolean, "Whether the call has written to the disk, without an error."),
+  note: optional(count, "For a synchronous call, the index of the note that describes it."),
+});
+export type StepDiskCall = typeof DiskCallSchema.Type;
+
 const worldStepFields = {
   ...stepFields,
   event: described(S.Literal(...WORLD_EVENTS), "What happens; `action` is the nearest in a model."),
@@ -195,6 +202,10 @@ const worldStepFields = {
   statement: optional(count).annotations({
     description: "The step in which a real server got the statement that this step belongs to.",
   }),
+  /** The disk calls that `text` and `notes` describe; absent if there are none. */
+  diskCalls: optional(S.Array(DiskCallSchema), "The disk calls that `text` and `notes` describe."),
+  /** The TCP segment that arrives, if it opens or closes a connection. */
+  segment: optional(S.Literal("SYN", "SYN-ACK", "FIN"), "The TCP segment that arrives, if it opens or closes a connection."),
   /** What the step does on a connection to a real server; absent for other steps. */
   session: optional(SessionSchema, "What the step does on a connection to a real server."),
   /** The replies that a real server sends in this step. `send` is an index into `sends`. */

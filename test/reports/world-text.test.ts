@@ -209,3 +209,21 @@ describe("the user's text", () => {
     expect(page.split("</script>")).toHaveLength(3);
   });
 });
+
+it("records a step's disk calls, and takes no output for one", async () => {
+  const subject = world((w) => {
+    w.host("ann", async (host) => {
+      const fs = await host.import<typeof import("node:fs")>("node:fs");
+      await fs.promises.mkdir("/tmp/a b");
+      console.log("unlink /tmp/c");
+      fs.renameSync("/tmp/a b", "/tmp/c");
+      fs.mkdirSync("/tmp/c");
+    });
+  });
+  const { counterexample } = await simulate(subject, { runs: 1 });
+  expect(counterexample?.steps.flatMap(({ diskCalls = [] }) => diskCalls)).toEqual([
+    { paths: ["/tmp/a b"], isChange: true },
+    { paths: ["/tmp/a b", "/tmp/c"], isChange: true, note: 1 },
+    { paths: ["/tmp/c"], isChange: false, note: 2 },
+  ]);
+});

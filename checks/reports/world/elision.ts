@@ -8,7 +8,8 @@
  */
 import { groupedBy } from "../../base/collections.ts";
 import { isInjectedEvent } from "../../results/constants.ts";
-import type { WorldStep, WorldTrace } from "../../results/world-report.ts";
+import { FRAMING_LABELS } from "../../results/world-labels.ts";
+import type { StepDiskCall, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { REDIS_HANDSHAKE } from "../../sim/trace/sessions.ts";
 import { bareLabelOf } from "./actors.ts";
 import { relevanceOf, requestsOf } from "./relevance.ts";
@@ -48,8 +49,6 @@ const CONTEXT_STEPS = 2;
  * same scale, from `relevanceOf`.
  */
 const SESSION_RANKS = { change: 0, read: 1, result: 2, routine: 3, handshake: 3 };
-
-const HANDSHAKE = /^(?:connect \S+|connected|FIN|end of body)$/;
 
 /**
  * Returns the zero-based indices of the steps to show, each with those of its notes to show. Notes
@@ -117,7 +116,7 @@ export const shownSteps = ({
   return new Map(
     all
       .filter((at) => shown.has(at) || (isShownOrOutside(at - 1) && isShownOrOutside(at + 1)))
-      .map((at) => [at, shownNotes(steps[at]!.notes, isRelatedChange)]),
+      .map((at) => [at, shownNotes(steps[at]!, isRelatedChange)]),
   );
 };
 
@@ -126,11 +125,12 @@ export const shownSteps = ({
  * the latest relevant note between them. The omitted notes are replaced by a count.
  */
 const shownNotes = (
-  notes: readonly string[],
-  isRelevant: (note: string) => boolean,
+  { notes, diskCalls = [] }: WorldStep,
+  isRelevant: (call: StepDiskCall) => boolean,
 ): readonly string[] => {
   const middle = notes.slice(2, 2 - MAX_NOTES);
-  const at = middle.findLastIndex(isRelevant);
+  const relevant = new Set(diskCalls.filter(isRelevant).map(({ note }) => note));
+  const at = middle.findLastIndex((_, index) => relevant.has(index + 2));
   const inner =
     at < 0
       ? elide(middle)
@@ -159,9 +159,14 @@ export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] =>
   requestsOf(steps).map(
     (request, at) =>
       steps[at]!.session?.role === "handshake" ||
-      HANDSHAKE.test(tagOf(steps[at]!)) ||
+      steps[at]!.segment !== undefined ||
+      tagOf(steps[at]!) === FRAMING_LABELS.lastChunk ||
       REDIS_HANDSHAKE.test(tagOf(steps[request ?? at]!)),
   );
+
+/** Whether a step is an asynchronous disk call inside `node_modules`. */
+export const accessesPackage = ({ event, diskCalls }: WorldStep): boolean =>
+  event === "disk" && diskCalls?.[0]?.paths.some((path) => path.includes("/node_modules/")) === true;
 
 /**
  * Returns the indices of the steps that rarely explain a failure: handshakes, routine database
@@ -172,8 +177,7 @@ const noiseOf = (steps: readonly WorldStep[]): ReadonlySet<number> => {
   return new Set(
     steps.flatMap((step, at) => {
       if (bareLabelOf(step).startsWith("NOSCRIPT ")) return [(step.cause ?? 0) - 1, at];
-      const isOfPackage = step.event === "disk" && step.text.includes("/node_modules/");
-      return handshakes[at]! || step.session?.role === "routine" || isOfPackage ? [at] : [];
+      return handshakes[at]! || step.session?.role === "routine" || accessesPackage(step) ? [at] : [];
     }),
   );
 };

@@ -73,7 +73,7 @@ const foldsOf = (
       firstFault >= 0 &&
       hasServer &&
       at > firstFault &&
-      /^(?:FIN|connect )/.test(steps[at]!.message?.tag ?? "")
+      (steps[at]!.segment === "FIN" || steps[at]!.segment === "SYN")
     ) &&
     remarks.every(({ kind, text }) => kind === "result" || text.startsWith(UNSUPPORTED));
 

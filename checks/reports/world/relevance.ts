@@ -1,22 +1,17 @@
 /**
  * Ranks the steps of a simulator trace by how likely they are to explain its violation. A step is
- * relevant if it accesses a file or key that the violating steps also access. Paths and keys are
- * guessed from the steps' labels, which is good enough for choosing what to print.
+ * relevant if it accesses a file or key that the violating steps also access. Keys are guessed
+ * from the text of requests, which is good enough for choosing what to print.
  */
-import type { WorldStep } from "../../results/world-report.ts";
+import type { StepDiskCall, WorldStep } from "../../results/world-report.ts";
 
-/** What a file system call or a network request reads or writes, as guessed from its label. */
+/** What a file system call or a network request reads or writes. */
 interface Access {
   /** The paths of a file system call, or the arguments of a request that may be keys. */
   readonly names: readonly string[];
   readonly isChange: boolean;
 }
 
-const DISK_CALL = /^([a-z]+) (\S+?)(?: to (\S+?))?:?(?: |$)/;
-const DISK_READ = /^(?:[fl]?stat|access|(?:open|read|close|scan)(?:dir)?|readlink|realpath)$/;
-const DISK_CHANGE =
-  /^(?:open \S+ \(w|(?:write|rename|(?:un|sym)?link|(?:mk|rm)dir|copyfile|ftruncate|f(?:data)?sync|[fl]?(?:chmod|utime)) )/;
-const FAILURE = /: E[A-Z]+$/;
 const READ_REQUEST = /(?:^|\.)(?:[hm]?get|head|read|list|exists|p?ttl)/i;
 /**
  * Matches the words of a request that may be keys of a store, such as `user:7` in `GET user:7`. A
@@ -25,12 +20,7 @@ const READ_REQUEST = /(?:^|\.)(?:[hm]?get|head|read|list|exists|p?ttl)/i;
  */
 const WORD = /"[^"]* [^"]*"|[\w/.:@-]*[a-z][\w/.:@-]*/gi;
 
-const diskAccess = (label: string): readonly Access[] => {
-  const [, call = "", ...paths] = DISK_CALL.exec(label) ?? [];
-  if (!DISK_READ.test(call) && !DISK_CHANGE.test(label)) return [];
-  const isChange = DISK_CHANGE.test(label) && !FAILURE.test(label);
-  return [{ names: paths.filter(Boolean), isChange }];
-};
+const diskAccess = ({ paths, isChange }: StepDiskCall): Access => ({ names: paths, isChange });
 
 const requestAccess = (label: string): Access => {
   const [verb = "", ...words] = label.match(WORD) ?? [];
@@ -60,9 +50,7 @@ export const requestsOf = (steps: readonly WorldStep[]): readonly (number | null
  */
 export const relevanceOf = (steps: readonly WorldStep[], outcome: readonly number[]) => {
   const requests = requestsOf(steps);
-  const onDisk = steps.map(({ event, node, text, notes }) =>
-    [...(event === "disk" ? [text.slice(`${node}: `.length)] : []), ...notes].flatMap(diskAccess),
-  );
+  const onDisk = steps.map(({ diskCalls = [] }) => diskCalls.map(diskAccess));
   // A response is treated as accessing the same keys as its request.
   const accesses = steps.map(({ event }, index) =>
     event === "message"
@@ -98,10 +86,7 @@ export const relevanceOf = (steps: readonly WorldStep[], outcome: readonly numbe
      * There is one such step for each host and file.
      */
     latestChanges: [...new Set(latest.values())].toSorted((a, b) => a - b),
-    /**
-     * Whether a note (a line of detail below a step) records a synchronous write to a file that is
-     * involved in the violation.
-     */
-    isRelatedChange: (note: string) => diskAccess(note).some((access) => rankOf(access) === 0),
+    /** Whether a disk call writes to a file that is involved in the violation. */
+    isRelatedChange: (call: StepDiskCall) => rankOf(diskAccess(call)) === 0,
   };
 };

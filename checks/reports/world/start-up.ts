@@ -1,7 +1,8 @@
 /** Finds the steps of a simulator trace that only prepare the work: starts, logins, migrations. */
+import { FRAMING_LABELS } from "../../results/world-labels.ts";
 import type { WorldStep } from "../../results/world-report.ts";
 import { bareLabelOf } from "./actors.ts";
-import { handshakesOf } from "./elision.ts";
+import { accessesPackage, handshakesOf } from "./elision.ts";
 
 const SCHEMA_CHANGE = /^(?:create|alter|drop) /i;
 const MIGRATION_END = /^(?:commit|end)\b|migrat|advisory_unlock/i;
@@ -18,8 +19,8 @@ export const startUpOf = (steps: readonly WorldStep[]): readonly boolean[] => {
   const isSchemaStable = statements.filter(changesSchema).every((step) => migration.has(step));
 
   return steps.map((step, at) => {
-    const { event, action, text, statement } = step;
-    if (handshakes[at]! || bareLabelOf(step) === "TLS hello") return true;
+    const { event, action, statement } = step;
+    if (handshakes[at]! || bareLabelOf(step) === FRAMING_LABELS.tlsHello) return true;
     if (statement !== undefined)
       return (
         migration.has(steps[statement - 1]!) ||
@@ -27,7 +28,7 @@ export const startUpOf = (steps: readonly WorldStep[]): readonly boolean[] => {
       );
     return event === "start"
       ? action !== "restart"
-      : event === "disk" && text.includes("/node_modules/");
+      : accessesPackage(step);
   });
 };
 

@@ -12,6 +12,7 @@ import {
   SHORT_WRITE,
 } from "../../results/constants.ts";
 import { faultCountText } from "../../results/faults.ts";
+import { OBSERVER } from "../../results/world-labels.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { worldCaveatsOf } from "../check/caveats.ts";
 import { secondsText } from "../render/numbers.ts";
@@ -201,10 +202,6 @@ export const worldStopText = ({ stopped, search }: WorldReport): string => {
 export const worldProblemText = ({ problem }: WorldReport): string => {
   if (problem === null) return "unknown reason";
   const { source, message, host } = problem;
-  const isNamed =
-    host === null ||
-    message.startsWith(`${host} `) ||
-    message.startsWith("migrate: ") ||
-    host === "the world";
+  const isNamed = host === null || host === OBSERVER || message.startsWith(`${host} `);
   return `${source === null ? "" : `${source}: `}${message}${isNamed ? "" : ` (in the host ${host})`}`;
 };

@@ -21,6 +21,8 @@ export interface SystemCall<T = unknown> {
    * there.
    */
   readonly effect: "reads" | "changes" | "creates" | "grows" | "closes";
+  /** True for an `open` that does not truncate, which a trace does not count as a write. */
+  readonly keepsContents?: boolean;
   readonly perform: () => T;
   /**
    * Runs instead of `perform` if an error is injected. If absent, the call fails without effect.

@@ -42,6 +42,7 @@ function* open(
   const detail = (): string =>
     `(${typeof rawFlags === "string" ? rawFlags : describeFlags(flags)})`;
   return yield* systemCall("open", path, effect, () => system.open(path, flags, permissions), {
+    keepsContents: (flags & FS_CONSTANTS.O_TRUNC) === 0,
     detail,
   });
 }

@@ -94,9 +94,14 @@ export class Runner {
    * Describes a call for the trace. Use it before the call is performed, since the path of a
    * descriptor is unknown after `close`.
    */
-  labelOf({ name, target, dest, detail }: SystemCall): string {
-    const path = this.system.pathOf(target) + (dest === undefined ? "" : ` to ${dest}`);
+  labelOf(call: SystemCall): string {
+    const { name, detail } = call;
+    const path = this.pathsOf(call).join(" to ");
     return `${name} ${path}${detail === undefined ? "" : ` ${detail()}`}`;
+  }
+
+  pathsOf({ target, dest }: SystemCall): readonly string[] {
+    return [this.system.pathOf(target), ...(dest === undefined ? [] : [dest])];
   }
 
   #needsSpace({ effect, target, dest }: SystemCall): boolean {
@@ -127,8 +132,10 @@ export class Runner {
     run.mixData(call.name);
     if (run.log === null) return this.perform(call, fault);
     const label = this.labelOf(call);
+    const paths = this.pathsOf(call);
     const result = this.perform(call, fault);
-    run.log.note(withResult(label, resultText(call, result)));
+    const note = withResult(label, resultText(call, result));
+    run.log.addDiskCall({ paths, isChange: hasWritten(call, result) }, note);
     return result;
   }
 
@@ -205,7 +212,9 @@ class AsyncOperation extends AsyncResource implements Task {
     this.#runner.inFlight.delete(call);
 
     try {
+      const paths = run.log === null ? [] : this.#runner.pathsOf(call);
       const result = this.#runner.perform(call, this.#fault, errorWithoutStack);
+      run.log?.addDiskCall({ paths, isChange: hasWritten(call, result) });
       const text = run.log === null ? "" : resultText(call, result);
       if (text !== "") run.log?.note(text);
       this.#label = withResult(this.#label, text);
@@ -280,6 +289,9 @@ const errorWithoutStack: typeof errorOf = (code, call) =>
 
 const resume = <T>(calls: CallSequence<T>, result: Result): ReturnType<CallSequence<T>["next"]> =>
   "error" in result ? calls.throw(result.error) : calls.next(result.value);
+
+const hasWritten = ({ effect, keepsContents = false }: SystemCall, result: Result): boolean =>
+  effect !== "reads" && effect !== "closes" && !keepsContents && "value" in result;
 
 const resultText = ({ describeResult: shows }: SystemCall, result: Result): string =>
   "error" in result

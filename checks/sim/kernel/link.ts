@@ -31,6 +31,7 @@ export interface Packet {
   readonly isPrompt?: boolean;
   /** Set for a statement to a real server. */
   readonly session?: Origin["session"];
+  readonly segment?: Origin["segment"];
 }
 
 /**
@@ -198,6 +199,7 @@ export class Link implements DeliveryGate {
 
     const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
     if (origin !== null && packet.session !== undefined) origin.session = packet.session;
+    if (origin !== null) origin.segment = packet.segment;
     if (this.#event !== null) this.#event.latency = null;
     const { length } = this.#queue;
     this.#queue.push({

@@ -3,7 +3,7 @@
  * which is slow, so only the first run of a search and the replays of a schedule keep a log.
  */
 import type { WorldEvent } from "../../results/constants.ts";
-import type { StepSession } from "../../results/world-report.ts";
+import type { StepDiskCall, StepSession, WorldStep } from "../../results/world-report.ts";
 import type { Deviation } from "./choices.ts";
 import type { HandledRequest, RequestContext } from "./request-context.ts";
 
@@ -26,6 +26,8 @@ export interface Origin {
   request?: RunLogEntry | undefined;
   /** Set if the event belongs to a connection to a real server. */
   session?: Pick<StepSession, "connection" | "kind">;
+  /** Set for a message that opens or closes a TCP connection. */
+  segment?: WorldStep["segment"];
   /**
    * For a reply of a real server, a hash of the content that must recur when the run is replayed.
    */
@@ -62,6 +64,7 @@ export interface RunLogEntry {
   readonly origin: Origin | null;
   /** What the host printed or noted, and the results of its synchronous disk calls. */
   readonly notes: string[];
+  readonly diskCalls: StepDiskCall[];
   /**
    * The non-default choices (delays, reorderings or faults) that the run made from the start of
    * this log entry to the start of the next.
@@ -140,11 +143,19 @@ export class RunLog {
   }
 
   add(entry: Pick<RunLogEntry, "time" | "kind" | "host" | "label"> & Partial<RunLogEntry>): void {
-    this.entries.push({ from: null, side: [], origin: null, notes: [], deviations: [], ...entry });
+    const lists = { side: [], notes: [], diskCalls: [], deviations: [] };
+    this.entries.push({ from: null, origin: null, ...lists, ...entry });
   }
 
   note(text: string): void {
     this.entries.at(-1)?.notes.push(text);
+  }
+
+  /** @param note describes a synchronous call. An asynchronous call is a step, and has a label. */
+  addDiskCall(call: StepDiskCall, note?: string): void {
+    const entry = this.entries.at(-1);
+    entry?.diskCalls.push(note === undefined ? call : { ...call, note: entry.notes.length });
+    if (note !== undefined) this.note(note);
   }
 
   print(host: string, time: number, text: string): void {

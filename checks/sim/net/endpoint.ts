@@ -327,7 +327,7 @@ export class Endpoint extends AsyncResource {
 
   /** Sends a segment without data, unless the peer is closed and would ignore it. */
   #sendControlSegment(
-    label: string,
+    kind: "FIN" | "RST" | "window probe" | "window update" | "keep-alive probe",
     handle: (peer: Endpoint) => void,
     sharesPoll = () => false,
   ): void {
@@ -337,7 +337,8 @@ export class Endpoint extends AsyncResource {
       if (peer.#isLost) peer.#sendReset();
       else if (peer.isOpen && peer.#error === null) peer.runInAsyncScope(handle, null, peer);
     };
-    this.link!.send({ label: () => label, deliver, sharesPoll });
+    const segment = kind === "FIN" ? kind : undefined;
+    this.link!.send({ label: () => kind, segment, deliver, sharesPoll });
   }
 
   #write(bytes: Buffer, done: Done): void {

@@ -5,6 +5,7 @@
  */
 import { isUtf8 } from "node:buffer";
 import { counted } from "../../base/text.ts";
+import { FRAMING_LABELS } from "../../results/world-labels.ts";
 import { describeFrames } from "./http2/frames.ts";
 import { decodeHello } from "./tls-handshake.ts";
 
@@ -33,7 +34,7 @@ const printableText = (bytes: Buffer): string | null => {
 };
 
 const describeHttp = (text: string): string | null => {
-  if (text === "0\r\n\r\n") return "end of body";
+  if (text === "0\r\n\r\n") return FRAMING_LABELS.lastChunk;
   const head = /^(?:([A-Z-]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}.*))\r\n/.exec(text);
   if (head !== null) return head[1] ?? head[2]!.trim();
 
@@ -45,7 +46,8 @@ const describeHttp = (text: string): string | null => {
 const describeTlsHello = (bytes: Buffer): string | null => {
   const decoded = decodeHello(bytes);
   if (typeof decoded === "string") return null;
-  return decoded.rest.length > 0 ? `TLS hello; ${describeBytes(decoded.rest)}` : "TLS hello";
+  const { tlsHello } = FRAMING_LABELS;
+  return decoded.rest.length > 0 ? `${tlsHello}; ${describeBytes(decoded.rest)}` : tlsHello;
 };
 
 /**

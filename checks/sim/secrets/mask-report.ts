@@ -19,6 +19,7 @@ const VERBATIM_FIELDS = new Set([
   "action",
   "kind",
   "session",
+  "segment",
 ]);
 /** The report's fields that hold the user's own data, in which even a key may be a credential. */
 const DATA_FIELDS = new Set(["observed", "seen", "calls"]);

@@ -2,7 +2,7 @@
 import { truncated } from "../../base/text.ts";
 import type { ActionKind, WorldEvent } from "../../results/constants.ts";
 import type { Message } from "../../results/trace.ts";
-import type { WorldStep } from "../../results/world-report.ts";
+import type { StepDiskCall, WorldStep } from "../../results/world-report.ts";
 import type { RunLogEntry, RunLog, LoggedSend } from "../kernel/log.ts";
 import { isDiskCallback, notesOf } from "./outline.ts";
 import { placeOf } from "./places.ts";
@@ -46,6 +46,8 @@ export const stepOf = (
   const notes = group.flatMap((at) => notesOf(entries[at]!));
   const fullText = shorten(label).includes("…") ? first.origin?.fullText : undefined;
   const omittedNotes = notes.length - MAX_NOTES;
+  const diskCalls = diskCallsOf(group.map((at) => entries[at]!));
+  const segment = first.origin?.segment;
 
   return {
     action: kind === "start" && label === "restarts" ? "restart" : ACTIONS[kind],
@@ -72,7 +74,25 @@ export const stepOf = (
       ...notes.slice(0, MAX_NOTES).map(shorten),
       ...(omittedNotes > 0 ? [`… ${omittedNotes} more`] : []),
     ],
+    ...(diskCalls.length > 0 && { diskCalls }),
+    ...(segment !== undefined && { segment }),
   };
+};
+
+/** Joins the disk calls of a step's entries, except for those whose notes the step omits. */
+const diskCallsOf = (entries: readonly RunLogEntry[]): readonly StepDiskCall[] => {
+  const calls: StepDiskCall[] = [];
+  let earlierNotes = 0;
+  for (const entry of entries) {
+    const noteCount = notesOf(entry).length;
+    for (const { paths, isChange, note } of entry.diskCalls) {
+      const call = { paths: paths.map(shorten), isChange };
+      if (note === undefined || noteCount === 0) calls.push(call);
+      else if (earlierNotes + note < MAX_NOTES) calls.push({ ...call, note: earlierNotes + note });
+    }
+    earlierNotes += noteCount;
+  }
+  return calls;
 };
 
 export const sentMessageOf = ({ from, to, label }: LoggedSend): Message => ({

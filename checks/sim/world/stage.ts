@@ -5,6 +5,7 @@
 import { dirname, relative, resolve } from "node:path";
 import { unknownName } from "../../base/names.ts";
 import { isFunction, isWhole } from "../../base/options.ts";
+import { OBSERVER } from "../../results/world-labels.ts";
 import { Application, type AppStage } from "../app/application.ts";
 import type { App, AppOptions } from "../app/options.ts";
 import { addService } from "../app/service.ts";
@@ -38,11 +39,6 @@ import { projectFoldersOf } from "./project-folders.ts";
 import { Properties, type Property } from "./properties.ts";
 import type { HostMain, HostOptions, World, WorldBuilder } from "./world.ts";
 
-/**
- * The name of the simulated machine that runs a world's setup function and evaluates its
- * properties. No host can have this name.
- */
-const OBSERVER = "the world";
 const HOST_OPTIONS = ["disk", "start", "env", "cwd", "replace", "addons"];
 
 /** The hosts, real servers and properties that a world's setup function declares for one run. */

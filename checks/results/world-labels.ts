@@ -1,0 +1,7 @@
+/** Fixed names that the simulator puts into a world's report, and that its renderers look for. */
+
+/** The host of a problem in the world's own function, or in one of its properties. */
+export const OBSERVER = "the world";
+
+/** The labels of the messages that hold only a protocol's framing, and no data of the user's. */
+export const FRAMING_LABELS = { lastChunk: "end of body", tlsHello: "TLS hello" } as const;
