@@ -1,4 +1,4 @@
-/** Finds what a scenario has, but a passing conformance test has not tried. */
+/** Finds the roles and fault budgets that a conformance test has not exercised. */
 import type { Adapter } from "../../impl/adapter.ts";
 import { unspentBudgetText } from "../analyses/simulate/spending.ts";
 import type { Instance } from "../model/instance.ts";

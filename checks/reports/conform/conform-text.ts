@@ -142,7 +142,7 @@ const asyncText = ([first]: readonly ConformResult[]): string => {
 const runsText = ({ done, seed }: RandomRuns, events: number): string =>
   `${counted(events, "event")} in ${counted(done, "random run")} of seed ${seed}`;
 
-/** Names what the scenarios have, but their tests have not tried. */
+/** Names, for each scenario, the roles that got no event and the unspent fault budgets. */
 export const unexercisedPhrases = (results: readonly ConformResult[]): readonly string[] =>
   results.flatMap(({ scenario, unexercised }) =>
     unexercised === undefined ? [] : `in ${scenario}, ${listed(unexercised)}`,

@@ -47,7 +47,7 @@ export const verdictText = ({ verdict, guarantee }: CheckedHistory): string => {
   return { yes, no, unknown: `unknown whether ${yes}`, vacuous: "vacuous" }[verdict];
 };
 
-/** Words a pass to follow "The history": `is linearizable`, `satisfies monotonic-reads`. */
+/** Completes "The history ..." for a pass: `is linearizable`, `satisfies monotonic-reads`. */
 export const satisfiedText = ({ guarantee }: CheckedHistory): string =>
   ADJECTIVES[guarantee] === undefined ? `satisfies ${guarantee}` : `is ${ADJECTIVES[guarantee]}`;
 

@@ -304,7 +304,10 @@ const wordingOfBound = (report: ResilienceReport): Wording => {
   ];
 };
 
-/** Says what fails just below the bound. Without progress, that is not the protocol's bound. */
+/**
+ * Names the property that fails with fewer nodes. If progress was not examined, the protocol may
+ * need more nodes than the bound says.
+ */
 const tightnessText = (report: ResilienceReport): string => {
   const failing = rowsOf(report).find(
     ({ condition, fails }) => condition === report.condition && fails,

@@ -22,7 +22,7 @@ export class RunBudgets {
   readonly used = new Map<WorldFault, number>();
   /** The hosts that belong to the test, and so have no part in a budget that all hosts share. */
   readonly spared = new Set<string>();
-  /** How much of each budget is spent, by `accountOf`. */
+  /** The number of faults injected so far, keyed by a budget's name, such as `crash server`. */
   readonly spent = new Map<string, number>();
   readonly #faults: WorldFaults;
 

@@ -59,7 +59,7 @@ export const emptyCounts = () => ({
   met: new Map<string, number>(),
   /** How often each fault was injected. */
   faults: new Map<string, number>(),
-  /** For each budget, by `accountOf`, the most that one run has spent. */
+  /** The most faults in any one run, keyed by a budget's name, such as `crash server`. */
   mostSpent: new Map<string, number>(),
   /**
    * For a world that checks its hosts' output against a model (`w.logs`): how often each rule of

@@ -131,7 +131,7 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
   };
 };
 
-/** The assumptions of all runs, and for a pass those about the faults that no run has had. */
+/** Lists the assumptions of all runs. A pass also assumes that untried faults are harmless. */
 const assumptionsOfSearch = (
   result: SearchResult,
   races: WorldReport["races"],

@@ -25,7 +25,7 @@ export const spentBudgetsOf = (
       };
     });
 
-/** A pass says nothing about the part of a budget that no run has spent. */
+/** Creates an assumption for each fault budget that no run has spent in full. */
 export const unspentBudgetAssumptions = (
   budgets: readonly SpentBudget[],
 ): readonly WorldAssumption[] =>

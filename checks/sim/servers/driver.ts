@@ -353,7 +353,7 @@ export interface ServerHandle<Query extends unknown[], Result> {
   readonly query: (...query: Query) => Result;
 }
 
-/** The host as the simulator's own drivers use it: they also state assumptions by their kind. */
+/** The server's host as built-in drivers see it. It also accepts a `WorldAssumption`. */
 export type BuiltInServerHost = ServerHost & {
   readonly assume: (assumption: WorldAssumption, scope?: AssumptionScope) => void;
 };
