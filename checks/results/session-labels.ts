@@ -16,3 +16,18 @@ export const WORK_LABELS = {
   "gets-lock": "gets its lock",
   "runs-next": "runs ",
 } as const;
+
+/** How drivers label the messages that open or close an SQL session. */
+export const HANDSHAKE_LABELS = { logIn: "log in", logOut: "log out", tls: "request TLS" } as const;
+
+/** How drivers label the protocol messages that follow a statement's SQL, if one is sent alone. */
+export const CONTINUATION_LABELS = {
+  describe: "describe",
+  execute: "fetch rows",
+  flush: "flush",
+  sync: "sync",
+  ready: "ready",
+} as const;
+
+/** How a driver begins the note that says what a statement waits for. */
+export const WAIT_PREFIX = "waits for ";

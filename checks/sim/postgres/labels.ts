@@ -4,6 +4,7 @@
  */
 import { isUtf8 } from "node:buffer";
 import { counted, truncated } from "../../base/text.ts";
+import { CONTINUATION_LABELS, HANDSHAKE_LABELS } from "../../results/session-labels.ts";
 import { bufferOf } from "../servers/client.ts";
 import {
   bindFields,
@@ -38,21 +39,21 @@ const valueLabel = (bytes: Buffer | null, max = MAX): string => {
 };
 
 const OPENING_LABELS = new Map([
-  [OPENING.ssl, "request TLS"],
+  [OPENING.ssl, HANDSHAKE_LABELS.tls],
   [OPENING.gss, "request GSS"],
   [OPENING.cancel, "cancel a statement"],
 ]);
 
 const MESSAGE_LABELS: Partial<Record<string, string>> = {
-  X: "log out",
-  E: "fetch rows",
-  S: "sync",
-  H: "flush",
+  X: HANDSHAKE_LABELS.logOut,
+  E: CONTINUATION_LABELS.execute,
+  S: CONTINUATION_LABELS.sync,
+  H: CONTINUATION_LABELS.flush,
   d: "rows for COPY",
   c: "end of COPY",
   f: "cancel COPY",
   C: "close",
-  D: "describe",
+  D: CONTINUATION_LABELS.describe,
 };
 
 /**
@@ -72,7 +73,7 @@ export const requestDescriber = (inFull = false): ((bytes: Uint8Array) => string
     for (let message = stream.next(); message !== null; message = stream.next()) {
       const fields = new MessageFields(message);
       if (message.type === "Q") executed.push(sqlLabel(fields.text(), max));
-      else if (message.type === "") fallbackLabel = OPENING_LABELS.get(fields.int32()) ?? "log in";
+      else if (message.type === "") fallbackLabel = OPENING_LABELS.get(fields.int32()) ?? HANDSHAKE_LABELS.logIn;
       else if (message.type === "P") {
         const name = fields.text();
         const sql = sqlLabel(fields.text(), max);
@@ -132,7 +133,7 @@ export const replyLabel = (messages: readonly PgMessage[]): string => {
     } else if (type === "G") parts.push("ready for COPY");
   }
 
-  return parts.join("; ") || (messages.at(-1)?.type === "Z" ? "ready" : "prepared");
+  return parts.join("; ") || (messages.at(-1)?.type === "Z" ? CONTINUATION_LABELS.ready : "prepared");
 };
 
 /**

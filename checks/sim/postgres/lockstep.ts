@@ -8,7 +8,7 @@
  */
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
-import { WORK_LABELS } from "../../results/session-labels.ts";
+import { WAIT_PREFIX, WORK_LABELS } from "../../results/session-labels.ts";
 import type { ServerClient, ServerEvent, BuiltInServerHost } from "../servers/driver.ts";
 import type { SqlRows } from "./backend.ts";
 import type { ScratchDatabase } from "./database.ts";
@@ -160,7 +160,7 @@ export class Sessions {
   }
 
   async beginWait(wait: LockWait): Promise<void> {
-    wait.client.note(`waits for a lock of ${wait.blockers}`);
+    wait.client.note(`${WAIT_PREFIX}a lock of ${wait.blockers}`);
     if (this.#canStopBackends) this.#signal(wait, "SIGSTOP");
     else this.host.assume({ kind: "lock-order", server: this.host.name }, "pass");
 

@@ -3,7 +3,7 @@
  * a shortened trace keeps the statements that matter. Drivers, including users' own, describe
  * their traffic as text, so the classes are guessed from it here. They affect only what is printed.
  */
-import { withoutConnection, WORK_LABELS } from "../../results/session-labels.ts";
+import { CONTINUATION_LABELS, HANDSHAKE_LABELS, WAIT_PREFIX, withoutConnection, WORK_LABELS } from "../../results/session-labels.ts";
 import type { StepSession, WorldStep } from "../../results/world-report.ts";
 import type { LoggedSend, Origin } from "../kernel/log.ts";
 
@@ -23,18 +23,20 @@ type SessionRole = StepSession["role"];
  */
 export const REDIS_HANDSHAKE =
   /^(?:(?:hello [23]|client (?:set|maint_)\w+)[^;]*(?:; |$)|info(?:; | \(.*|$))+$/i;
-const SQL_HANDSHAKE = /^(?:log in|log out|request TLS)$/;
+const SQL_HANDSHAKE = new Set<string>(Object.values(HANDSHAKE_LABELS));
 const ROUTINE =
   /^(?:prepare |set (?:search_path|time ?zone)|select version\(\)|select .*\bfrom (?:information_schema\.|pg_catalog\.|pg_type))/i;
-/** Matches the protocol messages that follow a statement's SQL. Older drivers send each alone. */
-const CONTINUATION = /^(?:describe|fetch rows|flush|sync|ready)$/;
+const CONTINUATION = new Set<string>(Object.values(CONTINUATION_LABELS));
 const READ = /^(?:select(?!.* for (?:update|share|no key))|show|[hm]?get|exists|p?ttl)/i;
 const ACKNOWLEDGEMENT = /^(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SET|SAVEPOINT|RELEASE) done$/;
 const ERROR = /(?:^|; )(?:error \w{5}:|ERR |WRONGTYPE |EXECABORT )/;
-const WAIT = /^#\d+ waits for /;
+
+/** A step may note the wait of any connection, such as one that its commit has woken. */
+const isWait = (note: string): boolean =>
+  note.startsWith("#") && note.startsWith(WAIT_PREFIX, note.indexOf(" ") + 1);
 
 const roleOfRequest = (label: string): SessionRole => {
-  if (SQL_HANDSHAKE.test(label) || REDIS_HANDSHAKE.test(label)) return "handshake";
+  if (SQL_HANDSHAKE.has(label) || REDIS_HANDSHAKE.test(label)) return "handshake";
   if (ROUTINE.test(label)) return "routine";
   return READ.test(label) ? "read" : "change";
 };
@@ -63,7 +65,7 @@ export const withSessions = (
     const { connection, kind } = logged[at]!;
     const key = `${kind === "reply" ? from : node} ${connection}`;
     const request = latest.get(key);
-    const continues = CONTINUATION.test(label) && notes.length === 0;
+    const continues = CONTINUATION.has(label) && notes.length === 0;
     if (kind === "statement") {
       lastRequest = at;
       latest.set(key, { label: continues ? (request?.label ?? label) : label, at });
@@ -88,7 +90,7 @@ export const withSessions = (
     const label = withoutConnection(session.connection, step.message!.tag);
     const role = classify(at, label);
     const outcome = session.kind === "work" && outcomeOfWork(label);
-    const waits = step.notes.flatMap((note, index) => (WAIT.test(note) ? [index] : []));
+    const waits = step.notes.flatMap((note, index) => (isWait(note) ? [index] : []));
     return {
       ...step,
       session: {
