@@ -182,7 +182,8 @@ export const syncConfigCopies = async (
     const owner = ownerOf(folder) ?? node;
     if (!isFolder(folder)) problems.set(node, dataLoss(`its folder ${folder} is missing`));
     // A copy of another node's folder would run as that node, and may have forgotten its votes.
-    else if (owner !== node) problems.set(node, dataLoss(`${folder} was created for ${nodeName(owner)}`));
+    else if (owner !== node)
+      problems.set(node, dataLoss(`${folder} was created for ${nodeName(owner)}`));
     else if (copy instanceof Error && isOfNewerRelease(folder)) throw copy;
     else if (!(copy instanceof Error) && copy.cluster !== config.cluster)
       problems.set(node, dataLoss(`${configFile(folder)} was created for another cluster`));

@@ -28,12 +28,7 @@ import {
 import { isBundled, ownModule, serveCommand } from "./load-service.ts";
 import { type FolderOptions, type LocalFolder, openLocalFolder } from "./local-folder.ts";
 import { exitText, type NodeProcess, startNodeProcess } from "./node-process.ts";
-import {
-  canReplace,
-  NEVER_RESTORE,
-  replaceMember,
-  saveReplacement,
-} from "./replacements.ts";
+import { canReplace, NEVER_RESTORE, replaceMember, saveReplacement } from "./replacements.ts";
 import { type Service, quorumSize } from "./service.ts";
 
 interface LocalOptions extends FolderOptions {
@@ -198,7 +193,9 @@ class LocalCluster {
     if (hasQuorum && !(isNew && this.#absent.size > 0)) return;
 
     const absent = [...this.#absent].toSorted(([left], [right]) => left - right);
-    const failures = absent.map(([node, { reason }]) => `${nodeName(node)} cannot start: ${reason}`);
+    const failures = absent.map(
+      ([node, { reason }]) => `${nodeName(node)} cannot start: ${reason}`,
+    );
     const hasLoss = !isNew && absent.some(([, { isDataLoss }]) => isDataLoss);
     if (replace === undefined && absent.length > 0 && !hasLoss) throw new UsageError(failures[0]);
     const without = replace === undefined ? "" : ` without ${replace}`;

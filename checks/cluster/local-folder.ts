@@ -15,7 +15,13 @@ import {
   localAddresses,
   type NodeAddress,
 } from "./addresses.ts";
-import { appendNode, createFolders, type StartProblem, storedConfig, syncConfigCopies } from "./folders.ts";
+import {
+  appendNode,
+  createFolders,
+  type StartProblem,
+  storedConfig,
+  syncConfigCopies,
+} from "./folders.ts";
 import { fetchStatuses } from "./http-client.ts";
 import { argumentOf } from "./load-service.ts";
 import {

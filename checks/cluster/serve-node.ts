@@ -99,10 +99,16 @@ export const serveNode = async (
 const notNodeFolderError = (folder: string): Error => {
   const [inner] = nodeFoldersIn(folder);
   if (inner !== undefined)
-    return new UsageError(`${folder} holds a whole cluster: name one node's folder, such as ${inner}`);
+    return new UsageError(
+      `${folder} holds a whole cluster: name one node's folder, such as ${inner}`,
+    );
   return existsSync(dataFolder(folder))
-    ? new UsageError(`${folder} has lost its cluster.json: copy that file, and no other, from another node`)
-    : new DataLossError(`${folder} is not a node's folder: ${existsSync(folder) ? "its cluster.json" : "it"} is missing`);
+    ? new UsageError(
+        `${folder} has lost its cluster.json: copy that file, and no other, from another node`,
+      )
+    : new DataLossError(
+        `${folder} is not a node's folder: ${existsSync(folder) ? "its cluster.json" : "it"} is missing`,
+      );
 };
 
 /**

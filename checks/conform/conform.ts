@@ -235,7 +235,8 @@ const testImplementation = async (
   );
   if (difference !== null) return { verdict: "differs", nodes: [difference.node], difference };
 
-  if (options.random === undefined) return compareExhaustively(instance, implementation, options, deadline);
+  if (options.random === undefined)
+    return compareExhaustively(instance, implementation, options, deadline);
   // Imported lazily: fast-check is slow to load and rarely needed.
   const { compareRandomRuns } = await import("./random.ts");
   const steps = instance.inRounds ? DEFAULT_DEVIATIONS : DEFAULT_STEPS;

@@ -44,7 +44,11 @@ const runAll = async <T>(
   const spending: Spending = new Map();
   let done = 0;
   let pairs = 0;
-  const pacer = new Pacer(host, { timeout: deadline.remainingSeconds, signal, onPause: (seconds) => onRuns?.(done, seconds) });
+  const pacer = new Pacer(host, {
+    timeout: deadline.remainingSeconds,
+    signal,
+    onPause: (seconds) => onRuns?.(done, seconds),
+  });
   /** The smallest failing run so far. */
   let failing: RandomRunResult<T> | undefined;
   const differs = ({ run }: RandomRunResult<T>): boolean => hasDiverged(run);

@@ -37,6 +37,11 @@ export const isVacuousTest = (
 ): boolean => {
   if (result.pairs > 0) return false;
 
-  const implemented = nodes.filter(({ role }) => roles[role] !== undefined && roles[role] !== "model");
-  return implemented.length === 0 || implemented.some(({ role }) => Object.keys(model.rules[role] ?? {}).length > 0);
+  const implemented = nodes.filter(
+    ({ role }) => roles[role] !== undefined && roles[role] !== "model",
+  );
+  return (
+    implemented.length === 0 ||
+    implemented.some(({ role }) => Object.keys(model.rules[role] ?? {}).length > 0)
+  );
 };

@@ -14,7 +14,8 @@ export const modelPartOf = (rule: string): ModelPart => {
   if (rule.startsWith("initial.")) return { kind: "initial" };
   if (rule.startsWith("observation of ")) return { kind: "observation" };
 
-  const [, message, property] = /^(?:(message of )|predicate .+? of )?property (.*)/s.exec(rule) ?? [];
+  const [, message, property] =
+    /^(?:(message of )|predicate .+? of )?property (.*)/s.exec(rule) ?? [];
   if (property === undefined) return { kind: "other" };
   return { kind: message === undefined ? "property" : "property-message", property };
 };

@@ -20,7 +20,10 @@ const dependencyFields = {
   /** The key on which the two transactions conflict; null for process and real-time order. */
   key: Text,
   /** The indices of the `transactions` outside the cycle that prove this edge; absent if none. */
-  evidence: optional(S.Array(count), "The indices of the transactions outside the cycle that prove this edge."),
+  evidence: optional(
+    S.Array(count),
+    "The indices of the transactions outside the cycle that prove this edge.",
+  ),
 };
 /** An edge of a dependency cycle. */
 export interface Dependency extends Decoded<typeof dependencyFields> {}

@@ -205,7 +205,10 @@ const worldStepFields = {
   /** The disk calls that `text` and `notes` describe; absent if there are none. */
   diskCalls: optional(S.Array(DiskCallSchema), "The disk calls that `text` and `notes` describe."),
   /** The TCP segment that arrives, if it opens or closes a connection. */
-  segment: optional(S.Literal("SYN", "SYN-ACK", "FIN"), "The TCP segment that arrives, if it opens or closes a connection."),
+  segment: optional(
+    S.Literal("SYN", "SYN-ACK", "FIN"),
+    "The TCP segment that arrives, if it opens or closes a connection.",
+  ),
   /** What the step does on a connection to a real server; absent for other steps. */
   session: optional(SessionSchema, "What the step does on a connection to a real server."),
   /** The replies that a real server sends in this step. `send` is an index into `sends`. */

@@ -57,7 +57,12 @@ export const validateSources = async (
   const runValidation = async (): Promise<ValidateReport> => {
     const setup = setupOf(model, identity.scenario, options, inWorld !== undefined);
     const parameters = toJsonRecord(setup.instance.parameters);
-    const { ofTime: timeAssumptions, ...result } = await runSearch(setup, sources, options, deadline);
+    const { ofTime: timeAssumptions, ...result } = await runSearch(
+      setup,
+      sources,
+      options,
+      deadline,
+    );
     inWorld?.(timeAssumptions);
     return { ...header, parameters, ...result, problem: null, seconds: deadline.elapsedSeconds };
   };
@@ -158,7 +163,10 @@ const searchUntilStopped = async (
   deadline: Deadline,
   lineCounts: () => LineCounts,
 ): Promise<Stop> => {
-  const limits = limitsOf({ ...(maxMemory && { maxMemory }), timeout: deadline.remainingSeconds }, host);
+  const limits = limitsOf(
+    { ...(maxMemory && { maxMemory }), timeout: deadline.remainingSeconds },
+    host,
+  );
   const pacer = new Pacer(host, { ...limits, signal });
   const cursorOf = (node: number) => search.parts.run.nodes[node]!.cursor;
   /**

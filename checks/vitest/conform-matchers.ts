@@ -70,12 +70,15 @@ export const checkAdapterConforms = async (
   const results: ConformResult[] = [];
   for (const scenario of scenarios) {
     results.push(await conform(model, adapter, { ...options, ...random, scenario }));
-    if (isPass(results.at(-1)!.verdict) !== true) break;
+    const { verdict } = results.at(-1)!;
+    if (verdict !== "vacuous" && isPass(verdict) !== true) break;
   }
 
-  const { verdict, scenario, problem } = results.at(-1)!;
+  const { verdict, scenario, problem } =
+    results.findLast((result) => result.verdict !== "vacuous") ?? results[0]!;
   const passes = isPass(verdict);
-  const isVacuous = passes === true && results.every(({ pairs }) => pairs === 0);
+  const isVacuous =
+    verdict === "vacuous" || (passes === true && results.every(({ pairs }) => pairs === 0));
   const isSatisfied = isVacuous ? null : passes;
   // A passing test prints no report, so warn that some scenarios were not tested.
   if (isSatisfied === true && skipped.length > 0)
@@ -85,7 +88,7 @@ export const checkAdapterConforms = async (
   for (const phrase of isSatisfied === true ? unexercisedPhrases(results) : [])
     printSubjectWarning(model.name, `not compared: ${phrase}`);
 
-  const where = passes ? counted(results.length, "scenario") : scenario;
+  const where = passes === true || isVacuous ? counted(results.length, "scenario") : scenario;
   const found = isVacuous
     ? `none of its nodes gets an event in ${where}`
     : `${verdict} in ${where}${problem === null ? "" : `: ${problemLine(problem)}`}`;

@@ -79,7 +79,10 @@ describe("a scenario in which the implementation gets no event", () => {
   });
 
   it("is named by the pass of another scenario", async () => {
-    const results = [await conform(model, answerers), await conform(model, answerers, { scenario: "busy" })];
+    const results = [
+      await conform(model, answerers),
+      await conform(model, answerers, { scenario: "busy" }),
+    ];
     expect(conclusionOfConformance(results)).toBe("passed");
     expect(conformEnd(results)).toMatch(/in\s+1\s+scenario,.*in idle, any event/s);
   });

@@ -87,7 +87,9 @@ export const assumptionsOfErrors = (calls: readonly RecordedCall[]): readonly st
       const name = `${error} (${ERROR_CODES[error]})`;
       const kinds = calls.flatMap((call) => {
         const thrown = thrownBy(call);
-        return thrown instanceof DefiniteError && thrown.code === ERROR_CODES[error] ? [call.request.do] : [];
+        return thrown instanceof DefiniteError && thrown.code === ERROR_CODES[error]
+          ? [call.request.do]
+          : [];
       });
       return kinds.length === 0
         ? []

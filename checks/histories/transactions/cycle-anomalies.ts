@@ -166,7 +166,10 @@ const findingOf = (
         ? `the same process ran ${before} and then ${after}`
         : `${before} had ended when ${after} began`;
     const text = `${before} before ${after}: ${key === null ? orderReason : explain(edge, cite)}`;
-    return { text, dependency: { kind, key, ...(evidence.size > 0 && { evidence: [...evidence] }) } };
+    return {
+      text,
+      dependency: { kind, key, ...(evidence.size > 0 && { evidence: [...evidence] }) },
+    };
   });
 
   const cycle = links.map(({ dependency }) => dependency);

@@ -37,7 +37,9 @@ const withFileName = (file: string, message: string): string =>
 export const inFile = (file: string, error: unknown): unknown => {
   if (!(error instanceof UsageError)) return error;
   const faulty = faultyLineOf(error);
-  return new UsageError(faulty ? `${file}:${faulty.line}: ${faulty.problem}` : withFileName(file, error.message));
+  return new UsageError(
+    faulty ? `${file}:${faulty.line}: ${faulty.problem}` : withFileName(file, error.message),
+  );
 };
 
 /** Runs a check of a file's content, and prefixes any `UsageError` with the file's name. */

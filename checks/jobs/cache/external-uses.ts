@@ -71,8 +71,7 @@ const importVisitor = (uses: ExternalUse[]) => ({
   TSExternalModuleReference: ({ node }: BabelNode) =>
     void uses.push(importOf(node.expression, node)),
   MetaProperty: ({ node }: BabelNode) => {
-    if (node.meta.name === "import")
-      uses.push({ line: lineOf(node), global: "import.meta" });
+    if (node.meta.name === "import") uses.push({ line: lineOf(node), global: "import.meta" });
   },
 });
 

@@ -42,7 +42,8 @@ export const findUnknownInput = (
     for (const use of uses) {
       if (isIgnored?.(use, source.text)) continue;
       const place = `${shownPath(file)}:${use.line}`;
-      if ("global" in use) return `${place} ${use.global === null ? "imports a computed name" : `uses ${use.global}`}`;
+      if ("global" in use)
+        return `${place} ${use.global === null ? "imports a computed name" : `uses ${use.global}`}`;
       if (isPureImport(use.specifier, use.names)) continue;
 
       const targets = source.imports.get(use.specifier) ?? [];

@@ -5,8 +5,6 @@
 import { nameParts } from "../../analyses/play/moves.ts";
 import { counted, sanitize } from "../../base/text.ts";
 import type { MoveView, OutlookView, PositionView } from "../../reports/explore/document.ts";
-import { withPlainSpaces } from "../../reports/render/terminal.ts";
-import { sendTexts } from "../../reports/trace/phrases.ts";
 import type { Step } from "../../results/report.ts";
 import { inWords } from "../trace/values.ts";
 import type { Phrase, Tour } from "./tours/tour.ts";
@@ -36,14 +34,11 @@ export const moveInTour = (tour: Tour, name: string): string =>
 
 /** Applies a tour's wording to the enabled moves, and to the caption of the move just played. */
 export const positionInTour = (tour: Tour, position: PositionView): PositionView => {
-  const { view, moves, played } = position;
+  const { view, moves } = position;
   const last = view.steps.at(-1);
 
   const steps = last?.sentence
-    ? [
-        ...view.steps.slice(0, -1),
-        { ...last, sentence: captionOf(tour, played.at(-1)!, last.sentence, view.trace.steps.at(-1)!) },
-      ]
+    ? [...view.steps.slice(0, -1), { ...last, sentence: captionOf(tour, position, last.sentence) }]
     : view.steps;
 
   return {
@@ -61,10 +56,16 @@ const PHRASED_ACTIONS: ReadonlySet<Step["action"]> = new Set(["request", "timer"
  * step that completes, it is the tour's own phrase, such as `coordinator begins the transaction`,
  * plus the messages sent.
  */
-const captionOf = (tour: Tour, move: string, sentence: string, step: Step): string => {
-  if (!PHRASED_ACTIONS.has(step.action) || step.unsent !== null || step.fails) return reword(tour, sentence);
-  const sends = withPlainSpaces(sendTexts(step.sends).join(", "));
-  return `${moveInTour(tour, move)}${sends === "" ? "" : `, and ${sends}`}`;
+const captionOf = (
+  tour: Tour,
+  { view, played, lastSends }: PositionView,
+  sentence: string,
+): string => {
+  const step = view.trace.steps.at(-1)!;
+  if (!PHRASED_ACTIONS.has(step.action) || step.unsent !== null || step.fails)
+    return reword(tour, sentence);
+  const sends = lastSends.length === 0 ? "" : `, and ${lastSends.join(", ")}`;
+  return moveInTour(tour, played.at(-1)!) + sends;
 };
 
 const rewordMove = (tour: Tour, move: MoveView): MoveView => ({

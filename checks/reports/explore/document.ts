@@ -67,6 +67,8 @@ export interface PositionView {
   /** Why the next move from the URL was not possible; null if all moves were applied. */
   readonly refusal: string | null;
   readonly view: TraceView;
+  /** What the last step has sent, as phrases such as `sends Vote to server1`. */
+  readonly lastSends: readonly string[];
   /** Whether the run has violated a target property, or satisfied a target witness. */
   readonly isOver: boolean;
   readonly moves: readonly MoveView[];

@@ -11,6 +11,8 @@ import { boundsOf, parametersText } from "../check/bounds-text.ts";
 import { assumingText, type Caveats } from "../check/caveats.ts";
 import { instanceTitle } from "../check/titles.ts";
 import { sanitizeReport } from "../render/sanitize-report.ts";
+import { withPlainSpaces } from "../render/terminal.ts";
+import { sendTexts } from "../trace/phrases.ts";
 import { traceView } from "../trace/trace-view.ts";
 import type { MoveView, OutlookView, PositionView } from "./document.ts";
 
@@ -42,6 +44,7 @@ export const positionView = (
     played: moves,
     refusal: refusal && sanitize(refusal),
     view: { ...view, heading: "run" },
+    lastSends: sendTexts(view.trace.steps.at(-1)?.sends ?? []).map(withPlainSpaces),
     isOver: end !== null,
     moves: isFinal ? [] : run.moves.map(moveView).toSorted(repeatsLast),
   };

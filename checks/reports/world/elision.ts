@@ -166,7 +166,8 @@ export const handshakesOf = (steps: readonly WorldStep[]): readonly boolean[] =>
 
 /** Whether a step is an asynchronous disk call inside `node_modules`. */
 export const accessesPackage = ({ event, diskCalls }: WorldStep): boolean =>
-  event === "disk" && diskCalls?.[0]?.paths.some((path) => path.includes("/node_modules/")) === true;
+  event === "disk" &&
+  diskCalls?.[0]?.paths.some((path) => path.includes("/node_modules/")) === true;
 
 /**
  * Returns the indices of the steps that rarely explain a failure: handshakes, routine database
@@ -177,7 +178,9 @@ const noiseOf = (steps: readonly WorldStep[]): ReadonlySet<number> => {
   return new Set(
     steps.flatMap((step, at) => {
       if (bareLabelOf(step).startsWith("NOSCRIPT ")) return [(step.cause ?? 0) - 1, at];
-      return handshakes[at]! || step.session?.role === "routine" || accessesPackage(step) ? [at] : [];
+      return handshakes[at]! || step.session?.role === "routine" || accessesPackage(step)
+        ? [at]
+        : [];
     }),
   );
 };

@@ -26,9 +26,7 @@ export const startUpOf = (steps: readonly WorldStep[]): readonly boolean[] => {
         migration.has(steps[statement - 1]!) ||
         (isSchemaStable && roles[statement - 1] === "routine")
       );
-    return event === "start"
-      ? action !== "restart"
-      : accessesPackage(step);
+    return event === "start" ? action !== "restart" : accessesPackage(step);
   });
 };
 

@@ -105,7 +105,8 @@ const observe = (
   options?: { type?: string; entryTypes?: string[] },
 ): void => {
   const type = (options?.entryTypes ?? [options?.type]).find((entryType) => entryType !== "gc");
-  if (type !== undefined) incarnation.refuse(unsupportedFeature(`a PerformanceObserver of "${type}" is not simulated`));
+  if (type !== undefined)
+    incarnation.refuse(unsupportedFeature(`a PerformanceObserver of "${type}" is not simulated`));
 };
 
 export const patchPerformance = (patches: Patches): void => {
@@ -127,7 +128,11 @@ export const patchPerformance = (patches: Patches): void => {
 
   patches.method(performance, "markResourceTiming", () => {});
   patches.method(performance, "eventLoopUtilization", utilization);
-  patches.refuseCalls(performance, ["timerify"], unsupportedFeature("performance.timerify is not simulated"));
+  patches.refuseCalls(
+    performance,
+    ["timerify"],
+    unsupportedFeature("performance.timerify is not simulated"),
+  );
   patches.method(hooks, "monitorEventLoopDelay", createEmptyDelayHistogram);
   patches.method(PerformanceObserver.prototype, "observe", observe);
 };

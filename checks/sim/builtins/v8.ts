@@ -80,7 +80,9 @@ const patchAtomics = (patches: Patches): void => {
       const outcome: unknown = name === "wait" ? result : Reflect.get(Object(result), "value");
       if (outcome === "not-equal" || Number(args[3]) <= 0) return result;
       return incarnation.refuse(
-        unsupportedFeature(`Atomics.${name} waits in real time, and is not simulated: await a timer`),
+        unsupportedFeature(
+          `Atomics.${name} waits in real time, and is not simulated: await a timer`,
+        ),
       );
     });
 };

@@ -104,7 +104,9 @@ export class FileHandle extends EventEmitter {
   }
 
   readableWebStream(): never {
-    return this.#runner.system.incarnation.refuse(unsupportedFeature("FileHandle.readableWebStream is not simulated"));
+    return this.#runner.system.incarnation.refuse(
+      unsupportedFeature("FileHandle.readableWebStream is not simulated"),
+    );
   }
 
   /** As in Node, `close` is bound to its handle, so that it can be passed as a callback. */

@@ -305,7 +305,10 @@ export class System {
   }
 
   #requireOpen(fd: number): OpenFile {
-    if (fd <= 2) this.incarnation.refuse(unsupportedFeature(`the standard stream ${fd} is not simulated as a file`));
+    if (fd <= 2)
+      this.incarnation.refuse(
+        unsupportedFeature(`the standard stream ${fd} is not simulated as a file`),
+      );
     return this.#openFiles[fd - FIRST_FD] ?? throwErrno("EBADF");
   }
 
@@ -360,7 +363,9 @@ export class System {
 
   #assertFits(size: number): void {
     if (size > MAX_FILE_MB * 2 ** 20)
-      this.incarnation.refuse(unsupportedFeature(`files of more than ${MAX_FILE_MB} MB are not simulated`));
+      this.incarnation.refuse(
+        unsupportedFeature(`files of more than ${MAX_FILE_MB} MB are not simulated`),
+      );
   }
 
   #now(): number {

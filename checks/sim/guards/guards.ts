@@ -91,7 +91,9 @@ const guardFiles = (patches: Patches): void => {
 const REAL_SOCKET = realUse("a real socket", "net");
 const REAL_SERVER = realUse("a real server", "net");
 const REAL_LOOKUP = realUse("a real DNS query", "dns");
-const UDP = unsupportedFeature("UDP is not simulated, and a real socket would escape from the simulation");
+const UDP = unsupportedFeature(
+  "UDP is not simulated, and a real socket would escape from the simulation",
+);
 const OPENED_OUTSIDE =
   "this real socket was opened outside of the world: connect inside a host, with a module " +
   "from host.import, or put a stand-in for its client behind host.remote";
@@ -138,7 +140,9 @@ const guardOpenSockets = (patches: Patches): void => {
 };
 
 const notSimulated = (what: string): RefusalReason =>
-  unsupportedFeature(`${what} is not simulated: run its code as another host, or put a stand-in behind host.remote`);
+  unsupportedFeature(
+    `${what} is not simulated: run its code as another host, or put a stand-in behind host.remote`,
+  );
 
 /** Keeps hosts from starting processes and threads, and from changing the real process. */
 const guardProcesses = (patches: Patches): void => {

@@ -202,7 +202,9 @@ type Wordings = typeof ASSUMPTIONS & typeof WARNINGS;
 type Kind = keyof Wordings;
 
 /** For each kind, the details that its wording takes. */
-type Details = { [K in Kind]: Wordings[K] extends (details: infer Taken) => Wording ? Taken : never };
+type Details = {
+  [K in Kind]: Wordings[K] extends (details: infer Taken) => Wording ? Taken : never;
+};
 type Caveat<Kinds extends Kind> = { [K in Kinds]: { readonly kind: K } & Details[K] }[Kinds];
 
 export type WorldAssumption = Caveat<keyof typeof ASSUMPTIONS>;
@@ -211,9 +213,13 @@ export type WorldWarning = Caveat<keyof typeof WARNINGS>;
 /** `pass` if an assumption can hide a violation but not cause one, so that a violation omits it. */
 export type AssumptionScope = "any" | "pass";
 
-const WORDINGS: { readonly [K in Kind]: (details: Details[K]) => Wording } = { ...ASSUMPTIONS, ...WARNINGS };
+const WORDINGS: { readonly [K in Kind]: (details: Details[K]) => Wording } = {
+  ...ASSUMPTIONS,
+  ...WARNINGS,
+};
 
-const wordingOf = <K extends Kind>(kind: K, details: Details[K]): Wording => WORDINGS[kind](details);
+const wordingOf = <K extends Kind>(kind: K, details: Details[K]): Wording =>
+  WORDINGS[kind](details);
 
 export const worldCaveatText = (caveat: WorldAssumption | WorldWarning): string => {
   const wording = wordingOf(caveat.kind, caveat);

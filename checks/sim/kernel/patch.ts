@@ -106,7 +106,12 @@ export class Patches {
    * the host got the class before the search: the constructor's assignment to `field` reaches a
    * setter on the prototype. With `exact`, instances of subclasses are allowed.
    */
-  refuseInstances(prototype: object, field: string, reason: RefusalReason, { exact = false } = {}): void {
+  refuseInstances(
+    prototype: object,
+    field: string,
+    reason: RefusalReason,
+    { exact = false } = {},
+  ): void {
     const inherited: unknown = Reflect.get(prototype, field);
     this.accessor(prototype, field, {
       get: () => inherited,

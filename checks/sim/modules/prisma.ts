@@ -72,8 +72,7 @@ const createClientClass = (
 
   return class PrismaClient extends Client {
     constructor(options: ClientOptions = {}) {
-      if (config.activeProvider !== "postgresql")
-        refuseProvider(config.activeProvider);
+      if (config.activeProvider !== "postgresql") refuseProvider(config.activeProvider);
       if (file.endsWith("binary.js"))
         refuse('remove engineType = "binary" from the schema, and run `npx prisma generate`');
       if (compile() === null)

@@ -52,7 +52,9 @@ const QUERIES: Readonly<Record<string, Query>> = {
   resolve: (incarnation, name, requestedType = "A") => {
     const type = RECORD_TYPES.find((candidate) => candidate.toUpperCase() === requestedType);
     if (type === undefined)
-      return incarnation.refuse(unsupportedFeature(`DNS records of type ${String(requestedType)} are not simulated`));
+      return incarnation.refuse(
+        unsupportedFeature(`DNS records of type ${String(requestedType)} are not simulated`),
+      );
     return recordQuery(type)(incarnation, name);
   },
   reverse: ({ machine }, address) => {

@@ -208,13 +208,22 @@ export const connect = (
       finishConnect(null);
       client.updateSilenceTimeout();
     };
-    returnLink.send({ label: () => "connected", segment: "SYN-ACK", deliver: establish, isPrompt: true });
+    returnLink.send({
+      label: () => "connected",
+      segment: "SYN-ACK",
+      deliver: establish,
+      isPrompt: true,
+    });
     if (!acceptsLate) completeAccept();
   };
 
   client.retransmit = () => {
     client.peer = null;
-    link.send({ label: () => `connect ${isPath ? address : `:${to.port}`}`, segment: "SYN", deliver });
+    link.send({
+      label: () => `connect ${isPath ? address : `:${to.port}`}`,
+      segment: "SYN",
+      deliver,
+    });
   };
   client.retransmit();
 };

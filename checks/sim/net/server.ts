@@ -48,7 +48,9 @@ export const startListening = (target: NetServer, args: readonly unknown[]): voi
     throw nodeError("ERR_SERVER_ALREADY_LISTEN", message);
   }
   if (options.fd !== undefined || "_handle" in options || "handle" in options)
-    incarnation.refuse(unsupportedFeature("listening on a file descriptor or a handle is not simulated"));
+    incarnation.refuse(
+      unsupportedFeature("listening on a file descriptor or a handle is not simulated"),
+    );
 
   if (callback !== null) server.once("listening", callback);
   if (signal !== undefined) addAbortListener(signal, () => server.close());

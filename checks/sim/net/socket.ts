@@ -154,7 +154,9 @@ export class Socket extends net.Socket {
     }
     const portNumber = path ? NO_PORT : portOf(port);
     if (this._handle !== null)
-      this[STATE].incarnation.refuse(unsupportedFeature("connect on a socket that is already open is not simulated"));
+      this[STATE].incarnation.refuse(
+        unsupportedFeature("connect on a socket that is already open is not simulated"),
+      );
 
     const endpoint = attachEndpoint(this);
     if (path) connectToAddress(this, endpoint, { address: path, port: portNumber });

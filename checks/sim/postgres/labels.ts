@@ -73,7 +73,8 @@ export const requestDescriber = (inFull = false): ((bytes: Uint8Array) => string
     for (let message = stream.next(); message !== null; message = stream.next()) {
       const fields = new MessageFields(message);
       if (message.type === "Q") executed.push(sqlLabel(fields.text(), max));
-      else if (message.type === "") fallbackLabel = OPENING_LABELS.get(fields.int32()) ?? HANDSHAKE_LABELS.logIn;
+      else if (message.type === "")
+        fallbackLabel = OPENING_LABELS.get(fields.int32()) ?? HANDSHAKE_LABELS.logIn;
       else if (message.type === "P") {
         const name = fields.text();
         const sql = sqlLabel(fields.text(), max);
@@ -133,7 +134,9 @@ export const replyLabel = (messages: readonly PgMessage[]): string => {
     } else if (type === "G") parts.push("ready for COPY");
   }
 
-  return parts.join("; ") || (messages.at(-1)?.type === "Z" ? CONTINUATION_LABELS.ready : "prepared");
+  return (
+    parts.join("; ") || (messages.at(-1)?.type === "Z" ? CONTINUATION_LABELS.ready : "prepared")
+  );
 };
 
 /**

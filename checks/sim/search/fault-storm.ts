@@ -71,7 +71,11 @@ export const faultStorm = (
   budget: number,
   opportunities: number,
 ): ChoiceStrategy => {
-  const { size, start, rate, usesShortestFaults, repeatsFault } = drawStorm(random, budget, opportunities);
+  const { size, start, rate, usesShortestFaults, repeatsFault } = drawStorm(
+    random,
+    budget,
+    opportunities,
+  );
   let passed = 0;
   let injected = 0;
   let previous: { readonly point: ChoicePoint; readonly value: string } | undefined;
@@ -91,7 +95,11 @@ export const faultStorm = (
 };
 
 /** Draws a fault that the budgets still allow at a choice point; null if there is none. */
-const drawFault = (point: ChoicePoint, random: Random, usesShortestFaults: boolean): string | null => {
+const drawFault = (
+  point: ChoicePoint,
+  random: Random,
+  usesShortestFaults: boolean,
+): string | null => {
   const groups = point.menu();
   const group = groups[random.below(groups.length)];
   if (group === undefined) return null;

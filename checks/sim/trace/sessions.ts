@@ -3,7 +3,13 @@
  * a shortened trace keeps the statements that matter. Drivers, including users' own, describe
  * their traffic as text, so the classes are guessed from it here. They affect only what is printed.
  */
-import { CONTINUATION_LABELS, HANDSHAKE_LABELS, WAIT_PREFIX, withoutConnection, WORK_LABELS } from "../../results/session-labels.ts";
+import {
+  CONTINUATION_LABELS,
+  HANDSHAKE_LABELS,
+  WAIT_PREFIX,
+  withoutConnection,
+  WORK_LABELS,
+} from "../../results/session-labels.ts";
 import type { StepSession, WorldStep } from "../../results/world-report.ts";
 import type { LoggedSend, Origin } from "../kernel/log.ts";
 

@@ -169,7 +169,9 @@ export class H2Connection {
   ): void {
     const block = encodeFields(fields);
     if (block.length > this.remoteSettings.maxFrameSize!)
-      this.#incarnation.refuse(unsupportedFeature("HTTP/2 headers that exceed one frame are not simulated"));
+      this.#incarnation.refuse(
+        unsupportedFeature("HTTP/2 headers that exceed one frame are not simulated"),
+      );
 
     const end = nextState === "ending" ? END_STREAM : 0;
     const [type, flags] = fields.length > 0 ? [FRAME.headers, END_HEADERS] : [FRAME.data, 0];
@@ -383,7 +385,10 @@ export class H2Connection {
   }
 
   #fieldsOf({ payload }: H2Frame): string[] {
-    return decodeFields(payload) ?? this.#incarnation.refuse(unsupportedFeature("HPACK compression is not simulated"));
+    return (
+      decodeFields(payload) ??
+      this.#incarnation.refuse(unsupportedFeature("HPACK compression is not simulated"))
+    );
   }
 
   #accept(frame: H2Frame): void {
