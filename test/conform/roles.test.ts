@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { conform } from "../../checks/index.ts";
 import { conformEnd } from "../../checks/reports/conform/conform-text.ts";
 import { conclusionOfConformance } from "../../checks/results/conclusion.ts";
+import "../../checks/vitest.ts";
 import type { Adapter } from "../../impl/adapter.ts";
 import { calls } from "../semantics/round-toys.ts";
 import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
@@ -87,8 +88,20 @@ describe("a scenario in which the implementation gets no event", () => {
     expect(conformEnd(results)).toMatch(/in\s+1\s+scenario,.*in idle, any event/s);
   });
 
+  it("does not keep toConformTo from the next scenario", async () => {
+    await expect(answerers).toConformTo(model);
+  });
+
   it("passes if the implemented role has no rule", async () => {
-    const deaf = { ...model, rules: { ...model.rules, answerer: {} } };
+    const { roles } = model.vocabulary;
+    const deaf = {
+      ...model,
+      vocabulary: {
+        ...model.vocabulary,
+        roles: { ...roles, answerer: { ...roles["answerer"]!, receives: {} } },
+      },
+      rules: { ...model.rules, answerer: {} },
+    };
     expect((await conform(deaf, answerers)).verdict).toBe("conforms-within-bounds");
   });
 });
