@@ -14,6 +14,7 @@ import { listed } from "../../../base/text.ts";
 import { orNull } from "../../../base/values.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
 import { asModelCode } from "../../../model/apply.ts";
+import { watchFields } from "../../../model/functions/field-reads.ts";
 import { print } from "../../../model/schema/print.ts";
 import { type ModelWarning, modelWarning, modelWarningText } from "../../../results/warnings.ts";
 import { type CallFinder, callsSending, type RuleCall } from "./rule-calls.ts";
@@ -31,7 +32,7 @@ const MAX_CLEARING_CALLS = 5_000;
 interface Built {
   readonly value: Send | Outcome<object>;
   /** The proxy that the rule received in place of the value, to detect whether it is read. */
-  readonly standIn: object;
+  readonly watched: object;
   /** The stack frames at which the value was built; null if they were not captured. */
   readonly frames: UserFrames | null;
   /** Whether the rule has returned the value, or has read it, for example to copy it. */
@@ -53,18 +54,16 @@ const valuesBuiltBy = (
 ): readonly Built[] => {
   const all: Built[] = [];
   const listener: BuiltListener = (value) => {
-    const get = (target: object, name: string | symbol): unknown => {
-      // A message or outcome counts as used once one of its fields is read. Two kinds of read are
-      // ignored: `become(...)` reads the field `to` of each message, and `Array.concat` reads a
-      // symbol key. Neither shows a use, since the rule may discard the result of these calls.
-      if (typeof name === "string" && name !== "to") entry.isUsed = true;
-      return Reflect.get(target, name);
+    const markUsed = (): void => {
+      entry.isUsed = true;
     };
-    const standIn = new Proxy<typeof value>(value, { get });
+    // Reading `to` is no use: `become(...)` reads it in each message, and may itself be discarded.
+    const note = (name: string): void => (name === "to" ? undefined : markUsed());
+    const watched = watchFields(value, { note, noteWhole: markUsed }) as typeof value;
     const frames = isTraced ? captureUserFrames() : null;
-    const entry: Built = { value: value as Built["value"], standIn, frames, isUsed: false };
+    const entry: Built = { value: value as Built["value"], watched, frames, isUsed: false };
     all.push(entry);
-    return standIn;
+    return watched;
   };
 
   listenTo(model, listener);
@@ -84,7 +83,7 @@ const valuesBuiltBy = (
     isUsed || isSend(value) ? [] : value.sends,
   );
   return all.filter(
-    ({ standIn, isUsed }) => isUsed || !inDiscarded.some((send) => send === standIn),
+    ({ watched, isUsed }) => isUsed || !inDiscarded.some((send) => send === watched),
   );
 };
 
