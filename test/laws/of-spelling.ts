@@ -17,12 +17,15 @@ const UNORDERED = [
   "[...list].includes(wanted)",
   "list.reduce((sum, value) => sum + (value === wanted ? 1 : 0), 0) > 0",
   "{ for (const value of list) if (value === wanted) return true; return false; }",
+  "{ return list.filter(isWanted).length > 0; function isWanted(value) { return value === wanted; } }",
 ];
 /** Further ways, which `prove` only samples. */
 const ORDERED = [
   "list.indexOf(wanted) >= 0",
   "list.findIndex((value) => value === wanted) !== -1",
   "list.find((value) => value === wanted) !== undefined",
+  "{ for (let at = 0; at < list.length; at++) if (list[at] === wanted) return true; return false; }",
+  "{ let count = 0; list.forEach((value) => { if (value === wanted) count++; }); return count > 0; }",
 ];
 
 /** Places for the helper `has`, each as a predicate's text. */

@@ -54,6 +54,30 @@ export const FUNCTIONS: readonly Mutant[] = [
     replace: "item, INTEGER, ",
   },
   {
+    name: "an-index-fits-any-list",
+    ...inSyntax("list-order", ORDER),
+    find: " && key.list === list",
+    replace: "",
+  },
+  {
+    name: "a-loop-may-skip-the-first-node",
+    ...inSyntax("list-order", ORDER),
+    find: ' || literalOf(start) !== "0"',
+    replace: "",
+  },
+  {
+    name: "a-loop-may-change-its-index",
+    ...inSyntax("list-order", ORDER),
+    find: 'if (before.kind === "index") refuse();',
+    replace: "",
+  },
+  {
+    name: "for-each-may-leave-an-inner-loop",
+    ...inSyntax("list-order", ORDER),
+    find: "this.#loops.at(-1)!.node !== around",
+    replace: "false",
+  },
+  {
     name: "iterations-always-commute",
     ...inSyntax("list-order", ORDER),
     find: "if ((uses.get(used) ?? use) !== use) refuse();",

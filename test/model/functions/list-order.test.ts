@@ -32,6 +32,13 @@ it.each([
   "names.reduce((sum, name) => (name === 'a' ? sum + 1 : sum), 0) < 9",
   "{ let sum = 0; for (const name of names) if (name === 'a') sum++; return sum < 2; }",
   "{ for (const a of nodes) for (const b of nodes) if (a.term > b.term) return false; return true; }",
+  "{ return leaders() < 2; function leaders() { return terms.filter(Boolean).length; } }",
+  "{ let n = 0; terms.forEach((term) => (n += term)); return n < 2; }",
+  "{ let n = 0; nodes.forEach(({ term }) => { if (term > 1) return; n++; }); return n < 2; }",
+  "{ let n = 0; for (let i = 0; i < nodes.length; i += 1) n += nodes[i].term; return n < 2; }",
+  "{ let n = 0; for (let i = 0; i < history.length; i++) if (terms.includes(history[i])) n++; return n < 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) if (terms.some((term) => term > terms[i])) n++; return n < 2; }",
+  "{ for (let i = 0; i < terms.length; i++) for (let j = 0; j < terms.length; j++) if (i !== j && terms[i] === terms[j]) return false; return true; }",
 ])("%s ignores the order", (body) => expect(ignoresOrder(body)).toBe(true));
 
 it.each([
@@ -57,6 +64,24 @@ it.each([
   "{ for (const term of terms) { var latest = term; } return latest > 0; }",
   "{ for (const term of terms) if (term) return true; else return false; }",
   "{ for (const leader of leaders) if (leader.term) return true; return false; }",
+  "{ function first() { return terms[0]; } return first() > 0; }",
+  "{ { function count() { return terms[0]; } } return count(history) > 0; }",
+  "{ let n = 0; terms.forEach((term) => { n = term; }); return n > 0; }",
+  "{ let n = 0; terms.forEach((term, at) => { n += term * at; }); return n > 0; }",
+  "{ let n = 0; terms.forEach((term) => { if (n < 2) n += term; }); return n > 2; }",
+  "{ let n = 0; names.forEach(() => { for (const t of terms) { if (t) return; n++; } }); return n > 2; }",
+  "{ let n = 0; for (let i = 1; i < terms.length; i++) n += terms[i]; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length - 1; i++) n += terms[i]; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i += 2) n += terms[i]; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < names.length; i++) n += terms[i]; return n > 2; }",
+  "{ let n = 0; for (let i = 0; n < terms.length; i++) n += terms[i]; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) if (terms[i]) i = 99; else n++; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) if (terms[i]) break; else n++; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) if (terms[i] === history[i]) n++; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) if (terms[i] === [...new Set(terms)][i]) n++; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) if (terms[i] === Array.from(new Set(terms))[i]) n++; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) for (let j = 0; j < terms.length; j++) if (i < j) n += terms[i]; return n > 2; }",
+  "{ let n = 0; for (let i = 0; i < terms.length; i++) for (let j = 0; j < names.length; j++) if (i === j) n += terms[i]; return n > 2; }",
 ])("%s may depend on the order", (body) => expect(ignoresOrder(body)).toBe(false));
 
 it("accepts a sum that is written without +=", () => {

@@ -17,11 +17,11 @@ import { findSideEffects } from "./side-effects.ts";
 import type { Sources } from "./sources.ts";
 import {
   calleeOf,
-  childrenOf,
   type Expression,
   type FunctionNode,
   type FunctionSource,
   isFunctionNode,
+  type Member,
   memberNameOf,
   type PatternNode,
   type Spread,
@@ -41,12 +41,18 @@ type Value =
   | { readonly kind: "bag"; readonly item: Fixed }
   | { readonly kind: "record"; readonly fields: ReadonlyMap<string, Value> }
   | { readonly kind: "function"; readonly node: FunctionNode; readonly outer: Frame }
-  /** The position of an item in a bag, or the partial sum of a `reduce`. */
-  | { readonly kind: "index" | "sum" };
+  /** The position of an item in a bag. In a `for` loop, that bag is `list`, and may be indexed. */
+  | { readonly kind: "index"; readonly list?: Value }
+  /** The partial sum of a `reduce`. */
+  | { readonly kind: "sum" };
 
 /** A loop over a bag. Its iterations commute if each outer variable is used in only one way. */
 interface Loop {
+  /** The loop's statement, or the callback of `forEach`. */
+  readonly node: SyntaxNode;
+  /** The variables that are declared within the loop. */
   readonly own: Set<LocalVariable>;
+  /** Each use is "read", "add", or the text of the literal that is assigned or returned. */
   readonly uses: Map<LocalVariable | "result", string>;
 }
 
@@ -85,7 +91,12 @@ const onlyValueOf = (value: Value): unknown =>
 const literalOf = (node: SyntaxNode | null): string =>
   node?.type === "BooleanLiteral" || node?.type === "NumericLiteral" ? `${node.value}` : refuse();
 
+/** Whether an expression is a name with any number of fields, such as `seen.server`. */
+const isPath = (node: Expression): boolean =>
+  node.type === "Identifier" || ("property" in node && !node.computed && isPath(node.object));
+
 /**
+ * Whether a predicate's source shows that its result is the same for every order of some lists.
  * @param lists the fields of each argument: for a list, its possible items, and otherwise null.
  */
 export const ignoresListOrder = (
@@ -118,6 +129,8 @@ class Frame {
   readonly #node: FunctionNode;
   readonly #outer: Frame | null;
   readonly #values = new Map<LocalVariable, Value>();
+  /** The callbacks of `forEach`, which are examined as loop bodies of this call. */
+  readonly #inlined = new Set<FunctionNode>();
   readonly #loops: Loop[] = [];
   readonly #results: Value[] = [];
   /** Counts the operations that may throw. */
@@ -136,6 +149,9 @@ class Frame {
     for (const [at, parameter] of params.entries()) this.#declare(parameter, given[at] ?? ANY);
     if (body.type !== "BlockStatement") return this.#evaluate(body);
 
+    for (const node of body.body)
+      if (node.type === "FunctionDeclaration")
+        this.#declare(node.id!, { kind: "function", node, outer: this });
     if (!this.#execute(body)) this.#results.push(UNDEFINED);
     return this.#results.reduce(either);
   }
@@ -144,6 +160,9 @@ class Frame {
   #execute(node: StatementNode | null): boolean {
     if (node === null || node.type === "EmptyStatement") return false;
     if (node.type === "ContinueStatement") return false;
+    // `run` has hoisted it. The scope of a function in an inner block depends on strict mode.
+    if (node.type === "FunctionDeclaration")
+      return this.#variables.parentOf(node) === this.#node.body ? false : refuse();
     if (node.type === "BlockStatement")
       return node.body.map((statement) => this.#execute(statement)).includes(true);
     if (node.type === "IfStatement") {
@@ -153,12 +172,12 @@ class Frame {
         .every(Boolean);
     }
     if (node.type === "ReturnStatement") {
-      if (this.#loops.length > 0) this.#noteUse("result", literalOf(node.argument));
-      this.#results.push(node.argument ? this.#evaluate(node.argument) : UNDEFINED);
+      this.#return(node);
       return true;
     }
 
-    if (node.type === "ForOfStatement") this.#loop(node);
+    if (node.type === "ForOfStatement") this.#loopOverItems(node);
+    else if (node.type === "ForStatement") this.#loopOverIndices(node);
     else if (node.type === "ExpressionStatement") this.#update(node.expression);
     else if (node.type !== "VariableDeclaration") refuse();
     else
@@ -171,15 +190,68 @@ class Frame {
     return false;
   }
 
-  #loop({ left, right, body }: Of<"ForOfStatement">): void {
+  #return(node: Of<"ReturnStatement">): void {
+    const { argument } = node;
+    const around = this.#variables.functionAround(node);
+    if (around === this.#node) {
+      if (this.#loops.length > 0) this.#noteUse("result", literalOf(argument));
+      this.#results.push(argument ? this.#evaluate(argument) : UNDEFINED);
+      return;
+    }
+
+    // In `forEach`, a `return` acts as `continue`. It would act as `break` on an inner loop.
+    if (this.#loops.at(-1)!.node !== around) refuse();
+    if (argument) this.#update(argument);
+  }
+
+  #loopOverItems(node: Of<"ForOfStatement">): void {
+    const { left, right, body } = node;
     if (left.type !== "VariableDeclaration" || left.kind === "var") return refuse();
     const list = this.#evaluate(right);
     const item = this.#itemOf(list);
-    const risks = this.#risks;
-    if (list.kind === "bag") this.#loops.push({ own: new Set(), uses: new Map() });
+    this.#loop(node, list, () => {
+      this.#declare(left.declarations[0]!.id, item);
+      this.#execute(body);
+    });
+  }
 
-    this.#declare(left.declarations[0]!.id, item);
-    this.#execute(body);
+  /** Accepts only `for (let at = 0; at < list.length; at++)`, which visits each item once. */
+  #loopOverIndices(node: Of<"ForStatement">): void {
+    const { init, test, update, body } = node;
+    if (init?.type !== "VariableDeclaration" || test?.type !== "BinaryExpression") return refuse();
+    const { id, init: start } = init.declarations[0]!;
+    const counter = this.#variables.localOf(id) ?? refuse();
+    const isCounter = (name: SyntaxNode): boolean => this.#variables.localOf(name) === counter;
+    const { left, operator, right: end } = test;
+    if (init.kind !== "let" || init.declarations.length > 1 || literalOf(start) !== "0") refuse();
+    if (!isCounter(left) || operator !== "<" || !isCounter(incrementedBy(update))) refuse();
+    if (!("object" in end) || !isPath(end) || memberNameOf(end) !== "length") return refuse();
+
+    const list = this.#evaluate(end.object);
+    this.#values.set(counter, list.kind === "bag" ? { kind: "index", list } : INTEGER);
+    this.#loop(node, list, () => {
+      for (const { own } of this.#loops) own.add(counter);
+      this.#fixedOf(end);
+      this.#execute(body);
+    });
+  }
+
+  #loopByCallback(item: Fixed, callback: FunctionNode): void {
+    const { params, body } = callback;
+    this.#inlined.add(callback);
+    this.#loop(callback, bagOf(item), () => {
+      for (const [at, parameter] of params.entries())
+        this.#declare(parameter, at === 0 ? item : { kind: "index" });
+      if (body.type === "BlockStatement") this.#execute(body);
+      else this.#update(body);
+    });
+  }
+
+  #loop(node: SyntaxNode, list: Value, examineBody: () => void): void {
+    const risks = this.#risks;
+    if (list.kind === "bag") this.#loops.push({ node, own: new Set(), uses: new Map() });
+
+    examineBody();
     // The order would decide whether the loop returns before it throws.
     const mayReturn = list.kind === "bag" && this.#loops.pop()!.uses.has("result");
     if (mayReturn && this.#risks > risks) refuse();
@@ -204,6 +276,7 @@ class Frame {
   #assign(name: SyntaxNode, value: Fixed, use: string): void {
     const local = this.#variables.localOf(name) ?? refuse();
     const before = this.#values.get(local) ?? refuse();
+    if (before.kind === "index") refuse();
     if (isInteger(before) ? !isInteger(value) : use === "add") refuse();
     this.#noteUse(local, use);
   }
@@ -247,9 +320,13 @@ class Frame {
       return fixed([variables.has(name) ? variables.get(name) : Reflect.get(globalScope, name)]);
     }
 
-    const outer = this.#outer!;
-    // A callback could read a variable in the middle of a loop that changes it.
-    if (local.owner !== this.#node) return local.isReassigned ? refuse() : outer.#read(node);
+    if (local.owner !== this.#node && !this.#inlined.has(local.owner)) {
+      const outer = this.#outer!;
+      const value = outer.#read(node);
+      // A callback could read a variable in the middle of a loop that changes it. An index is
+      // safe, since `let` gives each iteration its own.
+      return local.isReassigned && value.kind !== "index" ? refuse() : value;
+    }
     this.#noteUse(local, "read");
     return this.#values.get(local) ?? refuse();
   }
@@ -262,6 +339,7 @@ class Frame {
     if ("callee" in node) return this.#evaluateCall(node);
     if ("property" in node && !node.computed)
       return this.#fieldOf(this.#evaluate(node.object), memberNameOf(node)!);
+    if ("property" in node) return this.#itemAt(node);
     if (node.type === "NullLiteral") return fixed([null]);
     if ("value" in node) return fixed([node.value]);
     if (node.type === "LogicalExpression")
@@ -285,10 +363,23 @@ class Frame {
     return ANY;
   }
 
+  #itemAt({ object, property }: Member): Fixed {
+    const list = this.#evaluate(object);
+    const key = this.#evaluate(property);
+    if (key.kind === "index" && key.list === list) return this.#itemOf(list);
+
+    this.#requireFixed(key);
+    return this.#itemOf(this.#requireFixed(list));
+  }
+
   #operate({ operator, left, right }: Of<"BinaryExpression">): Value {
     const operands = [this.#evaluate(left), this.#evaluate(right)];
     const sum = operands.find(({ kind }) => kind === "sum");
     if (sum !== undefined && operator === "+" && operands.some(isInteger)) return sum;
+
+    // Two indices into one bag are equal if they select the same node, whatever the order.
+    const [first, second] = operands.map((value) => value.kind === "index" && value.list);
+    if (first && first === second && ["===", "!=="].includes(operator)) return INTEGER;
 
     for (const operand of operands) this.#requireFixed(operand);
     if (COMPARISONS.has(operator)) return INTEGER;
@@ -349,6 +440,14 @@ class Frame {
 
     const isMethod = "object" in written && written === node.callee && name !== null;
     const receiver = isMethod ? this.#evaluate(written.object) : null;
+    if (receiver?.kind === "bag" && name === "forEach") {
+      const [callback] = node.arguments;
+      this.#loopByCallback(
+        receiver.item,
+        callback && isFunctionNode(callback) ? callback : refuse(),
+      );
+      return UNDEFINED;
+    }
     if (receiver?.kind === "bag") return this.#callOnBag(receiver.item, name!, evaluateArguments());
 
     const callee = receiver ? this.#fieldOf(receiver, name!) : this.#evaluate(written);
@@ -366,7 +465,7 @@ class Frame {
     const [first = UNDEFINED] = given;
     if (live === Object.assign) refuse();
     if ((live === Set || live === Array.from) && given.length === 1 && first.kind === "bag")
-      return first;
+      return bagOf(first.item);
     if (live === Boolean || live === Number || live === String) {
       const isWhole = isInteger(this.#requireFixed(first)) && live === Number;
       return isWhole || live === Boolean ? INTEGER : ANY;
@@ -422,10 +521,17 @@ class Frame {
   }
 }
 
-/** The operands of a template, a record or an indexing. Any other expression is refused. */
+/** The `x` of `x++`, `++x` or `x += 1`. Any other expression is refused. */
+const incrementedBy = (node: Expression | null): SyntaxNode => {
+  if (node?.type === "UpdateExpression" && node.operator === "++") return node.argument;
+  const adds = node?.type === "AssignmentExpression" && node.operator === "+=";
+  return adds && literalOf(node.right) === "1" ? node.left : refuse();
+};
+
+/** The operands of a template or a record. Any other expression is refused. */
 const operandsOf = (node: Expression): readonly SyntaxNode[] => {
   if (node.type === "TemplateLiteral") return node.expressions;
-  if (node.type !== "ObjectExpression") return "property" in node ? childrenOf(node) : refuse();
+  if (node.type !== "ObjectExpression") return refuse();
   return node.properties.map((field) => {
     if (field.type === "SpreadElement") return field.argument;
     return field.type === "ObjectProperty" && !field.computed ? field.value : refuse();
