@@ -10,7 +10,7 @@ import { combinations } from "../../../base/combinatorics.ts";
 import { textOf } from "../../../model/observed.ts";
 import type { AtomCondition, GoalContext, ObservedInput } from "./goal-context.ts";
 
-/** The most multisets, including those that leave some nodes out. */
+/** The limit on a table's rows. Rows that give values to only some of the nodes count too. */
 const MAX_MULTISETS = 400_000;
 
 /** Inputs of one role that have the same values, which the group numbers from 0 to `size - 1`. */
@@ -89,7 +89,10 @@ export class MultisetTable {
     }
   }
 
-  /** Lists the rows of some lengths, in which the first value of each class stands for it. */
+  /**
+   * Lists rows, using only one of any values that the predicate does not distinguish.
+   * @param lengthsOf returns the numbers of a group's members to which a row may give values.
+   */
   #rows(lengthsOf: (group: number, members: number) => readonly number[]): readonly Row[] {
     const choices = this.#groups.map(({ members }, group) => {
       const values = this.#classes[group]!.map(([first]) => first!);
@@ -124,7 +127,10 @@ export class MultisetTable {
     });
   }
 
-  /** For each class among `values`, the condition that at least as many members end in it. */
+  /**
+   * Turns a multiset into conditions on the final state. For a, a, b, at least two of the group's
+   * members have a value equivalent to a, and at least one has a value equivalent to b.
+   */
   #conditionsOf(group: number, values: readonly number[]): readonly AtomCondition[] {
     return this.#classes[group]!.flatMap((merged) => {
       const count = values.filter((value) => value === merged[0]).length;

@@ -1,4 +1,11 @@
-/** Guesses whether a function has side effects, where parsing it would take too long. */
+/**
+ * Guesses from a function's own text whether it has side effects. No verdict may rest on the guess.
+ * It decides only whether a property is called on made-up states, to warn that it is always true.
+ * A wrong guess omits that warning, or lets a helper log states that no run reaches.
+ *
+ * `findSideEffects` cannot serve here. Every passing check needs the answer before the first such
+ * call, and loading the parser takes longer than a small check. A browser has no parser at all.
+ */
 import { findSideEffects } from "./side-effects.ts";
 
 /** Matches text that may log or write, as `seen.add(`, `count += ` and `seen[key] = ` do. */
@@ -7,10 +14,7 @@ const SUSPECT =
 /** Matches text that may be a coverage counter, such as `.s[3]++`. */
 const COUNTER = /\.[sf]\[\d+\]\+\+/;
 
-/**
- * A guess from a function's own text, on which no verdict may rest. It serves ordinary checks, which
- * take less time than loading the parser. Only instrumented code gets the full test.
- */
+/** Instrumented code gets the full test, since its coverage counters look like side effects. */
 export const seemsToHaveSideEffects = (callee: object): boolean => {
   const text = Function.prototype.toString.call(callee);
   if (COUNTER.test(text)) return findSideEffects(callee) !== "none";

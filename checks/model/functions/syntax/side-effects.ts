@@ -6,6 +6,9 @@
  * could pass to `every` or `some`, changes only variables and objects that its own call has
  * created. So a call may be skipped or repeated, provided that its arguments are plain data or
  * such functions. `let count = 0; for (...) count++` passes, and `list.every(() => count++)` fails.
+ *
+ * This covers all paths without running the function. The interpreter of `prove` sees each write
+ * on the paths that it runs, so it refuses side effects by itself.
  */
 import { globalScope, locateRules } from "../../../base/host/host.ts";
 import { orNull } from "../../../base/values.ts";
@@ -49,6 +52,7 @@ const ITERATING = setOf("keys values entries matchAll");
 const COPYING = setOf("map filter flat flatMap slice concat split toSorted toReversed toSpliced");
 /** Methods that call their callback for every item before they return. */
 const LOOPING = setOf("forEach map filter flatMap reduce");
+/** Methods whose second argument becomes their callback's `this`. */
 const BINDING = setOf(
   "forEach map filter flatMap every some find findIndex findLast findLastIndex",
 );
@@ -181,7 +185,10 @@ class OwnEffects {
     return { effects: effects ?? "none", parts };
   }
 
-  /** Returns the part of an outer value that is used, so that a module's other exports are not. */
+  /**
+   * Follows a path such as `helpers.isUp` from an outer value, and returns the value at its end.
+   * Only that value is examined, so the other fields of `helpers` may have side effects.
+   */
   #follow(node: SyntaxNode, value: unknown): unknown {
     this.#outer.set(node, value);
     const parent = this.#variables.parentOf(node);
@@ -242,7 +249,10 @@ class OwnEffects {
     if (!this.#isFresh(object)) this.#noteForeignWrite(object);
   }
 
-  /** A write through a local name may still stay within the function, as `reduce` often does. */
+  /**
+   * Records a write to something that the call may not have created. For an argument or an outer
+   * value, it is a side effect. For another name, such as the accumulator of `reduce`, it is unknown.
+   */
   #noteForeignWrite(target: SyntaxNode): void {
     if ("object" in target) return this.#noteForeignWrite(target.object);
     const local = this.#variables.localOf(target);
@@ -266,7 +276,10 @@ class OwnEffects {
     return returnsReceiver ? this.#isFresh(callee.object) : COPYING.has(name);
   }
 
-  /** Whether a variable is of the running call. The callback of a `forEach` counts as a loop. */
+  /**
+   * Whether a variable is declared by the function that uses it here. An inline callback of
+   * `forEach`, `map` and the like counts as part of the function around it.
+   */
   #isOwn(name: SyntaxNode): boolean {
     const owner = this.#variables.localOf(name)?.owner;
     if (owner === undefined) return false;

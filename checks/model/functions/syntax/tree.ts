@@ -175,7 +175,7 @@ export const memberNameOf = (node: object): string | null => {
   return key?.type === "Identifier" && !computed ? key.name : null;
 };
 
-/** The variables and fields to which a pattern assigns. */
+/** The variables and fields on the left of an assignment: `a` and `b.c` in `[a, b.c] = pair`. */
 export const targetsIn = (pattern: PatternNode | null): readonly (Identifier | Member)[] => {
   if (pattern === null) return [];
   if (pattern.type === "RestElement") return targetsIn(pattern.argument);

@@ -22,7 +22,10 @@ export interface LocalVariable {
 
 type Names = ReadonlyMap<string, LocalVariable>;
 
-/** The pattern to which a node assigns without declaring it; null if there is none. */
+/**
+ * Returns what a piece of syntax writes to: the `x` of `x = 1`, `x++` or `for (x of list)`. Returns
+ * null for all other syntax, including a declaration such as `let x = 1`.
+ */
 export const assignmentTargetOf = (node: SyntaxNode): PatternNode | null => {
   if (node.type === "UpdateExpression") return node.argument;
   if (node.type === "AssignmentExpression") return node.left;
