@@ -4,14 +4,17 @@
  * {a, b}, the code must give the same result for a, a, b and for a, b, b.
  *
  * `size` is the number of distinct values, so `proof.size > 1` rightly asks whether the signers
- * disagree. It is refused only where it is compared with a number of signers.
+ * disagree. It is refused where it is compared with a number of signers, and where it is stored,
+ * sent or observed, since a later comparison could not be detected.
  */
 import {
   distinctIn,
+  mayBeMerged,
   MergedCount,
   type MergedVotes,
   type MergeProbe,
   mergeWatch,
+  nativeAdd,
   surplusOf,
 } from "../../models/language/merged-votes.ts";
 import { alternativesOf } from "../../models/language/one-of.ts";
@@ -91,7 +94,8 @@ const refuseTally = (call: Call, expected: unknown, votes: MergedVotes): void =>
     const copies = members.length;
     const differs = (copiesFor: MergeProbe["copiesFor"]): boolean =>
       !equal(callProbed(call, members, copiesFor), expected);
-    // The first test spares `size > 1`, and the second `valid.length === size`.
+    // The result must differ both if `size` ignores the duplicates and if it includes them.
+    // Otherwise `size > 1` or `valid.length === size` would be refused.
     if (differs((_, read) => (read === "size" ? 0 : copies)) && differs(() => copies))
       throw errorAtCount(call, members, copies);
     if (copies >= surplusOf(votes)) continue;
@@ -118,13 +122,15 @@ const refuseSizeThreshold = (call: Call, larger: readonly Call[], votes: MergedV
     changesAt(count) && (count > 2 || larger.some(movesBeyondTwo));
 
   const threshold = range(signers + 1).find((count) => count > size && isThreshold(count));
-  // No threshold exceeds the number of signers. So if the result changes beyond it, the code stores
-  // or sends the number of distinct values, which is allowed.
-  if (threshold !== undefined && !changesAt(signers + 2))
-    throw errorAtCount(call, members, threshold - size);
+  if (threshold !== undefined) throw errorAtCount(call, members, threshold - size);
+  // No threshold exceeds the number of signers, so a result that still changes contains the size.
+  if (changesAt(size + 1) && changesAt(signers + 2)) throw errorAtCount(call, members, 1);
 };
 
-/** Locates the counting read: only the first k reads see the last copy, for k = 1, 2, and so on. */
+/**
+ * Returns an error whose stack points to the read that counts. It shows one more duplicate to the
+ * first k reads than to the others, and raises k until the result changes.
+ */
 const errorAtCount = (call: Call, members: readonly unknown[], copies: number): MergedCount => {
   const expected = callProbed(call, members, () => copies - 1);
   for (let last = 1; ; last++) {
@@ -143,15 +149,26 @@ const callProbed = (
   members: readonly unknown[],
   copiesFor: MergeProbe["copiesFor"],
 ): unknown => {
+  const add: typeof nativeAdd = Reflect.get(Set.prototype, "add");
+  // A copy such as `new Set([...proof].filter(isForB))` must keep the duplicates, as it would keep
+  // the votes of different signers.
+  function addDuplicate(this: Set<unknown>, member: object): unknown {
+    const isDuplicate = mayBeMerged(this, member) && this.has(member);
+    return isDuplicate ? nativeAdd.call(this, { ...member }) : add.call(this, member);
+  }
+
+  Reflect.set(Set.prototype, "add", addDuplicate);
   mergeWatch.probe = { members, copiesFor, repeated: [] };
   try {
     return call();
   } finally {
     mergeWatch.probe = null;
+    Reflect.set(Set.prototype, "add", add);
   }
 };
 
-// The watchdog terminates a call without running its `finally`.
+// The watchdog terminates a call without running its `finally`. The handler beside `leaveModel`
+// restores `add`.
 onTermination(() => {
   mergeWatch.probe = null;
 });

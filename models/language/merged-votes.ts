@@ -23,20 +23,31 @@ export class MergedCount extends Error {
 export const isMergedCount = (error: unknown): error is MergedCount =>
   error instanceof Error && error.name === "MergedCount";
 
-/** Decides what sets of merged votes show during one call. */
+/** Makes sets of merged votes show duplicates of their members, during one call of a function. */
 export interface MergeProbe {
-  /** Is called for each read, and returns how many further votes the reader sees. */
+  /** Returns how many duplicates one read of a set's size or members sees. */
   readonly copiesFor: (votes: MergedVotes, read: "size" | "members") => number;
-  /** The members that those votes equal, in order. The last stands for all later votes too. */
+  /** The member to use for each duplicate. If there are more duplicates, the last is reused. */
   readonly members: readonly unknown[];
-  /** The members that were shown repeatedly. `atLeast` refuses to count them in any other set too. */
+  /** The members that the function has seen more than once so far. */
   readonly repeated: unknown[];
 }
 
-const SURPLUS: unique symbol = Symbol.for("strategos/merge-surplus");
+interface MergeWatch {
+  /** How often any set of merged votes has been read. */
+  reads: number;
+  /** Null except while the checker repeats a call with duplicates. */
+  probe: MergeProbe | null;
+}
 
-/** Counts the reads of merged votes, and holds the probe while the checker repeats a call. */
-export const mergeWatch: { reads: number; probe: MergeProbe | null } = { reads: 0, probe: null };
+const SURPLUS: unique symbol = Symbol.for("strategos/merge-surplus");
+const WATCH: unique symbol = Symbol.for("strategos/merge-watch");
+
+/** This is global, since a model and the checker may load different copies of this module. */
+export const mergeWatch: MergeWatch = ((globalThis as { [WATCH]?: MergeWatch })[WATCH] ??= {
+  reads: 0,
+  probe: null,
+});
 
 export class MergedVotes<Vote = unknown> extends Set<Vote> {
   readonly #surplus: number;
@@ -94,12 +105,14 @@ export class MergedVotes<Vote = unknown> extends Set<Vote> {
     return members.flatMap((member) => {
       const equals = further.filter((vote) => equal(member, vote));
       if (equals.length > 0) probe.repeated.push(member);
-      return [member, ...equals.map(() => member)];
+      // Votes of different signers are different objects, which `add` and `remove` keep apart.
+      return [member, ...equals.map(() => ({ ...member }))];
     });
   }
 }
 
-const nativeAdd: (this: Set<unknown>, member: unknown) => unknown = Reflect.get(
+/** JavaScript's own `add`. While a model's code runs, `Set.prototype.add` compares by value. */
+export const nativeAdd: (this: Set<unknown>, member: unknown) => unknown = Reflect.get(
   Set.prototype,
   "add",
 );

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { check, simulate } from "../../checks/index.ts";
 import { refuseMergedCounts } from "../../checks/model/merged-counts.ts";
+import { MergedVotes } from "../../models/language/merged-votes.ts";
 import {
   add,
   atLeast,
@@ -10,11 +11,13 @@ import {
   dropVotes,
   empty,
   hasVoted,
+  int,
   mixedCertificate,
+  remove,
   Schema as S,
 } from "../../models/language/protocol.ts";
 import type { Any } from "../laws/table-models.ts";
-import { Signed, to, type Toy, toyModelOf } from "../proofs/flows/toy.ts";
+import { Signed, to, type Toy, toyModelOf, Value } from "../proofs/flows/toy.ts";
 
 type Proof = ReadonlySet<{ readonly value: string }>;
 type Test = (proof: Proof, context: Any) => boolean;
@@ -60,6 +63,8 @@ describe.each<[string, Test]>([
   ["a length", (proof) => [...proof].filter(isB).length === 2],
   ["a sum", (proof) => Array.from(proof.values()).reduce((sum) => sum + 1, 0) > 2],
   ["size", (proof) => proof.size >= 3],
+  ["the size of a copy", (proof) => new Set([...proof].filter(isB)).size >= 2],
+  ["size after remove", (proof) => remove(proof, { value: "a" }).size >= 2],
 ])("a count by %s is refused", (_, test) => {
   it("in a search and in a simulation", async () => {
     expect((await check(forwarding(test))).problem?.message).toMatch(REFUSAL);
@@ -97,7 +102,8 @@ it.each<[string, Test]>([
   ["a value that nobody has signed", (proof) => !atLeast(2, proof, { value: "a" })],
   ["every vote", (proof) => [...proof].filter(isB).length === proof.size],
   ["unanimity", (proof) => proof.size === 1 && [...proof].every(isB)],
-  ["distinct values", (proof) => new Set(proof).size < 3],
+  ["distinct values", (proof) => new Set([...proof].map(({ value }) => value)).size < 3],
+  ["a member of a copy", (proof) => new Set(proof).has({ value: "b" })],
 ])("allows a test of %s", async (_, test) => {
   expect((await check(forwarding(test))).verdict).toBe("violated");
 });
@@ -118,4 +124,57 @@ it("refuses a test that needs two values repeated at once", () => {
   const isSplit = () =>
     ["a", "b"].every((value) => [...proof].filter((vote) => vote.value === value).length >= 2);
   expect(() => refuseMergedCounts(isSplit)).toThrow(REFUSAL);
+});
+
+/** A node keeps something of a traitor's certificate, and tests it in a later step. */
+const keeping = (schema: Any, keep: (proof: Proof) => unknown, test: (kept: Any) => boolean) =>
+  toyModelOf({
+    state: { kept: [S.NullOr(schema), null] },
+    receives: { Vote: { vote: Signed }, Proof: { proof: Mixed } },
+    rules: {
+      Vote: () => null,
+      Proof: (node, { proof }) => become({ ...node, kept: keep(proof) }),
+      Test: (node) =>
+        node.kept !== null && test(node.kept) ? become({ ...node, done: true }) : null,
+    },
+    quorum: "2",
+    scenario: { parameters: { nodes: 4, traitors: 2 } },
+  });
+
+it("refuses to store the size for a later step", async () => {
+  const model = keeping(
+    int(0, 9),
+    (proof) => proof.size,
+    (size) => size >= 2,
+  );
+  expect((await check(model)).problem?.message).toMatch(REFUSAL);
+});
+
+it("refuses a count over a copy in an ordinary set, but no other test of it", async () => {
+  const Copy = S.ReadonlySet(S.Struct({ value: Value }));
+  const needing = (votes: number) =>
+    keeping(
+      Copy,
+      (proof) => new Set(proof),
+      (kept: Proof) => atLeast(votes, kept, isB),
+    );
+  expect((await check(needing(2))).problem?.message).toMatch(REFUSAL);
+  expect((await simulate(needing(2), { runs: 20 })).problem?.message).toMatch(REFUSAL);
+  expect((await check(needing(1))).verdict).toBe("violated");
+});
+
+it("allows a count over a set whose members have other fields", async () => {
+  const model = keeping(
+    S.ReadonlySet(S.Struct({ seen: Value })),
+    (proof) => new Set([...proof].map(({ value }) => ({ seen: value }))),
+    (kept) => [...kept].length === 2,
+  );
+  expect((await check(model)).verdict).toBe("violated");
+});
+
+it("refuses a count over votes from another copy of the language", async () => {
+  const copy = "../../models/language/merged-votes.ts?copy";
+  const proof: Proof = (await import(copy)).withSurplus(new Set([{ value: "b" }]), 1);
+  expect(proof).not.toBeInstanceOf(MergedVotes);
+  expect(() => refuseMergedCounts(() => [...proof].length >= 2)).toThrow(REFUSAL);
 });

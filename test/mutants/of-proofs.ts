@@ -37,6 +37,24 @@ export const PROOFS: readonly Mutant[] = [
     replace: "const members of []",
   },
   {
+    name: "a-stored-size-counts-as-signers",
+    ...inCounting("checks/model/merged-counts.ts"),
+    find: "changesAt(size + 1) && changesAt(signers + 2)",
+    replace: "false",
+  },
+  {
+    name: "a-new-set-hides-merged-votes",
+    ...inCounting("checks/model/merged-counts.ts"),
+    find: "mayBeMerged(this, member) && this.has(member)",
+    replace: "false",
+  },
+  {
+    name: "a-stored-copy-hides-merged-votes",
+    ...inCounting("checks/model/schema/decoder.ts"),
+    find: " ?? shape.copiedSigners",
+    replace: "",
+  },
+  {
     name: "a-size-counts-as-signers",
     ...inCounting("checks/model/merged-counts.ts"),
     find: "count > size && isThreshold(count)",
