@@ -11,6 +11,7 @@ import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
 import type { ArrayKinds, Json, TraceTiming } from "../results/trace.ts";
+import { modelWarning } from "../results/warnings.ts";
 import { type AnyRule, withSchemaErrors } from "./apply.ts";
 import { withForgeryChecks } from "./byzantine/forgery.ts";
 import { flawsOf } from "./byzantine/signature-flaws.ts";
@@ -69,17 +70,17 @@ import {
 import { votesOf } from "./instance/votes.ts";
 import { unreduced } from "./reductions.ts";
 import { arrayKindsOf } from "./schema/arrays.ts";
+import { findCertificateCopies } from "./schema/certificate-copies.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
 import { withFractions } from "./schema/countdowns.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
-import { mixedCertificatesIn } from "./schema/certificate-copies.ts";
-import type { Shape } from "./schema/shape.ts";
 import { toJson } from "./schema/to-json.ts";
 import { withStoreClients } from "./store-clients.ts";
 import { lookUpModelPart, chosenScenario } from "./validation/named.ts";
 import { validateModel, validateBug, validateScenario } from "./validation/validate.ts";
 import { refuserIn } from "./validation/assertions.ts";
 import { guardedContext } from "./misspelt-reads.ts";
+import { warn } from "./warnings.ts";
 
 export interface Instance extends Traitors {
   readonly model: Model;
@@ -202,17 +203,20 @@ export const instanceWithout = (
   const setting = settingOf(model, parameters, bug);
   const ids = setting.everyone;
   const budgets = withErrorPrefix(() => budgetsOf(model, scenario));
-  const nodesWith = (certificates: readonly Shape[]) =>
-    withErrorPrefix(() => nodesOf({ ...chosen, setting, budgets, scenario, scale, certificates }));
-  // One role may hold a copy of another's certificate, so all schemas are read before any is marked.
-  const unmarkedNodes = nodesWith([]);
-  const certificates = mixedCertificatesIn(shapesOfNodes(unmarkedNodes));
-  const uncheckedNodes = certificates.length === 0 ? unmarkedNodes : nodesWith(certificates);
+  const uncheckedNodes = withErrorPrefix(() =>
+    nodesOf({ ...chosen, setting, budgets, scenario, scale }),
+  );
   const indexOf = new Map(uncheckedNodes.map(({ id, index }) => [id, index]));
 
+  const shapes = uncheckedNodes
+    .flatMap((node) => [node, ...node.receives])
+    .map(({ shape }) => shape);
   const messages = uncheckedNodes.flatMap(({ receives }) => receives);
   const flaws = flawsOf(`bug ${bugName}`, bug?.signatures ?? [], { parameters, ids, messages });
-  const signatures = new Signatures(shapesOfNodes(uncheckedNodes), ids, flaws);
+  const signatures = new Signatures(shapes, ids, flaws);
+  for (const fields of findCertificateCopies(shapes))
+    warn(parameters, null, modelWarning("certificate-copy", fields));
+
   const traitors = traitorsOf(model, parameters);
   const surplus = tooManyTraitorsText(traitors, (role) => setting.nodes[role]!.length);
   if (surplus !== null) refuse(surplus);
@@ -235,8 +239,7 @@ export const instanceWithout = (
     connections,
     ends: endsOf({ model, scenario, budgets }, nodes, connections),
     time: withErrorPrefix(() => instanceTimeOf(model, scenario, nodes, parameters, timing)),
-    history:
-      history === undefined ? null : codecOf(shapeOf(history, parameters, certificates), ids),
+    history: history === undefined ? null : codecOf(shapeOf(history, parameters), ids),
     signatures,
   };
 
@@ -263,10 +266,7 @@ type NodeSources = Pick<
   Instance,
   "model" | "bug" | "parameters" | "setting" | "budgets" | "scenario"
 > &
-  Pick<Time, "scale"> & { readonly certificates: readonly Shape[] };
-
-const shapesOfNodes = (nodes: readonly Node[]): readonly Shape[] =>
-  nodes.flatMap((node) => [node, ...node.receives]).map(({ shape }) => shape);
+  Pick<Time, "scale">;
 
 const nodesOf = (sources: NodeSources): readonly Node[] => {
   const { model, scenario, setting } = sources;
@@ -291,20 +291,20 @@ const nodesOf = (sources: NodeSources): readonly Node[] => {
 
 /** The parts of a `Node` that all nodes of one role share. */
 const rolePartsOf = (sources: NodeSources, role: string) => {
-  const { model, bug, parameters, setting, budgets, scenario, certificates } = sources;
+  const { model, bug, parameters, setting, budgets, scenario } = sources;
   const declared = model.vocabulary.roles[role]!;
   const bugRules = withoutUndefined(bug?.rules?.[role] ?? {});
   const rules = { ...model.rules[role], ...bugRules } as Record<string, AnyRule>;
   const ids = setting.everyone;
 
-  const state = withFractions(shapeOf(declared.state, parameters, certificates), sources.scale);
+  const state = withFractions(shapeOf(declared.state, parameters), sources.scale);
   const durable = bug?.durable?.[role] ?? declared.durable ?? [];
   refuseUnknownFields(role, state, durable, declared.unsynced ?? {});
   validateDeadlines({ ...declared, role, shape: state }, rules, scenario);
 
   const beforeMessage = beforeMessageHookOf(declared, rules);
   const encodingOf = (tag: string, fields: Parameters<typeof shapeOfFields>[0]) => {
-    const shape = withFractions(shapeOfFields(fields, parameters, certificates), sources.scale);
+    const shape = withFractions(shapeOfFields(fields, parameters), sources.scale);
     const slot = slotOf(fields, parameters, ids);
     return { name: `${role}.${tag}`, tag, shape, slot, payload: codecOf(shape, ids) };
   };

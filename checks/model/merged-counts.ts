@@ -4,8 +4,8 @@
  * {a, b}, the code must give the same result for a, a, b and for a, b, b.
  *
  * `size` is the number of distinct values, so `proof.size > 1` rightly asks whether the signers
- * disagree. It is refused where it is compared with a number of signers, and where it is stored,
- * sent or observed, since a later comparison could not be detected.
+ * disagree. It is refused where it is compared with a number of signers. A rule that stores or
+ * sends it gets a warning, since a comparison in a later step cannot be detected.
  */
 import {
   distinctIn,
@@ -22,8 +22,20 @@ import { type Context, equal, type Rule } from "../../models/language/protocol.t
 import { range } from "../base/collections.ts";
 import { onTermination } from "../base/host/host.ts";
 import { orNull } from "../base/values.ts";
+import { modelWarning } from "../results/warnings.ts";
+import { warn } from "./warnings.ts";
 
 type Call = () => unknown;
+
+interface SizeHandling {
+  /**
+   * The same call with larger parameters, or more nodes. These calls tell `size >= quorum` from
+   * `size > 1` where the quorum is 2.
+   */
+  readonly larger?: readonly Call[];
+  /** Is called if the result contains the size. Without it, such a result is refused. */
+  readonly onReturnedSize?: () => void;
+}
 
 /** Like `refuseMergedCounts`, for a rule. */
 export const refuseMergedCountsInRule = (
@@ -53,23 +65,21 @@ export const refuseMergedCountsInRule = (
       effectsIn({ ...context, nodes: Object.fromEntries(nodes), peers: twice(context.peers) }),
     );
   };
-  refuseMergedCounts(
-    () => effectsIn(context),
-    [
+  refuseMergedCounts(() => effectsIn(context), {
+    larger: [
       withParameters((value) => (value === 2 ? 3 : value)),
       withParameters((value) => 2 * value),
       withNodesTwice,
     ],
-  );
+    onReturnedSize: () => warn(context.parameters, rule, modelWarning("certificate-size")),
+  });
 };
 
 /**
  * Repeats a call that has read merged votes, with the multiplicities that they may have had.
- * @param larger the same call with larger parameters, or more nodes. These calls tell `size >= quorum` from
- * `size > 1` where the quorum is 2.
  * @throws MergedCount with the stack of the read on which the result depends.
  */
-export const refuseMergedCounts = (call: Call, larger: readonly Call[] = []): void => {
+export const refuseMergedCounts = (call: Call, sizes: SizeHandling = {}): void => {
   if (mergeWatch.probe !== null) return;
 
   const reads: { readonly votes: MergedVotes; readonly read: "size" | "members" }[] = [];
@@ -80,7 +90,7 @@ export const refuseMergedCounts = (call: Call, larger: readonly Call[] = []): vo
   });
 
   for (const { votes, read } of reads)
-    if (read === "size") refuseSizeThreshold(call, larger, votes);
+    if (read === "size") refuseSizeThreshold(call, sizes, votes);
     else refuseTally(call, expected, votes);
 };
 
@@ -106,7 +116,11 @@ const refuseTally = (call: Call, expected: unknown, votes: MergedVotes): void =>
   }
 };
 
-const refuseSizeThreshold = (call: Call, larger: readonly Call[], votes: MergedVotes): void => {
+const refuseSizeThreshold = (
+  call: Call,
+  { larger = [], onReturnedSize }: SizeHandling,
+  votes: MergedVotes,
+): void => {
   const distinct = [...distinctIn(votes)];
   const members = distinct.slice(0, 1);
   const size = distinct.length;
@@ -121,10 +135,14 @@ const refuseSizeThreshold = (call: Call, larger: readonly Call[], votes: MergedV
   const isThreshold = (count: number): boolean =>
     changesAt(count) && (count > 2 || larger.some(movesBeyondTwo));
 
+  // No threshold exceeds the number of signers, so a result that still changes contains the size.
+  if (changesAt(size + 1) && changesAt(signers + 2)) {
+    if (onReturnedSize === undefined) throw errorAtCount(call, members, 1);
+    return onReturnedSize();
+  }
+
   const threshold = range(signers + 1).find((count) => count > size && isThreshold(count));
   if (threshold !== undefined) throw errorAtCount(call, members, threshold - size);
-  // No threshold exceeds the number of signers, so a result that still changes contains the size.
-  if (changesAt(size + 1) && changesAt(signers + 2)) throw errorAtCount(call, members, 1);
 };
 
 /**

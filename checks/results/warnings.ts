@@ -42,6 +42,14 @@ const WARNINGS = {
     text: `${rule} stores no vote below its quorum, so single deliveries never reach it`,
     remedy: `; write become({ ...node, ${field}: add(node.${field}, vote) }) there`,
   }),
+  "certificate-copy": (fields: string) => ({
+    text: `a set of ${fields} may hold a copy of a mixed certificate, in which equal votes count once`,
+    remedy: "; to count votes, keep the signed votes themselves",
+  }),
+  "certificate-size": () => ({
+    text: "a rule stores or sends the size of a mixed certificate, in which equal votes count once",
+    remedy: "; to count votes, keep the signed votes themselves",
+  }),
 
   "extra-argument": (property: string, hint: string) => ({
     text: `property ${property} takes an argument that is always undefined`,

@@ -141,26 +141,23 @@ const keeping = (schema: Any, keep: (proof: Proof) => unknown, test: (kept: Any)
     scenario: { parameters: { nodes: 4, traitors: 2 } },
   });
 
-it("refuses to store the size for a later step", async () => {
+it("warns of a size that is stored for a later step", async () => {
   const model = keeping(
     int(0, 9),
     (proof) => proof.size,
-    (size) => size >= 2,
+    (size) => size >= 3,
   );
-  expect((await check(model)).problem?.message).toMatch(REFUSAL);
+  expect((await check(model)).warnings?.join()).toContain("the size of a mixed certificate");
 });
 
-it("refuses a count over a copy in an ordinary set, but no other test of it", async () => {
-  const Copy = S.ReadonlySet(S.Struct({ value: Value }));
-  const needing = (votes: number) =>
-    keeping(
-      Copy,
-      (proof) => new Set(proof),
-      (kept: Proof) => atLeast(votes, kept, isB),
-    );
-  expect((await check(needing(2))).problem?.message).toMatch(REFUSAL);
-  expect((await simulate(needing(2), { runs: 20 })).problem?.message).toMatch(REFUSAL);
-  expect((await check(needing(1))).verdict).toBe("violated");
+it("warns of an ordinary set that may hold a copy", async () => {
+  const model = keeping(
+    S.ReadonlySet(S.Struct({ value: Value })),
+    (proof) => new Set(proof),
+    (kept: Proof) => atLeast(2, kept, isB),
+  );
+  for (const report of [await check(model), await simulate(model, { runs: 20 })])
+    expect(report.warnings?.join()).toContain("a set of {value} may hold a copy");
 });
 
 it("allows a count over a set whose members have other fields", async () => {

@@ -50,9 +50,9 @@ export const PROOFS: readonly Mutant[] = [
   },
   {
     name: "a-stored-copy-hides-merged-votes",
-    ...inCounting("checks/model/schema/decoder.ts"),
-    find: " ?? shape.copiedSigners",
-    replace: "",
+    ...inCounting("checks/model/instance.ts"),
+    find: "findCertificateCopies(shapes)",
+    replace: "[]",
   },
   {
     name: "a-size-counts-as-signers",

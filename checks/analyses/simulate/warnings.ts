@@ -8,6 +8,7 @@ import type { Tables } from "../../engine/states/tables.ts";
 import { fairOutcomesOf } from "../../model/fair-outcomes.ts";
 import type { Instance } from "../../model/instance.ts";
 import { misspeltReadsOf } from "../../model/misspelt-reads.ts";
+import { modelWarningsOf } from "../../model/warnings.ts";
 import { type ModelWarning, modelWarningText } from "../../results/warnings.ts";
 import { discardedValuesOf } from "../check/unexercised/discarded.ts";
 import { restartWarningsOf } from "../check/unexercised/faults.ts";
@@ -50,6 +51,7 @@ export const simulationWarningsOf = (
 
   const { warnings } = discardedValuesOf(tables, sampledCalls(tables));
   const found = [
+    ...modelWarningsOf(instance.parameters),
     ...restartWarningsOf(tables),
     ...warnings.map((warning): ModelWarning => ({ ...warning, seenIn: "sample" })),
     ...ofFairness,

@@ -1,37 +1,26 @@
-/**
- * Finds the ordinary sets into which a rule could copy the members of a `mixedCertificate`: those
- * whose members have the same fields. Equal votes have merged in such a copy too, but its encoding
- * does not show where the members came from. So every such set is decoded as merged votes, and a
- * count over it is refused.
- */
+/** Finds the ordinary sets into which a rule could copy the members of a `mixedCertificate`. */
 import { bareShapes } from "./members.ts";
 import { type Shape, shapesIn, structFields } from "./shape.ts";
 
-const fieldNamesOf = (shape: Shape): string =>
-  JSON.stringify(
-    structFields(shape)
-      .map(({ name }) => name)
-      .toSorted(),
+/**
+ * Returns the fields, such as `{value, view}`, that the members of an ordinary set share with those
+ * of a mixed certificate. Equal votes have merged in a copy too. But such a set may also be unrelated
+ * to the certificate, so a count over it cannot be refused.
+ */
+export const findCertificateCopies = (shapes: readonly Shape[]): readonly string[] => {
+  const sets = [...new Set(shapes)].flatMap(shapesIn).filter((shape) => shape.kind === "set");
+  const certified = new Set(
+    sets.filter(({ needed }) => needed !== undefined).map(({ item }) => fieldNamesOf(item)),
   );
-
-/** The most signers of any of the certificates that could be copied into a set; else 0. */
-export const signersCopiedInto = (shape: Shape, certificates: readonly Shape[]): number => {
-  if (certificates.length === 0 || shape.kind !== "set" || shape.signed !== undefined) return 0;
-
-  const names = new Set(
-    bareShapes(shape.item)
-      .filter((item) => item.kind === "struct" && item.signed === undefined)
-      .map(fieldNamesOf),
-  );
-  const signers = certificates.map((certificate) =>
-    certificate.kind === "set" && names.has(fieldNamesOf(certificate.item))
-      ? certificate.needed!
-      : 0,
-  );
-  return Math.max(...signers);
+  return sets
+    .filter(({ signed }) => signed === undefined)
+    .flatMap(({ item }) => bareShapes(item))
+    .filter((member) => member.kind === "struct" && member.signed === undefined)
+    .map(fieldNamesOf)
+    .filter((fields) => certified.has(fields));
 };
 
-export const mixedCertificatesIn = (shapes: readonly Shape[]): readonly Shape[] =>
-  [...new Set(shapes)]
-    .flatMap(shapesIn)
-    .filter((shape) => shape.kind === "set" && shape.needed !== undefined);
+const fieldNamesOf = (shape: Shape): string => {
+  const names = structFields(shape).map(({ name }) => name);
+  return `{${names.toSorted().join(", ")}}`;
+};

@@ -37,7 +37,7 @@ export const decoderOf = (
     case "list":
       return list(decoder(shape.item));
     case "set":
-      return set(decoder(shape.item), shape.needed ?? shape.copiedSigners);
+      return set(decoder(shape.item), shape.needed);
     case "map":
       return map(shape, decoder(shape.key), decoder(shape.value));
     case "union": {
@@ -81,7 +81,7 @@ const list =
     return items;
   };
 
-/** @param signers is given for a `mixedCertificate`, and for a set that could hold a copy of one. */
+/** @param signers is given for a `mixedCertificate`. */
 const set =
   (read: Decoder, signers?: number): Decoder =>
   (input) => {

@@ -16,32 +16,23 @@ import {
   rangeOfNumber,
   resolveBounds,
 } from "./bounds.ts";
-import { signersCopiedInto } from "./certificate-copies.ts";
 import { bareShapes } from "./members.ts";
 import type { Field, Literal, Shape, StructShape } from "./shape.ts";
 import { fieldPath, itemPath } from "./wording.ts";
 
 /**
  * Converts a schema to a `Shape`, resolving the bounds that refer to parameters.
- * @param certificates the model's mixed certificates, to mark the sets that could hold their copies.
  * @throws UsageError for types that a state cannot contain, and for non-integer bounds.
  */
-export const shapeOf = (
-  schema: S.Schema.AnyNoContext,
-  parameters: object,
-  certificates: readonly Shape[] = [],
-): Shape => read(AST.typeAST(schema.ast), { path: "", parameters, certificates });
+export const shapeOf = (schema: S.Schema.AnyNoContext, parameters: object): Shape =>
+  read(AST.typeAST(schema.ast), { path: "", parameters });
 
-export const shapeOfFields = (
-  fields: S.Struct.Fields,
-  parameters: object,
-  certificates: readonly Shape[] = [],
-): Shape => read(AST.typeAST(S.Struct(fields).ast), { path: "", parameters, certificates });
+export const shapeOfFields = (fields: S.Struct.Fields, parameters: object): Shape =>
+  read(AST.typeAST(S.Struct(fields).ast), { path: "", parameters });
 
 interface ReadContext {
   readonly path: string;
   readonly parameters: object;
-  readonly certificates: readonly Shape[];
 }
 
 const read = (ast: AST.AST, context: ReadContext): Shape => {
@@ -187,11 +178,8 @@ const readCollection = (ast: AST.Declaration, context: ReadContext): Shape => {
   const name = constructorOf(ast);
   const [first, second] = ast.typeParameters;
   const inside = inItem(context);
-  if (name === "ReadonlySet" && first !== undefined) {
-    const set = { kind: "set", item: read(first, inside), ...signingOf(ast, context) } as const;
-    const copiedSigners = signersCopiedInto(set, context.certificates);
-    return copiedSigners > 0 ? { ...set, copiedSigners } : set;
-  }
+  if (name === "ReadonlySet" && first !== undefined)
+    return { kind: "set", item: read(first, inside), ...signingOf(ast, context) };
   if (name !== "ReadonlyMap" || first === undefined || second === undefined)
     return refuse(`a value of ${name}`, context);
   const key = read(first, inItem(context, "key"));

@@ -56,8 +56,6 @@ export interface StructShape extends Signing {
 interface SetShape extends Signing {
   readonly kind: "set";
   readonly item: Shape;
-  /** For an ordinary set that could hold a copy of a `mixedCertificate`: its number of signers. */
-  readonly copiedSigners?: number;
 }
 
 interface Signing {

@@ -90,12 +90,7 @@ describe("a bug with flawed signatures", () => {
       population: () => ({ node: 3 }),
       traitors: "traitors",
       initial: { node: () => [become({ values: 0 })] },
-      rules: {
-        node: {
-          Show: (_, { proof }) =>
-            become({ values: new Set([...proof].map(({ value }) => value)).size }),
-        },
-      },
+      rules: { node: { Show: (_, { proof }) => become({ values: proof.size }) } },
       properties: {
         "never-four": always(values, ({ node }) => !node.includes(4)),
         "never-five": always(values, ({ node }) => !node.includes(5)),
