@@ -444,7 +444,7 @@ export const reportFields = {
     S.String,
     "Why the instance is too large to be checked at all, or unsuitable for lemmas.",
   ),
-  /** Coverage of every rule of the model. */
+  /** Coverage of every rule of the model. Only the method `search` counts rules. */
   rules: S.Array(S.Struct(ruleFields)),
   /** Warnings about probably misspelt field names that the model's functions read. */
   misread: defaulted(Texts, [], "Names that the model reads, and that are probably misspelt."),
@@ -463,6 +463,8 @@ export const reportFields = {
     S.Array(struct<Unexercised>(unexercisedFields)),
     "What a complete check without a violation has not exercised. It could hide one.",
   ),
+  /** The kinds of notes that `unexercised` may lack, although the plain search would give them. */
+  unexamined: optional(S.Array(unexercisedFields.kind), "The kinds of notes that may be missing."),
   ...caveatFields,
   /**
    * Unverified assumptions behind the statuses of individual properties, when the overall

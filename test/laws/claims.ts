@@ -11,6 +11,8 @@ type Status = Pick<PropertyReport, "name" | "kind" | "status" | "refinement">;
 export interface Claims extends Partial<Omit<CheckReport, "properties">> {
   readonly verdict: CheckReport["verdict"];
   readonly properties: readonly Status[];
+  /** Whether `prove` has asked its solver, and has left no size to a search. */
+  readonly isBySolver?: boolean;
 }
 
 const PASS = "holds-within-bounds";
@@ -36,6 +38,13 @@ const isAboutAllRuns = ({ status }: Status): boolean =>
   ["holds", "not-met", "out-of-reach"].includes(status);
 const hasRun = ({ status }: Status): boolean => status === "violated" || status === "met";
 
+/** Whether a result claims anything about a property. A pass does so about all of them. */
+export const decides = ({ verdict, properties }: Claims, name: string): boolean =>
+  verdict === PASS ||
+  properties.some(
+    (property) => property.name === name && (isAboutAllRuns(property) || hasRun(property)),
+  );
+
 const missingFrom = (found: readonly string[], expected: readonly string[]): readonly string[] =>
   expected.filter((text) => !found.includes(text));
 
@@ -57,8 +66,7 @@ const wrongStatuses = (result: Claims, plain: Claims): readonly string[] =>
   result.properties.flatMap((property) => {
     const { name, status, refinement } = property;
     const expected = counterpartOf(property, plain);
-    const isClaimed = result.verdict === PASS || isAboutAllRuns(property) || hasRun(property);
-    if (!isClaimed) return [];
+    if (!decides(result, name)) return [];
     if (status !== expected.status) return [`${name} is ${status}, not ${expected.status}`];
     if (result.verdict !== PASS) return [];
 
@@ -91,15 +99,27 @@ export const lostAssumptions = (result: Claims, other: Claims): readonly string[
     .map((text) => `lost assumption: ${text}`);
 };
 
-/**
- * Whether a note on what was not exercised can be given without knowing which steps are reachable. A
- * method that also evaluates unreachable steps may miss the other notes: if only such a step sends a
- * message, the message seems to be sent.
- */
-export const isIndependentOfSteps = ({ kind }: Unexercised): boolean =>
-  !["fault", "unsent", "no-receiver", "no-effect", "constant", "constant-observation"].includes(
-    kind,
-  );
+/** The notes that need to know which steps are reachable. No result may leave another kind out. */
+export const NOTES_ON_STEPS: ReadonlySet<Unexercised["kind"]> = new Set([
+  "fault",
+  "unsent",
+  "no-receiver",
+  "no-effect",
+  "constant",
+  "constant-observation",
+]);
+
+/** Whether a result says that it has not looked for a note, or that the note's subject is in doubt. */
+const admitsLossOf = ({ kind, name }: Unexercised, { unexamined = [], warnings = [] }: Claims) =>
+  NOTES_ON_STEPS.has(kind) &&
+  (unexamined.includes(kind) ||
+    warnings.some((text) => text.split("no run was found that ")[1]?.split(/;? /).includes(name)));
+
+/** Whether a note is about the role that `withBystander` adds, or the message `Unsent`. */
+const isAboutBystander = ({ kind, name, of }: Unexercised): boolean =>
+  name === "Unsent" ||
+  name.startsWith("bystander.") ||
+  (kind === "constant-observation" && of === "bystander");
 
 const noteText = ({ kind, name, of }: Unexercised): string => [kind, name, of].join(" ").trim();
 
@@ -110,36 +130,54 @@ const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => 
   const warnings = plain.warnings.filter(
     (text) => !text.endsWith("network keeps obsolete messages"),
   );
-  // Composition has no local states from which to probe a property, as LIMITS.md says.
-  const notesOf = ({ unexercised = [] }: Claims) =>
-    unexercised
-      .filter(({ kind }) => kind !== "always-true" || result.method !== "composition")
-      .map(noteText);
-  return [
-    ...missingFrom(result.warnings, warnings).map((text) => `lost warning: ${text}`),
-    ...missingFrom(notesOf(result), notesOf(plain)).map((text) => `lost note: ${text}`),
-  ];
+  const given = result.warnings.map((text) => text.replace(" (seen in a sample of schedules)", ""));
+  return missingFrom(given, warnings).map((text) => `lost warning: ${text}`);
+};
+
+const lostNotes = (result: Claims, plain: CheckReport): readonly string[] => {
+  if (result.verdict !== PASS || plain.verdict !== PASS || result.warnings === undefined) return [];
+
+  // No step at all uses the parts of the bystander, so unreachable steps are no excuse there.
+  // A proof covers many sizes, so it need not repeat the other notes of one size.
+  const required = (plain.unexercised ?? []).filter(
+    (note) => isAboutBystander(note) || (result.method !== "proof" && !admitsLossOf(note, result)),
+  );
+  const lost = missingFrom((result.unexercised ?? []).map(noteText), required.map(noteText));
+  return lost.map((text) => `lost note: ${text}`);
+};
+
+/** A reduction may skip the deliveries that change nothing, so only other methods are compared. */
+const wrongCoverage = ({ verdict, method, rules = [] }: Claims, plain: CheckReport) => {
+  if (verdict !== PASS || method === "search") return [];
+
+  return rules
+    .filter(({ rule, fired }) =>
+      plain.rules.some((other) => other.rule === rule && other.fired !== fired),
+    )
+    .map(({ rule, fired }) => `${rule} is said to ${fired ? "fire" : "never fire"}`);
 };
 
 /**
  * Lists what a result claims beyond the plain search.
  * @param plain the report of a complete search that went on after violations.
- * @param isRequired whether a pass must repeat this note of the search.
  */
-export const excessClaims = (
-  result: Claims,
-  plain: CheckReport,
-  isRequired: (note: Unexercised) => boolean,
-): readonly string[] => {
+export const excessClaims = (result: Claims, plain: CheckReport): readonly string[] => {
   // A check may end at a violation before it reaches the defect of an invalid model.
   if (plain.verdict === "invalid-model")
     return result.verdict === PASS ? wrongVerdict(result, plain) : [];
 
   const comparisons = admitsDifference(assumptionsOf(result))
     ? [wrongVerdict, lostAssumptions]
-    : [wrongVerdict, lostAssumptions, wrongStatuses, wrongVacuity, lostWarnings];
-  const expected = { ...plain, unexercised: plain.unexercised?.filter(isRequired) ?? [] };
-  return comparisons.flatMap((compare) => compare(result, expected));
+    : [
+        wrongVerdict,
+        lostAssumptions,
+        wrongStatuses,
+        wrongVacuity,
+        lostWarnings,
+        lostNotes,
+        wrongCoverage,
+      ];
+  return comparisons.flatMap((compare) => compare(result, plain));
 };
 
 /**

@@ -6,6 +6,7 @@
  * search calls a random `leadsTo` vacuous, a pass with `countsVotes` and `reduce` violates the law.
  */
 import { strict as assert } from "node:assert";
+import { decides } from "./claims.ts";
 import { law, type Law } from "./law.ts";
 import { FAMILIES, type ModelFamily } from "./methods/families.ts";
 import { ALL_KINDS } from "./methods/properties.ts";
@@ -15,25 +16,35 @@ import { COMBINATIONS, NAMES, type VariantName, VARIANTS } from "./methods/varia
 
 const labelOf = (variants: readonly VariantName[]): string => variants.toSorted().join(" + ");
 
-/** A combination counts as tested only if all its variants have contributed to a result. */
+/**
+ * A combination counts as tested only if all its variants have contributed to a result, and a kind
+ * of property only if the result decides a property of that kind.
+ */
 const labelsOf = ({
   variants,
   properties,
   result,
   plain,
 }: Trial & TrialOutcome): readonly string[] => {
-  const isDecided =
-    result.verdict !== "budget-exceeded" ||
-    result.properties.some(({ status }) => status !== "unknown");
-  if (!isDecided || !variants.every((name) => VARIANTS[name].wasUsed(result, plain))) return [];
+  const decided = properties.filter(({ kind }, at) =>
+    // A budget has no status: only these verdicts say whether it was used.
+    kind === "budget"
+      ? ["holds-within-bounds", "vacuous"].includes(result.verdict)
+      : decides(result, `p${at}`),
+  );
+  if (decided.length === 0 || !variants.every((name) => VARIANTS[name].wasUsed(result, plain)))
+    return [];
   return [
     labelOf(variants),
     ...variants.flatMap((name) => [
       `${name}: ${result.verdict}`,
-      ...properties.map(({ kind }) => `${name}: ${kind}`),
+      ...decided.map(({ kind }) => `${name}: ${kind}`),
     ]),
   ];
 };
+
+/** Runs that a limit cuts short cannot show that a condition holds forever. */
+const UNDECIDED = "timerLimits: eventuallyAlways";
 
 /** What the families must cover together: each combination, and each variant's passes and kinds. */
 export const REQUIRED_LABELS = [
@@ -43,7 +54,7 @@ export const REQUIRED_LABELS = [
       (label) => `${name}: ${label}`,
     ),
   ),
-];
+].filter((label) => label !== UNDECIDED);
 
 const lawOf = (name: string, family: ModelFamily): Law =>
   law({

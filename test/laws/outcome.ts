@@ -5,7 +5,7 @@ import { replayTrace } from "../../checks/semantics/traces/replay.ts";
 import { check, type CheckOptions, type CheckReport } from "../../checks/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { exceedsLimits } from "../fuzz/compare.ts";
-import { excessClaims, isIndependentOfSteps } from "./claims.ts";
+import { excessClaims, NOTES_ON_STEPS } from "./claims.ts";
 import { Skipped } from "./law.ts";
 
 /** Larger models are skipped: many generated state spaces are infinite. */
@@ -60,7 +60,8 @@ export const expectSameStatuses = (first: CheckReport, second: CheckReport): rea
 
 /** Asserts that a check with a reduction decides all that the plain search does, and claims no more. */
 export const expectSame = (reduced: CheckReport, plain: CheckReport): readonly string[] => {
-  assert.deepEqual(excessClaims(reduced, plain, isIndependentOfSteps), []);
+  // Only the law of methods compares the notes that depend on the reachable steps.
+  assert.deepEqual(excessClaims({ ...reduced, unexamined: [...NOTES_ON_STEPS] }, plain), []);
   return expectSameStatuses(reduced, plain);
 };
 

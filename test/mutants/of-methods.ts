@@ -107,6 +107,18 @@ export const METHODS: readonly Mutant[] = [
     replace: 'const assumes = options.method === "lemmas" ? [] : assumptionsOfScenario(',
   },
   {
+    name: "reduction-loses-notes-silently",
+    ...inCheck("unexercised/unexercised"),
+    find: "counts === null || instance.scenario.countsVotes === true",
+    replace: "false",
+  },
+  {
+    name: "composition-calls-rules-unfired",
+    ...inCheck("composition"),
+    find: "rules: [],",
+    replace: "",
+  },
+  {
     name: "lemmas-lose-a-warning",
     ...inCheck("lemmas/pass-notes"),
     find: "...certain.warnings,",

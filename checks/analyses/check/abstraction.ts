@@ -34,6 +34,7 @@ export const checkByAbstraction = async (task: CheckTask): Promise<InstanceResul
 
   const fields = {
     ...proof,
+    rules: [],
     seconds: deadline.elapsedSeconds,
     memoryLimit: memoryLimitOf(limits, proof.stopped),
   };

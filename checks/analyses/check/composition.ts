@@ -4,7 +4,7 @@
  * declared `recursion`.
  */
 import { host } from "../../base/host/host.ts";
-import { compose, type Composition } from "../../engine/composition/compose.ts";
+import type { Composition } from "../../engine/composition/compose.ts";
 import { memoryLimitOf } from "../../engine/search/limits.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Counterexample } from "../../results/report.ts";
@@ -13,12 +13,14 @@ import { type EvidenceSource, NO_EVIDENCE, openLedger } from "./evidence/ledger.
 import type { CheckQuestion } from "./options.ts";
 import { type InstanceResult, resultOfLedger, isCompleteWithoutViolation } from "./result.ts";
 import { type CheckTask, searchSettingsOf, runOptionsOf } from "./task.ts";
-import { sparedByFaults } from "./unexercised/faults.ts";
-import { unlistedPropertiesOf } from "./unexercised/unexercised.ts";
 
 export const checkByComposition = async (task: CheckTask): Promise<InstanceResult> => {
   const { instance, properties, options, limits, deadline } = task;
   task.observers.checkpoints?.note("no checkpoints are written: composition visits no states");
+
+  // Composition is loaded on demand, so that other checks start no slower.
+  const { compose } = await import("../../engine/composition/compose.ts");
+  const { collectCompositionNotes } = await import("./composition-notes.ts");
 
   const composition = await compose(instance, properties, searchSettingsOf(task), host, {
     ...options,
@@ -28,14 +30,10 @@ export const checkByComposition = async (task: CheckTask): Promise<InstanceResul
     ...composition,
     seconds: deadline.elapsedSeconds,
   });
-  // Composition runs no rules, so only the model's declarations can show what was not exercised.
-  const unexercised = isCompleteWithoutViolation(result)
-    ? [...sparedByFaults(instance, null), ...unlistedPropertiesOf(task)]
-    : [];
   return {
     ...result,
     memoryLimit: memoryLimitOf(limits, composition.stopped),
-    ...(unexercised.length > 0 && { unexercised }),
+    ...(isCompleteWithoutViolation(result) && collectCompositionNotes(task)),
   };
 };
 
@@ -63,6 +61,8 @@ export const resultOfComposition = (
     seconds,
     stopped,
     ...(skipped !== undefined && { skipped }),
+    // Composition executes no runs, so it cannot tell which rules fire.
+    rules: [],
     counterexample,
   });
 };

@@ -8,13 +8,13 @@ import { InvalidModel, UsageError, attempt } from "../../base/errors.ts";
 import { grouped } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { whyNotAbstractable } from "../../engine/abstraction/abstraction.ts";
-import { MAX_LIEUTENANTS } from "../../engine/composition/compose.ts";
 import {
   hasLongRuns,
   LONG_RUNS,
   recursionOf,
   whyNotComposable,
   rolesOf,
+  MAX_LIEUTENANTS,
 } from "../../engine/composition/recursion.ts";
 import {
   messagesPerLieutenant,

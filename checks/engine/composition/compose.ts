@@ -36,6 +36,7 @@ import { Outcomes, type RecursiveCall } from "./outcomes.ts";
 import {
   hasLongRuns,
   LONG_RUNS,
+  MAX_LIEUTENANTS,
   type Roles,
   rolesOf,
   type Starts,
@@ -104,12 +105,6 @@ interface SettlingOutcome extends SettlingRun {
   readonly lies: number;
   readonly length: number;
 }
-
-/**
- * With more lieutenants than this, `compose` tries to prove agreement by induction before it
- * enumerates all reachable decisions.
- */
-export const MAX_LIEUTENANTS = 9;
 
 /**
  * Checks a recursive agreement protocol, such as Oral Messages, without a state search: it derives

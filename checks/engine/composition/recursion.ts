@@ -36,6 +36,12 @@ export const whyNotComposable = (instance: Instance): string | null => {
 };
 
 /**
+ * With more lieutenants than this, `compose` tries to prove agreement by induction before it
+ * enumerates all reachable decisions.
+ */
+export const MAX_LIEUTENANTS = 9;
+
+/**
  * Describes an instance of the oral messages algorithm OM(m) for Byzantine generals: its commander
  * and lieutenants, its number of traitors, and its recursion depth m (`relays`).
  */

@@ -2,11 +2,13 @@
  * Runs the rules of single nodes on sample messages, to compare their real states with those of
  * `recursion.shows`. A whole run of a large instance would take minutes.
  */
-import type { Send } from "../../../models/language/protocol.ts";
+import { alternativesOf } from "../../../models/language/one-of.ts";
+import type { Outcome, Send } from "../../../models/language/protocol.ts";
 import { range } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import { orNull } from "../../base/values.ts";
 import { applyRule, type NamedRule } from "../../model/apply.ts";
+import { uncheckedOf } from "../../model/byzantine/forgery.ts";
 import { initialOutcomes } from "../../model/initial.ts";
 import { checkedState, type Instance, instanceOf, type Node } from "../../model/instance.ts";
 import { writtenModelOf } from "../../model/store-clients.ts";
@@ -104,9 +106,15 @@ export interface SampleSend {
   readonly round: number;
 }
 
+/** A call of a rule, which `run` repeats. */
+interface SampleCall {
+  readonly rule: string;
+  readonly run: () => readonly Outcome<object>[];
+}
+
 /**
- * Runs one node until it is idle after the last relay. Returns its state after each round, and all
- * that it has sent.
+ * Runs one node until it is idle after the last relay. Returns its state after each round, all
+ * that it has sent, and the calls of its rules.
  * @throws InvalidModel
  */
 export const runSingleNode = (
@@ -116,8 +124,14 @@ export const runSingleNode = (
 ) => {
   const states: object[] = [];
   const sends: SampleSend[] = [];
+  const calls: SampleCall[] = [];
   let state = initial;
   const fire = ({ rule, name }: NamedRule, event: object): boolean => {
+    const before = state;
+    const run = () =>
+      alternativesOf(uncheckedOf(rule)(before, event, node.context)).map(({ outcome }) => outcome);
+    calls.push({ rule: name, run });
+
     const outcome = applyRule(rule, state, Object.freeze(event), node.context, { rule: name });
     state = outcome?.state ?? state;
     for (const send of outcome?.sends ?? []) sends.push({ send, round: states.length + 1 });
@@ -132,5 +146,21 @@ export const runSingleNode = (
     states.push(state);
     if (!hasFired && round > relays) break;
   }
-  return { states, sends };
+  return { states, sends, calls };
+};
+
+/** Lists the rule calls of sample runs of the commander and the lieutenants. Skips runs that throw. */
+export const sampleCallsOf = (instance: Instance): readonly SampleCall[] => {
+  const roles = rolesOf(instance);
+  const node = roles.commander;
+  const ofCommander = initialOutcomes(instance)[node.index]!.map(({ state }) => ({
+    node,
+    initial: state,
+    messages: [],
+  }));
+  // Every pass pays for these runs, so a quarter must do. They still include lies and omissions.
+  const ofLieutenants = lieutenantSamplesOf(instance, roles).filter((_, at) => at % 4 === 0);
+  return [...ofCommander, ...ofLieutenants].flatMap(
+    (sample) => orNull(() => runSingleNode(instance, roles, sample).calls) ?? [],
+  );
 };

@@ -25,6 +25,7 @@ import { passRemedyLines } from "./pass-remedies.ts";
 import type { ReportContext } from "./report-context.ts";
 import { stopText } from "./stop-text.ts";
 import { scenarioHead } from "./titles.ts";
+import { unexaminedNotes } from "./unexamined-text.ts";
 import { unexercisedNotes } from "./unexercised-text.ts";
 
 export interface CheckTextOptions extends ReportContext, CoverageOptions {
@@ -68,6 +69,7 @@ export const checkText = (rawReport: CheckReport, rawOptions: CheckTextOptions):
       ...caveatNotes(report).map((text): Row => ["note", text]),
       ...report.properties.flatMap(refinementNote),
       ...unexercisedNotes(report).map((text): Row => ["note", text]),
+      ...unexaminedNotes(report).map((text): Row => ["note", text]),
       ...report.warnings.map((text): Row => ["warning", text]),
     ],
   };

@@ -104,7 +104,9 @@ export const noteTexts = ({ results, shard }: CheckAllReport): readonly string[]
       entries.push({ result, text: "lemmas ended a search, so dead rules go unnoticed" });
     if (
       shard === undefined &&
-      scenarios.every(({ method, fastest }) => method === "lemmas" && !fastest)
+      scenarios.every(({ method, fastest }) =>
+        method === "lemmas" ? !fastest : method !== "search",
+      )
     )
       entries.push({ result, text: "no scenario was searched, so dead rules go unnoticed" });
     return distinctBy(entries, ({ text }) => text);

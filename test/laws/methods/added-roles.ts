@@ -1,5 +1,4 @@
 /** Roles that can be added to any model, and that never communicate with its nodes. */
-import type { Unexercised } from "../../../checks/index.ts";
 import {
   become,
   countdown,
@@ -61,11 +60,6 @@ export const withBystander = (model: Model): Model =>
       ...(model.vocabulary.synchronous && { Round: () => null }),
     },
   });
-
-export const isAboutBystander = ({ kind, name, of }: Unexercised): boolean =>
-  name === "Unsent" ||
-  name.startsWith("bystander.") ||
-  (kind === "constant-observation" && of === "bystander");
 
 /** Adds a node that may send itself an obsolete message. */
 export const withObsoleteNote = (model: Model): Model => ({

@@ -16,7 +16,7 @@ const { model, to } = vocabulary({
     voter: { state: S.Struct({ hasVoted: S.Boolean }), timers: { Cast: {} } },
     collector: {
       state: S.Struct({ isDone: S.Boolean, votes: S.ReadonlySet(NodeId) }),
-      receives: { Vote: {} },
+      receives: { Vote: {}, Unsent: {} },
     },
   },
 });
@@ -37,6 +37,7 @@ export default model({
         hasVoted ? null : become({ hasVoted: true }, to(nodes.collector, "Vote")),
     },
     collector: {
+      Unsent: () => null,
       Vote: (node, { from }, { parameters }) => {
         if (node.isDone) return null;
         const votes = add(node.votes, from);

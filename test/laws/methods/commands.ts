@@ -1,5 +1,11 @@
 /** Runs the commands other than `check` on one scenario, and extracts what their reports claim. */
-import { bounds, type CheckOptions, prove, scenes } from "../../../checks/index.ts";
+import {
+  bounds,
+  type CheckOptions,
+  type CheckReport,
+  prove,
+  scenes,
+} from "../../../checks/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import type { Claims } from "../claims.ts";
 import { scenarioOf } from "../outcome.ts";
@@ -13,13 +19,16 @@ export const claimsOfScenes = async (model: Model): Promise<Claims> => {
   const properties = report.failing.map(
     (name) => ({ name, kind: model.properties[name]!.kind, status }) as const,
   );
-  return { verdict: report.verdict, properties, assumptions: report.assumptions ?? [] };
+  const { verdict, states, assumptions = [], vacuity = [] } = report;
+  return { verdict, states, properties, assumptions, vacuity };
 };
 
 /** Checks a grid whose only cell has the size of the scenario. */
 export const claimsOfBounds = async (model: Model, options: CheckOptions): Promise<Claims> => {
   const { nodes, traitors, faults = traitors } = sizeOf(model);
+  const reports: CheckReport[] = [];
   const { cells } = await bounds(model, {
+    onReport: (report) => void reports.push(report),
     nodes,
     ...(faults !== undefined && {
       axes: { [traitors === undefined ? "faults" : "traitors"]: faults },
@@ -28,7 +37,10 @@ export const claimsOfBounds = async (model: Model, options: CheckOptions): Promi
   });
 
   const { verdict, method, property: name, assumptions = [] } = cells[0]!;
+  const [report] = reports;
   return {
+    // A cell that the solver has decided has no warnings or notes.
+    ...(method === "proof" ? { vacuity: report!.vacuity } : report),
     verdict: verdict === "n/a" ? "budget-exceeded" : verdict,
     properties:
       name === null ? [] : [{ name, kind: model.properties[name]!.kind, status: "violated" }],
@@ -48,7 +60,15 @@ const VERDICT_OF_PROOF = {
 export const claimsOfProof = async (model: Model): Promise<Claims> => {
   const { nodes, faults } = sizeOf(model);
   const assume = `n = ${nodes}${faults === undefined ? "" : `, t = ${faults}, f = ${faults}`}`;
-  const { verdict, properties, assumptions } = await prove(model, { assume });
+  const report = await prove(model, { assume });
+  const {
+    verdict,
+    properties,
+    assumptions,
+    vacuity = [],
+    warnings = [],
+    unexercised = [],
+  } = report;
   return {
     method: "proof",
     verdict: VERDICT_OF_PROOF[verdict],
@@ -58,5 +78,9 @@ export const claimsOfProof = async (model: Model): Promise<Claims> => {
       status: status === "proved" ? "holds" : status,
     })),
     assumptions,
+    vacuity,
+    warnings,
+    unexercised,
+    isBySolver: report.queries > 0 && report.searchedSizes === undefined,
   };
 };

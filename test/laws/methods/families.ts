@@ -1,6 +1,6 @@
 /** The models on which methods and reductions are compared. Their own properties are not used. */
 import { catalogue } from "../../../models/index.ts";
-import type { Model } from "../../../models/language/protocol.ts";
+import { become, type Model } from "../../../models/language/protocol.ts";
 import oralMessages from "../../../models/traitors/oral-messages.ts";
 import signedMessages from "../../../models/traitors/signed-messages.ts";
 import { renewal } from "../../engine/versions/loops.ts";
@@ -46,6 +46,23 @@ const OF_SEARCH = ["symmetric", "reduce", "fastest"] as const;
 const OF_MESSAGES = [...OF_SEARCH, "lossy", "lemmas", "race"] as const;
 
 const pruned = (model: Model): Model => withObsolete(model, 100) ?? model;
+
+/** Makes the `initial` of a role discard an outcome, so that every pass has a warning to lose. */
+const withWarning = (model: Model, role: string): Model => {
+  const initial = (context: Any) => {
+    become({});
+    return model.initial[role]!(context);
+  };
+  return { ...model, initial: { ...model.initial, [role]: initial } };
+};
+
+const thresholdsAmong =
+  (nodes: number) =>
+  (prng: Prng): Model => {
+    const spec = randomThresholds(prng);
+    const parameters = { nodes, ...(spec.faults !== "none" && { faults: 1 }) };
+    return varied(thresholdModelOf(spec), { parameters });
+  };
 
 /** Two voters whose votes make exactly one quorum. */
 const ONE_QUORUM: VoteSpec = {
@@ -151,7 +168,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
   /** No property sees the commander, who is always the traitor. */
   "lying-commander": {
     draw: () => ({
-      ...oralMessages,
+      ...withWarning(oralMessages, "lieutenant"),
       traitors: { commander: "traitors" },
       scenarios: { one: { parameters: { nodes: 3, traitors: 1 } } },
     }),
@@ -315,20 +332,26 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
   },
   /** `bounds` asks the solver only from five nodes on. */
   thresholds: {
-    draw: (prng) => {
-      const spec = randomThresholds(prng);
-      const parameters = { nodes: 5, ...(spec.faults !== "none" && { faults: 1 }) };
-      return varied(thresholdModelOf(spec), { parameters });
-    },
+    draw: thresholdsAmong(5),
     variants: ["proof", "bounds"],
     models: 1,
     questions: 4,
     maxStates: 1_000,
   },
+  "small-thresholds": {
+    draw: thresholdsAmong(3),
+    variants: ["proof"],
+    models: 6,
+    questions: 2,
+  },
   quorums: {
-    draw: () => collector,
+    draw: () => withWarning(collector, "voter"),
     variants: ["proof", "bounds"],
-    partners: ["symmetric", "countsVotes", "lossy", "obsolete"],
+    partners: ["symmetric", "countsVotes", "obsolete"],
+    sweeps: [
+      { variants: ["proof"], kinds: ["eventually"] },
+      { variants: ["bounds"], kinds: ["sometimes"] },
+    ],
     isSystematic: true,
     models: 1,
     questions: 4,

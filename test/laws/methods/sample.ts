@@ -55,7 +55,11 @@ const randomTrial = (prng: Prng, name: VariantName, atoms: readonly Atom[]): Tri
   return {
     variants: [name],
     properties: randomProperties(prng, atoms, drawn, flag),
-    options: { goOn: prng.chance(0.8), probeProperties: prng.chance(0.2) },
+    // Only `check` has the option to probe properties.
+    options: {
+      goOn: prng.chance(0.8),
+      probeProperties: prng.chance(0.2) && !VARIANTS[name].command,
+    },
   };
 };
 

@@ -64,6 +64,10 @@ export const trialsOfVariant = (
       [name],
       kinds.map((kind) => about(kind, { ...atom, of: "some" })),
     ),
+    // A violation in the first trial would leave a budget undecided.
+    ...(kinds.includes("budget")
+      ? [trialOf([name], [about("budget", { ...atom, of: "some" })])]
+      : []),
     ...partners.map((partner) => trialOf([name, partner], [invariant])),
   ];
 };

@@ -2,15 +2,8 @@
 import { check, type CheckOptions, type CheckReport, UsageError } from "../../../checks/index.ts";
 import type { Model } from "../../../models/language/protocol.ts";
 import { exceedsLimits } from "../../fuzz/compare.ts";
-import {
-  type Claims,
-  excessClaims,
-  isIndependentOfSteps,
-  lostAssumptions,
-  refutedClaims,
-} from "../claims.ts";
+import { type Claims, excessClaims, lostAssumptions, refutedClaims } from "../claims.ts";
 import { scenarioOf } from "../outcome.ts";
-import { isAboutBystander } from "./added-roles.ts";
 import { type DrawnProperty, withProperties } from "./properties.ts";
 import { type VariantName, VARIANTS } from "./variants.ts";
 
@@ -64,13 +57,6 @@ const rejectsDeclaration = ({ problem }: Claims): boolean =>
   problem?.rule.startsWith("obsolete.") === true ||
   problem?.message.includes("countsVotes") === true;
 
-/**
- * Whether a check has evaluated only reachable steps. If not, it still owes the notes about the
- * bystander, whose parts are unused even in unreachable steps.
- */
-const knowsSteps = ({ variants }: Trial, { method }: Claims): boolean =>
-  method === "search" && !variants.some((name) => VARIANTS[name].addsSteps);
-
 export class TrialRunner {
   readonly #model: Model;
   readonly #maxStates: number;
@@ -93,12 +79,7 @@ export class TrialRunner {
     const omissions = trial.variants.flatMap((name) => VARIANTS[name].omission?.source ?? []);
     const excess =
       omissions.length === 0
-        ? excessClaims(
-            result,
-            plain,
-            (note) =>
-              knowsSteps(trial, result) || isIndependentOfSteps(note) || isAboutBystander(note),
-          )
+        ? excessClaims(result, plain)
         : refutedClaims(result, plain, new RegExp(omissions.join("|")));
     return {
       result,

@@ -29,8 +29,6 @@ export interface Variant {
   readonly baseline?: (model: Model) => Model;
   /** Set if the baseline has more runs. Matches the assumption that must then name the omission. */
   readonly omission?: RegExp;
-  /** Whether a search with it also evaluates steps that no run takes. */
-  readonly addsSteps?: true;
   /** The kinds of properties that it usually decides, and that are drawn most often. Default: all. */
   readonly kinds?: readonly DrawnProperty["kind"][];
   /** Whether it has contributed to a result, and the check as a whole has not fallen back. */
@@ -62,13 +60,11 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
     wasUsed: changesStates("symmetric"),
   },
   reduce: {
-    addsSteps: true,
     kinds: [...OF_LEMMAS, "atQuiescence", "noDeadlock", "refines"],
     options: { reduce: true },
     wasUsed: ({ reduced }) => reduced !== undefined,
   },
   countsVotes: {
-    addsSteps: true,
     enable: (model) => varied(model, { countsVotes: true }),
     wasUsed: changesStates("countsVotes"),
   },
@@ -114,16 +110,14 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
   proof: {
     command: claimsOfProof,
     kinds: [...OF_ROUNDS, "leadsTo", "eventually"],
-    wasUsed: ({ method }) => method === "proof",
+    wasUsed: ({ isBySolver }) => isBySolver === true,
   },
   fastest: {
-    addsSteps: true,
     options: { fastest: true },
-    wasUsed: ({ fastest }) => fastest?.length !== 0,
+    wasUsed: ({ fastest = [] }) => fastest.length > 0,
   },
   // Lemmas join only a search of half a million transitions, so the race is scaled down.
   race: {
-    addsSteps: true,
     options: {
       fastest: true,
       maxStates: 2,
@@ -132,8 +126,13 @@ export const VARIANTS: Readonly<Record<VariantName, Variant>> = {
     kinds: OF_LEMMAS,
     wasUsed: ({ fastest = [] }) => fastest.includes("lemmas"),
   },
-  scenes: { command: claimsOfScenes, kinds: OF_ROUNDS, wasUsed: () => true },
-  bounds: { command: claimsOfBounds, kinds: OF_ROUNDS, wasUsed: () => true },
+  scenes: { command: claimsOfScenes, kinds: OF_ROUNDS, wasUsed: ({ states = 0 }) => states > 0 },
+  // With the method `search`, a cell is only a call of `check`.
+  bounds: {
+    command: claimsOfBounds,
+    kinds: OF_ROUNDS,
+    wasUsed: ({ method }) => method !== "search",
+  },
 };
 
 export const NAMES = Object.keys(VARIANTS) as readonly VariantName[];
@@ -163,6 +162,8 @@ const EXCLUSIONS: readonly (readonly [readonly VariantName[], readonly VariantNa
   // A result comes from one method.
   [METHODS, METHODS],
   [["fastest"], ["race", "proof", "scenes", "composition"]],
+  // `bounds` chooses the fastest method itself, so the option only reaches its searches.
+  [["fastest"], ["bounds"]],
   // Synchronous rounds have no reductions.
   [
     ["composition", "abstraction", "scenes"],
@@ -179,7 +180,7 @@ const EXCLUSIONS: readonly (readonly [readonly VariantName[], readonly VariantNa
     ["versions", "connections"],
     ["lossy", "countsVotes", "reduce"],
   ],
-  [["proof"], ["lossy"]],
+  [["proof", "bounds"], ["lossy"]],
   [["countsVotes"], ["lossy", "timeUnit", "timerLimits"]],
 ];
 

@@ -22,11 +22,11 @@ import { discardedValuesOf } from "../unexercised/discarded.ts";
 import { restartWarningsOf, sparedByFaults } from "../unexercised/faults.ts";
 import { weakProperties } from "../unexercised/properties.ts";
 import { callsOfBranches, sampledCalls } from "../unexercised/rule-calls.ts";
-import { unlistedPropertiesOf } from "../unexercised/unexercised.ts";
+import { mayProbe, notesOnStepsOf, unlistedPropertiesOf } from "../unexercised/unexercised.ts";
 import { unofferedOutcomeWarningsOf } from "../unoffered-outcomes.ts";
 import type { RealRunFinder } from "./run-finder.ts";
 
-export type PassNotes = Pick<InstanceResult, "warnings" | "unexercised">;
+export type PassNotes = Pick<InstanceResult, "warnings" | "unexercised" | "unexamined">;
 
 interface Gaps {
   readonly warnings: readonly ModelWarning[];
@@ -42,8 +42,8 @@ export const collectPassNotes = (
   graphs: LocalRules,
   runs: RealRunFinder,
 ): PassNotes => {
-  const { properties, options, deadline } = task;
-  const hasTime = (): boolean => deadline.remainingSeconds > 0 && !isAborted(task.signal);
+  const { instance, properties, deadline } = task;
+  const hasTime = (): boolean => !deadline.isPast && !isAborted(task.signal);
   const certain = findGapsOfGraphs(task, graphs, runs.tables);
   const isCertain = (entry: Unexercised): boolean =>
     certain.unexercised.some((other) => equal(entry, other));
@@ -63,7 +63,6 @@ export const collectPassNotes = (
     if (taken < review || doubtsIn(seen).length === 0) break;
   }
 
-  const mayProbe = (): boolean => options.probeProperties === true && hasTime();
   const unexercised = [
     // The graphs run no recorders, so they cannot see that a rule's only effect is on the history.
     ...certain.unexercised.filter((entry) =>
@@ -71,7 +70,7 @@ export const collectPassNotes = (
         ? seen.unexercised.some((other) => equal(entry, other))
         : entry.kind !== "constant-observation",
     ),
-    ...weakProperties(runs.tables, properties, mayProbe).filter(
+    ...weakProperties(runs.tables, properties, () => mayProbe(task)).filter(
       (entry) => entry.kind === "always-true" || isCertain(entry),
     ),
     ...unlistedPropertiesOf(task),
@@ -87,7 +86,12 @@ export const collectPassNotes = (
     ...unofferedOutcomeWarningsOf(runs.tables, "a sample of runs"),
     ...(doubts.length > 0 ? [modelWarning("activity-in-doubt", doubts)] : []),
   ];
-  return { warnings, ...(unexercised.length > 0 && { unexercised }) };
+  return {
+    warnings,
+    ...(unexercised.length > 0 && { unexercised }),
+    // With counted votes, even the random runs can take steps that no real run takes.
+    ...(instance.scenario.countsVotes === true && { unexamined: notesOnStepsOf(instance) }),
+  };
 };
 
 /** Lists what no local graph does. The search's tests read the step memo, so this fills it first. */

@@ -22,8 +22,6 @@ export const inactiveParts = (
 ): readonly Unexercised[] => {
   const { instance, history } = tables;
   const { sent, idle } = effectsOf(tables, mayFire);
-  const roles = Object.keys(instance.model.vocabulary.roles);
-  const empty = roles.filter((role) => instance.setting.nodes[role]!.length === 0);
   const unsent = declaredMessages(instance).filter((tag) => !sent.has(tag));
   const fields = [
     ...constantFields(tables),
@@ -31,12 +29,17 @@ export const inactiveParts = (
   ];
 
   return [
-    ...empty.map((name): Unexercised => ({ kind: "empty-role", name })),
+    ...emptyRolesOf(instance),
     ...unsent.map((name): Unexercised => ({ kind: "unsent", name })),
     ...idle.map((name): Unexercised => ({ kind: "no-effect", name })),
     ...fields.map((name): Unexercised => ({ kind: "constant", name })),
   ];
 };
+
+export const emptyRolesOf = ({ model, setting }: Instance): readonly Unexercised[] =>
+  Object.keys(model.vocabulary.roles)
+    .filter((role) => setting.nodes[role]!.length === 0)
+    .map((name) => ({ kind: "empty-role", name }));
 
 /** Lists the rules outside `fired`, for a method whose report has no counts of rules. */
 export const rulesThatNeverFire = (

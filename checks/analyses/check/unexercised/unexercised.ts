@@ -7,6 +7,7 @@ import { isAborted } from "../../../base/pacer.ts";
 import { ReducedSearch } from "../../../engine/reductions/partial-order/reduced-search.ts";
 import type { CheckingSearch } from "../../../engine/search/checking-search.ts";
 import type { Tables } from "../../../engine/states/tables.ts";
+import type { Instance } from "../../../model/instance.ts";
 import { writtenModelOf } from "../../../model/store-clients.ts";
 import type { CheckReport, Unexercised } from "../../../results/report.ts";
 import { includesWarning } from "../../../results/warnings.ts";
@@ -20,6 +21,26 @@ import { missingProperties, weakProperties } from "./properties.ts";
 import { jointCalls, sampledCalls } from "./rule-calls.ts";
 
 /**
+ * Lists the kinds of notes that a check can miss unless it evaluates exactly the reachable steps. For
+ * example, a message seems to be sent even if only an unreachable step sends it.
+ */
+export const notesOnStepsOf = ({ scenario }: Instance): readonly Unexercised["kind"][] => [
+  ...(scenario.faults === undefined ? [] : ["fault" as const]),
+  "unsent",
+  "no-receiver",
+  "no-effect",
+  "constant",
+  "constant-observation",
+];
+
+/**
+ * Whether a property may be tried on made-up states now. That can take seconds. If it went on after
+ * a timeout or Ctrl-C, the watchdog would end the check, and its pass would be lost.
+ */
+export const mayProbe = ({ options, deadline, signal }: CheckTask): boolean =>
+  options.probeProperties === true && !deadline.isPast && !isAborted(signal);
+
+/**
  * Adds `warnings` to a result, and lists in `unexercised` what never happened in any run, such as a
  * message that is never sent. Applies only if the whole scenario was checked without a violation.
  * @param search null if the result was proved by abstraction. `tables` then holds an
@@ -27,10 +48,11 @@ import { jointCalls, sampledCalls } from "./rule-calls.ts";
  */
 export const withUnexercised = (
   result: InstanceResult,
-  { instance, properties, options, deadline, signal }: CheckTask,
+  task: CheckTask,
   tables: Tables,
   search: CheckingSearch | null,
 ): InstanceResult => {
+  const { instance, properties, options } = task;
   const isPartial = (options.seek ?? options.from) !== undefined;
   if (!isCompleteWithoutViolation(result) || isPartial) return result;
 
@@ -39,20 +61,22 @@ export const withUnexercised = (
   const unfired = new Set(counts?.rules.filter(({ fired }) => !fired).map(({ rule }) => rule));
   const calls = [...sampledCalls(tables), ...(search ? jointCalls(tables, search.found) : [])];
   const discarded = discardedValuesOf(tables, calls);
-  // Trying a property on made-up states can take seconds. If that went on after a timeout or
-  // Ctrl-C, the watchdog would end the check, and its pass would be lost.
-  const mayProbe = (): boolean =>
-    options.probeProperties === true && deadline.remainingSeconds > 0 && !isAborted(signal);
   const unexercised: readonly Unexercised[] = [
     ...sparedByFaults(instance, counts?.coverage?.actions ?? null),
     ...inactiveParts(tables, (rule) => !unfired.has(rule)),
     ...discarded.unexercised,
-    ...weakProperties(tables, properties, mayProbe),
-    ...unlistedPropertiesOf({ instance, properties, options }),
+    ...weakProperties(tables, properties, () => mayProbe(task)),
+    ...unlistedPropertiesOf(task),
   ];
 
   const warnings = [...restartWarningsOf(tables), ...discarded.warnings];
-  return { ...result, warnings, ...(unexercised.length > 0 && { unexercised }) };
+  const addsSteps = counts === null || instance.scenario.countsVotes === true;
+  return {
+    ...result,
+    warnings,
+    ...(unexercised.length > 0 && { unexercised }),
+    ...(addsSteps && { unexamined: notesOnStepsOf(instance) }),
+  };
 };
 
 /** Notes the properties that a model lacks, unless the user has chosen which to check. */
