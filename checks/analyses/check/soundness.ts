@@ -134,7 +134,8 @@ const verifyDeliveries = async (findings: Findings): Promise<Soundness> => {
 
   const reliesOnCompleteness =
     search.isComplete && !properties.every((property) => isReached(findings, property));
-  verifyLossy(search, reliesOnCompleteness);
+  // Even if every witness is met, a verdict other than a violation is about all runs.
+  verifyLossy(search, reliesOnCompleteness || (search.isComplete && !properties.some(isViolation)));
   if (countsVotes !== true)
     return accept({ technique: "lossy", answer: "run" }, { technique: "lossy", answer: "no-run" });
 

@@ -16,8 +16,8 @@ import type { CheckingSearch } from "../search/checking-search.ts";
  * The `lossy` reduction models a lost message as one that stays in flight forever. This verifies
  * after a search that those messages have changed no safety verdict, for example by counting
  * against `caps`.
- * @param reportsAbsence whether the report says that a property holds, or that a `sometimes` goal
- * is unreachable.
+ * @param reportsAbsence whether the report claims something about all runs, such as that a
+ * property holds or that the check is vacuous.
  * @throws NotReducible if the check must be repeated with lost messages really removed.
  */
 export const verifyLossy = (

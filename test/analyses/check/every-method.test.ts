@@ -3,7 +3,13 @@ import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { check, scenes } from "../../../checks/index.ts";
 import oral from "../../../models/traitors/oral-messages.ts";
-import { always, become, type Model, vocabulary } from "../../../models/language/protocol.ts";
+import {
+  always,
+  become,
+  type Model,
+  sometimes,
+  vocabulary,
+} from "../../../models/language/protocol.ts";
 
 const FOUR = { parameters: { nodes: 4, traitors: 1 } };
 const BLIND: Model = {
@@ -73,5 +79,40 @@ it("a budget is not unused because partial-order reduction has discarded its onl
   expect(await check(pings, { reduce: true })).toMatchObject({
     verdict: "holds-within-bounds",
     fallbacks: [{ reduction: "reduce", reason: expect.stringContaining("is never used") }],
+  });
+});
+
+it("a check of witnesses is not vacuous because a lost message fills the caps", async () => {
+  const { model, observe, to } = vocabulary({
+    parameters: S.Struct({}),
+    roles: {
+      node: {
+        state: S.Struct({ hasSent: S.Boolean }),
+        requests: { Send: {} },
+        receives: { Ping: {}, Pong: {} },
+      },
+    },
+  });
+  const full = model({
+    name: "full",
+    source: "a test",
+    population: () => ({ node: 1 }),
+    initial: { node: ({ self }) => [become({ hasSent: false }, to(self, "Ping"))] },
+    rules: {
+      node: {
+        Send: ({ hasSent }, _, { self }) =>
+          hasSent ? null : become({ hasSent: true }, to(self, "Pong")),
+        Ping: () => null,
+        Pong: () => null,
+      },
+    },
+    properties: {
+      starts: sometimes(observe({ node: ({ hasSent }) => hasSent }), ({ node }) => !node[0]),
+    },
+    scenarios: { capped: { parameters: {}, lossy: true, caps: { inFlight: 1 } } },
+  });
+  expect(await check(full)).toMatchObject({
+    verdict: "holds-within-bounds",
+    fallbacks: [{ reduction: "lossy" }],
   });
 });
