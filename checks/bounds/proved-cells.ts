@@ -81,7 +81,7 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
       (prover) => decideSize(prover, size, provedSizes),
       () => null,
     );
-    const { stopped } = session.report;
+    const { stopped, warnings = [] } = session.report;
     if (found === null && size.n <= MAX_SEARCHED_NODES && stopped === null) return null;
 
     const skipped = stopped === null ? "the solver found neither a proof nor a run" : STOPPED;
@@ -90,7 +90,9 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
     };
     const seconds = host.now() - startTime;
     startTime += seconds;
-    return { report: { ...report, seconds }, ...(fields && { fields }) };
+    // The solver finds no warnings, so a pass repeats those of the search that has cross-checked it.
+    const isPass = report.verdict === "holds-within-bounds";
+    return { report: { ...report, seconds, ...(isPass && { warnings }) }, ...(fields && { fields }) };
   };
 };
 
