@@ -430,6 +430,15 @@ export const reportFields = {
    * (`within`).
    */
   cut: count,
+  /** The bounds that those states exceed. Absent if there are no such states. */
+  cutBy: optional(
+    S.Array(S.Literal("caps.inFlight", "caps.copies", "caps.events", "within")),
+    "The bounds of the scenario that have pruned the search.",
+  ),
+  /** Set if the check has lifted the default cap on watch events in flight. */
+  uncappedEvents: optional(S.Literal(true), "The default cap on watch events was lifted."),
+  /** The version of the store's semantics, if other versions give this check other counts. */
+  storeVersion: optional(count, "Version of the store's semantics, if the counts depend on it."),
   /** The number of BFS levels, including that of the initial states. */
   depth: count,
   /** Elapsed wall-clock time, in seconds. */

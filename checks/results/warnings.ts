@@ -109,6 +109,10 @@ const WARNINGS = {
   }),
   "vacuous-at-size": (size: string, reason: string) => ({ text: `at ${size}, ${reason}` }),
 
+  "outdated-pin": (differences: string) => ({
+    text: `the pinned counts differ (${differences}), but may be from before a correction of the store`,
+    remedy: "; check --all --update records them with the store's version",
+  }),
   // A checkpoint stores only the texts of its warnings.
   restored: (text: string) => ({ text }),
 } satisfies Record<string, (...about: never[]) => Wording>;

@@ -265,7 +265,14 @@ export interface Scenario<
   /** The expected result. Default: all properties hold. Any count given here must match exactly. */
   readonly expect?: Holds | Violated<PropertyName>;
 }
-interface Holds {
+interface Pinned {
+  /**
+   * The version of the store's semantics with which the counts were measured. `--update` writes it
+   * where the counts depend on it. There, a count without it only warns if it differs.
+   */
+  readonly storeVersion?: number;
+}
+interface Holds extends Pinned {
   readonly verdict: "holds-within-bounds";
   /** The number of distinct global states. */
   readonly states?: number;
@@ -274,7 +281,7 @@ interface Holds {
   /** The number of levels of the breadth-first search. Initial states are on the first. */
   readonly depth?: number;
 }
-interface Violated<PropertyName extends string> {
+interface Violated<PropertyName extends string> extends Pinned {
   readonly verdict: "violated";
   /** The name of the property that must be violated. */
   readonly property: PropertyName;
@@ -314,6 +321,8 @@ export interface Bug<
    * which has no counterexample.
    */
   readonly length?: number;
+  /** The version of the store's semantics with which `length` was measured. `--update` writes it. */
+  readonly storeVersion?: number;
   /**
    * Marks a bug whose search takes minutes: `check --all` skips it without `--nightly`. A bug does
    * not inherit this from its scenario.

@@ -10,6 +10,12 @@ const inCheck = (file: string, test: string) =>
 
 export const EVIDENCE: readonly Mutant[] = [
   {
+    name: "default-event-cap-is-kept",
+    ...inCheck("event-cap/lift", "test/analyses/check/event-cap.full"),
+    find: "withoutDefaultEventCap(capped.instance)",
+    replace: "capped.instance",
+  },
+  {
     name: "unconfirmed-evidence-counts",
     ...inCheck("evidence/ledger", "test/analyses/check/ledger"),
     find: "if (instead.length < unconfirmed.length)",
@@ -65,7 +71,7 @@ export const EVIDENCE: readonly Mutant[] = [
   },
   {
     name: "sampled-symmetry-is-not-assumed",
-    ...inCheck("decide", "test/engine/reductions/swapped-rules.full"),
+    ...inCheck("decide", "test/engine/reductions/fastest-symmetry.full"),
     find: "assumes: assumptionsOfSymmetry(tables)",
     replace: "assumes: []",
   },

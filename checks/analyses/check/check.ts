@@ -19,6 +19,7 @@ import { BEFORE_ANY_RUN } from "../../results/constants.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { runPlan } from "./attempt.ts";
 import { verifyConnections } from "./connections.ts";
+import { checkLiftingEventCap } from "./event-cap/lift.ts";
 import { traceCheckFailure } from "./failing-run.ts";
 import { recordFallbacks } from "./fallback.ts";
 import { planFastest, planSymmetryVerification } from "./fastest.ts";
@@ -76,9 +77,8 @@ const checkByOneMethod = async (
       onSearch?.(task, search);
     });
 
-    const result = await searchWithFallbacks(plan, context);
-    const verified = await verifyAssumptions(result, plan, context);
-    return buildCheckReport(identity, model, plan, verified);
+    const result = await checkLiftingEventCap(plan, context, searchAndVerify);
+    return buildCheckReport(identity, model, plan, result);
   };
 
   return catchModelDefects(model, options, runCheck, async (defect, error) => {
@@ -96,6 +96,9 @@ const checkByOneMethod = async (
     return buildDefectReport(identity, aborted, traced, error);
   });
 };
+
+const searchAndVerify = async (plan: CheckPlan, context: CheckContext): Promise<InstanceResult> =>
+  verifyAssumptions(await searchWithFallbacks(plan, context), plan, context);
 
 /**
  * Attempts a check as `plan` configures it, and retries with each fallback plan until an attempt

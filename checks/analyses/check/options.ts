@@ -28,6 +28,8 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly versions?: "normalised" | "real";
   readonly searchTuning?: SearchTuning;
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
+  /** Set if the default cap on watch events is lifted: the most states of a search that exceeds it. */
+  readonly maxUncappedStates?: number;
   /** The properties that the scenario leaves out. The report lists them as not checked. */
   readonly skip?: readonly string[];
   /**
@@ -92,7 +94,13 @@ const SETTINGS = [
     "counterexamples",
   ] as const),
   ...(["method", "reduce", "fastest", "versions", "maxStrategies", "probeProperties"] as const),
-  ...(["verifyReductions", "verifiesSymmetry", "searchTuning", "earlyLivenessTuning"] as const),
+  ...([
+    "verifyReductions",
+    "verifiesSymmetry",
+    "maxUncappedStates",
+    "searchTuning",
+    "earlyLivenessTuning",
+  ] as const),
   ...(["maxLemmaWork", "awaitTurn"] as const),
 ] as const;
 

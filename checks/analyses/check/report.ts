@@ -1,6 +1,7 @@
 /** The last step of `check`: turns a result, or an error in the model, into the public report. */
 import type { Model } from "../../../models/language/protocol.ts";
 import type { InvalidModel } from "../../base/errors.ts";
+import { STORE_REVISION, storeRevisionOf } from "../../model/faults/store-revision.ts";
 import type { Instance } from "../../model/instance.ts";
 import { toJsonRecord } from "../../model/schema/to-json.ts";
 import { withUnchecked } from "../../model/validation/checkable.ts";
@@ -36,10 +37,16 @@ export const buildCheckReport = (
   const { ledger, ...fields } = result;
   const { ofVerdict, ofStatuses } = assumptionsOfLedger(ledger, result.property);
   const assumed = [...ofVerdict, ...ofStatuses];
+  // Earlier versions always capped the events of watches, which also ruled out `reduce`.
+  const wasCapped =
+    result.uncappedEvents === true ||
+    (result.reduced !== undefined && instance.scenario.caps !== undefined);
+  const storeVersion = wasCapped ? STORE_REVISION : storeRevisionOf(instance);
 
   const report = {
     ...identity,
     parameters: toJsonRecord(instance.parameters),
+    ...(storeVersion !== null && { storeVersion }),
     ...fields,
     verdict: decideVerdict(ledger),
     properties: withUnchecked(model, selected, result.properties, options.skip),

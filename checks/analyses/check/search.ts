@@ -17,6 +17,7 @@ import type { Progress } from "../../results/check-options.ts";
 import { startAtEndOf } from "./continue-trace.ts";
 import { coverageOf, rulesOf } from "./coverage.ts";
 import { EarlyLivenessCheck } from "./early-liveness.ts";
+import { withPileUpCheck } from "./event-cap/pile-up.ts";
 import { type Confirmation, Ledger } from "./evidence/ledger.ts";
 import { obligationsOf } from "./evidence/obligations.ts";
 import type { Technique } from "./evidence/techniques.ts";
@@ -25,6 +26,7 @@ import { type RejectedReduction, rejectReduction } from "./fallback.ts";
 import { watchingVersions } from "./growing-versions.ts";
 import type { CheckQuestion } from "./options.ts";
 import type { CheckPlan } from "./plan.ts";
+import { pruningBoundsOf } from "./pruning-bounds.ts";
 import type { InstanceResult } from "./result.ts";
 import { evidenceOfSearch } from "./search-evidence.ts";
 import { type CheckTask, searchSettingsOf, tablesWithout, runOptionsOf } from "./task.ts";
@@ -36,7 +38,7 @@ export interface FinishedSearch {
   /** The counts at the end of the search. They are copied, since later phases may search deeper. */
   readonly statistics: Pick<
     InstanceResult,
-    "states" | "initial" | "generated" | "cut" | "depth" | "rules" | "coverage"
+    "states" | "initial" | "generated" | "cut" | "cutBy" | "depth" | "rules" | "coverage"
   >;
   /** Returns a search of the scenario with some reductions off. Each such search runs only once. */
   readonly searchWithout: (reductions: readonly Reduction[]) => Promise<CheckingSearch>;
@@ -94,7 +96,7 @@ const runFullSearch = async (
 const runSearch = (task: CheckTask, search: CheckingSearch, hooks: SearchHooks): Promise<void> => {
   task.onSearch?.(task, search);
   const options = withChannelWarning(search, task);
-  return watchingVersions(task, search, hooks, (watching) =>
+  return watchingVersions(task, search, withPileUpCheck(task, search, hooks), (watching) =>
     search.run(options, watching, startAtEndOf(task, search.tables)),
   );
 };
@@ -170,6 +172,7 @@ const summarise = (
     initial: found.starts.length,
     generated,
     cut: found.outside.length,
+    ...pruningBoundsOf(search),
     depth: found.depth,
     rules: rulesOf(search),
     coverage: coverageOf(search),
@@ -186,7 +189,7 @@ const summarise = (
   return { kind: "searched", search, statistics, searchWithout, earlyLiveness };
 };
 
-const wantsPartialOrder = ({ instance, options }: CheckQuestion): boolean =>
+export const wantsPartialOrder = ({ instance, options }: CheckQuestion): boolean =>
   options.reduce ?? instance.scenario.reduce === true;
 
 /**

@@ -14,6 +14,7 @@ import { limitsOf, memoryLimitOf } from "../../engine/search/limits.ts";
 import { Search } from "../../engine/search/search.ts";
 import { replayerOf } from "../../engine/states/path-replayer.ts";
 import { tablesOf } from "../../engine/states/tables.ts";
+import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
 import { type Instance, instanceOf } from "../../model/instance.ts";
 import { readsHistory } from "../../model/properties/checked-property.ts";
 import { validateParts } from "../../model/validation/parts.ts";
@@ -76,7 +77,8 @@ export const findCover = async (model: Model, options: CoverOptions): Promise<Fo
     model,
     options,
     () => {
-      const instance = instanceOf(model, { ...selectionOf(options), without: REDUCTIONS });
+      const capped = instanceOf(model, { ...selectionOf(options), without: REDUCTIONS });
+      const instance = checked.uncappedEvents ? withoutDefaultEventCap(capped) : capped;
       return coverInstance(instance, report, options, deadline);
     },
     (defect) => ({ report: { ...report, ...defect }, traces: [] }),

@@ -6,6 +6,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { CannotHappen, UsageError, catchError } from "../../base/errors.ts";
 import { withoutUndefined } from "../../base/values.ts";
+import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
 import { instanceOf, type Instance } from "../../model/instance.ts";
 import { textToParameter } from "../../model/instance/parameters.ts";
 import { KINDS } from "../../model/kinds.ts";
@@ -94,7 +95,7 @@ export class Game {
     ]);
     const given = values.length > 0 && { parameters: Object.fromEntries(values) };
     this.options = { ...withoutUndefined({ scenario, bug }), ...given };
-    const instance = instanceOf(model, this.options);
+    const instance = withoutDefaultEventCap(instanceOf(model, this.options));
     this.instance = instance;
     if (hasTooFewLoyal(instance)) throw new UsageError(TOO_FEW_LOYAL);
 

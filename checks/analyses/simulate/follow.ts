@@ -6,6 +6,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { optionError } from "../../base/errors.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
 import { PATH_VERSION } from "../../engine/states/path.ts";
+import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
 import { hasStoreFaults } from "../../model/faults/store.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
@@ -66,7 +67,7 @@ export type FollowOptions = Pick<CheckOptions, "scenario" | "bug" | "parameters"
 export const follow = (model: Model, path: string, options: FollowOptions = {}): Followed => {
   const { properties, ...choice } = options;
   const [initial = 0, ...given] = parsePath(path);
-  const instance = instanceOf(model, choice);
+  const instance = withoutDefaultEventCap(instanceOf(model, choice));
   const checkedProperties = propertiesOf(instance, properties, choice.parameters !== undefined);
   const walker = new PathWalker(instance, checkedProperties);
 

@@ -25,7 +25,13 @@ import {
   markVacuous,
   mayHideDeadRules,
 } from "./dead-rules.ts";
-import { unmetExpectations, expectationOf, predictedOf, withPinnedSize } from "./expectation.ts";
+import {
+  unmetExpectations,
+  expectationOf,
+  predictedOf,
+  withPinnedSize,
+  withPinWarnings,
+} from "./expectation.ts";
 import { isWonByLemmas, markLateRules } from "./late-rules.ts";
 import { checksOfModel, checkNameOf, type ModelCheck } from "./model-checks.ts";
 import { type CheckOutcome, type CheckRunner, runSequentially, type SuiteCheck } from "./runner.ts";
@@ -280,7 +286,7 @@ const resultOf = (
   const expected = expectationOf(model, selection, report.scenario);
   const differences = unmetExpectations(expected, report);
   return {
-    ...report,
+    ...withPinWarnings(expected, report),
     ...(module !== null && { module }),
     expected: expected.verdict,
     memory,

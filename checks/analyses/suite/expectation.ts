@@ -12,6 +12,7 @@ import type { Cell } from "../../results/bounds-report.ts";
 import type { ChangedCount } from "../../results/check-all-report.ts";
 import type { CheckOptions, Progress } from "../../results/check-options.ts";
 import type { CheckReport, Verdict } from "../../results/report.ts";
+import { modelWarning, modelWarningText } from "../../results/warnings.ts";
 
 /** The result that a model declares for one of its scenarios or bugs. */
 export interface Expectation {
@@ -22,6 +23,8 @@ export interface Expectation {
   readonly missed?: string;
   /** The counts that the model declares, which the check must match exactly. */
   readonly counts: Readonly<Partial<Record<"states" | "generated" | "depth" | "length", number>>>;
+  /** The version of the store's semantics with which the counts were measured, if it is recorded. */
+  readonly storeVersion?: number | undefined;
   /**
    * The text that follows "as expected" in a report, such as " of scenario small". It is empty if
    * the expectation does not come from a scenario or bug.
@@ -87,11 +90,19 @@ const expectationAfterTrace = ({ property }: NonNullable<CheckOptions["from"]>):
 const expectationOfScenario = (model: Model, name: string, hasOverrides: boolean): Expectation => {
   if (hasOverrides) return HOLDS;
   const of = ` of scenario ${name}`;
-  const expect = model.scenarios[name]?.expect ?? { verdict: "holds-within-bounds" };
+  const { storeVersion, ...expect } = model.scenarios[name]?.expect ?? {
+    verdict: "holds-within-bounds",
+  };
   if (expect.verdict === "violated")
-    return { verdict: "violated", property: expect.property, counts: picked(expect, "length"), of };
+    return {
+      verdict: "violated",
+      property: expect.property,
+      counts: picked(expect, "length"),
+      storeVersion,
+      of,
+    };
   const { verdict, ...counts } = expect;
-  return { verdict, counts, of };
+  return { verdict, counts, storeVersion, of };
 };
 
 const expectationOfBug = (model: Model, name: string, scenario: string): Expectation => {
@@ -102,7 +113,7 @@ const expectationOfBug = (model: Model, name: string, scenario: string): Expecta
   if (isWitnessIn(model, bug.breaks, scenario))
     return { verdict: "vacuous", missed: bug.breaks, counts: {}, of };
   const counts = bug.in === scenario ? picked(bug, "length") : {};
-  return { verdict: "violated", property: bug.breaks, counts, of };
+  return { verdict: "violated", property: bug.breaks, counts, storeVersion: bug.storeVersion, of };
 };
 
 /** Lists the differences between the expected and actual result, one line each. */
@@ -110,9 +121,6 @@ export const unmetExpectations = (
   expected: Expectation,
   report: CheckReport,
 ): readonly string[] => {
-  const difference = (what: string, wanted: string | number, found: string | number): string =>
-    `${what}: expected ${wanted}, actual ${found}`;
-
   if (report.verdict !== expected.verdict)
     return [difference("verdict", expected.verdict, report.verdict)];
   // A rule that never returns always fails the check, even if `budget-exceeded` is expected.
@@ -124,10 +132,37 @@ export const unmetExpectations = (
     return [difference(missed, "not-met", statusIn(report, missed))];
   if (!isExpectedVerdict(expected, report))
     return [difference("property", expected.property ?? "none", report.property ?? "none")];
-  return mismatchedCounts(expected, report).map(({ figure, from, to }) =>
-    difference(figure, from, to),
-  );
+  return isOfOlderStore(expected, report) ? [] : countDifferences(expected, report);
 };
+
+const difference = (what: string, wanted: string | number, found: string | number): string =>
+  `${what}: expected ${wanted}, actual ${found}`;
+
+const countDifferences = (expected: Expectation, report: CheckReport): readonly string[] =>
+  mismatchedCounts(expected, report).map(({ figure, from, to }) => difference(figure, from, to));
+
+/** Whether counts were pinned before a correction of the store that affects this check. */
+const isOfOlderStore = ({ counts, storeVersion = 0 }: Expectation, report: CheckReport): boolean =>
+  Object.keys(counts).length > 0 && storeVersion < (report.storeVersion ?? 0);
+
+/** Warns of differing counts that do not fail a check, since a correction may have changed them. */
+export const outdatedPinWarnings = (
+  expected: Expectation,
+  report: CheckReport,
+): readonly string[] => {
+  if (!isOfOlderStore(expected, report) || !isExpectedVerdict(expected, report)) return [];
+  const differences = countDifferences(expected, report).join("; ");
+  return differences === "" ? [] : [modelWarningText(modelWarning("outdated-pin", differences))];
+};
+
+export const withPinWarnings = (expected: Expectation, report: CheckReport): CheckReport => ({
+  ...report,
+  warnings: [...report.warnings, ...outdatedPinWarnings(expected, report)],
+});
+
+/** Returns what a model expects of the scenario or bug of a report of `check --all`. */
+export const expectationOfResult = (model: Model, { scenario, bug }: CheckReport): Expectation =>
+  expectationOf(model, bug === null ? { scenario } : { bug }, scenario);
 
 /** Lists the expected counts that differ from the report's; empty if a limit stopped the search. */
 const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
@@ -163,15 +198,19 @@ const mismatchedCounts = (expected: Expectation, report: CheckReport) => {
 
 /**
  * Lists the expected counts in the model's source that differ from the result, for `--update` to
- * rewrite. The list is empty if the verdict or the violated property differs too.
+ * rewrite. The list is empty if the verdict or the violated property differs too. A missing or
+ * outdated `storeVersion` comes last, with 0 for a missing version.
  */
 export const changedCounts = (model: Model, result: CheckReport): readonly ChangedCount[] => {
   const { scenario, bug } = result;
-  const options = bug === null ? { scenario } : { bug };
-  const expected = expectationOf(model, options, scenario);
+  const expected = expectationOfResult(model, result);
   if (!isExpectedVerdict(expected, result)) return [];
   const of = bug === null ? "scenarios" : "bugs";
-  return mismatchedCounts(expected, result).map((mismatch) => ({
+  const version =
+    isOfOlderStore(expected, result) && result.stopped === null
+      ? [{ figure: "storeVersion", from: expected.storeVersion ?? 0, to: result.storeVersion! }]
+      : [];
+  return [...mismatchedCounts(expected, result), ...version].map((mismatch) => ({
     of,
     name: bug ?? scenario,
     ...mismatch,

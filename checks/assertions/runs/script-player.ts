@@ -5,6 +5,7 @@ import type { Model } from "../../../models/language/protocol.ts";
 import { attempt, InvalidModel, rewordUsageError, UsageError } from "../../base/errors.ts";
 import { counted, sanitize } from "../../base/text.ts";
 import { isRecord, picked } from "../../base/values.ts";
+import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
 import { type Choice, instanceOf } from "../../model/instance.ts";
 import { propertiesOf, readsHistory } from "../../model/properties/checked-property.ts";
 import { plainProblemText } from "../../reports/check/failure-text.ts";
@@ -66,7 +67,7 @@ export const prepareScript = (model: Model, options: ScriptOptions) => {
     () => assertOptionNames(options.timing ?? {}, TIMING_OPTIONS),
     (message) => `timing: ${message}`,
   );
-  const instance = instanceOf(model, options);
+  const instance = withoutDefaultEventCap(instanceOf(model, options));
   if (instance.inRounds)
     throw new UsageError(
       `${model.name} runs in synchronous rounds, which cannot be written as steps; ` +

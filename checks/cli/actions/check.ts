@@ -9,6 +9,7 @@ import {
   type Expectation,
   expectationOf,
   unmetExpectations,
+  withPinWarnings,
 } from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
 import { commandLine } from "../../base/text.ts";
@@ -79,9 +80,10 @@ export const runCheck = async (name: string, flags: Flags<"check">): Promise<Exi
         if (flags.from === undefined) warnIfNightly(model, name, flags);
       },
     );
-    const report = await withDiagnosis(model, { ...options, signal: session.signal }, checked);
+    const diagnosed = await withDiagnosis(model, { ...options, signal: session.signal }, checked);
 
-    const expected = expectationOf(model, options, report.scenario, flags.expect);
+    const expected = expectationOf(model, options, diagnosed.scenario, flags.expect);
+    const report = withPinWarnings(expected, diagnosed);
     const differences = unmetExpectations(expected, report);
     const result = { name, flags, model, options, report, expected, differences };
     const command = commandOf(name, flags);

@@ -12,13 +12,14 @@ export const searchedPartsOf = (
 ): object => {
   const { scenarios: _scenarios, bugs: _bugs, ...model } = instance.model;
   const { expect: _expect, nightly: _nightly, ...scenario } = instance.scenario;
+  const { storeVersion: _storeVersion, ...bug } = instance.bug ?? {};
   return {
     model,
     // Copy the parameters to drop their prototype, a proxy that reports each read of an unknown
     // name as a typo in the model.
     parameters: { ...instance.parameters },
     scenario: { ...scenario, parameters: null },
-    bug: instance.bug && { ...instance.bug, length: null },
+    bug: instance.bug && { ...bug, length: null },
     properties: properties.map(({ name, decides, outOfReach }) => [name, decides, outOfReach]),
   };
 };

@@ -25,17 +25,48 @@ interface LiteralPosition {
  * is missing or ambiguous, or if the source has a syntax error.
  */
 export const locatePin = (source: string, pin: ChangedCount): LiteralPosition | null => {
-  const module = parseModule(source);
-  if (module === null) return null;
-
-  const tables = findObjectMembers(module, pin.of).filter(({ value }) => mayHave(value, pin.name));
-  if (tables.length !== 1) return null;
-
-  const path = pin.of === "scenarios" ? [pin.name, "expect", pin.figure] : [pin.name, pin.figure];
-  const literal = path.reduce(propertyValueOf, tables[0]!.value);
+  const literal = propertyValueOf(objectOfPin(source, pin), pin.figure);
   const isDecimal = literal?.type === "NumericLiteral" && /^[\d_]+$/.test(literal.extra.raw);
   if (!isDecimal || literal.value !== pin.from) return null;
   return { start: literal.start, end: literal.end, line: literal.loc.start.line };
+};
+
+/** Returns the source with a pin's new value, and the pin's line; null if its place is uncertain. */
+export const writePin = (
+  source: string,
+  pin: ChangedCount,
+): { text: string; line: number } | null => {
+  if (pin.figure === "storeVersion" && pin.from === 0) return insertPin(source, pin);
+
+  const place = locatePin(source, pin);
+  if (place === null) return null;
+  const literal = formatLikeLiteral(source.slice(place.start, place.end), pin.to);
+  return {
+    text: source.slice(0, place.start) + literal + source.slice(place.end),
+    line: place.line,
+  };
+};
+
+const COUNTS: ReadonlySet<string | null> = new Set(["states", "generated", "depth", "length"]);
+
+/** Adds a member after the last count, and on its line, so that all other lines keep their numbers. */
+const insertPin = (source: string, pin: ChangedCount) => {
+  const members = objectMembersOf(objectOfPin(source, pin)) ?? [];
+  const last = members.findLast((member) => COUNTS.has(memberKeyOf(member)));
+  if (last === undefined || members.map(memberKeyOf).includes(pin.figure)) return null;
+
+  const text = `${source.slice(0, last.end)}, ${pin.figure}: ${pin.to}${source.slice(last.end)}`;
+  return { text, line: last.loc.start.line };
+};
+
+/** Finds the expression that holds a pin: a scenario's `expect`, or a bug. */
+const objectOfPin = (source: string, { of, name }: ChangedCount): BabelNode | undefined => {
+  const module = parseModule(source);
+  if (module === null) return undefined;
+
+  const tables = findObjectMembers(module, of).filter(({ value }) => mayHave(value, name));
+  if (tables.length !== 1) return undefined;
+  return (of === "scenarios" ? [name, "expect"] : [name]).reduce(propertyValueOf, tables[0]!.value);
 };
 
 /**

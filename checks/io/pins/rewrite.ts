@@ -10,7 +10,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import type { Model } from "../../../models/language/protocol.ts";
-import { changedCounts } from "../../analyses/suite/expectation.ts";
+import {
+  changedCounts,
+  expectationOfResult,
+  outdatedPinWarnings,
+} from "../../analyses/suite/expectation.ts";
 import { UsageError } from "../../base/errors.ts";
 import { fileNamed, packageRoot, shownPath } from "../../base/host/paths.ts";
 import { grouped, sanitize } from "../../base/text.ts";
@@ -20,7 +24,7 @@ import type { ChangedCount, CheckAllReport, CheckResult } from "../../results/ch
 import { replaceFile } from "../files/atomic-files.ts";
 import { forOption } from "../files/errors.ts";
 import type { Loaded } from "../loaders/load-model.ts";
-import { locatePin, formatLikeLiteral } from "./pins.ts";
+import { writePin } from "./pins.ts";
 
 /**
  * Returns the functions with which `--update` rewrites the models' expected counts. Call it before
@@ -48,7 +52,7 @@ export const prepareCountUpdates = (subjects: readonly Loaded[]) => {
     write: (model: Model, results: readonly CheckResult[]): readonly CheckResult[] => {
       const updates = rewriteCounts(sources.get(model)!, results.flatMap(changesOf));
       written.set(model, updates);
-      return results.map((result) => acceptIfUpdated(result, updates));
+      return results.map((result) => acceptIfUpdated(model, result, updates));
     },
     textOf: (model: Model): string => (written.get(model) ?? []).map(updateText).join(""),
     all: (): readonly Update[] => [...written.values()].flat(),
@@ -60,19 +64,28 @@ export const prepareCountUpdates = (subjects: readonly Loaded[]) => {
  * The model need not be loaded again to confirm this, since each update replaced exactly the old
  * number literal by the measured count.
  */
-const acceptIfUpdated = (result: CheckResult, updates: readonly Update[]): CheckResult => {
+const acceptIfUpdated = (
+  model: Model,
+  result: CheckResult,
+  updates: readonly Update[],
+): CheckResult => {
   const isOfResult = ({ of, name }: Update): boolean =>
     result.bug === null
       ? of === "scenarios" && name === result.scenario
       : of === "bugs" && name === result.bug;
   const resultUpdates = updates.filter(isOfResult);
   const isAccepted = resultUpdates.length > 0 && resultUpdates.every(({ line }) => line !== null);
-  return isAccepted ? { ...result, ok: true, differences: [] } : result;
+  if (!isAccepted) return result;
+
+  const outdated = outdatedPinWarnings(expectationOfResult(model, result), result);
+  const warnings = result.warnings.filter((warning) => !outdated.includes(warning));
+  return { ...result, ok: true, differences: [], warnings };
 };
 
 const updateText = ({ file, line, of, name, figure, from, to }: Update): string => {
   const where = sanitize(line === null ? file : `${file}:${line}`);
-  const change = `${where}: ${figure} ${grouped(from)} -> ${grouped(to)}`;
+  const old = figure === "storeVersion" && from === 0 ? "none" : grouped(from);
+  const change = `${where}: ${figure} ${old} -> ${grouped(to)}`;
   if (line !== null) return `${change}\n`;
 
   const whose = `${of === "bugs" ? "the bug" : "scenario"} ${sanitize(name)}`;
@@ -112,14 +125,16 @@ const rewriteCounts = (
   pins: readonly ChangedCount[],
 ): readonly Update[] => {
   let next = text;
-  const updates = pins.map((pin): Update => {
-    const place = locatePin(next, pin);
-    if (place !== null) {
-      const literal = formatLikeLiteral(next.slice(place.start, place.end), pin.to);
-      next = next.slice(0, place.start) + literal + next.slice(place.end);
-    }
-    return { ...pin, file: shownPath(file), line: place?.line ?? null };
-  });
+  const updates: Update[] = [];
+  for (const pin of pins) {
+    // The version makes a check's counts strict, so it waits until all of them are up to date.
+    const mustWait =
+      pin.figure === "storeVersion" &&
+      updates.some(({ of, name, line }) => of === pin.of && name === pin.name && line === null);
+    const written = mustWait ? null : writePin(next, pin);
+    next = written?.text ?? next;
+    updates.push({ ...pin, file: shownPath(file), line: written?.line ?? null });
+  }
 
   if (next !== text) forOption("--update", () => replaceUnchanged(file, text, next));
   return updates;

@@ -2,7 +2,7 @@
 import type { Instance } from "../instance.ts";
 import { hasStoreFaults } from "./store.ts";
 
-const STORE_REVISION = 2;
+export const STORE_REVISION = 2;
 
 /**
  * The version of the store's semantics, if the scenario uses a feature whose states have been

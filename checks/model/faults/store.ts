@@ -182,7 +182,8 @@ export const reliableTagsOf = (model: Model): readonly string[] =>
   model.vocabulary.stores === undefined ? [] : [...watchTagsOf(model), BREAK_WATCH];
 
 /** How many events may be in flight to one node. A writer could otherwise run ahead forever. */
-export const eventCapOf = ({ caps }: Scenario): number => caps?.events ?? DEFAULT_EVENTS;
+export const eventCapOf = ({ caps }: Pick<Scenario, "caps">): number =>
+  caps?.events ?? DEFAULT_EVENTS;
 
 /** Whether a model has a timer, a request or a joint step of this name. */
 const hasOwnEvent = ({ vocabulary, joint }: Model, tag: string): boolean =>

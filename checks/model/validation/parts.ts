@@ -186,6 +186,7 @@ const bug = record<Bug>({
   breaks: TEXT,
   in: maybe(TEXT),
   length: maybe(NATURAL),
+  storeVersion: maybe(NATURAL),
   nightly: maybe(exactly(true)),
   rules: maybe(each(orUndefined(each(orUndefined(FUNCTION))))),
   parameters: maybe(TABLE),
@@ -203,11 +204,13 @@ const EXPECTED: Readonly<Record<Expected["verdict"], Validator>> = {
     states: maybe(NATURAL),
     generated: maybe(NATURAL),
     depth: maybe(NATURAL),
+    storeVersion: maybe(NATURAL),
   }),
   violated: record<ExpectedWith<"violated">>({
     verdict: TEXT,
     property: TEXT,
     length: maybe(NATURAL),
+    storeVersion: maybe(NATURAL),
   }),
 };
 /** Validates a scenario's `expect`, whose fields depend on the verdict. */

@@ -65,12 +65,23 @@ const ENDLESS_REFUSALS =
   "if a node counts its retries after a failed outcome of oneOf, no bound is high enough. Let it " +
   "give up after some tries, or remove the counter and list the successful outcome in stronglyFair";
 
-const undecidedAdvice = ({ properties, rules }: CheckReport): readonly string[] => {
+const LAGGING_WATCH = [
+  "caps.events cuts short the runs in which a watcher falls behind a writer. If the writes end, " +
+    "lift the cap with caps: { events: Infinity }",
+  "if a node writes forever, no cap is high enough. Let it stop after some writes, or let it write " +
+    "on a timeout and give the scenario a delay, so that events arrive between its writes",
+];
+
+const undecidedAdvice = ({ properties, rules, cutBy }: CheckReport): readonly string[] => {
   const names = properties.filter(({ status }) => status === "undecided").map(({ name }) => name);
   if (names.length === 0) return [];
+  if (cutBy?.join() === "caps.events")
+    return ["what may help:", ...LAGGING_WATCH.map((text) => adviceItem(text))];
+
+  const bounds = cutBy === undefined ? "" : `: ${listed(cutBy)}`;
   return [
     "what may help:",
-    adviceItem("if runs need only a few more steps, raise the bound that cuts them short"),
+    adviceItem(`if runs need only a few more steps, raise the bound that cuts them short${bounds}`),
     ...(rules.some(({ outcomes }) => outcomes !== undefined) ? [adviceItem(ENDLESS_REFUSALS)] : []),
     ...retryItems("if a timer resends a message, no bound on it is high enough", names),
   ];

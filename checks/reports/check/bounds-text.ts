@@ -7,6 +7,7 @@ import type { Model, Scenario } from "../../../models/language/protocol.ts";
 import { counted, nonEmptyTexts } from "../../base/text.ts";
 import { orNull } from "../../base/values.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
+import { withUncappedEvents } from "../../model/default-event-cap.ts";
 import { namedDuration, timeUnitsText, resolveDelayAndBudgets } from "../../model/instance/time.ts";
 import { unreduced } from "../../model/reductions.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
@@ -36,12 +37,19 @@ interface CheckedScenario {
    */
   readonly fallbacks?: readonly Pick<Fallback, "reduction" | "property">[] | undefined;
   readonly normalisedVersions?: true | undefined;
+  readonly uncappedEvents?: true | undefined;
 }
 
 /** Returns a phrase for each bound of a scenario; empty if the model has no such scenario. */
 export const boundsOf = (
   model: Model,
-  { scenario: name, parameters, fallbacks = [], normalisedVersions }: CheckedScenario,
+  {
+    scenario: name,
+    parameters,
+    fallbacks = [],
+    normalisedVersions,
+    uncappedEvents,
+  }: CheckedScenario,
 ): readonly string[] => {
   const scenario = model.scenarios[name];
   if (scenario === undefined) return [];
@@ -68,7 +76,7 @@ export const boundsOf = (
   });
   return [
     ...bounds,
-    ...storeBoundsText(model, scenario),
+    ...storeBoundsText(model, uncappedEvents ? withUncappedEvents(scenario) : scenario),
     ...(normalisedVersions ? ["versions normalised, assuming that only their order matters"] : []),
     ...confinementText(traitorRolesOf(model)),
   ];

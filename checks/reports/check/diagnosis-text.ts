@@ -13,6 +13,7 @@ import type { CheckReport } from "../../results/report.ts";
 import { statesAlong } from "../../semantics/explanation/step-effects.ts";
 import { alignColumns, firstFew, wrapText } from "../render/terminal.ts";
 import { describeAction } from "../trace/steps-text.ts";
+import { faultTexts } from "../trace/why-sentences.ts";
 
 /** Returns the command, or the option of the library, that checks with some parameters changed. */
 export type ParameterLine = (parameters: SmallerScenario["parameters"]) => string;
@@ -74,7 +75,14 @@ const growthLines = (growth: Growth, at: number): readonly string[] => {
   const start = cycleStart === 0 ? "From the start" : `After ${counted(cycleStart, "step")}`;
   const which = names.length > 1 ? "the first" : "it";
   const proof = `${start}, ${counted(turns, "turn")} of this cycle took ${which} from ${grouped(from)} to ${grouped(to)}:`;
-  return [wrapText("  ", `${claim} ${proof}`), ...cycleLines(growth)];
+  return [wrapText("  ", `${claim} ${proof}`), ...cycleLines(growth), ...faultLines(growth)];
+};
+
+/** A fault is often the cause of the growth, as when heartbeats pile up at a crashed peer. */
+const faultLines = ({ run, cycleStart }: Growth): readonly string[] => {
+  const faults = firstFew(faultTexts(run.steps.slice(0, cycleStart)), MAX_CYCLE_STEPS);
+  if (faults.length === 0) return [];
+  return ["  These faults precede the cycle:", ...faults.map((text) => wrapText("    ", text, 8))];
 };
 
 const cycleLines = ({ run, cycleStart }: Growth): readonly string[] => {

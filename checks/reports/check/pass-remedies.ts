@@ -7,6 +7,7 @@ import { storesOf } from "../../../models/language/store-names.ts";
 import { keySource } from "../../analyses/check/diagnosis/field-bounds.ts";
 import { nonEmptyTexts } from "../../base/text.ts";
 import { traitorRolesOf } from "../../model/byzantine/traitors.ts";
+import { withUncappedEvents } from "../../model/default-event-cap.ts";
 import { assumptionRemedy } from "../../results/assumptions.ts";
 import type { CheckReport } from "../../results/report.ts";
 import { rowLines } from "../render/summary-text.ts";
@@ -16,7 +17,7 @@ import { allowsFaults } from "./fault-budgets-text.ts";
 import { storeRemedies } from "./store-bounds-text.ts";
 
 type Pass = Pick<CheckReport, "scenario" | "parameters" | "assumed" | "normalisedVersions"> &
-  Partial<Pick<CheckReport, "method">>;
+  Partial<Pick<CheckReport, "method" | "uncappedEvents">>;
 
 /** Returns a row for each kind of bound and for each assumption: its name, and what to do. */
 export const passRemedies = (model: Model, pass: Pass): readonly Row[] => {
@@ -33,7 +34,7 @@ export const passRemedies = (model: Model, pass: Pass): readonly Row[] => {
     ...timeRemedies(model, scenario),
     ...pruningRemedies(scenario),
     ...environmentRemedies(model, scenario),
-    ...storeRemedies(model, scenario),
+    ...storeRemedies(model, pass.uncappedEvents ? withUncappedEvents(scenario) : scenario),
     ["normalisation", pass.normalisedVersions && WITH_REAL_VERSIONS],
     ...(pass.assumed ?? []).map((assumption): Row => ["assumption", assumptionRemedy(assumption)]),
   ]);

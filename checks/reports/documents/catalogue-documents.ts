@@ -78,11 +78,13 @@ export const ListDocument = S.Struct({
               states: S.optional(count),
               generated: S.optional(count),
               depth: S.optional(count),
+              storeVersion: S.optional(count),
             }),
             S.Struct({
               verdict: S.Literal("violated"),
               property: S.String,
               length: S.optional(count),
+              storeVersion: S.optional(count),
             }),
           ),
         }),

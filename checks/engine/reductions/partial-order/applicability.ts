@@ -3,6 +3,7 @@
  * messages. `docs/decisions/24-partial-order-reduction.md` has the soundness argument that each
  * condition serves.
  */
+import { equal } from "../../../../models/language/protocol.ts";
 import { isInterruptible } from "../../../model/faults/file-crashes.ts";
 import {
   messageFaultObstacle,
@@ -68,7 +69,8 @@ export const whyNotReducible = (
   if (instance.time !== null && !mayDefer) return NEEDS_TIME;
   if (instance.connections.length > 0)
     return "a connection that breaks loses the messages in flight";
-  if (scenario.caps !== undefined) return "caps count the messages in flight";
+  if (scenario.caps !== undefined && !equal(scenario.caps, { events: Infinity }))
+    return "caps count the messages in flight";
 
   const applicability = applicabilityOf(instance, properties, mayDefer);
   if (reductionsIn(applicability).length > 0) return null;

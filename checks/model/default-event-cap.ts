@@ -1,0 +1,25 @@
+/** The cap on watch events in flight that applies if a scenario sets no `caps.events`. */
+import type { Scenario } from "../../models/language/protocol.ts";
+import { inheritFile } from "../base/host/host.ts";
+import { type Instance, instanceWithout } from "./instance.ts";
+
+export const hasDefaultEventCap = ({ model, scenario, scenarioName }: Instance): boolean =>
+  scenario.caps?.events !== undefined && model.scenarios[scenarioName]!.caps?.events === undefined;
+
+/** Returns the instance with any number of events in flight, unless its author has set a cap. */
+export const withoutDefaultEventCap = (instance: Instance): Instance => {
+  if (!hasDefaultEventCap(instance)) return instance;
+
+  const { model, scenarioName, without } = instance;
+  const scenario = withUncappedEvents(model.scenarios[scenarioName]!);
+  const scenarios = { ...model.scenarios, [scenarioName]: scenario };
+  return instanceWithout(
+    { ...instance, model: inheritFile({ ...model, scenarios }, model) },
+    without,
+  );
+};
+
+export const withUncappedEvents = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  caps: { ...scenario.caps, events: Infinity },
+});
