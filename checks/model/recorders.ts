@@ -78,11 +78,12 @@ export const recordJointStep = (
   { model, nodes }: Instance,
   history: object,
   { step: { nodes: participants, tag, payload: event }, before, after }: RecordedJointStep,
+  wrap = (recorder: Recorder): Recorder => recorder,
 ): object =>
   participants.reduce((current, index, at) => {
     const node = nodes[index]!;
     const recorder = roleRecorderOf(model, node);
     if (recorder === null) return current;
     const change = { node, tag, event, before: before[at]!, after: after[at]! };
-    return bindRecorder(recorder, change)(current);
+    return bindRecorder(wrap(recorder), change)(current);
   }, history);

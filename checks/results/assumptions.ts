@@ -53,6 +53,11 @@ const ASSUMPTIONS = {
     text: `the ${functions} are symmetric`,
     remedy: VERIFY_FULLY,
   }),
+  "compared-versions": (functions: string) => ({
+    text: `versions are only copied and compared in ${functions}`,
+    remedy:
+      "check verifies this in Node, if no version goes into a string, a record's key, a bound function or a class",
+  }),
   "joint-step-stops": (tag: string) => ({
     text: `${tag} stops while a node cannot take part`,
     remedy: `to let the other nodes go on, replace the joint step ${tag} with messages`,

@@ -15,8 +15,13 @@
  * The choice among a rule's outcomes (`oneOf`) is adversarial: any outcome is a step of the event's
  * classes, even one that changes nothing. An entry such as `Charge:charged` in `stronglyFair` adds
  * a strongly fair class with only that outcome.
+ *
+ * A retry that carries a new version of a store is a new message, whose classes are enabled only for
+ * a while. So messages that differ only in the numbers of their versions also share strongly fair
+ * classes. In a run with finitely many versions, those of the single messages imply these.
  */
 import { LABEL_SEPARATOR } from "../../models/language/one-of.ts";
+import { cached } from "../base/collections.ts";
 import { PairMap } from "../base/memory/pair-map.ts";
 import { fairnessNameOf } from "../model/faults/store.ts";
 import type { Instance } from "../model/instance.ts";
@@ -24,6 +29,7 @@ import { type FairOutcome, fairOutcomesOf } from "../model/fair-outcomes.ts";
 import { faultStep, isFaultAction, isFaultOn } from "../results/faults.ts";
 import { type Action, actionOf, isFault, isOptionalAction, type EncodedKind } from "./actions.ts";
 import type { EnvelopeTable } from "./network/envelopes.ts";
+import { messageKeyUpToVersions } from "./network/renamed-versions.ts";
 
 type Described = Pick<Action, "node" | "subject"> & { readonly kind: EncodedKind };
 
@@ -119,6 +125,9 @@ export class Fairness {
   /** Memo of `#classesOfEvent`: (node + 1, encoded action) -> index into `#classes`. */
   readonly #classNumbers = new PairMap();
   readonly #classes: (readonly string[])[] = [];
+  readonly #keyUpToVersions = cached((envelope: number) =>
+    messageKeyUpToVersions({ instance: this.#instance, envelopes: this.#envelopes }, envelope),
+  );
 
   constructor(instance: Instance, envelopes: EnvelopeTable) {
     this.#instance = instance;
@@ -182,25 +191,46 @@ export class Fairness {
    */
   classesOf(action: Action): readonly string[] {
     const classes = this.#classesOfEvent(action);
-    const { choice } = action;
-    if (choice === undefined || this.#fairOutcomes.length === 0) return classes;
-
-    const name = this.#nameOf(action);
-    const labels = new Set([choice, ...choice.split(LABEL_SEPARATOR)]);
-    const ofOutcome = this.#fairOutcomes
-      .filter(({ tag, label }) => tag === name && labels.has(label))
-      .map(({ label }) => `${STRONG}${classes[0]}: ${label}`);
-    return [...classes, ...ofOutcome];
+    if (this.isWeak) return classes;
+    return [
+      ...classes,
+      ...this.#classesOfOutcome(action, classes[0]!),
+      ...this.#classesOfRetries(action),
+    ];
   }
 
   /** Returns the fairness classes that belong to one message alone, with those of its outcomes. */
   classesOfMessage(envelope: number): readonly string[] {
     const node = this.#envelopes.receiver(envelope);
     const delivery: Action = { kind: "deliver", node, subject: envelope };
+    const narrow = this.#classesOfEvent(delivery)[0]!;
     const ofOutcomes = this.#fairOutcomes.flatMap(({ label }) =>
-      this.classesOf({ ...delivery, choice: label }).slice(2),
+      this.#classesOfOutcome({ ...delivery, choice: label }, narrow),
     );
-    return [this.classesOf(delivery)[0]!, ...ofOutcomes];
+    return [narrow, ...ofOutcomes];
+  }
+
+  /** Returns the strongly fair classes of an action's outcome, within the class `outer`. */
+  #classesOfOutcome(action: Action, outer: string): readonly string[] {
+    const { choice } = action;
+    if (choice === undefined) return [];
+
+    const name = this.#nameOf(action);
+    const labels = new Set([choice, ...choice.split(LABEL_SEPARATOR)]);
+    return this.#fairOutcomes
+      .filter(({ tag, label }) => tag === name && labels.has(label))
+      .map(({ label }) => `${STRONG}${outer}: ${label}`);
+  }
+
+  /** Returns the strongly fair classes that a message shares with those that have other versions. */
+  #classesOfRetries(action: Action): readonly string[] {
+    const isMessage = action.kind === "deliver" || action.kind === "discard";
+    const key = isMessage ? this.#keyUpToVersions(action.subject) : null;
+    if (key === null) return [];
+
+    const shared = `retries ${key}`;
+    const ofEvent = this.#strong.has(this.#nameOf(action)) ? [STRONG + shared] : [];
+    return [...ofEvent, ...this.#classesOfOutcome(action, shared)];
   }
 
   #classesOfEvent(action: Action): readonly string[] {

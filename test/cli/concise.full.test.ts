@@ -69,6 +69,9 @@ describe("a violation", () => {
     expect(await textOf("check two.ts --scenario many --continue")).toMatch(
       /^small +always +violated after 5 actions$/m,
     );
+    const limited = await textOf("check two.ts --scenario many --continue --max-depth 5");
+    expect(limited).toContain("the search was stopped by --max-depth 5");
+    expect(limited).not.toContain("--continue checks");
     expect(await textOf("check two.ts --max-states 2")).toContain("not decided: small and low\n");
   });
 

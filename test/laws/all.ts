@@ -11,6 +11,7 @@ import { OF_METHODS } from "./of-methods.ts";
 import { OF_PROOFS } from "./of-proofs.ts";
 import { OF_REDUCTIONS } from "./of-reductions.ts";
 import { OF_REFINEMENT } from "./of-refinement.ts";
+import { OF_REPORTS } from "./of-reports.ts";
 import { OF_RUNS } from "./of-runs.ts";
 import { OF_SPELLING } from "./of-spelling.ts";
 import { OF_THREADS } from "./of-threads.ts";
@@ -24,6 +25,7 @@ export const LAWS: readonly Law[] = [
   ...OF_DEFERRAL,
   ...OF_CHOICES,
   ...OF_RUNS,
+  ...OF_REPORTS,
   ...OF_LIVENESS,
   ...OF_FORMULAS,
   ...OF_LANGUAGE,

@@ -6,6 +6,7 @@ import { confirmObsolete } from "./confirm-obsolete.ts";
 import { warn } from "../../model/warnings.ts";
 import { type Ledger, openLedger } from "./evidence/ledger.ts";
 import type { RejectedReduction } from "./fallback.ts";
+import { confirmVersions } from "./growing-versions.ts";
 import type { InstanceResult } from "./result.ts";
 import { recordSearch, type LivenessOutcome } from "./search-evidence.ts";
 import { type FinishedSearch, confirmPartialOrder } from "./search.ts";
@@ -44,18 +45,19 @@ export const gatherEvidence = async (
   const { confirmations, assumptions } = soundness;
   const reached = task.properties.filter((property) => isReached({ search, liveness }, property));
   const readsBrokenInbox = tables.observed.dependsOnInbox && tables.instance.connections.length > 0;
+  const searches = [search, ...liveness.map((outcome) => outcome.search)];
   const recorded = recordSearch(openLedger(task), task, search, liveness);
   const ledger = recorded
     .confirm(
       ...confirmations,
       ...confirmObsolete(search, task.properties, reached),
       ...confirmPartialOrder(search),
+      confirmVersions(searches),
       { technique: "symmetric", answer: "no-run", assumes: assumptionsOfSymmetry(tables) },
       ...(recorded.awaits("faults") ? [confirmFaults(tables)] : []),
     )
     .assuming(...assumptions, ...(readsBrokenInbox ? [assume("inbox-of-broken-connection")] : []));
 
-  const searches = [search, ...liveness.map((outcome) => outcome.search)];
   const stopped = searches.find((candidate) => candidate.stopped !== null)?.stopped ?? null;
   const fields = { ...statistics, seconds: task.deadline.elapsedSeconds, stopped };
   const unverified = [...confirmations.flatMap(({ assumes = [] }) => assumes), ...assumptions];

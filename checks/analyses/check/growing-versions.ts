@@ -3,12 +3,15 @@
  * a finite search relies on nothing and keeps its counts. It starts again with normalised versions
  * once that search shows a cycle that only raises them.
  */
+import { listed } from "../../base/text.ts";
 import type { CheckingSearch } from "../../engine/search/checking-search.ts";
 import type { SearchHooks } from "../../engine/search/hooks.ts";
 import { hasGrowingVersions } from "../../engine/reductions/versions/growth.ts";
 import { findMisusingRule } from "../../engine/reductions/versions/verification.ts";
 import { versionedStoresOf } from "../../model/versions/renaming.ts";
+import { assume } from "../../results/assumptions.ts";
 import type { Fallback } from "../../results/report.ts";
+import type { Confirmation } from "./evidence/ledger.ts";
 import type { CheckQuestion } from "./options.ts";
 
 /** Aborts a search whose versions grow without bound. */
@@ -39,7 +42,8 @@ export const watchingVersions = async (
   if (!mayNormalise(question)) return run(hooks);
 
   const inspect = (): void => {
-    if (!search.monitor.hasSeenEnough && hasGrowingVersions(search)) throw new VersionsGrow();
+    const isDone = question.options.goOn !== true && search.monitor.hasSeenEnough;
+    if (!isDone && hasGrowingVersions(search)) throw new VersionsGrow();
   };
   const atDoubling = async (): Promise<boolean> => {
     if ((await hooks.atDoubling?.()) === true) return true;
@@ -48,6 +52,14 @@ export const watchingVersions = async (
   };
   await run({ ...hooks, atDoubling });
   if (search.stopped === "states" || search.stopped === "depth") inspect();
+};
+
+/** A misuse of versions aborts a search, so only the functions that were not verified remain. */
+export const confirmVersions = (searches: readonly CheckingSearch[]): Confirmation => {
+  const names = new Set(searches.flatMap(({ tables }) => [...(tables.versions?.unverified ?? [])]));
+  const assumes =
+    names.size === 0 ? [] : [assume("compared-versions", listed([...names].toSorted()))];
+  return { technique: "versions", answer: "no-run", assumes };
 };
 
 /**

@@ -84,7 +84,7 @@ export const tablesWithout = (
 const withNormalisedVersions = (real: Tables, properties: readonly CheckedProperty[]): Tables => {
   const versions = new VersionNormaliser(real);
   const tables = { ...real, versions };
-  verifyVersionUse(tables);
+  verifyVersionUse(tables, versions.unverified);
   verifyObservedVersions(tables, versions, properties);
   return tables;
 };

@@ -2,7 +2,14 @@
  * Executes the steps of a scripted run on the reference interpreter, and reports what goes wrong.
  */
 import type { Model } from "../../../models/language/protocol.ts";
-import { attempt, InvalidModel, rewordUsageError, UsageError } from "../../base/errors.ts";
+import {
+  attempt,
+  InvalidModel,
+  OutsideSchema,
+  rewordUsageError,
+  unlessThrows,
+  UsageError,
+} from "../../base/errors.ts";
 import { counted, sanitize } from "../../base/text.ts";
 import { isRecord, picked } from "../../base/values.ts";
 import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
@@ -17,9 +24,14 @@ import type { TraceTiming } from "../../results/trace.ts";
 import type { Action } from "../../semantics/actions.ts";
 import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
 import { type GlobalState, globalStateKey } from "../../semantics/interpreter/world.ts";
+import { withRankedVersions } from "../../semantics/network/renamed-versions.ts";
 import { failureOfPath } from "../../semantics/traces/action-failure.ts";
-import type { PlainPath } from "../../semantics/traces/counterexample.ts";
+import { followPath, type PlainPath } from "../../semantics/traces/counterexample.ts";
 import { problemOfFailure } from "../../semantics/traces/failure.ts";
+import {
+  closesUpToVersions,
+  dependsOnGrowingVersions,
+} from "../../semantics/traces/renamed-cycle.ts";
 import { isWithinBounds } from "../../semantics/traces/state-bounds.ts";
 import { alternativesText, PropertyViolated, StepNotEnabled } from "./errors.ts";
 import { ScriptMonitor } from "./script-monitor.ts";
@@ -166,16 +178,7 @@ export class ScriptPlayer {
   /** Repeats steps until a state recurs, and checks the lasso that this closes. */
   repeatForever(takeSteps: () => void): void {
     this.#assertNotEnded("run.forever()");
-    const lapStarts = new Map<string, number>();
-    const key = (): string => globalStateKey(this.interpreter.instance, this.world);
-    while (!lapStarts.has(key())) {
-      if (lapStarts.size === MAX_LAPS)
-        throw new UsageError(`run.forever(): no state recurs in ${MAX_LAPS} repetitions`);
-      lapStarts.set(key(), this.path.actions.length);
-      takeSteps();
-    }
-
-    const loop = lapStarts.get(key())!;
+    const loop = this.#repeatUntilClosed(takeSteps);
     const isFair = attempt(() => this.monitor.isFairLasso(this.path, loop));
     if (isFair instanceof InvalidModel) throw this.#withRun(isFair, null);
     if (!isFair) {
@@ -188,6 +191,45 @@ export class ScriptPlayer {
 
   assertPossible(): void {
     this.#check(() => this.monitor.checkPossible(this.path));
+  }
+
+  /**
+   * Repeats steps until a state recurs, if only up to the numbers of its versions, as in a search.
+   * Returns the number of steps before the cycle.
+   */
+  #repeatUntilClosed(takeSteps: () => void): number {
+    const { interpreter } = this;
+    const lapStarts = new Map<string, number>();
+    const rankedLapStarts = new Map<string, number>();
+    const closesFrom = (loop: number): boolean => {
+      const run = {
+        worlds: followPath(interpreter, this.path).map(({ world }) => world),
+        actions: this.path.actions,
+        loop,
+      };
+      return (
+        closesUpToVersions(interpreter, run, () => true) &&
+        !dependsOnGrowingVersions(interpreter, run)
+      );
+    };
+
+    for (;;) {
+      const key = globalStateKey(interpreter.instance, this.world);
+      if (lapStarts.has(key)) return lapStarts.get(key)!;
+
+      const rankedKey =
+        unlessThrows(OutsideSchema, () =>
+          globalStateKey(interpreter.instance, withRankedVersions(interpreter, this.world)),
+        ) ?? key;
+      const loop = rankedLapStarts.get(rankedKey);
+      if (loop !== undefined && closesFrom(loop)) return loop;
+
+      if (lapStarts.size === MAX_LAPS)
+        throw new UsageError(`run.forever(): no state recurs in ${MAX_LAPS} repetitions`);
+      lapStarts.set(key, this.path.actions.length);
+      rankedLapStarts.set(rankedKey, this.path.actions.length);
+      takeSteps();
+    }
   }
 
   #advance(action: Action): void {

@@ -46,6 +46,8 @@ export class VersionNormaliser {
    * then with the normalised state alone. These are the states that properties see.
    */
   onReached: ((...states: readonly Vector[]) => void) | null = null;
+  /** The functions of the model that may do more with a version than copy and compare it. */
+  readonly unverified = new Set<string>();
   readonly historyShape: Shape;
   readonly #sources: MemoSources;
   /** The node of each store that issues versions. */

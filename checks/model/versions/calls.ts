@@ -1,6 +1,7 @@
-/** Describes the calls of a model's rules, deadlines and recorders, so that they can be probed. */
+/** Describes the calls of a model's rules, deadlines and recorders, for `findVersionMisuse`. */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { lateTag } from "../../../models/language/store-names.ts";
+import type { StoreState } from "../../../models/language/store-state.ts";
 import { callModel, type Handler, outcomesOfRule } from "../apply.ts";
 import type { Instance, Node } from "../instance.ts";
 import type { JointStep } from "../instance/joint-steps.ts";
@@ -9,7 +10,8 @@ import { bindRecorder, recorderOf, recordJointStep } from "../recorders.ts";
 import { shapeOf } from "../schema/read.ts";
 import type { Shape } from "../schema/shape.ts";
 import { envelopesOf } from "../sends.ts";
-import type { CallOutput, ProbedCall, ShapedValue } from "./misuse.ts";
+import type { Follow } from "./follow.ts";
+import type { CallOutput, VersionedCall, ShapedValue } from "./misuse.ts";
 import { versionedStoresOf } from "./renaming.ts";
 
 const WITHOUT_VERSIONS: Shape = { kind: "struct", fields: [] };
@@ -42,6 +44,10 @@ const outputsOf = (instance: Instance, node: Node, outcome: Outcome<object>) => 
   return outputs;
 };
 
+/** The short form `store` has no revision, and counts the writes of each key from 0. */
+const latestVersionsOf = ({ revision, versions }: Partial<StoreState>): readonly number[] =>
+  revision === undefined ? [0, ...versions!.values()] : [revision];
+
 /**
  * Describes the call of a rule, so that it can be tested for misuse of versions. Returns null for a
  * built-in operation of a store, which only compares and issues versions.
@@ -50,21 +56,19 @@ export const ruleCall = (
   instance: Instance,
   handled: HandledEvent,
   before: object,
-): ProbedCall | null => {
+): VersionedCall | null => {
   const { node, handler } = handled;
   const { name, rule, tag } = handler;
   const store = versionedStoresOf(instance).find((one) => one.name === node.role);
   const updates = Object.keys(store?.updates ?? {}).flatMap((one) => [one, lateTag(one)]);
-  const mayIssue = store !== undefined;
-  if (mayIssue && !updates.includes(tag)) return null;
+  if (store !== undefined && !updates.includes(tag)) return null;
 
   return {
     name,
-    functions: [rule, instance.model.rules[node.role]?.[tag]],
     inputs: [{ shape: node.shape, value: before }, shapedEvent(handled)],
-    mayIssue,
-    run: ([state, event]) =>
-      outcomesOfRule(rule, state!, event!, node.context, { rule: name }).flatMap(
+    ...(store !== undefined && { latest: latestVersionsOf(before) }),
+    run: ([state, event], follow) =>
+      outcomesOfRule(follow(rule), state!, event!, node.context, { rule: name }).flatMap(
         ({ label, outcome }) => [
           { name: "outcome", value: label },
           ...outputsOf(instance, node, outcome),
@@ -73,33 +77,46 @@ export const ruleCall = (
   };
 };
 
-export const deadlineCalls = (node: Node, value: object): readonly ProbedCall[] =>
-  node.inputs.flatMap(({ name, left, payload }): readonly ProbedCall[] => {
+export const deadlineCalls = (node: Node, value: object): readonly VersionedCall[] =>
+  node.inputs.flatMap(({ name, left, payload }): readonly VersionedCall[] => {
     if (left === undefined) return [];
-    const run: ProbedCall["run"] = ([state]) => [
-      { name, value: callModel(() => left(state!, payload, node.context), { rule: name }) },
-    ];
+    const run: VersionedCall["run"] = ([state], follow) => {
+      const timeLeft = follow(left);
+      return [
+        { name, value: callModel(() => timeLeft(state!, payload, node.context), { rule: name }) },
+      ];
+    };
     const inputs = [{ shape: node.shape, value }];
-    return [{ name: `the deadline of ${name}`, functions: [left], inputs, run }];
+    return [{ name: `the deadline of ${name}`, inputs, run }];
   });
 
-export const jointGuardCall = (instance: Instance, step: JointStep, value: object): ProbedCall => ({
+const followedStep = (step: JointStep, follow: Follow): JointStep => ({
+  ...step,
+  rule: follow(step.rule),
+  when: step.when && follow(step.when),
+});
+
+export const jointGuardCall = (
+  instance: Instance,
+  step: JointStep,
+  value: object,
+): VersionedCall => ({
   name: step.name,
-  functions: [step.rule, step.when],
   inputs: statesOf(instance, step, [value]),
-  run: ([state]) => [{ name: "guard", value: mayInitiate(instance, step, state!) }],
+  run: ([state], follow) => [
+    { name: "guard", value: mayInitiate(instance, followedStep(step, follow), state!) },
+  ],
 });
 
 export const jointCall = (
   instance: Instance,
   step: JointStep,
   before: readonly object[],
-): ProbedCall => ({
+): VersionedCall => ({
   name: step.name,
-  functions: [step.rule],
   inputs: statesOf(instance, step, before),
-  run: (states) =>
-    (jointOutcomesOf(instance, step, states) ?? []).flatMap((outcome, at) =>
+  run: (states, follow) =>
+    (jointOutcomesOf(instance, followedStep(step, follow), states) ?? []).flatMap((outcome, at) =>
       outputsOf(instance, instance.nodes[step.nodes[at]!]!, outcome),
     ),
 });
@@ -116,7 +133,7 @@ export const recorderCall = (
   { model }: Instance,
   history: ShapedValue,
   step: HandledEvent & { before: object; after: object; choice: string | undefined },
-): ProbedCall | null => {
+): VersionedCall | null => {
   const { node, handler, choice } = step;
   const recorder = recorderOf(model, node.role, handler.tag);
   if (recorder === undefined) return null;
@@ -125,11 +142,10 @@ export const recorderCall = (
   const states = [step.before, step.after].map((value) => ({ shape: node.shape, value }));
   return {
     name,
-    functions: [recorder],
     inputs: [history, shapedEvent(step), ...states],
-    run: ([past, event, before, after]) => {
+    run: ([past, event, before, after], follow) => {
       const change = { node, tag: handler.tag, event: event!, before: before!, after: after! };
-      const record = bindRecorder(recorder, { ...change, choice });
+      const record = bindRecorder(follow(recorder), { ...change, choice });
       return historyOutput(history, name, () => record(past!));
     },
   };
@@ -140,19 +156,18 @@ export const jointRecorderCall = (
   history: ShapedValue,
   step: JointStep,
   [before, after]: readonly [readonly object[], readonly object[]],
-): ProbedCall => {
+): VersionedCall => {
   const name = `history.${step.name}`;
   return {
     name,
-    functions: Object.values(instance.model.history?.record ?? {}),
     inputs: [history, ...statesOf(instance, step, before), ...statesOf(instance, step, after)],
-    run: ([past, ...states]) => {
+    run: ([past, ...states], follow) => {
       const change = {
         step,
         before: states.slice(0, before.length),
         after: states.slice(before.length),
       };
-      return historyOutput(history, name, () => recordJointStep(instance, past!, change));
+      return historyOutput(history, name, () => recordJointStep(instance, past!, change, follow));
     },
   };
 };

@@ -1,18 +1,20 @@
 /**
- * Tests whether a call of the model only compares and copies versions. It does if renaming the
- * versions in its input, in any way that keeps their order, renames its output alike. The call is
- * repeated under some such renamings (`probes.ts`). Any of them also exposes a copy into a field of
- * another schema.
+ * Decides whether a call of the model only compares and copies versions. It does if renaming the
+ * versions in its input, in any way that keeps their order, renames its output alike. One symbolic
+ * run covers all such renamings (`follow.ts`). Where that run loses track of a version, as in a
+ * browser, some sample renamings can still refute the call, but nothing verifies it.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { firstFound } from "../../base/collections.ts";
+import { firstFound, range } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { firstDifference } from "../first-difference.ts";
 import type { Instance } from "../instance.ts";
 import { accepts } from "../schema/explain.ts";
 import type { Shape } from "../schema/shape.ts";
-import { overtakingProbesOf, versionProbesOf } from "./probes.ts";
-import { type Renaming, renameVersions, versionsIn } from "./renaming.ts";
+import { type Follow, followVersions } from "./follow.ts";
+import { VersionJudge } from "./judge.ts";
+import { type Renaming, renameVersions, versionedStoresOf, versionsIn } from "./renaming.ts";
+import { markingOf, VersionTerms } from "./terms.ts";
 
 export interface ShapedValue {
   readonly shape: Shape;
@@ -26,44 +28,61 @@ export interface CallOutput {
   readonly shape?: Shape;
 }
 
-export interface ProbedCall {
+export interface VersionedCall {
   /** Names the function in a report, such as `holder.Found`. */
   readonly name: string;
-  /** The functions that the call runs. The numbers in their text get probes of their own. */
-  readonly functions: readonly unknown[];
   readonly inputs: readonly ShapedValue[];
-  readonly run: (inputs: readonly object[]) => readonly CallOutput[];
-  /** Whether the call is a store's, and so may return the successor of a version. */
-  readonly mayIssue?: boolean;
+  readonly run: (inputs: readonly object[], follow: Follow) => readonly CallOutput[];
+  /** If the call is a store's: the versions whose successors it may issue. */
+  readonly latest?: readonly number[];
 }
 
+/** These shift all versions, or stretch the gaps between them. */
+const SAMPLE_RENAMINGS = range(24).flatMap((at): readonly Renaming[] => [
+  (version) => version + at + 1,
+  (version) => version * (at + 2),
+]);
+
 /**
- * Describes how a call uses a version other than by comparing or copying it. Returns null if none
- * of the renamings that are tried reveals such a use.
+ * Describes how a call uses a version other than by comparing or copying it, or returns null.
+ * @param unverified gets the call's name if no such use is found, but none is ruled out either.
  */
-export const findVersionMisuse = (instance: Instance, call: ProbedCall): string | null => {
+export const findVersionMisuse = (
+  instance: Instance,
+  call: VersionedCall,
+  unverified?: Set<string>,
+): string | null => {
   const versions = new Set(call.inputs.flatMap(({ shape, value }) => versionsIn(shape, value)));
-  const outputsUnder = (rename: Renaming): readonly CallOutput[] => {
+  const outputsUnder = (rename: Renaming, follow: Follow = (written) => written) => {
     const inputs = call.inputs.map(({ shape, value }) => renameVersions(shape, value, rename));
-    const outputs = attempt(() => call.run(inputs));
+    const outputs = attempt(() => call.run(inputs, follow));
     return outputs instanceof InvalidModel ? [{ name: "error", value: null }] : outputs;
   };
 
   const plain = outputsUnder((version) => version);
-  const misuseUnder = (probe: Renaming): string | null => {
-    const rename: Renaming = (version) =>
-      call.mayIssue === true && !versions.has(version) ? probe(version - 1) + 1 : probe(version);
-    return misuseShownBy(plain, outputsUnder(probe), rename);
+  const misuseUnder = (rename: Renaming, follow?: Follow): string | null => {
+    const withIssued: Renaming = (version) => {
+      if (versions.has(version) || !call.latest?.includes(version - 1)) return rename(version);
+      return version === 1 ? 1 : rename(version - 1) + 1;
+    };
+    const misuse = misuseShownBy(plain, outputsUnder(rename, follow), withIssued);
+    return misuse && `${call.name} ${misuse}`;
   };
 
-  const ascending = [...versions].toSorted((a, b) => a - b);
-  const misuse =
-    firstFound(versionProbesOf(instance, call.name, call.functions, ascending), misuseUnder) ??
-    firstFound(
-      overtakingProbesOf(instance, ascending),
-      (probe) => misuseUnder(probe) && TWO_STORES,
-    );
-  return misuse && `${call.name} ${misuse}`;
+  const stores = versionedStoresOf(instance).length;
+  const marking = markingOf(stores);
+  if (versions.size === 0) return misuseUnder(marking);
+
+  const judge = new VersionJudge(new VersionTerms([...versions], stores));
+  const difference = followVersions(instance, judge, (follow) => misuseUnder(marking, follow));
+  if (judge.misuse !== null)
+    return `${call.name} ${judge.misuse === "two-stores" ? TWO_STORES : DEPENDS}`;
+  if (difference === null && !judge.hasLostTrack) return null;
+
+  // A difference counts only if the functions as written show it too, and not just their copies.
+  const misuse = firstFound([...SAMPLE_RENAMINGS, marking], (rename) => misuseUnder(rename));
+  if (misuse === null) unverified?.add(call.name);
+  return misuse;
 };
 
 const TWO_STORES = "compares the versions of two stores; only compare those of one store";
@@ -74,12 +93,12 @@ const namesOf = (outputs: readonly CallOutput[]): string => outputs.map(({ name 
 
 const misuseShownBy = (
   plain: readonly CallOutput[],
-  probed: readonly CallOutput[],
+  renamed: readonly CallOutput[],
   rename: Renaming,
 ): string | null => {
-  if (namesOf(plain) !== namesOf(probed)) return DEPENDS;
+  if (namesOf(plain) !== namesOf(renamed)) return DEPENDS;
   return firstFound(plain, ({ name, shape, value }, at) => {
-    const actual = probed[at]!.value;
+    const actual = renamed[at]!.value;
     if (shape === undefined) return equal(value, actual) ? null : DEPENDS;
 
     const expected = renameVersions(shape, value, rename);

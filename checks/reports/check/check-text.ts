@@ -245,18 +245,21 @@ const UNREMARKABLE: ReadonlySet<PropertyReport["status"]> = new Set([
 
 /** Names the properties that a search has left undecided, if the table of properties is omitted. */
 const undecidedNote = (
-  { properties, verdict }: CheckReport,
-  { inRounds }: CheckTextOptions,
+  report: CheckReport,
+  { inRounds, limits }: CheckTextOptions,
 ): readonly Row[] => {
+  const { properties, verdict, stopped } = report;
   const names = properties.flatMap(({ name, status }) => (status === "unknown" ? [name] : []));
-  const remedy = verdict === "violated" && !inRounds ? "; --continue checks the rest" : "";
+  const hint = stopped === null ? "--continue checks the rest" : limitHint(report, limits);
+  const remedy = verdict === "violated" && !inRounds ? `; ${hint}` : "";
   return names.length === 0 ? [] : [["not decided", listed(names) + remedy]];
 };
 
 const propertyTable = (
-  { properties, property, method, verdict }: CheckReport,
-  { inRounds, continuesTrace }: CheckTextOptions,
+  report: CheckReport,
+  { inRounds, continuesTrace, limits }: CheckTextOptions,
 ): readonly string[] => {
+  const { properties, property, method, verdict, stopped } = report;
   const unit = inRounds ? "step" : continuesTrace ? "more action" : "action";
   const rows = properties.map(({ name, kind, status, depth, lasso }) => {
     // The length of a trace is derived from the BFS depth at which the property was decided. Only
@@ -271,7 +274,7 @@ const propertyTable = (
     verdict === "violated" && properties.some(({ status }) => status === "unknown");
   const other = properties.find(({ status, name }) => status === "violated" && name !== property);
   const hints = nonEmptyTexts([
-    isCutShort && !inRounds && CONTINUE_HINT,
+    isCutShort && !inRounds && (stopped === null ? CONTINUE_HINT : limitHint(report, limits)),
     other && otherViolationHint(other, property),
   ]);
   return [
@@ -289,6 +292,9 @@ const otherViolationHint = ({ name }: PropertyReport, shown: string | null): str
   shown === null
     ? `only the bug's target property sets the verdict; --property ${name} shows that violation`
     : `one counterexample is shown; --property ${name} shows another`;
+
+const limitHint = (report: CheckReport, limits: CheckTextOptions["limits"]): string =>
+  `the search was stopped by ${stopText(report, limits)}`;
 
 const CONTINUE_HINT = "the search stopped at the violation; --continue checks the other properties";
 

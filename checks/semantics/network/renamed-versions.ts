@@ -1,5 +1,7 @@
 /** Renames the versions of stores throughout a global state: in nodes, messages and history. */
+import type { Observed } from "../../../models/language/protocol.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
+import { textOf } from "../../model/observed.ts";
 import { historyShapeOf } from "../../model/versions/calls.ts";
 import {
   ranksOf,
@@ -20,6 +22,24 @@ interface VersionedParts {
 
 export const versionsOfMessage = (envelopes: EnvelopeTable, envelope: number): readonly number[] =>
   versionsIn(envelopes.type(envelope).shape, envelopes.event(envelope));
+
+/**
+ * Returns a string that messages share if they differ only in their ages and in the numbers of their
+ * versions. Returns null for a message without versions.
+ */
+export const messageKeyUpToVersions = (
+  { instance, envelopes }: Interned,
+  envelope: number,
+): string | null => {
+  const stores = versionedStoresOf(instance).length;
+  const ranks = ranksOf(stores === 0 ? [] : versionsOfMessage(envelopes, envelope), stores);
+  if (ranks.size === 0) return null;
+
+  const { sender, receiver, tag, type } = envelopes;
+  const payload = envelopes.payload(envelope);
+  const ranked = renameVersions(type(envelope).shape, payload, (version) => ranks.get(version)!);
+  return textOf([sender(envelope), receiver(envelope), tag(envelope), ranked as Observed]);
+};
 
 /** @param into the table that interns the renamed message. */
 export const renamedMessage = (

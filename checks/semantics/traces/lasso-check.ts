@@ -31,7 +31,12 @@ import {
 import { withRankedVersions } from "../network/renamed-versions.ts";
 import { followPath, traceOf, type PlainPath } from "./counterexample.ts";
 import { seesLostMessages } from "./lost-messages.ts";
-import { closesUpToVersions, type LassoRun, transientMessages } from "./renamed-cycle.ts";
+import {
+  closesUpToVersions,
+  dependsOnGrowingVersions,
+  type LassoRun,
+  transientMessages,
+} from "./renamed-cycle.ts";
 
 /** The maximum number of states that a replay explores to confirm that a goal is unreachable. */
 export const MAX_FOLLOWING = 20_000;
@@ -84,9 +89,12 @@ export const endingOf = (
   // backwards, so that the shortest cycle is found first.
   const cycleStarts = loop === undefined ? [...worlds.keys()].toReversed() : [loop];
   const { actions } = path;
-  const cycleStart = cycleStarts.find((at) =>
-    violatesLiveness(interpreter, property, { worlds, actions, loop: at }),
-  );
+  const cycleStart = cycleStarts.find((at) => {
+    const run = { worlds, actions, loop: at };
+    return (
+      violatesLiveness(interpreter, property, run) && !dependsOnGrowingVersions(interpreter, run)
+    );
+  });
   if (cycleStart === undefined) return null;
 
   const isInDoubt =

@@ -3,6 +3,8 @@
  * still repeat forever if it returns to that state with other versions in the same order.
  */
 import { attempt, OutsideSchema, unlessThrows } from "../../base/errors.ts";
+import { type HandledEvent, jointCall, ruleCall } from "../../model/versions/calls.ts";
+import { findVersionMisuse } from "../../model/versions/misuse.ts";
 import { type Renaming, versionedStoresOf } from "../../model/versions/renaming.ts";
 import type { Action } from "../actions.ts";
 import type { Interpreter } from "../interpreter/interpreter.ts";
@@ -58,6 +60,40 @@ export const closesUpToVersions = (
     LATER_LAPS.every(repeats);
   // A schema may bound its versions, or a rule may throw on larger ones.
   return unlessThrows(OutsideSchema, () => attempt(closes)) === true;
+};
+
+/**
+ * Whether later laps of a cycle may go another way, because its versions grow, and one of its rules
+ * or a timer that could interrupt it depends on their numbers.
+ */
+export const dependsOnGrowingVersions = (
+  { instance, envelopes }: Interpreter,
+  { worlds, actions, loop }: LassoRun,
+): boolean => {
+  if (isSameGlobalState(instance, worlds[loop]!, worlds.at(-1)!)) return false;
+
+  const callsAt = ({ states, up }: GlobalState, { kind, node: actor, subject }: Action) => {
+    const ofNodes = instance.nodes.flatMap((node) => {
+      const isActor = node.index === actor;
+      const events: HandledEvent[] = node.inputs
+        .filter((input, at) =>
+          input.kind === "timer"
+            ? up[node.index]
+            : isActor && input.kind === kind && at === subject,
+        )
+        .map((handler) => ({ node, handler, event: handler.payload }));
+      if (isActor && (kind === "deliver" || kind === "discard"))
+        events.push({ node, handler: envelopes.type(subject), event: envelopes.event(subject) });
+      return events.flatMap((event) => ruleCall(instance, event, states[node.index]!) ?? []);
+    });
+    if (kind !== "joint") return ofNodes;
+    const step = instance.joint[subject]!;
+    const before = step.nodes.map((node) => states[node]!);
+    return [...ofNodes, jointCall(instance, step, before)];
+  };
+  return actions
+    .flatMap((action, at) => (at < loop ? [] : callsAt(worlds[at]!, action)))
+    .some((call) => findVersionMisuse(instance, call) !== null);
 };
 
 /** Takes a cycle again with renamed versions; null if a step is then disabled, or differs. */

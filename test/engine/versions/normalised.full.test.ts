@@ -76,6 +76,7 @@ describe("a loop of writes", () => {
     const report = await checked(renewal(variation), { maxStates: 600, ...options });
 
     expect(report).toMatchObject({ verdict: HOLDS, normalisedVersions: true });
+    expect(report.assumed?.map(({ kind }) => kind) ?? []).not.toContain("compared-versions");
   });
 
   it("reports a deep violation on the short form as the search with real versions does", async () => {
@@ -89,6 +90,7 @@ describe("a loop of writes", () => {
   it("holds with listings and watches that break", async () => {
     const report = await checked(watchedLoop(() => false));
 
+    expect(report.assumed).toBeUndefined();
     expect(report).toMatchObject({ verdict: HOLDS, normalisedVersions: true });
   });
 
@@ -163,6 +165,18 @@ describe("the diagnosis of a search with normalised versions", () => {
   });
 });
 
+describe("a check that continues after a violation", () => {
+  it("normalises versions to decide the other properties", async () => {
+    const idle = always(held, ({ client }) => client[0] === 0);
+    const { properties } = await checked(renewal({ properties: { idle, ok, rests } }), {
+      goOn: true,
+      maxStates: 100,
+    });
+
+    expect(properties.map(({ status }) => status)).toEqual(["violated", "holds", "holds"]);
+  });
+});
+
 describe("a replay", () => {
   it("does not take a run for a cycle if larger versions would end it", async () => {
     const report = await normalised(renewal({ properties: { neverRests } }));
@@ -221,9 +235,9 @@ describe("a model that does more than compare versions", () => {
   const blind = () => write("lease", 1);
 
   it.each<[string, Variation, string]>([
-    ["a threshold", { keep: (_, version) => ({ ok: version < 6 }) }, "makes state.ok depend"],
-    ["one number", { keep: (_, version) => ({ ok: version !== 23 }) }, "makes state.ok depend"],
-    ["a remainder", { keep: (_, version) => ({ ok: version % 7 !== 0 }) }, "makes state.ok depend"],
+    ["a threshold", { keep: (_, version) => ({ ok: version < 6 }) }, "depends on the number"],
+    ["one number", { keep: (_, version) => ({ ok: version !== 23 }) }, "depends on the number"],
+    ["a remainder", { keep: (_, version) => ({ ok: version % 7 !== 0 }) }, "depends on the number"],
     [
       "a distance",
       {
@@ -232,7 +246,7 @@ describe("a model that does more than compare versions", () => {
           ok: node.held === 0 || version - node.held < 4,
         }),
       },
-      "makes state.ok depend",
+      "depends on the number",
     ],
     [
       "a plain field",
@@ -276,7 +290,7 @@ describe("a model that does more than compare versions", () => {
     [
       "a recorder",
       { recordsFrom: 5, properties: { unrecorded } },
-      "history.client.Written makes history.isLate depend",
+      "history.client.Written depends",
     ],
     [
       "a version from the future",
@@ -304,7 +318,7 @@ describe("a model that does more than compare versions", () => {
   ])("gives no pass for %s", async (_, isFine) => {
     const report = await normalised(sampler(isFine), { maxStates: 100 });
 
-    expect(reasonOf(report)).toContain("makes state.ok depend");
+    expect(reasonOf(report)).toContain("depends on the number");
     expect(report.verdict).not.toBe(HOLDS);
   });
 

@@ -171,7 +171,8 @@ export const TECHNIQUES: Readonly<Record<Technique, TechniqueRules>> = {
     },
   },
 
-  versions: { preserves: EXACT },
+  // Ranks omit runs if a function of the model does more with versions than copy and compare them.
+  versions: { preserves: CONFIRM_NO_RUN },
 
   // The semantics omits some crashes within file operations, and some attacks on certificates.
   faults: { preserves: CONFIRM_NO_RUN },

@@ -3,16 +3,20 @@
  * version numbers, which one test for each local state confirms. If an observation does depend on
  * them, the predicates that read it are also tested for misuse of versions.
  */
-import type { Observation } from "../../../../models/language/protocol.ts";
+import { equal, type Observation } from "../../../../models/language/protocol.ts";
 import { cached } from "../../../base/collections.ts";
 import type { Instance } from "../../../model/instance.ts";
 import { evaluateOnce, runObservationWithKey } from "../../../model/observed.ts";
 import { type CheckedProperty, propertyScope } from "../../../model/properties/checked-property.ts";
 import { observedValues, predicateInput } from "../../../model/properties/evaluate.ts";
 import { NotReducible } from "../../../model/reductions.ts";
-import type { Shape } from "../../../model/schema/shape.ts";
 import { propertyPredicatesOf } from "../../../model/temporal/property.ts";
-import { findVersionMisuse, type ShapedValue } from "../../../model/versions/misuse.ts";
+import type { Follow } from "../../../model/versions/follow.ts";
+import {
+  findVersionMisuse,
+  type ShapedValue,
+  type VersionedCall,
+} from "../../../model/versions/misuse.ts";
 import { attempt, InvalidModel } from "../../../base/errors.ts";
 import { localIn, standingOf, STANDINGS } from "../../evaluation/projections.ts";
 import type { Tables } from "../../states/tables.ts";
@@ -24,10 +28,8 @@ interface Condition {
   readonly name: string;
   readonly observation: Observation;
   readonly predicates: readonly { readonly holds: (...seen: readonly object[]) => unknown }[];
-  /** The model's functions behind the predicates. */
-  readonly functions: readonly unknown[];
   readonly isAboutSteps: boolean;
-  /** Whether the predicate keeps a state of its own, and so cannot be probed. */
+  /** Whether the predicate keeps a state of its own, and so cannot be called again. */
   readonly isRefinement: boolean;
 }
 
@@ -53,9 +55,6 @@ const conditionsOf = (
       name: `property ${property.name}`,
       observation: definition.observation,
       predicates,
-      functions: [...Object.values(definition), ...predicates.map(({ holds }) => holds)].filter(
-        (part) => typeof part === "function",
-      ),
       isAboutSteps: propertyScope(property) === "step",
       isRefinement: property.refinement !== undefined,
     };
@@ -67,7 +66,6 @@ const conditionsOf = (
     name: "within",
     observation: within.observation,
     predicates: [{ holds }],
-    functions: Object.values(within).filter((part) => typeof part === "function"),
     isAboutSteps: false,
     isRefinement: false,
   };
@@ -81,7 +79,7 @@ export const verifyObservedVersions = (
   properties: readonly CheckedProperty[],
 ): void => {
   const verifiers = conditionsOf(tables.instance, properties).map(
-    (condition) => new ConditionVerifier(tables, normaliser.historyShape, condition),
+    (condition) => new ConditionVerifier(tables, normaliser, condition),
   );
   normaliser.onReached = (...vectors) => {
     for (const verifier of verifiers) verifier.verify(vectors);
@@ -90,18 +88,18 @@ export const verifyObservedVersions = (
 
 class ConditionVerifier {
   readonly #tables: Tables;
-  readonly #historyShape: Shape;
+  readonly #normaliser: VersionNormaliser;
   readonly #condition: Condition;
   /** The components of a state vector that the condition observes. */
   readonly #columns: readonly number[];
   readonly #showsVersion = cached((_column: number) => new Map<number, boolean>());
   readonly #verified = new Set<string>();
 
-  constructor(tables: Tables, historyShape: Shape, condition: Condition) {
+  constructor(tables: Tables, normaliser: VersionNormaliser, condition: Condition) {
     const { nodes } = tables.instance;
     const { observation } = condition;
     this.#tables = tables;
-    this.#historyShape = historyShape;
+    this.#normaliser = normaliser;
     this.#condition = condition;
     this.#columns = [
       ...nodes.filter(({ role }) => observation[role] !== undefined).map(({ index }) => index),
@@ -119,7 +117,7 @@ class ConditionVerifier {
 
     const key = states.map((parts) => parts.map(({ id }) => id)).join();
     if (this.#verified.has(key)) return;
-    const misuse = this.#probe(states, (seen) => this.#truthsOf(seen));
+    const misuse = this.#findMisuse(states, (seen, follow) => this.#truthsOf(seen, follow));
     if (misuse !== null) throw new NotReducible("versions", misuse);
     this.#verified.add(key);
   }
@@ -138,55 +136,59 @@ class ConditionVerifier {
   /** Whether the observed value of one component changes with the numbers of its versions. */
   #shows(part: Part): boolean {
     const known = this.#showsVersion(part.column);
-    if (!known.has(part.id)) known.set(part.id, this.#probe([[part]], keyOf) !== null);
+    if (!known.has(part.id)) known.set(part.id, this.#findMisuse([[part]], keyOf) !== null);
     return known.get(part.id)!;
   }
 
   /** A predicate of final states may throw in other states, which counts as a result of its own. */
-  #truthsOf(seen: readonly object[]): readonly unknown[] {
+  #truthsOf(seen: readonly object[], follow: Follow): readonly unknown[] {
     const { name, predicates } = this.#condition;
-    const isStuttering = seen.length === 2 && keyOf(seen[0]) === keyOf(seen[1]);
+    const isStuttering = (): boolean => seen.length === 2 && follow(equal)(seen[0], seen[1]);
     return predicates.map(({ holds }) => {
-      const truth = isStuttering || attempt(() => evaluateOnce(holds, seen, name));
+      const truth = attempt(() => evaluateOnce(follow(holds), seen, name));
+      if (truth === true || isStuttering()) return true;
       return truth instanceof InvalidModel ? null : truth;
     });
   }
 
-  /** Probes a function of what the condition observes in one state, or in both states of a step. */
-  #probe(
+  /** Tests a function of what the condition observes in one state, or in both states of a step. */
+  #findMisuse(
     states: readonly (readonly Part[])[],
-    evaluate: (seen: readonly object[]) => unknown,
+    evaluate: (seen: readonly object[], follow: Follow) => unknown,
   ): string | null {
-    const { name, observation, functions } = this.#condition;
-    return findVersionMisuse(this.#tables.instance, {
+    const { name } = this.#condition;
+    const call: VersionedCall = {
       name,
-      functions: [...functions, ...Object.values(observation)],
       inputs: states.flat().map((part) => this.#valueOf(part)),
-      run: (values) => {
+      run: (values, follow) => {
         const seen = states.map((parts, at) =>
-          this.#observe(parts, values.slice(at * parts.length)),
+          this.#observe(parts, values.slice(at * parts.length), follow),
         );
-        return [{ name, value: evaluate(seen) }];
+        return [{ name, value: evaluate(seen, follow) }];
       },
-    });
+    };
+    return findVersionMisuse(this.#tables.instance, call, this.#normaliser.unverified);
   }
 
   #valueOf({ column, id }: Part): ShapedValue {
     const { instance, steps, history } = this.#tables;
     const node = instance.nodes[column];
     return node === undefined
-      ? { shape: this.#historyShape, value: history.value(id) }
+      ? { shape: this.#normaliser.historyShape, value: history.value(id) }
       : { shape: node.shape, value: steps.state(column, localIn(id)) };
   }
 
   /** Returns the argument of the predicates, as if the state had only these parts. */
-  #observe(parts: readonly Part[], values: readonly object[]): object {
+  #observe(parts: readonly Part[], values: readonly object[], follow: Follow): object {
     const { instance } = this.#tables;
     const states: object[] = [];
     for (const [at, { column }] of parts.entries()) states[column] = values[at]!;
     const history = states[instance.nodes.length + 1];
-    const { history: _, ...ofNodes } = this.#condition.observation;
-    const observation = history === undefined ? ofNodes : this.#condition.observation;
+    const observation: Observation = Object.fromEntries(
+      Object.entries(this.#condition.observation)
+        .filter(([name]) => name !== "history" || history !== undefined)
+        .map(([name, observe]) => [name, observe && follow(observe)]),
+    );
 
     const flagsOf = (node: number): number =>
       parts.find(({ column }) => column === node)!.id % STANDINGS;

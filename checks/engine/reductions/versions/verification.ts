@@ -16,7 +16,7 @@ import {
   recorderCall,
   ruleCall,
 } from "../../../model/versions/calls.ts";
-import { findVersionMisuse, type ProbedCall } from "../../../model/versions/misuse.ts";
+import { findVersionMisuse, type VersionedCall } from "../../../model/versions/misuse.ts";
 import { holdsVersion } from "../../../model/versions/renaming.ts";
 import type { Tables } from "../../states/tables.ts";
 
@@ -50,13 +50,13 @@ const ruleCallAt = (tables: Tables, node: number, local: number, event: number) 
   return ruleCall(instance, handled, steps.state(node, local));
 };
 
-/** The number of memoised steps that `findMisusingRule` probes. */
-const MAX_PROBED_STEPS = 500;
+/** The number of memoised steps that `findMisusingRule` inspects. */
+const MAX_INSPECTED_STEPS = 500;
 
 /** Looks among the first steps of a plain search for a rule that misuses a version. */
 export const findMisusingRule = (tables: Tables): string | null => {
   const { instance, steps } = tables;
-  return firstFound(range(Math.min(steps.size, MAX_PROBED_STEPS)), (step) => {
+  return firstFound(range(Math.min(steps.size, MAX_INSPECTED_STEPS)), (step) => {
     const call = ruleCallAt(tables, steps.node(step), steps.before(step), steps.event(step));
     return call && findVersionMisuse(instance, call);
   });
@@ -74,11 +74,11 @@ const listen = <Input extends readonly unknown[]>(
   };
 };
 
-/** Makes each memo probe its new inputs, and throw `NotReducible` at a misuse of a version. */
-export const verifyVersionUse = (tables: Tables): void => {
+/** Makes each memo verify its new inputs, and throw `NotReducible` at a misuse of a version. */
+export const verifyVersionUse = (tables: Tables, unverified: Set<string>): void => {
   const { instance, steps, joint, time, history } = tables;
-  const verify = (call: ProbedCall | null): void => {
-    const misuse = call && findVersionMisuse(instance, call);
+  const verify = (call: VersionedCall | null): void => {
+    const misuse = call && findVersionMisuse(instance, call, unverified);
     if (misuse !== null) throw new NotReducible("versions", misuse);
   };
 

@@ -60,7 +60,9 @@ export class Sources {
     const text = Function.prototype.toString.call(callee);
     // A method parses only inside an object literal. In both forms the source starts on line 2,
     // which `samplingCauseOf` relies on to report positions.
-    const program = orNull(() => parse(`(\n${text}\n)`)) ?? orNull(() => parse(`({\n${text}\n})`));
+    const [asExpression, asMethod] = [`(\n${text}\n)`, `({\n${text}\n})`];
+    const expression = orNull(() => parse(asExpression));
+    const program = expression ?? orNull(() => parse(asMethod));
     if (program === null) return null;
 
     const outer = descendantsOf(program, (inner) => !isFunctionNode(inner));
@@ -72,6 +74,10 @@ export class Sources {
       .find((inner) => inner.type !== "ClassMethod" || inner.kind === "constructor");
     if (node === undefined || isRicherClass) return null;
 
-    return { node, variables: closedOver(callee, new Set(text.match(NAME))) };
+    return {
+      node,
+      text: expression === null ? asMethod : asExpression,
+      variables: closedOver(callee, new Set(text.match(NAME))),
+    };
   }
 }

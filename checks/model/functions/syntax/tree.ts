@@ -156,6 +156,8 @@ export type SyntaxNode =
 export interface FunctionSource {
   /** The syntax tree of the function or, for a class, of its constructor. */
   readonly node: FunctionNode;
+  /** The parsed text, to which the positions in the tree refer. */
+  readonly text: string;
   /**
    * The values of the closure variables that the function's source mentions. Globals are left out.
    */

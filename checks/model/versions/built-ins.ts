@@ -1,0 +1,159 @@
+/**
+ * What JavaScript's built-in functions do with the versions that they are given. A version that goes
+ * to a built-in function without an entry here is lost track of.
+ */
+import { globalScope } from "../../base/host/host.ts";
+import { callModel } from "../apply.ts";
+import type { AnyFunction } from "../functions/syntax/hooked-copy.ts";
+import type { VersionJudge } from "./judge.ts";
+
+interface BuiltInCall {
+  readonly judge: VersionJudge;
+  readonly receiver: unknown;
+  /** The arguments. An entry may replace them before the function is called. */
+  readonly values: unknown[];
+  /** Returns a function like the given one, whose operations are judged. */
+  readonly follow: (callee: unknown) => AnyFunction;
+}
+
+type Entry = (call: BuiltInCall) => void;
+
+const copies: Entry = () => {};
+
+/** For a function whose arguments from `start` up to `end` count as numbers, such as positions. */
+const computesWith =
+  (start: number, end?: number): Entry =>
+  ({ judge, values }) => {
+    const numbers = values.slice(start, end);
+    if (numbers.some((value) => judge.terms.isMark(value))) judge.refuse();
+    judge.escape(...numbers);
+  };
+
+/** @param useSign what the function uses of the sign of the callback's result, if anything. */
+const callsBack =
+  (position: number, useSign?: (sign: number) => unknown): Entry =>
+  ({ judge, values, follow }) => {
+    if (typeof values[position] !== "function") return;
+    const callback = follow(values[position]);
+    values[position] = function (this: unknown, ...given: unknown[]): unknown {
+      const result = callback.apply(this, given);
+      if (useSign !== undefined) judge.compare(result, 0, useSign);
+      return result;
+    };
+  };
+
+/** Without a comparator, a list is sorted by the strings of its items, so 10 precedes 9. */
+const sorts: Entry = (call) => {
+  const { judge, receiver, values } = call;
+  if (values[0] !== undefined) return callsBack(0, Math.sign)(call);
+  const marks = new Set((receiver as unknown[]).filter((item) => judge.terms.isMark(item)));
+  if (marks.size > 1) judge.refuse();
+  judge.escape(receiver);
+};
+
+const searchesList: Entry = (call) => {
+  for (const item of call.receiver as unknown[]) call.judge.equate(item, call.values[0]);
+  computesWith(1)(call);
+};
+
+const searchesKeys: Entry = ({ judge, receiver, values }) => {
+  for (const key of (receiver as Set<unknown>).keys()) judge.equate(key, values[0]);
+};
+
+/** Marks are integers, which rounding leaves as they are. An object would be converted. */
+const takesNumber: Entry = ({ judge, values: [value] }) => {
+  if (typeof value !== "number") judge.escape(value);
+};
+
+const boxes: Entry = ({ judge, values: [value] }) => {
+  if (typeof value === "number") judge.escape(value);
+};
+
+/** A prototype or a getter can hide a mark, and a getter runs without a call. */
+const definesFields: Entry = ({ judge, values, follow }) => {
+  judge.store(values);
+  const fields = Object.entries((values[1] ?? {}) as Record<string, { readonly get?: object }>);
+  values[1] = Object.fromEntries(
+    fields.map(([name, field]) => [name, field.get ? { ...field, get: follow(field.get) } : field]),
+  );
+};
+
+const isPositive = (sign: number): boolean => sign > 0;
+const isNegative = (sign: number): boolean => sign < 0;
+
+const picksExtreme: Entry = ({ judge, values }) => {
+  judge.escape(values.filter((value) => typeof value !== "number"));
+  for (const left of values)
+    for (const right of values) judge.compare(left, right, isPositive, isNegative);
+};
+
+const readsSign: Entry = (call) => {
+  takesNumber(call);
+  call.judge.compare(call.values[0], 0, Math.sign);
+};
+
+const dropsSign: Entry = (call) => {
+  readsSign(call);
+  call.judge.operate("*", call.values[0], -1, Number);
+};
+
+const buildsRecord: Entry = ({ judge, values }) => {
+  const entries = [...(values[0] as Iterable<readonly unknown[]>)];
+  judge.escape(...entries.map(([key]) => key));
+  values[0] = entries;
+};
+
+const buildsList: Entry = (call) => {
+  if (call.judge.terms.isMark(Reflect.get(Object(call.values[0]), "length"))) call.judge.refuse();
+  callsBack(1)(call);
+};
+
+const ITERATORS = [[].values(), new Set().values(), new Map().values()];
+const SEQUENCES = [Array.prototype, ...ITERATORS];
+const COLLECTIONS = [Set.prototype, Map.prototype];
+
+/** Each row has some objects, the names of their functions, and an entry. Later rows prevail. */
+const ROWS: readonly (readonly [readonly object[], string, Entry])[] = [
+  [SEQUENCES, "concat push unshift pop shift reverse toReversed next toArray", copies],
+  [[...SEQUENCES, ...COLLECTIONS, Object], "keys values entries clear", copies],
+  [[...SEQUENCES, ...COLLECTIONS], "forEach map flatMap reduce reduceRight", callsBack(0)],
+  [SEQUENCES, "filter find findIndex findLast findLastIndex some every", callsBack(0, Boolean)],
+  [SEQUENCES, "at slice flat take drop", computesWith(0)],
+  [SEQUENCES, "with", computesWith(0, 1)],
+  [SEQUENCES, "splice toSpliced", computesWith(0, 2)],
+  [SEQUENCES, "fill", computesWith(1)],
+  [SEQUENCES, "sort toSorted", sorts],
+  [SEQUENCES, "includes indexOf lastIndexOf", searchesList],
+  [COLLECTIONS, "has get add set delete", searchesKeys],
+  [[WeakMap.prototype], "has get set", copies],
+  [[Array], "isArray of", copies],
+  [[Array], "from", buildsList],
+  [
+    [Object, Reflect],
+    "assign freeze isFrozen getPrototypeOf ownKeys getOwnPropertyDescriptors getOwnPropertySymbols",
+    copies,
+  ],
+  [[Object, Reflect], "hasOwn has get", ({ judge, values }) => judge.select(values[0], values[1])],
+  [[Object], "is", ({ judge, values }) => judge.equate(values[0], values[1])],
+  [[Object], "create defineProperties", definesFields],
+  [[Object], "fromEntries", buildsRecord],
+  [[Number], "isInteger isSafeInteger isFinite isNaN", copies],
+  [[Math], Object.getOwnPropertyNames(Math).join(" "), computesWith(0)],
+  [[Math, { Number }], "floor ceil round trunc Number", takesNumber],
+  [[Math], "min max", picksExtreme],
+  [[Math], "sign", readsSign],
+  [[Math], "abs", dropsSign],
+  [[{ Boolean }], "Boolean", ({ judge, values }) => judge.equate(values[0], 0)],
+  [[{ Object }], "Object", boxes],
+  [[globalScope], "structuredClone", copies],
+  // The checker's own predicates, such as those of facts, call the model through this.
+  [[{ callModel }], "callModel", callsBack(0)],
+];
+
+export const BUILT_IN_USES: ReadonlyMap<unknown, Entry> = new Map(
+  ROWS.flatMap(([holders, names, entry]) =>
+    holders.flatMap((holder) =>
+      names.split(" ").map((name): [unknown, Entry] => [Reflect.get(holder, name), entry]),
+    ),
+  ),
+);
