@@ -13,7 +13,12 @@ import { paragraphs } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
 import { raceSentence } from "../reports/world/race-text.ts";
 import { withSearchProgress } from "../reports/world/search-progress.ts";
-import { worldProblemText, worldStopText, worldSummary } from "../reports/world/world-text.ts";
+import {
+  closingAssumptions,
+  worldProblemText,
+  worldStopText,
+  worldSummary,
+} from "../reports/world/world-text.ts";
 import { worldTraceText } from "../reports/world/world-trace-text.ts";
 import { NO_UNCAUGHT_ERROR } from "../results/constants.ts";
 import type { WorldOptions, WorldReport } from "../results/world-report.ts";
@@ -156,6 +161,7 @@ const detailsOf = (invocation: Invocation, report: WorldReport): readonly (reado
       labelWidth: 10,
     }),
     worldTraceText(report),
+    closingAssumptions(report),
     token === null ? [] : [`to see it again: ${replayCall(invocation, token)}`],
   ];
 };
@@ -177,7 +183,7 @@ const foundText = (report: WorldReport): string => {
     .with("violated", () =>
       property === NO_UNCAUGHT_ERROR
         ? `it has an uncaught error${where}: ${report.reason}`
-        : (raceSentence(report) ?? `it violates "${property}"${where}`) + assuming,
+        : (raceSentence(report) ?? `it violates "${property}"${where}`),
     )
     .with("holds-within-bounds", () => `it holds within these bounds${assuming}`)
     .with("nothing-found", () => `nothing was found in ${counted(search.runs, "run")}${assuming}`)

@@ -15,6 +15,7 @@ import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
 import { METHODS } from "./of-methods.ts";
 import { PROOFS } from "./of-proofs.ts";
+import { RACES } from "./of-races.ts";
 import { REFINEMENT } from "./of-refinement.ts";
 import { REPORTS } from "./of-reports.ts";
 import { LARGE_ROUNDS } from "./of-large-rounds.ts";
@@ -40,6 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TRAITORS,
   ...ANALYSES,
   ...SAMPLING,
+  ...RACES,
   ...COUNTEREXAMPLES,
   ...LIVENESS,
   ...FORMULAS,

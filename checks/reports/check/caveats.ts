@@ -63,6 +63,11 @@ const unfiredNotes = ({ rules, method, reduced }: CheckReport): readonly string[
   return isKnown && unfired.length > 0 ? [`never fired: ${unfired.join(", ")}`] : [];
 };
 
+export const assumptionLines = (assumptions: readonly string[]): readonly string[] => [
+  "  The verdict assumes that:",
+  ...assumptions.map((text) => wrapText("  - ", sanitize(text), 4)),
+];
+
 /**
  * Returns a suffix for a simulator's verdict, and the lines to print below it. Unless it finds a
  * violation, `w.races` has too many assumptions for one sentence, so they become a list.
@@ -76,11 +81,7 @@ export const worldCaveatsOf = (report: WorldReport) => {
   const advice = `To see a run, pass a token such as ${token} to \`strategos simulate FILE --replay\`.`;
   return {
     suffix: `, under ${counted(assumptions.length, "assumption")}`,
-    lines: [
-      "  The verdict assumes that:",
-      ...assumptions.map((text) => wrapText("  - ", sanitize(text), 4)),
-      ...(run || problem ? [] : [`  ${sanitize(advice)}`]),
-    ],
+    lines: [...assumptionLines(assumptions), ...(run || problem ? [] : [`  ${sanitize(advice)}`])],
   };
 };
 

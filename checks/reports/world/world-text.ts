@@ -14,7 +14,7 @@ import {
 import { faultCountText } from "../../results/faults.ts";
 import { OBSERVER } from "../../results/world-labels.ts";
 import type { WorldReport } from "../../results/world-report.ts";
-import { worldCaveatsOf } from "../check/caveats.ts";
+import { assumptionLines, worldCaveatsOf } from "../check/caveats.ts";
 import { secondsText } from "../render/numbers.ts";
 import { reproductionLines, summaryText } from "../render/summary-text.ts";
 import {
@@ -36,8 +36,12 @@ export const worldText = (report: WorldReport, again: readonly string[] = []): s
   summaryText(worldSummary(report), {
     labelWidth: 10,
     details: worldCaveatsOf(report).lines,
-    sections: [worldTraceText(report), reproductionLines(again)],
+    sections: [worldTraceText(report), closingAssumptions(report), reproductionLines(again)],
   });
+
+/** The assumptions of a violation follow its trace, so that they do not bury the finding. */
+export const closingAssumptions = ({ verdict, assumptions }: WorldReport): readonly string[] =>
+  verdict === "violated" && assumptions.length > 0 ? assumptionLines(assumptions) : [];
 
 export const worldSummary = (report: WorldReport): Summary => ({
   title: report.world,
@@ -48,7 +52,11 @@ export const worldSummary = (report: WorldReport): Summary => ({
     ["choices", choicesText(report)],
     ...budgetRows(report),
   ]),
-  ...verdictSummary(report.verdict, wordingOf(report), worldCaveatsOf(report).suffix),
+  ...verdictSummary(
+    report.verdict,
+    wordingOf(report),
+    closingAssumptions(report).length > 0 ? "" : worldCaveatsOf(report).suffix,
+  ),
   rows: [...raceRows(report), ...coverageRows(report)],
 });
 

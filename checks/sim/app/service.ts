@@ -2,15 +2,28 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { UsageError } from "../../base/errors.ts";
 import { faultsOf } from "../kernel/faults.ts";
-import type { Incarnation } from "../kernel/interfaces.ts";
+import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { boot } from "../kernel/lifecycle.ts";
 import { httpsServerClassOf, serverClassOf } from "../net/http-server.ts";
 import type { AppStage } from "./application.ts";
 import { encodeBody, readHttpMessage } from "./messages.ts";
-import type { ServiceHandler } from "./options.ts";
+import type { ServiceHandler, ServiceRequest } from "./options.ts";
 
 /** The service is not under test, so it never closes a connection that is slow or idle. */
 const NO_TIMEOUTS = { keepAliveTimeout: 0, headersTimeout: 0, requestTimeout: 0 };
+
+/** A request that an outside service has received. */
+export interface ServiceCall extends ServiceRequest {
+  readonly hostname: string;
+  /** The status of the reply; 0 until there is one. */
+  status: number;
+  replyBody?: unknown;
+}
+
+const createServiceLog = () => ({ hostnames: [] as string[], calls: [] as ServiceCall[] });
+
+/** The outside services of a run, and their calls so far. */
+export const serviceLogOf = (run: Run) => run.extension(createServiceLog);
 
 /** @throws UsageError for an invalid argument. */
 export const addService = (
@@ -41,6 +54,7 @@ export const addService = (
   });
   faultsOf(run).budgets.spared.add(hostname);
   run.assume({ kind: "service", hostname });
+  serviceLogOf(run).hostnames.push(hostname);
   boot(machine, 0);
 };
 
@@ -55,13 +69,19 @@ const serve = async (
 
   const { pathname: path, searchParams } = new URL(`http://host${request.url}`);
   const query = Object.fromEntries(searchParams);
-  const reply = (await answer({ method: request.method!, path, query, ...message })) ?? {};
+  const received = { method: request.method!, path, query, ...message };
+  const call: ServiceCall = { ...received, hostname: incarnation.machine.name, status: 0 };
+  serviceLogOf(incarnation.run).calls.push(call);
+
+  const reply = (await answer(received)) ?? {};
   const { status = 200, headers = {}, body, ...others } = reply;
   if (Object.keys(others).length > 0 || !Number.isInteger(status) || reply instanceof Response)
     incarnation.refuse(
       "the function of w.service must return an object like { status, headers, body }",
     );
 
+  call.status = status;
+  call.replyBody = body;
   const encoded = encodeBody(body);
   for (const [name, value] of Object.entries({ ...encoded.headers, ...headers }))
     response.setHeader(name, value);

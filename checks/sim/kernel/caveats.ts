@@ -139,6 +139,19 @@ const ASSUMPTIONS = {
   // The comparison of `w.races`.
   "visible-race": ({ bodies }: { bodies: boolean }) =>
     `a race would show in status codes${bodies ? ", bodies" : ""} or PostgreSQL's tables`,
+  "visible-external-race": ({ bodies, hosts }: { bodies: boolean } & Texts<"hosts">) =>
+    `a race would show in status codes${bodies ? ", bodies" : ""} or PostgreSQL's tables, or at ${listed(hosts, "or")}`,
+  "harmless-call": ({ endpoint }: Text<"endpoint">) => `${endpoint} changes nothing that matters`,
+  "idempotent-calls": () =>
+    "outside services honour idempotency keys, a repeated PUT, PATCH or DELETE and a rejected call change nothing, and their numbered ids and the headers and order of calls do not matter",
+  "unordered-redis": () =>
+    "Redis's expiry times, published messages, consumer groups and order of items do not matter",
+  "external-after-fault": () =>
+    "after a fault, Redis and outside calls do not matter, unless a retry repeats a call",
+  "endless-work": ({ table }: Text<"table">) =>
+    `the later work on ${table}, which was not seen to end, has no race`,
+  "scheduled-writes": ({ part }: Text<"part">) =>
+    `what is written to ${part} even without a request does not matter`,
   "ignored-servers": ({ servers }: Texts<"servers">) =>
     `the data in ${listed(servers)} does not matter`,
   "ignored-columns": ({ columns }: Texts<"columns">) =>

@@ -4,6 +4,7 @@ export interface RaceTrial {
   /**
    * `race` sends two requests at once, `serial` one after the other, and `retry` repeats one.
    * `patient` is like `serial`, but waits beyond the option `quiet` for late background work.
+   * Without requests, it shows what scheduled jobs write.
    */
   readonly kind: "race" | "serial" | "patient" | "retry";
   readonly names: readonly string[];

@@ -9,6 +9,7 @@ import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/interfaces.ts";
+import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../trace/places.ts";
 import type { RunResult } from "./play.ts";
 
@@ -50,6 +51,8 @@ const NO_SUMS = {
   lines: 0,
   /** For `w.races`: the number of runs whose requests change a table in a serial order. */
   writing: 0,
+  /** For `w.races`: the number of runs whose requests are not all turned away. */
+  admitted: 0,
 };
 const SUMS = Object.keys(NO_SUMS) as (keyof typeof NO_SUMS)[];
 
@@ -145,7 +148,7 @@ export const addWarning = (
   warnings.set(text, { warning, place: warnings.get(text)?.place ?? place });
 };
 
-const addRace = (totals: RunCounts, { schedule: { trial }, race }: RunResult): void => {
+const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResult): void => {
   if (trial === undefined) return;
   increase(totals.trials, trial.key);
   if (race?.doubt) totals.doubts.set(trial.key, race.doubt);
@@ -153,12 +156,11 @@ const addRace = (totals: RunCounts, { schedule: { trial }, race }: RunResult): v
 
   totals.serialStatuses.set(trial.key, race.orders.statuses);
   if (race.orders.hasEffect) totals.writing++;
-  for (const request of race.doubt === null ? race.orders.refused : []) {
-    const assumption = { kind: "always-refused", request } as const;
+  if (!race.orders.isTurnedAway) totals.admitted++;
+  for (const assumption of assumptionsOfJudgement(race, run))
     totals.assumptions.set(worldCaveatText(assumption), assumption);
-  }
-  for (const key of ["ignored", "renamed"] as const)
-    for (const column of race.orders[key]) totals[key].add(column);
+  for (const column of race.ignored) totals.ignored.add(column);
+  for (const column of race.orders.renamed) totals.renamed.add(column);
 };
 
 export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {

@@ -41,8 +41,13 @@ const LONG_OUTAGE = 65_000;
 /**
  * Returns the message delays and fault durations that the search will try. Those that the user has
  * not set are derived from the fault-free run, which must have been run with its `log` on.
+ * @param until the time after which no delay aims at the arrival of a message.
  */
-export const menusOf = (settings: Settings, { timers, choices, log }: Run): DurationMenus => {
+export const menusOf = (
+  settings: Settings,
+  { timers, choices, log }: Run,
+  until = Infinity,
+): DurationMenus => {
   const longest = settings.duration ?? MAX_TIMER;
   const lengths = lengthsAbove([...timers].filter((timer) => timer <= longest));
   // If `choices` is still open, the fault-free run ran out of events before its time was up, so the
@@ -54,6 +59,7 @@ export const menusOf = (settings: Settings, { timers, choices, log }: Run): Dura
 
   const arrivals = new Map<string, number[]>();
   for (const { host, time } of log!.entries.filter(({ kind }) => kind === "message")) {
+    if (time > until) break;
     const times = getOrCreate(arrivals, host!, () => []);
     if (times.at(-1) !== time) times.push(time);
   }
@@ -74,10 +80,15 @@ export const menusOf = (settings: Settings, { timers, choices, log }: Run): Dura
  * The menus for `w.races`, whose delays are short unless the user has set them. A long delay makes
  * the application time out and fail a request. No serial run does that, but it is no race.
  * @param span the ms that the requests take. One delay is longer, so that a request can overtake.
+ * @param lateFrom the time from which only late work goes on. No request is sent that late.
  */
-export const raceMenusOf = (settings: Settings, run: Run, span: number): DurationMenus => {
+export const raceMenusOf = (
+  settings: Settings,
+  run: Run,
+  { span, lateFrom }: { readonly span: number; readonly lateFrom: number },
+): DurationMenus => {
   const delays = [...JITTER, ...[justAbove(span)].filter((length) => length > JITTER[1])];
-  return menusOf({ ...settings, delays: settings.delays ?? delays }, run);
+  return menusOf({ ...settings, delays: settings.delays ?? delays }, run, lateFrom);
 };
 
 /**

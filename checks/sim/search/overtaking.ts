@@ -61,18 +61,22 @@ export const overtakingStrategy = (
   return headStart === undefined ? null : overtakeAfter(headStart, subject, servers);
 };
 
-/** Returns the strategy for one run: it sends a request late, and delays the next statement. */
+/**
+ * Returns the strategy for one run: it sends a request late, and delays the next statement.
+ * @param sendsLate if false, the request is sent on time, and only that statement is delayed.
+ */
 export const overtakeAfter = (
   headStart: Pick<Deviation, "site" | "value">,
   subject: Subject,
   servers: readonly string[],
+  sendsLate = true,
 ): ((run: () => Run) => ChoiceStrategy) => {
   let sentAt = Infinity;
   return (run) =>
     ({ name }) => {
       if (name === headStart.site) {
         sentAt = run().now + Number(headStart.value);
-        return headStart.value;
+        return sendsLate ? headStart.value : null;
       }
       if (run().now < sentAt || !isToServer(name, servers)) return null;
       sentAt = Infinity;

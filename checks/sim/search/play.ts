@@ -6,7 +6,12 @@
 import type { Cancellation } from "../../base/pacer.ts";
 import { audit } from "../guards/audit.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
-import { type ChoiceStrategy, FAULT_FREE, type RunSchedule } from "../kernel/choices.ts";
+import {
+  type ChoiceStrategy,
+  FAULT_FREE,
+  replayStrategy,
+  type RunSchedule,
+} from "../kernel/choices.ts";
 import { LATEST_TOKEN_VERSION } from "../kernel/compatibility.ts";
 import { enter } from "../kernel/context.ts";
 import { drive } from "../kernel/driver.ts";
@@ -100,7 +105,28 @@ export const untilStopped = <T>(work: Promise<T>): Promise<T | RunStopped> =>
  * may be called from the first choice on.
  * @throws RunStopped if the timeout or an interrupt ends the run.
  */
-export const play = async (
+export const play: typeof playUnjudged = async (subject, schedule, strategyOf, mode) => {
+  const result = await playUnjudged(subject, schedule, strategyOf, mode);
+  const { races: sender, checksRaces } = result.stage;
+  if (sender === null || !checksRaces || hasFailed(result) || sender.trial.kind === "patient")
+    return result;
+
+  // A watched run goes on for minutes. If it fails on the way, what it has seen until then counts.
+  const { wait } = await serialOracleOf(subject.settings).learnBackground(
+    sender.trial,
+    async (trial, seed) =>
+      (await playUnjudged(subject, { seed, trial }, () => FAULT_FREE)).stage.races?.watched ?? null,
+  );
+  // Only the first run of some requests, whose strategy has no state, can have missed their late work.
+  if (wait !== sender.lateWait) return play(subject, schedule, strategyOf, mode);
+  return isSerialTrial(sender.trial) ? result : judgeRace(subject, result);
+};
+
+const hasFailed = ({ run, property }: RunResult): boolean =>
+  run.problem !== null || property !== null;
+
+/** Like `play`, but does not compare the requests of `w.races` with their serial orders. */
+const playUnjudged = async (
   subject: Subject,
   {
     seed,
@@ -144,6 +170,8 @@ export const play = async (
       scheduler = new Scheduler(run, monitorOf(stage), settings);
       enter(stage.observer);
       stage.setUp();
+      if (stage.races !== null)
+        stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
       recording?.trackRequests();
       return true;
     });
@@ -175,7 +203,7 @@ export const play = async (
   if (abortedBy !== null) throw new RunStopped(abortedBy, subject, result);
   if (cancellation !== null && run.problem === null)
     throw new RunStopped(cancellation, subject, result);
-  return isComplete && property === null && stage.checksRaces ? judgeRace(subject, result) : result;
+  return result;
 };
 
 const monitorOf = (stage: Stage): Monitor => ({
@@ -195,15 +223,21 @@ const serialStrategy = (seed: number): ChoiceStrategy =>
 
 /** Compares a finished run with the serial orders of its requests. */
 const judgeRace = async (subject: Subject, result: RunResult): Promise<RunResult> => {
-  const sender = result.stage.races!;
-  if (isSerialTrial(sender.trial)) return result;
-
+  const { stage, schedule } = result;
   let failedSerial: RunResult | undefined;
-  const race = await serialOracleOf(subject.settings).judge(sender, async (trial, seed) => {
-    const serial = await play(subject, { seed, trial }, () => serialStrategy(seed));
-    if (serial.run.problem === null && serial.property === null) return serial.stage.races!.outcome;
-    failedSerial = serial;
-    return null;
+  const race = await serialOracleOf(subject.settings).judge({
+    sender: stage.races!,
+    seed: schedule.seed,
+    runSerial: async (trial, seed) => {
+      const serial = await play(subject, { seed, trial }, () => serialStrategy(seed));
+      if (!hasFailed(serial)) return serial.stage.races!.outcome;
+      failedSerial = serial;
+      return null;
+    },
+    reseed: async (seed) => {
+      const strategyOf = () => replayStrategy(schedule.deviations);
+      return (await playUnjudged(subject, { ...schedule, seed }, strategyOf)).stage.races!.outcome;
+    },
   });
   return { ...result, race, failedSerial, property: race.violation && RACES_PROPERTY };
 };

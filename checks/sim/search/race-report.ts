@@ -2,6 +2,7 @@
 import { groupedBy } from "../../base/collections.ts";
 import { grouped, nonEmptyTexts } from "../../base/text.ts";
 import type { WorldReport } from "../../results/world-report.ts";
+import { serviceLogOf } from "../app/service.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { trialText } from "../serial/trials.ts";
@@ -36,14 +37,23 @@ export const racesOf = (
 
 /** What a pass depends on. */
 export const raceAssumptions = (
-  { stage }: RunResult,
+  { faults }: RunCounts,
+  { stage, run }: RunResult,
   races: WorldReport["races"],
 ): readonly WorldAssumption[] => {
   if (races === undefined) return [];
   const { bodies, conflicts, pairs, quiet, retries } = stage.races!.settings;
-  const others = stage.servers.filter((server) => !stage.databases.includes(server));
+  const { servers, databases, redisServers } = stage;
+  const others = servers.filter((server) => ![...databases, ...redisServers].includes(server));
+  const { hostnames } = serviceLogOf(run);
+  const hosts = [...redisServers.map(({ name }) => name), ...hostnames];
   const candidates: readonly (WorldAssumption | false)[] = [
-    { kind: "visible-race", bodies },
+    hosts.length > 0
+      ? { kind: "visible-external-race", bodies, hosts }
+      : { kind: "visible-race", bodies },
+    hostnames.length > 0 && { kind: "idempotent-calls" },
+    redisServers.length > 0 && { kind: "unordered-redis" },
+    hosts.length > 0 && faults.size > 0 && { kind: "external-after-fault" },
     others.length > 0 && { kind: "ignored-servers", servers: others.map(({ name }) => name) },
     races.ignored.length > 0 && { kind: "ignored-columns", columns: races.ignored },
     races.renamed.length > 0 && { kind: "renamed-ids" },
@@ -74,6 +84,9 @@ export const raceVacuity = (totals: RunCounts, { stage }: RunResult): readonly s
     totals.doubts.size === 0 &&
       totals.writing === 0 &&
       "no request changed a table of w.postgres()",
+    totals.doubts.size === 0 &&
+      totals.admitted === 0 &&
+      "every request was turned away in every serial order: log in or create its data in `prepare`",
   ]);
   const isTooShort = ({ kind, key }: RaceTrial): boolean =>
     kind === "race" && totals.trials.get(key)! < MIN_RUNS;

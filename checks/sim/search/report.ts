@@ -139,7 +139,10 @@ const assumptionsOfSearch = (
   const { baseline, totals, search } = result;
   const isPass = conclusionOf(verdictOf(result)) === "passed";
   return [
-    ...joinAtomicStatements([...totals.assumptions.values(), ...raceAssumptions(baseline, races)]),
+    ...joinAtomicStatements([
+      ...totals.assumptions.values(),
+      ...raceAssumptions(totals, baseline, races),
+    ]),
     ...baseline.stage.servers.map(({ assumption }) => assumption),
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ].map(worldCaveatText);

@@ -15,7 +15,7 @@ import { betweenRuns } from "../kernel/driver.ts";
 import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { changedBuiltInCount, restoreBuiltIns } from "../modules/shared-objects.ts";
-import type { Overtaking, PairConflicts } from "../serial/conflicts.ts";
+import { type Overtaking, type PairConflicts, withLateOvertakings } from "../serial/conflicts.ts";
 import { sendingSite } from "../serial/sender.ts";
 import { playInProjectFolders } from "../world/project-folders.ts";
 import type { World } from "../world/world.ts";
@@ -85,7 +85,7 @@ export const calibrate = async (
   if (run.problem === null) validateNames(settings, hosts, stage.properties.declared);
 
   const { races } = stage;
-  const derived = races ? raceMenusOf(settings, run, races.span) : menusOf(settings, run);
+  const derived = races ? raceMenusOf(settings, run, races) : menusOf(settings, run);
   const subject = { world, settings, menus: derived, stopped, trial: races?.trial };
   return { subject, first };
 };
@@ -176,7 +176,9 @@ export class WorldSearcher {
     this.digest = result.run.digest;
     this.hasApps = result.run.hasApps;
     this.servers = result.stage.servers.map(({ name }) => name);
-    this.conflicts = result.race?.orders?.conflicts ?? null;
+    const conflicts = result.race?.orders?.conflicts ?? null;
+    this.conflicts =
+      conflicts && withLateOvertakings(conflicts, result.stage.races!.lateStatements);
     this.singles = branches.map(({ group }) => group);
     this.skipped = skipped.length;
     this.branches = [...branches, ...skipped];
@@ -291,11 +293,11 @@ export class WorldSearcher {
     const { seed } = this.subject.settings;
     if (job.kind === "directed") {
       for (const { late, delay } of job.overtakings) {
-        const headStart = { site: sendingSite(late), value: `${delay}` };
+        const headStart = { site: sendingSite(late ?? 0), value: `${delay}` };
         yield play(
           this.#jobSubject,
           { seed },
-          overtakeAfter(headStart, this.subject, this.servers),
+          overtakeAfter(headStart, this.subject, this.servers, late !== null),
         );
       }
       return;

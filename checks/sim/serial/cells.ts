@@ -13,11 +13,20 @@ export interface TableCell {
 export interface FlatRow {
   readonly table: string;
   readonly cells: readonly TableCell[];
+  /** Set for an *external* row, which stands for a call of an outside service or for data in Redis. */
+  readonly origin?: "call" | "redis";
+  readonly redis?: {
+    readonly key: string;
+    readonly type: string;
+    readonly expires: boolean;
+    /** Identifies the key, or the field of a hash. */
+    readonly slot: string;
+  };
 }
 
-/** Whether a name is that of a table or column, or of a part of it. */
+/** Whether a name is that of a table, column, host, key or path, or of a part of it. */
 export const isPartOf = (name: string, whole: string): boolean =>
-  name === whole || name.startsWith(`${whole}.`);
+  name === whole || (name.startsWith(whole) && ".:/".includes(name[whole.length]!));
 
 export const flattenRows = (
   tables: Iterable<readonly [string, readonly object[]]>,
@@ -55,4 +64,36 @@ export const columnValuesOf = (rows: readonly FlatRow[]): ColumnValues => {
     increase(counts, bareValue(cell));
   }
   return columns;
+};
+
+/** The difference of two multisets of rows. Their values are compared after `mask`. */
+export const rowsNotIn = (
+  rows: readonly FlatRow[],
+  others: readonly FlatRow[],
+  mask = (json: string): string => json,
+): readonly FlatRow[] => {
+  const keyOf = ({ table, cells }: FlatRow): string =>
+    `${table} ${cells.map(({ name, json }) => `${name}=${mask(json)}`).join()}`;
+  return unmatchedRows(rows, rows.map(keyOf), others.map(keyOf));
+};
+
+/** The rows that only one of two states has. */
+export const changedRows: typeof rowsNotIn = (before, after, mask) => [
+  ...rowsNotIn(before, after, mask),
+  ...rowsNotIn(after, before, mask),
+];
+
+/** The rows that are left once each of the keys `others` has been matched with one of their `keys`. */
+export const unmatchedRows = <Row>(
+  rows: readonly Row[],
+  keys: readonly string[],
+  others: readonly string[],
+): readonly Row[] => {
+  const left = new Map<string, number>();
+  for (const key of others) increase(left, key);
+  return rows.filter((_, at) => {
+    const count = left.get(keys[at]!) ?? 0;
+    left.set(keys[at]!, count - 1);
+    return count <= 0;
+  });
 };

@@ -17,8 +17,8 @@ export interface TimedStatement {
 
 /** One request of a pair is sent late, and the other's next statement waits until it is done. */
 export interface Overtaking {
-  /** The index of the late request in its pair. */
-  readonly late: number;
+  /** The index of the late request in its pair; null if only the statement at `delay` waits. */
+  readonly late: number | null;
   readonly delay: number;
 }
 
@@ -49,6 +49,24 @@ export const findPairConflicts = (
   return {
     isIndependent: conflicting.every(({ length }) => length === 0),
     overtakings: candidates.toSorted((a, b) => a.rank - b.rank),
+  };
+};
+
+/**
+ * Adds an overtaking for each write of late work, which the serial runs do not show side by side.
+ * @param statements the late statements of the pair's fault-free run.
+ */
+export const withLateOvertakings = (
+  conflicts: PairConflicts,
+  statements: Statements,
+): PairConflicts => {
+  const [first, ...rest] = statements
+    .filter(isWrite)
+    .map(({ time }) => ({ late: null, delay: time - 1.5 * LATENCY }));
+  if (first === undefined) return conflicts;
+  return {
+    isIndependent: false,
+    overtakings: [...conflicts.overtakings.toSpliced(1, 0, first), ...rest],
   };
 };
 

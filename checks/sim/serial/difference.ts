@@ -1,6 +1,6 @@
 /** Finds and words the rows in which a run differs from a serial order. */
-import { increase } from "../../base/collections.ts";
 import { counted, listed, truncated } from "../../base/text.ts";
+import { unmatchedRows } from "./cells.ts";
 import type { GeneratedColumns, MaskedCell, MaskedRow } from "./generated.ts";
 import { canonicalRowKeys, maskedRowKey } from "./renaming.ts";
 
@@ -52,8 +52,8 @@ const withParents = (rows: Rows, { keys }: GeneratedColumns): Rows => {
 
 const compare = (actual: Rows, serial: Rows, keysOf: (rows: Rows) => readonly string[]) => {
   const [actualKeys, serialKeys] = [keysOf(actual), keysOf(serial)];
-  const extra = unmatched(actual, actualKeys, serialKeys);
-  const missing = unmatched(serial, serialKeys, actualKeys);
+  const extra = unmatchedRows(actual, actualKeys, serialKeys);
+  const missing = unmatchedRows(serial, serialKeys, actualKeys);
 
   return [...new Set([...extra, ...missing].map(({ table }) => table))].flatMap((table) => {
     const ofTable = (rows: Rows) => rows.filter((row) => row.table === table);
@@ -61,19 +61,12 @@ const compare = (actual: Rows, serial: Rows, keysOf: (rows: Rows) => readonly st
   });
 };
 
-const unmatched = (rows: Rows, keys: readonly string[], others: readonly string[]): Rows => {
-  const left = new Map<string, number>();
-  for (const key of others) increase(left, key);
-  return rows.filter((_, at) => {
-    const count = left.get(keys[at]!) ?? 0;
-    left.set(keys[at]!, count - 1);
-    return count <= 0;
-  });
-};
-
 /** Pairs each extra row with the most similar missing row, and lists the rest as they are. */
 const describeTable = (table: string, extra: Rows, missing: MaskedRow[], size: number) => {
-  const count = extra.length === missing.length ? null : `${counted(size, "row")} in ${table}`;
+  const { origin } = extra[0] ?? missing[0]!;
+  const noun = origin === "redis" ? "value" : (origin ?? "row");
+  const total = `${counted(size, noun)} ${origin === "call" ? "to" : "in"} ${table}`;
+  const count = extra.length === missing.length ? null : total;
   const difference = (line: string, phrase = `other references in ${table}`): RowDifference => ({
     table,
     phrase: count ?? phrase,
@@ -83,7 +76,7 @@ const describeTable = (table: string, extra: Rows, missing: MaskedRow[], size: n
   const differences = extra.map((row) => {
     missing.sort((a, b) => changedNames(row, a).length - changedNames(row, b).length);
     const other = missing.shift();
-    if (other === undefined) return difference(`has the extra row ${rowText(row.cells)}`);
+    if (other === undefined) return difference(`has the extra ${noun} ${rowText(row.cells)}`);
 
     const names = changedNames(row, other);
     if (names.length === 0)

@@ -1,7 +1,8 @@
 /**
  * Tells generated values from data. A value is *volatile* if it changes when a serial run is
  * repeated at another time and with other random numbers. Volatile ids, and the ids that sequences
- * hand out, are renamed (`renaming.ts`). Other volatile values, such as times, are ignored.
+ * hand out, are renamed (`renaming.ts`). Other volatile values, such as times, are ignored, but
+ * the text around them is not (`skeletons.ts`).
  */
 import { getOrCreate } from "../../base/collections.ts";
 import {
@@ -11,6 +12,7 @@ import {
   type FlatRow,
   type TableCell,
 } from "./cells.ts";
+import { learnSkeleton, type Skeleton } from "./skeletons.ts";
 import type { TableContents } from "./tables.ts";
 
 /** The rows after some requests, and the values that their run had before its first request. */
@@ -25,6 +27,9 @@ export interface GeneratedColumns {
   readonly volatile: ReadonlyMap<string, ReadonlySet<string>>;
   /** Maps each column that holds ids from a sequence to the column that draws them. */
   readonly sequences: ReadonlyMap<string, string>;
+  /** The part of `sequences` that a key or the name of a column confirms. */
+  readonly certainSequences: ReadonlyMap<string, string>;
+  readonly skeletons: ReadonlyMap<string, Skeleton | null>;
 }
 
 export interface MaskedCell extends TableCell {
@@ -45,6 +50,8 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** Matches `order_id`, `orderIds.*` and `order.id` at the end of a name, and captures `order`. */
 const REFERENCE = /([^.]*)(?:[._]id|Id|ID)(?:s\.\*)?$/;
 
+export const isNamedLikeId = (column: string): boolean => REFERENCE.test(column);
+
 /**
  * Returns one result for each guess at the references that have no foreign key, the likeliest first.
  * @param repeats for each serial order, the results of its repeated runs.
@@ -55,7 +62,12 @@ export const findGenerated = (
 ): readonly GeneratedColumns[] => {
   const values = repeats.map((runs) => runs.map(({ rows }) => columnValuesOf(rows)));
   const volatile = findVolatile(values);
-  return findSequences(values.flat(), keys).map((sequences) => ({ keys, volatile, sequences }));
+  const skeletons = new Map(
+    [...volatile.keys()].map((column) => [column, learnSkeleton(column, values)]),
+  );
+  const certainSequences = findSequences(values.flat(), keys, true)[0]!;
+  const common = { keys, volatile, skeletons, certainSequences };
+  return findSequences(values.flat(), keys, false).map((sequences) => ({ ...common, sequences }));
 };
 
 const findVolatile = (repeats: readonly (readonly ColumnValues[])[]) => {
@@ -77,14 +89,18 @@ const findVolatile = (repeats: readonly (readonly ColumnValues[])[]) => {
   return volatile;
 };
 
-const findSequences = (runs: readonly ColumnValues[], keys: TableContents["keys"]) => {
+const findSequences = (
+  runs: readonly ColumnValues[],
+  keys: TableContents["keys"],
+  needsName: boolean,
+) => {
   const sources = [...keys].flatMap(([column, { hasSequence, parent }]) =>
     hasSequence && parent === null ? [column] : [],
   );
   let guesses = [new Map(sources.map((column) => [column, column]))];
   for (const column of new Set(runs.flatMap((run) => [...run.keys()]))) {
     if (sources.includes(column) || keys.get(column)?.parent) continue;
-    const extended = guessSources(column, sources, runs).flatMap((source) =>
+    const extended = guessSources(column, sources, runs, needsName).flatMap((source) =>
       guesses.map((guess) => new Map(guess).set(column, source)),
     );
     if (extended.length > 0) guesses = extended.slice(0, MAX_GUESSES);
@@ -105,6 +121,7 @@ const guessSources = (
   column: string,
   sources: readonly string[],
   runs: readonly ColumnValues[],
+  needsName: boolean,
 ) => {
   const noun = REFERENCE.exec(column)?.[1];
   if (noun === undefined) return [];
@@ -119,6 +136,7 @@ const guessSources = (
   const named = fitting.find((source) => lettersOf(source).includes(lettersOf(noun)));
   const foreign = fitting.filter((source) => !column.startsWith(`${tableOf(source)}.`));
   if (named !== undefined) return [named];
+  if (needsName) return [];
   return foreign.length > 0 ? foreign : fitting;
 };
 
@@ -130,7 +148,7 @@ const guessSources = (
  */
 export const maskRows = (
   { rows, before }: RowsAfter,
-  { keys, volatile, sequences }: GeneratedColumns,
+  { keys, volatile, sequences, skeletons }: GeneratedColumns,
   keepsOldIds = false,
 ): readonly MaskedRow[] => {
   const keyValues = new Set(
@@ -149,12 +167,14 @@ export const maskRows = (
     if (volatile.get(column)?.has(value) !== false) return { ...cell, text: json };
 
     const age = isOld ? "old" : "new";
-    if (TIME.test(value)) return { ...cell, text: "any", isIgnored: true };
+    const skeleton = skeletons.get(column)?.(value) ?? "*";
+    const stablePart = skeleton === "*" ? "" : ` ${skeleton}`;
+    if (TIME.test(value)) return { ...cell, text: `any${stablePart}`, isIgnored: true };
     if (UUID.test(value) || keyValues.has(value))
       return { ...cell, text: isOld && keepsOldIds ? json : age, id: value };
     // A decimal is quoted only if a double would round it, which may differ from run to run.
     const isText = json.startsWith('"') && !/^-?\d+\.\d+$/.test(value);
-    return { ...cell, text: isText ? age : "any", isIgnored: true };
+    return { ...cell, text: isText ? age + stablePart : "any", isIgnored: true };
   };
-  return rows.map(({ table, cells }) => ({ table, cells: cells.map(mask) }));
+  return rows.map((row) => ({ ...row, cells: row.cells.map(mask) }));
 };

@@ -22,7 +22,7 @@ export interface RaceOptions {
   readonly retries?: readonly string[];
   /** Whether to compare the bodies of the responses too. Default: false. */
   readonly bodies?: boolean;
-  /** The tables and columns not to compare, such as `audit_log` or `users.last_seen`. */
+  /** What not to compare, such as `audit_log`, `users.seen`, `redis:stats` or `api.test/events`. */
   readonly ignore?: readonly string[];
   /** The statuses that may refuse a request that has no effect. Default: 409, 412, 423 and 429. */
   readonly conflicts?: readonly number[];

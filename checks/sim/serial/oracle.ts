@@ -1,95 +1,184 @@
-/** Judges the runs of a search by their serial orders, each of which it runs when first needed. */
+/**
+ * Judges the runs of a search by their serial orders, each of which it runs when first needed. A
+ * run is compared once its requests count as finished, and again after their late work, if any.
+ */
 import { getOrCreate, range } from "../../base/collections.ts";
 import { listed } from "../../base/text.ts";
 import { createTrial, type RaceTrial } from "../kernel/trial.ts";
+import { BackgroundWork, hasJobWrites, type WatchedRun } from "./background.ts";
 import type { RaceSender, TrialOutcome } from "./sender.ts";
 import { type RaceViolation, SerialOrders, type SerialRuns } from "./serial-orders.ts";
 import { SERIAL_REPEATS } from "./trials.ts";
 
 const UNREAD = "a run ended before its tables could be read";
 
+/** How often each serial order is run to find a rare event, such as a sampled log entry. */
+const CHANCE_REPEATS = 24;
+
 export interface RaceJudgement {
   readonly orders: SerialOrders | null;
+  /** The tables and columns with values that were not compared. */
+  readonly ignored: readonly string[];
   /** Why the run neither passes nor fails; otherwise null. */
   readonly doubt: string | null;
   readonly violation: RaceViolation | null;
 }
 
-/** Runs requests in a serial order, such as `serial a+b`. Returns null if that run fails. */
-type RunSerial = (trial: RaceTrial, seed: number) => Promise<TrialOutcome | null>;
+/** A finished run, with the means to make others. Their outcomes are null if they fail. */
+interface JudgedRun {
+  readonly sender: RaceSender;
+  readonly seed: number;
+  /** Runs requests in a serial order, such as `serial a+b`. */
+  readonly runSerial: (trial: RaceTrial, seed: number) => Promise<TrialOutcome | null>;
+  /** Runs the same schedule with other random numbers. */
+  readonly reseed: (seed: number) => Promise<TrialOutcome | null>;
+}
+
+type Watch = (trial: RaceTrial, seed: number) => Promise<WatchedRun | null>;
+
+const seedsUpTo = (last: number): readonly number[] => range(last).map((at) => at + 1);
+
+const requestsKey = ({ names }: RaceTrial): string => [...new Set(names)].toSorted().join("+");
 
 class Oracle {
   readonly #outcomes = new Map<string, TrialOutcome>();
   readonly #orders = new Map<string, SerialOrders>();
+  readonly #watched = new Map<string, WatchedRun | null>();
+  readonly #backgrounds = new Map<string, BackgroundWork>();
+  /** The violations that have recurred with other random numbers. */
+  readonly #confirmed = new Set<string>();
 
-  async judge(sender: RaceSender, runSerial: RunSerial): Promise<RaceJudgement> {
-    const { outcome } = sender;
-    let judgement!: RaceJudgement;
-    for (const repeats of SERIAL_REPEATS) {
-      const orders = await this.#ordersOf(sender, repeats, runSerial);
-      if (orders === null || outcome === null) return { orders, doubt: UNREAD, violation: null };
-
-      const { doubt } = orders;
-      judgement = { orders, doubt, violation: doubt === null ? orders.violationIn(outcome) : null };
-      if (judgement.violation === null) return judgement;
-    }
-    const doubt = await this.#findLateWork(sender, judgement, runSerial);
-    return doubt === null ? judgement : { ...judgement, doubt, violation: null };
+  /** The background work of a trial; undefined before `learnBackground`. */
+  backgroundOf(trial: RaceTrial): BackgroundWork | undefined {
+    return this.#backgrounds.get(requestsKey(trial));
   }
 
-  /**
-   * Returns advice if unfinished background work may explain a violation, and otherwise null. A
-   * serial run lasts longer than a concurrent one, so such work may finish in only one of them.
-   */
-  async #findLateWork(
-    { trial }: RaceSender,
-    { orders, violation }: RaceJudgement,
-    runSerial: RunSerial,
-  ) {
-    const { tables } = violation!;
-    if (tables.length === 0) return null;
+  async learnBackground(trial: RaceTrial, watch: Watch): Promise<BackgroundWork> {
+    const known = this.backgroundOf(trial);
+    if (known !== undefined) return known;
 
-    const unusedSeed = SERIAL_REPEATS[1] + 1;
-    const late: string[] = [];
-    for (const [at, name] of trial.names.entries()) {
-      const outcome = await this.#outcomeOf(createTrial("patient", [name]), unusedSeed, runSerial);
-      if (outcome === null) return UNREAD;
-      late.push(...orders!.lateTablesIn(outcome, at));
-    }
-    return tables.every((table) => late.includes(table))
-      ? `work on ${listed(tables)} goes on after it counts as finished: raise \`quiet\``
-      : null;
+    const watchOnce = async (names: readonly string[], seed: number) => {
+      const watched = createTrial("patient", names);
+      const key = `${seed}; ${watched.key}`;
+      if (!this.#watched.has(key)) this.#watched.set(key, await watch(watched, seed));
+      return [this.#watched.get(key)!].filter((run) => run !== null);
+    };
+    const idle = await watchOnce([], 1);
+    if (idle.some(hasJobWrites)) idle.push(...(await watchOnce([], 2)));
+    const patient: WatchedRun[] = [];
+    for (const name of new Set(trial.names)) patient.push(...(await watchOnce([name], 1)));
+
+    const background = new BackgroundWork(idle, patient);
+    this.#backgrounds.set(requestsKey(trial), background);
+    return background;
   }
 
-  async #outcomeOf(trial: RaceTrial, seed: number, runSerial: RunSerial) {
+  async judge(run: JudgedRun): Promise<RaceJudgement> {
+    const { outcome, trial } = run.sender;
+    const [first, all] = SERIAL_REPEATS.map(seedsUpTo);
+    const suspicion = await this.#compare(run, outcome, first!);
+    if (suspicion.violation === null) return suspicion;
+
+    const judgement = await this.#compare(run, outcome, all!);
+    const key = `${run.seed}; ${trial.key}; ${judgement.violation?.sentence}`;
+    if (judgement.violation === null || this.#confirmed.has(key)) return judgement;
+
+    const reseeded = await this.#compare(run, await run.reseed(run.seed === 1 ? 2 : 1), all!);
+    if (reseeded.violation !== null) {
+      this.#confirmed.add(key);
+      return judgement;
+    }
+
+    // The difference depends on random numbers, so a serial run may show it too.
+    const withOwnSeed = await this.#compare(run, outcome, [...all!, run.seed]);
+    if (withOwnSeed.violation === null && withOwnSeed.doubt === null) return withOwnSeed;
+    return this.#compare(run, outcome, [...seedsUpTo(CHANCE_REPEATS), run.seed]);
+  }
+
+  /** Compares an outcome with the serial runs that have certain seeds. */
+  async #compare(
+    run: JudgedRun,
+    outcome: TrialOutcome | null,
+    seeds: readonly number[],
+  ): Promise<RaceJudgement> {
+    const background = this.backgroundOf(run.sender.trial)!;
+    const { wait, imminent, endless } = background;
+    const orders = await this.#ordersOf(run, seeds, false);
+    const late = orders && wait > 0 ? await this.#ordersOf(run, seeds, true) : undefined;
+    if (orders === null || late === null || outcome === null)
+      return { orders, ignored: [], doubt: UNREAD, violation: null };
+
+    const conclude = (doubt: string | null, violation: RaceViolation | null): RaceJudgement => {
+      const ignored = [...orders.ignored, ...(late?.ignored ?? [])];
+      return { orders, ignored, doubt, violation };
+    };
+    const violation = orders.violationIn(outcome);
+    const isRareEvent = seeds.length > SERIAL_REPEATS[1] && violation === null;
+    if (orders.doubt !== null && !isRareEvent) return conclude(orders.doubt, null);
+
+    // A serial run lasts longer than a concurrent one, so late work may finish in only one of them.
+    const { tables = [] } = violation ?? {};
+    const isUnfinished = tables.length > 0 && tables.every((table) => imminent.has(table));
+    if (violation !== null && !isUnfinished) return conclude(null, violation);
+
+    const lateViolation = late?.violationIn(atEnd(outcome)) ?? null;
+    if (
+      lateViolation === null &&
+      tables.some((table) => endless.has(table) || late?.ignored.has(table))
+    )
+      return conclude(
+        `work on ${listed(tables)} goes on after it counts as finished: raise \`quiet\``,
+        null,
+      );
+    return conclude(null, lateViolation);
+  }
+
+  /** @param isLate whether the rows after late work count, also those of the first request alone. */
+  async #outcomeOf(
+    run: JudgedRun,
+    names: readonly string[],
+    seed: number,
+    isLate: boolean,
+  ): Promise<TrialOutcome | null> {
+    const trial = createTrial("serial", names);
     const key = `${seed}; ${trial.key}`;
-    const outcome = this.#outcomes.get(key) ?? (await runSerial(trial, seed));
-    if (outcome !== null) this.#outcomes.set(key, outcome);
-    return outcome;
+    const outcome = this.#outcomes.get(key) ?? (await run.runSerial(trial, seed));
+    if (outcome === null) return null;
+    this.#outcomes.set(key, outcome);
+    if (!isLate) return outcome;
+
+    const final = atEnd(outcome);
+    if (names.length === 1) return final;
+    const alone = await this.#outcomeOf(run, names.slice(0, 1), seed, true);
+    return alone && { ...final, states: final.states.with(1, alone.states[1]!) };
   }
 
-  async #ordersOf({ trial, settings }: RaceSender, repeats: number, runSerial: RunSerial) {
-    const { names } = trial;
-    const forward = range(names.length);
+  async #ordersOf(run: JudgedRun, seeds: readonly number[], isLate: boolean) {
+    const { trial, settings } = run.sender;
+    const forward = range(trial.names.length);
     const serial: SerialRuns[] = [];
 
-    for (const order of [forward, forward.toReversed()].slice(0, names.length)) {
-      const serialTrial = createTrial(
-        "serial",
-        order.map((at) => names[at]!),
-      );
+    for (const order of [forward, forward.toReversed()].slice(0, forward.length)) {
+      const names = order.map((at) => trial.names[at]!);
       const outcomes: TrialOutcome[] = [];
-      for (let seed = 1; seed <= repeats; seed++) {
-        const outcome = await this.#outcomeOf(serialTrial, seed, runSerial);
+      for (const seed of seeds) {
+        const outcome = await this.#outcomeOf(run, names, seed, isLate);
         if (outcome === null) return null;
         outcomes.push(outcome);
       }
       serial.push({ order, outcomes });
     }
-    const create = () => new SerialOrders(trial, settings, serial);
-    return getOrCreate(this.#orders, `${repeats}; ${trial.key}`, create);
+    const create = () =>
+      new SerialOrders(trial, settings, serial, this.backgroundOf(trial)!, isLate);
+    return getOrCreate(this.#orders, `${seeds.join()}; ${isLate}; ${trial.key}`, create);
   }
 }
+
+/** Replaces the last state of an outcome by that after its late work. */
+const atEnd = (outcome: TrialOutcome): TrialOutcome => {
+  const { late, states } = outcome;
+  return late ? { ...outcome, states: states.with(-1, late.rows), clock: late.clock } : outcome;
+};
 
 const bySearch = new WeakMap<object, Oracle>();
 

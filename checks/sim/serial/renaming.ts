@@ -34,6 +34,10 @@ export const canonicalRowKeys = (rows: readonly MaskedRow[]): readonly string[] 
   return rows.map((row) => maskedRowKey(row, ({ id }) => colours.get(id!)));
 };
 
+/** Whether the rows of several runs are equal up to a renaming. */
+export const haveSameForm = (runs: readonly (readonly MaskedRow[])[]): boolean =>
+  new Set(runs.map((rows) => canonicalRowKeys(rows).toSorted().join("\n"))).size === 1;
+
 /** Splits the ids of each colour by the rows that they occur in, until no colour splits. */
 const refine = (rows: readonly MaskedRow[], colours: Colours): Colours => {
   const uses = new Map<string, string[]>();

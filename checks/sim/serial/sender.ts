@@ -1,37 +1,44 @@
 /** The client of `w.races` in one run. It sends the run's requests, and records their effects. */
-import { unknownName } from "../../base/names.ts";
 import { isWhole } from "../../base/options.ts";
 import type { Application } from "../app/application.ts";
+import type { AppResponse } from "../app/options.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { isDelay, LATENCY } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { footprintListeners } from "../postgres/footprints.ts";
-import type { RealHost } from "../servers/host.ts";
-import { type FlatRow, flattenRows, isPartOf } from "./cells.ts";
+import { takeReadKeys } from "../redis/real/snapshot.ts";
+import type { WatchedRun } from "./background.ts";
+import type { FlatRow } from "./cells.ts";
 import type { TimedStatement } from "./conflicts.ts";
 import type { RaceOptions, RaceRequest } from "./options.ts";
-import { mergeContents, type TableContents, TableReader } from "./tables.ts";
+import { isIndefinite, type RaceReply } from "./replies.ts";
+import { type ComparedServers, StateReader } from "./state-reader.ts";
+import type { TableContents } from "./tables.ts";
 import type { RunClock } from "./times.ts";
-import { assertRequests, type RaceSettings, raceSettingsOf, trialsOf } from "./trials.ts";
+import {
+  assertRequests,
+  DEFAULT_QUIET,
+  type RaceSettings,
+  raceSettingsOf,
+  trialsOf,
+} from "./trials.ts";
 
 /** The virtual ms after which a request counts as unanswered, from the end of the last fault. */
 const PATIENCE = 60_000;
 /** How often the tables may change after a reply, each time within the option `quiet`. */
 const MAX_WAITS = 8;
-/** The wait for late background work, in multiples of `quiet`: about as long as a serial run. */
-const LATE_WAITS = 4;
+/** When a patient run reads the rows, in multiples of `quiet`. The first outlasts a serial run. */
+const WATCH_TIMES = [6, 14, 30, 60, 120, 250];
+/** From its second reading on, a patient run ends once it has waited for this many steps. */
+const WATCH_STEPS = 1_000;
 const MAX_RETRIES = 4;
 /** The most sending times that the search tries for each request of a pair. */
 const MAX_HEAD_STARTS = 100;
 /** Repeats of a serial run start this many ms apart, which changes each part of a time of day. */
 const CLOCK_SHIFT = 3_661_001;
-
-export interface RaceReply {
-  /** 0 if there was no reply. */
-  readonly status: number;
-  readonly body?: unknown;
-}
+/** The shifts repeat after this many seeds, so that a large seed gives a plausible date. */
+const CLOCK_SHIFTS = 1_000;
 
 /** The replies and rows that a run's requests have led to. It is plain data, and outlives the run. */
 export interface TrialOutcome {
@@ -41,6 +48,10 @@ export interface TrialOutcome {
   readonly keys: TableContents["keys"];
   /** In a serial run, the SQL that has followed each request. */
   readonly statements: readonly (readonly TimedStatement[])[];
+  /** The keys of Redis that were read between each state and the next. */
+  readonly readKeys: readonly (readonly string[])[];
+  /** The rows after the wait for late work, if the requests have any. */
+  readonly late?: { readonly rows: readonly FlatRow[]; readonly clock: RunClock };
   readonly hadFault: boolean;
   readonly clock: RunClock;
 }
@@ -54,14 +65,21 @@ export class RaceSender {
   readonly trial: RaceTrial;
   /** Null until the requests are over, and if the tables could not be read. */
   outcome: TrialOutcome | null = null;
+  /** What a patient run has seen so far. */
+  watched: WatchedRun | null = null;
+  /** The ms to wait for late work, after the requests count as finished. */
+  lateWait = 0;
+  /** The virtual time at which that wait begins, and the SQL from then on. */
+  lateFrom = Infinity;
+  lateStatements: readonly TimedStatement[] = [];
   isDone = false;
   /** The ms from the first request to the last reply. */
   span = 0;
   readonly #run: Run;
   readonly #app: Application;
   readonly #requests: Readonly<Record<string, RaceRequest<unknown>>>;
-  #readers: readonly TableReader[] = [];
-  #keys: TableContents["keys"] = new Map();
+  #servers!: ComparedServers;
+  #reader!: StateReader;
   #process!: Incarnation;
   #prepared: unknown;
 
@@ -93,13 +111,18 @@ export class RaceSender {
   }
 
   /** Completes the declaration, once the world has all its hosts. */
-  attach(databases: readonly RealHost[]): void {
-    this.#readers = databases.map((host) => new TableReader(host, databases.length > 1));
+  attach(servers: ComparedServers): void {
+    this.#servers = servers;
+    this.#reader = new StateReader(servers, this.settings.ignore, Object.keys(this.#requests));
     for (const machine of this.#run.machines.values()) machine.clockOffset += this.#clockShift;
   }
 
   get #clockShift(): number {
-    return isSerialTrial(this.trial) ? (this.#run.seed - 1) * CLOCK_SHIFT : 0;
+    return isSerialTrial(this.trial) ? ((this.#run.seed - 1) % CLOCK_SHIFTS) * CLOCK_SHIFT : 0;
+  }
+
+  get #clock(): RunClock {
+    return { shift: this.#clockShift, length: this.#hadFault ? Infinity : this.#run.now };
   }
 
   get #hadFault(): boolean {
@@ -111,36 +134,70 @@ export class RaceSender {
     const { kind, names } = this.trial;
     run.choices.isQuiet = true;
     run.setUpUntil = Infinity;
-    const states = [await this.#settle()];
+    const initial = await this.#read();
+    const states = [await this.#settle(initial)];
+    this.#takeReadKeys();
     run.choices.isQuiet = false;
     run.setUpUntil = run.now;
 
+    const readKeys: (readonly string[])[] = [];
+    const recordState = async (): Promise<void> => {
+      states.push(await this.#settle(await this.#read()));
+      readKeys.push(this.#takeReadKeys());
+    };
     const replies: RaceReply[] = [];
     const statements: (readonly TimedStatement[])[] = [];
     if (kind === "retry") replies.push(await this.#retry(names[0]!));
     else if (kind === "race") replies.push(...(await this.#race(names)));
     else
       for (const [turn, name] of names.entries()) {
-        if (turn > 0) states.push(await this.#settle());
+        if (turn > 0) await recordState();
         statements.push(this.#recordStatements());
         replies.push(await this.#send(name, turn));
       }
     this.span = run.now - run.setUpUntil;
-    if (kind === "patient")
-      await this.#wait(LATE_WAITS * this.settings.quiet, "have waited for late work");
-    states.push(await this.#settle());
-
+    if (names.length > 0) await recordState();
     if (!states.every((rows) => rows !== null)) return null;
-    const clock = { shift: this.#clockShift, length: this.#hadFault ? Infinity : run.now };
-    return { replies, states, statements, clock, keys: this.#keys, hadFault: this.#hadFault };
+
+    const { keys } = this.#reader;
+    const outcome = { replies, states, statements, readKeys, keys, clock: this.#clock };
+    if (kind === "patient") await this.#watch(initial ?? states[0]!, states.at(-1)!);
+    else if (this.lateWait > 0) {
+      this.lateFrom = run.now;
+      this.lateStatements = this.#recordStatements(run.setUpUntil);
+      await this.#wait(this.lateWait, "have waited for late work");
+      const rows = await this.#settle(await this.#read());
+      return rows && { ...outcome, hadFault: this.#hadFault, late: { rows, clock: this.#clock } };
+    }
+    return { ...outcome, hadFault: this.#hadFault };
   }
 
-  /** Returns a list that collects the statements from now until the next call. */
-  #recordStatements(): readonly TimedStatement[] {
+  /** Reads the rows at fixed times after the sending, so that patient runs can be compared. */
+  async #watch(initial: readonly FlatRow[], settled: readonly FlatRow[]): Promise<void> {
     const run = this.#run;
-    const start = run.now;
+    const { steps, setUpUntil } = run;
+    const unit = Math.max(this.settings.quiet, DEFAULT_QUIET);
+    this.watched = { initial, settled, later: new Map(), keys: this.#reader.keys };
+
+    for (const [at, multiple] of WATCH_TIMES.entries()) {
+      const rest = setUpUntil + multiple * unit - run.now;
+      if (rest < 2 * unit) continue;
+      await this.#wait(rest, "have waited for late work");
+      const rows = await this.#read();
+      if (rows !== null) this.watched.later.set(multiple * unit, rows);
+      if (at > 0 && run.steps - steps > WATCH_STEPS) return;
+    }
+  }
+
+  #takeReadKeys(): readonly string[] {
+    return this.#servers.redisServers.flatMap(takeReadKeys);
+  }
+
+  /** Returns a list that collects the statements from now until the next call, timed from `start`. */
+  #recordStatements(start = this.#run.now): readonly TimedStatement[] {
+    const run = this.#run;
     const statements: TimedStatement[] = [];
-    for (const { host } of this.#readers)
+    for (const host of this.#servers.databases)
       footprintListeners.set(host, (footprint) => {
         statements.push({ time: run.now - start, footprint });
       });
@@ -174,8 +231,8 @@ export class RaceSender {
    */
   #headStarts(): readonly number[] {
     const { reach, now } = this.#run;
-    const delays = this.#readers
-      .flatMap(({ host }) => reach.arrivals.get(host.name) ?? [])
+    const delays = [...this.#servers.databases, ...this.#servers.redisServers]
+      .flatMap((host) => reach.arrivals.get(host.name) ?? [])
       .flatMap((arrival) => [5, 3, 1].map((hops) => Math.floor(arrival - now - hops * LATENCY)));
     return [...new Set(delays)].filter((delay) => delay > LATENCY).slice(0, MAX_HEAD_STARTS);
   }
@@ -216,7 +273,12 @@ export class RaceSender {
       process.refuse(
         `w.races: ${name} must return its response, as (client) => client.get("/") does`,
       );
-    return { status: reply.status, body: JSON.parse(JSON.stringify(reply.body ?? null)) };
+
+    const { status } = reply;
+    const target = (reply as Partial<AppResponse>).headers?.["location"];
+    const location = status >= 300 && status < 400 && target?.replace(/^\w+:\/\/[^/]*/, "");
+    const body: unknown = JSON.parse(JSON.stringify(reply.body ?? null));
+    return { status, body, ...(location && { location }) };
   }
 
   /** The ms until all delays and faults so far are over. */
@@ -224,14 +286,18 @@ export class RaceSender {
     return Math.max(0, this.#run.quietAt - this.#run.now);
   }
 
-  /** Waits until the tables have stopped changing, and returns their rows. */
-  async #settle(): Promise<readonly FlatRow[] | null> {
+  /**
+   * Waits until PostgreSQL's tables have stopped changing, and returns all rows. External rows do
+   * not prolong the wait, since keys expire and heartbeats never end.
+   */
+  async #settle(current: readonly FlatRow[] | null): Promise<readonly FlatRow[] | null> {
     const run = this.#run;
     const { quiet } = this.settings;
-    let rows = await this.#read();
+    let rows = current;
+    const tablesText = () => JSON.stringify(rows?.filter(({ origin }) => origin === undefined));
 
     for (let waits = 0; waits < MAX_WAITS; waits++) {
-      const before = JSON.stringify(rows);
+      const before = tablesText();
       await this.#wait(quiet, "have waited for background work");
       // Delays of a job that polls would never end, so the rest of this wait has none.
       const { isQuiet } = run.choices;
@@ -241,37 +307,17 @@ export class RaceSender {
       run.choices.isQuiet = isQuiet;
 
       rows = await this.#read();
-      if (rows !== null && JSON.stringify(rows) === before) return rows;
+      if (rows !== null && tablesText() === before) return rows;
     }
     run.assume({ kind: "changing-tables" });
     return rows;
   }
 
-  async #read(): Promise<readonly FlatRow[] | null> {
-    const parts: (TableContents | null)[] = [];
-    for (const reader of this.#readers)
-      reader.host.observe(async () => void parts.push(await reader.read()));
-    // The run takes its next step only once the servers have answered.
-    await new Promise<void>((run) => {
-      const label = () => "read the tables";
-      this.#process.schedule(0, { kind: "immediate", phase: "check", label, run });
-    });
-    if (!parts.every((part) => part !== null)) return null;
-
-    const { rows, columns, keys } = mergeContents(parts);
-    const { ignore } = this.settings;
-    const known = [...columns, ...Object.keys(this.#requests).map((name) => `${name}.body`)];
-    for (const name of ignore)
-      if (!known.some((column) => isPartOf(column, name) || isPartOf(name, column)))
-        this.#process.refuse(`ignore: ${unknownName("name", name, [...rows.keys(), ...columns])}`);
-    this.#keys = keys;
-    return flattenRows(rows, ignore);
+  #read(): Promise<readonly FlatRow[] | null> {
+    return this.#reader.read(this.#process);
   }
 
   #wait(ms: number, label: string): Promise<void> {
     return new Promise((resolve) => void this.#process.setTimer(ms, () => label, resolve));
   }
 }
-
-/** Whether a reply leaves it open if the request has taken effect. */
-export const isIndefinite = ({ status }: RaceReply): boolean => status === 0 || status >= 500;

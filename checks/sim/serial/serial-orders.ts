@@ -6,11 +6,13 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { range } from "../../base/collections.ts";
-import { counted, listed, truncated } from "../../base/text.ts";
+import { counted, listed } from "../../base/text.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
-import { columnValuesOf, type FlatRow, flattenRows } from "./cells.ts";
+import type { BackgroundWork } from "./background.ts";
+import { changedRows, columnValuesOf, type FlatRow, flattenRows, isPartOf } from "./cells.ts";
 import { findPairConflicts, type PairConflicts } from "./conflicts.ts";
 import { type RowDifference, rowDifferences } from "./difference.ts";
+import { findEmbeddedIds, findOverwrittenColumns } from "./embedded-ids.ts";
 import {
   findGenerated,
   type GeneratedColumns,
@@ -18,8 +20,18 @@ import {
   maskRows,
   type RowsAfter,
 } from "./generated.ts";
-import { canonicalRowKeys } from "./renaming.ts";
-import { isIndefinite, type RaceReply, type TrialOutcome } from "./sender.ts";
+import { countsRequests, RedisUsage } from "./redis-rows.ts";
+import { alwaysRefusedAmong, areAllTurnedAway, findFailingRequest } from "./refusals.ts";
+import { haveSameForm } from "./renaming.ts";
+import {
+  effectiveStatus,
+  isIndefinite,
+  isSoftRefusal,
+  type RaceReply,
+  raceReplyText,
+  replyKey,
+} from "./replies.ts";
+import type { TrialOutcome } from "./sender.ts";
 import { clusterTimes, findUnsteadyColumns, type RunClock } from "./times.ts";
 import { type RaceSettings, trialText } from "./trials.ts";
 
@@ -44,11 +56,9 @@ export interface RaceViolation {
 interface Ending extends RowsAfter {
   readonly replies: ReadonlyMap<number, RaceReply>;
   readonly clock: RunClock;
+  readonly readKeys: readonly string[];
+  readonly hadFault: boolean;
 }
-
-const statusText = ({ status }: RaceReply): string => (status === 0 ? "no reply" : `${status}`);
-
-const formOf = (rows: readonly MaskedRow[]): string => canonicalRowKeys(rows).toSorted().join("\n");
 
 export class SerialOrders {
   /** Why these serial runs are no basis for a verdict; null if they are. */
@@ -59,7 +69,10 @@ export class SerialOrders {
   /** The statuses of each order, such as `201 then 409`. */
   readonly statuses: readonly string[];
   readonly hasEffect: boolean;
-  /** The requests that no serial order answers with a status below 400. */
+  /** Whether all requests are refused in a way that tests nothing. */
+  readonly isTurnedAway: boolean;
+  readonly background: BackgroundWork;
+  /** The requests that every serial order refuses. */
   readonly refused: readonly string[];
   /** Null for a retry, which has only one serial order. */
   readonly conflicts: PairConflicts | null;
@@ -74,13 +87,29 @@ export class SerialOrders {
   readonly #unsteady: ReadonlySet<string>;
   /** The replies and rows after each serial order, and after each prefix of one. */
   readonly #endings: readonly Ending[];
+  readonly #redis: RedisUsage;
+  readonly #overwritten: ReadonlySet<string>;
+  /** The tables, columns and redirects that are left out because they vary without any race. */
+  readonly #varying = new Set<string>();
 
-  constructor(trial: RaceTrial, settings: RaceSettings, serial: readonly SerialRuns[]) {
+  /** @param isLate whether the rows are those after late work. */
+  constructor(
+    trial: RaceTrial,
+    settings: RaceSettings,
+    serial: readonly SerialRuns[],
+    background: BackgroundWork,
+    isLate = false,
+  ) {
     const { kind, names } = trial;
     this.#trial = trial;
     this.#names = names;
     this.#isRetry = kind === "retry";
     this.#settings = settings;
+    this.background = background;
+
+    const calls = serial.flatMap((runs) => this.#callsOf(runs));
+    this.#redis = new RedisUsage(calls, this.#isRetry);
+    this.#overwritten = findOverwrittenColumns(calls);
 
     const repeats = range(names.length + 1)
       .toReversed()
@@ -93,7 +122,9 @@ export class SerialOrders {
     this.#generated = this.#guesses[0]!;
     const mask = (ending: Ending) => ({ ...ending, rows: maskRows(ending, this.#generated) });
     this.#unsteady = new Set(repeats.flatMap((runs) => findUnsteadyColumns(runs.map(mask))));
-    this.#endings = repeats.map(([first]) => first!);
+    this.#leaveOutVarying(repeats, isLate);
+    const unexplained = this.#findUnexplained(repeats);
+    this.#endings = unexplained === null ? repeats.map(([first]) => first!) : repeats.flat();
     for (const { cells } of this.#endings.flatMap((ending) => mask(ending).rows))
       for (const { column, id, isIgnored } of cells)
         if (isIgnored) this.ignored.add(column);
@@ -102,27 +133,33 @@ export class SerialOrders {
     const statements = serial.map(({ outcomes }) => outcomes[0]!.statements);
     this.conflicts = serial.length > 1 ? findPairConflicts(names, statements) : null;
 
-    const calls = serial.flatMap(callsOf);
-    this.hasEffect = calls.some(({ hasEffect }) => hasEffect);
-    this.refused = names.filter((_, index) =>
-      calls.every(({ at, reply }) => at !== index || reply.status >= 400),
-    );
+    this.hasEffect =
+      background.wait > 0 ||
+      calls.some(({ before, after }) =>
+        changedRows(before, after).some(({ origin, table }) => !origin || !this.ignored.has(table)),
+      );
+    this.refused = alwaysRefusedAmong(calls);
+    this.isTurnedAway = areAllTurnedAway(calls);
     this.statuses = [
-      ...new Set(serial.map(({ outcomes }) => outcomes[0]!.replies.map(statusText).join(" then "))),
+      ...new Set(
+        serial.map(({ outcomes }) => outcomes[0]!.replies.map(raceReplyText).join(" then ")),
+      ),
     ];
-    this.doubt = this.#findFailing(calls) ?? this.#findUnexplained(repeats);
+    this.doubt = findFailingRequest(calls) ?? unexplained;
   }
 
   /** Returns null if some serial order explains an outcome. */
   violationIn(outcome: TrialOutcome): RaceViolation | null {
     const { replies, states, hadFault } = outcome;
     const all = range(replies.length);
+    const isOpen = (reply: RaceReply) => hadFault && (isIndefinite(reply) || isSoftRefusal(reply));
+    const isConflict = (reply: RaceReply): boolean =>
+      [reply.status, effectiveStatus(reply)].some((code) =>
+        this.#settings.conflicts.includes(code),
+      );
     const mayBeLeftOut = (reply: RaceReply): boolean =>
-      this.#isRetry
-        ? hadFault && reply.status === 0
-        : this.#settings.conflicts.includes(reply.status) || (hadFault && isIndefinite(reply));
-    const isCompared = (at: number): boolean =>
-      !this.#isRetry && !(hadFault && isIndefinite(replies[at]!));
+      this.#isRetry ? hadFault && reply.status === 0 : isConflict(reply) || isOpen(reply);
+    const isCompared = (at: number): boolean => !this.#isRetry && !isOpen(replies[at]!);
 
     const actual = this.#endingOf(outcome, all, states.at(-1)!);
     const misses = [];
@@ -140,7 +177,7 @@ export class SerialOrders {
       .filter((at) => !serial.replies.has(at) && !isIndefinite(replies[at]!))
       .map(
         (at) =>
-          `${this.#names[at]} got ${statusText(replies[at]!)}, so it should have had no effect`,
+          `${this.#names[at]} got ${raceReplyText(replies[at]!)}, so it should have had no effect`,
       );
     const excess = lines.length - MAX_LINES;
     const shown =
@@ -157,13 +194,6 @@ export class SerialOrders {
       tables: [...new Set(rows.map(({ table }) => table))],
       differences: [...shown, ...refusals],
     };
-  }
-
-  /** The tables that differ if the request with the index `at`, sent alone, is given more time. */
-  lateTablesIn(patient: TrialOutcome, at: number): readonly string[] {
-    const alone = this.#endings.find(({ replies }) => replies.size === 1 && replies.has(at))!;
-    const later = this.#endingOf(patient, [at], patient.states[1]!);
-    return this.#compare(later, alone, []).rows.map(({ table }) => table);
   }
 
   /** @param all the differences from each serial order. */
@@ -184,9 +214,12 @@ export class SerialOrders {
     const result =
       phrases.length > 0
         ? `left ${unique.length > 0 ? listed(unique.slice(0, 2)) : combined.join(" together with ")}`
-        : `got ${listed(replies.map(statusText))}${bodies}`;
+        : `got ${listed(replies.map(raceReplyText))}${bodies}`;
     const hasSerialStatuses = this.#endings.some((serial) =>
-      replies.every(({ status }, at) => serial.replies.get(at)?.status === status),
+      replies.every(
+        (reply, at) =>
+          serial.replies.has(at) && replyKey(serial.replies.get(at)!) === replyKey(reply),
+      ),
     );
     const tables = nearest.length === 0 && hasSerialStatuses ? " with these rows" : "";
     const norm = this.#isRetry ? "a single request does not" : "no serial order does";
@@ -209,53 +242,109 @@ export class SerialOrders {
       })),
     );
     const before = columnValuesOf(run.states[0]!);
-    return { replies, rows: [...rows, ...bodyRows], before, clock: run.clock };
+    const { clock, hadFault } = run;
+    const all = [...this.background.withoutJobs(rows), ...bodyRows];
+    return { replies, rows: all, before, clock, hadFault, readKeys: run.readKeys.flat() };
   }
 
   /** @param compared the indices of the requests whose replies count. */
   #compare(actual: Ending, serial: Ending, compared: readonly number[]) {
     const statuses = compared.flatMap((at) => {
-      const [got, due] = [actual, serial].map(({ replies }) => statusText(replies.get(at)!));
-      return got === due ? [] : [`${this.#names[at]} got ${got} instead of ${due}`];
+      const [got, due] = [actual.replies.get(at)!, serial.replies.get(at)!];
+      const hasLocation = !this.#varying.has(`${this.#names[at]}.location`);
+      if (replyKey(got, hasLocation) === replyKey(due, hasLocation)) return [];
+      return `${this.#names[at]} got ${raceReplyText(got)} instead of ${raceReplyText(due)}`;
     });
 
-    const counts = ({ table }: FlatRow) =>
-      !isReply(table) || compared.map(replyTable).includes(table);
+    const omitted = this.#omittedParts(actual, serial);
+    for (const part of omitted) this.ignored.add(part);
+    const select = (row: MaskedRow): MaskedRow | [] => {
+      const { table, cells } = row;
+      if (omitted.includes(table) || (isReply(table) && !compared.map(replyTable).includes(table)))
+        return [];
+      if (row.origin !== undefined && actual.hadFault && !this.#isRepeatedCall(row, actual, serial))
+        return [];
+
+      const parts = omitted.filter((part) => part.startsWith(`${table}.`));
+      return {
+        ...row,
+        cells: cells.filter(({ column }) => !parts.some((part) => isPartOf(column, part))),
+      };
+    };
     const hasSameStart = isDeepStrictEqual(actual.before, serial.before);
     const maskBoth = (generated: GeneratedColumns) => {
       const masked = [actual, serial].map((ending) => ({
         ...ending,
-        rows: maskRows(ending, generated, hasSameStart).filter(counts),
+        rows: maskRows(ending, generated, hasSameStart).flatMap(select),
       }));
       return clusterTimes(masked, this.#unsteady) as [readonly MaskedRow[], readonly MaskedRow[]];
     };
     // Rows that agree without renaming need no guess at which columns hold the ids of sequences.
     const literal = { ...this.#generated, sequences: new Map() };
-    const rows = [literal, ...this.#guesses].some(
-      (guess) => new Set(maskBoth(guess).map(formOf)).size === 1,
-    )
+    const certain = { ...this.#generated, sequences: this.#generated.certainSequences };
+    const renamed = [literal, ...this.#guesses].some((guess) => haveSameForm(maskBoth(guess)))
       ? []
-      : rowDifferences(...maskBoth(this.#generated), this.#generated);
+      : findEmbeddedIds(maskBoth(certain), this.#overwritten);
+    for (const column of renamed ?? []) this.renamed.add(column);
+
+    const rows = renamed ? [] : rowDifferences(...maskBoth(this.#generated), this.#generated);
     return { rows, lines: [...rows.map(({ line }) => line), ...statuses] };
   }
 
+  /** The tables and columns in which two runs may differ without a race. */
+  #omittedParts(actual: Ending, serial: Ending): readonly string[] {
+    const hasExtraRequest = this.#isRetry || serial.replies.size < actual.replies.size;
+    const counters = hasExtraRequest ? [...actual.rows, ...serial.rows].filter(countsRequests) : [];
+    return [
+      ...this.#varying,
+      ...this.#redis.incidentalParts(actual.rows, serial.rows, actual.readKeys),
+      ...counters.map(({ table }) => table),
+    ];
+  }
+
   /**
-   * Describes a request that fails in every serial order; null if there is none. A refusal that
-   * writes, such as a failed login that is counted, can race, and so is not taken as a failure.
+   * Whether a retry has called an endpoint more often than a single request does. No other external
+   * row counts after a fault, since no transaction spans the database and the outside world.
    */
-  #findFailing(calls: ReturnType<typeof callsOf>): string | null {
-    for (const [at, name] of this.#names.entries()) {
-      const own = calls.filter((call) => call.at === at);
-      const works = own.some(
-        ({ reply, hasEffect }) =>
-          !isIndefinite(reply) && (reply.status < 400 || (hasEffect && reply.status !== 404)),
-      );
-      if (works) continue;
-      const { reply } = own[0]!;
-      const body = reply.body ? ` ${truncated(JSON.stringify(reply.body), 200)}` : "";
-      return `${name} fails in every serial order, with ${statusText(reply)}${body}`;
-    }
-    return null;
+  #isRepeatedCall({ table, origin }: FlatRow, actual: Ending, serial: Ending): boolean {
+    const countIn = ({ rows }: Ending): number => rows.filter((row) => row.table === table).length;
+    return this.#isRetry && origin === "call" && countIn(actual) > Math.max(1, countIn(serial));
+  }
+
+  /**
+   * Leaves out the redirects, external rows and late work that differ between repeats, or never stop
+   * changing. If only the contents of external rows vary, their number is still compared.
+   */
+  #leaveOutVarying(repeats: readonly (readonly Ending[])[], isLate: boolean): void {
+    const { endless, imminent } = this.background;
+    const origins = new Map(
+      repeats.flat().flatMap(({ rows }) => rows.map((row) => [row.table, row.origin])),
+    );
+    for (const table of endless)
+      if (isLate || (origins.get(table) && imminent.has(table))) this.#varying.add(table);
+
+    for (const [first, ...others] of repeats)
+      for (const other of others) {
+        for (const [at, reply] of other.replies)
+          if (reply.location && replyKey(reply) !== replyKey(first!.replies.get(at)!))
+            this.#varying.add(`${this.#names[at]}.location`);
+
+        const differing = () => this.#compare(other, first!, []).rows.map(({ table }) => table);
+        for (const table of differing().filter((name) => origins.get(name)))
+          this.#varying.add(`${table}.${origins.get(table) === "call" ? "body" : "value"}`);
+        for (const table of differing()) if (isLate || origins.get(table)) this.#varying.add(table);
+      }
+  }
+
+  #callsOf({ order, outcomes }: SerialRuns) {
+    const { replies, states, readKeys } = outcomes[0]!;
+    return order.map((at, position) => ({
+      name: this.#names[at]!,
+      reply: replies[position]!,
+      before: this.background.withoutJobs(states[position]!),
+      after: this.background.withoutJobs(states[position + 1]!),
+      readKeys: readKeys[position]!,
+    }));
   }
 
   #findUnexplained(repeats: readonly (readonly Ending[])[]): string | null {
@@ -272,12 +361,3 @@ export class SerialOrders {
 
 const replyTable = (at: number): string => `reply #${at + 1}`;
 const isReply = (table: string): boolean => table.startsWith("reply #");
-
-const callsOf = ({ order, outcomes }: SerialRuns) => {
-  const { replies, states } = outcomes[0]!;
-  return order.map((at, position) => ({
-    at,
-    reply: replies[position]!,
-    hasEffect: JSON.stringify(states[position]) !== JSON.stringify(states[position + 1]),
-  }));
-};

@@ -3,8 +3,8 @@
  * any two runs, but by no more than the runs take. A greater difference is one in the data.
  */
 import { getOrCreate } from "../../base/collections.ts";
-import { bareValue } from "./cells.ts";
 import type { MaskedCell, MaskedRow } from "./generated.ts";
+import { TIMESTAMPS } from "./texts.ts";
 
 /** The ms by which a time may vary between repeats of a serial run, beyond `RunClock.shift`. */
 const STEADY_WITHIN = 2_000;
@@ -23,9 +23,13 @@ interface TimedRows {
   readonly clock: RunClock;
 }
 
-/** The time in an ignored cell, without the run's shift; NaN for any other cell. */
-const unshifted = (cell: MaskedCell, { shift }: RunClock): number =>
-  cell.isIgnored && /^"\d{4}-\d\d-\d\d/.test(cell.json) ? Date.parse(bareValue(cell)) - shift : NaN;
+/** The latest time in an ignored cell, without the run's shift; NaN for any other cell. */
+const unshifted = ({ isIgnored, json }: MaskedCell, { shift }: RunClock): number => {
+  const times = (isIgnored && json.match(TIMESTAMPS))?.map((text) =>
+    text.includes("-") ? Date.parse(text) : Number(text.padEnd(13, "0")),
+  );
+  return times ? Math.max(...times) - shift : NaN;
+};
 
 /** Lists the times of each column in ascending order. */
 const timesByColumn = (runs: readonly TimedRows[]): ReadonlyMap<string, readonly number[]> => {
@@ -62,8 +66,8 @@ export const clusterTimes = (runs: readonly TimedRows[], unsteady: ReadonlySet<s
   return runs.map(({ rows, clock }): readonly MaskedRow[] => {
     const label = (cell: MaskedCell): MaskedCell => {
       const start = starts.get(cell.column)?.findLast((time) => time <= unshifted(cell, clock));
-      return start === undefined ? cell : { ...cell, text: `from ${start}` };
+      return start === undefined ? cell : { ...cell, text: `${cell.text} from ${start}` };
     };
-    return rows.map(({ table, cells }) => ({ table, cells: cells.map(label) }));
+    return rows.map((row) => ({ ...row, cells: row.cells.map(label) }));
   });
 };

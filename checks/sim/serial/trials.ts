@@ -25,6 +25,8 @@ export const RACES_PROPERTY = "serializable";
  */
 export const SERIAL_REPEATS = [2, 4] as const;
 
+export const DEFAULT_QUIET = 3_000;
+
 /** The name of a request must not contain the punctuation of replay tokens. */
 const NAME = /^[^\s;+#=]+(?: [^\s;+#=]+)*$/;
 
@@ -57,7 +59,7 @@ export const raceSettingsOf = (requests: unknown, options: RaceOptions): RaceSet
     bodies: false,
     ignore: [],
     conflicts: [409, 412, 423, 429],
-    quiet: 3_000,
+    quiet: DEFAULT_QUIET,
     ...enforceOptionRules(options, "w.races", RULES),
   };
   const used = [...settings.pairs.flat(), ...settings.retries];

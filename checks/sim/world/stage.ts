@@ -58,6 +58,8 @@ export class Stage {
   readonly servers: RealHost[] = [];
   /** The PostgreSQL servers among `servers`. */
   readonly databases: RealHost[] = [];
+  /** The Redis servers among `servers`. */
+  readonly redisServers: RealHost[] = [];
   /** Sends the requests of `w.races`; null if the world does not call that. */
   races: RaceSender | null = null;
   /** Whether the property of `w.races` is checked. The requests are sent either way. */
@@ -141,7 +143,9 @@ export class Stage {
       },
       redis: (options = {}) => {
         const { name, url, driver, identity } = redisDriver(options);
-        return Object.assign(this.#addServer(name, driver, identity), { url }) as Redis;
+        const handle = this.#addServer(name, driver, identity);
+        this.redisServers.push(this.servers.at(-1)!);
+        return Object.assign(handle, { url }) as Redis;
       },
       disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
       always: declare("always"),
@@ -180,7 +184,7 @@ export class Stage {
     const trial = this.#trial;
     if (this.races === null && trial !== undefined)
       this.observer.refuse(`the token names "${trial.key}", but this world does not call w.races`);
-    this.races?.attach(this.databases);
+    this.races?.attach(this);
   }
 
   #declare(property: Property): boolean {

@@ -246,7 +246,7 @@ export interface WorldBuilder {
   readonly linearizable: (name: string, options: HistoryOptions) => void;
   /**
    * Finds race conditions without an invariant. It sends each pair of requests at once, and requires
-   * the status codes and PostgreSQL tables that one of their serial orders gives. The property is
+   * the outcomes, tables, Redis keys and outside calls of some serial order. The property is
    * named `serializable`.
    *
    * @example

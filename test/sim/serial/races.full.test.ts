@@ -59,6 +59,10 @@ describe("requests at once", () => {
     );
   });
 
+  test("work that outlasts `quiet` is awaited", async () => {
+    expect((await simulate(pair("addMuchLater"), { runs: 10 })).verdict).toBe("nothing-found");
+  });
+
   test("an error in a serial order is reported with that order's token", async () => {
     const report = await simulate(pair("throwIfLate"));
     expect(report.schedule?.token).toBe("1; serial throwIfLate+throwIfLate");
@@ -141,11 +145,6 @@ describe("what was not checked is no pass", () => {
   test("a racy pair with too few runs to overlap", async () => {
     const { vacuity } = await simulate(pair("add", "depositSlowly"), { runs: 1 });
     expect(vacuity).toEqual([expect.stringContaining("raise `runs` to 50")]);
-  });
-
-  test("work that outlasts `quiet`, which is no race either", async () => {
-    const { vacuity } = await simulate(pair("addMuchLater"));
-    expect(vacuity).toEqual([expect.stringMatching(/work on accounts goes on.*raise `quiet`/)]);
   });
 
   test("requests that change only what is ignored", async () => {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { RaceOptions } from "../../../checks/sim.ts";
 import { parseReplayToken, tokenOf } from "../../../checks/sim/kernel/token.ts";
 import { createTrial } from "../../../checks/sim/kernel/trial.ts";
+import { BackgroundWork } from "../../../checks/sim/serial/background.ts";
 import { flattenRows } from "../../../checks/sim/serial/cells.ts";
 import { SerialOrders } from "../../../checks/sim/serial/serial-orders.ts";
 import { raceSettingsOf } from "../../../checks/sim/serial/trials.ts";
@@ -14,14 +15,18 @@ const outcomeOf = (tables: Tables, body?: unknown) => ({
   states: [[], [], flattenRows(Object.entries(tables), [])],
   keys: new Map([["orders.id", { hasSequence: true, parent: null }]]),
   statements: [],
+  readKeys: [[], []],
   hadFault: false,
   clock: { shift: 0, length: 0 },
 });
 
 const ordersOf = (repeats: Tables[], options: RaceOptions = {}) =>
-  new SerialOrders(createTrial("race", ["a", "b"]), raceSettingsOf(REQUESTS, options), [
-    { order: [0, 1], outcomes: repeats.map((tables) => outcomeOf(tables)) },
-  ]);
+  new SerialOrders(
+    createTrial("race", ["a", "b"]),
+    raceSettingsOf(REQUESTS, options),
+    [{ order: [0, 1], outcomes: repeats.map((tables) => outcomeOf(tables)) }],
+    new BackgroundWork([], []),
+  );
 
 const uuid = (n: number) => `0000000${n}-0000-4000-8000-000000000000`;
 

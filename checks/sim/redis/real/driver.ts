@@ -15,6 +15,7 @@ import { RedisLockstep } from "./lockstep.ts";
 import type { RedisOptions, RedisValue } from "./options.ts";
 import { ONE_COMMAND } from "./prelude.ts";
 import { RedisSession } from "./session.ts";
+import { redisLocksteps } from "./snapshot.ts";
 
 const PORT = 6379;
 
@@ -51,6 +52,7 @@ const startRedis = async (isPersistent: boolean): Promise<RealServer<Query, Redi
   return {
     reset: (host) => {
       lockstep = new RedisLockstep(instance, host as BuiltInServerHost);
+      redisLocksteps.set(host, lockstep);
       return instance.restart(false);
     },
     serve: (client) => RedisSession.serve(lockstep, client),

@@ -43,6 +43,8 @@ export class RedisLockstep {
    * that were read must still be changed from real to virtual time.
    */
   readonly groupsRead: RedisWords[] = [];
+  /** The keys that read-only commands have named, by which `w.races` recognises a cache. */
+  readonly readKeys = new Set<string>();
   connections = 0;
   /**
    * Counts the events that may have changed data. Properties' queries are cached until it changes.

@@ -196,6 +196,8 @@ export class RedisSession implements RedisPeer {
     // Pass the command's effects on to other clients, unless it only reads. With keyspace
     // notifications on, even a read has effects: reading a missing key publishes a `keymiss` event.
     const isReadOnly = lockstep.instance.flagsOf(words)?.has("readonly") === true;
+    if (isReadOnly)
+      for (const key of words.slice(1, name === "mget" ? undefined : 2)) lockstep.readKeys.add(key);
     if (!isReadOnly || hasScripts || lockstep.expiry.keyspaceEvents !== "")
       await lockstep.propagateEffects(client, hasScripts);
 

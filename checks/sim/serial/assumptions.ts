@@ -1,0 +1,20 @@
+/** Names what the comparison of one run with its serial orders has taken for granted. */
+import { serviceLogOf } from "../app/service.ts";
+import type { WorldAssumption } from "../kernel/caveats.ts";
+import type { Run } from "../kernel/interfaces.ts";
+import { readEndpointsOf } from "./calls.ts";
+import type { RaceJudgement } from "./oracle.ts";
+
+export const assumptionsOfJudgement = (
+  { orders, doubt }: RaceJudgement,
+  run: Run,
+): readonly WorldAssumption[] => {
+  if (orders === null || doubt !== null) return [];
+  const endpoints = readEndpointsOf(serviceLogOf(run).calls);
+  return [
+    ...orders.refused.map((request) => ({ kind: "always-refused", request }) as const),
+    ...orders.background.jobParts.map((part) => ({ kind: "scheduled-writes", part }) as const),
+    ...[...orders.background.endless].map((table) => ({ kind: "endless-work", table }) as const),
+    ...endpoints.map((endpoint) => ({ kind: "harmless-call", endpoint }) as const),
+  ];
+};

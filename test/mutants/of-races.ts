@@ -1,0 +1,63 @@
+/** Mutants in what `w.races` compares. */
+import type { Mutant } from "./mutant.ts";
+
+const SERVICES: readonly string[] = ["test/sim/serial/faulty-services.full.test.ts"];
+
+export const RACES: readonly Mutant[] = [
+  {
+    name: "outside-calls-are-not-compared",
+    class: "unsound verdict",
+    file: "checks/sim/serial/calls.ts",
+    find: "call.status >= 400 || isRead(call)",
+    replace: "true",
+    tests: SERVICES,
+  },
+  {
+    name: "counter-that-expires-is-taken-for-a-cache",
+    class: "unsound verdict",
+    file: "checks/sim/serial/redis-rows.ts",
+    find: '"zset" : updated.has(table)',
+    replace: '"zset" : false',
+    tests: SERVICES,
+  },
+  {
+    name: "late-work-is-not-awaited",
+    class: "unsound verdict",
+    file: "checks/sim/serial/background.ts",
+    find: "if (last >= 0)",
+    replace: "if (false)",
+    tests: SERVICES,
+  },
+  {
+    name: "job-hides-what-requests-write",
+    class: "unsound verdict",
+    file: "checks/sim/serial/background.ts",
+    find: "isKnown && viewOf(rows) !== view",
+    replace: "false",
+    tests: SERVICES,
+  },
+  {
+    name: "volatile-text-is-masked-as-a-whole",
+    class: "unsound verdict",
+    file: "checks/sim/serial/skeletons.ts",
+    find: "? skeleton : null",
+    replace: "? null : null",
+    tests: SERVICES,
+  },
+  {
+    name: "count-in-a-text-is-taken-for-an-id",
+    class: "unsound verdict",
+    file: "checks/sim/serial/embedded-ids.ts",
+    find: "overwritten.has(column)",
+    replace: "false",
+    tests: SERVICES,
+  },
+  {
+    name: "requests-that-are-turned-away-pass",
+    class: "unsound verdict",
+    file: "checks/sim/serial/refusals.ts",
+    find: "calls.every(isRefused) &&",
+    replace: "false &&",
+    tests: SERVICES,
+  },
+];

@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { simulate } from "../../../checks/sim.ts";
+import { CORRECT } from "./services/correct.ts";
+import { serviceWorld } from "./services/world.ts";
+
+test.each(Object.entries(CORRECT))("no alarm is raised by %s", async (name, { options, says }) => {
+  const report = await simulate(serviceWorld(name, options), { runs: 10 });
+
+  expect(report).toMatchObject({ verdict: "nothing-found", reason: null, vacuity: [] });
+  expect(report.assumptions.join()).toContain(says ?? "or at redis or api.test");
+});

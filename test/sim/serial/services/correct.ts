@@ -1,0 +1,246 @@
+/** Services without a race, in which a naive comparison with serial orders would find one. */
+import { randomBytes, randomUUID } from "node:crypto";
+import {
+  account,
+  add,
+  after,
+  call,
+  claim,
+  crosswise,
+  every,
+  graphqlError,
+  insert,
+  log,
+  optimisticAdd,
+  racyOnce,
+  redirect,
+  redis,
+  RETRY,
+  type Service,
+  set,
+  sleep,
+  sql,
+} from "./toolkit.ts";
+
+const KEY = { headers: { "idempotency-key": "k1" } };
+
+const cacheAside =
+  (key: string, ...expiry: string[]) =>
+  async (who: string) => {
+    if (who === "b") return add().then(() => redis("DEL", key));
+    return (await redis("GET", key)) ?? redis("SET", key, (await account()).n, ...expiry);
+  };
+
+const OUTSIDE_CALLS: Record<string, Service> = {
+  "a charge after an atomic claim": { handle: async () => (await claim()) && call("/charges") },
+  "a charge with an idempotency key": {
+    handle: racyOnce(() => call("/charges", {}, KEY)),
+    says: "honour idempotency keys",
+  },
+  "a retried charge with a key in its body": {
+    handle: () => call("/charges", { idempotencyKey: 7 }).then(claim),
+    options: RETRY,
+  },
+  "a duplicate that the outside service rejects": { handle: racyOnce(() => call("/unique")) },
+  "a repeated PUT": { handle: racyOnce(() => call("/files/1", {}, { method: "PUT" })) },
+  "repeated reads and token fetches": {
+    handle: racyOnce(async () => {
+      await call("/prices", null, { method: "GET", body: null });
+      await call("/customers/search");
+      await call("/graphql", { query: "{ prices }" });
+      await call("/oauth/token");
+    }),
+    says: "POST api.test/customers/search changes nothing",
+  },
+  "an ignored endpoint and key": {
+    handle: racyOnce(() => call("/hooks/x").then(() => redis("INCR", "seen:x"))),
+    options: { ignore: ["api.test/hooks", "redis:seen"] },
+    says: "api.test/hooks and redis:seen do not matter",
+  },
+  "e-mails with ids, times and tokens": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => insert("orders", who),
+        async (order) => {
+          const seat = await insert("seats", who);
+          const link = `https://shop.test/?t=${randomBytes(12).toString("base64url")}`;
+          await call("/emails", {
+            who,
+            order,
+            text: `Seat ${seat}, ${new Date().toUTCString()}: ${link}`,
+          });
+        },
+      ),
+  },
+  "ids of the outside service": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => call("/charges", { who }),
+        (id) => call(`/charges/${id}/capture`, { who, n: 1 }).then(() => set("notes", who)),
+      ),
+  },
+  "sampled calls": {
+    handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),
+  },
+};
+
+const REDIS: Record<string, Service> = {
+  "atomic commands on all types of Redis": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => redis("RPUSH", "list", who),
+        async () => {
+          await set("notes", who);
+          await redis("INCR", "n");
+          await redis("HSET", "hash", randomUUID(), who);
+          await redis("SADD", "set", who);
+          await redis("ZADD", "zset", Date.now(), who);
+          await redis("XADD", "stream", "*", "who", who);
+          await redis("PFADD", "visitors", who);
+        },
+      ),
+  },
+  "a cache that expires": { handle: cacheAside("account:1", "EX", "60"), says: "redis:account:*" },
+  "a cache that is only invalidated": { handle: cacheAside("account:1") },
+  "a cache that is written through": {
+    handle: (who) => crosswise(who, add, ({ n }) => redis("SET", "balance", n, "EX", 60)),
+  },
+  "a cache with statistics": {
+    handle: async (who) => {
+      if (await redis("GET", "page")) await redis("INCR", "stats:hits");
+      else await redis("INCR", "stats:misses").then(() => redis("SET", "page", who));
+      await add();
+    },
+  },
+  sessions: {
+    handle: async (who) => {
+      await redis("SET", `sess:${randomBytes(24).toString("base64url")}`, who, "EX", 3600);
+      await redis("GET", "shared");
+      await redis("SET", "shared", JSON.stringify({ seen: new Date() }), "EX", 3600);
+      await add();
+    },
+  },
+  "a lock in Redis, and a count of requests": {
+    handle: async () => {
+      await redis("INCR", "requests");
+      if (!(await redis("SET", "lock", randomUUID(), "NX", "PX", 5000))) return { status: 423 };
+      await set("n", (await account()).n + 1);
+      return redis("DEL", "lock");
+    },
+  },
+  "rate limiters": {
+    handle: async () => {
+      if ((await redis("INCR", "ip")) === "1") await redis("EXPIRE", "ip", 10);
+      await redis("ZADD", "window", Date.now(), Date.now());
+      await redis("EXPIRE", "window", 60);
+      return (await optimisticAdd()) ?? { status: 409 };
+    },
+  },
+  "ids from Redis": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => redis("INCR", "next"),
+        (id) => redis("HSET", `job:${id}`, "who", who).then(() => set("notes", who)),
+      ),
+  },
+};
+
+const REPLIES: Record<string, Service> = {
+  "a conflict in GraphQL": {
+    handle: async () => (await optimisticAdd()) ?? graphqlError("CONFLICT"),
+  },
+  "a conflict in a redirect": {
+    handle: async () => redirect((await optimisticAdd()) ? "/cart" : "/cart?error=stale"),
+  },
+  "one refusal in two wordings": {
+    handle: async () =>
+      (await account()).done
+        ? graphqlError("USED")
+        : ((await claim()) ?? graphqlError("DUPLICATE")),
+  },
+  "a redirect to the new row": {
+    handle: async (who) => redirect(`/orders/${await insert("orders", who)}?t=${randomUUID()}`),
+  },
+  "a sign-up that leads to the login page": {
+    handle: (who) => insert("seats", who).then(() => redirect("/login")),
+  },
+  "failed logins that are counted": {
+    handle: () => add().then(() => graphqlError("UNAUTHENTICATED")),
+    says: "a is meant to be refused",
+  },
+};
+
+const VALUES: Record<string, Service> = {
+  "notes with times and durations": {
+    handle: async (who) => {
+      const start = Date.now();
+      await account();
+      const note = `${who} at ${new Date().toISOString()} in ${Date.now() - start} ms; `;
+      await sql("UPDATE accounts SET notes = notes || $1 WHERE id = 1", note);
+    },
+  },
+  "salted hashes": {
+    handle: () =>
+      log(`scrypt:${randomBytes(8).toString("hex")}:${randomBytes(20).toString("base64")}`),
+  },
+  "an invoice number": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => insert("orders", who),
+        (id) => log(`INV-000${id} for ${who}`).then(() => set("notes", who)),
+      ),
+  },
+  "references to several tables": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => insert("orders", who),
+        async (order) =>
+          sql(
+            "INSERT INTO log VALUES (DEFAULT, $1, 'order', $2), (DEFAULT, $1, 'seat', $3)",
+            who,
+            order,
+            await insert("seats", who),
+          ),
+      ),
+  },
+  "a rare event": { handle: (who) => log(Math.random() < 0.1 ? `${who}, sampled` : who) },
+};
+
+const BACKGROUND: Record<string, Service> = {
+  "late work": { handle: (who) => log(who).then(() => after(10_000, add)) },
+  "a late e-mail": { handle: (who) => log(who).then(() => after(8000, () => call("/emails"))) },
+  "a reservation that expires": {
+    handle: async () =>
+      (await claim()) ? after(30_000, () => set("done", false)) : { status: 422 },
+  },
+  "a job that writes the same tables": {
+    start: every(7000, () =>
+      log("tick").then(() => sql("UPDATE accounts SET n = n + 1 WHERE id = 2")),
+    ),
+    handle: (who) => log(who).then(add),
+    says: "what is written to log even without a request",
+  },
+  "a job that calls and counts": {
+    start: every(2000, () => call("/status").then(() => redis("INCR", "beats"))),
+    handle: add,
+  },
+  "a job that sends an outbox": {
+    start: every(20_000, async () => {
+      const row = await sql("DELETE FROM log WHERE id = (SELECT min(id) FROM log) RETURNING who");
+      if (row) await call("/emails", row);
+    }),
+    handle: log,
+  },
+  "a job that fails minutes later": {
+    start: () => void sleep(200_000).then(() => sql("SELECT FROM nowhere")),
+    handle: add,
+  },
+};
+
+export const CORRECT = { ...OUTSIDE_CALLS, ...REDIS, ...REPLIES, ...VALUES, ...BACKGROUND };

@@ -1,0 +1,170 @@
+/** Services that must not pass. */
+import { randomUUID } from "node:crypto";
+import {
+  account,
+  add,
+  after,
+  call,
+  claim,
+  crosswise,
+  every,
+  graphqlError,
+  insert,
+  log,
+  optimisticAdd,
+  racyAdd,
+  racyOnce,
+  redirect,
+  redis,
+  RETRY,
+  type Service,
+  set,
+  sql,
+} from "./toolkit.ts";
+
+const racyCount =
+  (...expiry: string[]) =>
+  async () =>
+    redis("SET", "n", Number(await redis("GET", "n")) + 1, ...expiry);
+let latest = 0;
+
+export const RACY: Record<string, Service> = {
+  "a double charge": {
+    handle: racyOnce(() => call("/charges")),
+    says: "2 calls to api.test/charges",
+  },
+  "a fresh idempotency key": {
+    handle: racyOnce(() => call("/charges", {}, { headers: { "idempotency-key": randomUUID() } })),
+    says: "2 calls",
+  },
+  "a double mutation": {
+    handle: racyOnce(() => call("/graphql", { query: "mutation { pay }" })),
+    says: "2 calls",
+  },
+  "a charge before a conflict": {
+    handle: async () => (await call("/charges").then(optimisticAdd)) ?? { status: 409 },
+    says: "2 calls",
+  },
+  "a retried charge": {
+    handle: () => call("/charges").then(claim),
+    options: RETRY,
+    says: "2 calls",
+  },
+  "a stale PUT": {
+    handle: (who) => crosswise(who, add, (row) => call("/stock", row, { method: "PUT" })),
+    says: "body.n = 1",
+  },
+  "an e-mail with the other's id": {
+    handle: (who) =>
+      crosswise(
+        who,
+        async () => (latest = await insert("orders", who)),
+        () => call("/emails", { who, text: `Order ${latest}` }),
+      ),
+    says: "Order 2",
+  },
+
+  "a counter in Redis": { handle: racyCount(), says: 'value = "1" in redis:n' },
+  "a counter that expires": { handle: racyCount("EX", "60"), says: "redis:n" },
+  "a field of a hash": {
+    handle: async () => redis("HSET", "h", "n", Number(await redis("HGET", "h", "n")) + 1),
+    says: "redis:h",
+  },
+  "a score": {
+    handle: async () => redis("ZADD", "z", Number(await redis("ZSCORE", "z", "m")) + 1, "m"),
+    says: "score",
+  },
+  "a set above its limit": {
+    handle: async (who) => (await redis("SCARD", "s")) === "0" && redis("SADD", "s", who),
+    says: "2 values in redis:s",
+  },
+  "a job that is queued twice": {
+    handle: racyOnce(() => redis("RPUSH", "q", "job")),
+    says: "2 values",
+  },
+  "an event that is streamed twice": {
+    handle: racyOnce(() => redis("XADD", "x", "*", "is", "paid")),
+    says: "2 values",
+  },
+
+  "a code that GraphQL redeems twice": {
+    handle: racyOnce(() => {}, graphqlError("USED")),
+    says: "got 200 and 200",
+  },
+  "a code that a form redeems twice": {
+    handle: async (who) =>
+      (await racyOnce(() => {}, redirect("/sorry"))(who)) ?? redirect("/thanks"),
+    says: "302 to /thanks and 302 to /thanks",
+  },
+  "a conflict in GraphQL with an effect": {
+    handle: async (who) =>
+      (await insert("orders", who).then(optimisticAdd)) ?? graphqlError("CONFLICT"),
+    says: "left",
+  },
+
+  "a lost note with a time": {
+    handle: async (who) =>
+      set("notes", `${(await account()).notes}${new Date().toISOString()} ${who};`),
+    says: "left notes",
+  },
+  "a lost count within a text": {
+    handle: async (who) =>
+      log(who).then(async () => set("notes", `v${Number((await account()).notes.slice(1)) + 1}`)),
+    says: 'notes = "v1"',
+  },
+  "a lost extension in milliseconds": {
+    handle: async () => set("until", Number((await account()).until ?? Date.now()) + 86_400_000),
+    says: "left until",
+  },
+
+  "a late lost update": {
+    handle: (who) => log(who).then(() => after(10_000, racyAdd)),
+    says: "n = 1",
+  },
+  "a double e-mail after five minutes": {
+    handle: racyOnce(() => after(300_000, () => call("/emails"))),
+    says: "2 calls",
+  },
+  "a double booking that expires": {
+    handle: racyOnce((who) =>
+      insert("seats", who).then(() => after(30_000, () => sql("DELETE FROM seats"))),
+    ),
+    says: "2 rows in seats",
+  },
+  "a lost update beside a job in its row": {
+    start: () => after(2000 + Math.random() * 18_000, () => set("seen", new Date())),
+    handle: racyAdd,
+    says: "n = 1",
+  },
+  "a double insert beside a job in its table": {
+    start: every(2000, () => log("tick")),
+    handle: racyOnce(log),
+    says: "2 rows in log",
+  },
+  "a lost update of what a rare job writes": {
+    start: every(60_000, add),
+    handle: (who) => log(who).then(racyAdd),
+    says: "n = 1",
+  },
+};
+
+export const UNTESTABLE: Record<string, Service> = {
+  "a GraphQL error for all": {
+    handle: (who) => log(who).then(() => graphqlError("UNAUTHENTICATED")),
+    says: "turned away",
+  },
+  "a login page for all": {
+    handle: (who) => log(who).then(() => redirect("/login")),
+    says: "turned away",
+  },
+  "401 for all": { handle: (who) => log(who).then(() => ({ status: 401 })), says: "turned away" },
+  "a login page for one": {
+    handle: (who) => (who === "a" ? add() : redirect("/users/sign_in")),
+    says: "b fails in every serial order",
+  },
+  "a busy job in the same cell": {
+    start: every(2000, add),
+    handle: (who) => log(who).then(racyAdd),
+    says: "work on accounts goes on",
+  },
+};
