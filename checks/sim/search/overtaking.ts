@@ -5,6 +5,7 @@
 import { range } from "../../base/collections.ts";
 import type { ChoiceStrategy, Deviation } from "../kernel/choices.ts";
 import type { Run } from "../kernel/interfaces.ts";
+import type { LateHold } from "../serial/conflicts.ts";
 import type { Branch } from "./branches.ts";
 import type { Subject } from "./play.ts";
 
@@ -61,25 +62,35 @@ export const overtakingStrategy = (
   return headStart === undefined ? null : overtakeAfter(headStart, subject, servers);
 };
 
-/**
- * Returns the strategy for one run: it sends a request late, and delays the next statement.
- * @param sendsLate if false, the request is sent on time, and only that statement is delayed.
- */
+/** Returns the strategy for one run: it sends a request late, and delays the next statement. */
 export const overtakeAfter = (
   headStart: Pick<Deviation, "site" | "value">,
   subject: Subject,
   servers: readonly string[],
-  sendsLate = true,
 ): ((run: () => Run) => ChoiceStrategy) => {
   let sentAt = Infinity;
   return (run) =>
     ({ name }) => {
       if (name === headStart.site) {
         sentAt = run().now + Number(headStart.value);
-        return sendsLate ? headStart.value : null;
+        return headStart.value;
       }
       if (run().now < sentAt || !isToServer(name, servers)) return null;
       sentAt = Infinity;
       return longestDelay(subject);
+    };
+};
+
+/** Returns the strategy for one run: it delays one statement of late work. */
+export const holdLateStatement = (
+  { from, skipped }: LateHold,
+  subject: Subject,
+  servers: readonly string[],
+): ((run: () => Run) => ChoiceStrategy) => {
+  let messages = 0;
+  return (run) =>
+    ({ name }) => {
+      const isDue = run().now >= run().setUpUntil + from && isToServer(name, servers);
+      return isDue && messages++ === skipped ? longestDelay(subject) : null;
     };
 };

@@ -26,7 +26,7 @@ import { play, type RunResult, RunStopped, type Subject, untilStopped } from "./
 import { type ChoiceCounts, NO_CHOICES, randomStrategy, seedOfRun } from "./random.ts";
 import { isSameRun, checkForLeakedState, diagnoseNondeterminism, rerun } from "./replay.ts";
 import { menusOf, raceMenusOf } from "./menus.ts";
-import { overtakeAfter, overtakingStrategy } from "./overtaking.ts";
+import { holdLateStatement, overtakeAfter, overtakingStrategy } from "./overtaking.ts";
 import { type Settings, validateNames } from "./settings.ts";
 import type { StopCheck } from "./stopping.ts";
 
@@ -292,13 +292,17 @@ export class WorldSearcher {
 
     const { seed } = this.subject.settings;
     if (job.kind === "directed") {
-      for (const { late, delay } of job.overtakings) {
-        const headStart = { site: sendingSite(late ?? 0), value: `${delay}` };
-        yield play(
-          this.#jobSubject,
-          { seed },
-          overtakeAfter(headStart, this.subject, this.servers, late !== null),
-        );
+      const { subject, servers } = this;
+      for (const overtaking of job.overtakings) {
+        const strategyOf =
+          "from" in overtaking
+            ? holdLateStatement(overtaking, subject, servers)
+            : overtakeAfter(
+                { site: sendingSite(overtaking.late), value: `${overtaking.delay}` },
+                subject,
+                servers,
+              );
+        yield play(this.#jobSubject, { seed }, strategyOf);
       }
       return;
     }

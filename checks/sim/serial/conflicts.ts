@@ -16,11 +16,21 @@ export interface TimedStatement {
 }
 
 /** One request of a pair is sent late, and the other's next statement waits until it is done. */
-export interface Overtaking {
-  /** The index of the late request in its pair; null if only the statement at `delay` waits. */
-  readonly late: number | null;
+interface LateRequest {
+  /** The index of the late request in its pair. */
+  readonly late: number;
   readonly delay: number;
 }
+
+/** A statement of one request's late work waits, while that of the other goes on. */
+export interface LateHold {
+  /** The ms from the sending of the requests to that of the statement. */
+  readonly from: number;
+  /** How many messages to servers pass first, since the other's work may send one at that time. */
+  readonly skipped: number;
+}
+
+export type Overtaking = LateRequest | LateHold;
 
 export interface PairConflicts {
   /** Whether no statement of one request was seen to conflict with a statement of the other. */
@@ -53,21 +63,23 @@ export const findPairConflicts = (
 };
 
 /**
- * Adds an overtaking for each write of late work, which the serial runs do not show side by side.
+ * Adds overtakings for each write of late work, which the serial runs do not show side by side.
  * @param statements the late statements of the pair's fault-free run.
  */
 export const withLateOvertakings = (
   conflicts: PairConflicts,
   statements: Statements,
 ): PairConflicts => {
-  const [first, ...rest] = statements
+  const holds = statements
     .filter(isWrite)
-    .map(({ time }) => ({ late: null, delay: time - 1.5 * LATENCY }));
-  if (first === undefined) return conflicts;
-  return {
-    isIndependent: false,
-    overtakings: [...conflicts.overtakings.toSpliced(1, 0, first), ...rest],
-  };
+    .flatMap(({ time }) => [0, 1].map((skipped) => ({ from: time - 1.5 * LATENCY, skipped })));
+  if (holds.length === 0) return conflicts;
+
+  const overtakings = [
+    ...conflicts.overtakings.toSpliced(2, 0, ...holds.slice(0, 2)),
+    ...holds.slice(2),
+  ];
+  return { isIndependent: false, overtakings };
 };
 
 const isWrite = ({ footprint }: TimedStatement): boolean =>

@@ -231,7 +231,8 @@ export class RaceSender {
    */
   #headStarts(): readonly number[] {
     const { reach, now } = this.#run;
-    const delays = [...this.#servers.databases, ...this.#servers.redisServers]
+    const { databases, redisServers } = this.#servers;
+    const delays = (databases.length > 0 ? databases : redisServers)
       .flatMap((host) => reach.arrivals.get(host.name) ?? [])
       .flatMap((arrival) => [5, 3, 1].map((hops) => Math.floor(arrival - now - hops * LATENCY)));
     return [...new Set(delays)].filter((delay) => delay > LATENCY).slice(0, MAX_HEAD_STARTS);
