@@ -68,7 +68,7 @@ export class MigratorRelay {
           continue;
         }
         unanswered.push(message);
-        backend.send([translate(this.#target, message)]);
+        backend.send([await translate(this.#target, message)]);
       }
     } catch (error) {
       if (!("syscall" in Object(error))) this.failure ??= error as Error;
@@ -130,7 +130,7 @@ export const replayMigrator = async (
       if (event.kind !== "request") continue;
 
       for await (const message of messagesFrom([Buffer.from(event.base64, "base64")]))
-        backend.send([translate(target, message)]);
+        backend.send([await translate(target, message)]);
       if ((await backend.untilReady()).some(isErrorMessage) !== event.fails)
         throw new Error("its statements have another result when they are repeated");
     }
@@ -154,11 +154,11 @@ const openBackend = async ({ server }: MigrationTarget, { connection, parameters
   return backend;
 };
 
-const translate = (target: MigrationTarget, message: PgMessage): PgMessage => {
+const translate = async (target: MigrationTarget, message: PgMessage): Promise<PgMessage> => {
   const fields = new MessageFields(message);
   if (message.type === "P")
-    return pgMessage("P", fields.text(), target.translate(fields.text()), fields.bytes());
+    return pgMessage("P", fields.text(), await target.translate(fields.text()), fields.bytes());
   if (message.type !== "Q") return message;
   const statements = Array.from(splitStatements(fields.text()), ({ sql }) => target.translate(sql));
-  return pgMessage("Q", statements.join("\n;"));
+  return pgMessage("Q", (await Promise.all(statements)).join("\n;"));
 };

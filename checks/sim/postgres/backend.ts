@@ -148,8 +148,7 @@ export class Backend {
       ...executeMessages(names[at]!, text === sql ? parameters : []),
     ]);
 
-    this.send([...messages, SYNC]);
-    const rows = rowsOrError(await this.untilReady());
+    const rows = await this.runMessages(messages);
     for (const [at, text] of texts.entries()) this.#prepared.set(text, names[at]!);
     return rows;
   }
@@ -167,8 +166,13 @@ export class Backend {
    * @throws SqlError
    */
   async runTogether(statements: readonly string[]): Promise<void> {
-    this.send([...statements.flatMap(driverSqlMessages), SYNC]);
-    rowsOrError(await this.untilReady());
+    await this.runMessages(statements.flatMap(driverSqlMessages));
+  }
+
+  /** Sends messages of the extended protocol and a Sync, and returns all rows. @throws SqlError */
+  async runMessages(messages: readonly PgMessage[]): Promise<SqlRows> {
+    this.send([...messages, SYNC]);
+    return rowsOrError(await this.untilReady());
   }
 
   /** Runs a simple query that has one `COPY … FROM STDIN`, with its rows. @throws SqlError */

@@ -40,7 +40,7 @@ const DESCRIBE_PORTAL = pgMessage("D", "P");
  * the end.
  */
 const EXTENDED_ONLY = "12nZ";
-/** How much of a parameter is decoded to recognise a value such as `now` or `lock_timeout`. */
+/** How much of a parameter is decoded to recognise a value such as `lock_timeout`. */
 const MAX_NAME_BYTES = 64;
 /** The SQLSTATE of the warning that the server gives for a `BEGIN` within a transaction. */
 const ACTIVE_TRANSACTION = "25001";
@@ -188,14 +188,12 @@ export class PostgresConnection {
   }
 
   /**
-   * Adds caveats to the verdict for bound parameters that make the server use its real clock: a
-   * time such as `now`, or the name of a timeout for `set_config`. The driver rewrites only SQL
-   * text to virtual time, not parameters.
+   * Adds caveats to the verdict for bound parameters that depend on the locale, or that name a
+   * timeout for `set_config`. The driver redirects a timeout to virtual time only in SQL text.
    */
   #nameParameterAssumptions({ sql, text }: Statement, given: readonly (Buffer | null)[]): void {
     const { database, host } = this.#sessions;
     const values = given.map((value) => value?.toString("latin1", 0, MAX_NAME_BYTES));
-    database.nameTimeParameters(values, text);
     database.nameLocale(given);
     if (sql.includes("set_config") && values.some((value) => value?.endsWith("_timeout")))
       host.assume({ kind: "unknown-timeout", statement: sqlLabel(text) });

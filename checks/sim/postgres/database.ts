@@ -10,18 +10,27 @@ import { type Backend, SqlError, type SqlRows } from "./backend.ts";
 import { BackendPool, connectDriver } from "./backend-pool.ts";
 import { Baseline } from "./baseline.ts";
 import type { DatabaseServer, SessionParameters } from "./cluster.ts";
-import { CREATE_FUNCTIONS, createSequencesSql, SET_ADVANCING, SET_TIMES } from "./functions.ts";
+import {
+  CREATE_FUNCTIONS,
+  createSequencesSql,
+  SET_ADVANCING,
+  SET_ENTROPY,
+  SET_TIMES,
+} from "./functions.ts";
 import { sqlLabel } from "./labels.ts";
 import { hasNonAsciiLetter } from "./locale.ts";
 import type { Migration } from "./migration.ts";
 import { analyseWithIds, type SimulatedIds } from "./rewrite-ids.ts";
 import { CREATE_POINT_FUNCTIONS } from "./point-functions.ts";
+import { isRelativeTime } from "./relative-times.ts";
 import { readBypassedTables, RowSecurityAssumption } from "./row-security.ts";
 import { SchemaLoader } from "./schema-loader.ts";
 import { createGuardSql } from "./shared-catalogs.ts";
-import { analyseStatement, isTimeName, type Statement } from "./statement.ts";
+import { analyseStatement, type Statement } from "./statement.ts";
+import { TimeResolver } from "./time-resolver.ts";
 import { splitStatements } from "./tokens.ts";
 import { CREATE_ID_FUNCTIONS, ID_ORIGINS, RESTART_IDS } from "./transaction-ids.ts";
+import { driverSqlMessages, executeMessages, prepareMessage } from "./wire.ts";
 
 /**
  * Makes the transaction of a property's query read-only. The query gives up on a lock at once: all
@@ -60,6 +69,7 @@ export class ScratchDatabase {
   readonly server: DatabaseServer;
   /** The connection for the driver's own queries, and for those of properties. */
   control!: Backend;
+  times!: TimeResolver;
   /**
    * Whether any SQL so far reads the clock, as `now()` does. Until then, the driver saves the work
    * of sending the simulated time to the server.
@@ -78,6 +88,8 @@ export class ScratchDatabase {
   #simulatedIds!: SimulatedIds;
   /** Whether `clock_timestamp()` currently advances within a statement. */
   #isAdvancing = false;
+  /** Whether UUIDs and salts derive from a counter (`SET_ENTROPY`), or will from the next statement. */
+  #entropy: "random" | "due" | "counter" = "random";
   /** Caches the division of clients' simple queries into statements, by their text. */
   readonly #splits = new Map<string, readonly string[]>();
   /** Caches the analysis of statements, by their text. */
@@ -123,6 +135,8 @@ export class ScratchDatabase {
     this.#setupAssumptions = [...(await this.server.createDatabase(locale, hasApps))];
     if (this.#dependsOnLocale(scripts)) this.#setupAssumptions.push({ kind: "c-locale" });
     this.control = await connectDriver(this.server);
+    this.times = new TimeResolver(this.server.kind === "embedded" ? null : this.control);
+    this.#entropy = "random";
     this.#backends = new BackendPool(this.server, this.control);
     this.#systemRelations = new Set(
       (await this.control.run(SYSTEM_RELATIONS)).map(([name]) => name!),
@@ -146,11 +160,14 @@ export class ScratchDatabase {
       this.#schemaCode = [];
       const schema = new SchemaLoader(this.server, loader, (sql) => this.#analyseSchema(sql));
       await schema.load(scripts);
+      // A migrator's connections run in parallel, but must take turns on the control connection.
+      let latest = Promise.resolve("");
       for (const migrate of migrations)
         await migrate({
           server: this.server,
           load: (script) => schema.load([script]),
-          translate: (text) => this.#analyseSchema(text).sql,
+          translate: (text) =>
+            (latest = latest.then(async () => (await this.#analyseSchema(text)).sql)),
         });
       this.#setupAssumptions.push(...schema.assumptions);
     } finally {
@@ -179,6 +196,8 @@ export class ScratchDatabase {
     if (this.#simulatedIds.transactions) await this.command(RESTART_IDS, [ID_ORIGINS.run]);
     if (this.#isAdvancing !== host.advancesClockReadings)
       await this.#setAdvancing(host.advancesClockReadings);
+    if (this.#entropy === "counter") await this.command(SET_ENTROPY, [0]);
+    this.#entropy = this.#schemaCode.some(({ setsSeed }) => setsSeed) ? "due" : "random";
     this.#runStatements.clear();
     this.#mayHaveChangedCatalogs = false;
 
@@ -225,6 +244,7 @@ export class ScratchDatabase {
 
     if (!this.#runStatements.has(statement)) this.#nameAssumptions(statement);
     this.#runStatements.add(statement);
+    if (statement.setsSeed && this.#entropy === "random") this.#entropy = "due";
     this.#mayHaveChangedCatalogs ||=
       statement.mayChangeCatalogs || this.#baseline.hasVolatileRoutines;
     return statement;
@@ -285,6 +305,12 @@ export class ScratchDatabase {
     await this.command(SET_TIMES, [slot, began, sent, now]);
   }
 
+  /** Makes UUIDs and salts independent of `random()`, if the run may seed that. */
+  async updateEntropy(): Promise<void> {
+    if (this.#entropy === "due")
+      await this.#startCounter(Math.floor((1 + this.#host!.random()) * 2 ** 48));
+  }
+
   /**
    * Analyses and rewrites the SQL of a property's `db.query`.
    * @throws if it has several statements.
@@ -307,11 +333,13 @@ export class ScratchDatabase {
     now: number,
   ) {
     this.#nameAssumptions(statement);
-    this.nameTimeParameters(parameters, statement.text);
+    this.nameTimes(parameters, statement.text);
     this.nameLocale(parameters);
 
     if (this.usesClock) await this.setTimes(this.control, now);
-    return this.#queryJson(statement.sql, parameters);
+    const onMissed = (value: string) => this.nameTimes([value], statement.text);
+    const sql = await this.times.resolveSql(statement.sql, { now, zone: "UTC", onMissed });
+    return this.#queryJson(sql, parameters, sql === statement.sql);
   }
 
   disconnect(): void {
@@ -331,19 +359,33 @@ export class ScratchDatabase {
     await this.#baseline.restore(new Set(executed.flatMap(({ writes }) => writes)));
   }
 
+  /** @param recurs whether the same text will come again, so that it should stay prepared. */
   async #queryJson(
     sql: string,
     parameters: readonly (string | null)[],
+    recurs: boolean,
   ): Promise<string | undefined> {
     const json = `SELECT coalesce(json_agg(strategos_row.*), '[]') FROM (${sql}\n) strategos_row`;
     try {
-      return (await this.control.query(json, parameters, READ_ONLY))[0]![0]!;
+      const rows = recurs
+        ? await this.control.query(json, parameters, READ_ONLY)
+        : await this.control.runMessages([
+            ...driverSqlMessages(READ_ONLY),
+            prepareMessage("", json),
+            ...executeMessages("", parameters),
+          ]);
+      return rows[0]![0]!;
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       if (error.code === LOCK_NOT_AVAILABLE) return undefined;
       if (error.code !== INSUFFICIENT_PRIVILEGE) throw error;
       throw new Error(`${error.message}: ${NEEDS_ALL_ROWS}`, { cause: error });
     }
+  }
+
+  async #startCounter(origin: number): Promise<void> {
+    this.#entropy = "counter";
+    await this.command(SET_ENTROPY, [origin]);
   }
 
   async #setAdvancing(isAdvancing: boolean): Promise<void> {
@@ -363,8 +405,16 @@ export class ScratchDatabase {
   }
 
   /** Analyses a statement that builds the initial state, and remembers it if it affects runs. */
-  #analyseSchema(text: string): Statement {
-    const statement = this.#analyse(text);
+  async #analyseSchema(text: string): Promise<Statement> {
+    const analysed = this.#analyse(text);
+    if (analysed.setsSeed && this.#entropy === "random") await this.#startCounter(1);
+
+    const uncontrolled = [...analysed.uncontrolled];
+    const onMissed = (value: string) => void uncontrolled.push(`'${value}'`);
+    const context = { now: this.#setup.epoch * 1000, zone: "UTC", onMissed };
+    const sql = await this.times.resolveSql(analysed.sql, context);
+
+    const statement = { ...analysed, sql, uncontrolled };
     if (statement.isRoutine || statement.uncontrolled.length > 0) this.#schemaCode.push(statement);
     return statement;
   }
@@ -379,20 +429,20 @@ export class ScratchDatabase {
     if (statement.escapes || (statement.changesRoles && this.server.kind !== "temporary"))
       throw new Error(`this statement reaches beyond the world's database: ${sqlLabel(text)}`);
 
-    this.usesClock ||= statement.usesClock;
+    this.usesClock ||= statement.usesClock || statement.setsSeed;
     this.hasVolatileCode ||= statement.isRoutine && statement.isVolatile;
     this.hasListeningCode ||= statement.isRoutine && statement.listens;
     return statement;
   }
 
   /**
-   * Adds an assumption to the verdict for each parameter of an SQL statement with a value such as
+   * Adds an assumption to the verdict for each unresolved value of an SQL statement such as
    * `now` or `today`. If the server converts such a value to a time, it reads the real clock
    * instead of the simulated clock.
    */
-  nameTimeParameters(parameters: readonly (string | null | undefined)[], text: string): void {
-    const uncontrolled = parameters.flatMap((value) =>
-      value && isTimeName(value) ? `'${value}'` : [],
+  nameTimes(values: readonly (string | null)[], text: string): void {
+    const uncontrolled = values.flatMap((value) =>
+      value && isRelativeTime(value) ? `'${value}'` : [],
     );
     this.#nameAssumptions({ uncontrolled, text });
   }

@@ -60,8 +60,55 @@ const IS_ADVANCING = "pg_sequence_last_value('strategos.advancing') = 1";
 const READING = "strategos.time_reading()";
 const CLOCK = `CASE WHEN ${IS_ADVANCING} THEN ${READING} ELSE strategos.time('strategos.clock') END`;
 const NOW = `() ${sqlFunction("timestamptz", timeIn("began"), "STABLE")}`;
-const HEX = "md5(random()::text || random())";
+/** 32 random hexadecimal digits, in place of the system's entropy. */
+const HEX = `CASE WHEN pg_sequence_last_value('strategos.entropy') > 0 THEN strategos.draw()
+  ELSE md5(random()::text || random()) END`;
 const UUID = `() ${sqlFunction("uuid", `overlay(overlay(${HEX} PLACING '4' FROM 13) PLACING 'a' FROM 17)::uuid`)}`;
+
+/**
+ * UUIDs and salts derive from `random()`, but must not repeat after `setseed`. This makes them
+ * derive from a counter that starts at $1 instead, or from `random()` again if $1 is 0.
+ */
+export const SET_ENTROPY = "SELECT setval('strategos.entropy', $1)";
+
+/** `nextval` would change `lastval()`. A read-only transaction cannot count, so it adds the time. */
+const DRAW = `() RETURNS text LANGUAGE plpgsql AS $$
+  DECLARE counter bigint := pg_sequence_last_value('strategos.entropy');
+  BEGIN
+    IF current_setting('transaction_read_only')::bool THEN
+      RETURN md5(concat(counter, pg_sequence_last_value('strategos.clock'), random()));
+    END IF;
+    RETURN md5(setval('strategos.entropy', counter + 1)::text);
+  END $$`;
+
+/**
+ * Lets pgcrypto check the arguments and encode the settings, and replaces the random end of its
+ * salt. The last character of a Blowfish salt holds only two bits, which `e` satisfies.
+ */
+const GEN_SALT = `(text, int = 0) RETURNS text LANGUAGE plpgsql STRICT AS $$
+  DECLARE salt text; size int;
+  BEGIN
+    EXECUTE concat('SELECT ', (SELECT extnamespace::regnamespace || '.' FROM pg_extension
+      WHERE extname = 'pgcrypto'), 'gen_salt($1, $2)') INTO salt USING $1, $2;
+    size := CASE lower($1) WHEN 'xdes' THEN 4 ELSE length(substring(salt FROM '[^$]+$')) END;
+    RETURN left(salt, -size) || right(${HEX} || CASE lower($1) WHEN 'bf' THEN 'e' ELSE '' END, size);
+  END $$`;
+
+/**
+ * Replaces the words `now`, `today`, `tomorrow` and `yesterday` in a text by what they mean. A day
+ * has no hyphens, since only then may it follow a time, as in `09:00 tomorrow`.
+ */
+const ABSOLUTE_TIME = `(input text, instant timestamptz = strategos.now(),
+    zone text = current_setting('TimeZone')) RETURNS text LANGUAGE plpgsql STABLE AS $$
+  DECLARE wall timestamp := timezone(zone, instant); shift interval := wall - timezone('UTC', instant);
+  BEGIN
+    FOR days IN -1..1 LOOP
+      input := regexp_replace(input, (ARRAY['yesterday', 'today', 'tomorrow'])[days + 2],
+        to_char(wall + days * interval '1 day', 'YYYYMMDD '), 'gi');
+    END LOOP;
+    RETURN regexp_replace(input, 'now( *[(] *[)])?', to_char(wall, 'YYYY-MM-DD HH24:MI:SS.US') ||
+      CASE WHEN shift < '0' THEN '-' ELSE '+' END || to_char(greatest(shift, -shift), 'HH24:MI'), 'gi');
+  END $$`;
 
 /**
  * The sequences that hold the latest result of `clock_timestamp()`, and the simulated time at that
@@ -145,6 +192,7 @@ export const SIMULATED_FUNCTIONS: Readonly<Record<string, string>> = {
     "bytea",
     `substr(decode(string_agg(${HEX}, ''), 'hex'), 1, $1) FROM generate_series(0, $1 / 16)`,
   )}`,
+  gen_salt: GEN_SALT,
   pg_sleep: `(seconds float8) RETURNS void LANGUAGE plpgsql STRICT AS $$
     DECLARE woken bigint := pg_sequence_last_value(${backendSequence("woken")});
     BEGIN
@@ -175,8 +223,9 @@ const ROUNDED = `timestamptz 'epoch' + interval '1 microsecond' *
 
 export const CREATE_FUNCTIONS = [
   "CREATE SCHEMA strategos",
-  ...["clock", "advancing", ...READING_SEQUENCES].map(createSequenceSql),
+  ...["clock", "advancing", "entropy", ...READING_SEQUENCES].map(createSequenceSql),
   "GRANT USAGE ON SCHEMA strategos TO PUBLIC",
+  `CREATE FUNCTION strategos.draw ${DRAW}`,
   `CREATE FUNCTION strategos.time_reading ${TIME_READING}`,
   `CREATE FUNCTION strategos.uuidv7 ${UUID_V7}`,
   `CREATE FUNCTION strategos.moddatetime ${MODDATETIME}`,
@@ -191,6 +240,7 @@ export const CREATE_FUNCTIONS = [
     ([name, type]) =>
       `CREATE FUNCTION strategos."${name}"(int = 6) ${sqlFunction(type, `(${ROUNDED})::${type}`, "STABLE")}`,
   ),
+  `CREATE FUNCTION strategos.absolute_time ${ABSOLUTE_TIME}`,
 ].join(";");
 
 /**
@@ -198,7 +248,6 @@ export const CREATE_FUNCTIONS = [
  * simulator does not replace by deterministic versions, or only on some servers (`rewrite-ids.ts`).
  */
 export const UNCONTROLLED_FUNCTIONS: ReadonlySet<string> = new Set([
-  "gen_salt",
   "uuidv7",
   "pg_sleep_until",
   "txid_current",

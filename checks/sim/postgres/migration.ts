@@ -10,7 +10,7 @@ export interface MigrationTarget {
    * Notes one statement as a part of the schema, and returns the SQL to send in its place.
    * @throws if it has effects outside the scratch database.
    */
-  readonly translate: (statement: string) => string;
+  readonly translate: (statement: string) => Promise<string>;
 }
 
 /** It is called whenever the database is created, and must have the same effect each time. */

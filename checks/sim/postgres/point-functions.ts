@@ -14,7 +14,7 @@ export const ROUTINE_POINTS = {
 export const POINT_COLUMN = "strategos_preemption_point";
 export const ROW_POINT = `strategos.preempt() AS ${POINT_COLUMN}`;
 
-/** Makes pooled connection number $1 skip its points if $2 is 1, and stop at them if it is 0. */
+/** Turns the preemption points of pooled connection $1 off ($2 = 1) or on ($2 = 0). */
 export const MUTE_POINTS = "SELECT setval(('strategos.muted_' || $1)::regclass, $2)";
 
 /** Maps each column of the catalogs that holds the source of a routine to its table or view. */
@@ -30,13 +30,13 @@ const withoutPointsSql = (source: string): string =>
 const SPINS = 200;
 
 /** Slot 0, which is that of the driver's own connections and of PGlite, never stops at a point. */
-const PREEMPT = `CREATE FUNCTION strategos.preempt() RETURNS text LANGUAGE plpgsql AS $$
+const PREEMPT = `CREATE FUNCTION strategos.preempt(detail text = '') RETURNS text LANGUAGE plpgsql AS $$
   DECLARE woken bigint; polls int := 0;
   BEGIN
     IF current_setting('strategos.slot') <> '0' AND
         pg_sequence_last_value(${backendSequence("muted")}) IS DISTINCT FROM 1 THEN
       woken := pg_sequence_last_value(${backendSequence("woken")});
-      RAISE INFO 'preempt' USING ERRCODE = '${CALL_CODE}';
+      RAISE INFO 'preempt' USING ERRCODE = '${CALL_CODE}', DETAIL = $1;
       WHILE pg_sequence_last_value(${backendSequence("woken")}) IS NOT DISTINCT FROM woken LOOP
         polls := polls + 1;
         IF polls > ${SPINS} THEN PERFORM pg_sleep(0.001); END IF;
@@ -45,9 +45,27 @@ const PREEMPT = `CREATE FUNCTION strategos.preempt() RETURNS text LANGUAGE plpgs
     RETURN '${POINT_COLUMN}';
   END $$`;
 
+/**
+ * The functions that try a lock. Their wrappers have a point before the attempt, because a statement
+ * takes its snapshot first: another session can lock, commit and unlock in between, unseen. A lock
+ * that waits needs no point, since the search finds that order by letting it wait.
+ */
+export const TRY_LOCKS = ["lock", "lock_shared", "xact_lock", "xact_lock_shared"].map(
+  (kind) => `pg_try_advisory_${kind}`,
+);
+
+/** The notice's detail is the isolation level. The real cost keeps the order of conditions. */
+const createTryLockSql = (name: string, types: string, values: string): string =>
+  `CREATE FUNCTION strategos.${name}(${types}) RETURNS bool LANGUAGE plpgsql STRICT COST 1 AS $$ BEGIN
+    PERFORM strategos.preempt(current_setting('transaction_isolation'));
+    RETURN pg_catalog.${name}(${values});
+  END $$`;
+
 /** The wrappers that hide preemption points are named after what they wrap, to keep column names. */
 export const CREATE_POINT_FUNCTIONS = [
   PREEMPT,
+  ...TRY_LOCKS.map((name) => createTryLockSql(name, "bigint", "$1")),
+  ...TRY_LOCKS.map((name) => createTryLockSql(name, "int, int", "$1, $2")),
   `CREATE FUNCTION strategos.pg_get_functiondef(oid) RETURNS text LANGUAGE sql STABLE
     AS $$ SELECT ${withoutPointsSql("pg_catalog.pg_get_functiondef($1)")} $$`,
   ...[...SOURCE_COLUMNS.keys()].map(

@@ -2,8 +2,8 @@
  * A *preemption point* is a place in a statement where the search may let other sessions run,
  * as the operating system may on a real server. It is a call of `strategos.preempt()`, which
  * notifies the driver and waits to be woken (`point-functions.ts`). Routines get such calls between
- * their statements (`routine-points.ts`), and writes after each row (`statement-plans.ts`). Clients
- * do not see them (`point-messages.ts`).
+ * their statements (`routine-points.ts`), and writes after each row (`statement-plans.ts`). Another
+ * precedes each attempt at an advisory lock. Clients do not see them (`point-messages.ts`).
  *
  * By default the driver wakes the backend at once. That takes no simulated step and reads no
  * clock, so the run is the same as without the point.
@@ -25,11 +25,13 @@ export const isPointNotice = (message: PgMessage): boolean => {
 
 /** Handles the preemption points that the statements of one session reach. */
 export class SessionPoints {
+  /** Whether the current statement touches shared state only once (`atomicity.ts`). */
+  isAtomic = false;
   readonly #database: ScratchDatabase;
   readonly #client: ServerClient;
   readonly #backend: Backend;
-  /** How many points and rows the current statement has passed, and how long it was preempted. */
-  #passed = { points: 0, rows: 0, ms: 0 };
+  /** How many points of each kind the current statement has passed, and its ms of preemption. */
+  #passed = { points: 0, rows: 0, locks: 0, ms: 0 };
 
   constructor(database: ScratchDatabase, client: ServerClient, backend: Backend) {
     this.#database = database;
@@ -43,16 +45,32 @@ export class SessionPoints {
    * @param timeout the session's `statement_timeout`, which preemption alone must not reach.
    */
   async choose(notice: PgMessage, timeout: number): Promise<number> {
-    const { slot } = this.#backend;
-    const passed = this.#passed;
-    if (++passed.points === MAX_POINTS) await this.#database.command(MUTE_POINTS, [slot, 1]);
+    const limit = (timeout || Infinity) - this.#passed.ms;
+    const isolation = noticeFields(notice)["D"];
+    const { ms, place } = isolation
+      ? this.#chooseBeforeLock(isolation, limit)
+      : await this.#chooseInCode(notice, limit);
 
-    const place = placeInRoutine(notice) ?? `after row ${++passed.rows}`;
-    const ms = this.#client.preemption((timeout || Infinity) - passed.ms);
-    passed.ms += ms;
+    this.#passed.ms += ms;
     if (ms > 0) this.#client.note(`is preempted ${place}`);
-    else await this.#database.command(WAKE, [slot]);
+    else await this.#database.command(WAKE, [this.#backend.slot]);
     return ms;
+  }
+
+  async #chooseInCode(notice: PgMessage, limit: number) {
+    if (++this.#passed.points === MAX_POINTS)
+      await this.#database.command(MUTE_POINTS, [this.#backend.slot, 1]);
+
+    const place = placeInRoutine(notice) ?? `after row ${++this.#passed.rows}`;
+    return { ms: this.#client.preemption(limit), place };
+  }
+
+  #chooseBeforeLock(isolation: string, limit: number) {
+    // A lone attempt reads nothing, so its snapshot matters only if the transaction keeps it.
+    const usesSnapshot = !this.isAtomic || !isolation.endsWith("committed");
+    const isOffered = usesSnapshot && ++this.#passed.locks <= MAX_POINTS;
+    const ms = isOffered ? this.#client.preemption(limit, "lock") : 0;
+    return { ms, place: "between its snapshot and its advisory lock" };
   }
 
   /**
@@ -71,7 +89,7 @@ export class SessionPoints {
     }
 
     if (this.#passed.points >= MAX_POINTS) await this.#database.command(MUTE_POINTS, [slot, 0]);
-    this.#passed = { points: 0, rows: 0, ms: 0 };
+    this.#passed = { points: 0, rows: 0, locks: 0, ms: 0 };
   }
 }
 

@@ -2,6 +2,8 @@
  * Rewrites SQL so that it follows the simulation, also in routine bodies and dynamic SQL:
  *
  *     now(), CURRENT_DATE     strategos.now(), strategos."current_date"()     functions.ts
+ *     'now'::text::date       strategos.absolute_time('now')::text::date      relative-times.ts
+ *     pg_try_advisory_lock    strategos.pg_try_advisory_lock                  point-functions.ts
  *     SET lock_timeout = 5    SET strategos.lock_timeout = 5                  timeouts.ts
  *     COMMIT, in a routine    CALL strategos.guard_commit(); COMMIT           shared-catalogs.ts
  *
@@ -10,6 +12,8 @@
 import { SIMULATED_FUNCTIONS, TIME_KEYWORDS, UNCONTROLLED_FUNCTIONS } from "./functions.ts";
 import type { SqlCode } from "./nested-code.ts";
 import { type SqlCall, sqlCallAt, type SqlOutline } from "./outline.ts";
+import { TRY_LOCKS } from "./point-functions.ts";
+import { isCastAtRunTime, isCastToTime, relativeTimesIn } from "./relative-times.ts";
 import { COMMIT_GUARD } from "./shared-catalogs.ts";
 import { TIMEOUT_NAMES } from "./timeouts.ts";
 import { requoteSqlString, type SqlRange, sqlStringValue } from "./tokens.ts";
@@ -47,6 +51,8 @@ const rewrite = (code: SqlCode, findings: Findings, isNested: boolean): string =
   const edits = code.outlines.flatMap((outline) => [
     ...redirectCalls(outline, findings),
     ...redirectTriggers(outline, findings),
+    ...redirectTryLocks(outline),
+    ...redirectTimes(outline, findings, isNested),
     ...redirectTimeouts(outline, findings, isNested),
     ...(code.isProcedural ? guardCommits(outline) : []),
   ]);
@@ -80,7 +86,9 @@ export const applyEdits = (text: string, edits: readonly SqlEdit[]): string => {
  * Whether an SQL call is to a function, such as `now()`, that has a simulated replacement in the
  * schema `strategos`. A user's function of the same name, such as `app.now()`, has none.
  */
-const isSimulated = ({ schema = "pg_catalog", name }: SqlCall): boolean => {
+const isSimulated = ({ schema = "pg_catalog", name, argumentStarts }: SqlCall): boolean => {
+  // Without the name of an algorithm, `gen_salt` is the user's own function.
+  if (name === "gen_salt" && /^\d*$/.test(argumentStarts[0]?.word ?? "")) return false;
   // The extensions uuid-ossp and pgcrypto may be installed in any schema.
   const isOfExtension = name.startsWith("uuid") || name.startsWith("gen");
   return Object.hasOwn(SIMULATED_FUNCTIONS, name) && (schema === "pg_catalog" || isOfExtension);
@@ -105,6 +113,32 @@ const redirectCalls = (
     findings.usesClock = true;
   }
   return edits;
+};
+
+const redirectTryLocks = ({ calls }: SqlOutline): SqlEdit[] =>
+  calls
+    .filter(
+      ({ schema = "pg_catalog", name }) => schema === "pg_catalog" && TRY_LOCKS.includes(name),
+    )
+    .map((call) => ({ range: call, replacement: `strategos.${call.name}` }));
+
+/**
+ * Redirects the relative times, such as `'today'`, that the server reads only when the code runs.
+ * DDL within a routine is left alone, since it may need a constant.
+ */
+const redirectTimes = (
+  { tokens }: SqlOutline,
+  findings: Findings,
+  isNested: boolean,
+): SqlEdit[] => {
+  const runsLater = isNested && !tokens.some(({ word }) => word === "create" || word === "alter");
+  return relativeTimesIn(tokens).flatMap(({ token, at }) => {
+    if (!isCastAtRunTime(tokens, at) && !(runsLater && isCastToTime(tokens, at))) return [];
+
+    findings.usesClock = true;
+    // The operator keeps the result's column from being named after the function.
+    return { range: token, replacement: `(strategos.absolute_time(${token.text}) || '')` };
+  });
 };
 
 /** Redirects the triggers of the extension `moddatetime`, whose code in C reads the real clock. */

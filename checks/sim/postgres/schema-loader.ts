@@ -33,10 +33,14 @@ export class SchemaLoader {
   readonly assumptions: WorldAssumption[] = [];
   readonly #server: DatabaseServer;
   readonly #backend: Backend;
-  readonly #analyse: (sql: string) => Statement;
+  readonly #analyse: (sql: string) => Promise<Statement>;
 
   /** @param analyse rewrites a statement, or throws to refuse it. */
-  constructor(server: DatabaseServer, backend: Backend, analyse: (sql: string) => Statement) {
+  constructor(
+    server: DatabaseServer,
+    backend: Backend,
+    analyse: (sql: string) => Promise<Statement>,
+  ) {
     this.#server = server;
     this.#backend = backend;
     this.#analyse = analyse;
@@ -61,7 +65,7 @@ export class SchemaLoader {
     if (sql.startsWith("\\"))
       throw new Error(`${sql.split(/\s/)[0]} is a command of psql, and not SQL`);
 
-    const statement = this.#analyse(sql);
+    const statement = await this.#analyse(sql);
     if (!(await this.#provideRoles(statement))) return;
 
     if (rows !== null) await this.#server.copyIn(this.#backend, statement.sql, rows);

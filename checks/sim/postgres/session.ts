@@ -10,6 +10,7 @@ import { CALL_CODE, WAKE } from "./functions.ts";
 import { replyLabel, stablePart } from "./labels.ts";
 import { hidePoints } from "./point-messages.ts";
 import { isPointNotice, SessionPoints } from "./preemption.ts";
+import { SessionTimes } from "./session-times.ts";
 import { COMMIT_GUARD, GUARD_CODE } from "./shared-catalogs.ts";
 import { isControl, type Statement } from "./statement.ts";
 import type { PeerSession, Sessions } from "./lockstep.ts";
@@ -84,6 +85,7 @@ export class BackendSession implements PeerSession {
   readonly #sessions: Sessions;
   readonly #waits: SessionWaits;
   readonly #points: SessionPoints;
+  readonly #times: SessionTimes;
   #hasSetTimeouts = false;
   /**
    * Whether settings such as `statement_timeout` must be read from the server again, because a
@@ -106,6 +108,7 @@ export class BackendSession implements PeerSession {
     this.backend = backend;
     this.#waits = new SessionWaits(sessions, client, timeouts);
     this.#points = new SessionPoints(sessions.database, client, backend);
+    this.#times = new SessionTimes(sessions.database, backend.greeting);
     sessions.plans.recordLogin();
     sessions.open.set(backend.pid, this);
   }
@@ -131,9 +134,12 @@ export class BackendSession implements PeerSession {
     const mayCommit = statement === undefined || !NON_COMMITTING_VERBS.has(statement.verb);
     this.#areTimeoutsStale ||= this.#hasSetTimeouts && (mayCommit || statement.setsTimeouts);
 
-    if (statement !== undefined) await sessions.plans.recordExecution(statement, this.backend);
+    if (statement !== undefined)
+      this.#points.isAtomic = await sessions.plans.recordExecution(statement, this.backend);
     if (messages.length > 0) await this.#setClock(this.#statementStart);
-    let answer = await this.#roundTrip(messages, syncs, mayCommit);
+    if (!sessions.isPGliteBusy) await sessions.database.updateEntropy();
+    const resolved = await this.#times.resolve(messages, this.#transactionStart, statement?.text);
+    let answer = await this.#roundTrip(resolved, syncs, mayCommit);
     if (statement?.chains === true && !this.isIdle) this.#transactionStart = this.#statementStart;
     if (statement !== undefined && !isControl(statement) && !answer.some(isErrorMessage))
       answer = await this.#slowDown(answer);
@@ -256,6 +262,7 @@ export class BackendSession implements PeerSession {
       .flatMap(hidePoints)
       .map((message) => this.#translateCancellation(message, failure));
     for (const message of answer) this.#trackTransaction(message);
+    this.#times.trackZone(answer);
     assertConfined(answer);
 
     if (mayCommit || this.isIdle) await this.#sessions.checkRowSecurity();

@@ -79,11 +79,11 @@ export class StatementPlans {
     return (await this.#plan(statement)).planned;
   }
 
-  /** Records that a session is about to execute a statement. */
-  async recordExecution(statement: Statement, session: Backend): Promise<void> {
+  /** Records that a session is about to execute a statement. Returns whether that is atomic. */
+  async recordExecution(statement: Statement, session: Backend): Promise<boolean> {
     const listener = footprintListeners.get(this.#host);
     if (statement.commits) listener?.("commit");
-    if (this.#isExempt(statement)) return;
+    if (this.#isExempt(statement)) return false;
 
     const plan = await this.#plan(statement);
     listener?.(this.#footprintOf(plan));
@@ -98,10 +98,12 @@ export class StatementPlans {
       initialSchemas.delete(this.#database.control);
     }
     // The plan does not know of changes to the schema that are not committed yet.
-    if ((plan.isAtomic && !this.#migrating.has(session)) || this.#host.isQuiet) return;
+    if ((plan.isAtomic && !this.#migrating.has(session)) || this.#host.isQuiet)
+      return plan.isAtomic;
 
     this.#unnamed.add((plan.label ??= patternOf(statement)));
     this.#nameStatements();
+    return false;
   }
 
   recordLogin(): void {

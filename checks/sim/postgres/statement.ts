@@ -7,6 +7,7 @@ import { words } from "../modules/stand-ins.ts";
 import { UNCONTROLLED_FUNCTIONS } from "./functions.ts";
 import { allSqlEffects, readSqlCode } from "./nested-code.ts";
 import type { SqlCall, SqlCommand, SqlOutline, SqlWrite } from "./outline.ts";
+import { isRelativeTime, relativeTimesIn } from "./relative-times.ts";
 import { rewriteSql } from "./rewrite.ts";
 import { addRoutinePoints } from "./routine-points.ts";
 import { sqlIdentifier, sqlStringValue } from "./tokens.ts";
@@ -31,6 +32,8 @@ export interface Statement {
   /** Whether the statement may set a custom setting, such as `app.tenant`. */
   readonly definesSettings: boolean;
   readonly setsTimeouts: boolean;
+  /** Whether the statement may seed `random()`. */
+  readonly setsSeed: boolean;
   /** Whether the statement is `LISTEN`, or contains code that runs `LISTEN`. */
   readonly listens: boolean;
   /** Whether the statement may read server state that differs between runs, such as OIDs. */
@@ -54,8 +57,8 @@ export interface Statement {
   readonly escapes: boolean;
   /**
    * The names of the SQL features in the statement that use time, randomness or ids which the
-   * simulator cannot control, such as `'now'` or `tablesample`. Each becomes an assumption of the
-   * verdict.
+   * simulator cannot control, such as `tablesample`, or `'now'` in a routine. Each becomes an
+   * assumption of the verdict.
    */
   readonly uncontrolled: readonly string[];
 }
@@ -82,7 +85,11 @@ export const analyseStatement = (text: string, systemRelations: ReadonlySet<stri
 
   const listens = hasCommand(["listen"]);
   const readsCatalog = outlines.some((outline) => mayReadCatalog(outline, systemRelations));
-  const uncontrolled = [...new Set([...notRewritten, ...outlines.flatMap(uncontrolledIn)])];
+  const found = outlines.flatMap((outline) =>
+    uncontrolledIn(outline, !code.outlines.includes(outline)),
+  );
+  const uncontrolled = [...new Set([...notRewritten, ...found])];
+  const hasRelativeTime = code.outlines.some(({ tokens }) => relativeTimesIn(tokens).length > 0);
 
   return {
     text,
@@ -90,11 +97,12 @@ export const analyseStatement = (text: string, systemRelations: ReadonlySet<stri
     verb,
     isRoutine: hasCommand(ROUTINE_COMMANDS),
     usesClock,
-    isVolatile: usesClock || readsCatalog || uncontrolled.length > 0,
+    isVolatile: usesClock || hasRelativeTime || readsCatalog || uncontrolled.length > 0,
     commits: verb === "commit" || verb === "end",
     chains: outermost !== undefined && chainsTransactions(outermost),
     definesSettings: outlines.some(definesSettings),
     setsTimeouts,
+    setsSeed: outlines.some(setsSeed),
     listens,
     readsCatalog,
     readsWriterIds: WRITER_ID.test(text),
@@ -237,10 +245,12 @@ const mayReadCatalog = ({ tokens, calls }: SqlOutline, systemRelations: Readonly
     .map(sqlIdentifier)
     .some((name) => CATALOG_NAMES.has(name) || systemRelations.has(name) || isStatisticsName(name));
 
-const TIME_NAMES = new Set(["now", "now()", "today", "tomorrow", "yesterday"]);
-
-/** Whether PostgreSQL reads its real clock to convert a text to a time, as in `'today'::date`. */
-export const isTimeName = (text: string): boolean => TIME_NAMES.has(text.toLowerCase());
+const setsSeed = ({ settings, calls }: SqlOutline): boolean =>
+  settings.some(({ name, isCustom }) => name === "seed" && !isCustom) ||
+  calls.some(
+    ({ name, argumentStarts: [setting] }) =>
+      name === "setseed" || (name === "set_config" && sqlStringValue(setting) === "seed"),
+  );
 
 /**
  * Whether an SQL call uses time, randomness or ids that the simulator cannot control. That includes
@@ -252,8 +262,9 @@ const isUncontrolledCall = ({ name, argumentStarts }: SqlCall): boolean =>
 /**
  * Names the parts of some SQL that use time, randomness or ids which the simulator cannot control,
  * in the order of the text.
+ * @param isNested whether the SQL is within a string, which `time-resolver.ts` does not enter.
  */
-const uncontrolledIn = ({ tokens, calls, settings }: SqlOutline): string[] => {
+const uncontrolledIn = ({ tokens, calls, settings }: SqlOutline, isNested: boolean): string[] => {
   const uses = [
     ...calls.filter(isUncontrolledCall),
     ...settings.filter(({ name }) => name === "synchronous_commit"),
@@ -262,7 +273,7 @@ const uncontrolledIn = ({ tokens, calls, settings }: SqlOutline): string[] => {
 
   return tokens.flatMap((token) => {
     const value = sqlStringValue(token);
-    if (value !== null) return isTimeName(value) ? `'${value.toLowerCase()}'` : [];
+    if (value !== null) return isNested && isRelativeTime(value) ? `'${value.toLowerCase()}'` : [];
 
     const name = sqlIdentifier(token);
     return nameTokens.has(token) || token.word === "tablesample" || isStatisticsName(name)

@@ -164,6 +164,24 @@ export const bindFields = (fields: MessageFields) => {
   return { portal, name, values: fields.values() };
 };
 
+/** Returns a Bind in which `replace` has replaced each parameter that is not null. */
+export const withBoundValues = async (
+  bind: PgMessage,
+  replace: (value: Buffer, index: number) => Promise<Buffer>,
+): Promise<PgMessage> => {
+  const fields = new MessageFields(bind);
+  const { values } = bindFields(fields);
+  const tail = fields.bytes();
+  const replacedBytes = values.reduce((sum, value) => sum + 4 + (value?.length ?? 0), tail.length);
+
+  const parts = [bind.body.subarray(0, -replacedBytes)];
+  for (const [index, given] of values.entries()) {
+    const value = given && (await replace(given, index));
+    parts.push(int32(value?.length ?? -1), value ?? NO_BYTES);
+  }
+  return pgMessage("B", Buffer.concat(parts), tail);
+};
+
 /** Returns the Bind and Execute that run a prepared statement, in a portal of the same name. */
 export const executeMessages = (
   name: string,

@@ -200,8 +200,8 @@ export class SimulatedClient implements ServerClient {
     return faultsOf(run).chooseStatementDelay(machine);
   }
 
-  preemption(limit = Infinity): number {
-    return choosePreemption(this.#incarnation.machine, limit);
+  preemption(limit = Infinity, series?: string): number {
+    return choosePreemption(this.#incarnation.machine, limit, series);
   }
 
   /** Records for the trace that a reply or a step belongs to the request that was read last. */

@@ -295,6 +295,8 @@ export interface ServerClient {
    * session should let others run; usually 0.
    *
    * @param limit the search tries only shorter times than this.
+   * @param series a word under which replay tokens count this point, apart from all others. Give one
+   * to a new kind of point, so that existing tokens keep their meaning.
    * @example
    * ```ts
    * import type { ServerClient } from "strategos/sim";
@@ -307,7 +309,7 @@ export interface ServerClient {
    * }
    * ```
    */
-  preemption(limit?: number): number;
+  preemption(limit?: number, series?: string): number;
 }
 
 /**

@@ -16,19 +16,25 @@ const switchesBack = new WeakMap<Machine, { readonly until: number; pointsLeft: 
 const allows = (value: string): boolean => isDelay(value.replace(AND_BACK, ""));
 
 /** Returns for how many ms, less than `limit`, a statement is preempted. The default is 0. */
-export const choosePreemption = (machine: Machine, limit: number): number => {
+export const choosePreemption = (machine: Machine, limit: number, series?: string): number => {
   const { run, name } = machine;
   if (!run.choices.variesOrders) return 0;
 
   const back = switchesBack.get(machine);
-  if (back !== undefined && --back.pointsLeft === 0 && run.now < back.until) {
+  if (
+    series === undefined &&
+    back !== undefined &&
+    --back.pointsLeft === 0 &&
+    run.now < back.until
+  ) {
     const wait = back.until - run.now + LATENCY;
     if (wait < limit - JITTER[0]) return wait;
   }
 
   const options = { kind: "order", menu: () => menuOf(machine, limit), allows } as const;
+  const site = series === undefined ? `preempt ${name}` : `preempt ${name}>${series}`;
   // A choice point is created only once, so update its options with this statement's limit.
-  const point = Object.assign(run.choices.point(`preempt ${name}`, options), options);
+  const point = Object.assign(run.choices.point(site, options), options);
   const value = run.choices.choose(point);
   if (value === null) return 0;
 

@@ -85,7 +85,9 @@ describe("the server", () => {
   });
 
   it("has the verdict name a parameter or a property that reads the real time", async () => {
-    const hosts = { a: ({ sql }: Script) => sql("SELECT $1::date > '2020-01-01'", ["NOW()"]) };
+    const hosts = {
+      a: ({ sql }: Script) => sql("SELECT $1::text::date > '2020-01-01'", ["NOW()"]),
+    };
     const properties: Scene["properties"] = (w, db) =>
       w.always("p", () => db.query("SELECT age(now())").length === 1);
     const { assumptions } = await search({ hosts, properties }, { replay: "1" });
@@ -109,14 +111,14 @@ describe("the server", () => {
   });
 
   it("is caught, with the statement, if its rows differ between runs", async () => {
-    const sql = "SELECT repeat('x', 999) || 'now'::timestamp FROM t";
+    const sql = "SELECT repeat('x', 999) || lower('now')::timestamp FROM t";
     const { message, source } = await problemOf({}, "UPDATE t SET n = 1", sql);
     expect(message).toContain(`in reply to "#1 ${sql}"`);
     expect(source).toMatch(/clients\.ts:\d+$/);
   });
 
   it("has the verdict name a statement that reads the real time", async () => {
-    const sql = "SELECT 'Now'::date > '2020-01-01'";
+    const sql = "SELECT lower('Now')::date > '2020-01-01'";
     const { assumptions } = await search({ hosts: { a: saying(sql) } }, { replay: "1" });
     expect(assumptions).toContain(`'now' needs no simulation in: ${sql}`);
   });

@@ -53,7 +53,34 @@ const totals = (volatility: string): Scene => ({
   properties: never("10"),
 });
 
+const TRY = "pg_try_advisory_xact_lock(1)";
+const BOOK = "INSERT INTO seats SELECT 'guest' WHERE NOT EXISTS (SELECT FROM seats)";
+const booking = (book: Scene["hosts"][string]): Scene => ({
+  schema: `${SEATS}; CREATE FUNCTION try() RETURNS bool LANGUAGE sql AS 'SELECT pg_try_advisory_xact_lock(1, 2)'`,
+  hosts: { a: book, b: book },
+  properties: oneSeat,
+});
+const lockingFirst = (isolation: string): Scene =>
+  booking(async ({ sql }) => {
+    await sql(`BEGIN ISOLATION LEVEL ${isolation}`);
+    if ((await sql(`SELECT ${TRY}`)) === true) await sql(BOOK);
+    await sql("COMMIT");
+  });
+const AT_LOCK = "between its snapshot and its advisory lock";
+
 describe.for([
+  [
+    "an insert that tries a lock",
+    booking(saying(`${BOOK} AND ${TRY}`)),
+    lockingFirst("READ COMMITTED"),
+    AT_LOCK,
+  ],
+  [
+    "a lock that takes its transaction's snapshot",
+    lockingFirst("REPEATABLE READ"),
+    lockingFirst("SERIALIZABLE"),
+    AT_LOCK,
+  ],
   ["a deferred trigger", deferred(""), deferred(LOCK), "at line 3 of one_seat()"],
   ["a procedure that commits", procedure(""), procedure(LOCK), "at line 3 of book()"],
   ["a function that locks", transfers("2, 1"), transfers("1, 2"), "after statement 1 of pay"],
@@ -103,6 +130,16 @@ describe("preemption points", () => {
     );
     const seen = await seenIn({ hosts: { a } }, preempting(17));
     expect(seen).toEqual(["a 6 UPDATE", "a 8 INSERT", "a 210 DELETE"]);
+  });
+
+  it("precede a lock that a function tries", async () => {
+    const replay = "v2; 1; preempt postgres>lock #1=200";
+    expect((await search(booking(saying(`${BOOK} AND try()`)), { replay })).property).toBe("ok");
+  });
+
+  it("keep their numbers in tokens if a statement tries a lock", async () => {
+    const a = saying(`SELECT ${TRY} FROM t`, "DELETE FROM t");
+    expect(await seenIn({ hosts: { a } }, preempting(1))).toEqual(["a 6 true", "a 208 DELETE"]);
   });
 
   it("do not show in the source of a routine", async () => {

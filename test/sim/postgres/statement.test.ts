@@ -87,10 +87,8 @@ describe("a statement", () => {
 
   it.for([
     ["DO $$ DECLARE q text := 'SELECT now ()'; BEGIN EXECUTE q; END $$", ["now()"]],
-    [
-      "SELECT 'NOW()'::date, age(at), age(at, at) FROM pg_stat_activity",
-      ["'now()'", "age", "pg_stat_activity"],
-    ],
+    ["SELECT age(at), age(at, at) FROM pg_stat_activity", ["age", "pg_stat_activity"]],
+    ["DO $$ BEGIN at := 'NOW()'; at := 'today 9:00'; END $$", ["'now()'", "'today 9:00'"]],
     ["CREATE FUNCTION f() RETURNS int SET lock_timeout = 1 AS 'SELECT now()'", ["lock_timeout"]],
   ] as const)("%s does not follow the simulation", ([text, names]) => {
     expect(statementOf(text).uncontrolled).toEqual(names);
@@ -177,10 +175,7 @@ describe.for<[string, (sql: string) => string]>([
     ["LISTEN c", { listens: true, needsOwnSession: true }],
     ["SET LOCAL app.tenant = 1", { definesSettings: true }],
     ["SET synchronous_commit = off", { uncontrolled: ["synchronous_commit"] }],
-    [
-      "SELECT 'today'::date, age(f(a, b)) FROM t TABLESAMPLE system (1)",
-      { uncontrolled: ["'today'", "age", "tablesample"] },
-    ],
+    ["SELECT age(f(a, b)) FROM t TABLESAMPLE system (1)", { uncontrolled: ["age", "tablesample"] }],
     ['UPDATE "Other"."A b" SET n = 1', { writes: ["a b"] }],
   ] as const)("is recognised: %s", ([sql, traits]) => {
     expect(statementOf(wrap(sql))).toMatchObject(traits);
