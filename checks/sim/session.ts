@@ -24,7 +24,7 @@ import { raiseStepLimit, installWatchdog, STEP_TIMEOUT } from "./guards/watchdog
 import { currentIncarnation, trackPromises, within } from "./kernel/context.ts";
 import { catchErrors } from "./kernel/driver.ts";
 import { Patches } from "./kernel/patch.ts";
-import { NODE_GLOBALS, patchGlobalScope } from "./modules/globals.ts";
+import { assignHostGlobal, NODE_GLOBALS, patchGlobalScope } from "./modules/globals.ts";
 import { hideHints } from "./modules/prototypes.ts";
 import {
   LANGUAGE_GLOBALS,
@@ -83,7 +83,7 @@ const install = (): void => {
   patches.add(syncBuiltinESMExports);
   installWatchdog(patches);
   installGuards(patches);
-  guardClocks(patches, () => patchGlobals(patches));
+  guardClocks(patches, () => patchGlobals(patches), assignHostGlobal);
   patchNetwork(patches);
   patchGlobalScope(patches);
   // The module loader inserts code into some classes to make V8 load them faster. Hide these

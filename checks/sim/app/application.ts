@@ -81,7 +81,7 @@ export class Application {
       prepare,
       exploreSetUp,
     } = this.#options;
-    if (exploreSetUp) stage.run.choices.isQuiet = false;
+    const isExplored = exploreSetUp === true && this.#setUp.explore();
     this.#addMigrations(name, project);
 
     this.replicas = Array.from({ length: replicas }, (_, index) =>
@@ -99,8 +99,7 @@ export class Application {
     for (const replica of this.replicas)
       this.#setUp.waitFor(replica, `${replica.name} does not listen ${where}`);
     // Replicas that start together can race, for example to create their tables.
-    for (const replica of exploreSetUp ? this.replicas : this.replicas.slice(0, 1))
-      boot(replica, 0);
+    for (const replica of isExplored ? this.replicas : this.replicas.slice(0, 1)) boot(replica, 0);
     if (prepare !== undefined) this.#addPreparer(`${name}-prepare`, prepare);
 
     const urls = this.replicas.map((replica) => `http://${replica.name}`);

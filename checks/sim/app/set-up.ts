@@ -22,8 +22,13 @@ const IDLE_LIMIT = 5_000;
 const CHECK_CONFIGURATION =
   "check that the entry is the file that calls listen, and that `env` or `envFile` has its variables";
 
+/** The state of each search's *control run*, which `withControlRun` explains. */
+const controlRuns = new WeakMap<object, "running" | "passed">();
+
 export class SetUp {
   isOver = false;
+  isExplored = false;
+  hasFailed = false;
   /** The hosts of `prepare` functions that are yet to start. They run one after another. */
   readonly preparers: Machine[] = [];
   readonly clients: Machine[] = [];
@@ -33,6 +38,7 @@ export class SetUp {
   readonly #processes = new Map<string, Incarnation>();
   readonly #run: Run;
   #deadline: SimEvent;
+  #hasLostReplica = false;
 
   constructor(run: Run) {
     this.#run = run;
@@ -41,6 +47,13 @@ export class SetUp {
     run.hasApps = true;
     run.setUpUntil = Infinity;
     run.onEnd.push(() => this.#explainUncaught());
+  }
+
+  /** Includes the set-up in the search, except in a control run. Returns whether it has. */
+  explore(): boolean {
+    this.isExplored = controlRuns.get(this.#run.search) !== "running";
+    this.#run.choices.isQuiet = !this.isExplored;
+    return this.isExplored;
   }
 
   waitFor(machine: Machine, complaint: string): void {
@@ -79,6 +92,7 @@ export class SetUp {
     this.#processes.set(incarnation.machine.name, incarnation);
     incarnation.onDeath.add((death) => {
       const { name } = incarnation.machine;
+      this.#hasLostReplica = true;
       if (death === "exit" && !this.isOver) this.#fail(name, `${name} exits during set-up`);
     });
   }
@@ -100,7 +114,14 @@ export class SetUp {
       this.#deadline = run.scheduleInternal(remaining, () => this.#expire());
       return;
     }
-    const [machine, complaint] = [...this.#awaited][0]!;
+
+    // A crash explains why a replica that stays down does not listen, or `prepare` gets no reply.
+    const culprit = [...this.#awaited].find(
+      ([{ name }]) => !this.#hasLostReplica || this.#processes.get(name)?.isAlive,
+    );
+    if (culprit === undefined) return;
+
+    const [machine, complaint] = culprit;
     this.#fail(machine.name, `after ${grouped(TIME_LIMIT)} simulated ms, ${complaint}`);
   }
 
@@ -112,12 +133,14 @@ export class SetUp {
   }
 
   /**
-   * Ends a failed set-up. If the search has injected a delay or fault, it has found a bug, which is
-   * a violation. Otherwise the application is misconfigured, and the world is reported as invalid.
+   * Ends a failed set-up. That is a violation if the search has injected a delay or fault, or if
+   * the control run has passed. Otherwise the application is misconfigured, and the world is invalid.
    */
   #fail(host: string, problem: string, stack: Error | null = null): void {
     const run = this.#run;
-    if (run.choices.taken.length > 0) run.uncaught ??= { host, error: new Error(problem) };
+    this.hasFailed = true;
+    const isBug = run.choices.taken.length > 0 || controlRuns.get(run.search) === "passed";
+    if (isBug) run.uncaught ??= { host, error: new Error(problem) };
     else run.report(this.#explain(host, problem), host, stack);
   }
 
@@ -141,3 +164,24 @@ const createSetUp = (run: Run): SetUp => new SetUp(run);
 
 /** Returns the set-up of a run. The first call begins it. */
 export const setUpOf = (run: Run): SetUp => run.extension(createSetUp);
+
+/**
+ * Plays the first run of a search. Under `exploreSetUp`, even that run can fail by a race, as when
+ * two replicas seed the same row. A *control run* without the option tells this from a mistake in
+ * the configuration: if its set-up succeeds, the first run is repeated, and fails as a violation.
+ */
+export const withControlRun = async <Result extends { readonly run: Run }>(
+  play: () => Promise<Result>,
+): Promise<Result> => {
+  const first = await play();
+  const { problem, hasApps, search } = first.run;
+  const setUp = problem !== null && hasApps ? setUpOf(first.run) : null;
+  if (!setUp?.isExplored || !setUp.hasFailed) return first;
+
+  controlRuns.set(search, "running");
+  const control = await play().finally(() => controlRuns.delete(search));
+  if (!setUpOf(control.run).isOver) return first;
+
+  controlRuns.set(search, "passed");
+  return play();
+};

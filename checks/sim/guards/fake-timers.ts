@@ -11,6 +11,9 @@ const ADVICE = "hosts already run in virtual time";
 export const fakeTimersMessage = (name: string, remedy = "remove them"): string =>
   `fake timers replace ${name}, but ${ADVICE}: ${remedy}`;
 
+/** The simulator's own timer functions and `Date`. */
+const simulated = new WeakSet<object>();
+
 /**
  * Whether a timer function or `Date` is a fake. Sinon, which Vitest and Jest use, marks its fakes
  * with a property; the fakes of `node:test` are bound methods.
@@ -18,9 +21,11 @@ export const fakeTimersMessage = (name: string, remedy = "remove them"): string 
 const isFake = (name: string, value: Function): boolean =>
   "clock" in value ||
   "isMock" in value ||
-  value.name.startsWith("bound ") ||
-  // `vi.setSystemTime` replaces `Date` by a subclass.
-  (name === "Date" && Object.getPrototypeOf(value).name === "Date");
+  (value.name.startsWith("bound ") && value.name !== `bound ${name}`) ||
+  // `vi.setSystemTime` replaces `Date` by a subclass of the real `Date`.
+  (name === "Date" && isRealDate(Object.getPrototypeOf(value)));
+
+const isRealDate = (value: Function): boolean => value.name === "Date" && !simulated.has(value);
 
 /** The name of a timer function or `Date`, if the running code sees a fake in its place. */
 export const fakedGlobal = (realm: typeof globalThis = globalThis): string | undefined =>
@@ -31,8 +36,13 @@ export const fakedGlobal = (realm: typeof globalThis = globalThis): string | und
  * would hide timers from the simulator. If a host installs fakes, the search ends with an error. If
  * a concurrent test does, that test sees its fakes, while hosts keep the simulated timers.
  * @param install installs the simulator's own timers and clocks.
+ * @param assignInHost handles a host's wrapper, as in `Date = wrap(Date)`. False outside of a host.
  */
-export const guardClocks = (patches: Patches, install: () => void): void => {
+export const guardClocks = (
+  patches: Patches,
+  install: () => void,
+  assignInHost: (name: string, value: unknown) => boolean,
+): void => {
   const reals = new Set<unknown>(CLOCKS.map((name) => globalThis[name]));
   const replaced = new Map<string, unknown>();
   // When the simulator's patches are undone, reinstall any fake timers that a concurrent test has
@@ -41,7 +51,8 @@ export const guardClocks = (patches: Patches, install: () => void): void => {
   install();
 
   for (const name of CLOCKS) {
-    const patched: unknown = globalThis[name];
+    const patched = globalThis[name];
+    simulated.add(patched);
     patches.accessor(globalThis, name, {
       get: () =>
         replaced.size > 0 && currentIncarnation() === null
@@ -51,6 +62,8 @@ export const guardClocks = (patches: Patches, install: () => void): void => {
         // Assigning Node's own function or the simulator's does not install a fake timer, but
         // removes any fake. Vitest makes such assignments around its internal calls.
         if (value === patched || reals.has(value)) return void replaced.delete(name);
+        const isWrapper = typeof value === "function" && !isFake(name, value);
+        if (isWrapper && assignInHost(name, value)) return;
         currentIncarnation()?.refuse(fakeTimersMessage(name));
         replaced.set(name, value);
       },

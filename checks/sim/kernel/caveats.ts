@@ -25,6 +25,10 @@ const ASSUMPTIONS = {
     `no violation needs more than ${faultCountText(spent.fault, spent.most, spent.hosts)}, the most in any run`,
     "more `runs` or a longer `duration` may reach more",
   ],
+  "spent-time": ({ made, planned }: Amount<"made" | "planned">) => [
+    `no violation needs more than the ${grouped(made)} of ${grouped(planned)} runs for which there was time`,
+    "raise `timeBudget` for the rest",
+  ],
   "single-host-sides": () => [
     "a partition isolates only one host",
     "to try larger groups, list the budget's `sides`",
@@ -38,6 +42,8 @@ const ASSUMPTIONS = {
   // Modules and applications.
   "missing-addon": ({ name }: Text<"name">) =>
     `the code works alike without its native add-ons (${name})`,
+  "missing-binding": ({ loader, name }: Text<"loader" | "name">) =>
+    `the code works alike although process.${loader} cannot load "${name}"`,
   "pure-addon": ({ name }: Text<"name">) =>
     `the native add-on of ${name} only computes, without state, I/O, a clock or randomness`,
   "pino-transports": () =>

@@ -119,7 +119,9 @@ export class Scheduler {
 
     for (;;) {
       const event = this.#pickEvent();
-      if (event === undefined) return run.isSuspended;
+      // The simulator's own last action may have failed the run, as the time limit of a set-up does.
+      if (event === undefined)
+        return run.uncaught === null ? run.isSuspended : this.#checkProperties();
 
       const machine = event.machine!;
       const fate = this.#injectFaultsAndDelays(event, machine);

@@ -56,6 +56,15 @@ const hostIncarnation = (): Incarnation | null => {
   return incarnation?.machine.main === null ? null : incarnation;
 };
 
+/** Sets a global variable for the running host alone. Returns false if no host is running. */
+export const assignHostGlobal = (name: string, value: unknown): boolean => {
+  const incarnation = hostIncarnation();
+  if (incarnation === null) return false;
+
+  interceptGlobal?.(name);
+  return Reflect.set(incarnation.extension(createHostGlobals), name, value);
+};
+
 /**
  * Makes `process` and other bare global identifiers refer to the running host's own values. This
  * also covers host code in the world's file, which the simulator's module loader does not load.

@@ -13,7 +13,7 @@ import { fsModule } from "../disk/fs-module.ts";
 import { kill, Killed } from "../kernel/lifecycle.ts";
 import { deepStack } from "../kernel/log.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
-import { tryReportLoadError } from "./load-error.ts";
+import { createLoadError, tryReportLoadError, Unloadable } from "./load-error.ts";
 import { refusingModule } from "./stand-ins.ts";
 
 /** Hosts see the oldest Node that Strategos supports, so that packages use no newer features. */
@@ -28,8 +28,7 @@ export const cwdOf = ({ machine }: Incarnation): string => machine.disk?.cwd ?? 
 
 const REFUSED = refusingModule(
   "process",
-  `_linkedBinding abort binding dlopen
-  setUncaughtExceptionCaptureCallback setegid seteuid setgid setgroups setuid`,
+  "abort setUncaughtExceptionCaptureCallback setegid seteuid setgid setgroups setuid",
 );
 
 // oxlint-disable-next-line unbound-method
@@ -92,6 +91,10 @@ class HostProcess extends EventEmitter {
   /** The real `hrtime` and `uptime` are patched during a search, so they return virtual time. */
   hrtime = realProcess.hrtime;
   uptime = () => realProcess.uptime();
+
+  binding = (name: unknown) => this.#failToLoad("binding", name);
+  _linkedBinding = (name: unknown) => this.#failToLoad("_linkedBinding", name);
+  dlopen = (_: unknown, file: unknown) => this.#failToLoad("dlopen", file);
 
   /** The working directory is fixed, so this succeeds only if it changes nothing. */
   chdir = (folder: string): void => {
@@ -191,6 +194,15 @@ class HostProcess extends EventEmitter {
       return [name, { get, enumerable: true, configurable: true }];
     }),
   );
+
+  /** Native code fails to load like a missing module, since packages probe for it and do without. */
+  #failToLoad(loader: string, target: unknown): never {
+    const name = posix.basename(String(target));
+    this.#incarnation.run.assume({ kind: "missing-binding", loader, name });
+
+    const problem = `process.${loader} is not simulated: ${replacementAdvice("process", loader)}`;
+    throw createLoadError(this.#incarnation, new Unloadable(problem, "ERR_ACCESS_DENIED"));
+  }
 
   #handleUncaught(error: unknown, isRejection: boolean): boolean {
     if (tryReportLoadError(this.#incarnation, error)) return true;

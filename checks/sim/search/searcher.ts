@@ -8,6 +8,7 @@
  */
 import { Random } from "../../base/random.ts";
 import type { ChoiceGroup } from "../../results/constants.ts";
+import { withControlRun } from "../app/set-up.ts";
 import { isSides } from "../kernel/budgets.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
@@ -76,9 +77,9 @@ export const calibrate = async (
   trial?: RaceTrial,
 ): Promise<{ readonly subject: Subject; readonly first: RunResult }> => {
   const menus = { delays: [], outages: [] };
-  const first = await playInProjectFolders(() =>
-    play({ world, settings, menus, stopped, trial }, { seed: 1 }, () => FAULT_FREE, "traced"),
-  );
+  const playFirst = () =>
+    play({ world, settings, menus, stopped, trial }, { seed: 1 }, () => FAULT_FREE, "traced");
+  const first = await withControlRun(() => playInProjectFolders(playFirst));
 
   const { run, stage } = first;
   const hosts = stage.hosts.map(({ name }) => name);
