@@ -149,6 +149,11 @@ const resultOf = (
 
   // A passing test shows no failure message, so the report's caveats are printed as warnings.
   const testPasses = result.pass !== context.isNot;
+  if (testPasses && invocation.options.timeBudget !== undefined)
+    printSubjectWarning(
+      report.world,
+      `${counted(report.search.runs, "run")} in ${secondsText(report.seconds)}`,
+    );
   if (testPasses) warnOfWorld(report);
   return result;
 };

@@ -135,6 +135,11 @@ export interface WorldOptions extends WorldBounds {
   readonly replay?: string;
   /** The time limit of the search, in real seconds. */
   readonly timeout?: number;
+  /**
+   * The real seconds after which the search starts no further batch of runs. Unlike `timeout`, it
+   * gives a verdict on the runs so far: a pass names their number, and too few make it vacuous.
+   */
+  readonly timeBudget?: number;
   /** The CPU seconds at which one step counts as an infinite loop. Default: 10. */
   readonly stepTimeout?: number;
   /** Interrupts the search when aborted. */

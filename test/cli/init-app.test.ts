@@ -122,6 +122,20 @@ it.for<Stack>([
     parts: ['"npm run migrate up"', "w.redis()", "@prisma/adapter-pg@5.22.0"],
   },
   {
+    name: "Next.js",
+    manifest: { scripts: { start: "next start" } },
+    files: { "src/index.js": "" },
+    test: "test/races.test.mjs",
+    parts: ['w.app("../races.server.mjs"', "wrote races.server.mjs", "next build", "timeBudget"],
+  },
+  {
+    name: "a native migrator with SQL files",
+    manifest: { scripts: { migrate: "dbmate up" } },
+    files: { "node_modules/.bin/dbmate": "#!/usr/bin/env node", "db/migrations/1.sql": "" },
+    test: "test/races.test.mjs",
+    parts: ['migrate: "db/migrations"', "does not use `npm run migrate`"],
+  },
+  {
     name: "an empty project",
     manifest: {},
     files: {},

@@ -1,6 +1,7 @@
 /** All mutants, in the order of the engine's data flow. */
 import type { Mutant } from "./mutant.ts";
 import { ANALYSES } from "./of-analyses.ts";
+import { APPLICATIONS } from "./of-applications.ts";
 import { CHOICES } from "./of-choices.ts";
 import { COUNTEREXAMPLES } from "./of-counterexamples.ts";
 import { EVIDENCE } from "./of-evidence.ts";
@@ -40,6 +41,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LARGE_ROUNDS,
   ...TRAITORS,
   ...ANALYSES,
+  ...APPLICATIONS,
   ...SAMPLING,
   ...RACES,
   ...COUNTEREXAMPLES,

@@ -2,7 +2,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { readEnvFile } from "../../base/host/env-file.ts";
+import { nonEmptyTexts } from "../../base/text.ts";
 import { readText } from "../../io/files/text.ts";
+import { isAcceptedMigration } from "../../sim/app/migrator-forecast.ts";
 import { guessValue, neededVariables, variablesSetBy } from "./app-variables.ts";
 import type { Project } from "./project.ts";
 import { modulesIn, readForSearch } from "./test-sources.ts";
@@ -11,6 +13,10 @@ import { modulesIn, readForSearch } from "./test-sources.ts";
 export interface AppSurvey {
   readonly entry: string | undefined;
   readonly migrate: string | undefined;
+  /** The project's own command for migrating, if the option `migrate` would refuse it. */
+  readonly refusedMigrator: string | undefined;
+  /** Whether Next.js's own server runs the application, which then has no entry file. */
+  readonly isNext: boolean;
   /** The version of `@prisma/adapter-pg` to install, if it is needed. */
   readonly prismaAdapter: string | undefined;
   readonly usesRedis: boolean;
@@ -30,11 +36,18 @@ const BUILT = /^(?:dist|build|out|lib)\//;
 /** Matches an option of Node or of a watcher, with a value that is a file but not the entry. */
 const FILE_OPTION = /\s(?:-r|--require|--import|--loader|--config|--ignore)[ =]\S+/g;
 
-const SQL_FOLDERS = ["migrations", "db/migrations", "drizzle", "src/db/migrations"];
+const SQL_FOLDERS = [
+  "migrations",
+  "db/migrations",
+  "drizzle",
+  "src/db/migrations",
+  "supabase/migrations",
+];
 /** Matches the commands that apply migrations, and not those that create or undo them. */
 const MIGRATES = /migrat|drizzle-kit push/i;
 const DOES_OTHERWISE =
   /undo|down|revert|rollback|reset|drop|fresh|create|generate|make|new|status|show|list|prisma|docker/i;
+const LACKS_DIRECTION = /(?:node-pg-migrate|db-migrate)(?: +--?\S+(?: +(?!up\b)[^-\s]\S*)?)*$/;
 
 /** Files that are committed come first, so that the test is the same on every machine. */
 const ENV_FILES = [
@@ -75,7 +88,8 @@ const findPrismaAdapter = ({ root, declares }: Project): string | undefined => {
 
 export const surveyApp = (project: Project): AppSurvey => ({
   entry: findEntry(project),
-  migrate: findMigrations(project),
+  ...findMigrations(project),
+  isNext: /\bnext (?:start|dev)\b|\.next\/standalone/.test(startScriptOf(project)),
   prismaAdapter: findPrismaAdapter(project),
   usesRedis: ["redis", "ioredis", "bull", "bullmq"].some((name) => project.declares(name)),
   ...findVariables(project),
@@ -148,16 +162,27 @@ const findEntry = ({ root, scripts, main }: Project): string | undefined => {
     .find((file) => isFile(join(root, file)));
 };
 
-const findMigrations = ({ root, scripts, declares }: Project): string | undefined => {
-  const hasSql = (folder: string): boolean =>
-    existsSync(join(root, folder, "/")) &&
-    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).some((name) =>
-      name.endsWith(".sql"),
-    );
-  // Prisma's migrator is a native program, which a world does not run.
-  if (hasSql("prisma/migrations")) return "prisma/migrations";
+/** Chooses the likeliest way to migrate among those that the option `migrate` accepts. */
+const findMigrations = ({ root, scripts, declares }: Project) => {
+  const isFolder = (path: string): boolean => existsSync(join(root, path, "/"));
+  const hasKnexfile = EXTENSIONS.some((extension) => isFile(join(root, `knexfile${extension}`)));
+  const candidates = nonEmptyTexts([
+    isFolder("prisma/migrations") && "prisma/migrations",
+    ...migratingCommandsIn(scripts),
+    isFile(join(root, "prisma/schema.prisma")) && "prisma db push",
+    declares("node-pg-migrate") && "node-pg-migrate up",
+    declares("sequelize-cli") && "sequelize-cli db:migrate",
+    hasKnexfile && "knex migrate:latest",
+    ...SQL_FOLDERS.filter(isFolder),
+  ]);
 
-  const [script] = Object.keys(scripts)
+  const migrate = candidates.find((candidate) => isAcceptedMigration(candidate, root));
+  const preferred = candidates.find((candidate) => candidate === migrate || !isFolder(candidate));
+  return { migrate, refusedMigrator: preferred === migrate ? undefined : preferred };
+};
+
+const migratingCommandsIn = (scripts: Project["scripts"]): string[] =>
+  Object.keys(scripts)
     .filter((name) => {
       const text = `${name} ${String(scripts[name])}`;
       const startsMore = /^(?:pre|post|start|dev$|test|build|lint|format)/.test(name);
@@ -165,22 +190,8 @@ const findMigrations = ({ root, scripts, declares }: Project): string | undefine
         /^[\w:.-]+$/.test(name) && MIGRATES.test(text) && !DOES_OTHERWISE.test(text) && !startsMore
       );
     })
-    .toSorted((left, right) => rankOf(right) - rankOf(left));
-  if (script !== undefined) {
-    const lacksDirection =
-      /(?:node-pg-migrate|db-migrate)(?: +--?\S+(?: +(?!up\b)[^-\s]\S*)?)*$/.test(
-        String(scripts[script]),
-      );
-    return `npm run ${script}${lacksDirection ? " up" : ""}`;
-  }
-
-  if (isFile(join(root, "prisma/schema.prisma"))) return "prisma db push";
-  if (declares("node-pg-migrate")) return "node-pg-migrate up";
-  if (declares("sequelize-cli")) return "sequelize-cli db:migrate";
-  if (EXTENSIONS.some((extension) => isFile(join(root, `knexfile${extension}`))))
-    return "knex migrate:latest";
-  return SQL_FOLDERS.find(hasSql);
-};
+    .toSorted((left, right) => rankOf(right) - rankOf(left))
+    .map((name) => `npm run ${name}${LACKS_DIRECTION.test(String(scripts[name])) ? " up" : ""}`);
 
 /** Ranks `migration:run` above `migration`, which may lack an argument, and that above `db:push`. */
 const rankOf = (script: string): number =>

@@ -1,10 +1,27 @@
 /** `init --app`: generates a test that looks for races in the project's own application. */
 import { join, relative } from "node:path";
+import { USE_SQL_FILES } from "../../sim/app/migrator.ts";
 import { INSTALL_SCHEMA_ENGINE } from "../../sim/app/prisma-schema.ts";
 import { type AppSurvey, surveyApp } from "./app-survey.ts";
 import type { ModuleExtension, Project, ProjectAddition } from "./project.ts";
 
 const DEFAULT_ENTRY = "src/main.js";
+
+const NEXT_ENTRY = `// Serves the output of \`next build\` in a Strategos test.
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+
+// Like Next.js's standalone server, use the built configuration, which needs no compiler.
+const { config } = JSON.parse(readFileSync(".next/required-server-files.json", "utf8"));
+process.env.__NEXT_PRIVATE_STANDALONE_CONFIG = JSON.stringify(config);
+process.env.NODE_ENV = "production";
+process.env.NEXT_TELEMETRY_DISABLED = "1";
+
+const { default: next } = await import("next");
+const app = next({ hostname: "localhost", port: 3000 });
+await app.prepare();
+createServer(app.getRequestHandler()).listen(3000);
+`;
 
 export const appTestOf = (
   name: string,
@@ -12,6 +29,9 @@ export const appTestOf = (
   project: Project,
 ): ProjectAddition => {
   const survey = surveyApp(project);
+  // `node --test` would run any file in the folder `test`, so this entry lies outside of it.
+  const nextEntry = `${name}.server.mjs`;
+  const entry = survey.isNext ? nextEntry : survey.entry;
   const hasVitest = project.declares("vitest");
   // Node's own runner needs no configuration. The file's name keeps Jest from running it too.
   const suffix = hasVitest
@@ -27,11 +47,19 @@ export const appTestOf = (
   };
 
   const advice = [`First put two requests of your application into ${file}.`];
-  if (survey.entry === undefined)
+  if (survey.isNext)
+    advice.push(
+      "The test runs the built application. Before it, and after each change, run: npx next build",
+    );
+  if (entry === undefined)
     advice.push(
       `No entry file was found: replace ${DEFAULT_ENTRY} by the file that calls listen. In a monorepo, run init in the service's own folder.`,
     );
-  if (survey.migrate === undefined)
+  if (survey.refusedMigrator !== undefined)
+    advice.push(
+      `The test does not use \`${survey.refusedMigrator}\`, which may run more than installed Node programs: ${survey.migrate === undefined ? USE_SQL_FILES : `check that \`${survey.migrate}\` does the same`}.`,
+    );
+  else if (survey.migrate === undefined)
     advice.push(
       "No migrations were found: add `migrate`, unless the application creates its tables.",
     );
@@ -58,7 +86,12 @@ export const appTestOf = (
   );
 
   return {
-    files: [{ file, text: testText(survey, hasVitest) }],
+    files: [
+      { file, text: testText({ ...survey, entry }, hasVitest) },
+      ...(survey.isNext
+        ? [{ file: relative("", join(project.root, nextEntry)), text: NEXT_ENTRY }]
+        : []),
+    ],
     script,
     devDependencies: ["strategos", ...(hasVitest ? ["vitest"] : [])],
     next: [`${project.manager.name} run ${script.name}`],
@@ -99,6 +132,7 @@ const service = world((w) => {
   });
 }, { name: "service" });
 
-test("no two requests race", { timeout: 600_000 }, () => assertHolds(service, { runs: 200 }));
+test("no two requests race", { timeout: 600_000 }, () =>
+  assertHolds(service, { runs: 200, timeBudget: 300 }));
 `;
 };

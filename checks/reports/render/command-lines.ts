@@ -80,6 +80,7 @@ const SEARCH_OPTIONS = new Set([
   "deviations",
   "replay",
   "timeout",
+  "timeBudget",
   "signal",
   "onRuns",
 ]);

@@ -71,13 +71,18 @@ export const migrationOf = (
 
   return (target) => {
     const path = resolve(context.cwd, step);
-    const isFolder = orNull(() => statSync(path).isDirectory()) === true;
-    if (isFolder) return naming(`migrate: ${step}`, loadFolder(target, path));
+    const kind = migrationKindOf(step, context.cwd);
+    if (kind === "folder") return naming(`migrate: ${step}`, loadFolder(target, path));
     return naming(
       `migrate: ${step}`,
-      /^\S+\.(?:sql|prisma)$/i.test(step) ? loadFile(target, path) : runCommand(target),
+      kind === "file" ? loadFile(target, path) : runCommand(target),
     );
   };
+};
+
+export const migrationKindOf = (step: string, cwd: string): "folder" | "file" | "command" => {
+  if (orNull(() => statSync(resolve(cwd, step)).isDirectory())) return "folder";
+  return /^\S+\.(?:sql|prisma)$/i.test(step) ? "file" : "command";
 };
 
 /** Prefixes the message of a failure with the step or file in which it occurred. */
@@ -93,10 +98,14 @@ const loadFile = async (target: MigrationTarget, file: string): Promise<void> =>
       : readFileSync(file, "utf8").replace(DOWN_PART, ""),
   );
 
-const loadFolder = async (target: MigrationTarget, folder: string): Promise<void> => {
-  const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
+/** The SQL files that a folder of migrations applies, in their order. */
+export const migrationFilesIn = (folder: string): string[] =>
+  readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.sql$/i.test(name) && !DOWN_FILE.test(name))
     .toSorted((left, right) => left.localeCompare(right, "en", { numeric: true }));
+
+const loadFolder = async (target: MigrationTarget, folder: string): Promise<void> => {
+  const names = migrationFilesIn(folder);
   if (names.length === 0)
     throw new Error(
       `${shownPath(folder)} has no SQL files: give the command that runs the migrations`,

@@ -53,7 +53,7 @@ export const guardSource = (settings: GuardSettings): string => `
   (${String(guardSockets)})(settings, refuse, sockets);
   (${String(exitWhenIdle)})(settings, refuse, sockets);
   (${String(guardWrites)})(refuse, isWritable);
-  (${String(guardPrograms)})(settings, refuse, ${String(isGuardable)}, isWritable);
+  (${String(guardPrograms)})(settings, refuse, ${String(isGuardable)}, ${String(splitShellLine)}, isWritable);
   (${String(guardThreads)})(settings);
   (${String(guardAddOns)})(refuse);`;
 
@@ -165,6 +165,7 @@ function guardPrograms(
   { preload }: GuardSettings,
   refuse: Refuse,
   allows: typeof isGuardable,
+  split: typeof splitShellLine,
   isWritable: (path: string) => boolean,
 ): void {
   const paths = globalThis.process.getBuiltinModule("node:path");
@@ -201,14 +202,10 @@ function guardPrograms(
     if (/(?:^|\/)(?:ba|da|z)?sh$/.test(spawn.file) && spawn.args[1] === "-c") {
       const at = spawn.args[2] === "--" ? 3 : 2;
       const line = spawn.args[at] ?? "";
-      if (/`|\$\(|\bPATH=/.test(line)) throw refuse("use command substitution, or set PATH");
+      const parts = split(line);
+      if (parts === null) throw refuse("use command substitution, or set PATH");
+      commands = parts;
       spawn.args[at] = line.replaceAll(/\bNODE_OPTIONS=/g, () => 'NODE_OPTIONS="$NODE_OPTIONS "');
-
-      const words = line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|>&|[^\s;&|()])+|[;&|()\n]/g) ?? [];
-      commands = [[]];
-      for (const word of words)
-        if (";&|()\n".includes(word)) commands.push([]);
-        else if (!/^(?:\w+=|env$|exec$)/.test(word)) commands.at(-1)!.push(word);
     }
 
     vetWrites(commands, spawn.cwd ?? "");
@@ -243,8 +240,20 @@ function guardThreads({ preload }: GuardSettings): void {
   real.getBuiltinModule("node:module").syncBuiltinESMExports();
 }
 
+/** Lists the words of each command in a line for the shell; null if its programs cannot be known. */
+export function splitShellLine(line: string): string[][] | null {
+  if (/`|\$\(|\bPATH=/.test(line)) return null;
+
+  const words = line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|>&|[^\s;&|()])+|[;&|()\n]/g) ?? [];
+  const commands: string[][] = [[]];
+  for (const word of words)
+    if (";&|()\n".includes(word)) commands.push([]);
+    else if (!/^(?:\w+=|env$|exec$)/.test(word)) commands.at(-1)!.push(word);
+  return commands;
+}
+
 /** Whether a program either loads the guard, or is known to open no connections. */
-function isGuardable(program: string, searchPath: string, cwd: string): boolean {
+export function isGuardable(program: string, searchPath: string, cwd: string): boolean {
   const fs = globalThis.process.getBuiltinModule("node:fs");
   const paths = globalThis.process.getBuiltinModule("node:path");
   const known =

@@ -134,6 +134,12 @@ const writeGuard = (folder: string, host: string): GuardSettings => {
 /** The folder below which the project is copied, at its full path. */
 const copyRootOf = ({ folder }: GuardSettings): string => join(folder, "copy");
 
+/** The `PATH` on which a migrator's programs are found. */
+export const migratorPath = (cwd: string): string => {
+  const installed = ancestorsOf(cwd).map((folder) => join(folder, "node_modules", ".bin"));
+  return [...installed, dirname(process.execPath), process.env["PATH"]].join(delimiter);
+};
+
 const startGuarded = (command: string, { cwd, env }: MigratorContext, guard: GuardSettings) => {
   const root = copyRootOf(guard);
   const copy = join(root, realpathSync(cwd));
@@ -141,7 +147,6 @@ const startGuarded = (command: string, { cwd, env }: MigratorContext, guard: Gua
 
   for (const name of ["pnpm", "yarn"])
     writeFileSync(join(guard.folder, name), SCRIPT_RUNNER, { mode: 0o755 });
-  const programs = ancestorsOf(cwd).map((folder) => join(folder, "node_modules", ".bin"));
   return spawn(process.execPath, ["--eval", LAUNCHER, "--", command], {
     cwd: copy,
     // In a process group of its own, the command does not get the terminal's Ctrl-C, whose effect
@@ -157,9 +162,7 @@ const startGuarded = (command: string, { cwd, env }: MigratorContext, guard: Gua
       npm_config_offline: "true",
       CHECKPOINT_DISABLE: "1",
       ...env,
-      PATH: [...programs, dirname(process.execPath), process.env["PATH"], guard.folder].join(
-        delimiter,
-      ),
+      PATH: [migratorPath(cwd), guard.folder].join(delimiter),
       TMPDIR: guard.folder,
       NODE_OPTIONS: `${guard.preload} ${env["NODE_OPTIONS"] ?? ""}`,
     },

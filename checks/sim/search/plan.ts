@@ -65,11 +65,13 @@ export const directedRunsOf = ({ conflicts, subject }: WorldSearcher, trials: nu
 /**
  * Plans a search for each pair or retry of `w.races`. They share the runs equally, and take turns.
  * The pairs whose statements do not conflict come last: they can still race through memory.
+ * @param mayEndEarly whether the search has a budget of time, so that no pair may come last.
  */
 export const planTrials = (
   searchers: readonly WorldSearcher[],
   runs: number,
   trials: number,
+  mayEndEarly = false,
 ): Plan => {
   if (searchers.length === 0) return { jobs: [], ends: [] };
 
@@ -83,7 +85,7 @@ export const planTrials = (
     return {
       jobs: jobs.map((job) => ({ ...job, trial: subject.trial! })),
       depth: ends.length,
-      isLast: conflicts?.isIndependent === true,
+      isLast: !mayEndEarly && conflicts?.isIndependent === true,
     };
   });
 

@@ -71,6 +71,7 @@ const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
   deviations: whole(0),
   replay: ["a token as a report prints it", isText],
   timeout: SECONDS,
+  timeBudget: SECONDS,
   stepTimeout: SECONDS,
   signal: SIGNAL,
   onRuns: FUNCTION,
@@ -90,6 +91,8 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
   const ignored = (["seed", "runs", "deviations"] as const).find((name) => name in given);
   if (replay !== undefined && ignored !== undefined)
     throw optionError(ignored, "a replay runs one schedule, which its token determines");
+  if (deviations !== null && "timeBudget" in given)
+    throw optionError("timeBudget", "`deviations` demands all of its schedules, so use `timeout`");
 
   return {
     faults,

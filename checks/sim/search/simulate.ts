@@ -38,6 +38,7 @@ import { type Settings, settingsOf } from "./settings.ts";
 import { shrink } from "./shrink.ts";
 import { spentBudgetsOf } from "./spent-budgets.ts";
 import { type StopCheck, withGrace } from "./stopping.ts";
+import { TimeBudget } from "./time-budget.ts";
 import { vacuityOf } from "./vacuity.ts";
 
 /**
@@ -63,11 +64,12 @@ export const simulate = async (
 ): Promise<WorldReport> => {
   if (!isWorld(world)) throw new UsageError("expected a world, as returned by world((w) => ...)");
   const settings = settingsOf(world, options);
-  const { replay: token, onRuns } = options;
+  const { replay: token, onRuns, timeBudget } = options;
 
   const deadline = new Deadline(options.timeout);
   const seconds = (): number => deadline.elapsedSeconds;
   const stopped = cancellationAt(deadline, options.signal);
+  const budget = timeBudget === undefined ? null : new TimeBudget(timeBudget, deadline);
   const onProgress = (runs: number): void => onRuns?.(runs, seconds());
   // A raised `stepTimeout` must not let one step outlast the timeout of the whole search.
   const stepLimit = Math.min(
@@ -80,7 +82,7 @@ export const simulate = async (
       try {
         const result = await untilStopped(
           token === undefined
-            ? search(runner, world, settings, stopped, onProgress)
+            ? search(runner, world, settings, stopped, onProgress, budget)
             : replayToken(world, settings, token, stopped),
         );
         if (result instanceof RunStopped) return reportOf(stoppedAtStart(result, token), seconds());
@@ -105,18 +107,19 @@ const search = async (
   settings: Settings,
   stopped: AfterRun,
   onProgress: (runs: number) => void,
+  budget: TimeBudget | null,
 ): Promise<SearchResult> => {
   const { searcher, baseline } = await WorldSearcher.start(world, settings, stopped);
   const { totals, sharedCode } = searcher;
   const trials = baseline.stage.races?.trials ?? [];
-  const started = await startTrials(searcher, trials, onProgress);
+  const started = await startTrials(searcher, trials, onProgress, budget);
   const searchers = started.filter(({ subject }) => !totals.doubts.has(subject.trial?.key ?? ""));
   const wasted = [...totals.doubts.keys()].reduce((sum, key) => sum + totals.trials.get(key)!, 0);
   const runs = Math.max(0, settings.runs - wasted);
   const { jobs, ends } =
     trials.length === 0
       ? await planWorldSearch(searcher, stopped)
-      : planTrials(searchers, runs, trials.length);
+      : planTrials(searchers, runs, trials.length, budget !== null);
 
   let jobsDone = 0;
   let runsInJob = 0;
@@ -132,6 +135,7 @@ const search = async (
       runsInJob = 0;
       if (totals.found !== null) break;
       jobsDone++;
+      if (jobsDone < jobs.length && budget?.tryContinue() === false) break;
     }
 
   const complete = hasBaselinePassed ? ends.filter((end) => end <= jobsDone).length : null;
@@ -151,6 +155,7 @@ const search = async (
     replayed: null,
   };
   const vacuity = [...raceVacuity(totals, baseline), ...vacuityOf(totals, baseline, settings)];
+  budget?.nameCut(totals, settings.runs, vacuity);
 
   const { found, doubts } = totals;
   const trial =
@@ -168,13 +173,14 @@ const startTrials = async (
   first: WorldSearcher,
   trials: readonly RaceTrial[],
   onProgress: (runs: number) => void,
+  budget: TimeBudget | null,
 ) => {
   const { totals, subject } = first;
   const { runs, deviations } = subject.settings;
   const searchers = [first];
 
   for (const trial of trials.slice(0, deviations === null ? runs : undefined)) {
-    if (totals.found !== null) break;
+    if (totals.found !== null || budget?.tryContinue() === false) break;
     onProgress(totals.runs);
     const searcher = await untilStopped(first.forTrial(trial));
     if (searcher instanceof RunStopped) {

@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { simulate, world } from "../../../checks/sim.ts";
+import { isAcceptedMigration } from "../../../checks/sim/app/migrator-forecast.ts";
 import { type Files, project } from "../modules/project.ts";
 import { call, serving } from "./apps.ts";
 
@@ -199,3 +200,40 @@ test.for(['url = env("DB")', ""])(
     expect(result).toEqual([{ n: 5 }]);
   },
 );
+
+test.for([
+  ["MODE=up npm run up", true],
+  ["psql -f up.sql", true],
+  ["psql -f missing.sql", false],
+  ["undone", false],
+  ["sh up.sh", false],
+  ["./up.sh", false],
+  ["no-such-migrator up", false],
+  ["node up.cjs $(echo)", false],
+  ["npm run hooked", false],
+  ["npm run nested", false],
+  ["node spawn.cjs", false],
+] as const)("init foresees whether migrate accepts `%s`: %s", async ([migrate, isAccepted]) => {
+  const up = "node up.cjs";
+  const scripts = {
+    up,
+    hooked: up,
+    prehooked: "sh up.sh",
+    nested: "npm run prehooked && npm run up",
+  };
+  const sql = "CREATE TABLE t (at timestamptz DEFAULT 'now()'); INSERT INTO t DEFAULT VALUES";
+  const folder = service({
+    "package.json": JSON.stringify({ scripts }),
+    "up.cjs": `${POOL} db.query("${sql}").then(() => db.end());`,
+    "up.sql": sql,
+    "up.sh": `#!/bin/sh\n${up}`,
+    "spawn.cjs": 'require("node:child_process").execSync("sh up.sh")',
+    "undone/down.sql": "",
+  });
+
+  expect(isAcceptedMigration(migrate, folder)).toBe(isAccepted);
+  const { result } = await call(folder, (w) => ({ env: { DB: w.postgres().url }, migrate }));
+  expect(result).toEqual(
+    isAccepted ? [{ at: "2024-01-01T00:00:00.000Z" }] : expect.stringMatching(/^migrate: /),
+  );
+});
