@@ -115,13 +115,14 @@ export class SetUp {
       return;
     }
 
-    // A crash explains why a replica that stays down does not listen, or `prepare` gets no reply.
-    const culprit = [...this.#awaited].find(
-      ([{ name }]) => !this.#hasLostReplica || this.#processes.get(name)?.isAlive,
+    // A run that has come to a halt after a crash is no violation, unless a running replica hangs.
+    const hasHalted = run.queue.pending.every(
+      (event) => event.isCancelled || event.incarnation?.isAlive === false,
     );
-    if (culprit === undefined) return;
+    const hangs = [...this.#awaited.keys()].some(({ name }) => this.#processes.get(name)?.isAlive);
+    if (this.#hasLostReplica && hasHalted && !hangs) return;
 
-    const [machine, complaint] = culprit;
+    const [machine, complaint] = [...this.#awaited][0]!;
     this.#fail(machine.name, `after ${grouped(TIME_LIMIT)} simulated ms, ${complaint}`);
   }
 

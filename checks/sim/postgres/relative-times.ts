@@ -6,7 +6,7 @@
 import { sqlStringValue, type SqlToken } from "./tokens.ts";
 
 /** A quick test of raw text or bytes. It skips the redirected function `strategos.now`. */
-export const RELATIVE_WORD = /(?<!\.)(?:now|today|tomorrow|yesterday)\b/i;
+export const RELATIVE_WORD = /(?<!strategos\.)(?:now|today|tomorrow|yesterday)\b/i;
 
 /** Matches the words that a relative time can have, including the names of time zones. */
 const TIME_WORD =
