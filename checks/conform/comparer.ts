@@ -42,7 +42,13 @@ import {
   modelStepOf,
   recoveryOf,
 } from "./model-memos.ts";
-import { adapterFieldsOf, isWithheld, modelSendsOf, modelStateOf } from "./store-clients.ts";
+import {
+  adapterFieldsOf,
+  isWithheld,
+  modelSendsOf,
+  modelStateOf,
+  withExpectedSurplus,
+} from "./store-clients.ts";
 import { firesOnlyDueTimers, timeUntilTimerEnabled } from "./timers.ts";
 
 /** How the implementation's reaction to one event differs from the model's reaction. */
@@ -392,7 +398,13 @@ export class Comparer {
     try {
       const given = react();
       const sends =
-        given === UNOBSERVED ? expected.sends : this.#internSends(core, node, given, round);
+        given === UNOBSERVED
+          ? expected.sends
+          : withExpectedSurplus(
+              this.memos,
+              this.#internSends(core, node, given, round),
+              expected.sends,
+            );
       const agrees =
         areSameSends(sends, expected.sends, this.memos.envelopes) &&
         this.#stateMatches(core, node, expected.local) &&

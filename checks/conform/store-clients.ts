@@ -17,19 +17,20 @@ import { countsRestarts, isOutdatedReply, markRequests } from "../model/store-cl
 import { restartsOfValue, visiblePart, withRestarts } from "../results/hidden-fields.ts";
 import { declaresIncarnation, withoutIncarnation } from "../semantics/traces/store-migration.ts";
 import type { ModelMemos } from "./model-memos.ts";
+import { duplicateOf } from "../semantics/network/store-calls.ts";
 
 /**
  * Whether an event is the shared storage service's reply to a request that its client sent before
- * the client's latest restart. Such a reply is not delivered to the implementation.
+ * the client's latest restart, or a duplicate. Such a reply is not delivered to the implementation.
  */
 export const isWithheld = (
   { instance, envelopes }: ModelMemos,
   restarts: number,
   event: number,
 ): boolean =>
-  restarts > 0 &&
   event >= 0 &&
   (event & 1) === 0 &&
+  (restarts > 0 || envelopes.type(event >> 1)?.call !== undefined) &&
   isOutdatedReply(withRestarts({}, restarts), envelopes.event(event >> 1), instance.model);
 
 /**
@@ -56,6 +57,17 @@ export const modelStateOf = (
   const isDeclared = fieldNamesOf(node.shape)!.includes("incarnation");
   return withRestarts(isDeclared ? shown : withoutIncarnation(shown), restarts);
 };
+
+/** Marks an implemented store's reply as surplus if the model's is, since the mark is hidden. */
+export const withExpectedSurplus = (
+  { envelopes }: ModelMemos,
+  sends: readonly number[],
+  expected: readonly number[],
+): readonly number[] =>
+  sends.map((sent) => {
+    const surplus = expected.includes(sent) ? sent : duplicateOf(sent, envelopes);
+    return expected.includes(surplus) ? surplus : sent;
+  });
 
 /** Adds the hidden restart count to the requests that an implementation sends to the store. */
 export const modelSendsOf = (

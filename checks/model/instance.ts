@@ -5,6 +5,7 @@
  * parts are built by the files in `instance`, `faults` and `byzantine`.
  */
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
+import { storesOf } from "../../models/language/store-names.ts";
 import { type DefectLocation, rewordUsageError, UsageError } from "../base/errors.ts";
 import { inheritFile } from "../base/host/host.ts";
 import { withoutUndefined } from "../base/values.ts";
@@ -55,6 +56,7 @@ import type { MessageType, Node } from "./instance/node.ts";
 import { obsoleteOf } from "./instance/obsolete.ts";
 import { parametersOf } from "./instance/parameters.ts";
 import { initiallyDown, initialPartition, settingOf } from "./instance/setting.ts";
+import { handlesFailures, withStoreCalls } from "./instance/store-calls.ts";
 import { withStoreOutcomes } from "./instance/store-outcomes.ts";
 import {
   delayOf,
@@ -72,7 +74,7 @@ import { unreduced } from "./reductions.ts";
 import { arrayKindsOf } from "./schema/arrays.ts";
 import { findCertificateCopies } from "./schema/certificate-copies.ts";
 import { codecOf, type Codec } from "./schema/codec.ts";
-import { withFractions } from "./schema/countdowns.ts";
+import { isRunDownFrom, withFractions } from "./schema/countdowns.ts";
 import { shapeOf, shapeOfFields } from "./schema/read.ts";
 import { toJson } from "./schema/to-json.ts";
 import { withStoreClients } from "./store-clients.ts";
@@ -114,6 +116,8 @@ export interface Instance extends Traitors {
   /** The codec of the history variable; null if the model has none. */
   readonly history: Codec | null;
   readonly signatures: Signatures;
+  /** Set to give stores the actions of their first revision, which stored paths have numbered. */
+  readonly storeRevision?: 1;
 }
 
 export type { MessageType, Node };
@@ -180,7 +184,10 @@ export const instanceOf = (
  * the scenario declares are on, even if `chosen` is an instance that had them off.
  */
 export const instanceWithout = (
-  chosen: Pick<Instance, "model" | "scenarioName" | "bugName" | "bug" | "parameters" | "timing">,
+  chosen: Pick<
+    Instance,
+    "model" | "scenarioName" | "bugName" | "bug" | "parameters" | "timing" | "storeRevision"
+  >,
   reductions: readonly Reduction[],
 ): Instance => {
   const { model, scenarioName, bugName, bug, parameters, timing } = chosen;
@@ -193,9 +200,12 @@ export const instanceWithout = (
     withStoreNetwork(model, withParametersOf(bug, model.scenarios[scenarioName]!)),
   );
   const without = REDUCTIONS.filter((name) => writtenScenario[name] && reductions.includes(name));
+  // `lossy` leaves a lost message in flight, so the caller of a store would never get `Failed`.
+  const mustDrop = writtenScenario.lossy && chosen.storeRevision !== 1 && handlesFailures(chosen);
+  const disabled = mustDrop ? [...without, "lossy" as const] : without;
   const scenario = withErrorPrefix(() =>
     resolveDelayAndBudgets(
-      withTiming(unreduced(model, writtenScenario, without), timing),
+      withTiming(unreduced(model, writtenScenario, disabled), timing),
       (name, path) => namedDuration(name, parameters, path),
     ),
   );
@@ -264,7 +274,7 @@ export const inScenario = <T>(name: string, read: () => T): T =>
 
 type NodeSources = Pick<
   Instance,
-  "model" | "bug" | "parameters" | "setting" | "budgets" | "scenario"
+  "model" | "bug" | "parameters" | "setting" | "budgets" | "scenario" | "storeRevision"
 > &
   Pick<Time, "scale">;
 
@@ -278,8 +288,7 @@ const nodesOf = (sources: NodeSources): readonly Node[] => {
 
   return partialNodes.map(({ roleIds, ...roleParts }, index) => {
     const peers = roleIds.filter((peer) => peer !== roleParts.id);
-    const storeContext =
-      isStore(model, roleParts.role) && storeContextOf(model, scenario, roleParts.role);
+    const storeContext = isStore(model, roleParts.role) && storePartsOf(sources, roleParts.role);
     const context: Context = deepFreeze(
       guardedContext({ ...setting, self: roleParts.id, peers, ...storeContext }),
     );
@@ -287,6 +296,16 @@ const nodesOf = (sources: NodeSources): readonly Node[] => {
     const inputs = [...roleParts.inputsFor(peers), ...restarts];
     return { ...roleParts, index, context, inputs, startsDown: down.has(roleParts.id) };
   });
+};
+
+/** What the context of a store's node has beside the usual fields. */
+const storePartsOf = ({ model, scenario, parameters, scale }: NodeSources, role: string) => {
+  const { value } = storesOf(model.vocabulary).find(({ name }) => name === role)!;
+  const shape = withFractions(shapeOf(value, parameters), scale);
+  return {
+    ...storeContextOf(model, scenario, role),
+    isSameValue: (stored: unknown, expected: unknown) => isRunDownFrom(shape, stored, expected),
+  };
 };
 
 /** The parts of a `Node` that all nodes of one role share. */
@@ -352,7 +371,8 @@ const rolePartsOf = (sources: NodeSources, role: string) => {
     ...budgetsFor(budgets, MESSAGE_FAULTS, ""),
   }));
 
-  const messages = [...receives, ...notices];
+  const marked = sources.storeRevision === 1 ? receives : withStoreCalls(sources, role, receives);
+  const messages = [...marked, ...notices];
   return {
     role,
     shape: state,

@@ -51,6 +51,10 @@ export const STORE_FAULTS = [
   },
 ] as const;
 
+/** The row of the fault whose budget an outcome spends. */
+export const storeFaultRow = (fault: StoreFault): (typeof STORE_FAULTS)[number] =>
+  STORE_FAULTS.find(({ key }) => ("compaction" in fault ? key === "brokenWatch" : key in fault))!;
+
 /** Says where the fault `pagedList` ends a page, such as `after key 2`. */
 export const pageEndText = (pagedList: number): string =>
   `${pagedList % 2 === 0 ? "after" : "before"} key ${Math.ceil(pagedList / 2)}`;
@@ -60,7 +64,8 @@ export const pageEndText = (pagedList: number): string =>
  * links contain this text, so its wording must not change.
  */
 export const storeFaultName = (fault: StoreFault): string => {
-  const { lostReply, staleRead, staleList, pagedList, brokenWatch } = fault;
+  const { lostReply, staleRead, staleList, pagedList, brokenWatch, compaction } = fault;
+  if (compaction !== undefined) return `compaction leaves ${compaction}`;
   if (lostReply !== undefined) return `reply lost, effect ${lostReply}`;
   if (pagedList !== undefined) return `page ends ${pageEndText(pagedList)}`;
   return brokenWatch ? "watch breaks" : `stale by ${staleRead ?? staleList}`;

@@ -28,11 +28,12 @@ export const MessageOrNull = S.NullOr(S.Struct({ tag: S.String, payload: JsonVal
 
 /**
  * How often a client of the shared store had restarted when it made a request. This distinguishes
- * otherwise equal requests, or replies, from before and after a restart.
+ * otherwise equal requests, or replies, from before and after a restart. It is -1 for a duplicate,
+ * whose reply the client ignores.
  */
 const restarts = optional(
-  count,
-  "For a store: how often the client had restarted when it sent the request; absent if never.",
+  S.Int,
+  "For a store: how often the client had restarted when it sent the request; absent if never, and -1 for a duplicate.",
 );
 
 const readFields = {
@@ -220,13 +221,25 @@ export const stepFields = {
       staleList: optional(count, "By how many changes of the store the listing is behind."),
       pagedList: optional(count, "Where the page ends: 1 before its first key, 2 after it, etc."),
       brokenWatch: optional(S.Literal(true), "The watch breaks."),
+      compaction: optional(count, "How many changes a compaction leaves for watches."),
     }),
     "The fault of this operation of the store; absent if none.",
   ),
+  /**
+   * The messages that a fault of the network adds for calls of a store: `Failed` for a call that it
+   * has lost, or a duplicate whose reply is ignored.
+   */
+  added: optional(
+    S.Array(S.Struct({ from: S.String, ...sentFields })),
+    "The failures and duplicates of calls of a store that a fault puts in flight; absent if none.",
+  ),
   /** The label of the outcome that the step's rule has chosen with `oneOf`. */
   outcome: optional(S.String, "The label of the rule's outcome; absent if it does not choose."),
-  /** Set if the node ignores a reply of the store, since it has restarted after the request. */
-  outdated: optional(S.Literal(true), "The node ignores a reply to a request before its restart."),
+  /** Set if the node ignores a reply of the store: a duplicate, or one from before its restart. */
+  outdated: optional(
+    S.Literal(true),
+    "The node ignores a second reply, or one to a request before its restart.",
+  ),
   /**
    * Set on the last step of a `problem.trace` if a function of the model fails in it. The step then
    * has no effect: `state` is the state in which the function was called, and nothing is sent.

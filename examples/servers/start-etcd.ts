@@ -54,13 +54,14 @@ export const startEtcd = async () => {
     members[at]!.kill("SIGSTOP");
     return { description: `m${at}`, heal: () => members[at]!.kill("SIGCONT") };
   };
-  const partition: Fault = (random) => {
-    const at = random.below(members.length);
+  const isolate = (at: number) => {
     isolated = new RegExp(`:${proxies[at]}\\b`);
     return { description: `m${at}`, heal: () => (isolated = null) };
   };
+  const partition: Fault = (random) => isolate(random.below(members.length));
   return {
     urls,
+    isolate,
     faults: { pause, partition },
     stop: () => stop().then(() => servers.forEach((server) => server.close())),
   };

@@ -64,3 +64,9 @@ export const BREAK_WATCH = "BreakWatch";
 
 /** How many changes a store keeps for watches that start in the past, unless it says otherwise. */
 export const DEFAULT_HISTORY = 4;
+
+/**
+ * The restart count that marks a duplicate of a request, and its reply. No client has this count,
+ * so it ignores the reply as it does one from before a restart.
+ */
+export const SURPLUS = -1;

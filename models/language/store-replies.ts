@@ -11,20 +11,26 @@ export interface StoreContext extends Context {
   readonly staleness: number;
   /** By how many changes a listing may be behind; 0 without stale listings. */
   readonly listStaleness: number;
+  /** By how many changes a watch without a revision may start in the past. */
+  readonly watchStaleness: number;
   readonly mayBreakWatches: boolean;
+  /** Whether a stored value is the expected one, although its countdowns may have run down. */
+  readonly isSameValue: (stored: unknown, expected: unknown) => boolean;
 }
 
 /** The fault of one operation. It has one of these fields. */
 export interface StoreFault {
   /** When the operation takes effect, although its reply is lost. */
   readonly lostReply?: "now" | "later" | "never";
-  /** By how many writes of its key a read is behind. */
+  /** By how many writes a read, a condition or the start of a watch is behind. */
   readonly staleRead?: number;
-  /** By how many changes of the store a listing is behind. */
+  /** By how many changes a listing or the start of a watch is behind. */
   readonly staleList?: number;
   /** Where a page ends: 1 is before its first key, 2 after it, 3 before the second, and so on. */
   readonly pagedList?: number;
   readonly brokenWatch?: true;
+  /** How many changes a compaction leaves for watches. It spends the budget of `brokenWatch`. */
+  readonly compaction?: number;
 }
 
 /** A message of a store. */

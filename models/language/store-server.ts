@@ -11,6 +11,7 @@ import { expectThat, refuse } from "./arguments.ts";
 import { add, empty, equal, remove } from "./collections.ts";
 import type { Context } from "./protocol-types.ts";
 import type { NodeId } from "./protocol-values.ts";
+import { staleSnapshots } from "./store-lag.ts";
 import { listingRules } from "./store-listings.ts";
 import { lateTag, leaseTag, type Reply } from "./store-names.ts";
 import { inOrder } from "./store-order.ts";
@@ -27,14 +28,15 @@ import {
   commit,
   type Entry,
   entryOf,
+  type Snapshot,
   snapshotWhere,
   type StoreState,
   valueAt,
 } from "./store-state.ts";
-import { eventsOf, historyOf, watchRules } from "./store-watches.ts";
+import { compactUnsent, eventsOf, historyOf, watchRules } from "./store-watches.ts";
 
 /** A request for one key, or a transaction. */
-interface KeyRequest extends Request {
+export interface KeyRequest extends Request {
   readonly key?: unknown;
   readonly value?: unknown;
   readonly expected?: unknown;
@@ -64,13 +66,13 @@ interface Effect {
 }
 
 /**
- * Computes the effect of a request on a store. Returns null if a stale read asks for an older state
- * than the key has had.
+ * Computes the effect of a request on a store. Returns null if the request cannot be `behind` by that
+ * many writes.
  */
 type Operation = (
   state: StoreState,
   request: KeyRequest,
-  context: Context,
+  context: StoreContext,
   behind?: number,
 ) => Effect | null;
 export type Update = (value: unknown, fields: object, context: Context) => unknown;
@@ -78,7 +80,11 @@ export type Update = (value: unknown, fields: object, context: Context) => unkno
 /** Makes an operation of a function that returns the reply, and after `Written` the new value. */
 const onOneKey =
   (
-    decide: (entry: Entry, request: KeyRequest, context: Context) => readonly [Reply, unknown?],
+    decide: (
+      entry: Entry,
+      request: KeyRequest,
+      context: StoreContext,
+    ) => readonly [Reply, unknown?],
   ): Operation =>
   (state, request, context, behind) => {
     const { key } = request;
@@ -96,20 +102,25 @@ const onOneKey =
     };
   };
 
-const isExpected = ({ value, version }: Entry, { expected }: KeyRequest): boolean =>
-  value !== undefined && equal(version ?? value, expected);
+const isExpected = (
+  { value, version }: Entry,
+  { expected }: KeyRequest,
+  { isSameValue }: StoreContext,
+): boolean =>
+  value !== undefined &&
+  (version === undefined ? isSameValue(value, expected) : version === expected);
 
 const OPERATIONS: Readonly<Record<string, Operation>> = {
   Read: onOneKey(({ value }) => [value === undefined ? "Missing" : "Found"]),
   Write: onOneKey((_, { value }) => ["Written", value]),
-  CompareAndSwap: onOneKey((entry, request) =>
-    isExpected(entry, request) ? ["Written", request.value] : ["Conflict"],
+  CompareAndSwap: onOneKey((entry, request, context) =>
+    isExpected(entry, request, context) ? ["Written", request.value] : ["Conflict"],
   ),
   PutIfAbsent: onOneKey((entry, { value }) =>
     entry.value === undefined ? ["Written", value] : ["Conflict"],
   ),
-  Delete: onOneKey((entry, request) => [
-    request.expected === undefined || isExpected(entry, request) ? "Deleted" : "Conflict",
+  Delete: onOneKey((entry, request, context) => [
+    request.expected === undefined || isExpected(entry, request, context) ? "Deleted" : "Conflict",
   ]),
 };
 
@@ -121,17 +132,39 @@ export const updateOperation = (update: Update): Operation =>
     return next === null ? ["Conflict"] : ["Written", next];
   });
 
-const isMet = (entry: Entry, { value, version, absent }: Condition): boolean =>
-  (value === undefined || equal(entry.value, value)) &&
+const isMet = (
+  entry: Entry,
+  { value, version, absent }: Condition,
+  { isSameValue }: StoreContext,
+): boolean =>
+  (value === undefined || (entry.value !== undefined && isSameValue(entry.value, value))) &&
   (version === undefined || entry.version === version) &&
   (absent === undefined || absent === (entry.value === undefined));
 
-const transact: Operation = (state, request) => {
+/** Whether etcd answers a transaction without consensus, from the state of one member. */
+export const hasOnlyConditions = (request: KeyRequest): boolean =>
+  [request.put, request.delete, request.read].every((keys = []) => keys.length === 0);
+
+const transact: Operation = (state, request, context, behind) => {
   const { if: conditions = [], put = [], delete: deleted = [], read = [] } = request;
   const shown = (after: StoreState) =>
     snapshotWhere(after, (key) => read.some((one) => equal(one, key)));
-  if (!conditions.every((condition) => isMet(entryOf(state, condition.key), condition)))
-    return { reply: "Aborted", changes: [], shown };
+  const holdsIn = (snapshot: Snapshot): boolean =>
+    conditions.every((condition) => isMet(entryOf(snapshot, condition.key), condition, context));
+
+  if (behind !== undefined) {
+    if (!hasOnlyConditions(request)) return null;
+    const keys = conditions.map(({ key }) => key);
+    const past = staleSnapshots(state, keys, behind).find((old) => holdsIn(old) !== holdsIn(state));
+    if (past === undefined) return null;
+    return {
+      reply: holdsIn(past) ? "Committed" : "Aborted",
+      changes: [],
+      shown: () => shown(past),
+    };
+  }
+
+  if (!holdsIn(state)) return { reply: "Aborted", changes: [], shown };
   const changes = [
     ...put.map(([key, value]) => ({ key, value })),
     ...deleted.map((key) => ({ key })),
@@ -162,7 +195,7 @@ const applyChanges = (
   before: StoreState,
   changes: readonly Change[],
 ): Served => {
-  const commits = Math.max(context.listStaleness, historyOf(server));
+  const commits = Math.max(context.listStaleness, context.watchStaleness, historyOf(server));
   const [state, made] = commit(before, changes, { entries: context.staleness, commits });
   if (made === null) return { state, sends: [] };
   const watches = [...(state.watches ?? [])];
@@ -199,7 +232,7 @@ export const servingRules = (server: Server, tag: string, operation: Operation) 
 
 const servingRule =
   (server: Server, tag: string, operation: Operation): ServingRule<KeyRequest> =>
-  (state, request, context, { lostReply, staleRead } = {}) => {
+  (state, request, context, { lostReply, staleRead, compaction } = {}) => {
     const { from, ...fields } = request;
     const reply = replierTo(server, context, { from, tag, id: fields.id });
     const answer = (...given: Parameters<typeof reply>) =>
@@ -217,7 +250,10 @@ const servingRule =
     if (effect === null) return null;
     const isUpdate = Object.hasOwn(server.updates ?? {}, tag);
     const renewed = isUpdate ? state : withExpiries(state, effect.changes, fields);
-    const served = applyChanges(server, context, renewed, effect.changes);
+    const applied = applyChanges(server, context, renewed, effect.changes);
+    if (compaction !== undefined && applied.sends.length === 0) return null;
+    const served =
+      compaction === undefined ? applied : compactUnsent(server, context, applied.state);
     if (fields.late !== undefined) return served;
     const replies =
       lostReply === "now" ? failed() : answer(effect.reply, effect.shown(served.state));

@@ -20,6 +20,7 @@ export interface Change {
 export interface Commit {
   /** The store's revision before these changes. */
   readonly previous?: number;
+  /** The revision after them. A compaction removes it, so that no watch resumes from before. */
   readonly revision?: number;
   readonly changes: readonly (Change & { readonly before: Entry })[];
 }

@@ -39,14 +39,21 @@ export interface StoreFaults {
   readonly lostReply?: StoreBudget;
   /**
    * A read returns one of the last `behind` states that its key had before the current one,
-   * whatever the client has seen: `{ times: 1, behind: 3 }`. By default, `behind` is 2.
+   * whatever the client has seen: `{ times: 1, behind: 3 }`. By default, `behind` is 2. A
+   * transaction that has only conditions, and a watch without `after`, may lag as far.
    */
   readonly staleRead?: StoreBudget;
-  /** A listing shows the store as it was up to `behind` changes ago. By default, that is 2. */
+  /**
+   * A listing shows the store as it was up to `behind` changes ago. By default, that is 2. A watch
+   * without `after` may start as far in the past.
+   */
   readonly staleList?: StoreBudget;
   /** A listing is read in pages, between which the keys may change. Each page break counts. */
   readonly pagedList?: StoreBudget;
-  /** A watch ends, and its client gets `WatchBroken` after the events that were sent before. */
+  /**
+   * A watch ends, and its client gets `WatchBroken` after the events that were sent before. The
+   * store may also compact its history, so that no watch can start in that past again.
+   */
   readonly brokenWatch?: StoreBudget;
 }
 

@@ -6,7 +6,7 @@ import { expectThat } from "./arguments.ts";
 import { add, empty, equal, remove } from "./collections.ts";
 import type { Context } from "./protocol-types.ts";
 import { hasPrefix } from "./store-keys.ts";
-import { BREAK_WATCH, DEFAULT_HISTORY, type Reply, replyTag } from "./store-names.ts";
+import { BREAK_WATCH, DEFAULT_HISTORY, type Reply, replyTag, SURPLUS } from "./store-names.ts";
 import { inOrder } from "./store-order.ts";
 import {
   definedFields,
@@ -17,6 +17,7 @@ import {
   type Served,
   type Server,
   type ServingRule,
+  type StoreContext,
   type StoreSend,
 } from "./store-replies.ts";
 import { type Commit, lastOf, type StoreState, type Watch, type Watcher } from "./store-state.ts";
@@ -66,9 +67,48 @@ const commitsAfter = (server: Server, state: StoreState, after: number | undefin
     after <= state.revision!,
     `a watch of ${server.name} starts after a revision that it has not reached: pass the revision of one of its listings or events, unchanged`,
   );
-  const kept = lastOf(state["~log"], historyOf(server));
+  const kept = lastOf(state["~log"], historyOf(server)).filter(
+    ({ revision }) => revision !== undefined,
+  );
   const oldest = kept[0]?.previous ?? state.revision!;
   return after < oldest ? null : kept.filter(({ revision }) => revision! > after);
+};
+
+/** The last commits of a prefix, which a lagging member has yet to apply; null if too few. */
+const lastCommits = (
+  { "~log": log = [], revision }: StoreState,
+  prefix: unknown,
+  count: number,
+) => {
+  const commits = log
+    .map((commit, at) => ({
+      ...commit,
+      ...(revision !== undefined && { revision: log[at + 1]?.previous ?? revision }),
+    }))
+    .filter(({ changes }) => changes.some(({ key }) => hasPrefix(key, prefix)));
+  return commits.length < count ? null : lastOf(commits, count);
+};
+
+/** Leaves only the last `kept` commits for watches. A lagging member still has the others. */
+const compacted = (state: StoreState, context: StoreContext, kept: number): StoreState => {
+  const log = lastOf(state["~log"], Math.max(kept, context.listStaleness, context.watchStaleness));
+  const forgotten = log
+    .slice(0, Math.max(0, log.length - kept))
+    .map(({ revision: _, ...commit }) => commit);
+  return { ...state, "~log": [...forgotten, ...lastOf(log, kept)] };
+};
+
+/** Compacts the last commit before its events are sent, and breaks the watches that need it. */
+export const compactUnsent = (server: Server, context: StoreContext, state: StoreState) => {
+  const isBroken = (watch: Watch): boolean =>
+    eventsOf(server, context, watch, state["~log"]!.at(-1)!).length > 0;
+  const others = watchesOf(state).filter((watch) => !isBroken(watch));
+  return {
+    state: compacted(withWatches(state, others), context, 0),
+    sends: watchesOf(state)
+      .filter(isBroken)
+      .map((watch) => tell(server, context, watch, "WatchBroken")),
+  };
 };
 
 const withBreakable = (server: Server, served: Served, watcher: Watcher): Served => {
@@ -84,23 +124,33 @@ type WatchRequest = Request & { readonly prefix?: unknown; readonly after?: numb
 
 const watchRule =
   (server: Server): ServingRule<WatchRequest> =>
-  (state, { from: client, prefix, id, after }, context, { lostReply } = {}, restarts = 0) => {
+  (state, { from: client, prefix, id, after }, context, fault = {}, restarts = 0) => {
+    const { lostReply, compaction, staleRead, staleList: behind = staleRead } = fault;
     expectRule(server, context, { from: client, tag: "Watch" }, "Changed");
     const watcher = definedFields({ client, prefix });
     const watch: Watch = definedFields({ ...watcher, id, "~restarts": restarts });
     if (lostReply !== undefined) return { state, sends: [tell(server, context, watch, "Failed")] };
 
-    // A request from before its client's restart must not replace a watch from after it.
+    // A duplicate opens no second watch, and a request from before its client's restart must not
+    // replace a watch from after it.
     const own = watchesOf(state).filter((one) => one.client === client);
-    if (own.some((one) => one["~restarts"] > restarts)) return { state, sends: [] };
+    if (restarts === SURPLUS || own.some((one) => one["~restarts"] > restarts))
+      return (compaction ?? behind) === undefined ? { state, sends: [] } : null;
     const others = watchesOf(state).filter(
       (one) => one.client !== client || (one["~restarts"] === restarts && !isOf(one, watcher)),
     );
 
-    const missed = commitsAfter(server, state, after);
-    if (missed === null) {
+    const missed =
+      behind === undefined
+        ? commitsAfter(server, state, after)
+        : lastCommits(state, prefix, behind);
+    if (behind !== undefined && (after !== undefined || missed === null)) return null;
+    // Only a watch can notice a compaction, so it is enough to compact just before one that does.
+    if (compaction !== undefined && compaction >= (missed?.length ?? 0)) return null;
+    if (missed === null || compaction !== undefined) {
+      const left = compaction === undefined ? state : compacted(state, context, compaction);
       const sends = [tell(server, context, watch, "WatchBroken")];
-      return { state: withWatches(state, others), sends };
+      return { state: withWatches(left, others), sends };
     }
 
     const isAwaited = hasRule(server, context, client, "Watching");

@@ -29,12 +29,14 @@ import { DEFERRAL } from "./of-deferral.ts";
 import { PARTIAL_ORDER } from "./of-partial-order.ts";
 import { SOUNDNESS } from "./of-soundness.ts";
 import { VERSIONS } from "./of-versions.ts";
+import { STORES } from "./of-stores.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...TABLES,
   ...EXPLORATION,
   ...CHOICES,
   ...FAULTS,
+  ...STORES,
   ...TIME,
   ...LIMITS,
   ...ROUNDS,

@@ -54,6 +54,7 @@ import {
   type PlayedRun,
 } from "./moves.ts";
 import type { StartRun } from "./opening.ts";
+import { SURPLUS } from "../../../models/language/store-names.ts";
 
 interface Context {
   readonly interpreter: Interpreter;
@@ -261,10 +262,11 @@ const headOf = (interpreter: Interpreter, action: Action): string => {
     const lateness = late === undefined ? age : `, late ${late}`;
     const { from, payload, restarts } = messageOf(interpreter, subject);
     const afterRestart = restarts === undefined ? "" : `, after restart ${restarts}`;
+    const copy = restarts === SURPLUS ? ", surplus" : afterRestart;
     const fault = storeFaultOf(interpreter, action);
     if (fault?.brokenWatch) return `break ${watchText(payload)} at ${node}`;
     const faultSuffix = fault === undefined ? "" : `, ${storeFaultName(fault)}`;
-    return `${verb} ${event()} from ${from} to ${node}${afterRestart}${lateness}${faultSuffix}`;
+    return `${verb} ${event()} from ${from} to ${node}${copy}${lateness}${faultSuffix}`;
   }
   if (kind === "timer" || kind === "request" || isFaultOn(kind, "timer"))
     return `${kind} ${event()} at ${node}`;

@@ -1,12 +1,13 @@
 /**
  * Keeps playground links from earlier releases working, for models with a shared store. The names
- * of moves have changed in two ways:
+ * of moves have changed in three ways:
  * - A store fault was a separate move, such as `request LoseReply`. Its name is now appended to the
  *   name of the delivery that it affects.
  * - A client's restart count was a field of its messages, such as `incarnation: 1`. It is now the
  *   suffix `, after restart 1`.
+ * - The duplicate of a call had the name of the original. It now has the suffix `, surplus`.
  *
- * `migrateStoreTrace` does the same for stored traces.
+ * `migrateTrace` does the same for stored traces.
  */
 import type { Instance } from "../../model/instance.ts";
 import { type StoreFault, storeFaultName } from "../../results/store-faults.ts";
@@ -15,6 +16,8 @@ import {
   declaresIncarnation,
   faultOfOperation,
 } from "../../semantics/traces/store-migration.ts";
+import { isStore } from "../../model/faults/store.ts";
+import { assignCopies } from "../../semantics/traces/surplus-migration.ts";
 
 const ANNOUNCEMENT =
   /^request (?:LoseReply \{effect: (\w+)\}|StaleRead \{behind: (\d+)\}|EndFaults) at store$/;
@@ -24,6 +27,7 @@ const OPERATION = /^deliver (\S+) .* to store(?:,|$)/;
  * given) and the receiver: `, incarnation: 1} from client1 to store`.
  */
 const INCARNATION = /, incarnation: (\d+)\}( from \S+)?( to [^\s,;:]+)/g;
+const ROUTE = /(?<route> from (?<from>\S+) to (?<to>[^\s,;:]+))(?:, after restart \d+)?/;
 const TAG = /(?:deliver|discard|drop|duplicate|send) (\S+) /;
 
 /**
@@ -31,6 +35,26 @@ const TAG = /(?:deliver|discard|drop|duplicate|send) (\S+) /;
  * @param canHappen returns whether a sequence of moves can be played from the start.
  */
 export const migrateMoves = (
+  instance: Instance,
+  given: readonly string[],
+  canHappen: (moves: readonly string[]) => boolean,
+): readonly string[] => {
+  const isStoreAt = (move: string, end: "from" | "to"): boolean =>
+    isStore(instance.model, ROUTE.exec(move)?.groups?.[end] ?? "");
+  const isOfStore = (move: string): boolean => isStoreAt(move, "from") || isStoreAt(move, "to");
+  const kinds = {
+    onSurplus: (move: string) =>
+      isOfStore(move) ? move.replace(ROUTE, "$<route>, surplus") : null,
+    isReply: (move: string) => move.startsWith("deliver ") && !isStoreAt(move, "to"),
+  };
+  const withCopies = (moves: readonly string[]): readonly string[] =>
+    moves.some((move) => move.startsWith("duplicate ") && isOfStore(move))
+      ? assignCopies(moves, kinds, canHappen)
+      : moves;
+  return withCopies(migrateAnnouncements(instance, given, (moves) => canHappen(withCopies(moves))));
+};
+
+const migrateAnnouncements = (
   instance: Instance,
   given: readonly string[],
   canHappen: (moves: readonly string[]) => boolean,

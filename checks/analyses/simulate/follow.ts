@@ -5,9 +5,7 @@
 import type { Model } from "../../../models/language/protocol.ts";
 import { optionError } from "../../base/errors.ts";
 import type { RunState } from "../../engine/evaluation/state-checker.ts";
-import { PATH_VERSION } from "../../engine/states/path.ts";
 import { withoutDefaultEventCap } from "../../model/default-event-cap.ts";
-import { hasStoreFaults } from "../../model/faults/store.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { declaredName } from "../../model/instance/for-each.ts";
 import {
@@ -74,9 +72,8 @@ export const follow = (model: Model, path: string, options: FollowOptions = {}):
   const { length } = walker.starts;
   if (initial >= length)
     throw optionError("path", `it begins in initial state ${initial}, but ${onlyText(length)}`);
-  const mayBeReleased = hasStoreFaults(instance.budgets) && !instance.model.vocabulary.stores;
-  const isCurrent = path.startsWith(PATH_VERSION) || !mayBeReleased;
-  const actions = isCurrent ? given : migratePath(walker, initial, given);
+  const version = Number(PATH_PREFIX.exec(path)?.[1] ?? 1);
+  const actions = migratePath(walker, checkedProperties, { version, initial, numbers: given });
 
   let settled: readonly CheckedProperty[] = [];
   const picks = actions.map((number, at): PickMove => (possible) => {
@@ -145,8 +142,10 @@ const lastStateAmongLoyal = ({ moments, traitors }: WalkedPath): RunState => {
   return { ...last, moves };
 };
 
+const PATH_PREFIX = /^v([23])\./;
+
 const parsePath = (path: string): readonly number[] => {
-  const numbers = path.startsWith(PATH_VERSION) ? path.slice(PATH_VERSION.length) : path;
+  const numbers = path.replace(PATH_PREFIX, "");
   if (/^\d{1,9}(\.\d{1,9})*$/.test(numbers)) return numbers.split(".").map(Number);
   throw optionError("path", `expected numbers separated by dots, as in 0.2.1, actual "${path}"`);
 };

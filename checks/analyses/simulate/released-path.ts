@@ -9,13 +9,18 @@ import { STORE } from "../../../models/language/store-names.ts";
 import type { StoreState } from "../../../models/language/store-state.ts";
 import { range } from "../../base/collections.ts";
 import { optionError } from "../../base/errors.ts";
-import { storePoolOf } from "../../model/faults/store.ts";
+import { hasStoreFaults, storePoolOf } from "../../model/faults/store.ts";
 import { isFaultOn } from "../../results/faults.ts";
 import type { StoreFault } from "../../results/store-faults.ts";
-import type { Action } from "../../semantics/actions.ts";
+import { type Action, isSameAction } from "../../semantics/actions.ts";
 import { storeFaultOf } from "../../semantics/traces/counterexample.ts";
 import { faultOfOperation } from "../../semantics/traces/store-migration.ts";
-import type { PathWalker, PickMove } from "./walker.ts";
+import { PathWalker, type PickMove } from "./walker.ts";
+import { mayDifferFromRevision1 } from "../../model/faults/store-revision.ts";
+import { instanceWithout } from "../../model/instance.ts";
+import type { CheckedProperty } from "../../model/properties/checked-property.ts";
+import { Interpreter } from "../../semantics/interpreter/interpreter.ts";
+import { endOf } from "../../semantics/traces/replay.ts";
 
 /**
  * Represents the action `EndFaults` in a path that an earlier release printed. After that action,
@@ -24,12 +29,54 @@ import type { PathWalker, PickMove } from "./walker.ts";
 const NO_FAULT: StoreFault = {};
 
 /**
+ * Converts a path of any version to the current numbering of actions.
+ * @throws UsageError if its run is not possible.
+ */
+export const migratePath = (
+  walker: PathWalker,
+  properties: readonly CheckedProperty[],
+  { version, initial, numbers }: { version: number; initial: number; numbers: readonly number[] },
+): readonly number[] => {
+  const { instance, tables } = walker;
+  const old =
+    version < 3 && mayDifferFromRevision1(instance)
+      ? new PathWalker(instanceWithout({ ...instance, storeRevision: 1 }, []), properties)
+      : walker;
+  const announces =
+    version < 2 && hasStoreFaults(instance.budgets) && !instance.model.vocabulary.stores;
+  const oldNumbers = announces ? withoutAnnouncements(old, initial, numbers) : numbers;
+  if (old === walker) return oldNumbers;
+
+  const oldPicks = oldNumbers.map(
+    (number, at): PickMove =>
+      (possible) =>
+        possible[number] ?? refuseStep(at),
+  );
+  const trace = old.traceOf(old.walk(initial, oldPicks, () => false));
+  if (trace.steps.length < oldNumbers.length) refuseStep(trace.steps.length);
+  const { actions } = endOf(new Interpreter(instance, false, tables.envelopes), trace);
+  const picks = actions.map(
+    (wanted, at): PickMove =>
+      (possible) =>
+        possible.find(({ action }) => isSameAction(action, wanted)) ?? refuseStep(at),
+  );
+  return walker.walk(initial, picks, () => false).moves.map(({ number }) => number);
+};
+
+const refuseStep = (at: number): never => {
+  throw optionError(
+    "path",
+    `step ${at + 1} is not enabled; is it from another version of the model?`,
+  );
+};
+
+/**
  * Converts a path such as `0.2.1` (the index of the action taken in each state) from an earlier
  * release to the current numbering. In those releases a fault of the shared store took two steps:
  * one announced the fault, and one delivered the affected request. The two become one delivery.
  * @throws UsageError for an index that no action has.
  */
-export const migratePath = (
+const withoutAnnouncements = (
   walker: PathWalker,
   initial: number,
   numbers: readonly number[],
@@ -50,11 +97,7 @@ export const migratePath = (
     }
 
     const move = withoutStoreFault[number < before ? number : number - announcements.length];
-    if (move === undefined)
-      throw optionError(
-        "path",
-        `step ${at + 1} is not enabled; is it from another version of the model?`,
-      );
+    if (move === undefined) return refuseStep(at);
     const { kind, node, subject } = move.action;
     if (kind !== "deliver" || node !== store || announced === NO_FAULT) return move;
 
@@ -87,7 +130,8 @@ const announcementsIn = ({ instance, tables }: PathWalker, columns: readonly num
   const { budgets, indexOf, nodes, model } = instance;
   const store = indexOf.get(STORE)!;
   const { left } = tables.environment.value(columns[nodes.length]!);
-  const hasBudget = (key: keyof StoreFault): boolean => (left[storePoolOf(budgets, key)] ?? 0) > 0;
+  const hasBudget = (key: "lostReply" | "staleRead"): boolean =>
+    (left[storePoolOf(budgets, key)] ?? 0) > 0;
   const state = tables.steps.state(
     store,
     tables.cells[store]!.local(columns[store]!),

@@ -44,10 +44,7 @@ export const validateStep = (instance: Instance, step: ScriptStep): void => {
   if (kind === "elapse" && !Number.isFinite(duration))
     throw new UsageError(`expected a duration, actual ${inline(duration)}`);
   if (storeFault !== undefined)
-    assertOptionNames(
-      storeFault,
-      STORE_FAULTS.map(({ key }) => key),
-    );
+    assertOptionNames(storeFault, [...STORE_FAULTS.map(({ key }) => key), "compaction"]);
   if (interrupted !== undefined) assertOptionNames(interrupted, ["fault", "calls", "state"]);
 
   let nodes: readonly Node[] = [];

@@ -105,7 +105,7 @@ interface MessageSelector<T, Tag> {
   readonly age?: number;
   /** The broken connection on which the message comes: 1 is the oldest, and 0 the current one. */
   readonly late?: number;
-  /** How often the client of a store had restarted when it sent the request. */
+  /** How often the client of a store had restarted when it sent the request; -1 for a duplicate. */
   readonly restarts?: number;
 }
 

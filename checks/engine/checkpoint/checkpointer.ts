@@ -17,7 +17,7 @@ import type { CheckingSearch } from "../search/checking-search.ts";
 import type { SearchLimits } from "../search/limits.ts";
 import type { SafePoint, SearchHooks } from "../search/hooks.ts";
 import { checkpointDisagreement } from "./agreement.ts";
-import { changedSince, isOutdated } from "./format-changes.ts";
+import { changedSince, whyOutdated } from "./format-changes.ts";
 import { findingsOf, restoreFindings, type Findings } from "./findings.ts";
 import { internTablesOf, type InternTable } from "./intern-tables.ts";
 import { attachJournals } from "./journal.ts";
@@ -98,6 +98,7 @@ class Checkpointer {
    * be restored, or if there is no checkpoint.
    */
   readonly #whyNotRestorable: string | null;
+  readonly #whyOutdated: string | null;
   /**
    * Set if the model may have changed since the checkpoint was written. The search then starts from
    * scratch, and this object checks that it finds the same states as the checkpoint holds, up to
@@ -115,8 +116,11 @@ class Checkpointer {
   #graceEnds: number | null = null;
 
   constructor(search: CheckingSearch, setup: CheckpointSetup, log: CheckpointLog) {
+    this.#whyOutdated = whyOutdated(log, search.tables.instance);
     this.#whyNotRestorable =
-      log.doubt ?? changedSince(log.format ?? Infinity, search.tables.instance);
+      this.#whyOutdated ??
+      log.doubt ??
+      changedSince(log.format ?? Infinity, search.tables.instance);
     this.#isResumed = log.last !== null && this.#whyNotRestorable === null;
     this.#supersedes = this.#whyNotRestorable !== null;
     this.#search = search;
@@ -146,8 +150,8 @@ class Checkpointer {
    * recorded for the next checkpoint.
    */
   async start(): Promise<void> {
-    if (isOutdated(this.#log.format ?? Infinity, this.#search.tables.instance))
-      this.note("a store's faults now take fewer steps, so a new search replaces the saved");
+    if (this.#whyOutdated !== null)
+      this.note(`${this.#whyOutdated}, so a new search replaces the saved`);
     else if (this.#whyNotRestorable !== null) await this.#startRepetition();
     else if (this.#isResumed) await this.#restoreTables();
 

@@ -3,8 +3,15 @@
  * checkpoint from before such a change may hold other states than this version finds, so it is not
  * restored.
  */
-import { hasStoreFaults } from "../../model/faults/store.ts";
+import { DEFAULT_HISTORY } from "../../../models/language/store-names.ts";
+import type { KeyRequest } from "../../../models/language/store-server.ts";
+import { range } from "../../base/collections.ts";
+import { isRevised, mayDifferFromRevision1 } from "../../model/faults/store-revision.ts";
+import { hasStoreFaults, storeContextOf, watchedStoresOf } from "../../model/faults/store.ts";
 import type { Instance } from "../../model/instance.ts";
+import type { CheckpointLog } from "../../results/checkpoints.ts";
+import { EnvelopeTable } from "../../semantics/network/envelopes.ts";
+import { readRecords } from "./records.ts";
 
 interface Change {
   /** The first version of the checkpoint format in which the feature has its present semantics. */
@@ -61,9 +68,36 @@ export const changedSince = (format: number, instance: Instance): string | null 
 };
 
 /**
- * Whether a checkpoint is certainly too old to resume, so that the search starts afresh without
- * examining it. That is so before format 3 if the scenario has faults of the shared store: each
- * such fault then took an extra step, so the saved states differ from today's.
+ * Says why a checkpoint holds other states than this version finds, so that the search starts afresh
+ * without comparing them. Returns null if there is no such reason.
  */
-export const isOutdated = (format: number, { budgets }: Instance): boolean =>
-  format < 3 && hasStoreFaults(budgets);
+export const whyOutdated = (log: CheckpointLog, instance: Instance): string | null => {
+  if ((log.format ?? Infinity) < 3 && hasStoreFaults(instance.budgets))
+    return "a store's faults now take fewer steps";
+  return hasUncorrectedStore(log, instance) ? "the store's semantics have been corrected" : null;
+};
+
+/**
+ * Whether a checkpoint from before format 4 has wrong states, because its search has met a message
+ * whose effects revision 2 of the store has corrected.
+ */
+const hasUncorrectedStore = (log: CheckpointLog, instance: Instance): boolean => {
+  if ((log.format ?? Infinity) >= 4 || !mayDifferFromRevision1(instance)) return false;
+  // The messages of another model, or of an older format, cannot be decoded.
+  if (log.doubt !== null || log.format! < 3 || keepsLongerLog(instance)) return true;
+
+  const envelopes = new EnvelopeTable(instance);
+  for (const block of log.blocks())
+    if (block.part === "messages")
+      readRecords(block.bytes(), (key) => void envelopes.internKey(new Uint8Array(key)));
+  return range(envelopes.size).some((envelope) =>
+    isRevised(instance, envelopes.type(envelope), envelopes.event(envelope) as KeyRequest),
+  );
+};
+
+/** Whether a store remembers more changes for lagging watches than it needs for anything else. */
+const keepsLongerLog = ({ model, scenario }: Instance): boolean =>
+  watchedStoresOf(model).some(({ name, compare, history = DEFAULT_HISTORY }) => {
+    const { watchStaleness, listStaleness } = storeContextOf(model, scenario, name);
+    return watchStaleness > Math.max(listStaleness, compare === "value" ? 0 : history);
+  });

@@ -12,6 +12,7 @@ import {
   type Inbox,
 } from "../../semantics/network/inbox.ts";
 import { withEarliest } from "../../semantics/network/known-signatures.ts";
+import { withDuplicateAt } from "../../semantics/network/store-calls.ts";
 
 /** Whether a message can never matter again to a node in a local state. */
 export type ObsoleteFilter = (local: number, envelope: number) => boolean;
@@ -121,6 +122,9 @@ export class InboxTable {
 
   /** Returns the inbox after the message at index `at` is duplicated. */
   afterDuplication(inbox: number, at: number): number {
+    if (this.#envelopes.type(this.messageAt(inbox, at)).call !== undefined)
+      return this.intern(withDuplicateAt(this.messages(inbox), at, this.#envelopes));
+
     const length = this.lengthOf(inbox);
     this.#loadScratch(inbox).copyWithin(at + 1, at, length);
     return this.#internEdited(inbox, length + 1);

@@ -6,6 +6,7 @@ import { hasStoreFaults } from "../../model/faults/store.ts";
 import type { Instance } from "../../model/instance.ts";
 import type { Action } from "../../semantics/actions.ts";
 import type { Start } from "./starts.ts";
+import { mayDifferFromRevision1 } from "../../model/faults/store-revision.ts";
 
 export interface Path extends Pick<Start, "outcomes" | "columns" | "traitors"> {
   /** The index of the path's initial state. */
@@ -49,14 +50,16 @@ export const extendEnginePath = (path: Path, taken: readonly NumberedAction[]): 
 });
 
 /**
- * The prefix of a `replay --path` argument if the scenario has faults of the shared store. Earlier
- * releases numbered such a scenario's actions differently, and their paths lack the prefix.
+ * The prefix of a `replay --path` argument if earlier releases numbered the scenario's actions
+ * differently: `v2.` since a store's faults are outcomes, and `v3.` since revision 2 of the store.
  */
-export const PATH_VERSION = "v2.";
+const pathPrefixOf = (instance: Instance): string => {
+  if (mayDifferFromRevision1(instance)) return "v3.";
+  return hasStoreFaults(instance.budgets) ? "v2." : "";
+};
 
 /** Formats a path for `replay --path`, such as `0.2.1`; null if its actions have no indices. */
 export const pathArgument = (
-  { budgets }: Instance,
+  instance: Instance,
   { initial, numbers }: Pick<Path, "initial" | "numbers">,
-): string | null =>
-  numbers && (hasStoreFaults(budgets) ? PATH_VERSION : "") + [initial, ...numbers].join(".");
+): string | null => numbers && pathPrefixOf(instance) + [initial, ...numbers].join(".");

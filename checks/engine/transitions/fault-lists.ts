@@ -11,6 +11,7 @@ import { NO_GATE, type Gate } from "../memos/environment.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import { Detector } from "./detection.ts";
 import type { RuleOffer, OfferWriter } from "./offers.ts";
+import { failuresAfter } from "../../semantics/network/store-calls.ts";
 
 /**
  * The most messages that a step may send if the node can crash in the middle of it. Each subset of
@@ -136,7 +137,8 @@ export class NodeFaults {
         kind === "drop"
           ? table.inboxes.afterDrop(inbox, at)
           : table.inboxes.afterDuplication(inbox, at);
-      list.write(actionOf(kind, envelope), table.next(cell, local, after), NONE, gate);
+      const failures = kind === "drop" ? failuresAfter(kind, envelope, this.#sources) : [];
+      list.write(actionOf(kind, envelope), table.next(cell, local, after), NONE, gate, failures);
     }
   }
 

@@ -15,6 +15,7 @@ import type { CellTable } from "../memos/cells.ts";
 import { NO_GATE } from "../memos/environment.ts";
 import type { MemoSources } from "../memos/sources.ts";
 import type { ListWriter } from "./list-writer.ts";
+import { failuresOnBrokenConnections } from "../../semantics/network/store-calls.ts";
 
 /**
  * Replaces a step's id if the rule has thrown in an action that may never be enabled, for example
@@ -185,7 +186,8 @@ export class OfferWriter {
 
   /**
    * Removes from `sends` the messages that are lost because their connection is broken. If the
-   * action is a restart, adds the internal messages that tell the node's peers about it.
+   * action is a restart, adds the internal messages that tell the node's peers about it. Adds
+   * `Failed` for each call of a store that is lost.
    * @param inbox the id of the sender's inbox. Its pending connection events, such as
    * `Disconnected`, show which connections are broken.
    */
@@ -194,9 +196,14 @@ export class OfferWriter {
     if (!envelopes.hasNotices) return sends;
 
     const cause = causeOfSends(kindOf(action), subjectOf(action));
+    const after = this.table.inboxes.messages(inbox);
+    const connected = connectedSends(sends, after, cause, envelopes);
+    const cutOff = sends.filter((sent) => !connected.includes(sent));
+    const before = this.table.inboxes.messages(this.inbox);
     return [
       ...(cause === "restart" ? signalsOf(this.node.index, cause, envelopes) : []),
-      ...connectedSends(sends, this.table.inboxes.messages(inbox), cause, envelopes),
+      ...connected,
+      ...failuresOnBrokenConnections({ cutOff, cause, before, after }, this.#sources),
     ];
   }
 

@@ -18,11 +18,11 @@ import type { StoreContext } from "../../../models/language/store-replies.ts";
 import { lateTagsOf, replyFields } from "../../../models/language/store-schemas.ts";
 import { UsageError } from "../../base/errors.ts";
 import { isRecord } from "../../base/values.ts";
-import { FAULT_REQUESTS, STORE_FAULTS, type StoreFault } from "../../results/store-faults.ts";
+import { FAULT_REQUESTS, STORE_FAULTS } from "../../results/store-faults.ts";
 import { print } from "../schema/print.ts";
 import { expectBudget, refuseUnknown } from "../validation/assertions.ts";
 
-type FaultKey = keyof StoreFault;
+type FaultKey = (typeof STORE_FAULTS)[number]["key"];
 
 /** The largest allowed `behind`: the number of writes by which a read or a listing lags. */
 const MAX_STALENESS = 8;
@@ -89,20 +89,27 @@ const budgetOf = ({ vocabulary }: Model, { faults = {} }: Scenario, key: FaultKe
   return { amounts: amounts.filter(([, amount]) => amount > 0), behind };
 };
 
+/** The `behind` of a store's fault; 0 if the scenario does not allow that store the fault. */
+export const lagOf = (model: Model, scenario: Scenario, key: FaultKey, store: string): number => {
+  const { amounts, behind } = budgetOf(model, scenario, key);
+  return amounts.some(([name]) => name === null || name === store) ? behind : 0;
+};
+
 /** Returns what the rules of a store must know about the faults that a scenario allows it. */
 export const storeContextOf = (
   model: Model,
   scenario: Scenario,
   store: string,
-): Pick<StoreContext, "staleness" | "listStaleness" | "mayBreakWatches"> => {
-  const behindIfAllowed = (key: FaultKey): number => {
-    const { amounts, behind } = budgetOf(model, scenario, key);
-    return amounts.some(([name]) => name === null || name === store) ? behind : 0;
-  };
+): Pick<StoreContext, "staleness" | "listStaleness" | "watchStaleness" | "mayBreakWatches"> => {
+  const behindIfAllowed = (key: FaultKey): number => lagOf(model, scenario, key, store);
+  const isWatched = watchedStoresOf(model).some(({ name }) => name === store);
   const isListed = listedStoresOf(model).some(({ name }) => name === store);
   return {
     staleness: behindIfAllowed("staleRead"),
     listStaleness: isListed ? behindIfAllowed("staleList") : 0,
+    watchStaleness: isWatched
+      ? Math.max(behindIfAllowed("staleRead"), behindIfAllowed("staleList"))
+      : 0,
     mayBreakWatches: behindIfAllowed("brokenWatch") > 0,
   };
 };
@@ -162,6 +169,11 @@ const storesReplying = (model: Model, reply: Reply): readonly DeclaredStore[] =>
 
 /** The stores for whose listings some role has a rule. */
 export const listedStoresOf = (model: Model) => storesReplying(model, "Listed");
+
+/** Whether some role has a rule for the result of a store's transactions. */
+export const isTransacted = (model: Model, store: DeclaredStore): boolean =>
+  store.isNamed &&
+  ["Committed", "Aborted"].some((reply) => isReceived(model, replyTag(store, reply)));
 
 /** The stores for whose events some role has a rule. */
 export const watchedStoresOf = (model: Model) => storesReplying(model, "Changed");

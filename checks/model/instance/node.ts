@@ -11,6 +11,7 @@ import type { Input } from "./inputs.ts";
 import type { Notice } from "./network-kinds.ts";
 import type { Obsolete } from "./obsolete.ts";
 import type { Votes } from "./votes.ts";
+import type { DeclaredStore } from "../../../models/language/store-names.ts";
 
 export interface Node {
   readonly index: number;
@@ -84,7 +85,17 @@ export interface MessageType extends Handler, FaultBudgets<"message"> {
   readonly isFaultOnly?: true;
   /** Set for the event of a watch, which counts for `caps.events`. */
   readonly isWatchEvent?: true;
+  /** Set for a request to a store that has a reply, and for such a reply. */
+  readonly call?: {
+    readonly store: DeclaredStore;
+    readonly isRequest: boolean;
+    /** For a reply, the faults of the scenario after which its receiver gets `Failed`. */
+    readonly reportedLosses: readonly CallLoss[];
+  };
 }
+
+/** A fault of the network that can lose the request or the reply of a call. */
+export type CallLoss = "drop" | "disconnect";
 
 /** A faulty way in which the shared store may handle a request, such as losing the reply. */
 interface DeliveryOutcome {

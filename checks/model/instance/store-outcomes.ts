@@ -4,13 +4,27 @@
  * spends its budget only when that result is chosen.
  */
 import type { Context, Model, Scenario } from "../../../models/language/protocol.ts";
-import { BREAK_WATCH, NEXT_PAGE, storesOf } from "../../../models/language/store-names.ts";
+import {
+  BREAK_WATCH,
+  type DeclaredStore,
+  DEFAULT_HISTORY,
+  lateTag,
+  NEXT_PAGE,
+  storesOf,
+} from "../../../models/language/store-names.ts";
 import { lateTagsOf } from "../../../models/language/store-schemas.ts";
 import { range } from "../../base/collections.ts";
-import { STORE_FAULTS, type StoreFault } from "../../results/store-faults.ts";
+import { type StoreFault, storeFaultRow } from "../../results/store-faults.ts";
 import type { RuleResult } from "../apply.ts";
 import type { Budgets } from "../faults/budgets.ts";
-import { MAX_PAGE_KEYS, storeContextOf, storePoolOf } from "../faults/store.ts";
+import {
+  isTransacted,
+  lagOf,
+  MAX_PAGE_KEYS,
+  storeContextOf,
+  storePoolOf,
+  watchedStoresOf,
+} from "../faults/store.ts";
 import type { MessageType } from "./node.ts";
 
 /**
@@ -32,7 +46,12 @@ export type StoreRule = (
  * different keys in the memo of rule results.
  */
 export const withStoreOutcomes = (
-  { model, scenario, budgets }: { model: Model; scenario: Scenario; budgets: Budgets },
+  {
+    model,
+    scenario,
+    budgets,
+    storeRevision,
+  }: { model: Model; scenario: Scenario; budgets: Budgets; storeRevision?: 1 },
   role: string,
   messages: readonly MessageType[],
 ): readonly MessageType[] => {
@@ -47,25 +66,64 @@ export const withStoreOutcomes = (
   const lateTags = lateTagsOf(store);
   const faultyTypes: MessageType[] = [];
 
-  const usualTypes = messages.map((message): MessageType => {
+  const withFaults = (message: MessageType, faults: readonly StoreFault[]): MessageType => {
     if (message.notice !== null || lateTags.includes(message.tag)) return message;
 
     const rule: StoreRule = message.rule;
-    const outcomes = (faultsByTag.get(message.tag) ?? FAULTS_OF_WRITES).flatMap((fault) => {
-      const { key, kind } = STORE_FAULTS.find((row) => row.key in fault)!;
+    const outcomes = faults.flatMap((fault) => {
+      const { key, kind } = storeFaultRow(fault);
       const budget = storePoolOf(budgets, key, role);
       if (budget < 0) return [];
       const type = messages.length + faultyTypes.length;
       faultyTypes.push({
         ...message,
+        outcomes: [],
         rule: (state, request, context) => rule(state, request, context, fault),
       });
       return [{ fault, kind, budget, type }];
     });
     const isFaultOnly = store.isNamed && message.tag === BREAK_WATCH;
-    return { ...message, outcomes, ...(isFaultOnly && { isFaultOnly }) };
-  });
+    return {
+      ...message,
+      outcomes: [...message.outcomes, ...outcomes],
+      ...(isFaultOnly && { isFaultOnly }),
+    };
+  };
+
+  // Checkpoints hold the indices of types, so the faults of revision 2 come after all others.
+  const usualTypes = messages
+    .map((message) => withFaults(message, faultsByTag.get(message.tag) ?? FAULTS_OF_WRITES))
+    .map((message) =>
+      storeRevision === 1
+        ? message
+        : withFaults(message, faultsOfClusters(model, scenario, store, message.tag)),
+    );
   return [...usualTypes, ...faultyTypes];
+};
+
+/** A compaction leaves fewer changes than this. */
+const MAX_COMPACTIONS = 8;
+
+/** The faults of a request that come from a compaction, or from a member that lags. */
+const faultsOfClusters = (
+  model: Model,
+  scenario: Scenario,
+  store: DeclaredStore,
+  tag: string,
+): readonly StoreFault[] => {
+  const { name, compare, history = DEFAULT_HISTORY } = store;
+  const isWatched = watchedStoresOf(model).some((watched) => watched.name === name);
+  const lags = (key: "staleRead" | "staleList"): readonly StoreFault[] =>
+    range(lagOf(model, scenario, key, name)).map((at) => ({ [key]: at + 1 }));
+  const kept = isWatched && compare !== "value" ? Math.min(history, MAX_COMPACTIONS) : 0;
+  const compactions = range(kept).map((compaction) => ({ compaction }));
+
+  if (tag === "Watch" && isWatched)
+    return [...lags("staleRead"), ...lags("staleList"), ...compactions];
+  return [
+    ...(tag === "Transact" && isTransacted(model, store) ? lags("staleRead") : []),
+    ...(lateTagsOf(store).includes(lateTag(tag)) ? compactions.slice(0, 1) : []),
+  ];
 };
 
 /** When the reply to a write is lost, the write may take effect now, later or never. */

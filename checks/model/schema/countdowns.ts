@@ -2,7 +2,7 @@
  * Finds and advances the countdowns in a node's state. A *countdown* is a number, such as the
  * remaining time of a lease, that decreases to 0 as time passes.
  */
-import { CountdownId } from "../../../models/language/protocol.ts";
+import { CountdownId, equal } from "../../../models/language/protocol.ts";
 import { isCompound } from "../../base/values.ts";
 import { leavesOf, type Leaves } from "./map-leaves.ts";
 import { isSignedShape, partsOf, type Shape } from "./shape.ts";
@@ -51,6 +51,14 @@ export const runDown = (shape: Shape, state: object, duration: number): object =
 
 export const mapCountdowns = (shape: Shape, state: object, map: (left: number) => number): object =>
   COUNTDOWNS.mapperOf(shape)(state, map) as object;
+
+/** Whether `later` is what `earlier` becomes if any time passes, or none. */
+export const isRunDownFrom = (shape: Shape, later: unknown, earlier: unknown): boolean => {
+  if (!holdsCountdown(shape)) return equal(later, earlier);
+  const longestIn = (value: unknown) => Math.max(0, ...runningCountdownsIn(shape, value as object));
+  const passed = longestIn(earlier) - longestIn(later);
+  return passed >= 0 && equal(later, runDown(shape, earlier as object, passed));
+};
 
 /** Returns a copy of a schema whose countdowns accept fractions: any multiple of `1 / scale`. */
 export const withFractions = (shape: Shape, scale: number): Shape => {

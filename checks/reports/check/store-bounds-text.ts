@@ -8,7 +8,14 @@ import { DEFAULT_HISTORY, storesOf } from "../../../models/language/store-names.
 import { distinctBy } from "../../base/collections.ts";
 import { counted } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
-import { eventCapOf, listedStoresOf, watchedStoresOf } from "../../model/faults/store.ts";
+import {
+  eventCapOf,
+  isTransacted,
+  lagOf,
+  listedStoresOf,
+  watchedStoresOf,
+} from "../../model/faults/store.ts";
+import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import type { Row } from "../render/summary.ts";
 import { budgetLimits } from "./fault-budgets-text.ts";
 
@@ -24,11 +31,25 @@ const REMEDIES = {
     "if a client has several connections, or its old one can outlive it, remove the store's ordered",
   ],
   expiring: ["expiry", "it has no duration; if yours matters, keep a countdown in the value"],
+  renewal: [
+    "leases",
+    "a keep-alive of etcd is no write, and fails once its lease has ended: model it as a condition",
+  ],
+  absent: ["conflicts", "make sure that your code takes S3's 404 for one, as it does 412"],
   recurring: ["versions", 'if yours can recur, give the store compare: "value"'],
   sameValue: [
     "writes",
     "if your store ignores a write of the same value, as Kubernetes does, let each write change it",
   ],
+  serializable: [
+    "isolation",
+    "if yours is weaker, as READ COMMITTED is, read in one operation and write in the next",
+  ],
+  current: [
+    "replicas",
+    "if one answers your transactions that only read, use read or list instead",
+  ],
+  aged: ["conditions", "if a rewrite must fail them, change more of the value than its countdowns"],
   unpaged: [
     "listings",
     "if their pages are separate reads, as in S3, add faults: { pagedList: 1 }",
@@ -76,8 +97,39 @@ const storeBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
         REMEDIES.expiring,
       ),
     ),
+    ...boundIf(
+      stores.some(({ expiring }) => expiring !== undefined),
+      "each write with an expiry starts a new lease",
+      REMEDIES.renewal,
+    ),
+    ...boundIf(
+      versioned.length < stores.length,
+      "comparing an absent key's value is a conflict",
+      REMEDIES.absent,
+    ),
     // An S3 ETag can recur, as can the version of a row that is deleted and inserted again.
     ...boundIf(versioned.length > 0, "versions that never recur", REMEDIES.recurring),
+    ...boundIf(
+      stores.some(({ isNamed }) => isNamed),
+      "transactions are serializable",
+      REMEDIES.serializable,
+    ),
+    ...boundIf(
+      stores.some(
+        (store) =>
+          isTransacted(model, store) && lagOf(model, scenario, "staleRead", store.name) > 0,
+      ),
+      "a transaction that reads or writes is never stale",
+      REMEDIES.current,
+    ),
+    ...boundIf(
+      stores.some(
+        ({ value, compare, isNamed }) =>
+          (compare === "value" || isNamed) && declaresCountdown(value.ast),
+      ),
+      "a condition on a value holds if its countdowns have only run down",
+      REMEDIES.aged,
+    ),
     ...boundIf(showsChanges, "a write of the same value is a change", REMEDIES.sameValue),
     ...unpagedStoresOf(model, scenario).map((name) => ({
       text: `listings of ${name} are snapshots`,
@@ -106,7 +158,7 @@ const watchBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
     ...watchedStoresOf(model).flatMap(({ name, compare, history = DEFAULT_HISTORY }) =>
       boundIf(
         compare !== "value",
-        `${name} keeps ${counted(history, "change")} for watches`,
+        `${name} keeps ${counted(history, "change")} for watches${lagOf(model, scenario, "brokenWatch", name) > 0 ? ", or fewer after a compaction" : ""}`,
         REMEDIES.history,
       ),
     ),

@@ -28,6 +28,7 @@ import {
 } from "./phrases.ts";
 import type { StepDescriber, StepDescription } from "./swimlane/swimlane.ts";
 import { driftText, elapseText, expiriesOf, timeIn } from "./time-text.ts";
+import { SURPLUS } from "../../../models/language/store-names.ts";
 
 type Opening = Pick<Counterexample, "chosen" | "down" | "apart" | "sent" | "initial">;
 
@@ -188,9 +189,18 @@ const eventPhrase = (step: Step, textOf: typeof messageText): string => {
  * shared store, or its reply. Empty for an ordinary delivery.
  */
 export const storeRemark = ({ storeFault, outdated, message }: Step): string => {
+  if (message?.restarts === SURPLUS && storeFault === undefined)
+    return outdated ? " (a duplicate, which it ignores)" : " (a duplicate, whose reply is ignored)";
   if (outdated) return " (a reply to a request before its restart)";
   if (storeFault === undefined || storeFault.brokenWatch) return "";
-  const { lostReply, staleRead = 0, staleList, pagedList } = storeFault;
+  const { lostReply, staleRead = 0, staleList, pagedList, compaction } = storeFault;
+  const isWatch = message!.tag === "Watch";
+  if (compaction !== undefined)
+    return isWatch
+      ? ` (a compaction has left ${counted(compaction, "change")})`
+      : " (a compaction removes this change before watches get it)";
+  if (isWatch && lostReply === undefined)
+    return ` (a lagging member starts it ${counted(staleList ?? staleRead, "change")} behind)`;
   if (pagedList !== undefined) return ` (a page ends ${pageEndText(pagedList)})`;
   if (staleList !== undefined) return ` (a stale listing, ${counted(staleList, "change")} behind)`;
   if (lostReply === undefined) return ` (a stale read, ${counted(staleRead, "write")} behind)`;

@@ -207,7 +207,7 @@ export class Causes {
     const { action } = step;
 
     if (isFaultOn(action, "message"))
-      return this.#faultPredecessors(network, action, from, message);
+      return this.#faultPredecessors(network, action, from, message, step.added?.[0]);
     if (isFaultOn(action, "sides"))
       return links.cut(step.side, action === "partition", this.#stepNumber);
     if (isFaultOn(action, "node") || isFaultOn(action, "timer") || isFaultOn(action, "clock"))
@@ -258,6 +258,7 @@ export class Causes {
     action: "drop" | "duplicate",
     from: string,
     message: InFlightMessage,
+    copy: InFlightMessage = message,
   ): readonly number[] {
     const predecessors = [
       ...network.sentBy(from, message),
@@ -265,7 +266,7 @@ export class Causes {
       ...(this.#lastRestart.has(message.to) ? [this.#lastRestart.get(message.to)!] : []),
     ];
     if (action === "drop") this.#lose(network, from, message);
-    else network.send(this.#stepNumber, [from], message, network.earliest(from, message)?.sent);
+    else network.send(this.#stepNumber, [from], copy, network.earliest(from, message)?.sent);
     this.#noteFault(from, message.to);
     return predecessors;
   }
@@ -398,6 +399,9 @@ export class Causes {
       if ((resetsLinks && this.#down.has(message.to)) || cutOff.includes(message))
         this.#endFlights("lost", [{ ...message, from: node, sent: number, since: number }]);
       else this.#endFlights("replaced", this.inFlight.send(number, actors, message));
+
+    for (const { from, ...failure } of action === "duplicate" ? [] : (step.added ?? []))
+      this.inFlight.send(number, [from], failure);
 
     for (const peer of (isCrash && peersOf?.(node)) || [])
       this.inFlight.moveTo(this.#late, node, peer);

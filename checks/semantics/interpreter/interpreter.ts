@@ -6,7 +6,7 @@
  */
 import type { Outcome } from "../../../models/language/protocol.ts";
 import { callModel } from "../../model/apply.ts";
-import { storeFaultName } from "../../results/store-faults.ts";
+import { storeFaultName, storeFaultRow } from "../../results/store-faults.ts";
 import {
   canonicalNodeState,
   checkedInitialState,
@@ -37,10 +37,15 @@ import { messageEvent } from "../network/events.ts";
 import {
   discardsDeclined,
   isDeliverable,
-  withDuplicateAt,
   withMessage,
   withoutMessageAt,
 } from "../network/inbox.ts";
+import {
+  duplicateOf,
+  failuresAfter,
+  failuresOnBrokenConnections,
+  withDuplicateAt,
+} from "../network/store-calls.ts";
 import { EnabledActions } from "./enabled.ts";
 import { RuleRunner, type Fired } from "./rule-runner.ts";
 import {
@@ -185,8 +190,7 @@ export class Interpreter {
     requireActive(world, [node]);
     if (kind === "crash" || kind === "power-loss")
       return withoutSends(this.#crash(world, node, kind));
-    if (isFaultOn(kind, "message"))
-      return withoutSends(this.#dropOrDuplicate(world, node, kind, subject));
+    if (isFaultOn(kind, "message")) return this.#dropOrDuplicate(world, node, kind, subject);
     if (kind === "pause" || kind === "resume") return withoutSends(withPause(world, kind, node));
 
     requireRunning(world, [node]);
@@ -203,7 +207,7 @@ export class Interpreter {
    * nothing, and leaves the history variable unchanged.
    */
   #finishStep(before: GlobalState, fired: Fired, node: Node, action: Action): ActionResult {
-    if (action.fileCrash === undefined) return this.#sendAll(fired, node, action);
+    if (action.fileCrash === undefined) return this.#sendAll(before, fired, node, action);
 
     const crash = this.rules.fileCrashes(before, action)[action.fileCrash];
     if (crash === undefined) throw new Impossible(`${node.id} cannot crash there`);
@@ -295,14 +299,23 @@ export class Interpreter {
     node: Node,
     kind: "drop" | "duplicate",
     sent: number,
-  ): GlobalState {
+  ): ActionResult {
     const inbox = world.inboxes[node.index]!;
     const position = this.#indexInInbox(world, node, sent);
     const changed =
-      kind === "drop" ? withoutMessageAt(inbox, position) : withDuplicateAt(inbox, position);
+      kind === "drop"
+        ? withoutMessageAt(inbox, position)
+        : withDuplicateAt(inbox, position, this.envelopes);
     const message = this.envelopes.type(sent);
     const spent = spend(world, message[kind], `${kind} of ${message.tag}`);
-    return { ...spent, inboxes: world.inboxes.with(node.index, changed) };
+    const after = { ...spent, inboxes: world.inboxes.with(node.index, changed) };
+    if (kind === "duplicate") {
+      const copy = duplicateOf(sent, this.envelopes);
+      return { ...withoutSends(after), added: copy === sent ? [] : [copy] };
+    }
+
+    const added = failuresAfter(kind, sent, this);
+    return { ...withoutSends(this.#post(after, added)), added };
   }
 
   /**
@@ -380,7 +393,7 @@ export class Interpreter {
     outcome: number,
   ): Fired {
     const { fault, budget, type } = this.envelopes.type(envelope).outcomes[outcome]!;
-    const spent = spend(world, budget, Object.keys(fault).join());
+    const spent = spend(world, budget, storeFaultRow(fault).key);
     const fired = this.rules.fire(
       spent,
       node,
@@ -462,14 +475,16 @@ export class Interpreter {
   }
 
   /** Sends the messages of a step, or only some of them if the node crashes in mid-step. */
-  #sendAll({ world, sends }: Fired, node: Node, action: Action): ActionResult {
+  #sendAll(before: GlobalState, { world, sends }: Fired, node: Node, action: Action): ActionResult {
     const { leaving } = action;
     const send = (from: GlobalState, messages: readonly number[]): Omit<ActionResult, "unsent"> => {
       if (!this.envelopes.hasNotices) return { world: this.#send(from, messages), sends: messages };
       const cause = causeOfSends(action.kind, action.subject);
       const connected = connectedSends(messages, from.inboxes[node.index]!, cause, this.envelopes);
       const cutOff = messages.filter((sent) => !connected.includes(sent));
-      return { world: this.#send(from, connected), sends: messages, cutOff };
+      const inboxes = { before: before.inboxes[node.index]!, after: from.inboxes[node.index]! };
+      const added = failuresOnBrokenConnections({ cutOff, cause, ...inboxes }, this);
+      return { world: this.#send(from, [...connected, ...added]), sends: messages, cutOff, added };
     };
 
     if (leaving === undefined) return { ...send(world, sends), unsent: [] };

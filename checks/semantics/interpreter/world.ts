@@ -41,6 +41,8 @@ export interface ActionResult {
   readonly interrupted?: InterruptedRule;
   /** The members of `sends` that were lost because their connection is broken. */
   readonly cutOff?: readonly number[];
+  /** The messages that a fault adds for calls of a store: failures, or a surplus duplicate. */
+  readonly added?: readonly number[];
 }
 
 /** Whether a node's rule is enabled for an event: a message, or a timer, request or restart. */

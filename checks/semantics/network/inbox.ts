@@ -75,15 +75,6 @@ const removeRange = (inbox: Int32Array, length: number, from: number, to: number
   return length - (to - from);
 };
 
-/** Returns a copy of an inbox with the messages `from..to - 1` replaced by `instead`. */
-const spliced = (inbox: Inbox, from: number, to: number, ...instead: readonly number[]): Inbox => {
-  const after = new Int32Array(inbox.length - (to - from) + instead.length);
-  after.set(inbox.slice(0, from));
-  after.set(instead, from);
-  after.set(inbox.slice(to), from + instead.length);
-  return after;
-};
-
 const isSameRegister = (a: number, b: number, { sender, tag, kind, late }: Envelopes): boolean =>
   kind(a) === "latest" && sender(a) === sender(b) && tag(a) === tag(b) && late(a) === late(b);
 
@@ -208,11 +199,8 @@ export const removeDeliveredInPlace = (
 };
 
 /** Returns the inbox after a message is lost. */
-export const withoutMessageAt = (inbox: Inbox, at: number): Inbox => spliced(inbox, at, at + 1);
-
-/** Returns the inbox after a message is duplicated, with the copy directly behind the original. */
-export const withDuplicateAt = (inbox: Inbox, at: number): Inbox =>
-  spliced(inbox, at, at, inbox[at]!);
+export const withoutMessageAt = (inbox: Inbox, at: number): Inbox =>
+  Int32Array.from(inbox).filter((_, index) => index !== at);
 
 /**
  * Whether two lists have the same sent messages, and have them in the same order wherever the order

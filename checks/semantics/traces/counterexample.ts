@@ -193,7 +193,7 @@ export const messageOf = ({ instance, envelopes }: Interned, envelope: number): 
 
 const contentsOf = (tag: string, payload: object): NonNullable<Step["message"]> => {
   const restarts = restartsOfValue(payload);
-  return { tag, payload: toJson(payload), ...(restarts > 0 && { restarts }) };
+  return { tag, payload: toJson(payload), ...(restarts !== 0 && { restarts }) };
 };
 
 /**
@@ -245,7 +245,7 @@ interface Event {
 const stepOf = (
   interpreter: Interpreter,
   action: Action,
-  { world, sends, unsent, interrupted }: ActionResult,
+  { world, sends, unsent, interrupted, added = [] }: ActionResult,
 ): Omit<Step, "rule" | "section" | "source"> => {
   const { instance, envelopes } = interpreter;
   const { nodes } = instance;
@@ -269,6 +269,7 @@ const stepOf = (
     ...(action.choice !== undefined && { outcome: action.choice }),
     ...(storeFault && { storeFault }),
     ...(isOutdated && { outdated: true }),
+    ...(added.length > 0 && { added: added.map((envelope) => messageOf(interpreter, envelope)) }),
     lie: action.said === "lie",
     round: null,
     reads: [],

@@ -1,6 +1,6 @@
 /** Replays a recorded trace, step by step, against the current version of its model. */
 import type { Model } from "../../../models/language/protocol.ts";
-import { CannotHappen, unlessThrows, UsageError } from "../../base/errors.ts";
+import { attempt, CannotHappen, unlessThrows, UsageError } from "../../base/errors.ts";
 import { allowedStarts } from "../../model/initial.ts";
 import { instanceOf } from "../../model/instance.ts";
 import { parametersFromJson } from "../../model/instance/parameters.ts";
@@ -18,6 +18,7 @@ import { actionReplayer, sentIn, type PlainPath } from "./counterexample.ts";
 import { badPrefixWatch, endingOf, livenessTrace, GOAL_SEARCH_LIMIT_TEXT } from "./lasso-check.ts";
 import type { Recorded, Trace } from "./recorded.ts";
 import { migrateStoreTrace } from "./store-migration.ts";
+import { migrateDuplicates } from "./surplus-migration.ts";
 import { followRounds } from "./replay-rounds.ts";
 import { counterexampleOf, type Replayer } from "./replayer.ts";
 import { strategyReplayer } from "./round-counterexample.ts";
@@ -106,12 +107,17 @@ const followActions = (
 };
 
 /** Converts a trace that any earlier release has stored to the current format. */
-export const migrateTrace = <T extends Recorded>(interpreter: Interpreter, trace: T): T =>
-  migrateStoreTrace(
+export const migrateTrace = <T extends Recorded>(interpreter: Interpreter, trace: T): T => {
+  const withOutcomes = migrateStoreTrace(
     interpreter.instance,
     trace,
     (prefix) => unlessThrows(CannotHappen, () => endOf(interpreter, prefix)) !== null,
   );
+  // A step whose rule fails can happen, and the replay reports its error.
+  const canHappen = (prefix: Recorded): boolean =>
+    unlessThrows(UsageError, () => attempt(() => executeSteps(interpreter, prefix))) !== null;
+  return migrateDuplicates(interpreter.instance, withOutcomes, canHappen);
+};
 
 /** The final global state of a replayed trace, and the path to it. */
 export interface TraceEnd extends PlainPath {
@@ -128,15 +134,16 @@ export interface TraceEnd extends PlainPath {
 export const endOf = (
   interpreter: Interpreter,
   recorded: Recorded,
+  isOver?: (end: TraceEnd) => boolean,
+): TraceEnd => executeSteps(interpreter, migrateTrace(interpreter, recorded), isOver);
+
+const executeSteps = (
+  interpreter: Interpreter,
+  recorded: Recorded,
   isOver: (end: TraceEnd) => boolean = () => false,
 ): TraceEnd => {
   const { instance } = interpreter;
-  const {
-    traitors: traitorIds = [],
-    initial,
-    sent = [],
-    steps,
-  } = migrateTrace(interpreter, recorded);
+  const { traitors: traitorIds = [], initial, sent = [], steps } = recorded;
   const traitors = traitorsIn(instance, traitorIds);
   const starts = [...allowedStarts(instance, matchingOutcomes(instance, initial))];
   const sentAt = (outcomes: (typeof starts)[number]) =>

@@ -16,13 +16,15 @@ const state = S.Struct({ next: int(0, 99), seen: S.Array(S.String), revision: St
 type Client = typeof state.Type;
 const { model, observe, stores } = vocabulary({
   parameters: S.Struct({}),
-  stores: { db: { key: S.String, value: int(0, 9), id: int(1, 9), history: 2 } },
+  stores: {
+    db: { key: S.String, value: int(0, 9), id: int(1, 9), history: 2, expiring: S.Literal("lock") },
+  },
   roles: { reader: { state, durable: ["seen"] }, writer: { state } },
 });
 export const { db } = stores;
 
-/** An operation, or a function of the revision of the client's last listing. */
-type Step = Send | ((revision: number) => Send);
+/** An operation, several at once, or a function of the revision of the client's last listing. */
+type Step = Send | readonly Send[] | ((revision: number) => Send);
 
 interface Scripts {
   readonly initial?: readonly (readonly [string, number])[];
@@ -42,7 +44,7 @@ const rulesOf = (script: readonly Step[]) => {
     const step = script[node.next];
     if (step === undefined) return become(node);
     const send = typeof step === "function" ? step(node.revision) : step;
-    return become({ ...node, next: node.next + 1 }, send);
+    return become({ ...node, next: node.next + 1 }, ...[send].flat());
   };
   type Reply = { readonly operation: string; readonly id?: number };
   type Snapshot = { readonly values: ReadonlyMap<string, number>; readonly revision: number };

@@ -249,8 +249,9 @@ interface Conditions {
 const CONDITIONS: Readonly<Record<Urgent, Conditions>> = {
   deadMessages: {
     concerns: ({ obsolete }) => obsolete === null,
-    obstacle: ({ instance, node, message: { tag, network, delay }, terminal, ofNode }) => {
+    obstacle: ({ instance, node, message: { tag, network, delay, call }, terminal, ofNode }) => {
       if (ofNode !== null) return ofNode;
+      if (call?.reportedLosses.includes("drop")) return "a lost reply of the store fails its call";
       if (isInterruptible(node)) return `a ${node.role} can crash between file calls`;
       if (instance.scenario.delay !== undefined && delay === Infinity && isInOrder(network))
         return `${tag} can keep the messages behind it past their delay`;
