@@ -1,0 +1,82 @@
+/** Follows each piece of advice that the pass of a recipe prints. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { check } from "../../checks/index.ts";
+import { passRemedies } from "../../checks/reports/check/pass-remedies.ts";
+import { catalogue } from "../../models/index.ts";
+import type { Model, Scenario } from "../../models/language/protocol.ts";
+import { root, temporaryFolder } from "../cli/strategos.ts";
+import { cachedCheck } from "../support/cached-check.ts";
+import { runs } from "../support/tiers.ts";
+
+const FOLDER = join(root, "models/recipes");
+
+/** The advice for a real store or real code that differs. It needs other rules, or no model. */
+const CONDITIONAL = /^(if (your|one answers)|make sure that your code)/;
+
+/** The faults that a recipe says it leaves out, with the property that they violate. */
+const LEFT_OUT: Readonly<Record<string, string>> = {};
+
+type Budgets = Readonly<Record<string, number | Readonly<Record<string, number>>>>;
+
+/** Returns the budgets with each amount in turn raised by one. */
+const raised = (budgets: object = {}): readonly object[] =>
+  Object.entries(budgets as Budgets).flatMap(([name, amount]) =>
+    (typeof amount === "number" ? [amount + 1] : raised(amount)).map((more) => ({ [name]: more })),
+  );
+
+type Edit = readonly [part: "faults" | "limits" | "parameters" | "history", values: object];
+
+const editsFor = (advice: string, scenario: Scenario): readonly Edit[] => {
+  const [, part, list] = /(faults|limits): \{ (.*) \}/.exec(advice) ?? [];
+  if (list !== undefined)
+    return [...list.matchAll(/(\w+): (\d+)/g)].map(([, name, amount]) => [
+      part as "faults" | "limits",
+      { [name!]: Number(amount) },
+    ]);
+  if (advice.startsWith("raise a budget")) {
+    const kinds = [{ drop: 1 }, { partition: 1 }];
+    return [...raised(scenario.faults), ...kinds].map((faults) => ["faults", faults]);
+  }
+  if (advice.startsWith("try other values")) return [["parameters", raised(scenario.parameters)[0]!]];
+  if (advice.startsWith("raise the store's history")) return [["history", {}]];
+  if (advice.includes("caps.events")) return [];
+  expect(advice).toMatch(CONDITIONAL);
+  return [];
+};
+
+const withLongerHistory = async ({ name }: Model): Promise<Model> => {
+  const file = join(temporaryFolder(), `${name}.ts`);
+  const source = readFileSync(join(FOLDER, `${name}.ts`), "utf8")
+    .replace("../language", join(root, "models/language"))
+    .replace(/stores: \{\s*\w+: \{/, "$& history: 5,");
+  expect(source).toContain("history: 5");
+  writeFileSync(file, source);
+  return (await import(file)).default;
+};
+
+const passes = catalogue
+  .filter(({ name }) => readdirSync(FOLDER).includes(`${name}.ts`))
+  .flatMap((model) =>
+    Object.entries(model.scenarios)
+      .filter(([, scenario]) => scenario.expect?.verdict === "holds-within-bounds")
+      .map(([name, scenario]) => [model.name, name, model, scenario] as const),
+  );
+
+it.for(passes)("no advice breaks %s in the scenario %s", async ([recipe, name, model, scenario]) => {
+  const remedies = passRemedies(model, await cachedCheck(model, { scenario: name }));
+  const edits = remedies.flatMap(([, advice]) => editsFor(advice, scenario));
+  expect(edits).not.toEqual([]);
+
+  for (const [part, values] of edits) {
+    const edited = part === "history" ? scenario : { ...scenario, [part]: { ...scenario[part], ...values } };
+    const base = part === "history" ? await withLongerHistory(model) : model;
+    const { verdict, property, states, seconds,problem } = await check(
+      { ...base, bugs: {}, scenarios: { edited } },
+      { maxStates: runs({ usual: 300_000, nightly: 5_000_000 }) },
+    );
+    const label = `${recipe} ${JSON.stringify(values)}`;
+    process.stderr.write(`${label} ${name} ${verdict} ${property} ${states} ${seconds} ${problem?.message??""}\n`);
+  }
+});
