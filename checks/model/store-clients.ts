@@ -22,9 +22,9 @@ import {
   type Tags,
 } from "../../models/language/protocol.ts";
 import { storesOf } from "../../models/language/store-names.ts";
-import type { StoreSend } from "../../models/language/store-replies.ts";
+import { standingFor, type StoreSend } from "../../models/language/store-replies.ts";
 import { lateTagsOf, optionalField, replyFields } from "../../models/language/store-schemas.ts";
-import { generated, standingFor } from "../../models/language/store-server.ts";
+import { generated } from "../../models/language/store-server.ts";
 import { isChoice, mapOutcomes } from "../../models/language/one-of.ts";
 import { cached } from "../base/collections.ts";
 import { UsageError } from "../base/errors.ts";

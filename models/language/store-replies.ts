@@ -113,3 +113,10 @@ export const replierTo =
     const payload = definedFields({ ...fields, ...identity });
     return { to: [from], tag: replyTag(server, reply), payload };
   };
+
+/**
+ * Gives a wrapper the citation, deadline and source location of a function, and its text,
+ * which the model's digest covers.
+ */
+export const standingFor = <F extends object>(written: { toString(): string }, wrapper: F): F =>
+  Object.assign(wrapper, { written, ...written, toString: () => written.toString() });

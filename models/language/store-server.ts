@@ -33,7 +33,7 @@ import {
   type StoreState,
   valueAt,
 } from "./store-state.ts";
-import { compactUnsent, eventsOf, historyOf, watchRules } from "./store-watches.ts";
+import { eventsOf, historyOf, watchRules, withCompaction } from "./store-watches.ts";
 
 /** A request for one key, or a transaction. */
 export interface KeyRequest extends Request {
@@ -227,12 +227,13 @@ const leaseRule =
 /** The rules that serve an operation: in time, and if it can change a key, late. */
 export const servingRules = (server: Server, tag: string, operation: Operation) =>
   (tag === "Read" ? [tag] : [tag, lateTag(tag)]).map(
-    (name) => [name, inOrder(server, servingRule(server, tag, operation))] as const,
+    (name) =>
+      [name, inOrder(server, withCompaction(server, servingRule(server, tag, operation)))] as const,
   );
 
 const servingRule =
   (server: Server, tag: string, operation: Operation): ServingRule<KeyRequest> =>
-  (state, request, context, { lostReply, staleRead, compaction } = {}) => {
+  (state, request, context, { lostReply, staleRead } = {}) => {
     const { from, ...fields } = request;
     const reply = replierTo(server, context, { from, tag, id: fields.id });
     const answer = (...given: Parameters<typeof reply>) =>
@@ -250,10 +251,7 @@ const servingRule =
     if (effect === null) return null;
     const isUpdate = Object.hasOwn(server.updates ?? {}, tag);
     const renewed = isUpdate ? state : withExpiries(state, effect.changes, fields);
-    const applied = applyChanges(server, context, renewed, effect.changes);
-    if (compaction !== undefined && applied.sends.length === 0) return null;
-    const served =
-      compaction === undefined ? applied : compactUnsent(server, context, applied.state);
+    const served = applyChanges(server, context, renewed, effect.changes);
     if (fields.late !== undefined) return served;
     const replies =
       lostReply === "now" ? failed() : answer(effect.reply, effect.shown(served.state));
@@ -270,13 +268,6 @@ export const storeRules = (server: Server): Readonly<Record<string, ServingRule<
     ...(server.expiring && { [leaseTag(server)]: leaseRule(server) }),
   };
 };
-
-/**
- * Gives a wrapper the citation, deadline and source location of the model's function, and its text,
- * which the model's digest covers.
- */
-export const standingFor = <F extends object>(written: { toString(): string }, wrapper: F): F =>
-  Object.assign(wrapper, { written, ...written, toString: () => written.toString() });
 
 /** Marks a rule that the author has not written: it has no source line, and need never fire. */
 export const generated = <F extends object>(rule: F): F =>

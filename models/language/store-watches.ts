@@ -17,6 +17,7 @@ import {
   type Served,
   type Server,
   type ServingRule,
+  standingFor,
   type StoreContext,
   type StoreSend,
 } from "./store-replies.ts";
@@ -98,18 +99,26 @@ const compacted = (state: StoreState, context: StoreContext, kept: number): Stor
   return { ...state, "~log": [...forgotten, ...lastOf(log, kept)] };
 };
 
-/** Compacts the last commit before its events are sent, and breaks the watches that need it. */
-export const compactUnsent = (server: Server, context: StoreContext, state: StoreState) => {
-  const isBroken = (watch: Watch): boolean =>
-    eventsOf(server, context, watch, state["~log"]!.at(-1)!).length > 0;
-  const others = watchesOf(state).filter((watch) => !isBroken(watch));
-  return {
-    state: compacted(withWatches(state, others), context, 0),
-    sends: watchesOf(state)
+/** Lets a compaction remove a write's change before watches get it, which breaks them. */
+export const withCompaction = <R>(server: Server, rule: ServingRule<R>) =>
+  standingFor<typeof rule>(rule, (before, request, context, fault, restarts) => {
+    const served = rule(before, request, context, fault, restarts);
+    if (served === null || fault?.compaction === undefined) return served;
+
+    const { state, sends } = served;
+    const replies = sends.filter(({ tag }) => tag !== replyTag(server, "Changed"));
+    if (replies.length === sends.length) return null;
+    const isBroken = (watch: Watch): boolean =>
+      eventsOf(server, context, watch, state["~log"]!.at(-1)!).length > 0;
+    const others = watchesOf(state).filter((watch) => !isBroken(watch));
+    const breaks = watchesOf(state)
       .filter(isBroken)
-      .map((watch) => tell(server, context, watch, "WatchBroken")),
-  };
-};
+      .map((watch) => tell(server, context, watch, "WatchBroken"));
+    return {
+      state: compacted(withWatches(state, others), context, 0),
+      sends: [...replies, ...breaks],
+    };
+  });
 
 const withBreakable = (server: Server, served: Served, watcher: Watcher): Served => {
   const { "~breakable": breakable = empty } = served.state;
@@ -124,33 +133,23 @@ type WatchRequest = Request & { readonly prefix?: unknown; readonly after?: numb
 
 const watchRule =
   (server: Server): ServingRule<WatchRequest> =>
-  (state, { from: client, prefix, id, after }, context, fault = {}, restarts = 0) => {
-    const { lostReply, compaction, staleRead, staleList: behind = staleRead } = fault;
+  (state, { from: client, prefix, id, after }, context, { lostReply } = {}, restarts = 0) => {
     expectRule(server, context, { from: client, tag: "Watch" }, "Changed");
     const watcher = definedFields({ client, prefix });
     const watch: Watch = definedFields({ ...watcher, id, "~restarts": restarts });
     if (lostReply !== undefined) return { state, sends: [tell(server, context, watch, "Failed")] };
 
-    // A duplicate opens no second watch, and a request from before its client's restart must not
-    // replace a watch from after it.
+    // A request from before its client's restart must not replace a watch from after it.
     const own = watchesOf(state).filter((one) => one.client === client);
-    if (restarts === SURPLUS || own.some((one) => one["~restarts"] > restarts))
-      return (compaction ?? behind) === undefined ? { state, sends: [] } : null;
+    if (own.some((one) => one["~restarts"] > restarts)) return { state, sends: [] };
     const others = watchesOf(state).filter(
       (one) => one.client !== client || (one["~restarts"] === restarts && !isOf(one, watcher)),
     );
 
-    const missed =
-      behind === undefined
-        ? commitsAfter(server, state, after)
-        : lastCommits(state, prefix, behind);
-    if (behind !== undefined && (after !== undefined || missed === null)) return null;
-    // Only a watch can notice a compaction, so it is enough to compact just before one that does.
-    if (compaction !== undefined && compaction >= (missed?.length ?? 0)) return null;
-    if (missed === null || compaction !== undefined) {
-      const left = compaction === undefined ? state : compacted(state, context, compaction);
+    const missed = commitsAfter(server, state, after);
+    if (missed === null) {
       const sends = [tell(server, context, watch, "WatchBroken")];
-      return { state: withWatches(left, others), sends };
+      return { state: withWatches(state, others), sends };
     }
 
     const isAwaited = hasRule(server, context, client, "Watching");
@@ -161,6 +160,29 @@ const watchRule =
     const served = { state: withWatches(state, [...others, watch]), sends };
     return context.mayBreakWatches ? withBreakable(server, served, watcher) : served;
   };
+
+/** Adds to the start of a watch its duplicate, a compaction before it, and a member that lags. */
+const withFaultsOfStart = (server: Server, rule: ServingRule<WatchRequest>) =>
+  standingFor<typeof rule>(rule, (state, request, context, fault = {}, restarts = 0) => {
+    const { from: client, prefix, after } = request;
+    const { compaction, staleRead, staleList: behind = staleRead } = fault;
+    const start = (from: StoreState) => rule(from, request, context, fault, restarts)!;
+    if (restarts === SURPLUS) return Object.keys(fault).length === 0 ? { state, sends: [] } : null;
+
+    if (compaction !== undefined) {
+      // Only a watch can notice a compaction, so it is enough to compact just before one that does.
+      const isNoticed = compaction < (commitsAfter(server, state, after)?.length ?? 0);
+      return isNoticed ? start(compacted(state, context, compaction)) : null;
+    }
+
+    const served = start(state);
+    if (behind === undefined) return served;
+    const watch = watchesOf(served.state).find((one) => isOf(one, { client, prefix }));
+    const missed = after === undefined ? lastCommits(state, prefix, behind) : null;
+    if (missed === null || watch?.["~restarts"] !== restarts) return null;
+    const events = missed.flatMap((commit) => eventsOf(server, context, watch, commit));
+    return { ...served, sends: [...served.sends, ...events] };
+  });
 
 const unwatchRule: ServingRule<WatchRequest> = (state, { from, prefix }, _, __, restarts = 0) => {
   const isEnded = (watch: Watch): boolean =>
@@ -184,7 +206,7 @@ const breakRule =
   };
 
 export const watchRules = (server: Server) => ({
-  Watch: inOrder(server, watchRule(server)),
+  Watch: inOrder(server, withFaultsOfStart(server, watchRule(server))),
   Unwatch: inOrder(server, unwatchRule),
   [BREAK_WATCH]: breakRule(server),
 });

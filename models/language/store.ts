@@ -16,12 +16,11 @@ import {
   STORE,
   storesOf,
 } from "./store-names.ts";
-import type { Server } from "./store-replies.ts";
+import { type Server, standingFor } from "./store-replies.ts";
 import { lateTagsOf, replyFields, requestFields, storeRole } from "./store-schemas.ts";
 import {
   generated,
   servingRules,
-  standingFor,
   storeRules,
   type Update,
   updateOperation,

@@ -67,6 +67,7 @@ const price = observe({
   writer: ({ done }) => done,
   cache: ({ values }) => values.get("price") ?? null,
 });
+const ended = observe({ writer: ({ done }, { up }) => done || !up });
 
 export default model({
   name: "cache-invalidation",
@@ -83,8 +84,8 @@ export default model({
     refills: sometimes(price, ({ writer, cache }) => writer[0]! && cache[0] === "new"),
     /** Once the writer is done, the cache never holds the old value. */
     fresh: always(price, ({ writer, cache }) => !writer[0] || cache[0] !== "old"),
-    /** Readers cannot keep the writer from finishing. */
-    updates: eventually(price, ({ writer }) => writer[0]!),
+    /** Readers cannot keep the writer from finishing: only its crash can. */
+    updates: eventually(ended, ({ writer }) => writer[0]!),
   },
   scenarios: {
     /** Two readers race with the writer, and with each other. */

@@ -37,7 +37,10 @@ const { model, observe, rules, stores } = vocabulary({
   },
   roles: {
     writer: { state: S.Struct({ blob: Blob, version: S.NullOr(StoreVersion) }) },
-    collector: { state: S.Struct({ blobs: Blobs }), requests: { Collect: {} } },
+    collector: {
+      state: S.Struct({ blobs: Blobs, busy: S.optional(S.Literal(true)) }),
+      requests: { Collect: {} },
+    },
   },
 });
 const { bucket, table } = stores;
@@ -63,9 +66,12 @@ const sweep = (listed: Iterable<number>, live: ReadonlySet<number>) =>
 
 const collector = rules.collector({
   // The listing comes before the fence, so a listed blob is committed by then, or never will be.
-  Collect: cite("sweep", (node) => become(node, bucket.list())),
-  BucketListed: cite("mark", (_, { values }) =>
-    become({ blobs: new Set(values.keys()) }, readManifest),
+  // One collection runs at a time, or the fence of one could vouch for the listing of the next.
+  Collect: cite("sweep", (node) =>
+    node.busy ? null : become({ ...node, busy: true }, bucket.list()),
+  ),
+  BucketListed: cite("mark", (node, { values }) =>
+    become({ ...node, blobs: new Set(values.keys()) }, readManifest),
   ),
   // The fence writes the same value with a new version. It also proves that the read was current.
   TableFound: cite("mark", (node, { key, value, version }) =>

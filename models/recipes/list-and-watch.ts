@@ -89,11 +89,17 @@ export default model({
     converges: atQuiescence(names, ({ controller, pods }) => equal(controller[0], pods[0])),
   },
   scenarios: {
-    /** The watch breaks once, and one request times out. */
+    /** The watch breaks once, perhaps by a compaction, and one request times out. */
     "broken-watch": {
       parameters: {},
       faults: { brokenWatch: 1, lostReply: 1 },
-      expect: { verdict: "holds-within-bounds", states: 748, generated: 1_666, depth: 15 },
+      expect: {
+        verdict: "holds-within-bounds",
+        states: 1_317,
+        generated: 2_850,
+        depth: 15,
+        storeVersion: 2,
+      },
     },
     /** The controller crashes, and misses the changes that are made while it is down. */
     restarts: {
@@ -108,7 +114,7 @@ export default model({
     "stale-listing": {
       parameters: {},
       faults: { crash: { controller: 1 }, restart: 1, staleList: 1 },
-      expect: { verdict: "violated", property: "never-back", length: 9 },
+      expect: { verdict: "violated", property: "never-back", length: 9, storeVersion: 2 },
     },
   },
   bugs: {
@@ -117,6 +123,7 @@ export default model({
       breaks: "converges",
       in: "broken-watch",
       length: 7,
+      storeVersion: 2,
       rules: {
         controller: {
           PodsListed: (_, { values }) => become({ running: new Set(values.keys()) }, pods.watch()),
@@ -142,7 +149,8 @@ export default model({
     "does-not-list-again": {
       breaks: "converges",
       in: "broken-watch",
-      length: 10,
+      length: 9,
+      storeVersion: 2,
       rules: { controller: { PodsWatchBroken: (node) => become(node, pods.watch()) } },
     },
   },

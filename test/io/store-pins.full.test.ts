@@ -12,19 +12,19 @@ const modelWith = (pin: string, faults = "lostReply: 1", bug = ""): string =>
     folder,
     `writer${files++}.mjs`,
     `import { always, become, int, Schema as S, vocabulary } from "strategos/model";
-const { model, observe, stores: { db } } = vocabulary({
+const { model, observe, store: db } = vocabulary({
   parameters: S.Struct({}),
-  stores: { db: { key: S.Literal("k"), value: int(0, 2) } },
+  store: { key: S.Literal("k"), value: int(0, 2) },
   roles: { user: { state: S.Struct({}), requests: { Put: {} } } },
 });
-const put = (value) => (node) => become(node, db.withoutReply.write("k", value));
+const put = (value) => (node) => become(node, db.write("k", value));
 export default model({
   name: "writer",
   source: "a test",
   population: () => ({ user: 1 }),
-  initial: { db: () => [["k", 0]], user: () => [become({})] },
-  rules: { user: { Put: put(1) } },
-  properties: { small: always(observe({ db: ({ values }) => values.get("k") }), ({ db }) => db[0] < 2) },
+  initial: { store: () => [["k", 0]], user: () => [become({})] },
+  rules: { user: { Put: put(1), Written: (node) => become(node), Failed: (node) => become(node) } },
+  properties: { small: always(observe({ store: ({ values }) => values.get("k") }), ({ store }) => store[0] < 2) },
   scenarios: { only: { parameters: {}, limits: { Put: 1 }, faults: { ${faults} }, expect: { ${pin} } } },
   bugs: { large: { breaks: "small", in: "only", ${bug} rules: { user: { Put: put(2) } } } },
 });`,
@@ -43,7 +43,7 @@ it("an old pin warns, and --update records the store's version with it", async (
   expect(status).toBe(0);
   expect(out).not.toContain("pinned counts differ");
   const updated = readFileSync(file, "utf8");
-  expect(updated).toMatch(/states: \d, storeVersion: 2 }[^]*length: 2, storeVersion: 2, rules/);
+  expect(updated).toMatch(/states: \d+, storeVersion: 2 }[^]*length: 2, storeVersion: 2, rules/);
   expect((await checkAll(write(folder, "updated.mjs", updated))).status).toBe(0);
 });
 

@@ -3,20 +3,17 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { check } from "../../checks/index.ts";
+import { storeTagsOf } from "../../checks/model/faults/store.ts";
 import { passRemedies } from "../../checks/reports/check/pass-remedies.ts";
 import { catalogue } from "../../models/index.ts";
 import type { Model, Scenario } from "../../models/language/protocol.ts";
 import { root, temporaryFolder } from "../cli/strategos.ts";
 import { cachedCheck } from "../support/cached-check.ts";
-import { runs } from "../support/tiers.ts";
 
 const FOLDER = join(root, "models/recipes");
 
 /** The advice for a real store or real code that differs. It needs other rules, or no model. */
 const CONDITIONAL = /^(if (your|one answers)|make sure that your code)/;
-
-/** The faults that a recipe says it leaves out, with the property that they violate. */
-const LEFT_OUT: Readonly<Record<string, string>> = {};
 
 type Budgets = Readonly<Record<string, number | Readonly<Record<string, number>>>>;
 
@@ -26,9 +23,21 @@ const raised = (budgets: object = {}): readonly object[] =>
     (typeof amount === "number" ? [amount + 1] : raised(amount)).map((more) => ({ [name]: more })),
   );
 
-type Edit = readonly [part: "faults" | "limits" | "parameters" | "history", values: object];
+type Edit = readonly [
+  part: "faults" | "limits" | "caps" | "parameters" | "history",
+  values: object,
+];
 
-const editsFor = (advice: string, scenario: Scenario): readonly Edit[] => {
+/** Not every recipe resends its own messages, but each survives the loss of a call of its store. */
+const otherKindsOf = (model: Model): readonly object[] => {
+  const tags = Object.values(model.vocabulary.roles).flatMap(({ receives = {} }) =>
+    Object.keys(receives),
+  );
+  const hasOnlyCalls = tags.every((tag) => storeTagsOf(model).includes(tag));
+  return [{ partition: 1 }, ...(hasOnlyCalls ? [{ drop: 1 }] : [])];
+};
+
+const editsFor = (advice: string, model: Model, scenario: Scenario): readonly Edit[] => {
   const [, part, list] = /(faults|limits): \{ (.*) \}/.exec(advice) ?? [];
   if (list !== undefined)
     return [...list.matchAll(/(\w+): (\d+)/g)].map(([, name, amount]) => [
@@ -36,12 +45,14 @@ const editsFor = (advice: string, scenario: Scenario): readonly Edit[] => {
       { [name!]: Number(amount) },
     ]);
   if (advice.startsWith("raise a budget")) {
-    const kinds = [{ drop: 1 }, { partition: 1 }];
-    return [...raised(scenario.faults), ...kinds].map((faults) => ["faults", faults]);
+    const restarts = advice.includes("give each crash a restart") && { restart: 2 };
+    const budgets = raised(scenario.faults).map((faults) => ({ ...faults, ...restarts }));
+    return [...budgets, ...otherKindsOf(model)].map((faults) => ["faults", faults]);
   }
-  if (advice.startsWith("try other values")) return [["parameters", raised(scenario.parameters)[0]!]];
+  if (advice.startsWith("try other values"))
+    return [["parameters", raised(scenario.parameters)[0]!]];
   if (advice.startsWith("raise the store's history")) return [["history", {}]];
-  if (advice.includes("caps.events")) return [];
+  if (advice.includes("caps.events")) return [["caps", { events: 10 }]];
   expect(advice).toMatch(CONDITIONAL);
   return [];
 };
@@ -64,19 +75,16 @@ const passes = catalogue
       .map(([name, scenario]) => [model.name, name, model, scenario] as const),
   );
 
-it.for(passes)("no advice breaks %s in the scenario %s", async ([recipe, name, model, scenario]) => {
+it.for(passes)("no advice breaks %s in the scenario %s", async ([, name, model, scenario]) => {
   const remedies = passRemedies(model, await cachedCheck(model, { scenario: name }));
-  const edits = remedies.flatMap(([, advice]) => editsFor(advice, scenario));
+  const edits = remedies.flatMap(([, advice]) => editsFor(advice, model, scenario));
   expect(edits).not.toEqual([]);
 
   for (const [part, values] of edits) {
-    const edited = part === "history" ? scenario : { ...scenario, [part]: { ...scenario[part], ...values } };
+    const edited =
+      part === "history" ? scenario : { ...scenario, [part]: { ...scenario[part], ...values } };
     const base = part === "history" ? await withLongerHistory(model) : model;
-    const { verdict, property, states, seconds,problem } = await check(
-      { ...base, bugs: {}, scenarios: { edited } },
-      { maxStates: runs({ usual: 300_000, nightly: 5_000_000 }) },
-    );
-    const label = `${recipe} ${JSON.stringify(values)}`;
-    process.stderr.write(`${label} ${name} ${verdict} ${property} ${states} ${seconds} ${problem?.message??""}\n`);
+    const { verdict } = await check({ ...base, bugs: {}, scenarios: { edited } });
+    expect.soft(verdict, `${part}: ${JSON.stringify(values)}`).toBe("holds-within-bounds");
   }
 });

@@ -63,4 +63,11 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: "RocketMQ counts a slave toward the minimum as soon as the master asks to add it.",
     facts: ["model rocketmq-controller, pinned scenarios: three-brokers=189105,,"],
   },
+  {
+    reason: "The store never compacted its last changes, although `brokenWatch` stands for that.",
+    facts: [
+      "model list-and-watch, pinned scenarios: broken-watch=748,1666,15",
+      "model list-and-watch, pinned bugs: does-not-list-again=converges,10",
+    ],
+  },
 ];

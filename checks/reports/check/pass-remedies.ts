@@ -71,7 +71,11 @@ const faultsRemedy = (
   { faults = {}, lossy, countsVotes }: Scenario,
   boundsNetwork: boolean,
 ): string => {
-  if (allowsFaults(faults)) return "raise a budget in the scenario's faults, or add another kind";
+  if (allowsFaults(faults)) {
+    // A node that stays down violates most liveness properties.
+    const restarts = faults.restart ? "; give each crash a restart" : "";
+    return `raise a budget in the scenario's faults, or add another kind${restarts}`;
+  }
 
   const { roles } = model.vocabulary;
   // A `lossy` scenario loses messages already, and `countsVotes` allows no faults of messages.

@@ -36,7 +36,10 @@ const REMEDIES = {
     "a keep-alive of etcd is no write, and fails once its lease has ended: model it as a condition",
   ],
   absent: ["conflicts", "make sure that your code takes S3's 404 for one, as it does 412"],
-  recurring: ["versions", 'if yours can recur, give the store compare: "value"'],
+  recurring: [
+    "versions",
+    'if yours can recur, give the store compare: "value", and let your rules compare values',
+  ],
   sameValue: [
     "writes",
     "if your store ignores a write of the same value, as Kubernetes does, let each write change it",

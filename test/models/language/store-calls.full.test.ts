@@ -1,6 +1,6 @@
 /** Whatever the network does, a call of a store returns exactly once. */
 import { describe, expect, it } from "vitest";
-import { check, follow, replay, simulate } from "../../../checks/index.ts";
+import { check, conform, follow, replay, simulate } from "../../../checks/index.ts";
 import {
   always,
   atQuiescence,
@@ -15,6 +15,8 @@ import {
 } from "../../../models/language/protocol.ts";
 import { checkOnThreads } from "../../support/threads.ts";
 import { db, endsOf } from "./store-scripts.ts";
+import { saverAdapter } from "./released-store/adapter.ts";
+import saver from "./released-store/saver.ts";
 
 const HOLDS = "holds-within-bounds";
 const initial = [["a", 1]] as const;
@@ -34,8 +36,6 @@ describe.for([
 
   it.for([
     { drop: 2, duplicate: 1, pagedList: 1 },
-    { disconnect: { reader: 2 } },
-    { disconnect: { reader: 1 }, duplicate: 1 },
     { lostReply: 1, duplicate: 1, partition: 1 },
   ])("returns or fails once under %o", async (faults) => {
     expect(await endsOf(scripts, { faults })).toEqual([reply, `${operation} failed`].toSorted());
@@ -57,7 +57,10 @@ it("a duplicate may take effect after its call has returned", async () => {
 it("a restarted client gets no failure of an earlier call", async () => {
   const faults = { drop: 1, crash: { reader: 1 }, restart: 1 };
   const ends = await endsOf({ reader: [db.read("a")], restart: [db.list()] }, { faults });
-  expect(ends.filter((end) => end.startsWith("restart"))).toEqual(["restart; []", "restart; list failed"]);
+  expect(ends.filter((end) => end.startsWith("restart"))).toEqual([
+    "restart; []",
+    "restart; list failed",
+  ]);
 });
 
 interface Variant {
@@ -77,8 +80,14 @@ const claims = (scenario: Partial<Scenario>, variant: Variant = {}): Model => {
     stores: { store: { key: S.Literal("k"), value: int(1, 1), ordered } },
     roles: { client: { state } },
   });
-  const note = (text: string) => (node: typeof state.Type) => become({ ...node, got: [...node.got, text] });
-  const all = { Written: note("written"), Conflict: note("conflict"), Failed: note("failed"), ...rules };
+  const note = (text: string) => (node: typeof state.Type) =>
+    become({ ...node, got: [...node.got, text] });
+  const all = {
+    Written: note("written"),
+    Conflict: note("conflict"),
+    Failed: note("failed"),
+    ...rules,
+  };
   const got = observe({ client: (node) => node.got });
   const isLate = observe({ client: (node) => node.left <= 0 && node.got.length === 0 });
   const written: Model = model({
@@ -108,6 +117,8 @@ describe.for<[Partial<Scenario>, Variant]>([
   [{ faults: { drop: { Written: 1 } } }, {}],
   [{ faults: { drop: { PutIfAbsent: 1 } } }, { ordered: true }],
   [{ faults: { disconnect: 2 } }, { ordered: true }],
+  [{ faults: { disconnect: { client: 2 } } }, {}],
+  [{ faults: { disconnect: { client: 1 }, duplicate: 1 } }, {}],
   [{ lossy: true }, {}],
 ])("a claim under %j with %j", ([scenario, variant]) => {
   const model = claims(scenario, variant);
@@ -161,4 +172,16 @@ it("a client that handles losses in its own way gets no failure", async () => {
 
   expect(await verdictOf(ownTimeouts, "wins")).toBe(HOLDS);
   expect(await verdictOf(claims({ faults: { disconnect: 1 } }, { rules }), "wins")).toBe(HOLDS);
+});
+
+it.for([{}, { runs: 30 }])("an implementation gets one reply too, with %o", async (options) => {
+  const scenarios = { only: { parameters: {}, faults: { duplicate: 1, drop: 1 } } };
+  const { departure, verdict } = await conform(
+    { ...saver, scenarios, properties: { saves: saver.properties.saves } },
+    saverAdapter(),
+    options,
+  );
+
+  expect(departure).toBeNull();
+  expect(verdict).toMatch(/^(conforms|no-)/);
 });

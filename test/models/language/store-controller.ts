@@ -80,7 +80,7 @@ export default model({
     "merges-the-listing": {
       breaks: "converges",
       in: "broken",
-      length: 14,
+      length: 13,
       rules: {
         controller: {
           PodsListed: ({ cache }, { values, revision }) =>

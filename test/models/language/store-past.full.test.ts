@@ -36,19 +36,28 @@ describe("a compaction", () => {
       name: "controller",
       source: "a test",
       population: () => ({ client: 1 }),
-      initial: { api: () => [["k", 0]], client: () => [become({ cached: 0, revision: 0 }, api.list())] },
+      initial: {
+        api: () => [["k", 0]],
+        client: () => [become({ cached: 0, revision: 0 }, api.list())],
+      },
       rules: {
         client: {
           ApiListed: (node, { values, revision }) =>
             become(
               { cached: values.get("k")!, revision },
-              writes === "before" && node.revision === 0 ? api.write("k", 1) : api.watch({ after: revision }),
+              writes === "before" && node.revision === 0
+                ? api.write("k", 1)
+                : api.watch({ after: revision }),
             ),
           ApiWritten: (node) => become(node, api.watch({ after: node.revision })),
           ApiWatching: (node) =>
-            writes === "after" ? become(node, api.withoutReply.compareAndSwap("k", 1, 1)) : become(node),
-          ApiChanged: (_, { changes: [{ value }], revision }) => become({ cached: value!, revision }),
-          ApiWatchBroken: (node) => become(node, listsAgain ? api.list() : api.watch({ after: node.revision })),
+            writes === "after"
+              ? become(node, api.withoutReply.compareAndSwap("k", 1, 1))
+              : become(node),
+          ApiChanged: (_, { changes: [{ value }], revision }) =>
+            become({ cached: value!, revision }),
+          ApiWatchBroken: (node) =>
+            become(node, listsAgain ? api.list() : api.watch({ after: node.revision })),
         },
       },
       properties: { converges: eventuallyAlways(seen, (all) => all.client[0] === all.api[0]) },
@@ -59,15 +68,21 @@ describe("a compaction", () => {
     ["before", {}],
     ["after", {}],
     ["before", { staleList: 1 }],
-  ] as const)("%s a watch opens defeats all but a new listing, with %o", async ([writes, faults]) => {
-    expect((await check(controller(writes, false, faults))).verdict).toBe("violated");
-    expect((await check(controller(writes, true, faults))).verdict).toBe(HOLDS);
-  });
+  ] as const)(
+    "%s a watch opens defeats all but a new listing, with %o",
+    async ([writes, faults]) => {
+      expect((await check(controller(writes, false, faults))).verdict).toBe("violated");
+      expect((await check(controller(writes, true, faults))).verdict).toBe(HOLDS);
+    },
+  );
 });
 
 describe("a lagging member", () => {
   const writes = [1, 2, 3].map((value) => db.write("a", value));
-  const lastOf = async (reader: Parameters<typeof endsOf>[0]["reader"], faults: object = { staleRead: 1 }) =>
+  const lastOf = async (
+    reader: Parameters<typeof endsOf>[0]["reader"],
+    faults: object = { staleRead: 1 },
+  ) =>
     (await endsOf({ reader }, { faults })).map((end) => end.replaceAll(/write written(; )?/g, ""));
   const BOTH = ["aborted[]", "committed[]"];
 
@@ -91,7 +106,13 @@ describe("a lagging member", () => {
 
   it("shows only values that have existed together", async () => {
     const history = [db.write("a", 1), db.write("b", 1), db.write("a", 2), db.write("b", 2)];
-    const test = (a: number, b: number) => db.transact({ if: [{ key: "a", value: a }, { key: "b", value: b }] });
+    const test = (a: number, b: number) =>
+      db.transact({
+        if: [
+          { key: "a", value: a },
+          { key: "b", value: b },
+        ],
+      });
     expect(await lastOf([...history, test(2, 1)])).toEqual(BOTH);
     expect(await lastOf([...history, test(1, 2)])).toEqual(["aborted[]"]);
   });
@@ -108,42 +129,56 @@ describe("a lagging member", () => {
   });
 });
 
-describe.for(["swap", "delete", "transact"] as const)("a condition of %s on a countdown", (kind) => {
-  const Lease = S.Struct({ owner: int(1, 2), left: countdown(2) });
-  const { model, observe, stores } = vocabulary({
-    parameters: S.Struct({}),
-    stores: { store: { key: S.Literal("k"), value: Lease, compare: "value" } },
-    roles: { client: { state: S.Struct({ result: S.NullOr(S.Boolean) }) } },
-  });
-  const { store } = stores;
-  const result = observe({ client: (node) => node.result });
-  const succeeds = () => become({ result: true });
-  const fails = () => become({ result: false });
+describe.for(["swap", "delete", "transact"] as const)(
+  "a condition of %s on a countdown",
+  (kind) => {
+    const Lease = S.Struct({ owner: int(1, 2), left: countdown(2) });
+    const { model, observe, stores } = vocabulary({
+      parameters: S.Struct({}),
+      stores: { store: { key: S.Literal("k"), value: Lease, compare: "value" } },
+      roles: { client: { state: S.Struct({ result: S.NullOr(S.Boolean) }) } },
+    });
+    const { store } = stores;
+    const result = observe({ client: (node) => node.result });
+    const succeeds = () => become({ result: true });
+    const fails = () => become({ result: false });
 
-  it.for([
-    ["always holds for the value that was written", { owner: 1, left: 2 }, false, HOLDS],
-    ["never holds for another value", { owner: 2, left: 2 }, true, HOLDS],
-    ["may fail for a value that has expired", { owner: 1, left: 0 }, false, "violated"],
-  ] as const)("%s", async ([, value, excluded, verdict]) => {
-    const call = {
-      swap: store.compareAndSwap("k", value, value),
-      delete: store.delete("k", value),
-      transact: store.transact({ if: [{ key: "k", value }] }),
-    }[kind];
-    const report = await check(
-      model({
-        name: "lease",
-        source: "a test",
-        population: () => ({ client: 1 }),
-        initial: { store: () => [["k", { owner: 1, left: 2 }]], client: () => [become({ result: null }, call)] },
-        rules: { client: { Written: succeeds, Deleted: succeeds, Committed: succeeds, Conflict: fails, Aborted: fails } },
-        properties: { never: always(result, ({ client }) => client[0] !== excluded) },
-        scenarios: { only: { parameters: {} } },
-      }),
-    );
-    expect(report.verdict).toBe(verdict);
-  });
-});
+    it.for([
+      ["always holds for the value that was written", { owner: 1, left: 2 }, false, HOLDS],
+      ["never holds for another value", { owner: 2, left: 2 }, true, HOLDS],
+      ["may fail for a value that has expired", { owner: 1, left: 0 }, false, "violated"],
+    ] as const)("%s", async ([, value, excluded, verdict]) => {
+      const call = {
+        swap: store.compareAndSwap("k", value, value),
+        delete: store.delete("k", value),
+        transact: store.transact({ if: [{ key: "k", value }] }),
+      }[kind];
+      const report = await check(
+        model({
+          name: "lease",
+          source: "a test",
+          population: () => ({ client: 1 }),
+          initial: {
+            store: () => [["k", { owner: 1, left: 2 }]],
+            client: () => [become({ result: null }, call)],
+          },
+          rules: {
+            client: {
+              Written: succeeds,
+              Deleted: succeeds,
+              Committed: succeeds,
+              Conflict: fails,
+              Aborted: fails,
+            },
+          },
+          properties: { never: always(result, ({ client }) => client[0] !== excluded) },
+          scenarios: { only: { parameters: {} } },
+        }),
+      );
+      expect(report.verdict).toBe(verdict);
+    });
+  },
+);
 
 it.for([
   [{ lostReply: 1, staleRead: 1, crash: 1 }, null, cache],

@@ -2,11 +2,11 @@
  * `store-revision-1` has the files that commit 1d6136cc wrote for `claims.js`, before the store's
  * semantics were corrected. Never write them again: users have such files.
  */
-import { cpSync, renameSync } from "node:fs";
+import { cpSync, renameSync, symlinkSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { filesBelow } from "../../../checks/base/host/paths.ts";
-import { strategos } from "../../cli/strategos.ts";
+import { root, strategos } from "../../cli/strategos.ts";
 import { Project } from "../../docs/project.ts";
 
 const project = new Project();
@@ -14,6 +14,11 @@ const run = (command: string) => strategos(command.split(" "), { cwd: project.fo
 
 beforeAll(() => {
   const stored = join(import.meta.dirname, "store-revision-1");
+  // A checkpoint recognises its model only if that imports the same package as the command.
+  const installed = join(project.folder, "node_modules/strategos");
+  unlinkSync(installed);
+  symlinkSync(root, installed);
+
   cpSync(stored, project.folder, { recursive: true });
   for (const file of filesBelow(stored))
     renameSync(join(project.folder, file), join(project.folder, file.replace(/\.txt$/, "")));
@@ -48,6 +53,10 @@ it.for([
 
   for (const source of [`${name}/trace.json`, path])
     expect(JSON.parse((await run(`replay ${source} --json`)).out)).toMatchObject({ outcome });
+});
+
+it("the model keeps its digest", async () => {
+  expect((await run("replay unbroken/trace.json")).out).not.toContain("another version");
 });
 
 it("an exported test still finds the conflict of a request with its own duplicate", async () => {

@@ -29,7 +29,7 @@ describe("a run with a broken watch", () => {
     const trace = report.counterexample!;
     const replayed = replayTrace(controller, { ...report, counterexample: trace });
 
-    expect(trace.steps.map(sentenceOf)).toContain("pods breaks the watch of controller");
+    expect(trace.steps.map(sentenceOf).join()).toContain("(a compaction");
     expect(JSON.stringify([trace.pending, trace.steps.map(({ sends }) => sends)])).not.toContain(
       "BreakWatch",
     );
