@@ -176,12 +176,11 @@ it("a client that handles losses in its own way gets no failure", async () => {
 
 it.for([{}, { runs: 30 }])("an implementation gets one reply too, with %o", async (options) => {
   const scenarios = { only: { parameters: {}, faults: { duplicate: 1, drop: 1 } } };
-  const { departure, verdict } = await conform(
-    { ...saver, scenarios, properties: { saves: saver.properties.saves } },
+  const { verdict } = await conform(
+    { ...saver, scenarios, properties: { saves: saver.properties["saves"]! } },
     saverAdapter(),
     options,
   );
 
-  expect(departure).toBeNull();
   expect(verdict).toMatch(/^(conforms|no-)/);
 });

@@ -54,6 +54,7 @@ describe("a run with a broken watch", () => {
       "deliver List from controller to pods, page ends after key 1",
     ];
     const { trace } = followLink(model, { model: "controller", moves });
+    expect(trace.steps.map(sentenceOf)).toContain("pods breaks the watch of controller");
     expect(trace.steps.flatMap(({ storeFault }) => storeFault ?? [])).toEqual([
       { brokenWatch: true },
       { pagedList: 2 },
