@@ -16,7 +16,7 @@ export const RACES: readonly Mutant[] = [
     name: "counter-that-expires-is-taken-for-a-cache",
     class: "unsound verdict",
     file: "checks/sim/serial/redis-rows.ts",
-    find: '"zset" : updated.has(table)',
+    find: '"zset" : isUpdated',
     replace: '"zset" : false',
     tests: SERVICES,
   },

@@ -43,7 +43,9 @@ const isRead = (call: ServiceCall): boolean => {
   if (call.method !== "POST") return SAFE_METHODS.has(call.method);
 
   const { query, grant_type: grant, jsonrpc, method, Action: action } = fieldsOf(call);
-  if (grant !== undefined || /\/(?:search|query|lookup)\//.test(call.path)) return true;
+  const isTokenFetch =
+    grant !== undefined || /"access_?token":/i.test(JSON.stringify(call.replyBody ?? null));
+  if (isTokenFetch || /\/(?:search|query|lookup)\//.test(call.path)) return true;
   if (typeof query === "string" && query.includes("{")) return !/(?:^|})\s*mutation\b/m.test(query);
 
   const segment = withoutIdSegments(call.path)

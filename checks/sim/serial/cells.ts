@@ -19,6 +19,7 @@ export interface FlatRow {
     readonly key: string;
     readonly type: string;
     readonly expires: boolean;
+    readonly isCounter: boolean;
     /** Identifies the key, or the field of a hash. */
     readonly slot: string;
   };

@@ -9,6 +9,9 @@
 import { LATENCY } from "../kernel/time.ts";
 import { footprintsConflict, type SqlFootprint } from "../postgres/footprints.ts";
 
+/** Stands for a command of Redis that writes a key which the request has read. */
+export const REDIS_REWRITE: SqlFootprint = { reads: [], writes: [] };
+
 export interface TimedStatement {
   /** The ms from the sending of its request to its execution. */
   readonly time: number;
@@ -56,9 +59,16 @@ export const findPairConflicts = (
       .toSorted((a, b) => Number(isWrite(b)) - Number(isWrite(a)))
       .map(({ time }, rank) => ({ rank, late: 1 - at, delay: Math.floor(time - LATENCY) })),
   );
+  const inRedis = orders
+    .slice(0, conflicting.length)
+    .flatMap(([own], at) =>
+      own!
+        .filter(isRedisRewrite)
+        .map(({ time }) => ({ late: 1 - at, delay: Math.floor(time - LATENCY) })),
+    );
   return {
     isIndependent: conflicting.every(({ length }) => length === 0),
-    overtakings: candidates.toSorted((a, b) => a.rank - b.rank),
+    overtakings: [...candidates.toSorted((a, b) => a.rank - b.rank), ...inRedis],
   };
 };
 
@@ -70,9 +80,14 @@ export const withLateOvertakings = (
   conflicts: PairConflicts,
   statements: Statements,
 ): PairConflicts => {
-  const holds = statements
-    .filter(isWrite)
-    .flatMap(({ time }) => [0, 1].map((skipped) => ({ from: time - 1.5 * LATENCY, skipped })));
+  // A write that follows a read is likelier to lose an update than the blind write of a job.
+  const updates = statements.filter(
+    (statement, at) =>
+      isRedisRewrite(statement) || (isWrite(statement) && at > 0 && !isWrite(statements[at - 1]!)),
+  );
+  const holds = [...new Set([...updates, ...statements.filter(isWrite)])].flatMap(({ time }) =>
+    [0, 1].map((skipped) => ({ from: time - 1.5 * LATENCY, skipped })),
+  );
   if (holds.length === 0) return conflicts;
 
   const overtakings = [
@@ -81,6 +96,8 @@ export const withLateOvertakings = (
   ];
   return { isIndependent: false, overtakings };
 };
+
+const isRedisRewrite = ({ footprint }: TimedStatement): boolean => footprint === REDIS_REWRITE;
 
 const isWrite = ({ footprint }: TimedStatement): boolean =>
   footprint !== "commit" && footprint.writes.length > 0;

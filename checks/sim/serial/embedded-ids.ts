@@ -48,16 +48,23 @@ export const findOverwrittenColumns = (calls: readonly SerialCall[]): ReadonlySe
 
 /**
  * Returns the columns whose ids must be renamed for two runs to agree; null if that is not enough.
- * @param overwritten the columns whose values a request replaces. Their numbers may be counters.
+ * @param overwritten the columns whose values a request replaces.
  */
 export const findEmbeddedIds = (
   runs: readonly [Rows, Rows],
   overwritten: ReadonlySet<string>,
 ): readonly string[] | null => {
   const sites = new Map<string, Site>();
-  const split = runs.map((rows, run) => rows.map((row) => splitRow(row, run, sites, overwritten)));
   const ids = runs.map((rows) => new Set(rows.flatMap(({ cells }) => cells.map(({ id }) => id))));
   const sources = new Set([...ids[0]!].flatMap((id) => /^(.+) \d+$/.exec(id ?? "")?.[1] ?? []));
+  // A counter is overwritten too, so such a text must call its number an id, as in `order 7`.
+  const nouns = [...sources].flatMap((source) => /([a-z]+?)s?\.\w+$/i.exec(source)?.[1] ?? []);
+  const labelled = new RegExp(
+    `(?<=(?:${["(?:\\b|_)id", ...nouns].join("|")})(?:id)?\\W{1,4})\\d+`,
+    "gi",
+  );
+  const patternOf = (column: string): RegExp => (overwritten.has(column) ? labelled : /\d+/g);
+  const split = runs.map((rows, run) => rows.map((row) => splitRow(row, run, sites, patternOf)));
 
   const readingsOf = ({ numbers, isExternal }: Site): readonly string[] => {
     const [actual, serial] = numbers.map((list) => list.toSorted((a, b) => a - b));
@@ -111,7 +118,7 @@ const splitRow = (
   row: MaskedRow,
   run: number,
   sites: Map<string, Site>,
-  overwritten: ReadonlySet<string>,
+  patternOf: (column: string) => RegExp,
 ): SplitRow => {
   const isExternal = row.origin !== undefined;
   // The words of a row, such as `entity: "order"`, may say which table its reference means.
@@ -122,10 +129,10 @@ const splitRow = (
     const isReference = isNamedLikeId(column);
     const isText = Number.isNaN(Number(bareValue(cell)));
     const mayHoldIds = isReference || isText || (isExternal && !isQuantity(name));
-    if (!mayHoldIds || overwritten.has(column) || /\d{16}/.test(text)) return cell;
+    if (!mayHoldIds || /\d{16}/.test(text)) return cell;
 
-    const template = text.replaceAll(/\d+/g, "#");
-    const numbers = (text.match(/\d+/g) ?? []).map((digits, at) => {
+    const template = text.replaceAll(patternOf(column), "#");
+    const numbers = (text.match(patternOf(column)) ?? []).map((digits, at) => {
       const key = JSON.stringify([column, template, at, isReference && !isExternal && words]);
       const site = getOrCreate(sites, key, (): Site => ({ column, isExternal, numbers: [[], []] }));
       site.numbers[run]!.push(Number(digits));

@@ -26,10 +26,16 @@ export const redisRowsOf = (
   ignore: readonly string[],
 ): readonly FlatRow[] =>
   keys.flatMap((snapshot) => {
-    const { database, key, type, expires } = snapshot;
+    const { database, key, type, expires, isCounter } = snapshot;
     const table = `${server}:${withoutIdSegments(key)}`;
     return itemRowsOf(snapshot).flatMap((item) => {
-      const redis = { key, type, expires, slot: JSON.stringify([database, key, item["field"]]) };
+      const redis = {
+        key,
+        type,
+        expires,
+        isCounter,
+        slot: JSON.stringify([database, key, item["field"]]),
+      };
       const rows = flattenRows(
         [[table, [{ ...(database > 0 && { database }), key, ...item }]]],
         ignore,
@@ -39,13 +45,13 @@ export const redisRowsOf = (
   });
 
 /** The rows before and after some requests, and the keys of Redis that these have read. */
-export interface RedisAccess {
+interface RedisAccess {
   readonly before: readonly FlatRow[];
   readonly after: readonly FlatRow[];
   readonly readKeys: readonly string[];
 }
 
-/** The tables in which requests have changed a value that they had read, filled one, or deleted one. */
+/** The tables in which requests have updated a counter or a value read, filled a miss, or deleted. */
 const usesIn = (accesses: readonly RedisAccess[]) => {
   const uses = {
     updated: new Set<string>(),
@@ -57,7 +63,8 @@ const usesIn = (accesses: readonly RedisAccess[]) => {
       (rows) => new Set(rows.map(({ redis }) => redis?.slot)),
     );
     for (const { table, redis } of rowsNotIn(after, before))
-      if (redis && readKeys.includes(redis.key))
+      if (redis?.isCounter) uses.updated.add(table);
+      else if (redis && readKeys.includes(redis.key))
         uses[old!.has(redis.slot) ? "updated" : "filled"].add(table);
     for (const { table, redis } of before) if (!kept!.has(redis?.slot)) uses.deleted.add(table);
   }
@@ -105,14 +112,15 @@ export class RedisUsage {
       const { key, type } = rows[0]!.redis!;
       if (isCacheName(table) || isCacheName(key) || this.#isBookkeeping(table)) return table;
 
+      const isUpdated = updated.has(table);
       const isCollection = type !== "string" && type !== "hash";
       if (isLimiterName(table) || rows.some(({ redis }) => redis!.expires)) {
         // A sorted set that expires is the usual sliding window, whose members depend on the time.
-        const isData = isCollection ? type !== "zset" : updated.has(table);
+        const isData = isCollection ? type !== "zset" : isUpdated;
         return isData && countKeys(actual, table) === countKeys(serial, table) ? [] : table;
       }
 
-      if (updated.has(table)) return [];
+      if (isUpdated) return [];
       if (!this.#tables.has(table)) return readKeys.includes(key) ? table : [];
       if (!filled.has(table)) return [];
       if (deleted.has(table)) return table;

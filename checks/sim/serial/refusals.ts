@@ -3,6 +3,7 @@ import { groupedBy } from "../../base/collections.ts";
 import { truncated } from "../../base/text.ts";
 import { isRecord } from "../../base/values.ts";
 import { changedRows, type FlatRow, rowsNotIn } from "./cells.ts";
+import { countsRequests } from "./redis-rows.ts";
 import {
   effectiveStatus,
   isIndefinite,
@@ -47,7 +48,9 @@ export const alwaysRefusedAmong = (calls: readonly SerialCall[]): readonly strin
  */
 export const areAllTurnedAway = (calls: readonly SerialCall[]): boolean =>
   calls.every(isRefused) &&
-  !calls.some(({ before, after }) => rowsNotIn(before, after, withoutTimes).some(isData)) &&
+  !calls.some(({ before, after }) =>
+    rowsNotIn(before, after, withoutTimes).some((row) => isData(row) && !countsRequests(row)),
+  ) &&
   byRequest(calls).every(
     ([, own]) => new Set(own.map(({ reply }) => effectiveStatus(reply))).size === 1,
   );

@@ -7,10 +7,10 @@ import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { isDelay, LATENCY } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { footprintListeners } from "../postgres/footprints.ts";
-import { takeReadKeys } from "../redis/real/snapshot.ts";
+import { redisLocksteps, takeReadKeys } from "../redis/real/snapshot.ts";
 import type { WatchedRun } from "./background.ts";
 import type { FlatRow } from "./cells.ts";
-import type { TimedStatement } from "./conflicts.ts";
+import { REDIS_REWRITE, type TimedStatement } from "./conflicts.ts";
 import type { RaceOptions, RaceRequest } from "./options.ts";
 import { isIndefinite, type RaceReply } from "./replies.ts";
 import { type ComparedServers, StateReader } from "./state-reader.ts";
@@ -201,6 +201,10 @@ export class RaceSender {
       footprintListeners.set(host, (footprint) => {
         statements.push({ time: run.now - start, footprint });
       });
+    for (const host of this.#servers.redisServers)
+      redisLocksteps.get(host)!.keyUses.onRewrite = () => {
+        statements.push({ time: run.now - start, footprint: REDIS_REWRITE });
+      };
     return statements;
   }
 
@@ -231,8 +235,7 @@ export class RaceSender {
    */
   #headStarts(): readonly number[] {
     const { reach, now } = this.#run;
-    const { databases, redisServers } = this.#servers;
-    const delays = (databases.length > 0 ? databases : redisServers)
+    const delays = this.#servers.databases
       .flatMap((host) => reach.arrivals.get(host.name) ?? [])
       .flatMap((arrival) => [5, 3, 1].map((hops) => Math.floor(arrival - now - hops * LATENCY)));
     return [...new Set(delays)].filter((delay) => delay > LATENCY).slice(0, MAX_HEAD_STARTS);

@@ -7,6 +7,7 @@ import type { ServerClient, BuiltInServerHost } from "../../servers/driver.ts";
 import { KeyExpiry } from "./expiry.ts";
 import { textIn } from "./frames.ts";
 import type { RedisInstance } from "./instance.ts";
+import { KeyUses } from "./key-uses.ts";
 import { redisRefusal, volatileAssumption } from "./limits.ts";
 import type { RedisWords } from "./link.ts";
 
@@ -43,8 +44,7 @@ export class RedisLockstep {
    * that were read must still be changed from real to virtual time.
    */
   readonly groupsRead: RedisWords[] = [];
-  /** The keys that read-only commands have named, by which `w.races` recognises a cache. */
-  readonly readKeys = new Set<string>();
+  readonly keyUses = new KeyUses();
   connections = 0;
   /**
    * Counts the events that may have changed data. Properties' queries are cached until it changes.

@@ -178,6 +178,7 @@ export class RedisSession implements RedisPeer {
     const lockstep = this.#lockstep;
     const name = words[0]!.toLowerCase();
     this.#checkSupported(words);
+    lockstep.keyUses.record(words, lockstep.instance.flagsOf(words));
     if (name === "quit") return this.#endWith(statusFrame("OK"));
     if (await this.#tryQueueInTransaction(name, words)) return true;
 
@@ -196,8 +197,6 @@ export class RedisSession implements RedisPeer {
     // Pass the command's effects on to other clients, unless it only reads. With keyspace
     // notifications on, even a read has effects: reading a missing key publishes a `keymiss` event.
     const isReadOnly = lockstep.instance.flagsOf(words)?.has("readonly") === true;
-    if (isReadOnly)
-      for (const key of words.slice(1, name === "mget" ? undefined : 2)) lockstep.readKeys.add(key);
     if (!isReadOnly || hasScripts || lockstep.expiry.keyspaceEvents !== "")
       await lockstep.propagateEffects(client, hasScripts);
 

@@ -43,6 +43,7 @@ export interface RedisKeySnapshot {
   readonly key: string;
   readonly type: string;
   readonly expires: boolean;
+  readonly isCounter: boolean;
   /** The values. In a hash, fields alternate with values; in a sorted set, members with scores. */
   readonly items: readonly string[];
 }
@@ -58,22 +59,29 @@ const decode = (latin1: string): string => {
 
 /** The run must be suspended meanwhile. The order of the result is the same on every server. */
 export const snapshotRedis = async (host: ServerHost): Promise<readonly RedisKeySnapshot[]> => {
-  const { instance, now } = redisLocksteps.get(host)!;
+  const { instance, now, keyUses } = redisLocksteps.get(host)!;
   const reply = await instance.control.call("EVAL", LIVE_KEYS, "0", String(now));
 
   const keys = itemsIn(reply).map((entry) => {
     const [database, key = "", type = "", expiry] = itemsIn(entry).map(textIn);
     const items = itemsIn(itemsIn(entry)[4]).map((item) => decode(textIn(item)));
     if (type === "set") items.sort();
-    return { database: Number(database), key: decode(key), type, expires: expiry !== "-1", items };
+    return {
+      database: Number(database),
+      key: decode(key),
+      type,
+      expires: expiry !== "-1",
+      isCounter: keyUses.counters.has(key),
+      items,
+    };
   });
   return keys.toSorted((a, b) => a.database - b.database || (a.key < b.key ? -1 : 1));
 };
 
 /** Returns the keys that read-only commands have named since the previous call. */
 export const takeReadKeys = (host: ServerHost): readonly string[] => {
-  const { readKeys } = redisLocksteps.get(host)!;
-  const keys = [...readKeys].map(decode);
-  readKeys.clear();
+  const { read } = redisLocksteps.get(host)!.keyUses;
+  const keys = [...read].map(decode);
+  read.clear();
   return keys;
 };

@@ -209,6 +209,14 @@ const VALUES: Record<string, Service> = {
           ),
       ),
   },
+  "the latest order within a text": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => insert("orders", who),
+        (id) => set("notes", `order ${id} of ${who} at ${Date.now()}`),
+      ),
+  },
   "a rare event": { handle: (who) => log(Math.random() < 0.1 ? `${who}, sampled` : who) },
 };
 

@@ -19,6 +19,7 @@ import {
   RETRY,
   type Service,
   set,
+  sleep,
   sql,
 } from "./toolkit.ts";
 
@@ -66,6 +67,14 @@ export const RACY: Record<string, Service> = {
 
   "a counter in Redis": { handle: racyCount(), says: 'value = "1" in redis:n' },
   "a counter that expires": { handle: racyCount("EX", "60"), says: "redis:n" },
+  "a slow and a fast count": {
+    handle: (who) => sleep(who === "a" ? 200 : 1).then(racyCount()),
+    says: "redis:n",
+  },
+  "a counter above its limit": {
+    handle: async () => (await redis("GET", "n")) ?? redis("INCR", "n"),
+    says: 'value = "2"',
+  },
   "a field of a hash": {
     handle: async () => redis("HSET", "h", "n", Number(await redis("HGET", "h", "n")) + 1),
     says: "redis:h",

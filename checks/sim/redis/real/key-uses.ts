@@ -1,0 +1,18 @@
+/** Records how plain commands use their keys, by which `w.races` tells a cache from data. */
+import type { RedisWords } from "./link.ts";
+
+export class KeyUses {
+  readonly read = new Set<string>();
+  /** The keys that were incremented or decremented. */
+  readonly counters = new Set<string>();
+  /** Is called for each write of a key in `read`. */
+  onRewrite: (() => void) | null = null;
+
+  /** @param flags those of the command, such as `readonly`. */
+  record([name = "", key = "", ...rest]: RedisWords, flags: ReadonlySet<string> | undefined): void {
+    if (flags?.has("readonly"))
+      for (const read of /^mget$/i.test(name) ? [key, ...rest] : [key]) this.read.add(read);
+    if (flags?.has("write") && this.read.has(key)) this.onRewrite?.();
+    if (/^h?(?:in|de)cr/i.test(name)) this.counters.add(key);
+  }
+}
