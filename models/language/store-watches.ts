@@ -95,7 +95,7 @@ const compacted = (state: StoreState, context: StoreContext, kept: number): Stor
   const log = lastOf(state["~log"], Math.max(kept, context.listStaleness, context.watchStaleness));
   const forgotten = log
     .slice(0, Math.max(0, log.length - kept))
-    .map(({ revision: _, ...commit }) => commit);
+    .map(({ previous, changes }) => ({ previous: previous!, changes }));
   return { ...state, "~log": [...forgotten, ...lastOf(log, kept)] };
 };
 

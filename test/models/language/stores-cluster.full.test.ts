@@ -41,7 +41,7 @@ const watch = async (key: string, after?: number, member = leader) => {
   const reader = body!.getReader();
   onTestFinished(() => reader.cancel());
   let text = "";
-  const read = async () => (text += Buffer.from((await reader.read()).value!).toString());
+  const read = async () => (text += Buffer.from((await reader.read()).value).toString());
   const seen = (): readonly string[] =>
     text
       .split("\n")
