@@ -40,6 +40,14 @@ export const STORES: readonly Mutant[] = [
     replace: "false",
   },
   {
+    name: "open-watch-is-dead",
+    class: "wrong fault semantics",
+    file: "checks/engine/reductions/partial-order/applicability.ts",
+    find: "obsolete === null && !isFaultOnly",
+    replace: "obsolete === null",
+    tests: ["test/analyses/check/event-cap.full.test.ts"],
+  },
+  {
     ...PAST,
     name: "compaction-spares-open-watches",
     file: "checks/model/instance/store-outcomes.ts",

@@ -88,7 +88,10 @@ describe("a loop of writes", () => {
   });
 
   it("holds with listings and watches that break", async () => {
-    const report = await checked(watchedLoop(() => false));
+    const report = await checked(
+      watchedLoop(() => false),
+      { maxStates: 5000 },
+    );
 
     expect(report.assumed).toBeUndefined();
     expect(report).toMatchObject({ verdict: HOLDS, normalisedVersions: true });

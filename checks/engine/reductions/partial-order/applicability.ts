@@ -248,7 +248,9 @@ interface Conditions {
 
 const CONDITIONS: Readonly<Record<Urgent, Conditions>> = {
   deadMessages: {
-    concerns: ({ obsolete }) => obsolete === null,
+    // An open watch, and a request that repeats one, may have no effect except under a fault.
+    concerns: ({ obsolete, isFaultOnly, call, tag }) =>
+      obsolete === null && !isFaultOnly && !(call?.isRequest && tag === "Watch"),
     obstacle: ({ instance, node, message: { tag, network, delay, call }, terminal, ofNode }) => {
       if (ofNode !== null) return ofNode;
       if (call?.reportedLosses.includes("drop")) return "a lost reply of the store fails its call";
