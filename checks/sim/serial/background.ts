@@ -144,11 +144,11 @@ export class BackgroundWork {
 
   withoutJobs(rows: Rows): Rows {
     return rows.flatMap((row) => {
-      const columns = this.#writes
-        .filter((write) => affects(write, row))
-        .map(({ column }) => column);
-      if (columns.includes(null)) return [];
-      return { ...row, cells: row.cells.filter(({ column }) => !columns.includes(column)) };
+      const columns = new Set(
+        this.#writes.filter((write) => affects(write, row)).map(({ column }) => column),
+      );
+      if (columns.has(null)) return [];
+      return { ...row, cells: row.cells.filter(({ column }) => !columns.has(column)) };
     });
   }
 }

@@ -177,7 +177,9 @@ class Oracle {
 /** Replaces the last state of an outcome by that after its late work. */
 const atEnd = (outcome: TrialOutcome): TrialOutcome => {
   const { late, states } = outcome;
-  return late ? { ...outcome, states: states.with(-1, late.rows), clock: late.clock } : outcome;
+  return late
+    ? { ...outcome, states: [...states.slice(0, -1), late.rows], clock: late.clock }
+    : outcome;
 };
 
 const bySearch = new WeakMap<object, Oracle>();
