@@ -153,7 +153,7 @@ it("threads and symmetry agree with the plain search", async () => {
 
 it("no reduction hides the loss of a reply that its client ignores", async () => {
   const rules = { Written: (node: object) => become(node) };
-  const model = claims({ faults: { drop: { Written: 1 } } }, { rules });
+  const model = claims({ faults: { drop: { Written: 1 } }, unused: ["drop"] }, { rules });
   const obsolete = { client: { Written: () => true } };
 
   expect((await check(model, { properties: ["wins"], reduce: true })).verdict).toBe("violated");
