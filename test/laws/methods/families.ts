@@ -296,7 +296,7 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     isSystematic: true,
     models: 1,
     questions: 0,
-    maxStates: 600,
+    maxStates: 1_000,
   },
   stores: {
     draw: () =>
