@@ -13,6 +13,8 @@ export interface Claims extends Partial<Omit<CheckReport, "properties">> {
   readonly properties: readonly Status[];
   /** Whether `prove` has asked its solver, and has left no size to a search. */
   readonly isBySolver?: boolean;
+  /** A cell of `bounds` that the solver has decided has warnings, but no notes. */
+  readonly isProvedCell?: true;
 }
 
 const PASS = "holds-within-bounds";
@@ -136,6 +138,7 @@ const lostWarnings = (result: Claims, plain: CheckReport): readonly string[] => 
 
 const lostNotes = (result: Claims, plain: CheckReport): readonly string[] => {
   if (result.verdict !== PASS || plain.verdict !== PASS || result.warnings === undefined) return [];
+  if (result.isProvedCell) return [];
 
   // No step at all uses the parts of the bystander, so unreachable steps are no excuse there.
   // A proof covers many sizes, so it need not repeat the other notes of one size.

@@ -63,10 +63,12 @@ export const crossCheck = async (
 
 const compareAt = async (prover: Prover, size: FaultSize): Promise<CheckReport | null> => {
   const goals = prover.violationGoals;
-  if (goals.length === 0) return null;
+  // With only witnesses there is nothing to compare, but the search still finds the warnings.
+  const searched = goals.length > 0 ? goals : prover.witnesses;
+  if (searched.length === 0) return null;
 
   const report = await prover.search(size, {
-    properties: goals.map(({ name }) => name),
+    properties: searched.map(({ name }) => name),
     goOn: true,
     // Skip verifying the state-space reductions. Only the violations that this search finds are
     // compared with the solver. An unsound reduction can hide a violation but cannot invent one,

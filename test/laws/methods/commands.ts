@@ -39,8 +39,9 @@ export const claimsOfBounds = async (model: Model, options: CheckOptions): Promi
   const { verdict, method, property: name, assumptions = [] } = cells[0]!;
   const [report] = reports;
   return {
-    // A cell that the solver has decided has no notes.
-    ...(method === "proof" ? { vacuity: report!.vacuity, warnings: report!.warnings } : report),
+    ...(method === "proof"
+      ? { vacuity: report!.vacuity, warnings: report!.warnings, isProvedCell: true }
+      : report),
     verdict: verdict === "n/a" ? "budget-exceeded" : verdict,
     properties:
       name === null ? [] : [{ name, kind: model.properties[name]!.kind, status: "violated" }],
