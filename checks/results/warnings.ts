@@ -110,7 +110,7 @@ const WARNINGS = {
   "vacuous-at-size": (size: string, reason: string) => ({ text: `at ${size}, ${reason}` }),
 
   "outdated-pin": (differences: string) => ({
-    text: `the pinned counts differ (${differences}), but may be from before a correction of the store`,
+    text: `the pinned counts differ (${differences}), but are not enforced, since they may be from before a correction of the store`,
     remedy: "; check --all --update records them with the store's version",
   }),
   // A checkpoint stores only the texts of its warnings.

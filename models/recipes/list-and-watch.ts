@@ -19,6 +19,7 @@ import {
   cite,
   empty,
   equal,
+  eventuallyAlways,
   remove,
   Schema as S,
   sometimes,
@@ -87,6 +88,8 @@ export default model({
     ),
     /** When nothing more happens, exactly the wanted pods run. */
     converges: atQuiescence(names, ({ controller, pods }) => equal(controller[0], pods[0])),
+    /** In the end the wanted pods run. Unlike `converges`, this fails if a retry loops forever. */
+    settles: eventuallyAlways(names, ({ controller, pods }) => equal(controller[0], pods[0])),
   },
   scenarios: {
     /** The watch breaks once, perhaps by a compaction, and one request times out. */

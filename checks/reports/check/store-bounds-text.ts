@@ -15,6 +15,7 @@ import {
   listedStoresOf,
   watchedStoresOf,
 } from "../../model/faults/store.ts";
+import { isLiveness } from "../../model/kinds.ts";
 import { declaresCountdown } from "../../model/schema/countdowns.ts";
 import type { Row } from "../render/summary.ts";
 import { budgetLimits } from "./fault-budgets-text.ts";
@@ -59,9 +60,16 @@ const REMEDIES = {
   ],
   unbroken: ["watches", "a real one can end at any time; add faults: { brokenWatch: 1 }"],
   history: ["watches", "raise the store's history, so that one can start further in the past"],
-  replaced: ["watches", "make sure that your code cancels one before it starts the next"],
+  replaced: [
+    "watches",
+    "make sure that your code cancels the old watch before it starts a new one",
+  ],
   connection: ["watches", "if yours end with their connection, watch again after Disconnected"],
   inOrder: ["events", "if yours repeat or overtake each other, as in S3, send them as messages"],
+  endless: [
+    "liveness",
+    "a client that retries a watch forever is never quiescent; add an eventuallyAlways property",
+  ],
   capped: ["events", "raise the scenario's caps.events, so that a watch can lag further"],
 } as const satisfies Readonly<Record<string, Row>>;
 
@@ -156,6 +164,7 @@ const unpagedStoresOf = (model: Model, { faults = {} }: Scenario): readonly stri
 const watchBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] => {
   const { faults, connections } = scenario;
   const events = eventCapOf(scenario);
+  const kinds = Object.values(model.properties).map(({ kind }) => kind);
   const mayDisconnect = budgetLimits(faults?.disconnect).length > 0 || Boolean(connections?.of);
   return [
     ...watchedStoresOf(model).flatMap(({ name, compare, history = DEFAULT_HISTORY }) =>
@@ -168,6 +177,11 @@ const watchBoundsOf = (model: Model, scenario: Scenario): readonly StoreBound[] 
     { text: "a store's events reach a node once and in order", remedy: REMEDIES.inOrder },
     // In etcd and Kubernetes, a watch that is not cancelled goes on beside the new one.
     { text: "a new watch ends the old one of its prefix", remedy: REMEDIES.replaced },
+    ...boundIf(
+      kinds.includes("atQuiescence") && !kinds.some(isLiveness),
+      "atQuiescence ignores runs that never end",
+      REMEDIES.endless,
+    ),
     ...boundIf(mayDisconnect, "a watch outlives a broken connection", REMEDIES.connection),
     ...boundIf(
       events !== Infinity,
