@@ -37,6 +37,14 @@ export const VERSIONS: readonly Mutant[] = [
     tests: ["test/engine/versions/arithmetic.full.test.ts"],
   },
   {
+    name: "one-guess-decides-a-comparison",
+    class: "unsound verdict",
+    file: "checks/model/versions/misuse.ts",
+    find: "runs.push(...judge.branches);",
+    replace: "",
+    tests: ["test/engine/versions/arithmetic.full.test.ts"],
+  },
+  {
     name: "each-token-is-fair-alone",
     class: "wrong liveness verdict",
     file: "checks/semantics/fairness.ts",

@@ -6,6 +6,7 @@ import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
 import type { AnyFunction } from "../functions/syntax/hooked-copy.ts";
 import type { VersionJudge } from "./judge.ts";
+import { UNKNOWN } from "./terms.ts";
 
 interface BuiltInCall {
   readonly judge: VersionJudge;
@@ -16,7 +17,8 @@ interface BuiltInCall {
   readonly follow: (callee: unknown) => AnyFunction;
 }
 
-type Entry = (call: BuiltInCall) => void;
+/** Returns the result of the call, if the function itself would compute a wrong one from marks. */
+type Entry = (call: BuiltInCall) => number | void;
 
 const copies: Entry = () => {};
 
@@ -37,8 +39,8 @@ const callsBack =
     const callback = follow(values[position]);
     values[position] = function (this: unknown, ...given: unknown[]): unknown {
       const result = callback.apply(this, given);
-      if (useSign !== undefined) judge.compare(result, 0, useSign);
-      return result;
+      const isSign = useSign !== undefined && judge.terms.isMark(result);
+      return isSign ? judge.compare(Number(result), 0, useSign) : result;
     };
   };
 
@@ -57,7 +59,9 @@ const searchesList: Entry = (call) => {
 };
 
 const searchesKeys: Entry = ({ judge, receiver, values }) => {
-  for (const key of (receiver as Set<unknown>).keys()) judge.equate(key, values[0]);
+  const [key] = values;
+  if (receiver instanceof Map) judge.lookUp(key, [...receiver.keys()], () => receiver.has(key));
+  else for (const member of receiver as Set<unknown>) judge.equate(member, key);
 };
 
 /** Marks are integers, which rounding leaves as they are. An object would be converted. */
@@ -78,23 +82,29 @@ const definesFields: Entry = ({ judge, values, follow }) => {
   );
 };
 
-const isPositive = (sign: number): boolean => sign > 0;
-const isNegative = (sign: number): boolean => sign < 0;
+/** For a function of `Math`, whose result for some marks `compute` returns. */
+const calculates =
+  (compute: (judge: VersionJudge, numbers: readonly number[]) => number): Entry =>
+  ({ judge, values }) => {
+    judge.escape(values.filter((value) => typeof value !== "number"));
+    const hasMark = values.some((value) => judge.terms.isMark(value));
+    return hasMark ? compute(judge, values.map(Number)) : undefined;
+  };
 
-const picksExtreme: Entry = ({ judge, values }) => {
-  judge.escape(values.filter((value) => typeof value !== "number"));
-  for (const left of values)
-    for (const right of values) judge.compare(left, right, isPositive, isNegative);
-};
+/** Returns the greatest number for the direction 1, and the least for -1. */
+const extremeOf = (judge: VersionJudge, numbers: readonly number[], direction: number): number =>
+  numbers.reduce((best, next) => {
+    const signs = judge.terms.signsOf(next, best);
+    if (signs.every((sign) => sign * direction >= 0)) return next;
+    return signs.every((sign) => sign * direction <= 0) ? best : judge.unknown();
+  });
 
-const readsSign: Entry = (call) => {
-  takesNumber(call);
-  call.judge.compare(call.values[0], 0, Math.sign);
-};
+const dropsSign = calculates((judge, [value]) =>
+  extremeOf(judge, [value!, judge.terms.add(0, -1, value!)], 1),
+);
 
-const dropsSign: Entry = (call) => {
-  readsSign(call);
-  call.judge.operate("*", call.values[0], -1, Number);
+const classifiesNumber: Entry = ({ judge, values: [value] }) => {
+  if (value === UNKNOWN) judge.refuse();
 };
 
 const buildsRecord: Entry = ({ judge, values }) => {
@@ -137,11 +147,12 @@ const ROWS: readonly (readonly [readonly object[], string, Entry])[] = [
   [[Object], "is", ({ judge, values }) => judge.equate(values[0], values[1])],
   [[Object], "create defineProperties", definesFields],
   [[Object], "fromEntries", buildsRecord],
-  [[Number], "isInteger isSafeInteger isFinite isNaN", copies],
-  [[Math], Object.getOwnPropertyNames(Math).join(" "), computesWith(0)],
+  [[Number], "isInteger isSafeInteger isFinite isNaN", classifiesNumber],
+  [[Math], Object.getOwnPropertyNames(Math).join(" "), calculates((judge) => judge.unknown())],
   [[Math, { Number }], "floor ceil round trunc Number", takesNumber],
-  [[Math], "min max", picksExtreme],
-  [[Math], "sign", readsSign],
+  [[Math], "min", calculates((judge, numbers) => extremeOf(judge, numbers, -1))],
+  [[Math], "max", calculates((judge, numbers) => extremeOf(judge, numbers, 1))],
+  [[Math], "sign", calculates((judge, [value]) => judge.compare(value!, 0, Math.sign))],
   [[Math], "abs", dropsSign],
   [[{ Boolean }], "Boolean", ({ judge, values }) => judge.equate(values[0], 0)],
   [[{ Object }], "Object", boxes],

@@ -3,9 +3,10 @@
  * function that can reach a version runs as a hooked copy, whose operations a `VersionJudge` sees.
  *
  * Invariant: unless the judge refuses an operation or loses track, the call takes the same path for
- * all versions in the same order, and returns the same terms.
+ * all versions that have the same order and agree with the judge's guesses, and returns the same terms.
  */
 import { getOrCreate } from "../../base/collections.ts";
+import { globalScope } from "../../base/host/host.ts";
 import {
   type AnyFunction,
   hookedCopyOf,
@@ -74,9 +75,14 @@ const FORWARDERS = new Set(
 const invoke = (callee: AnyFunction, receiver: unknown, values: unknown[]): unknown => {
   if (FORWARDERS.has(callee)) return Reflect.apply(callee, follow(receiver), values);
 
+  if (receiver === Reflect.get(globalScope, "console") && judge !== IDLE) return undefined;
+
+  judge.read(receiver);
   const judgeUse = BUILT_IN_USES.get(callee);
   if (judgeUse !== undefined) {
-    judgeUse({ judge, receiver, values, follow });
+    judge.read(...values);
+    const result = judgeUse({ judge, receiver, values, follow });
+    if (result !== undefined) return result;
     if (callee === Object.assign || MUTATING_METHODS.includes(callee.name)) judge.store(values);
   } else if (!isHooked(callee) && mayReachMark([values, receiver])) {
     const copy = copyOf(callee);
@@ -127,16 +133,13 @@ const FIELD_TRAPS: ProxyHandler<{ readonly holder: Record<PropertyKey, unknown> 
 };
 
 const HOOKS: OperationHooks = {
-  binary(operator, left, right, compute) {
-    judge.operate(operator, left, right, compute);
-    return compute(left, right);
-  },
+  binary: (operator, left, right, compute) => judge.operate(operator, left, right, compute),
   truth(value) {
     judge.equate(value, 0);
     return value;
   },
   text(value) {
-    judge.escape(value);
+    judge.print(value);
     return value;
   },
   key(value) {

@@ -1,30 +1,56 @@
-/** Judges the operations of one call of the model on the marks of its versions (`terms.ts`). */
+/**
+ * Judges the operations of one run of a call on the marks of its versions (`terms.ts`). Where the
+ * order of the versions does not decide a comparison, the run guesses its result, and notes the other
+ * results for further runs, as symbolic execution does.
+ */
+import { distinctBy } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { type AnyFunction, isHooked } from "../functions/syntax/hooked-copy.ts";
-import type { VersionTerms } from "./terms.ts";
+import { UNKNOWN, type VersionTerms } from "./terms.ts";
 
 /** Ends a call early. It is created only once, since capturing a stack trace is slow. */
 const ABORTED = new InvalidModel("the number of a version is not known", { rule: "version" });
 
 const COMPARISONS = new Set(["<", "<=", ">", ">=", "==", "!=", "===", "!=="]);
 
+/** A run that needs more guesses, such as a loop up to a version, is refused. */
+const MAX_GUESSES = 6;
+
 const isObject = (value: unknown): value is object => Object(value) === value;
 
 export class VersionJudge {
   /** Set at the first operation whose result depends on more than the order of versions. */
-  misuse: "number" | "two-stores" | null = null;
+  dependence: "number" | "two-stores" | null = null;
+  /** Whether the run has ended at such an operation, since it could not guess the result. */
+  isRefused = false;
   /** Whether a version has gone where it cannot be followed, such as into a string. */
   hasLostTrack = false;
   /** Whether a mark was put into an existing object, which any function might reach. */
   hasStoredMark = false;
+  /** The guesses with which the runs begin that branch off from this run. */
+  readonly branches: (readonly number[])[] = [];
   readonly terms: VersionTerms;
+  readonly #guesses: number[];
+  #usedGuesses = 0;
+  /** For each table in which a version was looked up among other numbers: whether it has that key. */
+  readonly #lookups: (() => boolean)[] = [];
+  /** The digits of the computed marks that have gone into strings. */
+  readonly #printed: string[] = [];
 
-  constructor(terms: VersionTerms) {
+  /** @param guesses the signs of the differences in the first undecided comparisons. */
+  constructor(terms: VersionTerms, guesses: readonly number[] = []) {
     this.terms = terms;
+    this.#guesses = [...guesses];
   }
 
-  refuse(misuse: VersionJudge["misuse"] = "number"): never {
-    this.misuse ??= misuse;
+  /** Whether the finished run has looked a version up in a table, and has not cached anything there. */
+  get readsFixedTable(): boolean {
+    return this.#lookups.some((hasKey) => !hasKey());
+  }
+
+  refuse(): never {
+    this.dependence ??= "number";
+    this.isRefused = true;
     throw ABORTED;
   }
 
@@ -52,61 +78,130 @@ export class VersionJudge {
     return parts.some((part) => this.holdsMark(part, seen));
   }
 
-  /** Notes that values go to an operation which is not followed. A computed mark must not. */
+  /**
+   * Notes that values go to an operation which is not followed. Refuses a computed mark, and any mark
+   * after a guess or an unknown result, which a cache could keep for runs that guess otherwise.
+   */
   escape(...values: readonly unknown[]): void {
-    const { terms } = this;
-    if (values.some((value) => terms.isMark(value) && terms.issuerOf(Number(value)) === undefined))
-      this.refuse();
-    this.hasLostTrack ||= this.holdsMark(values);
+    if (values.some((value) => this.terms.isComputed(value))) this.refuse();
+    if (!this.holdsMark(values)) return;
+    if (this.dependence !== null) this.refuse();
+    this.hasLostTrack = true;
+  }
+
+  /** Notes that a value becomes part of a string, such as the message of an assertion. */
+  print(value: unknown): void {
+    if (this.terms.isComputed(value)) this.#printed.push(String(value));
+    this.hasLostTrack ||= this.holdsMark(value);
+  }
+
+  /** Refuses strings that have the digits of a computed mark. */
+  read(...values: readonly unknown[]): void {
+    for (const digits of this.#printed)
+      if (values.some((value) => typeof value === "string" && value.includes(digits)))
+        this.refuse();
   }
 
   store(value: unknown): void {
     this.hasStoredMark ||= this.holdsMark(value);
   }
 
-  /** Refuses a comparison, unless one of `tests` gives one result for all signs of the difference. */
-  compare(left: unknown, right: unknown, ...tests: readonly ((sign: number) => unknown)[]): void {
-    const { terms } = this;
-    if (!terms.isMark(left) && !terms.isMark(right)) return;
-    if (isObject(left) || isObject(right)) return this.escape(left, right);
+  /** Returns a sign of `left - right`. It is a guess if `use` tells the possible signs apart. */
+  compare(left: number, right: number, use: (sign: number) => unknown): number {
+    const [first, ...others] = distinctBy(this.terms.signsOf(left, right), use);
+    if (others.length === 0) return first!;
 
-    const signs = terms.signsOf(Number(left), Number(right));
-    if (tests.some((test) => new Set(signs.map(test)).size === 1)) return;
-    const areVersions = [left, right].every((side) => terms.issuerOf(Number(side)) !== undefined);
-    this.refuse(areVersions ? "two-stores" : "number");
+    this.#noteDependence(left, right);
+    if (this.#usedGuesses === MAX_GUESSES) this.refuse();
+    if (this.#usedGuesses === this.#guesses.length) {
+      this.branches.push(...others.map((sign) => [...this.#guesses, sign]));
+      this.#guesses.push(first!);
+    }
+    return this.#guesses[this.#usedGuesses++]!;
   }
 
+  /** Judges a test for equality that JavaScript itself makes, so that it cannot be guessed. */
   equate(left: unknown, right: unknown): void {
-    if (typeof left === "number" && typeof right === "number") this.compare(left, right, Boolean);
+    if (!this.#mayCoincide(left, right)) return;
+    this.#noteDependence(Number(left), Number(right));
+    this.refuse();
+  }
+
+  /**
+   * Judges the search for a key among those of a table. The table may be a cache, whose other keys
+   * are the versions of earlier calls. What it holds has not been followed.
+   */
+  lookUp(key: unknown, keys: readonly unknown[], hasKey: () => boolean): void {
+    const rivals = keys.filter((other) => this.#mayCoincide(key, other));
+    if (rivals.length === 0) return;
+    if (!this.terms.isMark(key)) this.refuse();
+    this.escape(key);
+    this.#lookups.push(hasKey);
   }
 
   /** Judges the selection of a field by a key, which may be a mark or its digits. */
   select(holder: unknown, key: unknown): void {
     const number = typeof key === "string" ? Number(key) : key;
-    if (this.terms.isMark(number))
-      for (const other of Object.keys(Object(holder))) this.equate(number, Number(other));
+    this.read(key);
     this.escape(number);
+    if (!this.terms.isMark(number)) return;
+    const table = Object(holder) as object;
+    this.lookUp(number, Object.keys(table).map(Number), () => Number(number) in table);
   }
 
-  /** Judges a binary operator, which `compute` applies. */
-  operate(operator: string, left: unknown, right: unknown, compute: AnyFunction): void {
+  /** Returns the result of a binary operator, which `compute` applies to ordinary values. */
+  operate(operator: string, left: unknown, right: unknown, compute: AnyFunction): unknown {
     const { terms } = this;
-    if (operator === "===" || operator === "!==") return this.equate(left, right);
-    if (operator === "in") return this.select(right, left);
-    if (operator === "instanceof") return;
-    if (["==", "!="].includes(operator) && ((left ?? null) === null || (right ?? null) === null))
-      return;
+    const sides = [left, right];
+    if (operator !== "+") this.read(left, right);
 
-    const isText = operator === "+" && (typeof left === "string" || typeof right === "string");
-    if (isText || isObject(left) || isObject(right)) return this.escape(left, right);
-    if (COMPARISONS.has(operator)) return this.compare(left, right, (sign) => compute(sign, 0));
-    if (!terms.isMark(left) && !terms.isMark(right)) return;
+    if (operator === "in") this.select(right, left);
+    else if (ignoresNumbers(operator, sides)) return compute(left, right);
+    else if (operator === "+" && sides.some((side) => typeof side === "string"))
+      for (const side of sides) this.print(side);
+    else if (sides.some(isObject)) this.escape(left, right);
+    else if (sides.some((side) => terms.isMark(side))) {
+      const [a, b] = [Number(left), Number(right)];
+      const use = (sign: number): unknown => compute(sign, 0);
+      return COMPARISONS.has(operator)
+        ? use(this.compare(a, b, use))
+        : this.#calculate(operator, a, b);
+    }
+    return compute(left, right);
+  }
 
-    const [a, b] = [Number(left), Number(right)];
-    const isLinear =
-      (operator === "+" && terms.add(a, 1, b)) ||
-      (operator === "-" && terms.add(a, -1, b)) ||
-      (operator === "*" && (terms.isMark(a) ? terms.add(0, b, a) : terms.add(0, a, b)));
-    if (!isLinear) this.refuse();
+  /** Returns the mark for a result of which nothing is known. */
+  unknown(): number {
+    this.dependence ??= "number";
+    return UNKNOWN;
+  }
+
+  #calculate(operator: string, a: number, b: number): number {
+    const { terms } = this;
+    let result = UNKNOWN;
+    if (operator === "+" || operator === "-") result = terms.add(a, operator === "+" ? 1 : -1, b);
+    if (operator === "*") result = terms.isMark(a) ? terms.add(0, b, a) : terms.add(0, a, b);
+    return result === UNKNOWN ? this.unknown() : result;
+  }
+
+  /** Whether two values are equal for some numbers of the versions, but not for all. */
+  #mayCoincide(left: unknown, right: unknown): boolean {
+    if (typeof left !== "number" || typeof right !== "number") return false;
+    if (!this.terms.isMark(left) && !this.terms.isMark(right)) return false;
+    const signs = this.terms.signsOf(left, right);
+    return signs.length > 1 && signs.includes(0);
+  }
+
+  #noteDependence(...sides: readonly number[]): void {
+    const areVersions = sides.every((side) => this.terms.isVersion(side));
+    this.dependence ??= areVersions ? "two-stores" : "number";
   }
 }
+
+/** Whether the types of its operands make an operator give the same result for every number. */
+const ignoresNumbers = (operator: string, sides: readonly unknown[]): boolean => {
+  if (operator === "===" || operator === "!==")
+    return sides.some((side) => typeof side !== "number");
+  if (operator === "==" || operator === "!=") return sides.some((side) => (side ?? null) === null);
+  return operator === "instanceof";
+};

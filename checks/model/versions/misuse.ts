@@ -1,11 +1,11 @@
 /**
  * Decides whether a call of the model only compares and copies versions. It does if renaming the
- * versions in its input, in any way that keeps their order, renames its output alike. One symbolic
- * run covers all such renamings (`follow.ts`). Where that run loses track of a version, as in a
+ * versions in its input, in any way that keeps their order, renames its output alike. Symbolic
+ * runs cover all such renamings (`follow.ts`). Where such a run loses track of a version, as in a
  * browser, some sample renamings can still refute the call, but nothing verifies it.
  */
 import { equal } from "../../../models/language/protocol.ts";
-import { firstFound, range } from "../../base/collections.ts";
+import { firstFound } from "../../base/collections.ts";
 import { attempt, InvalidModel } from "../../base/errors.ts";
 import { firstDifference } from "../first-difference.ts";
 import type { Instance } from "../instance.ts";
@@ -14,6 +14,7 @@ import type { Shape } from "../schema/shape.ts";
 import { type Follow, followVersions } from "./follow.ts";
 import { VersionJudge } from "./judge.ts";
 import { type Renaming, renameVersions, versionedStoresOf, versionsIn } from "./renaming.ts";
+import { sampleRenamingsOf } from "./samples.ts";
 import { markingOf, VersionTerms } from "./terms.ts";
 
 export interface ShapedValue {
@@ -36,12 +37,6 @@ export interface VersionedCall {
   /** If the call is a store's: the versions whose successors it may issue. */
   readonly latest?: readonly number[];
 }
-
-/** These shift all versions, or stretch the gaps between them. */
-const SAMPLE_RENAMINGS = range(24).flatMap((at): readonly Renaming[] => [
-  (version) => version + at + 1,
-  (version) => version * (at + 2),
-]);
 
 /**
  * Describes how a call uses a version other than by comparing or copying it, or returns null.
@@ -73,14 +68,23 @@ export const findVersionMisuse = (
   const marking = markingOf(stores);
   if (versions.size === 0) return misuseUnder(marking);
 
-  const judge = new VersionJudge(new VersionTerms([...versions], stores));
-  const difference = followVersions(instance, judge, (follow) => misuseUnder(marking, follow));
-  if (judge.misuse !== null)
-    return `${call.name} ${judge.misuse === "two-stores" ? TWO_STORES : DEPENDS}`;
-  if (difference === null && !judge.hasLostTrack) return null;
+  const terms = new VersionTerms([...versions], stores);
+  const runs: (readonly number[])[] = [[]];
+  let isInDoubt = false;
+  for (const guesses of runs) {
+    const judge = new VersionJudge(terms, guesses);
+    const differs =
+      followVersions(instance, judge, (follow) => misuseUnder(marking, follow)) !== null;
+    if (judge.isRefused || judge.readsFixedTable || (differs && judge.dependence !== null))
+      return `${call.name} ${judge.dependence === "two-stores" ? TWO_STORES : DEPENDS}`;
+    isInDoubt ||= differs || judge.hasLostTrack;
+    runs.push(...judge.branches);
+  }
+  if (!isInDoubt && !terms.hasSentinel) return null;
 
   // A difference counts only if the functions as written show it too, and not just their copies.
-  const misuse = firstFound([...SAMPLE_RENAMINGS, marking], (rename) => misuseUnder(rename));
+  const samples = isInDoubt ? sampleRenamingsOf(instance, call.name, versions.size) : [];
+  const misuse = firstFound(samples, (rename) => misuseUnder(rename));
   if (misuse === null) unverified?.add(call.name);
   return misuse;
 };

@@ -5,18 +5,24 @@
  * A comparison is *decided* if its result is the same for all gaps. With versions a < b, the
  * comparisons `b - a > 0` and `a + 1 <= b` are decided, and `b - a === 20` is not.
  *
- * In the model's code, a term is represented by a *mark*: its value for certain huge, irregular
- * gaps. So it is an ordinary number to schemas and to `typeof`, and this table recognises it.
+ * In the model's code, a term is represented by a *mark*: a huge, irregular integer. So it is an
+ * ordinary number to schemas and to `typeof`, and this table recognises it.
  */
+import { getOrCreate } from "../../base/collections.ts";
 import { issuerOf, type Renaming } from "./renaming.ts";
 
 /** A constant, followed by the coefficient of each gap. Missing coefficients are 0. */
 type Term = readonly number[];
 
-/** No mark is smaller than this, so that it cannot be mistaken for a count or an index. */
-const MIN_MARK = 2 ** 16;
+/** The mark of every result that is no linear term, such as a remainder. It may be any number. */
+export const UNKNOWN = 2 ** 50 + 0x9e37_79b1;
 
-/** Maps versions to their marks. It reverses the order of the stores, which ranks never do. */
+/** A model may use a number above this for "later than every version", at the cost of an assumption. */
+export const MAX_VERSION = 2 ** 30;
+
+const SIGNS = [-1, 0, 1];
+
+/** Maps versions to their marks. A later store gets lower marks, although it has higher ranks. */
 export const markingOf =
   (stores: number): Renaming =>
   (version) =>
@@ -31,8 +37,11 @@ const sumOf = (left: Term, factor: number, right: Term): Term =>
   );
 
 export class VersionTerms {
+  /** Whether a comparison is decided only as long as no version exceeds `MAX_VERSION`. */
+  hasSentinel = false;
+  readonly #marks = new Map<string, number>();
   readonly #terms = new Map<unknown, Term>();
-  readonly #issuers = new Map<unknown, number>();
+  readonly #versions = new Set<unknown>();
 
   /** @param versions distinct versions, which `stores` stores have issued. */
   constructor(versions: readonly number[], stores: number) {
@@ -40,22 +49,28 @@ export class VersionTerms {
       const issuer = issuerOf(version, stores);
       const gaps = versions.map((other) => other <= version && issuerOf(other, stores) === issuer);
       const mark = markingOf(stores)(version);
-      this.#terms.set(mark, [0, ...gaps.map(Number)]);
-      this.#issuers.set(mark, issuer);
+      const term = [0, ...gaps.map(Number)];
+      this.#marks.set(term.join(), mark);
+      this.#terms.set(mark, term);
+      this.#versions.add(mark);
     }
   }
 
   isMark(value: unknown): boolean {
-    return typeof value === "number" && this.#terms.has(value);
+    return value === UNKNOWN || this.#terms.has(value);
   }
 
-  /** The store that has issued a version; undefined for any other number, even a computed mark. */
-  issuerOf(value: number): number | undefined {
-    return this.#issuers.get(value);
+  isComputed(value: unknown): boolean {
+    return this.isMark(value) && !this.isVersion(value);
+  }
+
+  isVersion(value: unknown): boolean {
+    return this.#versions.has(value);
   }
 
   /** Lists the signs that `left - right` may have. */
   signsOf(left: number, right: number): readonly number[] {
+    if (left === UNKNOWN || right === UNKNOWN) return [...SIGNS, NaN];
     // No run reaches such a version, so models may use these numbers for "later than all".
     if (![left, right].every((side) => Math.abs(side) < Number.MAX_SAFE_INTEGER))
       return [Math.sign(left - right)];
@@ -63,23 +78,32 @@ export class VersionTerms {
     const difference = sumOf(this.#termOf(left), -1, this.#termOf(right));
     const withLeastGaps = Math.sign(difference.reduce((sum, part) => sum + part));
     const reached = [withLeastGaps, ...difference.slice(1).filter(Boolean).map(Math.sign)];
-    return [-1, 0, 1].filter(
+    const signs = SIGNS.filter(
       (sign) => Math.min(...reached) <= sign && sign <= Math.max(...reached),
     );
+
+    const [constant, ...coefficients] = difference.map(Math.abs);
+    if (signs.length === 1 || constant! <= MAX_VERSION * Math.max(...coefficients)) return signs;
+    this.hasSentinel = true;
+    return [withLeastGaps];
   }
 
-  /** Notes `left + factor * right` as a mark. Returns false if it cannot be represented. */
-  add(left: number, factor: number, right: number): boolean {
-    const value = left + factor * right;
-    if (!Number.isFinite(left) || !Number.isFinite(right)) return true;
-    if (this.isMark(factor) || ![left, factor, right, value].every(Number.isSafeInteger))
-      return false;
+  /** Returns the mark of `left + factor * right`, or a plain number if the versions cancel out. */
+  add(left: number, factor: number, right: number): number {
+    if (left === UNKNOWN || right === UNKNOWN || this.isMark(factor)) return UNKNOWN;
+    if (!Number.isFinite(left) || !Number.isFinite(right)) return left + factor * right;
 
     const term = sumOf(this.#termOf(left), factor, this.#termOf(right));
-    if (!term.slice(1).some(Boolean)) return true;
-    const known = this.#terms.get(value) ?? term;
-    this.#terms.set(value, known);
-    return Math.abs(value) >= MIN_MARK && known.join() === term.join();
+    if (!term.every(Number.isSafeInteger)) return UNKNOWN;
+    if (!term.slice(1).some(Boolean)) return term[0]!;
+
+    // A store issues `version + 1`, which `misuse.ts` expects to be the version's mark plus 1.
+    const previous = this.#marks.get(term.with(0, term[0]! - 1).join());
+    const mark = getOrCreate(this.#marks, term.join(), () =>
+      this.isVersion(previous) ? previous! + 1 : UNKNOWN + this.#marks.size,
+    );
+    this.#terms.set(mark, term);
+    return mark;
   }
 
   #termOf(value: number): Term {

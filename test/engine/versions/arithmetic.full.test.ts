@@ -40,6 +40,21 @@ const helpers = {
     return version !== this.far;
   },
 };
+const memoised = (compute: (version: number) => boolean) => {
+  const cache = new Map<number, boolean>();
+  return (version: number): boolean => {
+    if (!cache.has(version)) cache.set(version, compute(version));
+    return cache.get(version)!;
+  };
+};
+const cachedIsIssued = memoised((version) => version > 0);
+const cachedIsNear = memoised(isNear);
+const boundDistance = distance.bind(null);
+const insist = (isTrue: boolean, message: string): true => {
+  if (!isTrue) throw new Error(message);
+  return true;
+};
+const SENTINEL = 2 ** 31;
 const coverage = { path: "model.ts", statementMap: {}, s: { 0: 0 } };
 
 class Token {
@@ -71,6 +86,9 @@ describe("a search with normalised versions", () => {
           .with({ b: P.when((version) => version >= a) }, () => true)
           .otherwise(() => false),
     ],
+    ["unused arithmetic", (a, b) => ({ shard: Math.sqrt(a % 7), isFine: a <= b }).isFine],
+    ["a comparison without effect", (a, b) => b - a > FAR || a <= b],
+    ["ballots that are made of versions", (a, b) => a * 1000 + 1 < b * 1000 + 2],
     ["coverage counters", (a, b) => (coverage.s[0]++, a <= b)],
     [
       "statements",
@@ -97,6 +115,14 @@ describe("a search with normalised versions", () => {
     ["the truth of a difference", (a, b) => (b - a - FAR ? 1 : 0)],
     ["the truth of a callback", (a) => [a].some((version) => version - FAR)],
     ["a remainder", (a) => a % FAR !== 0],
+    ["a quotient", (a) => !Number.isInteger(a / FAR)],
+    ["a rounded quotient", (a) => Math.floor(a / FAR) !== a / FAR],
+    ["a capped distance", (a, b) => Math.min(b - a, FAR) !== FAR],
+    ["two conditions", (a, b) => !(a > FAR && b - a === FAR)],
+    ["a distance beside a sentinel", (a, b) => b - Math.min(a, SENTINEL) !== FAR],
+    ["a cached comparison", (a) => cachedIsNear(a)],
+    ["a map", (a) => !new Map([[FAR, true]]).has(a)],
+    ["a remainder in JSON", (a) => JSON.stringify([a % FAR]) !== "[0]"],
     ["a method", (a) => helpers.isNear(a)],
     ["a helper as a callback", (a) => [a].every(isNear)],
     ["a forwarded call", (a) => isNear.call(helpers, a)],
@@ -136,6 +162,9 @@ describe("a search with normalised versions", () => {
     ["a string", (a) => `v${a}` !== "v4321"],
     ["JSON", (a) => JSON.stringify({ a }) !== '{"a":4321}'],
     ["a function without source", (a) => boundIsNear(a)],
+    ["a comparison with a sentinel", (a, b) => b < SENTINEL && Math.min(SENTINEL, a) === a],
+    ["a cache", (a) => cachedIsIssued(a)],
+    ["the message of an assertion", (a, b) => insist(a <= b, `went back by ${a - b}`)],
     ["a getter", (a) => new Token(a).isNear],
   ])("names its assumption if a version goes into %s", async (_, use) => {
     expect(await checked(use)).toMatchObject({
@@ -144,10 +173,12 @@ describe("a search with normalised versions", () => {
     });
   });
 
-  it("still tries some numbers where it loses track", async () => {
-    expect((await checked((a) => !String(a).endsWith("7"))).fallbacks).toMatchObject([
-      { reduction: "versions" },
-    ]);
+  it.each<[string, Use]>([
+    ["a digit", (a) => !String(a).endsWith("7")],
+    ["a number", (a) => `v${a}` !== "v211"],
+    ["a distance", (a, b) => boundDistance(a, b) !== 101],
+  ])("still finds %s by samples where it loses track", async (_, use) => {
+    expect((await checked(use)).fallbacks).toMatchObject([{ reduction: "versions" }]);
   });
 
   it("follows versions through updates, transactions, choices, facts and observations", async () => {
