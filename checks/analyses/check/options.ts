@@ -28,7 +28,7 @@ export interface InternalCheckOptions extends CheckOptions {
   readonly versions?: "normalised" | "real";
   readonly searchTuning?: SearchTuning;
   readonly earlyLivenessTuning?: EarlyLivenessTuning;
-  /** Set if the default cap on watch events is lifted: the most states of a search that exceeds it. */
+  /** Beyond this many states, a search is given up if it has more watch events than the default cap. */
   readonly maxUncappedStates?: number;
   /** The properties that the scenario leaves out. The report lists them as not checked. */
   readonly skip?: readonly string[];

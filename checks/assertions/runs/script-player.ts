@@ -194,7 +194,7 @@ export class ScriptPlayer {
   }
 
   /**
-   * Repeats steps until a state recurs, if only up to the numbers of its versions, as in a search.
+   * Repeats steps until a state recurs, perhaps with later versions in the same order.
    * Returns the number of steps before the cycle.
    */
   #repeatUntilClosed(takeSteps: () => void): number {

@@ -19,7 +19,7 @@ import {
 import controller from "../../models/language/store-controller.ts";
 import { db, endsOf } from "../../models/language/store-scripts.ts";
 
-/** A user writes 1, 2 and so on up to `last`, and may then repeat that write. A cache watches. */
+/** A user writes 1, 2 and so on up to `last`, and may then start again. A cache watches. */
 const following = (last: number, { repeats = false, lag = 99, scenario = {} } = {}): Model => {
   const state = S.Struct({ value: int(0, last) });
   const { model, observe, stores, to } = vocabulary({
@@ -27,7 +27,7 @@ const following = (last: number, { repeats = false, lag = 99, scenario = {} } = 
     stores: { store: { key: S.Literal("k"), value: int(0, last) } },
     roles: { user: { state, receives: { Start: {} } }, cache: { state } },
   });
-  const write = (value: number) => stores.store.write("k", Math.min(value, last));
+  const write = (value: number) => stores.store.write("k", value > last ? 1 : value);
   const values = observe({ user: ({ value }) => value, cache: ({ value }) => value });
   return model({
     name: "following",
@@ -72,6 +72,11 @@ describe("a finite model", () => {
     expect(report.property).toBe("near");
   });
 
+  it("keeps a violation beyond the cap if a limit stops the search that continues", async () => {
+    const options = { reduce: true, goOn: true, maxStates: 600 };
+    expect((await check(following(30, { lag: 8 }), options)).property).toBe("near");
+  });
+
   it("keeps a cap that its author has set", async () => {
     const report = await check(following(7, { scenario: { caps: { events: 6 } } }));
     expect(report).toMatchObject({ verdict: "vacuous", cutBy: ["caps.events"] });
@@ -94,6 +99,13 @@ it.for([false, true])("events that grow keep the cap, with reduce: %s", async (r
   expect(boundsOf(model, report)).toContain("at most 6 watch events in flight to a node");
   expect(adviceText(report).join()).toContain("caps.events");
   expect(adviceText(report).join()).not.toContain("latest");
+});
+
+it("a writer with a long cycle keeps the cap without an uncapped search", async () => {
+  // An uncapped search would find that the cache lags by more than 11.
+  const model = following(12, { repeats: true, lag: 11 });
+  const report = await check(model, { reduce: true, properties: ["near"] });
+  expect(report).toMatchObject({ stopped: null, cutBy: ["caps.events"] });
 });
 
 it("only the bounds that have pruned are named", async () => {

@@ -8,11 +8,14 @@ import { GrowthProbe } from "../diagnosis/probe.ts";
 import { MIN_TURNS } from "../diagnosis/quantities.ts";
 import type { CheckPlan } from "../plan.ts";
 import type { CheckContext } from "../task.ts";
+import { outrunsWatchers } from "./slow-watchers.ts";
 
 /** The steps of the interpreter that the search for such a cycle may take. */
 const PROBED_STEPS = 2_000;
 
 export const hasGrowingEvents = async ({ instance, options }: CheckPlan, context: CheckContext) => {
+  if (outrunsWatchers(new GrowthProbe(instance, options, true))) return true;
+
   const tags = eventTagsOf(instance.model);
   const finder = new PumpFinder(new GrowthProbe(instance, options, true), {
     steps: PROBED_STEPS,

@@ -20,6 +20,8 @@ type RunCheck = (plan: CheckPlan, context: CheckContext) => Promise<InstanceResu
 /** An uncapped search may store this many states, or `GROWTH` times as many as the capped search. */
 const MIN_STATES = 2 ** 18;
 const GROWTH = 4;
+/** The same limit for a search that precedes the capped search, and must leave it time to finish. */
+const TRIAL_STATES = 2 ** 10;
 
 export const checkLiftingEventCap = async (
   plan: CheckPlan,
@@ -29,22 +31,34 @@ export const checkLiftingEventCap = async (
   if (!hasDefaultEventCap(plan.instance) || plan.options.method === "lemmas")
     return run(plan, context);
 
-  // A checkpoint belongs to the capped search.
-  if (wantsPartialOrder(plan) && plan.observers.checkpoints === undefined) {
-    const uncapped = await tryUncapped(plan, MIN_STATES, context, run);
-    return uncapped === null || uncapped.stopped === "states" ? run(plan, context) : uncapped;
+  // Only the capped search writes and resumes checkpoints, so with checkpoints it always runs first.
+  const startsUncapped = wantsPartialOrder(plan) && plan.observers.checkpoints === undefined;
+  if (startsUncapped) {
+    const trial = await tryUncapped(plan, TRIAL_STATES, context, run);
+    if (trial !== null && (trial.verdict === "violated" || !isTooLarge(trial))) return trial;
   }
 
   const capped = await run(plan, context);
-  const isSettled = capped.verdict === "violated" && plan.options.goOn !== true;
-  if (isSettled || capped.stopped !== null || !capped.cutBy?.includes("caps.events")) return capped;
+  const isViolated = capped.verdict === "violated";
+  const mayGoOn = capped.stopped === null || (startsUncapped && isTooLarge(capped));
+  const isSettled = isViolated && plan.options.goOn !== true;
+  if (isSettled || !mayGoOn || !capped.cutBy?.includes("caps.events")) return capped;
 
   const maxStates = Math.max(MIN_STATES, GROWTH * capped.states);
-  const uncapped = await tryUncapped(plan, maxStates, context, run);
-  return uncapped === null || uncapped.verdict === "budget-exceeded"
-    ? { ...capped, seconds: context.deadline.elapsedSeconds }
-    : uncapped;
+  let uncapped = await tryUncapped(plan, maxStates, context, run);
+  // A search that continues after violations may have been given up after it had found one.
+  if (uncapped === null && plan.options.goOn === true && !isViolated) {
+    const options = { ...plan.options, goOn: false };
+    uncapped = await tryUncapped({ ...plan, options }, maxStates, context, run);
+  }
+
+  if (uncapped?.stopped === null || (uncapped?.verdict === "violated" && !isViolated))
+    return uncapped;
+  return { ...capped, seconds: context.deadline.elapsedSeconds };
 };
+
+const isTooLarge = ({ stopped }: InstanceResult): boolean =>
+  stopped === "states" || stopped === "depth" || stopped === "memory";
 
 /** Returns null if events grow without bound, or exceed the cap in a search of over `maxStates`. */
 const tryUncapped = async (

@@ -248,7 +248,7 @@ interface Conditions {
 
 const CONDITIONS: Readonly<Record<Urgent, Conditions>> = {
   deadMessages: {
-    // An open watch, and a request that repeats one, may have no effect except under a fault.
+    // `BreakWatch` and a repeated `Watch` look dead, since only their faults have an effect.
     concerns: ({ obsolete, isFaultOnly, call, tag }) =>
       obsolete === null && !isFaultOnly && !(call?.isRequest && tag === "Watch"),
     obstacle: ({ instance, node, message: { tag, network, delay, call }, terminal, ofNode }) => {
