@@ -43,9 +43,12 @@ export class VersionJudge {
     this.#guesses = [...guesses];
   }
 
-  /** Whether the finished run has looked a version up in a table, and has not cached anything there. */
-  get readsFixedTable(): boolean {
-    return this.#lookups.some((hasKey) => !hasKey());
+  /**
+   * Whether the finished run has looked a version up in a table that is no cache, or has skipped a
+   * comparison that it was to guess, because a helper remembers the result of an earlier run.
+   */
+  get isIncomplete(): boolean {
+    return this.#lookups.some((hasKey) => !hasKey()) || this.#usedGuesses < this.#guesses.length;
   }
 
   refuse(): never {
@@ -112,7 +115,7 @@ export class VersionJudge {
     if (others.length === 0) return first!;
 
     this.#noteDependence(left, right);
-    if (this.#usedGuesses === MAX_GUESSES) this.refuse();
+    if (this.#usedGuesses === MAX_GUESSES || this.hasLostTrack) this.refuse();
     if (this.#usedGuesses === this.#guesses.length) {
       this.branches.push(...others.map((sign) => [...this.#guesses, sign]));
       this.#guesses.push(first!);
@@ -172,6 +175,7 @@ export class VersionJudge {
 
   /** Returns the mark for a result of which nothing is known. */
   unknown(): number {
+    if (this.hasLostTrack) this.refuse();
     this.dependence ??= "number";
     return UNKNOWN;
   }

@@ -75,7 +75,7 @@ export const findVersionMisuse = (
     const judge = new VersionJudge(terms, guesses);
     const differs =
       followVersions(instance, judge, (follow) => misuseUnder(marking, follow)) !== null;
-    if (judge.isRefused || judge.readsFixedTable || (differs && judge.dependence !== null))
+    if (judge.isRefused || judge.isIncomplete || (differs && judge.dependence !== null))
       return `${call.name} ${judge.dependence === "two-stores" ? TWO_STORES : DEPENDS}`;
     isInDoubt ||= differs || judge.hasLostTrack;
     runs.push(...judge.branches);

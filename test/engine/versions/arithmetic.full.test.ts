@@ -49,6 +49,8 @@ const memoised = (compute: (version: number) => boolean) => {
 };
 const cachedIsIssued = memoised((version) => version > 0);
 const cachedIsNear = memoised(isNear);
+const byText: Record<string, boolean> = {};
+const latest = { version: 0, isNear: true };
 const boundDistance = distance.bind(null);
 const insist = (isTrue: boolean, message: string): true => {
   if (!isTrue) throw new Error(message);
@@ -121,6 +123,13 @@ describe("a search with normalised versions", () => {
     ["two conditions", (a, b) => !(a > FAR && b - a === FAR)],
     ["a distance beside a sentinel", (a, b) => b - Math.min(a, SENTINEL) !== FAR],
     ["a cached comparison", (a) => cachedIsNear(a)],
+    ["a comparison that is cached by a string", (a) => (byText[`v${a}`] ??= isNear(a))],
+    [
+      "a comparison whose last result is kept",
+      (a) =>
+        (latest.version === a ? latest : Object.assign(latest, { version: a, isNear: isNear(a) }))
+          .isNear,
+    ],
     ["a map", (a) => !new Map([[FAR, true]]).has(a)],
     ["a remainder in JSON", (a) => JSON.stringify([a % FAR]) !== "[0]"],
     ["a method", (a) => helpers.isNear(a)],
