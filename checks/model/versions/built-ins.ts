@@ -6,7 +6,7 @@ import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
 import type { AnyFunction } from "../functions/syntax/hooked-copy.ts";
 import type { VersionJudge } from "./judge.ts";
-import { UNKNOWN } from "./terms.ts";
+import { UNKNOWN_MARK } from "./terms.ts";
 
 interface BuiltInCall {
   readonly judge: VersionJudge;
@@ -104,7 +104,7 @@ const dropsSign = calculates((judge, [value]) =>
 );
 
 const classifiesNumber: Entry = ({ judge, values: [value] }) => {
-  if (value === UNKNOWN) judge.refuse();
+  if (value === UNKNOWN_MARK) judge.refuse();
 };
 
 const buildsRecord: Entry = ({ judge, values }) => {

@@ -6,7 +6,7 @@
 import { distinctBy } from "../../base/collections.ts";
 import { InvalidModel } from "../../base/errors.ts";
 import { type AnyFunction, isHooked } from "../functions/syntax/hooked-copy.ts";
-import { UNKNOWN, type VersionTerms } from "./terms.ts";
+import { UNKNOWN_MARK, type VersionTerms } from "./terms.ts";
 
 /** Ends a call early. It is created only once, since capturing a stack trace is slow. */
 const ABORTED = new InvalidModel("the number of a version is not known", { rule: "version" });
@@ -177,15 +177,15 @@ export class VersionJudge {
   unknown(): number {
     if (this.hasLostTrack) this.refuse();
     this.dependence ??= "number";
-    return UNKNOWN;
+    return UNKNOWN_MARK;
   }
 
   #calculate(operator: string, a: number, b: number): number {
     const { terms } = this;
-    let result = UNKNOWN;
+    let result = UNKNOWN_MARK;
     if (operator === "+" || operator === "-") result = terms.add(a, operator === "+" ? 1 : -1, b);
     if (operator === "*") result = terms.isMark(a) ? terms.add(0, b, a) : terms.add(0, a, b);
-    return result === UNKNOWN ? this.unknown() : result;
+    return result === UNKNOWN_MARK ? this.unknown() : result;
   }
 
   /** Whether two values are equal for some numbers of the versions, but not for all. */

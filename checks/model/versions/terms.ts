@@ -15,7 +15,7 @@ import { issuerOf, type Renaming } from "./renaming.ts";
 type Term = readonly number[];
 
 /** The mark of every result that is no linear term, such as a remainder. It may be any number. */
-export const UNKNOWN = 2 ** 50 + 0x9e37_79b1;
+export const UNKNOWN_MARK = 2 ** 50 + 0x9e37_79b1;
 
 /** A model may use a number above this for "later than every version", at the cost of an assumption. */
 export const MAX_VERSION = 2 ** 30;
@@ -57,7 +57,7 @@ export class VersionTerms {
   }
 
   isMark(value: unknown): boolean {
-    return value === UNKNOWN || this.#terms.has(value);
+    return value === UNKNOWN_MARK || this.#terms.has(value);
   }
 
   isComputed(value: unknown): boolean {
@@ -70,7 +70,7 @@ export class VersionTerms {
 
   /** Lists the signs that `left - right` may have. */
   signsOf(left: number, right: number): readonly number[] {
-    if (left === UNKNOWN || right === UNKNOWN) return [...SIGNS, NaN];
+    if (left === UNKNOWN_MARK || right === UNKNOWN_MARK) return [...SIGNS, NaN];
     // No run reaches such a version, so models may use these numbers for "later than all".
     if (![left, right].every((side) => Math.abs(side) < Number.MAX_SAFE_INTEGER))
       return [Math.sign(left - right)];
@@ -90,17 +90,17 @@ export class VersionTerms {
 
   /** Returns the mark of `left + factor * right`, or a plain number if the versions cancel out. */
   add(left: number, factor: number, right: number): number {
-    if (left === UNKNOWN || right === UNKNOWN || this.isMark(factor)) return UNKNOWN;
+    if (left === UNKNOWN_MARK || right === UNKNOWN_MARK || this.isMark(factor)) return UNKNOWN_MARK;
     if (!Number.isFinite(left) || !Number.isFinite(right)) return left + factor * right;
 
     const term = sumOf(this.#termOf(left), factor, this.#termOf(right));
-    if (!term.every(Number.isSafeInteger)) return UNKNOWN;
+    if (!term.every(Number.isSafeInteger)) return UNKNOWN_MARK;
     if (!term.slice(1).some(Boolean)) return term[0]!;
 
     // A store issues `version + 1`, which `misuse.ts` expects to be the version's mark plus 1.
     const previous = this.#marks.get(term.with(0, term[0]! - 1).join());
     const mark = getOrCreate(this.#marks, term.join(), () =>
-      this.isVersion(previous) ? previous! + 1 : UNKNOWN + this.#marks.size,
+      this.isVersion(previous) ? previous! + 1 : UNKNOWN_MARK + this.#marks.size,
     );
     this.#terms.set(mark, term);
     return mark;
