@@ -18,7 +18,7 @@ export interface StoreContext extends Context {
   readonly isSameValue: (stored: unknown, expected: unknown) => boolean;
 }
 
-/** The fault of one operation. It has one of these fields. */
+/** The fault of one operation. It has one of these fields, or `brokenWatch` with `compaction`. */
 export interface StoreFault {
   /** When the operation takes effect, although its reply is lost. */
   readonly lostReply?: "now" | "later" | "never";

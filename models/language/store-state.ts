@@ -158,8 +158,17 @@ export const commit = (
     next = withOlder(withEntry(next, key, { value, version }), key, before, retention.entries);
   }
   if (retention.commits === 0) return [next, made];
-  return [{ ...next, "~log": lastOf([...(state["~log"] ?? []), made], retention.commits) }, made];
+
+  const { "~log": log = [] } = state;
+  const extended = isCompacting(state)
+    ? [...log.slice(0, -1), { ...log.at(-1)!, changes }]
+    : [...log, made];
+  return [{ ...next, "~log": lastOf(extended, retention.commits) }, made];
 };
+
+/** Whether a compaction will remove the next commit. The log then ends with an entry without changes. */
+export const isCompacting = (state: StoreState): boolean =>
+  state["~log"]?.at(-1)?.changes.length === 0;
 
 const withOlder = (state: StoreState, key: unknown, before: Entry, kept: number): StoreState => {
   if (kept === 0 || equal(before, entryOf(state, key))) return state;

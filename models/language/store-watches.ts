@@ -21,7 +21,14 @@ import {
   type StoreContext,
   type StoreSend,
 } from "./store-replies.ts";
-import { type Commit, lastOf, type StoreState, type Watch, type Watcher } from "./store-state.ts";
+import {
+  type Commit,
+  isCompacting,
+  lastOf,
+  type StoreState,
+  type Watch,
+  type Watcher,
+} from "./store-state.ts";
 
 /** How many commits the store keeps for watches. Without a watcher or revisions it needs none. */
 export const historyOf = (server: Server): number => {
@@ -191,16 +198,30 @@ const unwatchRule: ServingRule<WatchRequest> = (state, { from, prefix }, _, __, 
   return { state: withWatches(state, others), sends: [] };
 };
 
+/**
+ * Compacts the history up to and including the next commit. An expiry is no request, so it cannot
+ * have the fault of `withCompaction`: the break before it has that fault instead.
+ */
+const compactingNext = (state: StoreState, context: StoreContext): StoreState => {
+  if (isCompacting(state)) return state;
+  const log = compacted(state, context, 0)["~log"]!;
+  return { ...state, "~log": [...log, { previous: state.revision!, changes: [] }] };
+};
+
 const breakRule =
   (server: Server): ServingRule<Watcher> =>
-  (state, { client, prefix }, context, { brokenWatch } = {}) => {
+  (state, { client, prefix }, context, { brokenWatch, compaction } = {}) => {
     const watcher = definedFields({ client, prefix });
     const watch = watchesOf(state).find((one) => isOf(one, watcher));
     if (brokenWatch === undefined || watch === undefined) return null;
+    const mayExpire = [...(state.expiring ?? [])].some((key) => hasPrefix(key, prefix));
+    if (compaction !== undefined && !mayExpire) return null;
+
+    const next = compaction === undefined ? state : compactingNext(state, context);
     const others = watchesOf(state).filter((one) => one !== watch);
     const breakable = remove(state["~breakable"] ?? empty, watcher);
     return {
-      state: { ...withWatches(state, others), "~breakable": breakable },
+      state: { ...withWatches(next, others), "~breakable": breakable },
       sends: [tell(server, context, watch, "WatchBroken")],
     };
   };

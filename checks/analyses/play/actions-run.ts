@@ -264,8 +264,9 @@ const headOf = (interpreter: Interpreter, action: Action): string => {
     const afterRestart = restarts === undefined ? "" : `, after restart ${restarts}`;
     const copy = restarts === SURPLUS ? ", surplus" : afterRestart;
     const fault = storeFaultOf(interpreter, action);
-    if (fault?.brokenWatch) return `break ${watchText(payload)} at ${node}`;
     const faultSuffix = fault === undefined ? "" : `, ${storeFaultName(fault)}`;
+    if (fault?.brokenWatch)
+      return `break ${watchText(payload)} at ${node}${"compaction" in fault ? faultSuffix : ""}`;
     return `${verb} ${event()} from ${from} to ${node}${copy}${lateness}${faultSuffix}`;
   }
   if (kind === "timer" || kind === "request" || isFaultOn(kind, "timer"))

@@ -99,6 +99,7 @@ export const selectsStep = (written: ScriptStep, full: ScriptStep): boolean => {
   };
   return (
     agreesWith(ordered, full) &&
+    isCompaction(written) === isCompaction(full) &&
     (["storeFault", "crashAfterSending", "interrupted"] as const).every(
       (fault) => (written[fault] === undefined) === (full[fault] === undefined),
     ) &&
@@ -186,3 +187,5 @@ const resultOf = (interpreter: Interpreter, world: GlobalState, action: Action):
   const sent = sentPatternsOf(interpreter, sends);
   return action.kind === "restart" ? { state, sends: sent } : { crashAfterSending: sent };
 };
+
+const isCompaction = ({ storeFault = {} }: ScriptStep): boolean => "compaction" in storeFault;

@@ -118,6 +118,8 @@ const faultsOfClusters = (
   const kept = isWatched && compare !== "value" ? Math.min(history, MAX_COMPACTIONS) : 0;
   const compactions = range(kept).map((compaction) => ({ compaction }));
 
+  if (tag === BREAK_WATCH && kept > 0 && store.expiring !== undefined)
+    return [{ brokenWatch: true, compaction: 0 }];
   if (tag === "Watch" && isWatched)
     return [...lags("staleRead"), ...lags("staleList"), ...compactions];
   return [

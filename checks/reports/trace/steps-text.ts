@@ -165,7 +165,8 @@ const eventPhrase = (step: Step, textOf: typeof messageText): string => {
   const withSender = `${content} from${NO_BREAK_SPACE}${from ?? "nobody"}${aged}${late}`;
   const others = partners.map(({ node }) => node).join(", ");
 
-  if (step.storeFault?.brokenWatch) return `breaks ${watchText(message!.payload)}`;
+  if (step.storeFault?.brokenWatch)
+    return `breaks ${watchText(message!.payload)}${storeRemark(step)}`;
   if (isFaultAction(action))
     return faultStep(action).sentence(stepWordsOf(step, content, withSender));
   return match(action)
@@ -192,7 +193,9 @@ export const storeRemark = ({ storeFault, outdated, message }: Step): string => 
   if (message?.restarts === SURPLUS && storeFault === undefined)
     return outdated ? " (a duplicate, which it ignores)" : " (a duplicate, whose reply is ignored)";
   if (outdated) return " (a reply to a request before its restart)";
-  if (storeFault === undefined || storeFault.brokenWatch) return "";
+  if (storeFault === undefined) return "";
+  if (storeFault.brokenWatch)
+    return storeFault.compaction === undefined ? "" : " (a compaction will remove the next change)";
   const { lostReply, staleRead = 0, staleList, pagedList, compaction } = storeFault;
   const isWatch = message!.tag === "Watch";
   if (compaction !== undefined)

@@ -77,6 +77,56 @@ describe("a compaction", () => {
   );
 });
 
+describe("a compaction of an expiry", () => {
+  const Key = S.Literal("k");
+  const { model, observe, stores } = vocabulary({
+    parameters: S.Struct({}),
+    stores: { api: { key: Key, value: S.Boolean, expiring: Key } },
+    roles: { client: { state: S.Struct({ isHeld: S.Boolean, revision: StoreVersion }) } },
+  });
+  const { api } = stores;
+  const held = observe({ client: ({ isHeld }) => isHeld });
+
+  it.for([
+    [false, {}],
+    [true, {}],
+    [true, { staleList: 1 }],
+  ] as const)("is survived only by a new listing: %s, with %o", async ([listsAgain, faults]) => {
+    const standby = model({
+      name: "standby",
+      source: "a test",
+      population: () => ({ client: 1 }),
+      initial: {
+        api: () => [],
+        client: () => [
+          become(
+            { isHeld: false, revision: 0 },
+            api.watch(),
+            api.write("k", true, { expires: true }),
+          ),
+        ],
+      },
+      rules: {
+        client: {
+          ApiWritten: (node) => become(node),
+          ApiListed: (_, { values, revision }) =>
+            become({ isHeld: values.has("k"), revision }, api.watch({ after: revision })),
+          ApiChanged: (_, { changes: [{ value = false }], revision }) =>
+            become({ isHeld: value, revision }),
+          ApiWatchBroken: (node) =>
+            become(
+              node,
+              listsAgain || !node.isHeld ? api.list() : api.watch({ after: node.revision }),
+            ),
+        },
+      },
+      properties: { freed: eventuallyAlways(held, ({ client }) => !client[0]) },
+      scenarios: { only: { parameters: {}, faults: { brokenWatch: 1, ...faults } } },
+    });
+    expect((await check(standby)).verdict).toBe(listsAgain ? HOLDS : "violated");
+  });
+});
+
 describe("a lagging member", () => {
   const writes = [1, 2, 3].map((value) => db.write("a", value));
   const lastOf = async (
