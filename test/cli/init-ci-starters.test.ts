@@ -72,6 +72,11 @@ it.for<[string, object, string]>([
   expect(await commandsForApp({ scripts, devDependencies: { [runner]: "*" } })).toEqual([command]);
 });
 
+it("a Next.js application is built before its race test", async () => {
+  const manifest = { scripts: { start: "next start" }, dependencies: { next: "*" } };
+  expect(await commandsForApp(manifest)).toEqual(["npx next build", "npm run test:races"]);
+});
+
 it("the race test runs by its path if Vitest's configuration may exclude it", async () => {
   const commands = await commandsForApp(
     { devDependencies: { vitest: "*" } },

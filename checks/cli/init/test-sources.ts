@@ -22,6 +22,8 @@ export interface TestSources {
   readonly untestedWorlds: readonly string[];
   /** The Debian packages of the real servers that the project's simulations start. */
   readonly serverPackages: readonly string[];
+  /** Whether a simulation starts an application with `w.app`. */
+  readonly startsApp: boolean;
 }
 
 /** Maps a server's Debian package to the call by which a simulation starts that server. */
@@ -67,6 +69,7 @@ export const testSourcesIn = (root: string): TestSources => {
     serverPackages: Object.entries(SERVERS)
       .filter(([, call]) => importers.some(({ text }) => call.test(text)))
       .map(([name]) => name),
+    startsApp: importers.some(({ text }) => text.includes(".app(")),
   };
 };
 

@@ -38,7 +38,7 @@ interface Job {
 export const workflowOf = async (name: string, project: Project): Promise<ProjectAddition> => {
   const { root, declares, manager } = project;
   const models = (await findModelFiles()).map((file) => pathFrom(root, file));
-  const { tests, untestedWorlds: worlds, serverPackages } = testSourcesIn(root);
+  const { tests, untestedWorlds: worlds, serverPackages, startsApp } = testSourcesIn(root);
   if (models.length === 0 && worlds.length === 0 && tests.length === 0)
     throw new UsageError(
       "there is no model in the folder models, and no world or test that imports strategos; " +
@@ -50,6 +50,8 @@ export const workflowOf = async (name: string, project: Project): Promise<Projec
     ...models.map((file) =>
       commandLine("check", "--all", file, "--cache", CACHE_FOLDER, "--format", "github"),
     ),
+    // The simulator runs the output of Next.js's compiler.
+    ...(startsApp && declares("next") ? ["npx next build"] : []),
     ...worlds.map((file) => commandLine("simulate", file)),
     // Strategos and Vitest ignore types, so only `tsc` finds type errors in an adapter.
     ...(declares("typescript") && existsSync(join(root, "tsconfig.json"))
