@@ -47,9 +47,17 @@ export const RACES: readonly Mutant[] = [
   {
     name: "count-in-a-text-is-taken-for-an-id",
     class: "unsound verdict",
-    file: "checks/sim/serial/embedded-ids.ts",
-    find: "overwritten.has(column)",
-    replace: "false",
+    file: "checks/sim/serial/oracle.ts",
+    find: "!orders.needsLargeIds",
+    replace: "true",
+    tests: SERVICES,
+  },
+  {
+    name: "partial-refund-undoes-a-charge",
+    class: "unsound verdict",
+    file: "checks/sim/serial/calls.ts",
+    find: "!isAmount(name)",
+    replace: "true",
     tests: SERVICES,
   },
   {

@@ -10,8 +10,10 @@ import { connectDriver } from "../postgres/backend-pool.ts";
 import type { Backend } from "../postgres/backend.ts";
 import type { MigrationTarget } from "../postgres/migration.ts";
 import { hidePoints } from "../postgres/point-messages.ts";
+import { timeCandidatesInCopy } from "../postgres/relative-times.ts";
 import { splitStatements } from "../postgres/tokens.ts";
 import {
+  bindFields,
   encodeMessages,
   int32,
   isErrorMessage,
@@ -156,6 +158,9 @@ const openBackend = async ({ server }: MigrationTarget, { connection, parameters
 
 const translate = async (target: MigrationTarget, message: PgMessage): Promise<PgMessage> => {
   const fields = new MessageFields(message);
+  if (message.type === "d")
+    target.nameTimes(timeCandidatesInCopy(message.body.toString()), "a migration");
+  if (message.type === "B") target.nameTimes(bindFields(fields).values.map(String), "a migration");
   if (message.type === "P")
     return pgMessage("P", fields.text(), await target.translate(fields.text()), fields.bytes());
   if (message.type !== "Q") return message;

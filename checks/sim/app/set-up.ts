@@ -115,7 +115,8 @@ export class SetUp {
       return;
     }
 
-    // A run that has come to a halt after a crash is no violation, unless a running replica hangs.
+    // A replica that the search has crashed and never restarts cannot listen, which is no bug.
+    // It is one if a replica that is still running does not listen.
     const hasHalted = run.queue.pending.every(
       (event) => event.isCancelled || event.incarnation?.isAlive === false,
     );

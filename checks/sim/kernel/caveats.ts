@@ -148,8 +148,10 @@ const ASSUMPTIONS = {
   "visible-external-race": ({ bodies, hosts }: { bodies: boolean } & Texts<"hosts">) =>
     `a race would show in status codes${bodies ? ", bodies" : ""} or PostgreSQL's tables, or at ${listed(hosts, "or")}`,
   "harmless-call": ({ endpoint }: Text<"endpoint">) => `${endpoint} changes nothing that matters`,
+  "undoing-call": ({ endpoint }: Text<"endpoint">) =>
+    `${endpoint} fully undoes the call whose id it names`,
   "idempotent-calls": () =>
-    "outside services honour idempotency keys, a repeated PUT, PATCH or DELETE and a rejected call change nothing, and their numbered ids and the headers and order of calls do not matter",
+    "outside services honour idempotency keys, a repeated PUT, PATCH or DELETE and a rejected call change nothing, and their numbered ids and the headers, batching and order of calls do not matter",
   "unordered-redis": () =>
     "Redis's expiry times, published messages, consumer groups and order of items do not matter",
   "external-after-fault": () =>
@@ -160,6 +162,10 @@ const ASSUMPTIONS = {
     `what is written to ${part} even without a request does not matter`,
   "ignored-servers": ({ servers }: Texts<"servers">) =>
     `the data in ${listed(servers)} does not matter`,
+  "imitated-redis": ({ host }: Text<"host">) => [
+    `the data in ${host}, an imitation of Redis, does not matter`,
+    "to compare it, use `w.redis()`",
+  ],
   "ignored-columns": ({ columns }: Texts<"columns">) =>
     `the values of ${listed(columns)} do not matter`,
   "renamed-ids": () => "rows that differ only in generated ids are interchangeable",

@@ -25,6 +25,7 @@ import { CREATE_POINT_FUNCTIONS } from "./point-functions.ts";
 import { isRelativeTime } from "./relative-times.ts";
 import { readBypassedTables, RowSecurityAssumption } from "./row-security.ts";
 import { SchemaLoader } from "./schema-loader.ts";
+import { controlConnections } from "./sequences.ts";
 import { createGuardSql } from "./shared-catalogs.ts";
 import { analyseStatement, type Statement } from "./statement.ts";
 import { TimeResolver } from "./time-resolver.ts";
@@ -166,6 +167,7 @@ export class ScratchDatabase {
         await migrate({
           server: this.server,
           load: (script) => schema.load([script]),
+          nameTimes: (values, text) => schema.nameTimes(values, text),
           translate: (text) =>
             (latest = latest.then(async () => (await this.#analyseSchema(text)).sql)),
         });
@@ -193,6 +195,7 @@ export class ScratchDatabase {
       host.assume({ kind: "one-session", server: host.name }, "pass");
 
     await this.#undoRun();
+    controlConnections.set(host, this.control);
     if (this.#simulatedIds.transactions) await this.command(RESTART_IDS, [ID_ORIGINS.run]);
     if (this.#isAdvancing !== host.advancesClockReadings)
       await this.#setAdvancing(host.advancesClockReadings);

@@ -11,6 +11,8 @@ export interface MigrationTarget {
    * @throws if it has effects outside the scratch database.
    */
   readonly translate: (statement: string) => Promise<string>;
+  /** Names those values in the verdict that may be relative times. `text` says where they occur. */
+  readonly nameTimes: (values: readonly string[], text: string) => void;
 }
 
 /** It is called whenever the database is created, and must have the same effect each time. */

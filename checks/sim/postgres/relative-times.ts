@@ -26,6 +26,10 @@ export const relativeTimesIn = (tokens: readonly SqlToken[]) =>
     return value !== null && isRelativeTime(value) ? { token, at, value } : [];
   });
 
+/** Splits the rows of a `COPY` at the usual delimiters. Returns nothing if no field can be a time. */
+export const timeCandidatesInCopy = (rows: string): readonly string[] =>
+  RELATIVE_WORD.test(rows) ? [...new Set(rows.split(/[\t\r\n,;|]/))] : [];
+
 export const TIME_TYPE = "(?:date|time(?:stamp)?(?:tz)?|(?:date|ts|tstz)(?:multi)?range)";
 
 const CAST = String.raw`(?:pg_catalog \. )?${TIME_TYPE}(?: |$)`;

@@ -4,6 +4,8 @@ import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { Backend } from "./backend.ts";
 import type { DatabaseServer } from "./cluster.ts";
 import { parseSqlNodes } from "./parser.ts";
+import { sqlLabel } from "./labels.ts";
+import { isRelativeTime, timeCandidatesInCopy } from "./relative-times.ts";
 import { readScript, type ScriptStatement } from "./script.ts";
 import { COMMIT_GUARD } from "./shared-catalogs.ts";
 import { isControl, type Statement } from "./statement.ts";
@@ -29,7 +31,7 @@ const rolesIn = (sql: string): string[] =>
   (parseSqlNodes(sql) ?? []).flatMap((node) => (node as RoleSpec).rolename ?? []);
 
 export class SchemaLoader {
-  /** What the verdict must assume about the roles that the scripts use but do not create. */
+  /** What the verdict must assume about relative times, and roles that the scripts do not create. */
   readonly assumptions: WorldAssumption[] = [];
   readonly #server: DatabaseServer;
   readonly #backend: Backend;
@@ -60,6 +62,16 @@ export class SchemaLoader {
     }
   }
 
+  /** Names the values of a statement for which the server may read its real clock, such as `now`. */
+  nameTimes(values: readonly string[], text: string): void {
+    for (const value of values.filter(isRelativeTime))
+      this.assumptions.push({
+        kind: "uncontrolled-sql",
+        name: `'${value}'`,
+        statement: sqlLabel(text),
+      });
+  }
+
   async #run({ sql, rows, followsDump }: ScriptStatement): Promise<void> {
     if (followsDump) await this.#undoDumpSettings();
     if (sql.startsWith("\\"))
@@ -68,6 +80,7 @@ export class SchemaLoader {
     const statement = await this.#analyse(sql);
     if (!(await this.#provideRoles(statement))) return;
 
+    this.nameTimes(timeCandidatesInCopy(rows ?? ""), statement.text);
     if (rows !== null) await this.#server.copyIn(this.#backend, statement.sql, rows);
     else if (this.#server.kind === "named" && (statement.commits || !isControl(statement)))
       await this.#backend.runTogether(withCommitGuard(statement));

@@ -1,6 +1,6 @@
 /** Applies `time-resolver.ts` to the messages of one session, in that session's time zone. */
 import type { ScratchDatabase } from "./database.ts";
-import { RELATIVE_WORD } from "./relative-times.ts";
+import { RELATIVE_WORD, timeCandidatesInCopy } from "./relative-times.ts";
 import { bindFields, MessageFields, pgMessage, type PgMessage } from "./wire.ts";
 
 export class SessionTimes {
@@ -27,6 +27,10 @@ export class SessionTimes {
    * @param text how the verdict quotes the statement, if the messages execute one.
    */
   async resolve(messages: readonly PgMessage[], now: number, text?: string): Promise<PgMessage[]> {
+    const rows = messages.flatMap(({ type, body }) => (type === "d" ? body.toString() : []));
+    if (rows.length > 0)
+      this.#database.nameTimes(timeCandidatesInCopy(rows.join("")), text ?? "COPY");
+
     const resolved: PgMessage[] = [];
     for (const message of messages) {
       const { type, body } = message;

@@ -50,6 +50,8 @@ export interface Subject {
   readonly explained?: string;
   /** The requests of `w.races` that a run sends, unless its schedule names others. */
   readonly trial?: RaceTrial | undefined;
+  /** Whether PostgreSQL's sequences skip values before the requests of `w.races`. */
+  readonly skipsIds?: boolean;
 }
 
 /**
@@ -117,7 +119,8 @@ export const play: typeof playUnjudged = async (subject, schedule, strategyOf, m
     async (trial, seed) =>
       (await playUnjudged(subject, { seed, trial }, () => FAULT_FREE)).stage.races?.watched ?? null,
   );
-  // Only the first run of some requests, whose strategy has no state, can have missed their late work.
+  // The first run of a pair ends before its late work is known, and is then repeated with the wait.
+  // Its strategy can be used twice, since it is fault-free or a replay.
   if (wait !== sender.lateWait) return play(subject, schedule, strategyOf, mode);
   return isSerialTrial(sender.trial) ? result : judgeRace(subject, result);
 };
@@ -170,8 +173,10 @@ const playUnjudged = async (
       scheduler = new Scheduler(run, monitorOf(stage), settings);
       enter(stage.observer);
       stage.setUp();
-      if (stage.races !== null)
+      if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
+        stage.races.skipsIds = subject.skipsIds === true;
+      }
       recording?.trackRequests();
       return true;
     });
@@ -233,6 +238,11 @@ const judgeRace = async (subject: Subject, result: RunResult): Promise<RunResult
       if (!hasFailed(serial)) return serial.stage.races!.outcome;
       failedSerial = serial;
       return null;
+    },
+    runWithLargeIds: async (trial) => {
+      const skipping = { ...subject, skipsIds: true };
+      return (await playUnjudged(skipping, { seed: 1, trial }, () => FAULT_FREE)).stage.races!
+        .outcome;
     },
     reseed: async (seed) => {
       const strategyOf = () => replayStrategy(schedule.deviations);

@@ -5,6 +5,7 @@ import type { WorldReport } from "../../results/world-report.ts";
 import { serviceLogOf } from "../app/service.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
+import { imitatedRedisHostsOf } from "../redis/imitation/hosts.ts";
 import { trialText } from "../serial/trials.ts";
 import type { RunCounts } from "./counts.ts";
 import type { RunResult } from "./play.ts";
@@ -55,6 +56,7 @@ export const raceAssumptions = (
     redisServers.length > 0 && { kind: "unordered-redis" },
     hosts.length > 0 && faults.size > 0 && { kind: "external-after-fault" },
     others.length > 0 && { kind: "ignored-servers", servers: others.map(({ name }) => name) },
+    ...[...imitatedRedisHostsOf(run)].map((host) => ({ kind: "imitated-redis", host }) as const),
     races.ignored.length > 0 && { kind: "ignored-columns", columns: races.ignored },
     races.renamed.length > 0 && { kind: "renamed-ids" },
     pairs.length > 0 &&

@@ -2,7 +2,7 @@
 import { serviceLogOf } from "../app/service.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { Run } from "../kernel/interfaces.ts";
-import { readEndpointsOf } from "./calls.ts";
+import { readEndpointsOf, undoingEndpointsOf } from "./calls.ts";
 import type { RaceJudgement } from "./oracle.ts";
 
 export const assumptionsOfJudgement = (
@@ -10,11 +10,12 @@ export const assumptionsOfJudgement = (
   run: Run,
 ): readonly WorldAssumption[] => {
   if (orders === null || doubt !== null) return [];
-  const endpoints = readEndpointsOf(serviceLogOf(run).calls);
+  const { calls } = serviceLogOf(run);
   return [
     ...orders.refused.map((request) => ({ kind: "always-refused", request }) as const),
     ...orders.background.jobParts.map((part) => ({ kind: "scheduled-writes", part }) as const),
     ...[...orders.background.endless].map((table) => ({ kind: "endless-work", table }) as const),
-    ...endpoints.map((endpoint) => ({ kind: "harmless-call", endpoint }) as const),
+    ...undoingEndpointsOf(calls).map((endpoint) => ({ kind: "undoing-call", endpoint }) as const),
+    ...readEndpointsOf(calls).map((endpoint) => ({ kind: "harmless-call", endpoint }) as const),
   ];
 };

@@ -3,7 +3,7 @@
  * for minutes of virtual time: jobs in a run without requests, and late work in a run with one.
  */
 import { distinctBy } from "../../base/collections.ts";
-import { changedRows, type FlatRow, rowsNotIn, type TableCell } from "./cells.ts";
+import { type FlatRow, rowsNotIn, type TableCell } from "./cells.ts";
 import type { TableContents } from "./tables.ts";
 import { withoutTimes } from "./texts.ts";
 
@@ -100,11 +100,17 @@ const isShared = (write: JobWrite, idle: readonly WatchedRun[], patient: Watched
   });
 };
 
+/** The tables that differ between two states in more than the keys that have expired. */
+const writtenTables = (before: Rows, after: Rows, mask?: (json: string) => string): string[] => {
+  const removed = rowsNotIn(before, after, mask).filter(({ redis }) => !redis?.expires);
+  return [...removed, ...rowsNotIn(after, before, mask)].map(({ table }) => table);
+};
+
 /** The work that goes on beside and after the requests of one pair or retry. */
 export class BackgroundWork {
   /** The ms for which a run must go on to see the late work of its requests; 0 if they have none. */
   readonly wait: number = 0;
-  /** The tables that change so soon that a serial run, which is longer, may see more of the work. */
+  /** The tables that late work changes within seconds: a serial run may see it, a shorter run not. */
   readonly imminent = new Set<string>();
   /** The tables that still change when the watch ends, in more than their times. */
   readonly endless = new Set<string>();
@@ -122,12 +128,10 @@ export class BackgroundWork {
     for (const { settled, later } of patient) {
       const times = [...later.keys()].filter((ms) => idle.every((run) => run.later.has(ms)));
       const states = [settled, ...times.map((ms) => later.get(ms)!)].map((rows) =>
-        this.withoutJobs(rows).filter(({ redis }) => !redis?.expires),
+        this.withoutJobs(rows),
       );
       const [all, untimed] = [undefined, withoutTimes].map((mask) =>
-        times.map((_, at) =>
-          changedRows(states[at]!, states[at + 1]!, mask).map(({ table }) => table),
-        ),
+        times.map((_, at) => writtenTables(states[at]!, states[at + 1]!, mask)),
       ) as [string[][], string[][]];
 
       for (const table of untimed[0] ?? []) this.imminent.add(table);

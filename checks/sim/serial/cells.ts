@@ -15,6 +15,8 @@ export interface FlatRow {
   readonly cells: readonly TableCell[];
   /** Set for an *external* row, which stands for a call of an outside service or for data in Redis. */
   readonly origin?: "call" | "redis";
+  /** Set for two calls that cancel out, such as a charge and its full refund. */
+  readonly isUndone?: boolean;
   readonly redis?: {
     readonly key: string;
     readonly type: string;

@@ -11,6 +11,8 @@ const MAX_ROW = 240;
 
 export interface RowDifference {
   readonly table: string;
+  /** Whether the table stands for calls of an outside service or for keys of Redis. */
+  readonly isExternal: boolean;
   /** Completes the report's sentence "the requests left ...", as in `2 rows in users`. */
   readonly phrase: string;
   readonly line: string;
@@ -69,6 +71,7 @@ const describeTable = (table: string, extra: Rows, missing: MaskedRow[], size: n
   const count = extra.length === missing.length ? null : total;
   const difference = (line: string, phrase = `other references in ${table}`): RowDifference => ({
     table,
+    isExternal: origin !== undefined,
     phrase: count ?? phrase,
     line: `${table} ${line}`,
   });

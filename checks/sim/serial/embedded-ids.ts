@@ -5,6 +5,7 @@
  * A *site* is the place of a number among the values of one column that have the same text around
  * their numbers. Two runs agree if each site can be read either as data or as the ids of one
  * sequence, so that all rows are equal up to renaming. A backtracking search finds such a reading.
+ * A count can equal an id by accident, but it stays small in a run whose sequences give large ids.
  */
 import { getOrCreate } from "../../base/collections.ts";
 import { bareValue, columnValuesOf } from "./cells.ts";
@@ -16,6 +17,8 @@ import { wordTest } from "./texts.ts";
 type Rows = readonly MaskedRow[];
 
 const MAX_READINGS = 500;
+/** The index of the runs with large ids in `Site.numbers`. */
+const LARGE = 2;
 const DATA = "";
 /** The ids that Redis or an outside service hands out. They may be permuted within their site. */
 const FOREIGN = "*";
@@ -25,8 +28,8 @@ const isQuantity = wordTest("n count amount total quantity qty balance price sto
 interface Site {
   readonly column: string;
   readonly isExternal: boolean;
-  /** For each run, the numbers at this site. */
-  readonly numbers: readonly [number[], number[]];
+  /** The numbers at this site in each of the two runs, and in the runs with large ids. */
+  readonly numbers: readonly [number[], number[], number[]];
 }
 
 interface SplitRow extends MaskedRow {
@@ -48,16 +51,20 @@ export const findOverwrittenColumns = (calls: readonly SerialCall[]): ReadonlySe
 
 /**
  * Returns the columns whose ids must be renamed for two runs to agree; null if that is not enough.
+ * @param withLargeIds the rows of serial runs whose sequences have skipped values.
  * @param overwritten the columns whose values a request replaces.
  */
 export const findEmbeddedIds = (
   runs: readonly [Rows, Rows],
+  withLargeIds: Rows,
   overwritten: ReadonlySet<string>,
 ): readonly string[] | null => {
   const sites = new Map<string, Site>();
-  const ids = runs.map((rows) => new Set(rows.flatMap(({ cells }) => cells.map(({ id }) => id))));
+  const ids = [...runs, withLargeIds].map(
+    (rows) => new Set(rows.flatMap(({ cells }) => cells.map(({ id }) => id))),
+  );
   const sources = new Set([...ids[0]!].flatMap((id) => /^(.+) \d+$/.exec(id ?? "")?.[1] ?? []));
-  // A counter is overwritten too, so such a text must call its number an id, as in `order 7`.
+  // An overwritten text may hold a counter, so its number is an id only with a label: `order 7`.
   const nouns = [...sources].flatMap((source) => /([a-z]+?)s?\.\w+$/i.exec(source)?.[1] ?? []);
   const labelled = new RegExp(
     `(?<=(?:${["(?:\\b|_)id", ...nouns].join("|")})(?:id)?\\W{1,4})\\d+`,
@@ -65,16 +72,25 @@ export const findEmbeddedIds = (
   );
   const patternOf = (column: string): RegExp => (overwritten.has(column) ? labelled : /\d+/g);
   const split = runs.map((rows, run) => rows.map((row) => splitRow(row, run, sites, patternOf)));
+  for (const row of withLargeIds) splitRow(row, LARGE, sites, patternOf);
 
   const readingsOf = ({ numbers, isExternal }: Site): readonly string[] => {
     const [actual, serial] = numbers.map((list) => list.toSorted((a, b) => a - b));
+    if (actual!.length + serial!.length === 0) return [DATA];
     const isPermuted = actual!.join() === serial!.join();
     const isConsecutive = actual!.every((number, at) => number - (actual![at - 1] ?? number) <= 1);
+    const hasIds = (source: string, run: number): boolean =>
+      numbers[run]!.some((number) => ids[run]!.has(`${source} ${number}`));
+    const fitting = [...sources].filter((source) =>
+      numbers.every((list, run) => list.length === 0 || hasIds(source, run)),
+    );
+    const confirmed = fitting.filter((source) =>
+      numbers[LARGE].every((number) => ids[LARGE]!.has(`${source} ${number}`)),
+    );
+    if (isExternal && numbers[LARGE].length > 0 && confirmed.length > 0) return confirmed;
     return [
       ...(isPermuted ? [DATA] : []),
-      ...[...sources].filter((source) =>
-        numbers.every((list, run) => list.some((number) => ids[run]!.has(`${source} ${number}`))),
-      ),
+      ...fitting,
       ...(isExternal && isPermuted && isConsecutive && new Set(actual).size > 1 ? [FOREIGN] : []),
     ];
   };
@@ -134,7 +150,11 @@ const splitRow = (
     const template = text.replaceAll(patternOf(column), "#");
     const numbers = (text.match(patternOf(column)) ?? []).map((digits, at) => {
       const key = JSON.stringify([column, template, at, isReference && !isExternal && words]);
-      const site = getOrCreate(sites, key, (): Site => ({ column, isExternal, numbers: [[], []] }));
+      const site = getOrCreate(sites, key, (): Site => ({
+        column,
+        isExternal,
+        numbers: [[], [], []],
+      }));
       site.numbers[run]!.push(Number(digits));
       return { ...cell, name: `${name} #${at}`, text: digits, site };
     });

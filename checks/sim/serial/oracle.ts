@@ -30,6 +30,8 @@ interface JudgedRun {
   readonly seed: number;
   /** Runs requests in a serial order, such as `serial a+b`. */
   readonly runSerial: (trial: RaceTrial, seed: number) => Promise<TrialOutcome | null>;
+  /** Like `runSerial`, but the sequences first skip so many values that no id equals a count. */
+  readonly runWithLargeIds: (trial: RaceTrial) => Promise<TrialOutcome | null>;
   /** Runs the same schedule with other random numbers. */
   readonly reseed: (seed: number) => Promise<TrialOutcome | null>;
 }
@@ -39,6 +41,26 @@ type Watch = (trial: RaceTrial, seed: number) => Promise<WatchedRun | null>;
 const seedsUpTo = (last: number): readonly number[] => range(last).map((at) => at + 1);
 
 const requestsKey = ({ names }: RaceTrial): string => [...new Set(names)].toSorted().join("+");
+
+/** The serial orders of a pair or retry, as indices of its requests. */
+const permutationsOf = ({ names }: RaceTrial): readonly (readonly number[])[] =>
+  [range(names.length), range(names.length).toReversed()].slice(0, names.length);
+
+/** If a comparison takes numbers within texts for ids, runs with large ids must confirm that. */
+const findViolation = async (run: JudgedRun, orders: SerialOrders, outcome: TrialOutcome) => {
+  const violation = orders.violationIn(outcome);
+  if (!orders.needsLargeIds) return violation;
+
+  const { trial } = run.sender;
+  const serial: SerialRuns[] = [];
+  for (const order of permutationsOf(trial)) {
+    const names = order.map((at) => trial.names[at]!);
+    const large = await run.runWithLargeIds(createTrial("serial", names));
+    if (large !== null) serial.push({ order, outcomes: [large, atEnd(large)] });
+  }
+  orders.learnLargeIds(serial);
+  return orders.violationIn(outcome);
+};
 
 class Oracle {
   readonly #outcomes = new Map<string, TrialOutcome>();
@@ -112,7 +134,7 @@ class Oracle {
       const ignored = [...orders.ignored, ...(late?.ignored ?? [])];
       return { orders, ignored, doubt, violation };
     };
-    const violation = orders.violationIn(outcome);
+    const violation = await findViolation(run, orders, outcome);
     const isRareEvent = seeds.length > SERIAL_REPEATS[1] && violation === null;
     if (orders.doubt !== null && !isRareEvent) return conclude(orders.doubt, null);
 
@@ -121,7 +143,7 @@ class Oracle {
     const isUnfinished = tables.length > 0 && tables.every((table) => imminent.has(table));
     if (violation !== null && !isUnfinished) return conclude(null, violation);
 
-    const lateViolation = late?.violationIn(atEnd(outcome)) ?? null;
+    const lateViolation = late ? await findViolation(run, late, atEnd(outcome)) : null;
     if (
       lateViolation === null &&
       tables.some((table) => endless.has(table) || late?.ignored.has(table))
@@ -133,7 +155,11 @@ class Oracle {
     return conclude(null, lateViolation);
   }
 
-  /** @param isLate whether the rows after late work count, also those of the first request alone. */
+  /**
+   * Returns the outcome of a serial run.
+   * @param isLate whether each state includes the late work of the requests so far. The state
+   * between two requests then comes from a run of the first alone.
+   */
   async #outcomeOf(
     run: JudgedRun,
     names: readonly string[],
@@ -155,10 +181,9 @@ class Oracle {
 
   async #ordersOf(run: JudgedRun, seeds: readonly number[], isLate: boolean) {
     const { trial, settings } = run.sender;
-    const forward = range(trial.names.length);
     const serial: SerialRuns[] = [];
 
-    for (const order of [forward, forward.toReversed()].slice(0, forward.length)) {
+    for (const order of permutationsOf(trial)) {
       const names = order.map((at) => trial.names[at]!);
       const outcomes: TrialOutcome[] = [];
       for (const seed of seeds) {
@@ -177,9 +202,10 @@ class Oracle {
 /** Replaces the last state of an outcome by that after its late work. */
 const atEnd = (outcome: TrialOutcome): TrialOutcome => {
   const { late, states } = outcome;
-  return late
-    ? { ...outcome, states: [...states.slice(0, -1), late.rows], clock: late.clock }
-    : outcome;
+  if (late === undefined) return outcome;
+
+  const readKeys = outcome.readKeys.map((keys) => [...keys, ...late.readKeys]);
+  return { ...outcome, states: [...states.slice(0, -1), late.rows], readKeys, clock: late.clock };
 };
 
 const bySearch = new WeakMap<object, Oracle>();

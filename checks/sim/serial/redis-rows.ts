@@ -51,7 +51,10 @@ interface RedisAccess {
   readonly readKeys: readonly string[];
 }
 
-/** The tables in which requests have updated a counter or a value read, filled a miss, or deleted. */
+/**
+ * Sorts tables by what requests do to their keys. A key is *updated* if it is incremented, or read
+ * and then changed. It is *filled* if it is found missing and then written.
+ */
 const usesIn = (accesses: readonly RedisAccess[]) => {
   const uses = {
     updated: new Set<string>(),
@@ -87,7 +90,7 @@ export class RedisUsage {
   readonly #tables: ReadonlySet<string>;
   readonly #isRetry: boolean;
 
-  /** @param isRetry whether the serial runs have only one request, which updates no key of its own. */
+  /** @param isRetry whether each serial run has one request, so that a new counter looks like a cache. */
   constructor(serial: readonly RedisAccess[], isRetry: boolean) {
     const rows = serial.flatMap(({ before, after }) => [...before, ...after]);
     this.#uses = usesIn(serial);
@@ -110,10 +113,12 @@ export class RedisUsage {
 
     return [...redisTablesOf([...actual, ...serial])].flatMap(([table, rows]) => {
       const { key, type } = rows[0]!.redis!;
-      if (isCacheName(table) || isCacheName(key) || this.#isBookkeeping(table)) return table;
+      if (isCacheName(key) || this.#isBookkeeping(table)) return table;
 
       const isUpdated = updated.has(table);
       const isCollection = type !== "string" && type !== "hash";
+      // A table starts with the name of its host, and a host named `cache` may hold data too.
+      if (isCacheName(table) && !isUpdated && !isCollection) return table;
       if (isLimiterName(table) || rows.some(({ redis }) => redis!.expires)) {
         // A sorted set that expires is the usual sliding window, whose members depend on the time.
         const isData = isCollection ? type !== "zset" : isUpdated;

@@ -16,7 +16,8 @@ export interface RaceReply {
 
 const isLoginPage = wordTest("log-in sign-in sessions?-new authorize");
 const isErrorPage = wordTest(
-  "error err failed failure denied forbidden unauthorized invalid expired already conflict busy",
+  `error err failed failure denied forbidden unauthorized invalid expired already conflict busy
+  (?:ok|success)-(?:0|false)`,
 );
 
 /** The status that an error stands for, by the words in it. Any other error stands for 400. */
@@ -25,7 +26,8 @@ const ERROR_STATUSES = [
   [
     409,
     wordTest(`409 412 423 conflict(?:ing)? concurren\\w+ optimistic stale outdated version
-      precondition lock(?:ed)? busy in-progress try-again retry aborted modified changed ^unexplained`),
+      precondition lock(?:ed)? busy in-progress being-processed
+      try-again retry aborted modified changed ^unexplained`),
   ],
   [401, wordTest("401 403 (?:un|not-)auth\\w+ forbidden logged-in signed-in log-in sign-in")],
   [500, wordTest("500 internal")],
@@ -44,8 +46,13 @@ const errorText = (error: unknown): string | null => {
 /** Finds the error of GraphQL, of a mutation's payload, of JSON-RPC, or of `{ ok: false }`. */
 const errorIn = (body: unknown): string | null => {
   if (!isRecord(body)) return null;
-  const { data, error, errors, userErrors, ok, success, __typename: type } = body;
-  const isFailure = ok === false || success === false || String(type).endsWith("Error");
+  const { data, error, errors, userErrors, ok, success, status, __typename: type } = body;
+  const isFailure =
+    ok === false ||
+    success === false ||
+    error === true ||
+    status === "error" ||
+    String(type).endsWith("Error");
   const candidates = [
     ...[errors, userErrors, error].map(errorText),
     isFailure ? (errorText(body) ?? errorText(body["reason"] ?? type) ?? "unexplained") : null,

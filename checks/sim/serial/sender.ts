@@ -7,6 +7,7 @@ import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { isDelay, LATENCY } from "../kernel/time.ts";
 import { isSerialTrial, type RaceTrial } from "../kernel/trial.ts";
 import { footprintListeners } from "../postgres/footprints.ts";
+import { advanceSequences } from "../postgres/sequences.ts";
 import { redisLocksteps, takeReadKeys } from "../redis/real/snapshot.ts";
 import type { WatchedRun } from "./background.ts";
 import type { FlatRow } from "./cells.ts";
@@ -51,7 +52,11 @@ export interface TrialOutcome {
   /** The keys of Redis that were read between each state and the next. */
   readonly readKeys: readonly (readonly string[])[];
   /** The rows after the wait for late work, if the requests have any. */
-  readonly late?: { readonly rows: readonly FlatRow[]; readonly clock: RunClock };
+  readonly late?: {
+    readonly rows: readonly FlatRow[];
+    readonly clock: RunClock;
+    readonly readKeys: readonly string[];
+  };
   readonly hadFault: boolean;
   readonly clock: RunClock;
 }
@@ -72,6 +77,8 @@ export class RaceSender {
   /** The virtual time at which that wait begins, and the SQL from then on. */
   lateFrom = Infinity;
   lateStatements: readonly TimedStatement[] = [];
+  /** Whether the sequences skip values before the requests, which shows where their ids end up. */
+  skipsIds = false;
   isDone = false;
   /** The ms from the first request to the last reply. */
   span = 0;
@@ -136,6 +143,8 @@ export class RaceSender {
     run.setUpUntil = Infinity;
     const initial = await this.#read();
     const states = [await this.#settle(initial)];
+    if (this.skipsIds)
+      for (const host of this.#servers.databases) host.observe(() => advanceSequences(host));
     this.#takeReadKeys();
     run.choices.isQuiet = false;
     run.setUpUntil = run.now;
@@ -167,7 +176,8 @@ export class RaceSender {
       this.lateStatements = this.#recordStatements(run.setUpUntil);
       await this.#wait(this.lateWait, "have waited for late work");
       const rows = await this.#settle(await this.#read());
-      return rows && { ...outcome, hadFault: this.#hadFault, late: { rows, clock: this.#clock } };
+      const late = rows && { rows, clock: this.#clock, readKeys: this.#takeReadKeys() };
+      return late && { ...outcome, hadFault: this.#hadFault, late };
     }
     return { ...outcome, hadFault: this.#hadFault };
   }

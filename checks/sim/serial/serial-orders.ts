@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { range } from "../../base/collections.ts";
 import { counted, listed } from "../../base/text.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
+import { raceAdvice } from "./advice.ts";
 import type { BackgroundWork } from "./background.ts";
 import { changedRows, columnValuesOf, type FlatRow, flattenRows, isPartOf } from "./cells.ts";
 import { findPairConflicts, type PairConflicts } from "./conflicts.ts";
@@ -91,6 +92,8 @@ export class SerialOrders {
   readonly #overwritten: ReadonlySet<string>;
   /** The tables, columns and redirects that are left out because they vary without any race. */
   readonly #varying = new Set<string>();
+  #dependsOnIds = false;
+  #withLargeIds: readonly Ending[] | null = null;
 
   /** @param isLate whether the rows are those after late work. */
   constructor(
@@ -148,6 +151,18 @@ export class SerialOrders {
     this.doubt = findFailingRequest(calls) ?? unexplained;
   }
 
+  /** Whether a comparison has guessed which numbers are ids, which `learnLargeIds` must settle. */
+  get needsLargeIds(): boolean {
+    return this.#dependsOnIds && this.#withLargeIds === null;
+  }
+
+  /** @param serial runs whose sequences have skipped values. A number that stays small is no id. */
+  learnLargeIds(serial: readonly SerialRuns[]): void {
+    this.#withLargeIds = serial.flatMap(({ order, outcomes }) =>
+      outcomes.flatMap((run) => run.states.map((rows) => this.#endingOf(run, order, rows))),
+    );
+  }
+
   /** Returns null if some serial order explains an outcome. */
   violationIn(outcome: TrialOutcome): RaceViolation | null {
     const { replies, states, hadFault } = outcome;
@@ -162,17 +177,20 @@ export class SerialOrders {
     const isCompared = (at: number): boolean => !this.#isRetry && !isOpen(replies[at]!);
 
     const actual = this.#endingOf(outcome, all, states.at(-1)!);
+    const net = { ...actual, rows: actual.rows.filter(({ isUndone }) => !isUndone) };
     const misses = [];
     for (const serial of this.#endings) {
       if (!all.every((at) => serial.replies.has(at) || mayBeLeftOut(replies[at]!))) continue;
-      const miss = this.#compare(actual, serial, [...serial.replies.keys()].filter(isCompared));
+      const compared = [...serial.replies.keys()].filter(isCompared);
+      const miss = this.#compare(actual, serial, compared);
       if (miss.lines.length === 0) return null;
+      const hasUndone = net.rows.length < actual.rows.length;
+      if (hasUndone && this.#compare(net, serial, compared).lines.length === 0) return null;
       misses.push({ ...miss, serial });
     }
 
-    const { serial, rows, lines } = misses.toSorted(
-      (a, b) => a.rows.length - b.rows.length || a.lines.length - b.lines.length,
-    )[0]!;
+    misses.sort((a, b) => a.rows.length - b.rows.length || a.lines.length - b.lines.length);
+    const { serial, rows, lines } = misses[0]!;
     const refusals = all
       .filter((at) => !serial.replies.has(at) && !isIndefinite(replies[at]!))
       .map(
@@ -192,7 +210,7 @@ export class SerialOrders {
       ),
       nearest: this.#orderText(serial),
       tables: [...new Set(rows.map(({ table }) => table))],
-      differences: [...shown, ...refusals],
+      differences: [...shown, ...refusals, ...raceAdvice(replies, misses)],
     };
   }
 
@@ -280,15 +298,36 @@ export class SerialOrders {
       return clusterTimes(masked, this.#unsteady) as [readonly MaskedRow[], readonly MaskedRow[]];
     };
     // Rows that agree without renaming need no guess at which columns hold the ids of sequences.
-    const literal = { ...this.#generated, sequences: new Map() };
-    const certain = { ...this.#generated, sequences: this.#generated.certainSequences };
-    const renamed = [literal, ...this.#guesses].some((guess) => haveSameForm(maskBoth(guess)))
-      ? []
-      : findEmbeddedIds(maskBoth(certain), this.#overwritten);
+    const literal = maskBoth({ ...this.#generated, sequences: new Map() });
+    const renamed = haveSameForm(literal) ? [] : this.#findRenaming(maskBoth);
     for (const column of renamed ?? []) this.renamed.add(column);
+    if (renamed !== null) return { rows: [], lines: statuses };
 
-    const rows = renamed ? [] : rowDifferences(...maskBoth(this.#generated), this.#generated);
+    const inData = rowDifferences(...maskBoth(this.#generated), this.#generated);
+    const rows = inData.length > 0 ? inData : rowDifferences(...literal, this.#generated);
     return { rows, lines: [...rows.map(({ line }) => line), ...statuses] };
+  }
+
+  /** Returns the columns with embedded ids if two runs agree up to renaming; otherwise null. */
+  #findRenaming(
+    maskBoth: (guess: GeneratedColumns) => [readonly MaskedRow[], readonly MaskedRow[]],
+  ): readonly string[] | null {
+    const fitting = this.#guesses.find((guess) => haveSameForm(maskBoth(guess)));
+    if (fitting !== undefined) {
+      // Equal calls can still be wrong: if the ids of rows are swapped, `order 1` is another order.
+      const hasCalls = maskBoth(fitting)[0].some(({ origin }) => origin === "call");
+      this.#dependsOnIds ||= hasCalls;
+      if (!hasCalls || !this.#withLargeIds?.length) return [];
+    }
+
+    const renameWith = (guess: GeneratedColumns) => {
+      const large = (this.#withLargeIds ?? []).flatMap((ending) => maskRows(ending, guess));
+      return findEmbeddedIds(maskBoth(guess), large, this.#overwritten);
+    };
+    const certain = { ...this.#generated, sequences: this.#generated.certainSequences };
+    const renamed = (fitting && renameWith(fitting)) ?? renameWith(certain);
+    this.#dependsOnIds ||= renamed !== null;
+    return renamed;
   }
 
   /** The tables and columns in which two runs may differ without a race. */

@@ -39,6 +39,16 @@ test("a command runs once, and every run starts from its result, even after a ch
   expect(existsSync(join(folder, "count"))).toBe(false);
 });
 
+test("the verdict names a relative time that a migrator passes as a parameter", async () => {
+  const folder = service({
+    "up.cjs": `${POOL} db.query("SELECT $1::date", ["today"]).then(() => db.end());`,
+  });
+  const subject = world((w) =>
+    w.app(join(folder, "main.cjs"), { env: { DB: w.postgres().url }, migrate: "node up.cjs" }),
+  );
+  expect((await simulate(subject, { runs: 1 })).assumptions.join()).toContain("'today' needs");
+});
+
 test("an application's database knows all letters, and its clock advances in migrations", async () => {
   const sql = `CREATE TABLE t AS
     SELECT lower('É'), count(DISTINCT clock_timestamp()) FROM generate_series(1, 3)`;

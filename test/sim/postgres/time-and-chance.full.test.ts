@@ -72,6 +72,20 @@ describe("a relative time", () => {
     expect(named.join()).toMatch(/'now' needs.*'today 9:00' needs.*'tomorrow 09:00' needs/);
   });
 
+  it("is named in the rows of a COPY, from the schema or a client", async () => {
+    const dump = "CREATE TABLE t (n int, at date);\nCOPY t FROM stdin;\n1\tyesterday\n\\.\n";
+    const a = async ({ client, sql }: Script) => {
+      // `pg` has no API for COPY, and calls this method when the server asks for rows.
+      const sendCopyFail = () =>
+        client.connection.stream.write("d\0\0\0\x092,tomd\0\0\0\x0aorrow\nc\0\0\0\x04");
+      Object.assign(client.connection, { sendCopyFail });
+      await sql("COPY t FROM STDIN CSV");
+    };
+    const { assumptions } = await search({ schema: dump, hosts: { a } }, { replay: "1" });
+    for (const word of ["'yesterday'", "'tomorrow'"])
+      expect(namedIn(assumptions).join()).toContain(word);
+  });
+
   it("follows the clock in a routine's cast and in a property", async () => {
     const routine =
       "CREATE FUNCTION f() RETURNS text LANGUAGE sql AS 'SELECT ''today''::date::text'";

@@ -1,22 +1,55 @@
 import { expect, test } from "vitest";
 import { worldText } from "../../../checks/reports/world/world-text.ts";
-import { assertHolds, simulate } from "../../../checks/sim.ts";
+import { assertHolds, redis, simulate, world } from "../../../checks/sim.ts";
 import { RACY, UNTESTABLE } from "./services/faulty.ts";
 import { RETRY } from "./services/toolkit.ts";
 import { serviceWorld } from "./services/world.ts";
 
-test.each(Object.entries(RACY))("a race is found in %s", async (name, { options, says }) => {
-  const { property, reason } = await simulate(serviceWorld(name, options), { runs: 10 });
+test.each(Object.entries(RACY))(
+  "a race is found in %s",
+  async (name, { options, redisHost, says }) => {
+    const { property, reason } = await simulate(serviceWorld(name, options, redisHost), {
+      runs: 10,
+    });
 
-  expect(property).toBe("serializable");
-  expect(reason).toContain(says);
-});
+    expect(property).toBe("serializable");
+    expect(reason).toContain(says);
+  },
+);
 
 test.each(Object.entries(UNTESTABLE))("a test is vacuous with %s", async (name, { says }) => {
   const { verdict, vacuity } = await simulate(serviceWorld(name), { runs: 10 });
 
   expect(verdict).toBe("vacuous");
   expect(vacuity.join()).toContain(says);
+});
+
+test.each([
+  ["a partial refund", ["api.test/charges", "api.test/refunds"]],
+  ["a job that is queued twice", ["redis:q"]],
+])("the failure of %s says what to ignore, which makes it pass", async (name, ignore) => {
+  const report = await simulate(serviceWorld(name), { runs: 10 });
+  expect(report.races!.differences.at(-1)).toContain(`ignore: ["${ignore.join('", "')}"]`);
+
+  const { verdict } = await simulate(serviceWorld(name, { ignore }), { runs: 10 });
+  expect(verdict).toBe("nothing-found");
+});
+
+test("a difference only in the errors of replies says how to accept it", async () => {
+  const { races } = await simulate(serviceWorld("a code that GraphQL redeems twice"), { runs: 10 });
+
+  expect(races!.differences.at(-1)).toContain("return only { status }");
+});
+
+test("the verdict says that the imitation of Redis is not compared", async () => {
+  const imitated = world((w) => {
+    w.host("kv", redis);
+    const env = { SERVICE: "a counter in Redis", REDIS_HOST: "kv" };
+    w.races(w.app("./services/main.ts", { env }), { a: (client) => client.get("/a") });
+  });
+  const { assumptions } = await simulate(imitated, { runs: 1 });
+
+  expect(assumptions.join()).toContain("the data in kv, an imitation of Redis, does not matter");
 });
 
 test("a crash makes a retry charge twice, unless it has an idempotency key", async () => {
@@ -28,11 +61,11 @@ test("a crash makes a retry charge twice, unless it has an idempotency key", asy
 });
 
 test("a late race is shown before its assumptions, also in a replay", async () => {
-  const world = serviceWorld("a late lost update");
-  const report = await simulate(world, { runs: 10 });
+  const late = serviceWorld("a late lost update");
+  const report = await simulate(late, { runs: 10 });
   const order =
     /^(?:(?!assum).)*left n = 1(?:(?!assum).)*counterexample.*assumes that:.*api\.test/s;
 
   expect(worldText(report)).toMatch(order);
-  await expect(assertHolds(world, { replay: report.schedule!.token })).rejects.toThrow(order);
+  await expect(assertHolds(late, { replay: report.schedule!.token })).rejects.toThrow(order);
 });

@@ -5,8 +5,10 @@
  */
 import type * as Net from "node:net";
 import { catchError } from "../../../base/errors.ts";
+import { currentIncarnation } from "../../kernel/context.ts";
 import { ErrorReply, NULL_ARRAY, type Reply } from "../resp.ts";
 import type { Host } from "../../world/world.ts";
+import { imitatedRedisHostsOf } from "./hosts.ts";
 import { timeoutOf } from "./lists.ts";
 import { Client, Server } from "./server.ts";
 import { dispatchRedisCommand } from "./dispatch.ts";
@@ -16,6 +18,9 @@ const BLOCKING = new Set(["blpop", "brpop", "blmove", "brpoplpush"]);
 
 /** The main function of a host that imitates a Redis server on port 6379. */
 export const redis = async (host: Host): Promise<void> => {
+  const { run, machine } = currentIncarnation()!;
+  imitatedRedisHostsOf(run).add(machine.name);
+
   const net = await host.import<typeof Net>("node:net");
   const connections = new Connections();
   net.createServer((socket) => connections.accept(socket)).listen(PORT);

@@ -5,6 +5,7 @@ import {
   add,
   after,
   call,
+  chargeThenClaim,
   claim,
   crosswise,
   every,
@@ -23,6 +24,10 @@ import {
 } from "./toolkit.ts";
 
 const KEY = { headers: { "idempotency-key": "k1" } };
+
+let rate: string | undefined;
+let token: string | undefined;
+const unsent: string[] = [];
 
 const cacheAside =
   (key: string, ...expiry: string[]) =>
@@ -73,6 +78,17 @@ const OUTSIDE_CALLS: Record<string, Service> = {
         },
       ),
   },
+  "webhooks with the ids of several tables": {
+    handle: (who) =>
+      crosswise(
+        who,
+        () => insert("orders", who),
+        async (id) => {
+          await call("/hooks", { who, type: "order", ref: id });
+          await call("/hooks", { who, type: "seat", ref: await insert("seats", who) });
+        },
+      ),
+  },
   "ids of the outside service": {
     handle: (who) =>
       crosswise(
@@ -80,6 +96,27 @@ const OUTSIDE_CALLS: Record<string, Service> = {
         () => call("/charges", { who }),
         (id) => call(`/charges/${id}/capture`, { who, n: 1 }).then(() => set("notes", who)),
       ),
+  },
+  "a cached exchange rate and token": {
+    handle: async (who) => {
+      rate ??= await call("/v1/fx");
+      token ??= await call("/oauth/token");
+      await call("/emails", { who, token }).then(add);
+    },
+    says: "POST api.test/v1/fx changes nothing",
+  },
+  "a charge that the loser refunds": {
+    handle: chargeThenClaim((charge) => call("/refunds", { charge, amount: 10 })),
+    says: "POST api.test/refunds fully undoes",
+  },
+  "a charge that the loser deletes": {
+    handle: chargeThenClaim((charge) => call(`/charges/${charge}`, {}, { method: "DELETE" })),
+  },
+  "batched calls": {
+    handle: async (who) => {
+      if (unsent.push(who) === 1) after(100, () => call("/mail", { messages: unsent.splice(0) }));
+      await add();
+    },
   },
   "sampled calls": {
     handle: (who) => add().then(async () => Math.random() < 0.3 && call("/events", { who })),
@@ -156,6 +193,10 @@ const REPLIES: Record<string, Service> = {
   "a conflict in a redirect": {
     handle: async () => redirect((await optimisticAdd()) ? "/cart" : "/cart?error=stale"),
   },
+  "a duplicate that is being processed": {
+    handle: async () =>
+      (await account()).done || ((await claim()) ?? { body: { error: "It is being processed" } }),
+  },
   "one refusal in two wordings": {
     handle: async () =>
       (await account()).done
@@ -222,6 +263,9 @@ const VALUES: Record<string, Service> = {
 
 const BACKGROUND: Record<string, Service> = {
   "late work": { handle: (who) => log(who).then(() => after(10_000, add)) },
+  "a cache that is warmed late": {
+    handle: () => add().then(({ n }) => after(10_000, () => redis("SET", "page", n, "EX", 30))),
+  },
   "a late e-mail": { handle: (who) => log(who).then(() => after(8000, () => call("/emails"))) },
   "a reservation that expires": {
     handle: async () =>

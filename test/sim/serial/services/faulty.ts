@@ -5,6 +5,7 @@ import {
   add,
   after,
   call,
+  chargeThenClaim,
   claim,
   crosswise,
   every,
@@ -28,6 +29,7 @@ const racyCount =
   async () =>
     redis("SET", "n", Number(await redis("GET", "n")) + 1, ...expiry);
 let latest = 0;
+const stack: number[] = [];
 
 export const RACY: Record<string, Service> = {
   "a double charge": {
@@ -64,7 +66,42 @@ export const RACY: Record<string, Service> = {
       ),
     says: "Order 2",
   },
+  "a charge of the wrong customer, whom the reply repeats": {
+    handle: (who) =>
+      crosswise(
+        who,
+        async () => (latest = who === "a" ? 1 : 2),
+        () => call("/echo", { customer: `cus_${latest}` }),
+      ),
+    says: "cus_2",
+  },
+  "e-mails with swapped ids": {
+    handle: async (who) => {
+      stack.push(await insert("orders", who));
+      await sleep(30);
+      await call("/emails", { who, text: `Order ${stack.pop()}` });
+    },
+    says: "Order",
+  },
+  "a creation that sounds like a read": {
+    handle: racyOnce(() => call("/checks")),
+    says: "2 calls",
+  },
+  "a flag that is no idempotency key": {
+    handle: racyOnce(() => call("/emails", { dedupeRecipients: true })),
+    says: "2 calls",
+  },
+  "a partial refund": {
+    handle: chargeThenClaim((charge) => call("/refunds", { charge, amount: 9 })),
+    says: "2 calls",
+  },
+  "a refund of another charge": {
+    handle: chargeThenClaim((charge) => call("/refunds", { charge: `${charge}0` })),
+    says: "2 calls",
+  },
+  "a batch that is sent twice": { handle: racyOnce(() => call("/batch", [1])), says: "2 calls" },
 
+  "a counter on a host named cache": { handle: racyCount(), redisHost: "cache", says: "cache:n" },
   "a counter in Redis": { handle: racyCount(), says: 'value = "1" in redis:n' },
   "a counter that expires": { handle: racyCount("EX", "60"), says: "redis:n" },
   "a slow and a fast count": {
@@ -105,6 +142,15 @@ export const RACY: Record<string, Service> = {
       (await racyOnce(() => {}, redirect("/sorry"))(who)) ?? redirect("/thanks"),
     says: "302 to /thanks and 302 to /thanks",
   },
+  "a code whose refusal is a flag in a redirect": {
+    handle: async (who) =>
+      (await racyOnce(() => {}, redirect("/?ok=0"))(who)) ?? redirect("/?ok=1"),
+    says: "got 302",
+  },
+  "a code whose refusal is a status in the body": {
+    handle: racyOnce(() => {}, { body: { status: "error", message: "used" } }),
+    says: "got 200 and 200",
+  },
   "a conflict in GraphQL with an effect": {
     handle: async (who) =>
       (await insert("orders", who).then(optimisticAdd)) ?? graphqlError("CONFLICT"),
@@ -121,6 +167,14 @@ export const RACY: Record<string, Service> = {
       log(who).then(async () => set("notes", `v${Number((await account()).notes.slice(1)) + 1}`)),
     says: 'notes = "v1"',
   },
+  "a count that equals a new id": {
+    handle: async () => {
+      await insert("seats", "guest");
+      if (await claim())
+        await log(`opened with ${(await sql("SELECT count(*) FROM seats")).count}`);
+    },
+    says: "opened with 2",
+  },
   "a lost extension in milliseconds": {
     handle: async () => set("until", Number((await account()).until ?? Date.now()) + 86_400_000),
     says: "left until",
@@ -129,6 +183,10 @@ export const RACY: Record<string, Service> = {
   "a late lost update": {
     handle: (who) => log(who).then(() => after(10_000, racyAdd)),
     says: "n = 1",
+  },
+  "a late count that expires": {
+    handle: (who) => log(who).then(() => after(10_000, racyCount("EX", "3600"))),
+    says: "redis:n",
   },
   "a double e-mail after five minutes": {
     handle: racyOnce(() => after(300_000, () => call("/emails"))),

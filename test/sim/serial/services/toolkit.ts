@@ -9,6 +9,8 @@ export interface Service {
   readonly handle: (who: string) => unknown;
   readonly start?: () => unknown;
   readonly options?: RaceOptions;
+  /** The name of Redis's host. Default: `redis`. */
+  readonly redisHost?: string;
   /** A text that the report's reason, vacuity or assumptions must contain. */
   readonly says?: string;
 }
@@ -60,10 +62,17 @@ export const call = async (path: string, body: unknown = {}, init: RequestInit =
     await fetch(`http://api.test${path}`, { method: "POST", body: JSON.stringify(body), ...init })
   ).text();
 
+/** Charges before it claims, and lets the loser undo its charge. */
+export const chargeThenClaim = (undo: (charge: string) => unknown) => async (who: string) => {
+  if ((await account()).done) return;
+  const charge = await call("/charges", { who, amount: 10 });
+  if (!(await claim())) await undo(charge);
+};
+
 const idle: Socket[] = [];
 /** Returns the last line of the reply, or null. */
 export const redis = async (...words: (string | number)[]): Promise<string | null> => {
-  const socket = idle.pop() ?? connect(6379, "redis");
+  const socket = idle.pop() ?? connect(6379, process.env["REDIS_HOST"]);
   socket.write(`${words.map((word) => `'${word}'`).join(" ")}\r\n`);
   let reply = "";
   while (!/^(?:\$\d+\r\n.*|(?!\$\d).+)\r\n$/.test(reply))

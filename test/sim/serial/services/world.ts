@@ -9,16 +9,20 @@ const schema = `
   INSERT INTO accounts (id) VALUES (1), (2)`;
 
 /** Races the requests `a` and `b` of one of the small services. */
-export const serviceWorld = (name: string, options: RaceOptions = {}) =>
+export const serviceWorld = (name: string, options: RaceOptions = {}, redisHost = "redis") =>
   world((w) => {
     const db = w.postgres({ schema });
-    w.redis();
+    w.redis({ name: redisHost });
     let calls = 0;
-    w.service("api.test", ({ path }) => {
+    w.service("api.test", ({ path, body }) => {
       calls++;
+      if (path === "/checks") return { status: 201 };
+      if (path === "/echo") return { body };
       return { status: path === "/unique" && calls > 1 ? 409 : 200, body: `id_${calls}` };
     });
-    const app = w.app("./main.ts", { env: { DATABASE_URL: db.url, SERVICE: name } });
+    const app = w.app("./main.ts", {
+      env: { DATABASE_URL: db.url, SERVICE: name, REDIS_HOST: redisHost },
+    });
     w.races(
       app,
       { a: (client) => client.post("/a"), b: (client) => client.post("/b") },
