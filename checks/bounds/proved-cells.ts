@@ -92,7 +92,10 @@ export const createCellProver = async (model: Model, options: ProveOptions) => {
     startTime += seconds;
     // The solver finds no warnings, so a pass repeats those of the search that has cross-checked it.
     const isPass = report.verdict === "holds-within-bounds";
-    return { report: { ...report, seconds, ...(isPass && { warnings }) }, ...(fields && { fields }) };
+    return {
+      report: { ...report, seconds, ...(isPass && { warnings }) },
+      ...(fields && { fields }),
+    };
   };
 };
 

@@ -47,7 +47,7 @@ const WARNINGS = {
     remedy: "; to count votes, keep the signed votes themselves",
   }),
   "certificate-size": () => ({
-    text: "a rule stores or sends the size of a mixed certificate, in which equal votes count once",
+    text: "a rule's result depends on the size of a mixed certificate, in which equal votes count once",
     remedy: "; to count votes, keep the signed votes themselves",
   }),
 

@@ -24,7 +24,10 @@ const pastOf = (state: StoreState, key: unknown): readonly PastEntry[] =>
 const isBefore = ({ next }: PastEntry, { version }: PastEntry): boolean =>
   next !== undefined && version !== undefined && next <= version;
 
-/** A revision that is no later than some entries, so that a watch after it misses no change. */
+/**
+ * The revision to report with stale entries. It precedes every change that has replaced one of them,
+ * so a watch from this revision delivers those changes.
+ */
 const revisionOf = (state: StoreState, entries: readonly PastEntry[]): number => {
   const versions = entries.flatMap(({ version }) => version ?? []);
   if (versions.length > 0) return Math.max(...versions);

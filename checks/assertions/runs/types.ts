@@ -229,8 +229,8 @@ export interface ScriptedRun<T = unknown> {
 
   /**
    * Ends the run with a cycle that repeats forever, and checks the liveness properties on it. The
-   * steps are repeated until a state recurs, if only with later versions of a store. Without steps,
-   * the run stays in its state.
+   * steps are repeated until a state recurs, apart from the numbers of a store's versions. Without
+   * steps, the run stays in its state.
    */
   readonly forever: (steps?: () => void) => void;
   /**

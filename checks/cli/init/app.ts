@@ -79,7 +79,7 @@ export const appTestOf = (
     advice.push(`The values of ${survey.guessed.join(", ")} are made up: check them.`);
   if (survey.blanks.length > 0)
     advice.push(
-      `No value was found for ${survey.blanks.join(", ")}: add those that the application needs to \`env\`.`,
+      `No value was found for ${survey.blanks.join(", ")}: add those that the application needs to \`env\`. Answer an outside API with \`w.service\`.`,
     );
   advice.push(
     "The test starts a temporary PostgreSQL, which must be installed. Its guide is node_modules/strategos/docs/APPLICATIONS.md.",

@@ -72,7 +72,7 @@ const selectWorld = (
 const testFileError = (path: string): UsageError | null =>
   /^(?:describe|it|test)(?:\.\w+)*\(/m.test(textAt(path) ?? "")
     ? new UsageError(
-        `${path} is a test file: run it with npx vitest run, or move its world or model to a ` +
+        `${path} is a test file: run it with its test runner, or move its world or model to a ` +
           "file without tests that exports it, and simulate that",
       )
     : null;

@@ -73,7 +73,10 @@ const boxes: Entry = ({ judge, values: [value] }) => {
   if (typeof value === "number") judge.escape(value);
 };
 
-/** A prototype or a getter can hide a mark, and a getter runs without a call. */
+/**
+ * Handles the built-ins that define fields by descriptors. Their getters are instrumented here,
+ * since reading a field later runs its getter without passing the hook for calls.
+ */
 const definesFields: Entry = ({ judge, values, follow }) => {
   judge.store(values);
   const fields = Object.entries((values[1] ?? {}) as Record<string, { readonly get?: object }>);

@@ -78,7 +78,7 @@ export const worldCaveatsOf = (report: WorldReport) => {
     return { suffix: assumingText(report), lines: [] };
 
   const token = JSON.stringify(`${search.seed}; ${races.trials[0]!.name}`);
-  const advice = `To see a run, pass a token such as ${token} to \`strategos simulate FILE --replay\`.`;
+  const advice = `To see a run, pass a token such as ${token} as the option \`replay\`, or with --replay.`;
   return {
     suffix: `, under ${counted(assumptions.length, "assumption")}`,
     lines: [...assumptionLines(assumptions), ...(run || problem ? [] : [`  ${sanitize(advice)}`])],

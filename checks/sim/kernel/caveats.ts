@@ -152,6 +152,10 @@ const ASSUMPTIONS = {
     `${endpoint} fully undoes the call whose id it names`,
   "idempotent-calls": () =>
     "outside services honour idempotency keys, a repeated PUT, PATCH or DELETE and a rejected call change nothing, and their numbered ids and the headers, batching and order of calls do not matter",
+  "no-retries": () => [
+    "no request is retried after it has called an outside service",
+    "to try that, list it in `retries`, and allow a crash",
+  ],
   "unordered-redis": () =>
     "Redis's expiry times, published messages, consumer groups and order of items do not matter",
   "external-after-fault": () =>

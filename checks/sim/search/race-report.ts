@@ -53,6 +53,7 @@ export const raceAssumptions = (
       ? { kind: "visible-external-race", bodies, hosts }
       : { kind: "visible-race", bodies },
     hostnames.length > 0 && { kind: "idempotent-calls" },
+    hostnames.length > 0 && retries.length === 0 && { kind: "no-retries" },
     redisServers.length > 0 && { kind: "unordered-redis" },
     hosts.length > 0 && faults.size > 0 && { kind: "external-after-fault" },
     others.length > 0 && { kind: "ignored-servers", servers: others.map(({ name }) => name) },

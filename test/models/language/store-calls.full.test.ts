@@ -174,13 +174,16 @@ it("a client that handles losses in its own way gets no failure", async () => {
   expect(await verdictOf(claims({ faults: { disconnect: 1 } }, { rules }), "wins")).toBe(HOLDS);
 });
 
-it.for([{}, { runs: 30 }])("an implementation gets one reply too, with %o", async (options) => {
-  const scenarios = { only: { parameters: {}, faults: { duplicate: 1, drop: 1 } } };
-  const { verdict } = await conform(
-    { ...saver, scenarios, properties: { saves: saver.properties["saves"]! } },
-    saverAdapter(),
-    options,
-  );
+it.for<{ runs?: number }>([{}, { runs: 30 }])(
+  "an implementation gets one reply too, with %o",
+  async (options) => {
+    const scenarios = { only: { parameters: {}, faults: { duplicate: 1, drop: 1 } } };
+    const { verdict } = await conform(
+      { ...saver, scenarios, properties: { saves: saver.properties["saves"]! } },
+      saverAdapter(),
+      options,
+    );
 
-  expect(verdict).toMatch(/^(conforms|no-)/);
-});
+    expect(verdict).toMatch(/^(conforms|no-)/);
+  },
+);

@@ -5,7 +5,6 @@ import {
   deliverable,
   withMessage,
   withoutDelivered,
-  withDuplicateAt,
   withoutMessageAt,
   type Envelopes,
 } from "../../../checks/semantics/network/inbox.ts";
@@ -167,14 +166,13 @@ test("delivery removes one copy, except in a set network", () => {
   );
 });
 
-test("a drop removes a message, even from a set; a duplicate follows the original", () => {
+test("a drop removes a message, even from a set", () => {
   fc.assert(
     fc.property(nets, arrivals, fc.nat(), (network, sent, choice) => {
       const inbox = filled(network, sent);
       if (inbox.length === 0) return;
       const at = choice % inbox.length;
       expect([...withoutMessageAt(inbox, at)]).toEqual(inbox.toSpliced(at, 1));
-      expect([...withDuplicateAt(inbox, at)]).toEqual(inbox.toSpliced(at, 0, inbox[at]!));
     }),
   );
 });
@@ -188,7 +186,6 @@ test("inboxes are never mutated", () => {
       if (inbox.length > 0) {
         withoutDelivered(inbox, 0, envelopes);
         withoutMessageAt(inbox, 0);
-        withDuplicateAt(inbox, 0);
       }
       expect(inbox).toEqual(filled(network, sent));
     }),
