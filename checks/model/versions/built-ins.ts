@@ -85,7 +85,7 @@ const definesFields: Entry = ({ judge, values, follow }) => {
   );
 };
 
-/** For a function of `Math`, whose result for some marks `compute` returns. */
+/** For a function of `Math`. If an argument is a mark, `compute` gives the result. */
 const calculates =
   (compute: (judge: VersionJudge, numbers: readonly number[]) => number): Entry =>
   ({ judge, values }) => {
@@ -97,6 +97,7 @@ const calculates =
 /** Returns the greatest number for the direction 1, and the least for -1. */
 const extremeOf = (judge: VersionJudge, numbers: readonly number[], direction: number): number =>
   numbers.reduce((best, next) => {
+    if (next === best) return best;
     const signs = judge.terms.signsOf(next, best);
     if (signs.every((sign) => sign * direction >= 0)) return next;
     return signs.every((sign) => sign * direction <= 0) ? best : judge.unknown();

@@ -36,7 +36,7 @@ export const fakedGlobal = (realm: typeof globalThis = globalThis): string | und
  * would hide timers from the simulator. If a host installs fakes, the search ends with an error. If
  * a concurrent test does, that test sees its fakes, while hosts keep the simulated timers.
  * @param install installs the simulator's own timers and clocks.
- * @param assignInHost handles a host's wrapper, as in `Date = wrap(Date)`. False outside of a host.
+ * @param assignInHost tries to install a wrapper, as in `Date = wrap(Date)`, for the running host.
  */
 export const guardClocks = (
   patches: Patches,

@@ -56,13 +56,16 @@ const hostIncarnation = (): Incarnation | null => {
   return incarnation?.machine.main === null ? null : incarnation;
 };
 
-/** Sets a global variable for the running host alone. Returns false if no host is running. */
+/**
+ * Sets a global variable for the running host alone. Returns false unless that host has loaded
+ * modules: an application's wrapper of a clock is part of its behaviour, but a test's stub is not.
+ */
 export const assignHostGlobal = (name: string, value: unknown): boolean => {
-  const incarnation = hostIncarnation();
-  if (incarnation === null) return false;
+  const hostGlobals = hostIncarnation()?.extension(createHostGlobals);
+  if (hostGlobals?.["globalThis"] === undefined) return false;
 
   interceptGlobal?.(name);
-  return Reflect.set(incarnation.extension(createHostGlobals), name, value);
+  return Reflect.set(hostGlobals, name, value);
 };
 
 /**

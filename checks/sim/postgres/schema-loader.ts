@@ -62,7 +62,7 @@ export class SchemaLoader {
     }
   }
 
-  /** Names the values of a statement for which the server may read its real clock, such as `now`. */
+  /** Adds an assumption for each value, such as `now`, that makes the server read its real clock. */
   nameTimes(values: readonly string[], text: string): void {
     for (const value of values.filter(isRelativeTime))
       this.assumptions.push({

@@ -2,8 +2,10 @@
 import type { ServerHost } from "../servers/driver.ts";
 import type { Backend } from "./backend.ts";
 
-/** Each sequence skips another number of values, so that an id also tells where it is from. */
-const SKIPPED_IDS = "(300 + 37 * row_number() OVER (ORDER BY seqrelid::regclass::text))";
+export const MIN_SKIPPED_IDS = 300;
+
+/** Each sequence skips a different number of values, so that an id identifies its sequence. */
+const SKIPPED_IDS = `(${MIN_SKIPPED_IDS} + 37 * row_number() OVER (ORDER BY seqrelid::regclass::text))`;
 
 const ADVANCE = `SELECT setval(seqrelid, target)
   FROM (SELECT seqrelid, seqmin, seqmax,

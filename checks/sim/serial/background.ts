@@ -112,7 +112,10 @@ export class BackgroundWork {
   readonly wait: number = 0;
   /** The tables that late work changes within seconds: a serial run may see it, a shorter run not. */
   readonly imminent = new Set<string>();
-  /** The tables that still change when the watch ends, in more than their times. */
+  /**
+   * The tables whose late work cannot be compared. They still change when the watch ends, in more
+   * than their times, or they are keys of Redis that have expired by then.
+   */
   readonly endless = new Set<string>();
   /** The tables and columns in which the writes of jobs are left out. */
   readonly jobParts: readonly string[];
@@ -143,6 +146,11 @@ export class BackgroundWork {
         );
         if (last >= 0) this.wait = Math.max(this.wait, times[last + 1]!);
       }
+
+      const lasting = new Set(states.at(-1)!.map(({ table }) => table));
+      for (const { table, redis } of states.flat())
+        if (redis?.expires && !lasting.has(table) && untimed.flat().includes(table))
+          this.endless.add(table);
     }
   }
 

@@ -8,6 +8,7 @@
  * A count can equal an id by accident, but it stays small in a run whose sequences give large ids.
  */
 import { getOrCreate } from "../../base/collections.ts";
+import { MIN_SKIPPED_IDS } from "../postgres/sequences.ts";
 import { bareValue, columnValuesOf } from "./cells.ts";
 import { isNamedLikeId, type MaskedCell, type MaskedRow } from "./generated.ts";
 import type { SerialCall } from "./refusals.ts";
@@ -81,8 +82,13 @@ export const findEmbeddedIds = (
     const isConsecutive = actual!.every((number, at) => number - (actual![at - 1] ?? number) <= 1);
     const hasIds = (source: string, run: number): boolean =>
       numbers[run]!.some((number) => ids[run]!.has(`${source} ${number}`));
+    // A number that grows when the sequences are advanced is no count, even if no column holds it.
+    const greatest = Math.max(actual!.at(-1) ?? 0, serial!.at(-1) ?? 0);
+    const hasGrown = numbers[LARGE].some((number) => number > greatest + MIN_SKIPPED_IDS);
     const fitting = [...sources].filter((source) =>
-      numbers.every((list, run) => list.length === 0 || hasIds(source, run)),
+      numbers.every(
+        (list, run) => list.length === 0 || (run === LARGE && hasGrown) || hasIds(source, run),
+      ),
     );
     const confirmed = fitting.filter((source) =>
       numbers[LARGE].every((number) => ids[LARGE]!.has(`${source} ${number}`)),

@@ -185,7 +185,8 @@ export class SerialOrders {
       const miss = this.#compare(actual, serial, compared);
       if (miss.lines.length === 0) return null;
       const hasUndone = net.rows.length < actual.rows.length;
-      if (hasUndone && this.#compare(net, serial, compared).lines.length === 0) return null;
+      const due = { ...serial, rows: serial.rows.filter(({ isUndone }) => !isUndone) };
+      if (hasUndone && this.#compare(net, due, compared).lines.length === 0) return null;
       misses.push({ ...miss, serial });
     }
 

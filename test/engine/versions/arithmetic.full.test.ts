@@ -72,6 +72,7 @@ class Token {
 describe("a search with normalised versions", () => {
   it.each<[string, Use]>([
     ["comparisons", (a, b) => a <= b && !(b < a) && a !== 0 && a >= 1 && b < Infinity],
+    ["repeated infinities", (a) => Math.min(Infinity, Infinity, a) === a],
     ["extremes", (a, b) => Math.max(0, a, b) === b && Math.min(a, Number.MAX_SAFE_INTEGER) === a],
     ["sorting", (a, b) => [b, 0, a].toSorted((x, y) => x - y || 0).at(-1) === b],
     [

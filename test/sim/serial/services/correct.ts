@@ -37,7 +37,17 @@ const cacheAside =
   };
 
 const OUTSIDE_CALLS: Record<string, Service> = {
-  "a charge after an atomic claim": { handle: async () => (await claim()) && call("/charges") },
+  "a charge after an atomic claim": {
+    handle: async () => (await claim()) && call("/charges"),
+    says: "no request is retried",
+  },
+  "a late count that expires unseen": {
+    handle: (who) =>
+      log(who).then(() =>
+        after(10_000, () => redis("INCR", "n").then(() => redis("EXPIRE", "n", "30"))),
+      ),
+    says: "the later work on redis:n",
+  },
   "a charge with an idempotency key": {
     handle: racyOnce(() => call("/charges", {}, KEY)),
     says: "honour idempotency keys",
