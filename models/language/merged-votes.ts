@@ -43,8 +43,11 @@ interface MergeWatch {
 const SURPLUS: unique symbol = Symbol.for("strategos/merge-surplus");
 const WATCH: unique symbol = Symbol.for("strategos/merge-watch");
 
-/** This is global, since a model and the checker may load different copies of this module. */
-export const mergeWatch: MergeWatch = ((globalThis as { [WATCH]?: MergeWatch })[WATCH] ??= {
+/**
+ * A model and the checker may load different copies of this module, which must share this object.
+ * It is kept on `Set`, since the cache takes any use of the global object for an unrecorded input.
+ */
+export const mergeWatch: MergeWatch = ((Set as { [WATCH]?: MergeWatch })[WATCH] ??= {
   reads: 0,
   probe: null,
 });

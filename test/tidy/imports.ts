@@ -193,8 +193,6 @@ export function findHostAccess(files: readonly Code[]): string[] {
       .filter(({ path }) => /^(?:models|checks|impl)\//.test(path) && !HOST.test(path))
       // This file hides the clock and `Math.random` from protocol code, so it must name them.
       .filter(({ path }) => path !== "checks/model/determinism.ts")
-      // This file names `globalThis`, to share one object among all loaded copies of the language.
-      .filter(({ path }) => path !== "models/language/merged-votes.ts")
       .flatMap((file) =>
         [...file.code.matchAll(HOST_WORDS)].map(({ 0: word, index }) =>
           at(file, index, `uses ${word.replace(/\s*[.(]$/, "")}`),

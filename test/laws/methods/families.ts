@@ -10,6 +10,7 @@ import { withObsolete } from "../../fuzz/obsolete.ts";
 import type { Prng } from "../../fuzz/prng.ts";
 import { modelOf as modelOfRounds } from "../../fuzz/rounds/interpret.ts";
 import { randomRecipe as randomRounds } from "../../fuzz/rounds/models.ts";
+import controller from "../../models/language/store-controller.ts";
 import * as edges from "../edges.ts";
 import { messageModelOf, randomMessages } from "../message-models.ts";
 import { nearlySymmetric } from "../of-reductions.ts";
@@ -306,6 +307,15 @@ export const FAMILIES: Readonly<Record<string, ModelFamily>> = {
     isSystematic: true,
     models: 1,
     questions: 3,
+  },
+  watches: {
+    draw: () => ({ ...controller, scenarios: { broken: controller.scenarios["broken"]! } }),
+    variants: ["versions", "reduce"],
+    partners: [],
+    isSystematic: true,
+    models: 1,
+    questions: 3,
+    maxStates: 2_000,
   },
   generals: {
     draw: (prng) => {
