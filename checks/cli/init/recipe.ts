@@ -8,7 +8,7 @@ import { modelsMeant } from "../../io/loaders/topics.ts";
 import type { Project, ProjectAddition } from "./project.ts";
 
 /** The pinned counts of a passing scenario, which the user's first edit would make wrong. */
-const COUNTS = /^ *expect: \{ verdict: "holds-within-bounds".*\},\r?\n/gm;
+const COUNTS = /^ *expect: \{\s*verdict: "holds-within-bounds"[^}]*\},\r?\n/gm;
 
 /**
  * @param word the recipe's name, or a topic that only one recipe has.

@@ -260,6 +260,7 @@ describe("a scenario with stores", () => {
       "pods keeps 4 changes for watches",
       "a store's events reach a node once and in order",
       "a new watch ends the old one of its prefix",
+      "atQuiescence ignores runs that never end",
       "at most 6 watch events in flight to a node",
     ]);
     expect(boundsOf(collector, { scenario: "faulty" })).toContain("at most 1 lost reply of table");
@@ -271,7 +272,7 @@ describe("a scenario with stores", () => {
     [{}, "writes: if your store ignores a write of the same value", "expiry"],
     [{}, "events: if yours repeat or overtake each other", "normalised"],
     [{}, "events: raise the scenario's caps.events", "order:"],
-    [{}, "watches: make sure that your code cancels one", "page break"],
+    [{}, "watches: make sure that your code cancels the old watch", "page break"],
     [{ disconnect: 1 }, "watch again after Disconnected", "no faults"],
     [{ brokenWatch: 1 }, "caps.events", "brokenWatch: 1"],
     [{ pagedList: { pods: 0 } }, "listings of pods are snapshots", "page break"],
