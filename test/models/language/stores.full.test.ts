@@ -254,7 +254,7 @@ describe("a scenario with stores", () => {
     expect(boundsOf(controller, { scenario: "faulty" }).join("; ")).toContain(
       "at most 1 lost reply; at most 1 stale listing, up to 2 changes behind; at most 1 broken watch",
     );
-    expect(boundsOf(controller, { scenario: "calm" }).slice(-6)).toEqual([
+    expect(boundsOf(controller, { scenario: "calm" }).slice(-7)).toEqual([
       "a write of the same value is a change",
       "listings of pods are snapshots",
       "pods keeps 4 changes for watches",
