@@ -174,7 +174,7 @@ it("a client that handles losses in its own way gets no failure", async () => {
   expect(await verdictOf(claims({ faults: { disconnect: 1 } }, { rules }), "wins")).toBe(HOLDS);
 });
 
-it.for<{ runs?: number }>([{}, { runs: 30 }])(
+it.for([{}, { random: { runs: 30, seed: 1 } }])(
   "an implementation gets one reply too, with %o",
   async (options) => {
     const scenarios = { only: { parameters: {}, faults: { duplicate: 1, drop: 1 } } };
