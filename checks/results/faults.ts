@@ -179,7 +179,7 @@ export const FAULTS = {
   drop: {
     key: "drop",
     target: "message",
-    injectedBy: { checker: 1, harness: 6 },
+    injectedBy: { checker: 1, simulator: 13, harness: 6 },
     noun: ["lost message", "lost messages"],
     button: "Drop",
     step: {
@@ -191,7 +191,7 @@ export const FAULTS = {
   duplicate: {
     key: "duplicate",
     target: "message",
-    injectedBy: { checker: 2, harness: 5 },
+    injectedBy: { checker: 2, simulator: 14, harness: 5 },
     noun: ["duplicated message", "duplicated messages"],
     button: "Duplicate",
     step: {

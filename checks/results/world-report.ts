@@ -69,6 +69,10 @@ export interface WorldFaults {
    * and holds its locks meanwhile.
    */
   readonly slowStatement?: HostBudget;
+  /** A message that a host sends by UDP, or by the transport of `consensus`, is lost. */
+  readonly drop?: HostBudget;
+  /** Such a message arrives a second time, at once or much later. */
+  readonly duplicate?: HostBudget;
 }
 
 /**

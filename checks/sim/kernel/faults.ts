@@ -23,6 +23,7 @@ export const FAULTS_AT = {
   io: ["slowDisk", "diskError"],
   link: ["disconnect"],
   statement: ["slowStatement"],
+  message: ["drop", "duplicate"],
 } as const satisfies Record<string, readonly WorldFault[]>;
 
 export type FaultMoment = keyof typeof FAULTS_AT;
@@ -32,7 +33,7 @@ export type FaultMoment = keyof typeof FAULTS_AT;
  * step, `after` a step, or `io`. Disk calls, network links and server statements all map to `io`.
  */
 export const kindOfMoment = (moment: FaultMoment): ChoiceKind =>
-  moment === "link" || moment === "statement" ? "io" : moment;
+  moment === "before" || moment === "after" ? moment : "io";
 
 type InjectedFault = (typeof FAULTS_AT)[FaultMoment][number];
 
@@ -55,6 +56,8 @@ const SYNTAX: Readonly<Record<InjectedFault, RegExp>> = {
   slowDisk: /^[\d.]+$/,
   diskError: /^(?:EIO|ENOSPC)$/,
   disconnect: /^RST$/,
+  drop: /^1$/,
+  duplicate: /^[\d.]+$/,
   slowStatement: /^[\d.]+$/,
 };
 
@@ -93,6 +96,7 @@ export class Faults {
     io: [],
     link: [],
     statement: [],
+    message: [],
   };
 
   constructor(run: Run) {
@@ -166,6 +170,11 @@ export class Faults {
 
     this.#run.noteDisturbance(Number(duration));
     return Number(duration);
+  }
+
+  /** Lets the search lose or repeat a message that a host sends. */
+  chooseMessageFault(from: Machine): readonly string[] {
+    return this.#choose("message", from);
   }
 
   /** Kills a host's process, and restarts it after `downtime` ms if the `restart` budget allows. */
@@ -267,6 +276,8 @@ export class Faults {
       slowDisk: () => outages,
       diskError: () => ["EIO", "ENOSPC"],
       disconnect: () => ["RST"],
+      drop: () => [1],
+      duplicate: () => [1, ...outages],
       slowStatement: () => outages,
     };
     return variants[fault]();

@@ -65,6 +65,8 @@ export interface RunLogEntry {
   /** What the host printed or noted, and the results of its synchronous disk calls. */
   readonly notes: string[];
   readonly diskCalls: StepDiskCall[];
+  /** What makes the step notable, such as a vote (`marks.ts`). */
+  readonly marks: { readonly kind: string; readonly text: string | undefined }[];
   /**
    * The non-default choices (delays, reorderings or faults) that the run made from the start of
    * this log entry to the start of the next.
@@ -143,7 +145,7 @@ export class RunLog {
   }
 
   add(entry: Pick<RunLogEntry, "time" | "kind" | "host" | "label"> & Partial<RunLogEntry>): void {
-    const lists = { side: [], notes: [], diskCalls: [], deviations: [] };
+    const lists = { side: [], notes: [], diskCalls: [], marks: [], deviations: [] };
     this.entries.push({ from: null, origin: null, ...lists, ...entry });
   }
 

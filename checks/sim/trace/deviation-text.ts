@@ -76,6 +76,7 @@ export const traitsOf = (deviation: Deviation) => {
     io: [1, "choice", faultText(host, value)],
     link: [2, "choice", faultText(host, value)],
     statement: [2, "choice", faultText(host, value)],
+    message: [3, "choice", faultText(host, value)],
     preempt: [2, "choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
     step: [2, "moved event", `a session of ${host} continues ${lateness(value)}`],
   };
@@ -143,6 +144,8 @@ const faultText = (host: string, value: string): string | undefined => {
     slowDisk: `a disk call of ${host} stalls for ${ms(amount)}`,
     diskError: `a disk call of ${host} fails with ${amount}`,
     disconnect: `a connection of ${host} breaks, and a message is lost`,
+    drop: `a message of ${host} is lost`,
+    duplicate: `a message of ${host} arrives again after ${ms(amount)}`,
     slowStatement: `a statement of ${host} takes ${ms(amount)}`,
   } satisfies Record<Exclude<WorldFault, "restart">, string>;
   return texts[fault];

@@ -6,6 +6,7 @@ import { sleep } from "../builtins/timers.ts";
 import { KernelIncarnation } from "../kernel/incarnation.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { KernelMachine } from "../kernel/machine.ts";
+import { mark } from "../kernel/marks.ts";
 import { importInto } from "../modules/registry.ts";
 import { remoteView } from "./remote.ts";
 import type { Host, Remote } from "./world.ts";
@@ -38,6 +39,11 @@ export const hostOf = (
   note: (text: unknown) => {
     incarnation.run.mixData(String(text));
     incarnation.note(String(text));
+  },
+  mark: (kind, text) => {
+    if (typeof kind !== "string" || !NAME.test(kind))
+      incarnation.refuse(`host.mark: expected one word as the kind, such as "vote"`);
+    mark(incarnation, kind, text);
   },
   onCrash: (listener) => void incarnation.onDeath.add(() => notify(listener)),
 });

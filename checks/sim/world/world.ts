@@ -445,6 +445,18 @@ export interface Host {
    */
   readonly note: (text: string) => void;
   /**
+   * Marks the current step as notable, so that random runs aim faults at the moment after it. The
+   * kind is one word, and the text is for the trace.
+   *
+   * @example
+   * ```ts
+   * import type { Host } from "strategos/sim";
+   *
+   * const onElected = (host: Host, term: number) => host.mark("election", `leads term ${term}`);
+   * ```
+   */
+  readonly mark: (kind: string, text?: string) => void;
+  /**
    * Registers a function to call when this process of the host crashes or exits. Use it to update
    * variables that properties read, for example to remove the host from a set of leaders.
    *
