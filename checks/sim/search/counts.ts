@@ -9,6 +9,7 @@ import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/interfaces.ts";
+import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
 import { placeOf } from "../trace/places.ts";
 import type { RunResult } from "./play.ts";
@@ -62,6 +63,8 @@ export const emptyCounts = () => ({
   met: new Map<string, number>(),
   /** How often each fault was injected. */
   faults: new Map<string, number>(),
+  /** How many marks of each kind, such as `commit`, the runs had. */
+  marks: new Map<string, number>(),
   /** The most faults in any one run, keyed by a budget's name, such as `crash server`. */
   mostSpent: new Map<string, number>(),
   /**
@@ -117,6 +120,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   for (const { rule, times } of rules) increase(totals.rules, rule, times);
 
   for (const name of stage.properties.met) increase(totals.met, name);
+  for (const [kind, times] of marksOf(run).counts) increase(totals.marks, kind, times);
   const { used, spent } = faultsOf(run).budgets;
   for (const [fault, times] of used) increase(totals.faults, fault, times);
   raiseMostSpent(totals, spent);
@@ -165,7 +169,7 @@ const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResul
 
 export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const key of SUMS) totals[key] += counts[key];
-  for (const key of ["met", "faults", "rules", "trials"] as const)
+  for (const key of ["met", "faults", "marks", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
   for (const key of ["started", "finished", "ignored", "renamed"] as const)
     for (const name of counts[key]) totals[key].add(name);
