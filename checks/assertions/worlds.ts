@@ -11,10 +11,12 @@ import { secondsText } from "../reports/render/numbers.ts";
 import { rowLines } from "../reports/render/summary-text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
+import { failureLines } from "../reports/world/failures-text.ts";
 import { raceSentence } from "../reports/world/race-text.ts";
 import { withSearchProgress } from "../reports/world/search-progress.ts";
 import {
   closingAssumptions,
+  furtherSearchNotes,
   worldProblemText,
   worldStopText,
   worldSummary,
@@ -129,12 +131,16 @@ const NO_WITHIN =
  * null, since any mistake in the test's own code can throw.
  */
 const hasExpectedViolation = (
-  { verdict, property }: WorldReport,
+  { verdict, property, failures = [] }: WorldReport,
   expected: string | undefined,
 ): boolean | null => {
   const passed = isPass(verdict);
   if (passed !== false) return passed ? false : null;
-  return property !== NO_UNCAUGHT_ERROR || expected === property ? true : null;
+
+  const violated = [{ property }, ...failures.filter(({ after }) => after === undefined)];
+  return (
+    violated.some(({ property: name }) => name !== NO_UNCAUGHT_ERROR || name === expected) || null
+  );
 };
 
 const resultOf = (
@@ -168,6 +174,8 @@ const detailsOf = (invocation: Invocation, report: WorldReport): readonly (reado
     worldTraceText(report),
     closingAssumptions(report),
     token === null ? [] : [`to see it again: ${replayCall(invocation, token)}`],
+    failureLines(report, (other) => replayCall(invocation, other)),
+    furtherSearchNotes(report),
   ];
 };
 
@@ -181,8 +189,9 @@ const replayCall = ({ context, property, options }: Invocation, token: string): 
 };
 
 const foundText = (report: WorldReport): string => {
-  const { verdict, property, search, vacuity } = report;
-  const where = search.replayed === null ? ` in run ${grouped(search.runs)}` : "";
+  const { verdict, property, search, vacuity, failures } = report;
+  const run = failures?.[0]?.firstRun ?? search.runs;
+  const where = search.replayed === null ? ` in run ${grouped(run)}` : "";
   const assuming = assumingText(report);
   return match(verdict)
     .with("violated", () =>

@@ -135,6 +135,11 @@ export interface WorldOptions extends WorldBounds {
    * delays, reorderings or faults.
    */
   readonly deviations?: number;
+  /**
+   * The search goes on until it has found this many distinct failures, or has used its runs. Failures
+   * differ in their property, and uncaught errors in the line that throws them. Default: 1.
+   */
+  readonly failures?: number;
   /** The replay token from an earlier report. Only the run that it identifies is executed. */
   readonly replay?: string;
   /** The time limit of the search, in real seconds. */
@@ -328,6 +333,24 @@ const worldProblemFields = {
 /** Something that the simulator cannot control, or a mistake in the world's definition. */
 export interface WorldProblem extends Decoded<typeof worldProblemFields> {}
 
+const earlierViolations = optional(
+  Texts,
+  "The properties that the same run violates earlier, which may have caused this violation.",
+);
+
+const worldFailureFields = {
+  property: S.String,
+  reason: Text,
+  source: described(Text, "For an uncaught error, the line that throws it."),
+  token: described(S.String, "Replays the shrunk run."),
+  deviations: Texts,
+  runs: described(count, "The number of runs that had this failure."),
+  firstRun: described(count, "The number of the run that was shrunk, from 1."),
+  after: earlierViolations,
+};
+/** One of the distinct failures that a search with the option `failures` has confirmed. */
+export interface WorldFailure extends Decoded<typeof worldFailureFields> {}
+
 const SpentBudgetSchema = S.Struct({
   fault: S.Literal(...WORLD_FAULTS),
   hosts: described(Text, "The host or role that has this budget; null if all hosts share it."),
@@ -414,6 +437,7 @@ export const worldReportFields = {
       S.Array(SpentBudgetSchema),
       "How far each fault budget was spent. Absent in a replay, and without faults.",
     ),
+    failures: optional(count, "The option `failures`, if it is above 1."),
     /** The token that was replayed in place of a search, if any. */
     replayed: described(Text, "The token that was replayed in place of a search."),
   }),
@@ -456,6 +480,7 @@ export const worldReportFields = {
         deviations: Texts,
         /** The number of delays, reorderings and faults that the run had before shrinking. */
         before: count,
+        after: earlierViolations,
       }),
     ),
     "The replay token of the violation, its deviations, and their number before shrinking.",
@@ -467,6 +492,11 @@ export const worldReportFields = {
   reason: described(
     Text,
     "What violates the property: an error, a conflict of calls, or a line of a log.",
+  ),
+  /** With the option `failures`, the distinct failures. The first is the `counterexample`. */
+  failures: optional(
+    S.Array(struct<WorldFailure>(worldFailureFields)),
+    "With the option `failures`, the distinct failures. The first is the counterexample.",
   ),
   /** What `w.races` has tried and compared, and how a race differs from a serial order. */
   races: optional(

@@ -57,6 +57,7 @@ export const runSimulateWorld = (
       worldText(
         report,
         saved === null ? replayLines : [commandLine("replay", saved), ...replayLines],
+        (other) => command("--replay", other),
       );
     const finish = (): void => {
       for (const line of hostOutputText(report)) process.stderr.write(`${line}\n`);
@@ -189,14 +190,24 @@ const optionsOf = ({ world }: LoadedWorld, flags: Flags<"simulate">): WorldOptio
     properties: property,
     runs:
       flags.runs ?? (deviations === undefined && replay === undefined ? DEFAULT_RUNS : undefined),
-    ...picked(flags, "duration", "steps", "stepTimeout", "seed", "deviations", "replay", "timeout"),
+    ...picked(
+      flags,
+      "duration",
+      "steps",
+      "stepTimeout",
+      "seed",
+      "deviations",
+      "failures",
+      "replay",
+      "timeout",
+    ),
   });
 };
 
 /** The flags that affect what happens within a run, and so must be repeated with `--replay`. */
 const RUN_FLAGS = ["world", "fault", "property", "duration", "steps", "stepTimeout"] as const;
 /** The flags that choose which runs a search tries. Replaying a single run does not need them. */
-const SEARCH_FLAGS = ["seed", "deviations", "runs"] as const;
+const SEARCH_FLAGS = ["seed", "deviations", "runs", "failures"] as const;
 
 /**
  * Rewrites an error about a library option to name the flag that the user typed:

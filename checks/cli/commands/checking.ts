@@ -180,6 +180,11 @@ export const WORLD_SIMULATION_OPTIONS = underHeading("Options for worlds:", {
     "run all schedules with up to K deviations, and random ones only if --runs is given",
     wholeNumber(0),
   ),
+  failures: option(
+    "--failures <N>",
+    "go on past a violation, and list up to N distinct failures (default: 1)",
+    wholeNumber(1),
+  ),
   replay: textOption("--replay <TOKEN>", "run only the schedule of this token"),
   stepTimeout: option(
     "--step-timeout <TIME>",

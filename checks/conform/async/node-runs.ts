@@ -10,7 +10,7 @@ import { toJson } from "../../model/schema/to-json.ts";
 import { audit } from "../../sim/guards/audit.ts";
 import { drive } from "../../sim/kernel/driver.ts";
 import { RunLog } from "../../sim/kernel/log.ts";
-import { placeOf } from "../../sim/trace/places.ts";
+import { placeOf } from "../../sim/kernel/places.ts";
 import type { NodeMove, Observation } from "../playback.ts";
 import { type NodeSetup, SimulatedNode } from "./simulated-node.ts";
 

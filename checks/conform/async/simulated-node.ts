@@ -22,7 +22,7 @@ import { KernelMachine } from "../../sim/kernel/machine.ts";
 import { KernelRun } from "../../sim/kernel/run.ts";
 import { KernelEvent } from "../../sim/kernel/event.ts";
 import { Scheduler } from "../../sim/kernel/scheduler.ts";
-import { placeOf } from "../../sim/trace/places.ts";
+import { placeOf } from "../../sim/kernel/places.ts";
 import { hostOf } from "../../sim/world/host.ts";
 import type { Host } from "../../sim/world/world.ts";
 import { hasMethods } from "../implementation-calls.ts";

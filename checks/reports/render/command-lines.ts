@@ -78,6 +78,7 @@ const SEARCH_OPTIONS = new Set([
   "seed",
   "runs",
   "deviations",
+  "failures",
   "replay",
   "timeout",
   "timeBudget",

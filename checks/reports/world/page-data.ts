@@ -46,3 +46,9 @@ export interface RowRemark {
   readonly kind: "result" | "error" | "wait" | "deviation" | "change" | "note";
   readonly text: string;
 }
+
+export interface FailureView {
+  readonly title: string;
+  readonly sentences: readonly string[];
+  readonly token: string;
+}

@@ -24,6 +24,7 @@ import {
   verdictSummary,
   type Wording,
 } from "../render/summary.ts";
+import { failureLines } from "./failures-text.ts";
 import { raceRows, raceSentence } from "./race-text.ts";
 import { worldBoundsText } from "./world-bounds-text.ts";
 import { worldTraceText } from "./world-trace-text.ts";
@@ -31,12 +32,22 @@ import { worldTraceText } from "./world-trace-text.ts";
 /**
  * Renders a simulator report for a terminal, with its counterexample if it has one.
  * @param again the command lines that reproduce the result.
+ * @param replayOf returns the command that replays a token.
  */
-export const worldText = (report: WorldReport, again: readonly string[] = []): string =>
+export const worldText = (
+  report: WorldReport,
+  again: readonly string[] = [],
+  replayOf = (token: string) => token,
+): string =>
   summaryText(worldSummary(report), {
     labelWidth: 10,
     details: worldCaveatsOf(report).lines,
-    sections: [worldTraceText(report), closingAssumptions(report), reproductionLines(again)],
+    sections: [
+      worldTraceText(report),
+      closingAssumptions(report),
+      reproductionLines(again),
+      failureLines(report, replayOf),
+    ],
   });
 
 /** The assumptions of a violation follow its trace, so that they do not bury the finding. */
@@ -152,6 +163,7 @@ const wordingOf = (report: WorldReport): Wording => {
         `violated: ${property}`,
         ...nonEmptyTexts([raceSentence(report)]).map((text) => `${text}.`),
         ...(isReplay ? [] : [foundText(report)]),
+        ...furtherSearchNotes(report),
       ];
     case "holds-within-bounds":
       return [
@@ -180,11 +192,23 @@ const wordingOf = (report: WorldReport): Wording => {
   }
 };
 
-const foundText = ({ search, schedule }: WorldReport): string => {
+const foundText = ({ search, schedule, failures }: WorldReport): string => {
   const before = schedule?.before ?? 0;
   const after = schedule?.deviations.length ?? 0;
   const shrunk = after < before ? `; its ${counted(before, "deviation")} shrank to ${after}` : "";
-  return `Run ${grouped(search.runs)} violates the property${shrunk}.`;
+  return `Run ${grouped(failures?.[0]?.firstRun ?? search.runs)} violates the property${shrunk}.`;
+};
+
+/** Says how a search for several failures has ended. */
+export const furtherSearchNotes = (report: WorldReport): readonly string[] => {
+  const { failures, search, stopped } = report;
+  if (failures === undefined) return [];
+
+  const found = `${counted(search.runs, "run")} had ${counted(failures.length, "distinct failure")}`;
+  if (stopped !== null) return [`${found}; ${worldStopText(report)}.`];
+  return [
+    `${found}${failures.length === search.failures ? ", which is the limit of `failures`" : ""}.`,
+  ];
 };
 
 /** Warns that a pass means little if the user declared no property, or no `sometimes` property. */

@@ -13,6 +13,7 @@ import { placesOf } from "../trace/phrases.ts";
 import { type StepDescription, swimlane } from "../trace/swimlane/swimlane.ts";
 import { outcomeText } from "../trace/why-text.ts";
 import { handshakesOf, STEP_TEXT_WIDTH, shownSteps } from "./elision.ts";
+import { consequenceNotes } from "./failures-text.ts";
 import { hostOutputText } from "./output-text.ts";
 import { raceDifferenceLines } from "./race-text.ts";
 import { conflictView, leftOutText, observedChanges, sizeText, timeText } from "./world-steps.ts";
@@ -91,6 +92,7 @@ export const worldTraceText = (
           indent(conflict.sentence),
           ...timeAxisText(conflict.axis, width - 4).map((line) => `    ${line}`),
         ]),
+    ...consequenceNotes(schedule).map(indent),
   ];
 };
 

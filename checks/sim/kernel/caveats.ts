@@ -221,6 +221,10 @@ const WARNINGS = {
     `a run violates "${property}", but there was no time left to confirm it`,
     `replay "${token}"`,
   ],
+  "problem-after-failure": ({ message, token }: Text<"message" | "token">) => [
+    `the search for further failures ended at the run "${token}", which cannot be simulated`,
+    message,
+  ],
   "token-without-phases": () => [
     "this token of version 1 replays its run without the phases of Node's event loop, in an order that Node may not produce",
     "search again to confirm the violation",

@@ -36,6 +36,8 @@ export interface RunSchedule {
   readonly version: TokenVersion;
   /** In a world with `w.races`, the requests that the run sends, such as `race pay+cancel`. */
   readonly trial?: RaceTrial;
+  /** The number of distinct failures past which the run goes on. Default: 0. */
+  readonly past?: number | undefined;
 }
 
 /**

@@ -5,6 +5,7 @@
  * seed 1, the fourth disk call of host `a` takes 5 ms, and `b` pauses for 110 ms before its second
  * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of the
  * latest version. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
+ * A run that goes on past its first failure, to show a second, has `past 1` there.
  */
 import { optionError } from "../../base/errors.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
@@ -20,11 +21,10 @@ const VERSIONS = new Map<string, TokenVersion>([
 export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
-export const tokenOf = ({ seed, deviations, version, trial }: RunSchedule): string => {
+export const tokenOf = ({ seed, deviations, version, trial, past }: RunSchedule): string => {
   const prefix = version > 1 && deviations.length > 0 ? [`v${version}`] : [];
-  return [...prefix, seed, ...(trial ? [trial.key] : []), ...deviations.map(deviationToken)].join(
-    "; ",
-  );
+  const scope = [...(trial ? [trial.key] : []), ...(past ? [`past ${past}`] : [])];
+  return [...prefix, seed, ...scope, ...deviations.map(deviationToken)].join("; ");
 };
 
 /**
@@ -43,9 +43,10 @@ export const parseReplayToken = (token: string): RunSchedule => {
 
   const trial = parseTrial(parts[0] ?? "", Number(seed));
   if (trial !== null) parts.shift();
+  const past = /^past \d+$/.test(parts[0] ?? "") && { past: Number(parts.shift()!.split(" ")[1]) };
   const deviations = parts.filter((part) => part !== "").map(parseDeviation);
   const version = deviations.length === 0 ? LATEST_TOKEN_VERSION : VERSIONS.get(prefix ?? "v1")!;
-  return { seed: Number(seed), deviations, version, ...(trial && { trial }) };
+  return { seed: Number(seed), deviations, version, ...(trial && { trial }), ...past };
 };
 
 const parseDeviation = (part: string): Deviation => {

@@ -11,7 +11,8 @@ import { faultsOf } from "../kernel/faults.ts";
 import type { RunProblem } from "../kernel/interfaces.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { assumptionsOfJudgement } from "../serial/assumptions.ts";
-import { placeOf } from "../trace/places.ts";
+import { placeOf } from "../kernel/places.ts";
+import { currentFailure } from "../world/failures.ts";
 import type { RunResult } from "./play.ts";
 
 /**
@@ -27,6 +28,17 @@ export type Finding =
       readonly isEndlessStep: boolean;
     }
   | { readonly kind: "stop"; readonly stopped: NonNullable<WorldReport["stopped"]> };
+
+/** One of the distinct failures that a search with the option `failures` has met. */
+export interface CountedFailure {
+  readonly key: string;
+  readonly property: string;
+  /** The earliest run among those in which the fewest other failures precede this one. */
+  readonly schedule: RunSchedule;
+  /** The number of that run, from 1. */
+  readonly firstRun: number;
+  readonly runs: number;
+}
 
 /** The initial values of the counters that are merged by addition. */
 const NO_SUMS = {
@@ -87,6 +99,8 @@ export const emptyCounts = () => ({
   /** The columns in which `w.races` has ignored values, and those in which it has renamed ids. */
   ignored: new Set<string>(),
   renamed: new Set<string>(),
+  /** With the option `failures`, violations are counted here by their keys, and not `found`. */
+  failures: new Map<string, CountedFailure>(),
   found: null as Finding | null,
 });
 
@@ -134,7 +148,30 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
   for (const entry of [...run.assumptions, ...run.passAssumptions])
     totals.assumptions.set(...entry);
   addRace(totals, result);
-  totals.found ??= findingOf(result);
+  if (totals.found !== null) return;
+
+  const found = findingOf(result);
+  const isListing = stage.properties.skipped.rule === "all";
+  if (!isListing || found?.kind !== "violation") totals.found = found;
+  if (isListing)
+    for (const failure of failuresIn(result))
+      addFailure(totals, { ...failure, firstRun: totals.runs, runs: 1 });
+};
+
+/** Lists the failures of a run in their order, each with the schedule that ends in it. */
+const failuresIn = (result: RunResult) => {
+  const { run, stage, schedule, property } = result.failedSerial ?? result;
+  const last = property === null ? [] : [currentFailure(run, property)];
+  return [...stage.properties.skipped.list, ...last].map(({ deviations, ...failure }, past) => ({
+    ...failure,
+    schedule: { ...schedule, deviations: schedule.deviations.slice(0, deviations), past },
+  }));
+};
+
+const addFailure = ({ failures }: RunCounts, failure: CountedFailure): void => {
+  const known = failures.get(failure.key);
+  const example = known && known.schedule.past! <= failure.schedule.past! ? known : failure;
+  failures.set(failure.key, { ...example, runs: (known?.runs ?? 0) + failure.runs });
 };
 
 const raiseMostSpent = ({ mostSpent }: RunCounts, spent: ReadonlyMap<string, number>): void => {
@@ -168,6 +205,8 @@ const addRace = (totals: RunCounts, { schedule: { trial }, race, run }: RunResul
 };
 
 export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
+  for (const failure of counts.failures.values())
+    addFailure(totals, { ...failure, firstRun: totals.runs + failure.firstRun });
   for (const key of SUMS) totals[key] += counts[key];
   for (const key of ["met", "faults", "marks", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
@@ -185,6 +224,10 @@ export const findingOf = (result: RunResult): Finding | null => {
   const { run, stage, schedule, property } = result.failedSerial ?? result;
   if (run.problem !== null) return problemIn(schedule, run.problem);
   if (property !== null) return { kind: "violation", schedule, property };
+
+  // A run that has gone on past a failure is no pass, even if nothing else fails.
+  const skipped = failuresIn(result).at(-1);
+  if (skipped) return { kind: "violation", schedule: skipped.schedule, property: skipped.property };
   if (stage.logs.result?.verdict === "unknown") return { kind: "stop", stopped: "logs" };
   return stage.history.result?.verdict === "unknown" ? { kind: "stop", stopped: "history" } : null;
 };

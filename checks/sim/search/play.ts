@@ -27,6 +27,7 @@ import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import { type RaceJudgement, serialOracleOf } from "../serial/oracle.ts";
 import { RACES_PROPERTY, SERIAL_REPEATS } from "../serial/trials.ts";
 import { Recording } from "../trace/recording.ts";
+import type { FailureRule } from "../world/failures.ts";
 import { Stage } from "../world/stage.ts";
 import type { World } from "../world/world.ts";
 import type { DurationMenus } from "./menus.ts";
@@ -52,6 +53,8 @@ export interface Subject {
   readonly trial?: RaceTrial | undefined;
   /** Whether PostgreSQL's sequences skip values before the requests of `w.races`. */
   readonly skipsIds?: boolean;
+  /** The failures past which a run goes on. Default: as many as its schedule says. */
+  readonly goesPast?: FailureRule | undefined;
 }
 
 /**
@@ -135,6 +138,7 @@ const playUnjudged = async (
     seed,
     version = LATEST_TOKEN_VERSION,
     trial = subject.trial,
+    past = 0,
   }: Pick<RunSchedule, "seed"> & Partial<RunSchedule>,
   strategyOf: (run: () => Run) => ChoiceStrategy,
   mode: RunMode = "plain",
@@ -150,6 +154,8 @@ const playUnjudged = async (
   faults.menus = { outages: menus.outages, drift: settings.drift };
 
   const stage = new Stage(world, run, settings.properties, trial);
+  const { skipped } = stage.properties;
+  skipped.rule = subject.goesPast ?? past;
   const recording = log && explained !== undefined ? new Recording(stage, log, explained) : null;
   run.onEnd.push(() => {
     for (const assumption of restoreBuiltIns(restores)) run.assume(assumption);
@@ -196,12 +202,24 @@ const playUnjudged = async (
   if (isComplete && cancellation === null) violated ??= await stage.logs.check();
   if (endsInUnwantedTimeout(run)) run.assume({ kind: "no-connect-timeout" }, "pass");
 
+  // A failure may leave a state in which a property throws, or the hosts never come to rest.
+  if (
+    skipped.list.length > 0 &&
+    run.problem !== null &&
+    !run.problem.isEndlessStep &&
+    skipped.rule === "all"
+  ) {
+    run.problem = null;
+    violated = null;
+  }
+
   const sent = stage.races?.trial ?? trial;
   const schedule = {
     seed,
     deviations: run.choices.taken,
     version,
     ...(sent && { trial: sent }),
+    ...(skipped.list.length > 0 && { past: skipped.list.length }),
   };
   const property = run.problem === null ? violated : null;
   const result = { run, stage, schedule, property, recording };

@@ -1,16 +1,18 @@
 /** Assembles the simulator's report on a world from the results of a search or a replay. */
-import { stripVTControlCharacters } from "node:util";
+import { stripVTControlCharacters, types } from "node:util";
 import { conclusionOf } from "../../results/conclusion.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
-import type { WorldReport } from "../../results/world-report.ts";
+import type { WorldFailure, WorldReport } from "../../results/world-report.ts";
 import { joinAtomicStatements, type WorldAssumption, worldCaveatText } from "../kernel/caveats.ts";
-import type { RunSchedule } from "../kernel/choices.ts";
 import { tokenOf } from "../kernel/token.ts";
 import { maskReport } from "../secrets/mask-report.ts";
 import { worldTraceOf } from "../trace/counterexample.ts";
 import { deviationText } from "../trace/deviation-text.ts";
+import { throwPlaceOf } from "../kernel/places.ts";
 import { reasonOf } from "../trace/reason.ts";
+import type { ConfirmedViolation } from "./confirm.ts";
 import type { RunCounts } from "./counts.ts";
+import type { ListedFailure } from "./failure-list.ts";
 import type { RunResult, Subject } from "./play.ts";
 import { raceAssumptions, racesOf } from "./race-report.ts";
 import { unspentBudgetAssumptions } from "./spent-budgets.ts";
@@ -30,30 +32,26 @@ export interface SearchResult {
    * run.
    */
   readonly sharedCode?: readonly WorldAssumption[];
-  /**
-   * The violation, if any: the failing run with its log (`traced`), its schedule after shrinking
-   * (`schedule`), and the schedule as the search first found it (`found`).
-   */
-  readonly violation?: {
-    readonly traced: RunResult;
-    readonly schedule: RunSchedule;
-    readonly found: RunSchedule;
-  };
+  readonly violation?: ConfirmedViolation;
+  /** With the option `failures`: all confirmed violations, of which `violation` is the first. */
+  readonly failures?: readonly ListedFailure[];
   /** A traced run to show although it is no counterexample. */
   readonly shown?: RunResult;
 }
 
 export const reportOf = (result: SearchResult, seconds: number): WorldReport => {
-  const { baseline, violation, shown } = result;
-  const runs = [baseline, violation?.traced, shown].flatMap((played) => played?.run ?? []);
+  const { baseline, violation, shown, failures = [] } = result;
+  const traced = [violation, ...failures].map((confirmed) => confirmed?.traced);
+  const runs = [baseline, ...traced, shown].flatMap((played) => played?.run ?? []);
   return maskReport(assembleReport(result, seconds), runs);
 };
 
 const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
-  const { subject, baseline, totals, search, violation = null, shown } = result;
+  const { subject, baseline, totals, search, violation = null, failures, shown } = result;
   const { settings, menus, world } = subject;
   const { found } = totals;
-  const vacuity = found === null ? result.vacuity : [];
+  const hasNoFinding = found === null && violation === null;
+  const vacuity = hasNoFinding ? result.vacuity : [];
   const traced = violation?.traced ?? null;
   const races = racesOf(totals, traced ?? baseline, search.replayed !== null);
 
@@ -66,9 +64,10 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
   const properties = [...selected, { name: NO_UNCAUGHT_ERROR, kind: "always" }];
   const statusOf = (name: string, kind: string): WorldReport["properties"][number]["status"] => {
     if (name === traced?.property) return "violated";
+    if (failures?.some((failure) => failure.traced.property === name)) return "violated";
     if (kind === "sometimes" && totals.met.has(name)) return "met";
     if (kind === "races" && vacuity.length > 0) return "unknown";
-    if (found !== null || (kind === "sometimes" && search.replayed !== null)) return "unknown";
+    if (!hasNoFinding || (kind === "sometimes" && search.replayed !== null)) return "unknown";
     return kind === "sometimes" ? "not-met" : "holds";
   };
 
@@ -88,7 +87,12 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
       outages: menus.outages,
       drift: settings.drift,
     },
-    search: { ...search, runs: totals.runs, random: totals.random },
+    search: {
+      ...search,
+      runs: totals.runs,
+      random: totals.random,
+      ...(settings.failures > 1 && { failures: settings.failures }),
+    },
     coverage: {
       steps: totals.steps,
       simulatedSeconds: Math.round(totals.time) / 1000,
@@ -107,15 +111,25 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     seconds,
     stopped: found?.kind === "stop" ? found.stopped : null,
     vacuity,
-    warnings: warningsOf(totals, baseline, settings, found === null && search.replayed === null),
+    warnings: warningsOf(totals, baseline, settings, hasNoFinding && search.replayed === null),
     assumptions:
-      traced === null ? assumptionsOfSearch(result, races) : assumptionsOfViolation(result, traced),
+      traced === null
+        ? assumptionsOfSearch(result, races)
+        : [
+            ...new Set(
+              (failures ?? [{ traced }]).flatMap((failure) =>
+                assumptionsOfViolation(result, failure.traced),
+              ),
+            ),
+          ],
     schedule: violation && {
       token: tokenOf(violation.schedule),
       deviations: violation.schedule.deviations.map(deviationText),
       before: violation.found.deviations.length,
+      ...(violation.schedule.past && { after: skippedIn(violation.traced) }),
     },
-    reason: traced && (traced.race?.violation?.sentence ?? reasonOf(traced.recording!)),
+    reason: traced && sentenceOf(traced),
+    ...(failures && { failures: failures.map(describeFailure) }),
     ...(races && { races }),
     counterexample: traced && worldTraceOf(traced.recording!),
     ...(found === null &&
@@ -127,9 +141,31 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
         },
       }),
     ...(output.length > 0 && { output }),
-    problem: found?.kind === "problem" ? found.problem : null,
+    problem: found?.kind === "problem" && violation === null ? found.problem : null,
   };
 };
+
+const sentenceOf = ({ race, recording }: RunResult): string | null =>
+  race?.violation?.sentence ?? reasonOf(recording!);
+
+const describeFailure = ({ traced, schedule, runs, firstRun }: ListedFailure): WorldFailure => {
+  const error = traced.run.uncaught?.error;
+  return {
+    property: traced.property!,
+    reason: sentenceOf(traced),
+    source: types.isNativeError(error) ? throwPlaceOf(error) : null,
+    token: tokenOf(schedule),
+    deviations: schedule.deviations.map(deviationText),
+    runs,
+    firstRun,
+    ...(schedule.past && { after: skippedIn(traced) }),
+  };
+};
+
+/** The properties that a run has violated before the failure in which it ends. */
+const skippedIn = ({ stage }: RunResult): readonly string[] => [
+  ...new Set(stage.properties.skipped.list.map(({ property }) => property)),
+];
 
 /** Lists the assumptions of all runs. A pass also assumes that untried faults are harmless. */
 const assumptionsOfSearch = (
@@ -163,10 +199,16 @@ const assumptionsOfViolation = (
     : properties.readings.get(property!)?.assumptions.map(worldCaveatText);
 
   const ofRun = [...sharedCode, ...run.assumptions.values()].map(worldCaveatText);
-  return [...new Set([...ofRun, ...(ofProperty ?? [])])];
+  return [...ofRun, ...(ofProperty ?? [])];
 };
 
-const verdictOf = ({ totals, vacuity, search }: SearchResult): WorldReport["verdict"] => {
+const verdictOf = ({
+  totals,
+  vacuity,
+  search,
+  violation,
+}: SearchResult): WorldReport["verdict"] => {
+  if (violation !== undefined) return "violated";
   if (totals.found !== null) return VERDICTS[totals.found.kind];
   if (vacuity.length > 0) return "vacuous";
   return (search.complete ?? 0) > 0 ? "holds-within-bounds" : "nothing-found";

@@ -147,12 +147,15 @@ export class WorldSearcher {
     stopped: StopCheck = () => null,
     trial?: RaceTrial,
   ): Promise<{ readonly searcher: WorldSearcher; readonly baseline: RunResult }> {
-    const { subject, first } = await calibrate(world, settings, stopped, trial);
+    const { subject: calibrated, first } = await calibrate(world, settings, stopped, trial);
+    const subject: Subject = { ...calibrated, ...(settings.failures > 1 && { goesPast: "all" }) };
     if (first.run.problem !== null)
       return { searcher: new WorldSearcher(subject, first), baseline: first };
 
     const schedule = { ...first.schedule, seed: settings.seed, deviations: [] };
-    const traced = settings.seed === 1 ? first : await rerun(subject, schedule, "traced");
+    const isWhole = first.property === null || settings.failures === 1;
+    const traced =
+      settings.seed === 1 && isWhole ? first : await rerun(subject, schedule, "traced");
     const explored = await explore(subject, [], Math.max(1, settings.deviations ?? 1));
     const baseline = explored.result;
     const searcher = new WorldSearcher(subject, baseline, explored);
@@ -165,7 +168,7 @@ export class WorldSearcher {
     if (traced.run.problem !== null) totals.found = findingOf(traced);
     else if (!isSameRun(traced, baseline))
       totals.found = await diagnoseNondeterminism(subject, schedule, traced);
-    else if (traced !== first) totals.found ??= await checkForLeakedState(subject, first);
+    else if (traced !== first) totals.found ??= await checkForLeakedState(calibrated, first);
 
     addRun(totals, baseline);
     return { searcher, baseline };

@@ -27,7 +27,9 @@ import type { World } from "../world/world.ts";
 export interface Settings
   extends
     RunLimits,
-    Required<Pick<WorldOptions, "faults" | "drift" | "seed" | "runs" | "stepTimeout">> {
+    Required<
+      Pick<WorldOptions, "faults" | "drift" | "seed" | "runs" | "failures" | "stepTimeout">
+    > {
   /** The message latencies to try, in ms; null to derive them from the timers that hosts set. */
   readonly delays: readonly number[] | null;
   /** The durations of faults to try, in ms; null to derive them from the timers that hosts set. */
@@ -69,6 +71,7 @@ const RULES: Readonly<Record<keyof WorldOptions, Rule>> = {
   seed: whole(0),
   runs: whole(1),
   deviations: whole(0),
+  failures: whole(1),
   replay: ["a token as a report prints it", isText],
   timeout: SECONDS,
   timeBudget: SECONDS,
@@ -88,7 +91,9 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
 
   const { faults = {}, deviations = null, replay } = given;
   for (const [fault, budget] of Object.entries(faults)) validateBudget(fault, budget);
-  const ignored = (["seed", "runs", "deviations"] as const).find((name) => name in given);
+  const ignored = (["seed", "runs", "deviations", "failures"] as const).find(
+    (name) => name in given,
+  );
   if (replay !== undefined && ignored !== undefined)
     throw optionError(ignored, "a replay runs one schedule, which its token determines");
   if (deviations !== null && "timeBudget" in given)
@@ -106,6 +111,7 @@ export const settingsOf = (world: World, options: WorldOptions): Settings => {
     seed: given.seed ?? 1,
     runs: given.runs ?? (deviations === null ? DEFAULT_RUNS : 0),
     deviations,
+    failures: given.failures ?? 1,
     stepTimeout: given.stepTimeout ?? STEP_TIMEOUT,
   };
 };

@@ -10,7 +10,7 @@ import type { WorldAssumption } from "../kernel/caveats.ts";
 import { wasPatched } from "../kernel/patch.ts";
 import type { Machine, Run } from "../kernel/interfaces.ts";
 import { hasLoaded } from "../modules/registry.ts";
-import { filesIn } from "../trace/places.ts";
+import { filesIn } from "../kernel/places.ts";
 import type { World } from "../world/world.ts";
 import type { RunResult } from "./play.ts";
 

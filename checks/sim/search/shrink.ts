@@ -11,7 +11,7 @@ import { ddminAsync } from "../../base/ddmin.ts";
 import type { Deviation, RunChoices, RunSchedule } from "../kernel/choices.ts";
 import { JITTER } from "../kernel/time.ts";
 import { siteWords } from "../trace/deviation-text.ts";
-import { RunStopped, type Subject, untilStopped } from "./play.ts";
+import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
 
 type Deviations = readonly Deviation[];
@@ -24,14 +24,14 @@ type Deviations = readonly Deviation[];
 export const shrink = async (
   subject: Subject,
   schedule: RunSchedule,
-  property: string,
+  isSameFailure: (result: RunResult) => boolean,
 ): Promise<RunSchedule> => {
   const isStopped = (): boolean => subject.stopped() !== null;
   const tryCandidate = async (deviations: Deviations): Promise<Deviations | null> => {
     if (isStopped()) return null;
     const result = await untilStopped(rerun(subject, { ...schedule, deviations }));
     if (result instanceof RunStopped) return null;
-    return result.property === property ? result.schedule.deviations : null;
+    return isSameFailure(result) ? result.schedule.deviations : null;
   };
 
   const choicesOf = async (deviations: Deviations) =>

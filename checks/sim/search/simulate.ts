@@ -14,6 +14,7 @@ import { stopServers } from "../servers/running.ts";
 import { inSession } from "../session.ts";
 import { NO_VIOLATION } from "../trace/recording.ts";
 import { isWorld, type World } from "../world/world.ts";
+import { confirmViolation } from "./confirm.ts";
 import {
   addRun,
   addRunCounts,
@@ -22,20 +23,14 @@ import {
   findingOf,
   type RunCounts,
 } from "./counts.ts";
+import { FailureList, isSearchOver } from "./failure-list.ts";
 import { choicesCovered, directedRunsOf, planTrials, planWorldSearch } from "./plan.ts";
 import { RunStopped, untilStopped } from "./play.ts";
 import { raceDoubts, raceVacuity } from "./race-report.ts";
-import {
-  lowerTokenVersion,
-  checkForLeakedState,
-  diagnoseNondeterminism,
-  rerunAndCompare,
-  rerun,
-} from "./replay.ts";
+import { checkForLeakedState, diagnoseNondeterminism, rerunAndCompare, rerun } from "./replay.ts";
 import { reportOf, type SearchResult } from "./report.ts";
 import { type AfterRun, calibrate, type Job, WorldSearcher } from "./searcher.ts";
 import { type Settings, settingsOf } from "./settings.ts";
-import { shrink } from "./shrink.ts";
 import { spentBudgetsOf } from "./spent-budgets.ts";
 import { type StopCheck, withGrace } from "./stopping.ts";
 import { TimeBudget } from "./time-budget.ts";
@@ -128,15 +123,27 @@ const search = async (
     return stopped();
   };
 
+  const subjectOf = (trial: string | undefined) =>
+    (started.find(({ subject }) => subject.trial?.key === trial) ?? searcher).subject;
+  const list = new FailureList(totals, settings.failures, ({ trial }) => subjectOf(trial?.key));
+  const hasJobsLeft = (): boolean =>
+    !isSearchOver(totals, settings.failures) &&
+    jobsDone < jobs.length &&
+    (jobsDone === 0 || budget?.tryContinue() !== false);
+
   const hasBaselinePassed = totals.found === null;
-  if (hasBaselinePassed)
-    for await (const counts of runner(jobs, searcher, afterRun)) {
+  await list.confirmPrimary();
+  while (hasJobsLeft()) {
+    for await (const counts of runner(jobs.slice(jobsDone), searcher, afterRun)) {
       addRunCounts(totals, counts);
       runsInJob = 0;
-      if (totals.found !== null) break;
-      jobsDone++;
-      if (jobsDone < jobs.length && budget?.tryContinue() === false) break;
+      if (totals.found === null) jobsDone++;
+      // The runner is closed before shrinking, since its jobs use the same servers.
+      if (!hasJobsLeft() || list.hasUnconfirmed) break;
     }
+    await list.confirmPrimary();
+  }
+  const failures = await list.finish();
 
   const complete = hasBaselinePassed ? ends.filter((end) => end <= jobsDone).length : null;
   const choices = choicesCovered(jobs.slice(0, jobsDone), searchers, complete ?? 0);
@@ -160,8 +167,16 @@ const search = async (
   const { found, doubts } = totals;
   const trial =
     found !== null && "schedule" in found ? found.schedule.trial?.key : [...doubts.keys()][0];
-  const { subject } = started.find((other) => other.subject.trial?.key === trial) ?? searcher;
-  return { subject, baseline, totals, search: extent, vacuity, sharedCode };
+  const subject = subjectOf(failures[0]?.schedule.trial?.key ?? trial);
+  const result = { subject, baseline, totals, search: extent, vacuity, sharedCode };
+  if (failures.length === 0) return result;
+
+  if (found?.kind === "problem") {
+    const { message } = found.problem;
+    const token = tokenOf(found.schedule);
+    addWarning(totals, { kind: "problem-after-failure", message, token }, found.problem.source);
+  }
+  return { ...result, violation: failures[0]!, failures };
 };
 
 /**
@@ -176,11 +191,11 @@ const startTrials = async (
   budget: TimeBudget | null,
 ) => {
   const { totals, subject } = first;
-  const { runs, deviations } = subject.settings;
+  const { runs, deviations, failures } = subject.settings;
   const searchers = [first];
 
   for (const trial of trials.slice(0, deviations === null ? runs : undefined)) {
-    if (totals.found !== null || budget?.tryContinue() === false) break;
+    if (isSearchOver(totals, failures) || budget?.tryContinue() === false) break;
     onProgress(totals.runs);
     const searcher = await untilStopped(first.forTrial(trial));
     if (searcher instanceof RunStopped) {
@@ -274,11 +289,12 @@ const replayToken = async (
 
 /**
  * Shrinks a violating run and records its trace. If the search found a problem that makes the world
- * invalid, finds its source line instead. A violation counts only if it recurs in a rerun that
- * detects the use of real (unsimulated) resources, since these could be its true cause.
+ * invalid, finds its source line instead.
  * @throws RunStopped after a timeout or an interrupt, once the extra time for reruns is over too.
  */
 const explain = async (result: SearchResult): Promise<SearchResult> => {
+  if (result.violation !== undefined) return result;
+
   const { totals } = result;
   const subject = { ...result.subject, stopped: withGrace(result.subject.stopped) };
   const isReplay = result.search.replayed !== null;
@@ -300,20 +316,8 @@ const explain = async (result: SearchResult): Promise<SearchResult> => {
   }
   if (found?.kind !== "violation") return result;
 
-  // A run that the user asked to replay is shown as it is, without shrinking.
-  const minimal = isReplay
-    ? found.schedule
-    : await shrink(result.subject, found.schedule, found.property);
-  const traced = await rerun({ ...subject, explained: found.property }, minimal, "traced");
-
-  if (traced.run.problem !== null) totals.found = findingOf(traced);
-  else if (traced.property !== found.property || !(await rerunAndCompare(subject, minimal, traced)))
-    totals.found = await diagnoseNondeterminism(subject, minimal, traced);
-  else {
-    // A new replay token gets the lowest format version that reproduces its run. A token that the
-    // user gave keeps its version.
-    const schedule = isReplay ? traced.schedule : await lowerTokenVersion(subject, traced);
-    return { ...result, violation: { traced, schedule, found: found.schedule } };
-  }
+  const outcome = await confirmViolation(result.subject, found, isReplay);
+  if ("traced" in outcome) return { ...result, violation: outcome };
+  totals.found = outcome;
   return result;
 };

@@ -8,7 +8,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { creationStackOf, ownerOf } from "../kernel/context.ts";
 import type { RunLog, RunLogEntry } from "../kernel/log.ts";
 import type { HandledRequest, TrackedPromise } from "../kernel/request-context.ts";
-import { functionsIn } from "./places.ts";
+import { functionsIn } from "../kernel/places.ts";
 
 const waiters = new WeakMap<RunLogEntry, readonly TrackedPromise[]>();
 

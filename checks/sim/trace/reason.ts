@@ -7,7 +7,7 @@ import { counted, grouped, truncated } from "../../base/text.ts";
 import type { Operation } from "../../histories/linearizability/history.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
 import type { Machine, Run } from "../kernel/interfaces.ts";
-import { placeOf } from "./places.ts";
+import { placeOf } from "../kernel/places.ts";
 import type { Recording } from "./recording.ts";
 
 const MAX_TEXT = 500;

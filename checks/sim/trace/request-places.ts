@@ -5,7 +5,7 @@
 import { firstFound, getOrCreate } from "../../base/collections.ts";
 import { withoutConnection } from "../../results/session-labels.ts";
 import type { RunLogEntry, RunLog } from "../kernel/log.ts";
-import { placeOf, userPlaceOf } from "./places.ts";
+import { placeOf, userPlaceOf } from "../kernel/places.ts";
 
 /**
  * How many promises of one step have their stack traces searched for a line of the user's code.

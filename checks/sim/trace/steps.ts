@@ -5,7 +5,7 @@ import type { Message } from "../../results/trace.ts";
 import type { StepDiskCall, WorldStep } from "../../results/world-report.ts";
 import type { RunLogEntry, RunLog, LoggedSend } from "../kernel/log.ts";
 import { isDiskCallback, notesOf } from "./outline.ts";
-import { placeOf } from "./places.ts";
+import { placeOf } from "../kernel/places.ts";
 import { placeOfRequest } from "./request-places.ts";
 
 const MAX_TEXT = 300;

@@ -6,6 +6,7 @@ import type { Incarnation } from "../kernel/interfaces.ts";
 import type { Monitor } from "../kernel/scheduler.ts";
 import { endsInUnwantedTimeout } from "../net/connect-timeouts.ts";
 import type { QueryReading } from "../servers/queries.ts";
+import { SkippedFailures } from "./failures.ts";
 
 export interface Property {
   readonly name: string;
@@ -26,6 +27,7 @@ export class Properties implements Monitor {
   /** The names of the `sometimes` properties (witnesses) that have been true in this run. */
   readonly met = new Set<string>();
   violated: string | null = null;
+  readonly skipped: SkippedFailures;
   /**
    * Maps each property's name to what it read from real servers, such as PostgreSQL, in its latest
    * complete evaluation. The queries' results are kept only in a run that records a trace.
@@ -59,10 +61,9 @@ export class Properties implements Monitor {
   constructor(observer: Incarnation, only: readonly string[] | null) {
     this.#observer = observer;
     this.#only = only;
+    this.skipped = new SkippedFailures(observer.run);
     observer.run.onMidStepCrash = (host: string) => {
-      const invariantsHold = this.selected.every(
-        (property) => property.kind !== "always" || this.evaluate(property) !== false,
-      );
+      const invariantsHold = !this.selected.some((property) => this.#isViolatedInvariant(property));
       this.#crashed = invariantsHold ? host : null;
     };
   }
@@ -90,13 +91,14 @@ export class Properties implements Monitor {
 
   check(): boolean {
     const { run } = this.#observer;
-    if (run.uncaught !== null && !endsInUnwantedTimeout(run)) this.violated = NO_UNCAUGHT_ERROR;
+    if (run.uncaught !== null && !endsInUnwantedTimeout(run) && !this.skipped.trySkipUncaught())
+      this.violated = NO_UNCAUGHT_ERROR;
     // The tables and rows that properties read may not exist before applications are set up.
     if (run.choices.isQuiet && run.now < run.setUpUntil) return this.violated === null;
 
     for (const property of this.selected) {
       const { name, kind } = property;
-      if (kind === "always" && this.evaluate(property) === false) this.violated ??= name;
+      if (this.#isViolatedInvariant(property)) this.#violate(name);
       else if (kind === "sometimes" && !this.met.has(name) && this.evaluate(property)) {
         this.met.add(name);
         run.mix(this.met.size);
@@ -111,7 +113,21 @@ export class Properties implements Monitor {
     return this.violated === null && run.uncaught === null;
   }
 
+  #isViolatedInvariant(property: Property): boolean {
+    const { name, kind } = property;
+    return kind === "always" && !this.skipped.has(name) && this.evaluate(property) === false;
+  }
+
+  #violate(name: string): void {
+    if (this.violated !== null) return;
+    const isGenuine = this.#crashed === null && this.#observer.run.problem === null;
+    if (!isGenuine || !this.skipped.trySkip(name)) this.violated = name;
+  }
+
   checkLiveness(isFinal: boolean): boolean {
+    // No progress is due once an error has ended a host's process.
+    if (this.skipped.has(NO_UNCAUGHT_ERROR)) return true;
+
     // If a host never started, a liveness property may be false for that reason alone. The search
     // is then reported as vacuous, not as violated.
     const { run } = this.#observer;

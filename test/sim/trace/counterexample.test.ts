@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { simulate, world, type WorldBuilder, type WorldOptions } from "../../../checks/sim.ts";
-import { placeOf } from "../../../checks/sim/trace/places.ts";
+import { placeOf } from "../../../checks/sim/kernel/places.ts";
 import { shop } from "../../support/example-worlds.ts";
 
 const traced = async (setup: (w: WorldBuilder) => void, options: WorldOptions = {}) => {

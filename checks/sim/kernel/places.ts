@@ -28,6 +28,28 @@ export const placeOf = (stack: Error | null): string | null =>
 export const userPlaceOf = (stack: Error): string | null =>
   framesOf(stack).some(({ file }) => isUserCode(file)) ? placeOf(stack) : null;
 
+/** Matches the names of functions that throw on behalf of their callers. */
+const ASSERTION = /^(?:assert(?:[A-Z_]\w*)?|invariant|panic|fail|fatal|unreachable)$/;
+
+/** The innermost frame in the user's code or in a package, other than an assertion's. */
+const throwingFrame = (error: Error): FrameWithSite | undefined =>
+  framesOf(error).find(
+    ({ file, site }) =>
+      file.startsWith("/") && !isOurs(file) && !ASSERTION.test(site?.getFunctionName() ?? ""),
+  );
+
+/** Identifies the line that has thrown an error. It loads no source map, so a run may call it. */
+export const throwSiteOf = (error: Error): string | null => {
+  const frame = throwingFrame(error);
+  return frame === undefined ? null : `${shownPath(frame.file)}:${frame.line}`;
+};
+
+/** The line that has thrown an error, as a report shows it. Unlike `placeOf`, it prefers no code. */
+export const throwPlaceOf = (error: Error): string | null => {
+  const frame = throwingFrame(error);
+  return frame === undefined ? null : placeAmong([frame]);
+};
+
 /** A stack frame with V8's call site, which is absent if the stack trace is known only as text. */
 type FrameWithSite = Frame & { readonly site?: NodeJS.CallSite };
 

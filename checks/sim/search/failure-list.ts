@@ -1,0 +1,73 @@
+/** Implements the option `failures`: chooses which distinct failures to report, and confirms them. */
+import { addWarning, type CountedFailure, type Finding, type RunCounts } from "./counts.ts";
+import { confirmViolation, type ConfirmedViolation } from "./confirm.ts";
+import { RunStopped, type Subject, untilStopped } from "./play.ts";
+import type { RunSchedule } from "../kernel/choices.ts";
+import { tokenOf } from "../kernel/token.ts";
+
+export type ListedFailure = ConfirmedViolation & Pick<CountedFailure, "runs" | "firstRun">;
+
+/**
+ * A failure is *primary* if it was the first failure of some run. Any other may be a mere
+ * consequence, as diverging logs are of two leaders, and so gets only a place that is left over.
+ */
+export class FailureList {
+  readonly #totals: RunCounts;
+  readonly #limit: number;
+  readonly #subjectOf: (schedule: RunSchedule) => Subject;
+  /** For the key of each failure that was run again: its shrunk run, or why there is none. */
+  readonly #outcomes = new Map<string, ConfirmedViolation | Finding>();
+
+  constructor(totals: RunCounts, limit: number, subjectOf: (schedule: RunSchedule) => Subject) {
+    this.#totals = totals;
+    this.#limit = limit;
+    this.#subjectOf = subjectOf;
+  }
+
+  get hasUnconfirmed(): boolean {
+    return this.#chosen().some((failure) => isPrimary(failure) && !this.#outcomes.has(failure.key));
+  }
+
+  /** Shrinks and confirms the new primary failures at once, since a timeout leaves no time for it. */
+  confirmPrimary(): Promise<void> {
+    return this.#confirm(this.#chosen().filter(isPrimary));
+  }
+
+  /** Confirms the remaining failures, and returns all confirmed ones. */
+  async finish(): Promise<readonly ListedFailure[]> {
+    const chosen = this.#chosen();
+    await this.#confirm(chosen);
+
+    return chosen.flatMap(({ key, runs, firstRun }) => {
+      const outcome = this.#outcomes.get(key)!;
+      return "traced" in outcome ? [{ ...outcome, runs, firstRun }] : [];
+    });
+  }
+
+  #chosen(): readonly CountedFailure[] {
+    return [...this.#totals.failures.values()]
+      .toSorted((a, b) => Number(isPrimary(b)) - Number(isPrimary(a)) || a.firstRun - b.firstRun)
+      .slice(0, this.#limit);
+  }
+
+  async #confirm(failures: readonly CountedFailure[]): Promise<void> {
+    const totals = this.#totals;
+    for (const failure of failures.filter(({ key }) => !this.#outcomes.has(key))) {
+      const { key, property, schedule } = failure;
+      const outcome = await untilStopped(confirmViolation(this.#subjectOf(schedule), failure));
+      const isStopped = outcome instanceof RunStopped;
+      if (isStopped)
+        addWarning(totals, { kind: "unconfirmed-violation", property, token: tokenOf(schedule) });
+
+      const result = isStopped ? ({ kind: "stop", stopped: outcome.reason } as const) : outcome;
+      this.#outcomes.set(key, result);
+      if ("kind" in result) totals.found ??= result;
+    }
+  }
+}
+
+const isPrimary = ({ schedule }: CountedFailure): boolean => !schedule.past;
+
+/** Whether a search has met a problem or a limit, or as many failures as it was asked for. */
+export const isSearchOver = ({ found, failures }: RunCounts, limit: number): boolean =>
+  found !== null || [...failures.values()].filter(isPrimary).length >= limit;
