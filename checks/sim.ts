@@ -31,6 +31,14 @@ export type {
   ServiceReply,
   ServiceRequest,
 } from "./sim/app/options.ts";
+export { consensus } from "./sim/consensus/consensus.ts";
+export type {
+  ConsensusNode,
+  ConsensusOptions,
+  NodeStorage,
+  Replica,
+  ReplicaStatus,
+} from "./sim/consensus/options.ts";
 export type { Disk, DiskContents } from "./sim/disk/disk.ts";
 export { redisMain as redis, searchWorld as simulate } from "./sim/library.ts";
 export type { Postgres, PostgresOptions } from "./sim/postgres/options.ts";

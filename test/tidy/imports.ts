@@ -51,7 +51,7 @@ const LAYERS = `
   engine/chunks engine/expand engine/parallel engine/search engine/checkpoint
   engine/composition engine/abstraction engine/shortest engine/liveness engine/reductions engine/lemmas
   sim/kernel sim/builtins sim/disk sim/net sim/modules sim/guards sim sim/servers sim/postgres
-  sim/redis sim/redis/real sim/app sim/serial sim/world sim/redis/imitation
+  sim/redis sim/redis/real sim/app sim/serial sim/world sim/consensus sim/redis/imitation
   sim/trace sim/secrets sim/search sim/library.ts
   analyses/check analyses/diagram analyses/cover analyses/scenes analyses/simulate analyses/play analyses/suite analyses/compare
   conform validate

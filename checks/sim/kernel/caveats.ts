@@ -142,6 +142,31 @@ const ASSUMPTIONS = {
   "partial-info": () => "nothing depends on the statistics that Redis's INFO leaves out",
   "key-order": () => "nothing depends on the order of keys or members, and no scan repeats one",
 
+  // The contract of `consensus`.
+  twins: () =>
+    "Byzantine nodes act like twins, which equivocate and forget, but never send what correct code cannot",
+  "ordered-links": ({ isLossless }: { isLossless: boolean }) =>
+    `links never ${isLossless ? "lose, " : ""}duplicate or reorder messages`,
+  "crash-stop": () => "a crashed node never restarts",
+  "durable-state-machine": () => "a crash loses no applied command",
+  "weak-progress": ({ isChecked }: { isChecked: boolean }) =>
+    isChecked ? "a node that lags need not catch up" : "the cluster need not recover from faults",
+  "lost-quorum": () => "the cluster need not recover while too many nodes stay down",
+  "no-power-loss": () => [
+    "a crash loses no write to a file, even without fsync",
+    "to test that, allow the fault `powerLoss`",
+  ],
+  "repeated-commands": () => [
+    "a command may enter the log twice, as it did",
+    "to forbid that, set `atMostOnce`",
+  ],
+  "leaders-without-terms": () => [
+    "two nodes may lead at the same time",
+    "to check that, report a `term` or set `exclusiveLeader`",
+  ],
+  "untested-features": ({ features }: Texts<"features">) =>
+    `no violation involves ${listed(features, "or")}, which no run has reported`,
+
   // The comparison of `w.races`.
   "visible-race": ({ bodies }: { bodies: boolean }) =>
     `a race would show in status codes${bodies ? ", bodies" : ""} or PostgreSQL's tables`,

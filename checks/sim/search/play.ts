@@ -4,6 +4,8 @@
  * they pass for the choices.
  */
 import type { Cancellation } from "../../base/pacer.ts";
+import { contractOf } from "../consensus/consensus.ts";
+import { ContractRun } from "../consensus/contract.ts";
 import { audit } from "../guards/audit.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
 import {
@@ -178,7 +180,8 @@ const playUnjudged = async (
       if (mode !== "plain") endAudit = audit(run);
       scheduler = new Scheduler(run, monitorOf(stage), settings);
       enter(stage.observer);
-      stage.setUp();
+      const contract = contractOf(world);
+      stage.setUp(contract && ((w) => new ContractRun(stage, w, contract)));
       if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
         stage.races.skipsIds = subject.skipsIds === true;
@@ -193,6 +196,7 @@ const playUnjudged = async (
     for (const server of stage.servers) await server.end();
   }
 
+  stage.consensus?.finish(seed === settings.seed && run.choices.taken.length === 0);
   let { violated } = stage.properties;
   const isComplete = run.problem === null && cancellation === null;
   if (isComplete && violated === null && stage.history.property !== null) {
@@ -230,7 +234,10 @@ const playUnjudged = async (
 };
 
 const monitorOf = (stage: Stage): Monitor => ({
-  check: () => stage.properties.check() && !stage.isOver,
+  check: () => {
+    stage.consensus?.observe();
+    return stage.properties.check() && !stage.isOver;
+  },
   checkLiveness: (isFinal) => stage.properties.checkLiveness(isFinal),
   isBusy: () => stage.races?.isDone === false,
 });

@@ -174,12 +174,14 @@ const assumptionsOfSearch = (
 ): readonly string[] => {
   const { baseline, totals, search } = result;
   const isPass = conclusionOf(verdictOf(result)) === "passed";
+  const features = (isPass && baseline.stage.consensus?.untested(totals.marks)) || [];
   return [
     ...joinAtomicStatements([
       ...totals.assumptions.values(),
       ...raceAssumptions(totals, baseline, races),
     ]),
     ...baseline.stage.servers.map(({ assumption }) => assumption),
+    ...(features.length > 0 ? [{ kind: "untested-features", features } as const] : []),
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ].map(worldCaveatText);
 };

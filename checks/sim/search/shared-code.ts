@@ -6,6 +6,7 @@ import { closedOver } from "../../base/host/closures.ts";
 import { locateRules } from "../../base/host/host.ts";
 import { fileShownAs, shownPath } from "../../base/host/paths.ts";
 import { isOurs } from "../../base/host/stack.ts";
+import { contractOf } from "../consensus/consensus.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import { wasPatched } from "../kernel/patch.ts";
 import type { Machine, Run } from "../kernel/interfaces.ts";
@@ -29,6 +30,9 @@ export const sharedCodeAssumptions = (
   const files = filesOnStacks(run, new Set(stage.servers.map(({ machine }) => machine)));
   const unpatched: string[] = [];
   const callees = calleesIn([...stage.mains].join(), world.setup);
+  const start = contractOf(world)?.start;
+  if (start !== undefined)
+    for (const entry of calleesIn(String(start), start)) callees.set(...entry);
 
   // `callees` is a worklist. If a function is defined in the world's own file, the functions that
   // it calls are appended, and this loop visits them too.

@@ -131,9 +131,9 @@ const search = async (
     jobsDone < jobs.length &&
     (jobsDone === 0 || budget?.tryContinue() !== false);
 
-  const hasBaselinePassed = totals.found === null;
+  const hasBaselinePassed = totals.found === null && !baseline.stage.consensus?.isIdle;
   await list.confirmPrimary();
-  while (hasJobsLeft()) {
+  while (hasBaselinePassed && hasJobsLeft()) {
     for await (const counts of runner(jobs.slice(jobsDone), searcher, afterRun)) {
       addRunCounts(totals, counts);
       runsInJob = 0;
@@ -283,6 +283,7 @@ const replayToken = async (
     .filter((deviation) => !taken.has(deviation))
     .map((deviation) => `the deviation "${deviation}" does not occur in this world`)
     .concat(raceDoubts(totals, subject.trial ? [subject.trial] : []));
+  if (baseline.stage.consensus?.isIdle) vacuity.push(...vacuityOf(totals, baseline, settings));
   const search = { seed: schedule.seed, complete: null, singles: 0, replayed: token };
   return { subject, baseline, totals, search, vacuity, shown: baseline };
 };

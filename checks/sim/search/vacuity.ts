@@ -25,11 +25,13 @@ export const budgetedFaults = ({ faults }: Settings, { stage }: RunResult): Worl
  * such as a fault that never occurred. Empty if there is none.
  */
 export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Settings): string[] => {
-  const { hosts, properties, history, logs } = baseline.stage;
+  const { hosts, properties, history, logs, consensus } = baseline.stage;
   if (hosts.length === 0) return ["the world has no host"];
 
   const { witnesses } = properties;
-  const reasons: string[] = [];
+  const reasons = consensus?.vacuity(totals.marks) ?? [];
+  if (reasons.length > 0) return reasons;
+
   if (totals.busy === 0)
     reasons.push("nothing happened: no host set a timer, sent a message or awaited its disk");
   else if (totals.finished.size === 0 && baseline.run.choices.isOpen && witnesses.length === 0)

@@ -21,6 +21,7 @@ export const reasonOf = ({ stage, property, declared }: Recording): string | nul
     return `${run.uncaught.host} throws ${errorText(run.uncaught.error)}${where}`;
   }
 
+  if (stage.consensus?.reason) return stage.consensus.reason;
   if (stage.history.result?.conflict) return conflictText(stage.history.result.conflict);
   if (property === stage.logs.property?.name) return stage.logs.result?.reason ?? null;
   if (declared?.kind !== "eventually") return null;

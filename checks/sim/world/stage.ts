@@ -32,6 +32,7 @@ import type { ServerHandle } from "../servers/driver.ts";
 import { RealHost } from "../servers/host.ts";
 import { Queries } from "../servers/queries.ts";
 import type { AnyDriver } from "../servers/running.ts";
+import type { ConsensusState } from "./consensus-state.ts";
 import { RunHistory } from "./history.ts";
 import { assertHostName, hostOf } from "./host.ts";
 import { HostLogs } from "./logs.ts";
@@ -62,6 +63,8 @@ export class Stage {
   readonly redisServers: RealHost[] = [];
   /** Sends the requests of `w.races`; null if the world does not call that. */
   races: RaceSender | null = null;
+  /** The nodes and checks of a world that `consensus` has made; null in any other world. */
+  consensus: ConsensusState | null = null;
   /** Whether the property of `w.races` is checked. The requests are sent either way. */
   checksRaces = false;
   /** The applications, by the objects that `w.app` has returned. */
@@ -91,15 +94,24 @@ export class Stage {
     this.properties = new Properties(this.observer, only);
   }
 
-  /** Whether `w.races` has its result, and the world has no other property to wait for. */
+  /**
+   * Whether the run may end early: a consensus test has seen a stale read, or `w.races` has its
+   * result and the world has no other property to wait for.
+   */
   get isOver(): boolean {
+    if (this.consensus?.isOver) return true;
     return this.races?.isDone === true && this.properties.declared.length === 1;
   }
 
-  /** Runs the world's setup function. The caller must have called `enter(stage.observer)`. */
-  setUp(): void {
+  /**
+   * Runs the world's setup function. The caller must have called `enter(stage.observer)`.
+   * @param addConsensus first declares the nodes and properties of a consensus test.
+   */
+  setUp(addConsensus?: (w: WorldBuilder) => ConsensusState): void {
     try {
-      const result: unknown = this.#world.setup(this.#builder());
+      const w = this.#builder();
+      this.consensus = addConsensus?.(w) ?? null;
+      const result: unknown = this.#world.setup(w);
       if (result instanceof Promise) {
         result.catch(() => {});
         this.observer.refuse("the function of a world must not be async: await in its hosts");

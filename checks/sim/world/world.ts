@@ -527,7 +527,15 @@ export const world = (setup: (w: WorldBuilder) => void, defaults: WorldDefaults 
   if (typeof setup !== "function")
     throw new UsageError("world: expected a function, as in world((w) => { ... }, options)");
 
-  const file = callerFile(world);
+  return worldInFile(callerFile(world), setup, defaults);
+};
+
+/** Makes a world whose default name and imports derive from `file`. */
+export const worldInFile = (
+  file: string,
+  setup: World["setup"],
+  defaults: WorldDefaults,
+): World => {
   const fileName = basename(file, extname(file)).replace(/\.(?:test|spec|world)$/, "");
   const { name = fileName, startDate, ...bounds } = defaults;
   const start = startDate === undefined ? {} : { epoch: parseStartDate(startDate) };

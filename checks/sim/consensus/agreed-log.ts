@@ -1,0 +1,104 @@
+/**
+ * Checks the safety of a replicated log. The first correct node that applies a command at an index
+ * fixes that entry of the *agreed log*, and all that follows is compared with it. Indices count
+ * commands from 1, so they leave out the implementation's no-ops and configurations.
+ */
+import { describeInput } from "../../base/options.ts";
+import { truncated } from "../../base/text.ts";
+import { mark } from "../kernel/marks.ts";
+import type { AgreedEntry, NodeState } from "../world/consensus-state.ts";
+import { AGREEMENT, AT_MOST_ONCE, DURABILITY, VALIDITY, type Violations } from "./violations.ts";
+
+export interface Proposal {
+  readonly command: string;
+  /** The position of the proposal in the order of all requests and responses. */
+  readonly start: number;
+  /** Whether all faults were over when the command was proposed. */
+  readonly isAfterFaults: boolean;
+  /** The indices at which the command is in the agreed log. */
+  readonly indices: number[];
+  acknowledged?: { readonly node: string; readonly at: number };
+}
+
+const MAX_TEXT = 80;
+
+export class AgreedLog {
+  readonly entries: AgreedEntry[] = [];
+  readonly proposals = new Map<string, Proposal>();
+  /** The lowest index of a command that was proposed after the faults; infinite if there is none. */
+  recoveryIndex = Infinity;
+  /** The acknowledged commands that no node has applied yet. */
+  readonly #owed = new Set<Proposal>();
+  readonly #violations: Violations;
+  #clock = 0;
+
+  constructor(violations: Violations) {
+    this.#violations = violations;
+  }
+
+  /** Returns the next position in the order of all requests and responses. */
+  tick(): number {
+    return this.#clock++;
+  }
+
+  newCommand(isAfterFaults: boolean): string {
+    const command = `c${this.proposals.size + 1}`;
+    this.proposals.set(command, { command, start: this.tick(), isAfterFaults, indices: [] });
+    return command;
+  }
+
+  acknowledge({ name, isByzantine }: NodeState, command: string): void {
+    const proposal = this.proposals.get(command)!;
+    if (isByzantine || proposal.acknowledged !== undefined) return;
+
+    proposal.acknowledged = { node: name, at: this.tick() };
+    if (proposal.indices.length === 0) this.#owed.add(proposal);
+  }
+
+  /** Checks that a running node may have a command at an index. Lower indices come first. */
+  check(node: NodeState, how: AgreedEntry["how"], command: string, index: number): void {
+    const agreed = this.entries[index - 1];
+    if (node.isByzantine || (agreed !== undefined && agreed.command === command)) return;
+
+    const proposal = this.proposals.get(command);
+    const text = proposal ? command : truncated(describeInput(command), MAX_TEXT);
+    const deed = `${node.name} ${how} ${text}`;
+    if (proposal === undefined)
+      this.#violations.add(VALIDITY, `${deed} at index ${index}, which no client proposed`);
+    if (agreed !== undefined)
+      return this.#violations.add(AGREEMENT, `${this.#describe(index)}, and ${deed} there`);
+
+    this.entries.push({ command, node: node.name, how });
+    mark(node.machine.incarnation!, "commit", `commits ${text} at index ${index}`);
+    if (proposal === undefined) return;
+
+    proposal.indices.push(index);
+    if (proposal.isAfterFaults) this.recoveryIndex = Math.min(this.recoveryIndex, index);
+    this.#checkAcknowledgements(proposal, `${deed} at index ${index}`);
+    if (proposal.indices.length === 1) return;
+
+    this.#violations.add(
+      AT_MOST_ONCE,
+      `${deed} at index ${proposal.indices[0]}, and again at ${index}`,
+    );
+    node.machine.run.assume({ kind: "repeated-commands" }, "pass");
+  }
+
+  /** A command must follow all commands that were acknowledged before it was proposed. */
+  #checkAcknowledgements(proposal: Proposal, deed: string): void {
+    this.#owed.delete(proposal);
+    for (const { command, acknowledged } of this.#owed) {
+      if (acknowledged!.at > proposal.start) continue;
+      const promise = `${acknowledged!.node} acknowledged ${command} before ${proposal.command} was proposed`;
+      this.#violations.add(DURABILITY, `${promise}, but ${deed} without it`);
+    }
+  }
+
+  #describe(index: number): string {
+    const { command, node, how } = this.entries[index - 1]!;
+    const { acknowledged, indices } = this.proposals.get(command) ?? {};
+    const isAcknowledged = acknowledged !== undefined && indices?.[0] === index;
+    const source = isAcknowledged ? `${acknowledged.node} acknowledged` : `${node} ${how}`;
+    return `${source} ${command} at index ${index}`;
+  }
+}

@@ -1,0 +1,106 @@
+/** Follows the terms, votes and leaders that the nodes report, and checks election safety. */
+import { describeInput } from "../../base/options.ts";
+import { unknownName } from "../../base/names.ts";
+import { isRecord } from "../../base/values.ts";
+import { mark } from "../kernel/marks.ts";
+import type { NodeState, NodeStatus } from "../world/consensus-state.ts";
+import type { ReplicaStatus } from "./options.ts";
+import { ELECTION_SAFETY, EXCLUSIVE_LEADER, type Violations } from "./violations.ts";
+
+const FIELD_TYPES: Readonly<Record<string, readonly string[]>> = {
+  term: ["number", "bigint", "string"],
+  isLeader: ["boolean"],
+  leader: ["string"],
+  votedFor: ["string", "number"],
+};
+
+/** Says what is wrong with a result of `status`; null if it is valid. */
+export const statusProblem = (status: unknown): string | null => {
+  if (!isRecord(status) || "then" in status)
+    return "expected an object such as { term, isLeader }, and no promise";
+
+  for (const field in status) {
+    const value = status[field];
+    const types = FIELD_TYPES[field];
+    if (types === undefined) return unknownName("field", field, Object.keys(FIELD_TYPES));
+    if (isPresent(value) && (!types.includes(typeof value) || Number.isNaN(value)))
+      return `${field}: expected a ${types.join(" or ")}, actual ${describeInput(value)}`;
+  }
+  return null;
+};
+
+const isPresent = <T>(value: T): value is NonNullable<T> => value !== undefined && value !== null;
+
+export const isLeading = ({ machine, status }: NodeState): boolean =>
+  machine.incarnation !== null && status.isLeader === true;
+
+export class Leaders {
+  /** The virtual time at which a node last became the leader; null if none has. */
+  electedAt: number | null = null;
+  readonly #leaderOfTerm = new Map<string, string>();
+  readonly #violations: Violations;
+
+  constructor(violations: Violations) {
+    this.#violations = violations;
+  }
+
+  /** Takes the current status of a running node. Returns whether the node has just been elected. */
+  update(node: NodeState, reported: ReplicaStatus): boolean {
+    const { leader, votedFor } = reported;
+    const term = typeof reported.term === "bigint" ? String(reported.term) : reported.term;
+    const isLeader = reported.isLeader ?? ("leader" in reported ? leader === node.id : undefined);
+    const before = node.status;
+    node.status = {
+      term,
+      isLeader,
+      leader: "leader" in reported ? (leader ?? null) : undefined,
+      votedFor,
+    };
+
+    if (term !== undefined && isLeader !== undefined) this.#violations.declare(ELECTION_SAFETY);
+    markChanges(node, before);
+    const isElected = isLeader === true && (before.isLeader !== true || before.term !== term);
+    if (isElected) this.#elect(node);
+    return isElected;
+  }
+
+  /** Checks that no two nodes lead now. Call it once all nodes are updated. */
+  checkExclusion(nodes: readonly NodeState[]): void {
+    const [first, second] = nodes.filter((node) => !node.isByzantine && isLeading(node));
+    if (second !== undefined)
+      this.#violations.add(
+        EXCLUSIVE_LEADER,
+        `${first!.name} and ${second.name} lead at the same time`,
+      );
+  }
+
+  #elect({ name, machine, isByzantine, status: { term } }: NodeState): void {
+    this.electedAt = machine.run.now;
+    mark(machine.incarnation!, "election", isPresent(term) ? `leads term ${term}` : "leads");
+    if (isByzantine) return;
+    if (!isPresent(term)) {
+      if (!this.#violations.isChecked(EXCLUSIVE_LEADER))
+        machine.run.assume({ kind: "leaders-without-terms" }, "pass");
+      return;
+    }
+
+    const first = this.#leaderOfTerm.get(String(term)) ?? name;
+    this.#leaderOfTerm.set(String(term), first);
+    if (first !== name)
+      this.#violations.add(
+        ELECTION_SAFETY,
+        `${first} and ${name} were both elected in term ${term}`,
+      );
+  }
+}
+
+const markChanges = ({ id, machine, status }: NodeState, before: NodeStatus): void => {
+  // The first status after a start shows what the node has recovered, which is no change.
+  if (!("term" in before)) return;
+
+  const { term, votedFor } = status;
+  const isNewTerm = isPresent(term) && term !== before.term;
+  if (isNewTerm) mark(machine.incarnation!, "term", `enters term ${term}`);
+  if (isPresent(votedFor) && votedFor !== id && (isNewTerm || votedFor !== before.votedFor))
+    mark(machine.incarnation!, "vote", `votes for ${votedFor}`);
+};

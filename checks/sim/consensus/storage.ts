@@ -1,0 +1,20 @@
+/** Implements `node.storage`. */
+import { faultsOf } from "../kernel/faults.ts";
+import type { Incarnation } from "../kernel/interfaces.ts";
+import { copyData } from "./copy.ts";
+import type { NodeStorage } from "./options.ts";
+
+/** @param stored the node's values, which outlive the process. */
+export const nodeStorageOf = (process: Incarnation, stored: Map<string, unknown>): NodeStorage => ({
+  get: <Value>(key: string) => copyData(stored.get(String(key))) as Value | undefined,
+  set: (key, value) => {
+    // The `catch` and `finally` blocks of a crashed process still run, and must have no effect.
+    if (!process.isAlive) return;
+
+    faultsOf(process.run).injectMidStep(process);
+    process.run.log?.note(`stores ${key}`);
+    if (value === undefined) stored.delete(String(key));
+    else stored.set(String(key), copyData(value));
+  },
+  keys: () => [...stored.keys()].toSorted(),
+});
