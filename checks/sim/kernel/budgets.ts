@@ -41,6 +41,16 @@ export class RunBudgets {
     return (this.spent.get(accountOf(fault, key)) ?? 0) < size;
   }
 
+  /** Whether the budgets allow a fault once for each item of `hosts`. */
+  allowsAll(fault: WorldFault, hosts: readonly string[]): boolean {
+    const spent = new Map(this.spent);
+    return hosts.every((host) => {
+      const [key, size] = this.#budgetFor(fault, host);
+      increase(spent, accountOf(fault, key));
+      return spent.get(accountOf(fault, key))! <= size;
+    });
+  }
+
   spend(fault: WorldFault, host: string): void {
     const [key] = this.#budgetFor(fault, host);
     increase(this.spent, accountOf(fault, key));

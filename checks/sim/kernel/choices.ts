@@ -104,7 +104,11 @@ export interface ChoiceStrategy {
    * computing the possible reorderings.
    */
   readonly keepsOrders?: boolean;
+  /** True if this strategy is to be offered aimed faults (`aimed-faults.ts`). */
+  readonly aimsFaults?: boolean;
 }
+
+export const isAimedSite = (site: string): boolean => site.startsWith("aim ");
 
 export const FAULT_FREE: ChoiceStrategy = () => null;
 
@@ -118,10 +122,11 @@ export const replayStrategy = (deviations: readonly Deviation[]): ChoiceStrategy
   for (const { site, index, value } of deviations)
     byPoint.set(site, (byPoint.get(site) ?? new Map<number, string>()).set(index, value));
 
-  return (point) => {
+  const choose: ChoiceStrategy = (point) => {
     const value = byPoint.get(point.name)?.get(point.count);
     return value !== undefined && point.allows(value) ? value : null;
   };
+  return Object.assign(choose, { aimsFaults: deviations.some(({ site }) => isAimedSite(site)) });
 };
 
 /** The choice points of one run. It passes each choice to the strategy, and records deviations. */
@@ -139,6 +144,7 @@ export class RunChoices {
    */
   isQuiet = false;
   readonly variesOrders: boolean;
+  readonly aimsFaults: boolean;
   readonly #points = new Map<string, ChoicePoint>();
   readonly #strategy: ChoiceStrategy;
   readonly #onDeviation: (deviation: Deviation) => void;
@@ -146,6 +152,7 @@ export class RunChoices {
   constructor(strategy: ChoiceStrategy, onDeviation: (deviation: Deviation) => void) {
     this.#strategy = strategy;
     this.variesOrders = strategy.keepsOrders !== true;
+    this.aimsFaults = strategy.aimsFaults === true;
     this.#onDeviation = onDeviation;
   }
 

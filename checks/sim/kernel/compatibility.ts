@@ -5,11 +5,13 @@
  * change that brings the simulator closer to Node, but adds or reorders events, therefore applies
  * only from a new token version. Each such change is a flag here, which the kernel or a simulated
  * built-in reads from `run.compatibility`. Searches always use the latest version.
+ *
+ * Version 4 has no flag. It only adds choices: aimed faults, and the faults of single messages.
  */
 
-export type TokenVersion = 1 | 2 | 3;
+export type TokenVersion = 1 | 2 | 3 | 4;
 
-export const LATEST_TOKEN_VERSION: TokenVersion = 3;
+export const LATEST_TOKEN_VERSION: TokenVersion = 4;
 
 /** The behaviours of the simulator that depend on the version of the replay token. */
 export interface Compatibility {

@@ -35,7 +35,9 @@ export type FaultMoment = keyof typeof FAULTS_AT;
 export const kindOfMoment = (moment: FaultMoment): ChoiceKind =>
   moment === "before" || moment === "after" ? moment : "io";
 
-type InjectedFault = (typeof FAULTS_AT)[FaultMoment][number];
+/** `messages.ts` injects the faults of a `message`. */
+type HostMoment = Exclude<FaultMoment, "message">;
+type InjectedFault = (typeof FAULTS_AT)[HostMoment][number];
 
 /**
  * The syntax of each fault's arguments in a replay token. A number is a time in ms or, for
@@ -56,8 +58,6 @@ const SYNTAX: Readonly<Record<InjectedFault, RegExp>> = {
   slowDisk: /^[\d.]+$/,
   diskError: /^(?:EIO|ENOSPC)$/,
   disconnect: /^RST$/,
-  drop: /^1$/,
-  duplicate: /^[\d.]+$/,
   slowStatement: /^[\d.]+$/,
 };
 
@@ -85,18 +85,21 @@ export class Faults {
     outages: [],
     drift: 0,
   };
+  /** Whether the search has storms, whose partitions may cut off any group of hosts. */
+  hasStorms = false;
+  /** The calls of `w.restart` in the current step. */
+  readonly requestedRestarts: { readonly machine: Machine; readonly downtime: number }[] = [];
   readonly #run: Run;
   /**
    * Caches the choice point that offers faults to the search, for each moment (such as before a
    * step) and each host id. An entry is null if the host can have no fault at that moment.
    */
-  readonly #points: Record<FaultMoment, (ChoicePoint | null)[]> = {
+  readonly #points: Record<HostMoment, (ChoicePoint | null)[]> = {
     before: [],
     after: [],
     io: [],
     link: [],
     statement: [],
-    message: [],
   };
 
   constructor(run: Run) {
@@ -114,7 +117,7 @@ export class Faults {
     if (fault === "pause") this.#pause(machine, Number(amount), words[0] === "io");
     else if (fault === "clockJump") this.#jumpClock(machine, Number(amount));
     else if (fault === "clockDrift") this.#setClockRate(machine, Number(amount));
-    else this.#partition(Number(amount), words);
+    else this.partition(Number(amount), words);
     return true;
   }
 
@@ -172,11 +175,6 @@ export class Faults {
     return Number(duration);
   }
 
-  /** Lets the search lose or repeat a message that a host sends. */
-  chooseMessageFault(from: Machine): readonly string[] {
-    return this.#choose("message", from);
-  }
-
   /** Kills a host's process, and restarts it after `downtime` ms if the `restart` budget allows. */
   crash(machine: Machine, death: "crash" | "power-loss", downtime: number): void {
     // Ignore the crash of a host that has not started yet. It has no process to kill, and a restart
@@ -186,9 +184,26 @@ export class Faults {
 
     if (!this.budgets.allows("restart", machine.name)) return;
     this.budgets.spend("restart", machine.name);
-
-    const { incarnations } = machine;
     this.#run.noteDisturbance(downtime);
+    this.#bootAfter(machine, downtime);
+  }
+
+  /** Performs the restarts that the world has asked for. Returns whether there were any. */
+  restartRequested(): boolean {
+    if (this.requestedRestarts.length === 0) return false;
+
+    for (const { machine, downtime } of this.requestedRestarts.splice(0)) {
+      if (!machine.hasStarted) continue;
+      if (machine.incarnation !== null) kill(machine, "crash", "is killed by w.restart");
+      // A world that restarts hosts for ever must not keep its run from ending.
+      if (this.#run.choices.isOpen) this.#run.noteDisturbance(downtime);
+      this.#bootAfter(machine, downtime);
+    }
+    return true;
+  }
+
+  #bootAfter(machine: Machine, downtime: number): void {
+    const { incarnations } = machine;
     this.#run.scheduleInternal(downtime, () => {
       if (machine.incarnations !== incarnations) return;
       boot(machine, 0);
@@ -207,7 +222,7 @@ export class Faults {
    * Offers the search a fault, and charges it to the budget. Returns the fault's name and
    * arguments, such as `["pause", "2000"]`, or `NO_FAULT`.
    */
-  #choose(moment: FaultMoment, machine: Machine): readonly string[] {
+  #choose(moment: HostMoment, machine: Machine): readonly string[] {
     const point = this.#point(moment, machine);
     const value = point ? this.#run.choices.choose(point) : null;
     if (value === null) return NO_FAULT;
@@ -217,7 +232,7 @@ export class Faults {
     return words;
   }
 
-  #point(moment: FaultMoment, machine: Machine): ChoicePoint | null {
+  #point(moment: HostMoment, machine: Machine): ChoicePoint | null {
     const known = this.#points[moment][machine.id];
     if (known !== undefined) return known;
 
@@ -226,7 +241,7 @@ export class Faults {
     return point;
   }
 
-  #newPoint(moment: FaultMoment, machine: Machine): ChoicePoint | null {
+  #newPoint(moment: HostMoment, machine: Machine): ChoicePoint | null {
     const { name, main } = machine;
     const faults = FAULTS_AT[moment].filter((fault) => this.budgets.covers(fault, name));
     // The simulator's helper machines, which have no `main`, never fail. They serve the objects
@@ -276,8 +291,6 @@ export class Faults {
       slowDisk: () => outages,
       diskError: () => ["EIO", "ENOSPC"],
       disconnect: () => ["RST"],
-      drop: () => [1],
-      duplicate: () => [1, ...outages],
       slowStatement: () => outages,
     };
     return variants[fault]();
@@ -296,7 +309,7 @@ export class Faults {
     // passed to `host.remote`, or evaluate the properties.
     const hosts = [...this.#run.machines.values()].filter(({ main }) => main !== null);
     if (hosts.length > MAX_HOSTS_FOR_ALL_SIDES) {
-      this.#run.assume({ kind: "single-host-sides" }, "pass");
+      if (!this.hasStorms) this.#run.assume({ kind: "single-host-sides" }, "pass");
       return [host];
     }
 
@@ -354,10 +367,10 @@ export class Faults {
   }
 
   /**
-   * Starts a partition, and schedules its end.
+   * Starts a partition, and schedules its end. Returns a function that ends it earlier.
    * @param words the isolated hosts, as `a+b`, preceded by `from` or `to` for a one-way partition.
    */
-  #partition(duration: number, words: readonly string[]): void {
+  partition(duration: number, words: readonly string[], lasting = "for"): () => void {
     const run = this.#run;
     const side = words.at(-1)!.split("+");
     const direction = words.length > 1 ? words[0] : null;
@@ -371,13 +384,22 @@ export class Faults {
       direction === null
         ? (["partition", `partitions ${side.join(", ")} from all others`] as const)
         : (["one-way", `blocks messages ${direction} ${side.join(", ")}`] as const);
-    run.log?.add({ time: run.now, kind, host: null, side, label: `${label} for ${duration} ms` });
+    run.log?.add({
+      time: run.now,
+      kind,
+      host: null,
+      side,
+      label: `${label} ${lasting} ${duration} ms`,
+    });
 
     run.noteDisturbance(duration);
-    run.scheduleInternal(duration, () => {
+    const end = run.scheduleInternal(duration, () => {
+      if (end.isCancelled) return;
+      end.isCancelled = true;
       run.log?.add({ time: run.now, kind: "heal", host: null, side, label: "heals" });
       heal();
     });
+    return end.task.run;
   }
 
   #log(kind: "pause" | "resume" | "clock", { name }: Machine, label: string): void {

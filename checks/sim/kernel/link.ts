@@ -1,8 +1,10 @@
 /**
  * Ordered delivery between two machines, and partitions. Links are independent of each other. As in
- * TCP, a partition loses nothing: it holds messages back until it heals.
+ * TCP, a partition loses nothing: it holds messages back until it heals. Only on a `lossy` link
+ * may it lose them.
  */
 import { getOrCreate } from "../../base/collections.ts";
+import { Random } from "../../base/random.ts";
 import type { ChoiceMenu, ChoicePoint } from "./choices.ts";
 import { KernelEvent } from "./event.ts";
 import type { DeliveryGate, Incarnation, Machine, Run, SimEvent } from "./interfaces.ts";
@@ -81,9 +83,23 @@ export type LinkCut = (from: Machine, to: Machine) => boolean;
  */
 type Route = { readonly point: ChoicePoint; readonly source: string };
 
+/** The choice whether a partition loses the messages of lossy links, or holds them back. */
+export const BLOCKED_MESSAGES = "blocked messages";
+
+/** A period in which the messages of some senders take up to `longest` ms. */
+interface Slowdown {
+  readonly senders: readonly Machine[];
+  readonly longest: number;
+  readonly until: number;
+  readonly random: Random;
+}
+
 /** The state that all links of a run share. */
 class Network {
   readonly cuts = new Set<LinkCut>();
+  /** What each partition does to the messages of lossy links, once it has blocked one. */
+  readonly fates = new Map<LinkCut, "lost" | "held">();
+  slowdown: Slowdown | null = null;
   /** Links whose first message is due, but blocked by a partition. */
   readonly blocked: Link[] = [];
   /** Links whose first message is delayed until another message reaches the same machine. */
@@ -127,6 +143,17 @@ export const partition = (run: Run, cut: LinkCut): (() => void) => {
   };
 };
 
+/** For `duration` ms, gives each message of some senders a random latency of up to `longest` ms. */
+export const slowDown = (
+  run: Run,
+  senders: readonly Machine[],
+  longest: number,
+  duration: number,
+): void => {
+  const random = new Random(run.seed, Math.floor(run.now));
+  run.extension(networkOf).slowdown = { senders, longest, until: run.now + duration, random };
+};
+
 /** Calls a function whenever a partition starts or heals. */
 export const watchPartitions = (run: Run, watcher: () => void): void =>
   void run.extension(networkOf).watchers.push(watcher);
@@ -142,6 +169,7 @@ export class Link implements DeliveryGate {
    * binds neither the option `delays` nor a replay token.
    */
   delayLimit: (() => number) | null = null;
+  readonly #isLossy: boolean;
   readonly #longest: number;
   readonly #network: Network;
   readonly #route: Route;
@@ -152,14 +180,15 @@ export class Link implements DeliveryGate {
   /**
    * Creates one direction of a connection.
    * @param medium `ipc` is for a channel between processes or threads, which neither partitions nor
-   * long network delays affect.
+   * long network delays affect. `lossy` is like `net`, but a partition may lose its messages.
    */
-  constructor(from: Machine, to: Machine, medium: "net" | "ipc" = "net") {
+  constructor(from: Machine, to: Machine, medium: "net" | "lossy" | "ipc" = "net") {
     const { run } = from;
     const network = run.extension(networkOf);
     this.from = from;
     this.to = to;
     this.#network = network;
+    this.#isLossy = medium === "lossy";
     this.isLocal = medium === "ipc" || from === to;
     // The longest delay that the search may give a message. IPC between threads or processes gets
     // only a short jitter. TCP may get long delays, even within one machine.
@@ -170,7 +199,7 @@ export class Link implements DeliveryGate {
 
     const key = 2 * (from.id * 2 ** 20 + to.id) + (medium === "ipc" ? 1 : 0);
     this.#route = getOrCreate(network.routes, key, () => {
-      const name = `${medium} ${from.name}>${to.name}`;
+      const name = `${medium === "ipc" ? medium : "net"} ${from.name}>${to.name}`;
       const allows = (value: string): boolean => value === RACE || isDelay(value);
       return {
         point: this.isLocal
@@ -189,17 +218,38 @@ export class Link implements DeliveryGate {
     return this.from.run.reach.given.length > 0 ? Infinity : (this.delayLimit?.() ?? Infinity);
   }
 
-  send(packet: Packet): void {
+  /** Returns the record of the sending, if the run keeps a log. */
+  send(packet: Packet): Origin | null {
     const { run } = this.from;
     this.#network.limit = this.#limit;
     const value = run.choices.choose(this.#route.point);
-    const isRacing = value === RACE;
-    const delay = messageDelay(run, value);
-    if (value !== null) run.noteDisturbance(delay);
+    const delay = value === null ? this.#drawLatency() : messageDelay(run, value);
+    if (value !== null || delay > LATENCY) run.noteDisturbance(delay);
 
     const origin = run.log?.send(this.from.name, this.to.name, packet.label) ?? null;
     if (origin !== null && packet.session !== undefined) origin.session = packet.session;
     if (origin !== null) origin.segment = packet.segment;
+    this.enqueue(packet, delay, origin, this.#route.point.count, value === RACE);
+    return origin;
+  }
+
+  /** The default latency, or a random one during a slowdown. Short latencies are likelier. */
+  #drawLatency(): number {
+    const { slowdown } = this.#network;
+    const { now, choices } = this.from.run;
+    if (slowdown === null || now >= slowdown.until || !choices.isOpen) return LATENCY;
+    if (this.isLocal || !slowdown.senders.includes(this.from)) return LATENCY;
+
+    const longest = Math.min(slowdown.longest, this.#limit);
+    return Math.max(LATENCY, Math.floor(longest * slowdown.random.next() ** 2));
+  }
+
+  /**
+   * Puts a packet in flight.
+   * @param index the number of the choice that has decided the delay; 0 if none has.
+   */
+  enqueue(packet: Packet, delay: number, origin: Origin | null, index = 0, isRacing = false): void {
+    const { run } = this.from;
     if (this.#event !== null) this.#event.latency = null;
     const { length } = this.#queue;
     this.#queue.push({
@@ -208,7 +258,7 @@ export class Link implements DeliveryGate {
       since: run.now,
       position: this.to.loop.position,
       id: run.nextEventId++,
-      index: this.#route.point.count,
+      index,
       isRacing,
       origin,
     });
@@ -227,8 +277,13 @@ export class Link implements DeliveryGate {
 
   /** Whether a partition blocks this link now. */
   get isCut(): boolean {
-    const { cuts } = this.#network;
-    return cuts.size > 0 && !this.isLocal && [...cuts].some((cut) => cut(this.from, this.to));
+    return this.#findCut() !== null;
+  }
+
+  #findCut(): LinkCut | null {
+    if (this.isLocal) return null;
+    for (const cut of this.#network.cuts) if (cut(this.from, this.to)) return cut;
+    return null;
   }
 
   /** Whether exactly one message is in flight, and the search has postponed its arrival. */
@@ -237,10 +292,15 @@ export class Link implements DeliveryGate {
   }
 
   tryPass(): boolean {
-    const { blocked, racing } = this.#network;
+    const { blocked, racing, fates } = this.#network;
     racing.delete(this);
-    if (this.isCut) {
-      blocked.push(this);
+    const cut = this.#findCut();
+    if (cut !== null) {
+      const chooseFate = () => this.from.run.chooseOutcome(BLOCKED_MESSAGES, ["lost", "held"]);
+      if (this.#isLossy && getOrCreate(fates, cut, chooseFate) === "lost") {
+        this.#queue.shift();
+        this.#scheduleNext();
+      } else blocked.push(this);
       return false;
     }
 

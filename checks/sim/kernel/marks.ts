@@ -1,17 +1,23 @@
 /** Marks: the notable steps of a run, such as a vote or a commit, at which the search aims faults. */
 import { increase } from "../../base/collections.ts";
-import type { Incarnation, Run } from "./interfaces.ts";
+import type { Incarnation, Machine, Run } from "./interfaces.ts";
 
-const createMarks = () => ({
+interface Marks {
   /** How many marks of each kind the run has had. */
-  counts: new Map<string, number>(),
-});
+  readonly counts: Map<string, number>;
+  onMark: ((kind: string, machine: Machine) => void) | null;
+}
 
-export const marksOf = (run: Run) => run.extension(createMarks);
+const createMarks = (): Marks => ({ counts: new Map(), onMark: null });
+
+export const marksOf = (run: Run): Marks => run.extension(createMarks);
 
 /** Marks the current step of a process, or the step that it has just taken. */
-export const mark = ({ run, isAlive }: Incarnation, kind: string, text?: string): void => {
+export const mark = ({ run, machine, isAlive }: Incarnation, kind: string, text?: string): void => {
   if (!isAlive) return;
-  increase(marksOf(run).counts, kind);
+
+  const { counts, onMark } = marksOf(run);
+  increase(counts, kind);
+  onMark?.(kind, machine);
   run.log?.entries.at(-1)?.marks.push({ kind, text });
 };

@@ -9,7 +9,7 @@
  * something else, such as crash or be slow, the search is offered a choice (`choices.ts`).
  *
  *     check the properties                      world/properties.ts
- *     perhaps crash the host that ran last      faults.ts
+ *     perhaps crash the host that ran last      faults.ts, aimed-faults.ts
  *     pick the next event                       event-queue.ts, event-loop.ts
  *     perhaps inject a fault or a delay         faults.ts, orders.ts
  *     run the event, unless it has to wait
@@ -34,6 +34,7 @@
  */
 import { grouped } from "../../base/text.ts";
 import { DEFAULT_WORLD_DURATION, EXTRA_STEPS } from "../../results/constants.ts";
+import { AimedFaults } from "./aimed-faults.ts";
 import { enter } from "./context.ts";
 import { isLive, isReady } from "./event-loop.ts";
 import { type Faults, faultsOf } from "./faults.ts";
@@ -81,6 +82,7 @@ type Fate = "runs" | "waits";
 export class Scheduler {
   readonly #run: Run;
   readonly #faults: Faults;
+  readonly #aimed: AimedFaults;
   readonly #orders: Orders;
   readonly #monitor: Monitor;
   readonly #limits: RunLimits;
@@ -99,6 +101,7 @@ export class Scheduler {
   constructor(run: Run, monitor: Monitor, limits: RunLimits) {
     this.#run = run;
     this.#faults = faultsOf(run);
+    this.#aimed = new AimedFaults(run);
     this.#orders = ordersOf(run);
     this.#monitor = monitor;
     this.#limits = limits;
@@ -151,11 +154,14 @@ export class Scheduler {
   #finishPreviousStep(): boolean {
     const run = this.#run;
     const incarnation = this.#previous;
+    if (!run.isSuspended && this.#faults.restartRequested() && !this.#checkProperties())
+      return false;
     if (run.isSuspended || this.#wasCrashOffered || incarnation?.isAlive !== true) return true;
 
     this.#wasCrashOffered = true;
-    this.#faults.injectAfterStep(incarnation.machine);
-    if (!incarnation.isAlive && !this.#checkProperties()) return false;
+    const wasAimedAt = this.#aimed.injectAfterStep(incarnation.machine);
+    if (incarnation.isAlive) this.#faults.injectAfterStep(incarnation.machine);
+    if ((wasAimedAt || !incarnation.isAlive) && !this.#checkProperties()) return false;
 
     if (!run.isSuspended) this.#collectOverdueEvents(incarnation.machine);
     return true;

@@ -16,6 +16,7 @@ const VERSIONS = new Map<string, TokenVersion>([
   ["v1", 1],
   ["v2", 2],
   ["v3", 3],
+  ["v4", 4],
 ]);
 
 export const deviationToken = ({ site, index, value }: Deviation): string =>

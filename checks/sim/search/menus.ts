@@ -5,6 +5,7 @@
  */
 import { getOrCreate } from "../../base/collections.ts";
 import type { DelayBounds, Run } from "../kernel/interfaces.ts";
+import { marksOf } from "../kernel/marks.ts";
 import { MAX_DURATION } from "../kernel/scheduler.ts";
 import { JITTER, LATENCY } from "../kernel/time.ts";
 import type { Settings } from "./settings.ts";
@@ -20,6 +21,8 @@ export interface DurationMenus {
    * run.
    */
   readonly reach?: DelayBounds;
+  /** The kinds of marks in the fault-free run; absent if it has none. */
+  readonly marks?: readonly string[];
 }
 
 /**
@@ -74,6 +77,11 @@ export const menusOf = (
     delays: settings.delays ?? [...JITTER, ...lengths.filter((length) => length > JITTER[1])],
     outages: (settings.outages ?? [...lengths, longestOutage]).toSorted((a, b) => a - b),
   };
+};
+
+export const withMarks = (menus: DurationMenus, run: Run): DurationMenus => {
+  const marks = [...marksOf(run).counts.keys()];
+  return marks.length === 0 ? menus : { ...menus, marks };
 };
 
 /**

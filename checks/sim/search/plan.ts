@@ -27,9 +27,9 @@ const MAX_DIRECTED = 8;
 /**
  * The share of a search's runs that may be systematic; the rest are random. It is `all` if 80% of
  * the runs suffice to try every possible delay, reordering and fault once, each in a run of its
- * own. Otherwise it is `other`.
+ * own. Otherwise it is `other`, or `marked` in a world with marks, whose bugs need many faults.
  */
-const SHARE = { all: 0.8, other: 0.5 };
+const SHARE = { all: 0.8, other: 0.5, marked: 0.1 };
 
 export interface Plan {
   readonly jobs: readonly Job[];
@@ -140,7 +140,9 @@ const planRuns = (
     return planUpTo(deviations, [...jobs, ...randomJobs(runs - directed, size)]);
   }
 
-  const share = singles.length <= (runs - 1) * SHARE.all ? SHARE.all : SHARE.other;
+  const coversSingles = singles.length <= (runs - 1) * SHARE.all;
+  const favoursStorms = subject.menus.marks !== undefined && !coversSingles;
+  const share = coversSingles ? SHARE.all : favoursStorms ? SHARE.marked : SHARE.other;
   const samples = samplesOf(groups, Math.floor((runs - 1) * share));
   const sampled = samples.flat().length;
 
@@ -152,9 +154,11 @@ const planRuns = (
   ];
 
   const spent = deeperSizes.reduce((sum, count) => sum + count, 1 + directed + sampled);
-  const batches = [levels.flat(), randomJobs(runs - spent, size)].map((list) =>
-    chunks(list, inARow),
-  );
+  const systematic = levels.flat();
+  const random = chunks(randomJobs(runs - spent, size), inARow);
+  const batches = favoursStorms
+    ? [random, chunks(systematic, 1)]
+    : [chunks(systematic, inARow), random];
   return planUpTo(sampled === singles.length ? levels.length : 0, interleave(batches).flat());
 };
 

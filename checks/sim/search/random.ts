@@ -9,7 +9,7 @@
  *   Burckhardt et al., 2010).
  *
  * Every style also injects a few faults at planned places. If the budgets allow more, every second
- * run has a storm of faults instead (`fault-storm.ts`).
+ * run has a burst of faults instead (`fault-burst.ts`).
  */
 import { cached, getOrCreate } from "../../base/collections.ts";
 import { fmix32, type Random } from "../../base/random.ts";
@@ -19,7 +19,7 @@ import {
   type ChoiceStrategy,
   FAULT_FREE,
 } from "../kernel/choices.ts";
-import { faultStorm } from "./fault-storm.ts";
+import { faultBurst } from "./fault-burst.ts";
 
 /** A number for each kind of choice, such as how often it comes up in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
@@ -34,6 +34,17 @@ const MAX_FEW = 4;
  */
 const MAX_PLANNED = 4;
 const FAULT_KINDS = ["before", "after", "io"] as const;
+
+export const hasLargeBudget = (budgets: ChoiceCounts): boolean =>
+  FAULT_KINDS.some((kind) => budgets[kind] > MAX_PLANNED);
+
+/**
+ * Whether the `index`-th random run is a storm (`storm-plan.ts`), in a search that has storms. With
+ * marks, eight runs in nine are. Without marks, storms replace three bursts in four. Either way the
+ * other runs still go through all styles, with and without bursts.
+ */
+export const isStormRun = (index: number, hasMarks: boolean): boolean =>
+  hasMarks ? index % 9 !== 8 : [3, 5, 7].includes(index % 8);
 
 /** The seed of the hosts' randomness in the `index`-th random run of a search. */
 export const seedOfRun = (seed: number, index: number): number =>
@@ -81,10 +92,10 @@ export const randomStrategy = (
   const palette = rate > 0 && random.next() < 0.75 ? [random.next(), random.next()] : null;
   const keepsOrders = style === "rate" || style === "few";
   const order = keepsOrders ? FAULT_FREE : ORDER_STRATEGIES[style](random, counts.order);
-  const hasStorm = index % 2 === 1 && FAULT_KINDS.some((kind) => budgets[kind] > MAX_PLANNED);
-  const storms = new Map<ChoiceKind, ChoiceStrategy>(
-    hasStorm
-      ? FAULT_KINDS.map((kind) => [kind, faultStorm(random, budgets[kind], counts[kind])])
+  const hasBurst = index % 2 === 1 && hasLargeBudget(budgets);
+  const bursts = new Map<ChoiceKind, ChoiceStrategy>(
+    hasBurst
+      ? FAULT_KINDS.map((kind) => [kind, faultBurst(random, budgets[kind], counts[kind])])
       : [],
   );
 
@@ -92,8 +103,8 @@ export const randomStrategy = (
     const { kind } = point;
     if (kind === "order") return order(point);
     if (kind === "outcome") return random.next() < 0.5 ? drawValue(point, random) : null;
-    const storm = storms.get(kind);
-    if (storm !== undefined) return storm(point);
+    const burst = bursts.get(kind);
+    if (burst !== undefined) return burst(point);
 
     const needsNoBudget = kind === "timing" || kind === "cut";
     const isPlanned = places[kind].has(seen[kind]++);

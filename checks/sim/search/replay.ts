@@ -102,6 +102,8 @@ const entryText = (entry: RunLogEntry | undefined): string => {
  */
 export const lowerTokenVersion = async (subject: Subject, result: RunResult) => {
   const { run, stage, schedule } = result;
+  if (schedule.deviations.some((deviation) => traitsOf(deviation).version === 4)) return schedule;
+
   const [inVersion1, inVersion2] = [
     { ...schedule, version: 1 as const },
     { ...schedule, version: 2 as const },
@@ -118,5 +120,7 @@ export const lowerTokenVersion = async (subject: Subject, result: RunResult) => 
 
   // Version 3 differs only in a world without `w.app`: in a server's clock, and in connect timeouts.
   const mayNeedVersion3 = (stage.servers.length > 0 && !run.hasApps) || endsInUnwantedTimeout(run);
-  return mayNeedVersion3 && !(await reproduces(inVersion2)) ? schedule : inVersion2;
+  return mayNeedVersion3 && !(await reproduces(inVersion2))
+    ? { ...schedule, version: 3 as const }
+    : inVersion2;
 };

@@ -24,12 +24,21 @@ import { type Branch, explore } from "./branches.ts";
 import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
 import { sharedCodeAssumptions } from "./shared-code.ts";
 import { play, type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
-import { type ChoiceCounts, NO_CHOICES, randomStrategy, seedOfRun } from "./random.ts";
+import {
+  type ChoiceCounts,
+  hasLargeBudget,
+  isStormRun,
+  NO_CHOICES,
+  randomStrategy,
+  seedOfRun,
+} from "./random.ts";
 import { isSameRun, checkForLeakedState, diagnoseNondeterminism, rerun } from "./replay.ts";
-import { menusOf, raceMenusOf } from "./menus.ts";
+import { menusOf, raceMenusOf, withMarks } from "./menus.ts";
 import { holdLateStatement, overtakeAfter, overtakingStrategy } from "./overtaking.ts";
 import { type Settings, validateNames } from "./settings.ts";
 import type { StopCheck } from "./stopping.ts";
+import { drawStormPlan, type StormProfile, stormProfileOf } from "./storm-plan.ts";
+import { playStorm } from "./storm.ts";
 
 export type Job = {
   /** With `w.races`, the requests that the runs send. */
@@ -86,7 +95,9 @@ export const calibrate = async (
   if (run.problem === null) validateNames(settings, hosts, stage.properties.declared);
 
   const { races } = stage;
-  const derived = races ? raceMenusOf(settings, run, races) : menusOf(settings, run);
+  const derived = races
+    ? raceMenusOf(settings, run, races)
+    : withMarks(menusOf(settings, run), run);
   const subject = { world, settings, menus: derived, stopped, trial: races?.trial };
   return { subject, first };
 };
@@ -134,6 +145,8 @@ export class WorldSearcher {
   readonly #jobSubject: Subject;
   readonly #counts: ChoiceCounts;
   readonly #budgets: ChoiceCounts;
+  /** Null if the search has no storms. */
+  readonly #storms: StormProfile | null;
   readonly #otherTrials = new Map<string, WorldSearcher>();
 
   /**
@@ -188,6 +201,9 @@ export class WorldSearcher {
     this.branches = [...branches, ...skipped];
     this.#counts = counts;
     this.#budgets = budgetsOf(subject.settings);
+    const isCluster =
+      result.stage.hosts.length > 2 && !this.hasApps && hasLargeBudget(this.#budgets);
+    this.#storms = subject.menus.marks || isCluster ? stormProfileOf(subject, result) : null;
     if (result.run.problem !== null) this.totals.found = findingOf(result);
   }
 
@@ -312,6 +328,12 @@ export class WorldSearcher {
     }
 
     for (let index = job.from; index < job.to; index++) {
+      if (this.#storms !== null && isStormRun(index, this.subject.menus.marks !== undefined)) {
+        const plan = drawStormPlan(new Random(seed, index), this.#storms);
+        yield playStorm(this.#jobSubject, { seed: seedOfRun(seed, index) }, plan);
+        continue;
+      }
+
       const overtaking = overtakingStrategy(index, this.branches, this.subject, this.servers);
       const strategy = randomStrategy(new Random(seed, index), index, this.#counts, this.#budgets);
       yield play(

@@ -47,6 +47,12 @@ export const traitsOf = (deviation: Deviation) => {
     : `${value === "all" ? "several" : "two"} writes of ${host} to ${peer} arrive as one`;
   const busy = `${host} is busy for ${ms(parseInt(value))}`;
 
+  const messageFault = `${nth(`message to ${peer}`)} ${
+    value === "drop"
+      ? "is lost"
+      : `is duplicated, and the copy takes ${ms(value.split(" ")[1] ?? "")}`
+  }`;
+
   const table: Readonly<Record<string, Traits>> = {
     start: [1, "moved event", `${host} starts ${ms(Number(value) - 1)} late`],
     send: [2, "moved event", `the ${ordinal(Number(rest))} request is sent ${ms(value)} late`],
@@ -76,13 +82,32 @@ export const traitsOf = (deviation: Deviation) => {
     io: [1, "choice", faultText(host, value)],
     link: [2, "choice", faultText(host, value)],
     statement: [2, "choice", faultText(host, value)],
-    message: [3, "choice", faultText(host, value)],
+    message: [4, "moved event", messageFault],
+    datagram: [4, "moved event", messageFault],
+    blocked: [4, "choice", "the partition holds messages back, instead of losing them"],
     preempt: [2, "choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
     step: [2, "moved event", `a session of ${host} continues ${lateness(value)}`],
   };
 
-  const [version, shownAt, text] = table[word] ?? [2, "choice", undefined];
+  const [version, shownAt, text] =
+    word === "aim" ? aimedTraits(value) : (table[word] ?? [2, "choice", undefined]);
   return { version, shownAt, text: text ?? `${site} #${index}: ${value}` };
+};
+
+const aimedTraits = (value: string): Traits => {
+  const [fault, amount = "", ...words] = value.split(" ");
+  const [detail = ""] = words;
+  const hosts = words.at(-1)?.replaceAll("+", ", ") ?? "";
+  const lasting = `for up to ${ms(amount)}`;
+
+  if (fault === "slow")
+    return [4, "choice", `messages from ${hosts} take up to ${ms(detail)} each, ${lasting}`];
+  if (fault === "duplicate") {
+    const messages = amount === "1" ? "an old message" : `${amount} old messages`;
+    return [4, "moved event", `the network repeats ${messages} to ${hosts}`];
+  }
+  if (fault === "heal") return [4, "own entry", "the partition heals"];
+  return [4, "own entry", faultText(hosts, value, lasting)];
 };
 
 const lateness = (value: string): string =>
@@ -127,9 +152,10 @@ export const siteWords = ({ site }: Deviation): readonly [word: string, rest: st
   return [word, rest.join(" ")];
 };
 
-const faultText = (host: string, value: string): string | undefined => {
+const faultText = (host: string, value: string, lasting?: string): string | undefined => {
   const [fault = "", amount = "", ...words] = value.split(" ");
   const side = words.at(-1)?.replaceAll("+", ", ");
+  const period = lasting ?? `for ${ms(amount)}`;
   const kept = words[0] === "data" ? ", and its disk keeps new names but not their data" : "";
   const direction = Number(amount) > 0 ? "forward" : "back";
 
@@ -137,17 +163,15 @@ const faultText = (host: string, value: string): string | undefined => {
     crash: `${host} crashes`,
     powerLoss: `${host} loses power${kept}`,
     pause: `${host} pauses for ${ms(amount)}`,
-    partition: `a partition cuts off ${side} for ${ms(amount)}`,
-    oneWay: `messages ${words[0]} ${side} are blocked for ${ms(amount)}`,
+    partition: `a partition cuts off ${side} ${period}`,
+    oneWay: `messages ${words[0]} ${side} are blocked ${period}`,
     clockJump: `${host}'s clock jumps ${direction} by ${ms(Math.abs(Number(amount)))}`,
     clockDrift: `${host}'s clock runs at ${amount} times the true speed`,
     slowDisk: `a disk call of ${host} stalls for ${ms(amount)}`,
     diskError: `a disk call of ${host} fails with ${amount}`,
     disconnect: `a connection of ${host} breaks, and a message is lost`,
-    drop: `a message of ${host} is lost`,
-    duplicate: `a message of ${host} arrives again after ${ms(amount)}`,
     slowStatement: `a statement of ${host} takes ${ms(amount)}`,
-  } satisfies Record<Exclude<WorldFault, "restart">, string>;
+  } satisfies Record<Exclude<WorldFault, "restart" | "drop" | "duplicate">, string>;
   return texts[fault];
 };
 

@@ -2,9 +2,13 @@
  * Implements the `host` object that a simulated host's main function receives, with methods such as
  * `import` and `sleep`. Each start of the host (an *incarnation*) gets a new object.
  */
+import { unknownName } from "../../base/names.ts";
+import { QUICK_RESTART } from "../../results/constants.ts";
 import { sleep } from "../builtins/timers.ts";
+import { currentIncarnation } from "../kernel/context.ts";
+import { faultsOf } from "../kernel/faults.ts";
 import { KernelIncarnation } from "../kernel/incarnation.ts";
-import type { Incarnation } from "../kernel/interfaces.ts";
+import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { KernelMachine } from "../kernel/machine.ts";
 import { mark } from "../kernel/marks.ts";
 import { importInto } from "../modules/registry.ts";
@@ -47,6 +51,24 @@ export const hostOf = (
   },
   onCrash: (listener) => void incarnation.onDeath.add(() => notify(listener)),
 });
+
+/** Implements `w.restart`. */
+export const requestRestart = (
+  observer: Incarnation,
+  hosts: readonly Machine[],
+  name: string,
+  downtime = QUICK_RESTART,
+): void => {
+  const caller = currentIncarnation() ?? observer;
+  if (caller === observer) caller.refuse("w.restart must be called in a host");
+  if (!(Number.isFinite(downtime) && downtime >= 0))
+    caller.refuse(`w.restart: expected a downtime in ms, actual ${String(downtime)}`);
+
+  const names = hosts.map((host) => host.name);
+  const machine =
+    hosts[names.indexOf(name)] ?? caller.refuse(`w.restart: ${unknownName("host", name, names)}`);
+  if (caller.isAlive) faultsOf(caller.run).requestedRestarts.push({ machine, downtime });
+};
 
 export const assertHostName = (caller: Incarnation, name: string): void => {
   if (typeof name === "string" && NAME.test(name) && name.toLowerCase() !== "localhost") return;

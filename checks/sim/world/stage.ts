@@ -34,7 +34,7 @@ import { Queries } from "../servers/queries.ts";
 import type { AnyDriver } from "../servers/running.ts";
 import type { ConsensusState } from "./consensus-state.ts";
 import { RunHistory } from "./history.ts";
-import { assertHostName, hostOf } from "./host.ts";
+import { assertHostName, hostOf, requestRestart } from "./host.ts";
 import { HostLogs } from "./logs.ts";
 import { projectFoldersOf } from "./project-folders.ts";
 import { Properties, type Property } from "./properties.ts";
@@ -160,6 +160,7 @@ export class Stage {
         return Object.assign(handle, { url }) as Redis;
       },
       disk: (contents = {}) => createDisk(currentIncarnation() ?? this.observer, contents),
+      restart: (name, downtime) => requestRestart(this.observer, this.hosts, name, downtime),
       always: declare("always"),
       sometimes: declare("sometimes"),
       eventually: declare("eventually"),

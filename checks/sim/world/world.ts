@@ -182,6 +182,19 @@ export interface WorldBuilder {
    */
   readonly disk: (contents?: DiskContents) => Disk;
   /**
+   * Kills a host after the current step, and starts it again after `downtime` ms (default: 5). Call
+   * it from a host. It needs no budget. It also starts a host that is down, but not before its `start`.
+   *
+   * @example
+   * ```ts
+   * import type { WorldBuilder } from "strategos/sim";
+   *
+   * declare const w: WorldBuilder;
+   * w.host("operator", { start: 1_000 }, () => w.restart("server", 200));
+   * ```
+   */
+  readonly restart: (name: string, downtime?: number) => void;
+  /**
    * Requires a condition to hold after every step of every run (an invariant).
    *
    * @example

@@ -3,20 +3,20 @@
  * places of the fault-free run. Many faults cannot be planned so, since each changes the rest of the
  * run: a host that takes a single step has a second place to crash only after its first crash.
  *
- * A *storm* therefore injects a fault at each opportunity with a fixed probability. As in swarm
- * testing (Groce et al., 2012), each storm draws its own probability, start and variety.
+ * A *burst* therefore injects a fault at each opportunity with a fixed probability. As in swarm
+ * testing (Groce et al., 2012), each burst draws its own probability, start and variety.
  */
 import type { Random } from "../../base/random.ts";
 import type { ChoicePoint, ChoiceStrategy } from "../kernel/choices.ts";
 import { amountOfFault } from "../kernel/faults.ts";
 
-/** The fewest faults that a storm aims at, if its budget allows them. */
+/** The fewest faults that a burst aims at, if its budget allows them. */
 const MIN_SIZE = 5;
 
-interface Storm {
+interface Burst {
   /** The most faults to inject. */
   readonly size: number;
-  /** How many opportunities pass before the storm begins. */
+  /** How many opportunities pass before the burst begins. */
   readonly start: number;
   /** The probability of a fault at each later opportunity. */
   readonly rate: number;
@@ -32,7 +32,7 @@ interface Storm {
   readonly repeatsFault: boolean;
 }
 
-const drawStorm = (random: Random, budget: number, opportunities: number): Storm => ({
+const drawBurst = (random: Random, budget: number, opportunities: number): Burst => ({
   size: drawSize(random, budget),
   start: random.next() < 0.5 ? 0 : random.below(opportunities),
   rate: drawRate(random, opportunities),
@@ -41,8 +41,8 @@ const drawStorm = (random: Random, budget: number, opportunities: number): Storm
 });
 
 /**
- * Half of the storms aim at all of a finite budget. Other sizes follow a Pareto distribution: n
- * faults or more have the probability `MIN_SIZE / n`, so most storms are small, but any size occurs.
+ * Half of the bursts aim at all of a finite budget. Other sizes follow a Pareto distribution: n
+ * faults or more have the probability `MIN_SIZE / n`, so most bursts are small, but any size occurs.
  */
 const drawSize = (random: Random, budget: number): number => {
   if (budget < Infinity && random.next() < 0.5) return budget;
@@ -50,7 +50,7 @@ const drawSize = (random: Random, budget: number): number => {
 };
 
 /**
- * A quarter of the storms take every opportunity. Other rates are log-uniform between about one
+ * A quarter of the bursts take every opportunity. Other rates are log-uniform between about one
  * fault in a run and 1: a rate from 0.01 to 0.1 is as likely as one from 0.1 to 1.
  */
 const drawRate = (random: Random, opportunities: number): number => {
@@ -66,12 +66,12 @@ const drawRate = (random: Random, opportunities: number): number => {
  * @param budget how many faults the budgets allow at such choices; may be infinite.
  * @param opportunities how many such choices the fault-free run makes.
  */
-export const faultStorm = (
+export const faultBurst = (
   random: Random,
   budget: number,
   opportunities: number,
 ): ChoiceStrategy => {
-  const { size, start, rate, usesShortestFaults, repeatsFault } = drawStorm(
+  const { size, start, rate, usesShortestFaults, repeatsFault } = drawBurst(
     random,
     budget,
     opportunities,

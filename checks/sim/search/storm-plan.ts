@@ -1,0 +1,157 @@
+/**
+ * Draws the plan of a *storm*: a random run with many faults, most of them right after marked steps.
+ *
+ * A plan is a list of *episodes*, such as "wait for the next election, let two more steps pass, and
+ * cut off the winner". It names no host and no step, so an episode keeps its meaning when shrinking
+ * removes the episodes before it. `storm.ts` turns a plan into the choices of a run.
+ *
+ * One kind of fault often hides the bugs that another would show. So each plan uses only a few kinds
+ * of marks and actions, as in swarm testing (Groce et al., ISSTA 2012).
+ */
+import { range } from "../../base/collections.ts";
+import type { Random } from "../../base/random.ts";
+import type { WorldFault } from "../../results/constants.ts";
+import { faultsOf } from "../kernel/faults.ts";
+import { marksOf } from "../kernel/marks.ts";
+import type { RunResult, Subject } from "./play.ts";
+
+/** For each kind of action, the fault whose budget it needs, and its weight in the draw. */
+const ACTIONS = {
+  isolate: ["partition", 2],
+  split: ["partition", 2],
+  heal: ["partition", 1],
+  oneWay: ["oneWay", 2],
+  crash: ["crash", 3],
+  crashOthers: ["crash", 2],
+  crashInWrite: ["crash", 1],
+  echo: ["duplicate", 2],
+  duplicate: ["duplicate", 1],
+  drop: ["drop", 1],
+  delay: [null, 1],
+  slow: [null, 2],
+  powerLoss: ["powerLoss", 3],
+  pause: ["pause", 1],
+  disconnect: ["disconnect", 1],
+  clockJump: ["clockJump", 1],
+  clockDrift: ["clockDrift", 1],
+  slowDisk: ["slowDisk", 1],
+  diskError: ["diskError", 1],
+  slowStatement: ["slowStatement", 1],
+} as const satisfies Record<string, readonly [WorldFault | null, number]>;
+
+type ActionKind = keyof typeof ACTIONS;
+
+export interface StormAction {
+  readonly kind: Exclude<ActionKind, "crashOthers">;
+  /** The host to hit: 0 for the episode's actor, 1 for the latest other actor, and so on. */
+  readonly rank: number;
+  /** Decides the details, such as a duration. */
+  readonly seed: number;
+  /** An action on messages or writes passes over `skip` of them, and hits the next `count`. */
+  readonly skip: number;
+  readonly count: number;
+}
+
+export interface Episode {
+  /** A kind of mark. The host with the latest such mark is the episode's *actor*. */
+  readonly mark: string;
+  /** Whether a new mark of that kind ends the wait. */
+  readonly awaitsMark: boolean;
+  /** The longest wait after the previous episode, in ms. */
+  readonly wait: number;
+  /** The number of steps between the end of the wait and the actions. */
+  readonly lag: number;
+  readonly actions: readonly StormAction[];
+}
+
+export type StormPlan = readonly Episode[];
+
+/**
+ * Marks that a storm derives itself. No kind of `host.mark` has a space.
+ * - `reaction`: a host sends to several hosts because of a message, as the winner of a vote does;
+ * - `initiative`: it does so on a timer, and the last to do so was another host, as with a candidate;
+ * - `unusual`: any mark of a kind that the fault-free run lacks.
+ */
+export const DERIVED_MARKS = {
+  reaction: "a reaction",
+  initiative: "an initiative",
+  unusual: "an unusual mark",
+};
+
+/** What the storms of a search know about the world, from its fault-free run. */
+export interface StormProfile {
+  readonly hosts: number;
+  /** The weights of the kinds of marks, and of the actions that the budgets allow. */
+  readonly marks: ReadonlyMap<string, number>;
+  readonly actions: ReadonlyMap<ActionKind, number>;
+  /** How long an episode waits for a mark, in ms. */
+  readonly patience: number;
+}
+
+const MAX_EPISODES = 24;
+
+export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): StormProfile => {
+  const { budgets } = faultsOf(run);
+  const actions = new Map<ActionKind, number>();
+  for (const [kind, [fault, weight]] of Object.entries(ACTIONS))
+    if (fault === null || stage.hosts.some(({ name }) => budgets.covers(fault, name)))
+      actions.set(kind as ActionKind, weight);
+
+  // A rare mark weighs more, since a fault at a random moment seldom follows it.
+  const marks = new Map([...marksOf(run).counts].map(([kind, count]) => [kind, count ** -0.25]));
+  if (marks.size === 0) marks.set(DERIVED_MARKS.reaction, 2).set(DERIVED_MARKS.initiative, 0.4);
+  marks.set(DERIVED_MARKS.unusual, 0.15);
+
+  const patience = Math.min(menus.outages.at(-1) ?? Infinity, (run.now - run.setUpUntil) / 4);
+  return { hosts: stage.hosts.length, marks, actions, patience };
+};
+
+export const pickFrom = <T>(random: Random, items: readonly T[]): T =>
+  items[random.below(items.length)]!;
+
+const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: number): T[] =>
+  range(count).map(() => [...weights.keys()][random.weighted([...weights.values()])]!);
+
+export const drawStormPlan = (random: Random, profile: StormProfile): StormPlan => {
+  const { hosts, patience } = profile;
+  const marks = drawSome(random, profile.marks, 2 + random.below(2));
+  const kinds = drawSome(random, profile.actions, 1 + random.below(3));
+  // Partitions keep leaders changing, which most bugs need besides their own kind of fault.
+  const cut = pickFrom(random, ["isolate", "split"] as const);
+  const cutRate = profile.actions.has(cut) ? pickFrom(random, [0.2, 0.5, 1, 1]) : 0;
+  const extraRate = pickFrom(random, [0, 0.3, 0.7]);
+  const timedRate = pickFrom(random, [0, 0, 0.2, 0.5]);
+
+  const drawEpisode = (): Episode => {
+    const awaitsMark = random.next() >= timedRate;
+    const chosen = new Set([random.next() < cutRate ? cut : pickFrom(random, kinds)]);
+    if (random.next() < extraRate) chosen.add(pickFrom(random, kinds));
+    return {
+      mark: pickFrom(random, marks),
+      awaitsMark,
+      wait: awaitsMark ? patience : patience * random.next(),
+      lag: random.below(pickFrom(random, [0, 0, 0, 1, 3, 6]) * hosts),
+      actions: [...chosen].flatMap((kind) => drawActions(random, kind, hosts)),
+    };
+  };
+
+  const first = drawEpisode();
+  const opening = random.next() < 0.3 ? { ...first, wait: 0, lag: 0 } : first;
+  return [opening, ...range(MAX_EPISODES - 1).map(drawEpisode)];
+};
+
+const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly StormAction[] => {
+  const seed = random.below(2 ** 32);
+  const rank = random.next() < 0.85 ? 0 : random.below(hosts);
+  const action = { seed, rank, skip: 0, count: 1 };
+  const upTo = (limit: number): number => Math.floor((limit + 1) ** random.next());
+
+  if (kind === "crashOthers")
+    return range(hosts - 1).map((other) => ({ ...action, kind: "crash", rank: other + 1 }));
+  if (kind === "crashInWrite") return [{ ...action, kind, skip: upTo(2 * hosts) - 1 }];
+  if (kind === "echo")
+    return [{ ...action, kind, skip: upTo(64) - 1, count: 1 + random.below(16) }];
+  if (kind === "drop" || kind === "duplicate" || kind === "delay")
+    return [{ ...action, kind, skip: upTo(hosts) - 1, count: upTo(3 * hosts) }];
+  return [{ ...action, kind }];
+};

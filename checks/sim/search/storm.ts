@@ -1,0 +1,241 @@
+/**
+ * Runs the plan of a storm (`storm-plan.ts`). Its faults are ordinary choices within the budgets, so
+ * the run's token replays without the plan.
+ */
+import { Random } from "../../base/random.ts";
+import { QUICK_RESTART } from "../../results/constants.ts";
+import {
+  type ChoicePoint,
+  type ChoiceStrategy,
+  isAimedSite,
+  type RunSchedule,
+} from "../kernel/choices.ts";
+import { currentIncarnation } from "../kernel/context.ts";
+import { FAULTS_AT, faultsOf } from "../kernel/faults.ts";
+import type { Machine, Run, SimEvent } from "../kernel/interfaces.ts";
+import { BLOCKED_MESSAGES } from "../kernel/link.ts";
+import { marksOf } from "../kernel/marks.ts";
+import { repeatableMessages } from "../kernel/messages.ts";
+import { play, type RunResult, type Subject } from "./play.ts";
+import { DERIVED_MARKS, pickFrom, type StormAction, type StormPlan } from "./storm-plan.ts";
+
+/** Runs a storm. The result's schedule keeps the episodes that the run has reached, for shrinking. */
+export const playStorm = async (
+  subject: Subject,
+  start: Pick<RunSchedule, "seed" | "past">,
+  plan: StormPlan,
+): Promise<RunResult> => {
+  let storm: Storm | undefined;
+  const result = await play(subject, start, (run) => {
+    const choose: ChoiceStrategy = (point) =>
+      (storm ??= new Storm(run(), plan, subject.menus.marks ?? [])).choose(point);
+    return Object.assign(choose, { keepsOrders: true, aimsFaults: true });
+  });
+  const schedule = { ...result.schedule, storm: plan.slice(0, storm?.reached ?? 0) };
+  return { ...result, schedule };
+};
+
+/** An action that waits for its choice points, such as those of the next messages. */
+interface Trap {
+  /** Returns the fault for a choice point; undefined if the action does not apply there. */
+  readonly faultAt: (point: ChoicePoint) => string | undefined;
+  skip: number;
+  count: number;
+}
+
+class Storm {
+  /** The number of episodes whose actions have begun. */
+  reached = 0;
+  readonly #run: Run;
+  readonly #plan: StormPlan;
+  /** All hosts, the latest actors first. */
+  #hosts: readonly Machine[] = [];
+  /** For each kind of mark, the host that had the latest. */
+  readonly #marked = new Map<string, Machine>();
+  #waitingSince: number;
+  /** Set once the wait of the current episode is over. */
+  #due: { readonly step: number; readonly actor: Machine | undefined } | null = null;
+  /** The aimed faults that are yet to follow the current step. */
+  readonly #aimed: string[] = [];
+  #traps: Trap[] = [];
+  /** Whether the latest partition holds back the messages that it could lose. */
+  #holdsMessages = false;
+  /** Decides the outcomes of the latest action, such as what a power loss leaves of a file. */
+  #outcomes = new Random(0);
+  /** The current step, if marks are derived from messages, and the route of its first message. */
+  #step: { readonly event: SimEvent; route?: ChoicePoint } | null = null;
+  #lastBroadcaster: Machine | null = null;
+
+  constructor(run: Run, plan: StormPlan, usualMarks: readonly string[]) {
+    this.#run = run;
+    this.#plan = plan;
+    this.#waitingSince = run.now;
+    marksOf(run).onMark = (kind, machine) => {
+      this.#notice(kind, machine);
+      if (!usualMarks.includes(kind)) this.#notice(DERIVED_MARKS.unusual, machine);
+    };
+    if (usualMarks.length === 0) run.onStep = (event) => void (this.#step = { event });
+  }
+
+  choose(point: ChoicePoint): string | null {
+    const { kind, name } = point;
+    if (kind === "after" && isAimedSite(name)) return this.#aim(point);
+    if (kind === "outcome") return this.#chooseOutcome(point);
+    if (this.#step !== null && name.startsWith("net ")) this.#noticeBroadcast(point);
+
+    for (const trap of this.#traps) {
+      const fault = trap.faultAt(point);
+      if (fault === undefined || trap.skip-- > 0) continue;
+      if (--trap.count === 0) this.#traps = this.#traps.filter((other) => other !== trap);
+      return fault;
+    }
+    return null;
+  }
+
+  #chooseOutcome({ name, menu }: ChoicePoint): string | null {
+    const deviates = name === BLOCKED_MESSAGES ? this.#holdsMessages : this.#outcomes.next() < 0.3;
+    return deviates ? (pickFrom(this.#outcomes, menu().flat()) ?? null) : null;
+  }
+
+  #noticeBroadcast(route: ChoicePoint): void {
+    const step = this.#step!;
+    step.route ??= route;
+    if (step.route === route) return;
+
+    const machine = step.event.machine!;
+    if (step.event.task.kind !== "timer") this.#notice(DERIVED_MARKS.reaction, machine);
+    else if (machine !== this.#lastBroadcaster) this.#notice(DERIVED_MARKS.initiative, machine);
+    this.#lastBroadcaster = machine;
+    this.#step = null;
+  }
+
+  #notice(mark: string, actor: Machine): void {
+    if (actor.main === null) return;
+
+    this.#marked.set(mark, actor);
+    const episode = this.#plan[this.reached];
+    if (episode?.awaitsMark === true && episode.mark === mark)
+      this.#due ??= { step: this.#run.steps + episode.lag, actor };
+  }
+
+  #aim({ allows }: ChoicePoint): string | null {
+    this.#advance();
+    while (this.#aimed.length > 0) {
+      const fault = this.#aimed.shift()!;
+      if (allows(fault)) return fault;
+    }
+    return null;
+  }
+
+  /** Begins the actions of the current episode, if their moment has come. */
+  #advance(): void {
+    const { now, steps, machines } = this.#run;
+    const episode = this.#plan[this.reached];
+    if (episode === undefined) return;
+
+    if (now >= this.#waitingSince + episode.wait)
+      this.#due ??= { step: steps + episode.lag, actor: this.#marked.get(episode.mark) };
+    if (this.#due === null || steps < this.#due.step) return;
+
+    const ranked = new Set([this.#due.actor ?? [], this.#hosts, [...machines.values()]].flat());
+    this.#hosts = [...ranked].filter(({ main }) => main !== null);
+    this.#due = null;
+    this.#waitingSince = now;
+    this.reached++;
+    for (const action of episode.actions) this.#begin(action);
+  }
+
+  #begin(action: StormAction): void {
+    const { kind, rank, seed, skip, count } = action;
+    const host = this.#hosts[rank % this.#hosts.length]!;
+    const random = new Random(seed);
+    this.#outcomes = new Random(seed, 1);
+
+    const fault = this.#aimedFaultOf(action, host, random);
+    if (fault !== null) this.#aimed.push(fault);
+    else {
+      const trap = { faultAt: trapFor(kind, host, random), skip, count };
+      this.#traps = [trap, ...this.#traps.slice(0, MAX_TRAPS - 1)];
+    }
+  }
+
+  /** Returns an action as an aimed fault, which need not be possible now; null if it is a trap. */
+  #aimedFaultOf({ kind, skip, count }: StormAction, host: Machine, random: Random): string | null {
+    const { outages } = faultsOf(this.#run).menus;
+    const outage = random.next() < 0.8 ? outages.at(-1) : pickFrom(random, outages);
+
+    if (kind === "heal") return kind;
+    if (kind === "crash") {
+      const isQuick = outage === undefined || random.next() < 0.65;
+      return `crash ${isQuick ? QUICK_RESTART : pickFrom(random, outages)} ${host.name}`;
+    }
+    if (kind === "echo") {
+      const { length } = repeatableMessages(host);
+      const end = length - (skip % Math.max(1, length));
+      const start = Math.max(0, end - count);
+      return `duplicate ${Math.max(1, end - start)} ${start + 1} ${host.name}`;
+    }
+    if (kind === "slow") {
+      const senders = (random.next() < 0.7 ? this.#hosts : [host]).map(({ name }) => name);
+      return `slow ${outage} ${pickFrom(random, this.#run.delays)} ${senders.toSorted().join("+")}`;
+    }
+    if (kind !== "isolate" && kind !== "split" && kind !== "oneWay") return null;
+
+    this.#holdsMessages = random.next() < 0.25;
+    const side = this.#drawSide(kind, host, random).join("+");
+    return kind === "oneWay"
+      ? `oneWay ${outage} ${pickFrom(random, ["from", "to"])} ${side}`
+      : `partition ${outage} ${side}`;
+  }
+
+  /** Draws the hosts to cut off: a side that the budget lists, or else up to half of the hosts. */
+  #drawSide(kind: "isolate" | "split" | "oneWay", { name }: Machine, random: Random) {
+    const { budgets } = faultsOf(this.#run);
+    const fault = kind === "oneWay" ? kind : "partition";
+    const listed = budgets.sides(fault);
+    if (listed !== null) {
+      const own = listed.filter((side) => side.includes(name));
+      return pickFrom(random, own.length > 0 ? own : listed);
+    }
+
+    const others = this.#hosts
+      .map((host) => host.name)
+      .filter((host) => budgets.covers(fault, host));
+    const half = this.#hosts.length >> 1;
+    const isHalf = kind === "split" && random.next() < 0.8;
+    const size = kind === "isolate" ? 1 : isHalf ? half : 1 + random.below(half);
+    const side = others.splice(Math.max(0, others.indexOf(name)), 1);
+    while (side.length < size && others.length > 0)
+      side.push(...others.splice(random.below(others.length), 1));
+    return side.toSorted();
+  }
+}
+
+/** A trap whose choice never comes up slows every step, so only the latest few stay set. */
+const MAX_TRAPS = 3;
+
+const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): Trap["faultAt"] => {
+  const variant = random.next();
+  const pick = (values: readonly string[] = []) => values[Math.floor(variant * values.length)];
+  const offered = ({ menu }: ChoicePoint, fault: string) =>
+    pick(menu().find(([first]) => first!.startsWith(fault)));
+
+  // A choice of a crash while a host's code runs is one between two synchronous calls.
+  if (kind === "crashInWrite")
+    return (point) =>
+      point.kind === "after" && currentIncarnation() !== null ? offered(point, "crash") : undefined;
+
+  const route = pickFrom(random, [` ${name}>`, `>${name}`, ">"]);
+  if (kind === "delay")
+    return ({ name: site, menu }) =>
+      site.startsWith("net ") && site.includes(route) ? pick(menu().at(-1)) : undefined;
+  if (kind === "drop" || kind === "duplicate")
+    return (point) =>
+      point.kind === "io" && point.name.includes(route) ? offered(point, kind) : undefined;
+
+  const [moment] = Object.entries(FAULTS_AT).find(([, faults]) =>
+    faults.some((fault) => fault === kind),
+  )!;
+  const site = `${moment} ${name}`;
+  return (point) => (point.name === site ? offered(point, kind) : undefined);
+};
