@@ -12,6 +12,7 @@ import { rowLines } from "../reports/render/summary-text.ts";
 import { paragraphs } from "../reports/render/terminal.ts";
 import { inline } from "../reports/trace/literal.ts";
 import { failureLines } from "../reports/world/failures-text.ts";
+import { markCountsText } from "../reports/world/marks-text.ts";
 import { raceSentence } from "../reports/world/race-text.ts";
 import { withSearchProgress } from "../reports/world/search-progress.ts";
 import {
@@ -160,6 +161,11 @@ const resultOf = (
       report.world,
       `${counted(report.search.runs, "run")} in ${secondsText(report.seconds)}`,
     );
+  if (testPasses && report.coverage.consensus && report.verdict !== "violated")
+    printSubjectWarning(
+      report.world,
+      `${counted(report.search.runs, "run")} saw ${markCountsText(report)}`,
+    );
   if (testPasses) warnOfWorld(report);
   return result;
 };
@@ -192,12 +198,13 @@ const foundText = (report: WorldReport): string => {
   const { verdict, property, search, vacuity, failures } = report;
   const run = failures?.[0]?.firstRun ?? search.runs;
   const where = search.replayed === null ? ` in run ${grouped(run)}` : "";
+  const why = report.coverage.consensus && report.reason ? `: ${report.reason}` : "";
   const assuming = assumingText(report);
   return match(verdict)
     .with("violated", () =>
       property === NO_UNCAUGHT_ERROR
         ? `it has an uncaught error${where}: ${report.reason}`
-        : (raceSentence(report) ?? `it violates "${property}"${where}`),
+        : (raceSentence(report) ?? `it violates "${property}"${where}${why}`),
     )
     .with("holds-within-bounds", () => `it holds within these bounds${assuming}`)
     .with("nothing-found", () => `nothing was found in ${counted(search.runs, "run")}${assuming}`)

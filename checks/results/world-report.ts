@@ -182,6 +182,9 @@ const DiskCallSchema = S.Struct({
 });
 export type StepDiskCall = typeof DiskCallSchema.Type;
 
+const MarkSchema = S.Struct({ host: S.String, kind: S.String, text: optional(S.String) });
+export type StepMark = typeof MarkSchema.Type;
+
 const worldStepFields = {
   ...stepFields,
   event: described(S.Literal(...WORLD_EVENTS), "What happens; `action` is the nearest in a model."),
@@ -216,6 +219,8 @@ const worldStepFields = {
   statement: optional(count).annotations({
     description: "The step in which a real server got the statement that this step belongs to.",
   }),
+  /** What makes the step notable, such as a vote or a commit; absent if nothing does. */
+  marks: optional(S.Array(MarkSchema), "What makes the step notable, such as a vote or a commit."),
   /** The disk calls that `text` and `notes` describe; absent if there are none. */
   diskCalls: optional(S.Array(DiskCallSchema), "The disk calls that `text` and `notes` describe."),
   /** The TCP segment that arrives, if it opens or closes a connection. */
@@ -269,6 +274,29 @@ const worldConflictFields = { guarantee: S.String, isFewest: S.Boolean, calls: S
  */
 export interface WorldConflict extends Decoded<typeof worldConflictFields> {}
 
+const worldClusterFields = {
+  nodes: S.Array(
+    S.Struct({
+      name: S.String,
+      isUp: S.Boolean,
+      isByzantine: S.Boolean,
+      term: described(
+        Text,
+        "From the latest status, like `isLeader` and `leader`; null if absent.",
+      ),
+      isLeader: S.NullOr(S.Boolean),
+      leader: Text,
+      applied: Texts,
+    }),
+  ),
+  log: described(
+    S.Array(S.Struct({ command: S.String, node: S.String })),
+    "The agreed log: at each index, the first command that a correct node had, and that node.",
+  ),
+};
+/** The nodes of a consensus test at the end of a run. */
+export interface WorldCluster extends Decoded<typeof worldClusterFields> {}
+
 const worldTraceFields = {
   steps: S.Array(struct<WorldStep>(worldStepFields, "WorldStep")),
   /**
@@ -285,6 +313,11 @@ const worldTraceFields = {
   ),
   /** How many of the first steps only start and prepare applications; absent if none do. */
   setUp: optional(count, "How many of the first steps only start and prepare applications."),
+  /** In a consensus test, the nodes at the end of the run. */
+  cluster: optional(
+    struct<WorldCluster>(worldClusterFields),
+    "In a consensus test, the nodes at the end of the run.",
+  ),
   /** For a history that violates its guarantee, the calls that cannot be ordered. */
   conflict: described(
     S.NullOr(struct<WorldConflict>(worldConflictFields)),
@@ -451,6 +484,22 @@ export const worldReportFields = {
     faults: S.Array(S.Struct({ fault: S.String, times: count })),
     /** For each `sometimes` property, the number of runs that met it. */
     witnesses: S.Array(S.Struct({ property: S.String, runs: count })),
+    marks: optional(
+      S.Array(S.Struct({ kind: S.String, times: count })),
+      "How many marks of each kind the runs had. Absent if they had none.",
+    ),
+    consensus: optional(
+      S.Struct({
+        elections: count,
+        commits: count,
+        restarts: count,
+        snapshots: count,
+        restores: count,
+        reads: count,
+        membershipChanges: count,
+      }),
+      "In a consensus test, what happened in all runs together.",
+    ),
     /** The matched lines and fired rules, if the hosts' logs were validated against a model. */
     logs: optional(
       struct<LogCoverage>(logCoverageFields),

@@ -70,17 +70,21 @@ export const assumptionLines = (assumptions: readonly string[]): readonly string
 
 /**
  * Returns a suffix for a simulator's verdict, and the lines to print below it. Unless it finds a
- * violation, `w.races` has too many assumptions for one sentence, so they become a list.
+ * violation, `w.races` or `consensus` has too many assumptions for one sentence, so they become a
+ * list.
  */
 export const worldCaveatsOf = (report: WorldReport) => {
-  const { races, verdict, assumptions, run, problem, search } = report;
-  if (races === undefined || verdict === "violated")
-    return { suffix: assumingText(report), lines: [] };
+  const { races, verdict, assumptions, run, problem, search, coverage } = report;
+  const isListed = races !== undefined || (coverage.consensus && assumptions.length > 0);
+  if (!isListed || verdict === "violated") return { suffix: assumingText(report), lines: [] };
+
+  const suffix = `, under ${counted(assumptions.length, "assumption")}`;
+  if (races === undefined) return { suffix, lines: assumptionLines(assumptions) };
 
   const token = JSON.stringify(`${search.seed}; ${races.trials[0]!.name}`);
   const advice = `To see a run, pass a token such as ${token} as the option \`replay\`, or with --replay.`;
   return {
-    suffix: `, under ${counted(assumptions.length, "assumption")}`,
+    suffix,
     lines: [...assumptionLines(assumptions), ...(run || problem ? [] : [`  ${sanitize(advice)}`])],
   };
 };

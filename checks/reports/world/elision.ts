@@ -142,13 +142,13 @@ const elide = (notes: readonly string[]): readonly string[] =>
   notes.length > 1 ? [`… ${notes.length} more`] : notes;
 
 /** Follows the `cause` links back from the last step. Returns step indices, latest first. */
-const causalChain = (steps: readonly WorldStep[]): readonly number[] => {
+export const causalChain = (steps: readonly WorldStep[]): readonly number[] => {
   const chain: number[] = [];
   for (let at = steps.length - 1; at >= 0; at = (steps[at]!.cause ?? 0) - 1) chain.push(at);
   return chain;
 };
 
-const isRecovery = ({ event, action }: WorldStep): boolean =>
+export const isRecovery = ({ event, action }: WorldStep): boolean =>
   action === "restart" || event === "resume" || event === "heal" || event === "exit";
 
 const tagOf = ({ event, message }: WorldStep): string =>

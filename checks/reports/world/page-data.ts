@@ -6,6 +6,10 @@ export interface WorldPage extends Page {
   readonly kind: "world";
   readonly view: TraceView;
   readonly interleaving: Interleaving;
+  /** Present if the run has marks. */
+  readonly timeline?: readonly TimelineRow[];
+  readonly cluster?: ClusterTable;
+  readonly failures?: readonly FailureView[];
   readonly excerpts: Excerpts;
   /** For a race: a heading, and then each difference from the nearest serial order. */
   readonly difference: readonly string[];
@@ -51,4 +55,24 @@ export interface FailureView {
   readonly title: string;
   readonly sentences: readonly string[];
   readonly token: string;
+}
+
+export interface TimelineRow {
+  /** The number of the row's last step, from 1. */
+  readonly step: number;
+  readonly time: string;
+  /** A `phase` folds consecutive marks, and a `step` bears directly on the violation. */
+  readonly kind: "fault" | "recovery" | "deviation" | "phase" | "step";
+  readonly text: string;
+}
+
+/** The nodes of a consensus test, and then the agreed log, as columns. */
+export interface ClusterTable {
+  readonly heads: readonly string[];
+  readonly rows: readonly {
+    readonly label: string;
+    readonly cells: readonly string[];
+    /** Whether this is the first index at which the logs differ. */
+    readonly isDivergent: boolean;
+  }[];
 }

@@ -17,7 +17,7 @@ import {
   sessionPartsOf,
 } from "./actors.ts";
 import type { RowRemark } from "./page-data.ts";
-import { leftOutText, observedChanges } from "./world-steps.ts";
+import { leftOutText, markText, observedChanges } from "./world-steps.ts";
 
 export interface DraftRow {
   /** The index of the row's first step. */
@@ -50,6 +50,7 @@ const remarksOf = (step: WorldStep, change: string | null) => [
       ? remark("wait", text.replace(" of #", " of connection #"))
       : remark("note", text);
   }),
+  ...(step.marks ?? []).map((mark) => remark("note", markText(mark))),
   ...(change === null ? [] : [remark("change", withPlainSpaces(change))]),
   ...(step.skipped ? [remark("note", `(${leftOutText(step.skipped)} before this one)`)] : []),
 ];

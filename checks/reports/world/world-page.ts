@@ -10,12 +10,22 @@ import { excerptsAround } from "../trace/excerpts.ts";
 import type { TraceStepView, TraceView } from "../trace/page-data.ts";
 import { flightsTo, placesIn } from "../trace/trace-view.ts";
 import { timelinesOf } from "../trace/why-sentences.ts";
+import { clusterTableOf } from "./cluster-table.ts";
+import { consequenceNotes, failureViews } from "./failures-text.ts";
 import { interleavingOf } from "./interleaving.ts";
 import { outputLines } from "./output-text.ts";
 import type { WorldPage } from "./page-data.ts";
 import { raceDifferenceLines, raceSentence } from "./race-text.ts";
+import { hasTimeline, timelineRowsOf } from "./timeline.ts";
 import { worldBoundsText } from "./world-bounds-text.ts";
-import { conflictView, leftOutText, observedChanges, sizeText, timeText } from "./world-steps.ts";
+import {
+  conflictView,
+  leftOutText,
+  markText,
+  observedChanges,
+  sizeText,
+  timeText,
+} from "./world-steps.ts";
 
 /**
  * Converts a simulator trace to a table of its interleaving, and the view that a model's trace has.
@@ -33,10 +43,12 @@ export const pageOfWorld = (
     ({ name, kind }) => name === property && kind === "eventually",
   );
   const deviations = (schedule ?? run)?.deviations ?? [];
-  const sentences = deviations.length === 0 ? [] : [`In this run ${deviations.join("; ")}.`];
+  const sentences =
+    deviations.length === 0 || hasTimeline(trace) ? [] : [`In this run ${deviations.join("; ")}.`];
   if (raceSentence(report) !== null) sentences.unshift(`${reason}.`);
   else if (reason !== null && rawTrace.conflict === null)
     sentences.push(`${isLiveness ? capitalised(reason) : reason}.`);
+  if (schedule !== null) sentences.push(...consequenceNotes(schedule));
   if (vacuity.length > 0) sentences.push(`${capitalised(vacuity.join("; "))}.`);
   else if (run) sentences.push(`This run violates no property${assumingText(report)}.`);
   const verdict = vacuity.length > 0 ? "vacuous" : "nothing found";
@@ -67,6 +79,9 @@ export const pageOfWorld = (
     excerpts: excerptsAround(placesIn([view])),
     view,
     interleaving: interleavingOf(trace),
+    ...(hasTimeline(trace) && { timeline: timelineRowsOf(trace) }),
+    ...(trace.cluster && { cluster: clusterTableOf(trace.cluster) }),
+    ...(report.failures && { failures: failureViews(report) }),
     difference: raceDifferenceLines(report),
     output: outputLines(report),
   };
@@ -75,10 +90,11 @@ export const pageOfWorld = (
 const stepsOf = (trace: WorldTrace): readonly TraceStepView[] => {
   const changes = observedChanges(trace);
   return trace.steps.map((step, index) => {
-    const { text, deviations, notes, skipped, source } = step;
+    const { text, deviations, notes, marks = [], skipped, source } = step;
     const details = [
       ...deviations.map((deviation) => `deviation: ${deviation}`),
       ...notes,
+      ...marks.map(markText),
       ...(changes[index] ? [withPlainSpaces(changes[index])] : []),
       ...(skipped === undefined ? [] : [`(${leftOutText(skipped)} before this one)`]),
     ];

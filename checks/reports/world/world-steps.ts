@@ -2,7 +2,7 @@
 import { capitalised, counted, grouped } from "../../base/text.ts";
 import type { Guarantee } from "../../histories/linearizability/history.ts";
 import type { Json } from "../../results/trace.ts";
-import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
+import type { StepMark, WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { conflictText } from "../histories/history-wording.ts";
 import { type ConflictView, timeAxisOf } from "../histories/time-axis.ts";
 import { changesText } from "../trace/phrases.ts";
@@ -29,6 +29,9 @@ export const observedChanges = (
     return text;
   });
 };
+
+export const markText = ({ host, kind, text }: StepMark): string =>
+  text === undefined ? `${host}: ${kind}` : `${host} ${text}`;
 
 export const leftOutText = (steps: number): string => `${counted(steps, "step")} left out`;
 

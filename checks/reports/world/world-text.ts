@@ -25,6 +25,7 @@ import {
   type Wording,
 } from "../render/summary.ts";
 import { failureLines } from "./failures-text.ts";
+import { markCountsText } from "./marks-text.ts";
 import { raceRows, raceSentence } from "./race-text.ts";
 import { worldBoundsText } from "./world-bounds-text.ts";
 import { worldTraceText } from "./world-trace-text.ts";
@@ -58,11 +59,7 @@ export const worldSummary = (report: WorldReport): Summary => ({
   title: report.world,
   subtitle: ", a simulated world",
   bounds: worldBoundsText(report),
-  setting: filledRows([
-    ["search", searchText(report)],
-    ["choices", choicesText(report)],
-    ...budgetRows(report),
-  ]),
+  setting: filledRows([["search", searchText(report)], ...extentRows(report)]),
   ...verdictSummary(
     report.verdict,
     wordingOf(report),
@@ -83,6 +80,19 @@ const searchText = ({ search, races }: WorldReport): string => {
       ? `all schedules with up to ${counted(complete, "deviation")}`
       : `${faultFree > 1 ? `${faultFree} fault-free runs` : "the fault-free run"}${others > 0 ? `, ${grouped(others)} of ${counted(singles, "schedule")} with 1 deviation` : ""}`;
   return `seed ${seed}; ${systematic}${random > 0 ? `; ${counted(random, "random run")}` : ""}`;
+};
+
+/**
+ * Says how far a pass reaches. A consensus test names its properties, since its user did not write
+ * them, and details its choices and budgets only if it claims to have exhausted some.
+ */
+const extentRows = (report: WorldReport): readonly Row[] => {
+  const { verdict, coverage, properties } = report;
+  const extent: readonly Row[] = [["choices", choicesText(report)], ...budgetRows(report)];
+  if (coverage.consensus === undefined || conclusionOf(verdict) !== "passed") return extent;
+
+  const checked: Row = ["checked", properties.map(({ name }) => name).join("; ")];
+  return verdict === "nothing-found" ? [checked] : [...extent, checked];
 };
 
 const CHOICES: Readonly<Record<ChoiceGroup, string>> = {
@@ -138,15 +148,18 @@ const budgetRows = ({ verdict, bounds, search: { budgets = [] } }: WorldReport):
 const hasUnexhaustedBudgets = ({ search: { budgets = [], complete } }: WorldReport): boolean =>
   budgets.reduce((sum, { budget }) => sum + (budget ?? Infinity), 0) > (complete ?? 0);
 
-const coverageRows = ({ search, coverage, seconds, warnings }: WorldReport): readonly Row[] => {
+const coverageRows = (report: WorldReport): readonly Row[] => {
+  const { verdict, search, coverage, seconds, warnings } = report;
   const { steps, simulatedSeconds, faults, witnesses, logs } = coverage;
   const unused = (logs?.rules ?? []).filter(({ times }) => times === 0).map(({ rule }) => rule);
   const counts = [counted(search.runs, "run"), counted(steps, "step")];
   const times = `${secondsText(simulatedSeconds)} of virtual time in ${secondsText(seconds)}`;
+  const injected = coverage.consensus && verdict === "violated" ? [] : faults;
   const met = witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`);
   return filledRows([
     ["ran", [...counts, times].join(", ")],
-    ["faults", faults.map(({ fault, times }) => `${fault} ${counted(times, "time")}`).join(", ")],
+    ["faults", injected.map(({ fault, times }) => `${fault} ${counted(times, "time")}`).join(", ")],
+    ["saw", verdict === "violated" ? "" : markCountsText(report)],
     ["met", met.join(", ")],
     ["logs", logs && `${counted(logs.lines, "line")} explained`],
     ["unused", unused.join(", ")],
@@ -212,7 +225,10 @@ export const furtherSearchNotes = (report: WorldReport): readonly string[] => {
 };
 
 /** Warns that a pass means little if the user declared no property, or no `sometimes` property. */
-const missingPropertyNotes = ({ properties }: WorldReport): readonly string[] => {
+const missingPropertyNotes = ({ properties, coverage }: WorldReport): readonly string[] => {
+  // A consensus test needs no witness, since it is vacuous without a commit or a leader.
+  if (coverage.consensus !== undefined) return [];
+
   const declared = properties.filter(({ name }) => name !== NO_UNCAUGHT_ERROR);
   if (declared.length === 0)
     return ["The world has no property: only uncaught errors were sought."];

@@ -1,6 +1,6 @@
 /**
  * Renders a simulator counterexample for a terminal: how the run deviates from the fault-free run,
- * a swimlane diagram of its most relevant steps, and the violation.
+ * a swimlane diagram of its most relevant steps, and the violation. A run with marks gets a timeline.
  */
 import { sanitize } from "../../base/text.ts";
 import { NO_UNCAUGHT_ERROR } from "../../results/constants.ts";
@@ -16,6 +16,8 @@ import { handshakesOf, STEP_TEXT_WIDTH, shownSteps } from "./elision.ts";
 import { consequenceNotes } from "./failures-text.ts";
 import { hostOutputText } from "./output-text.ts";
 import { raceDifferenceLines } from "./race-text.ts";
+import { timelineLines } from "./timeline-text.ts";
+import { hasTimeline } from "./timeline.ts";
 import { conflictView, leftOutText, observedChanges, sizeText, timeText } from "./world-steps.ts";
 
 /**
@@ -57,9 +59,7 @@ const plainRunText = (report: WorldReport, width: number): readonly string[] => 
 
   return [
     paint("strong", `run: ${sizeText(run.trace, run.deviations.length)}`),
-    ...run.deviations.map((text) => wrapText("  ", sanitize(text), 4, width)),
-    "",
-    ...lanesOf(shortened(run.trace), width),
+    ...runLines(shortened(run.trace), run.deviations, width),
     ...(output.length === 0 ? [] : ["", ...output]),
   ];
 };
@@ -81,9 +81,7 @@ export const worldTraceText = (
   return [
     ...(heading ? [paint("strong", heading), ...differences.map(indent), ""] : []),
     paint("strong", `counterexample: ${sizeText(trace, schedule.deviations.length)}`),
-    ...schedule.deviations.map(indent),
-    "",
-    ...lanesOf(trace, width),
+    ...runLines(trace, schedule.deviations, width),
     "",
     ...outcome,
     ...(conflict === null
@@ -95,6 +93,15 @@ export const worldTraceText = (
     ...consequenceNotes(schedule).map(indent),
   ];
 };
+
+const runLines = (trace: WorldTrace, deviations: readonly string[], width: number) =>
+  hasTimeline(trace)
+    ? timelineLines(trace, width)
+    : [
+        ...deviations.map((text) => wrapText("  ", sanitize(text), 4, width)),
+        "",
+        ...lanesOf(trace, width),
+      ];
 
 const lanesOf = (trace: WorldTrace, width: number): readonly string[] => {
   const { steps } = trace;

@@ -86,7 +86,9 @@ export class ContractRun implements ConsensusState {
     if (this.#hasLog && settings.atMostOnce) invariants.push(AT_MOST_ONCE);
     if (settings.exclusiveLeader) invariants.push(EXCLUSIVE_LEADER);
     for (const name of invariants) this.#violations.declare(name);
-    if (settings.progress !== "none") w.eventually(PROGRESS, () => this.#stall() === null);
+    const holds = (): boolean => this.#stall() === null;
+    if (settings.progress !== "none")
+      stage.properties.add({ name: PROGRESS, kind: "eventually", holds, isBuiltIn: true });
   }
 
   get #hasLog(): boolean {
@@ -98,11 +100,14 @@ export class ContractRun implements ConsensusState {
   }
 
   get isOver(): boolean {
-    return this.#violations.reasonFor(LINEARIZABLE_READS) !== null;
+    return (
+      this.#violations.reasonFor(LINEARIZABLE_READS) !== null &&
+      !this.#stage.properties.skipped.has(LINEARIZABLE_READS)
+    );
   }
 
   get reason(): string | null {
-    const property = this.#stage.properties.violated ?? LINEARIZABLE_READS;
+    const property = this.#stage.properties.violated ?? (this.isOver ? LINEARIZABLE_READS : "");
     if (property !== PROGRESS) return this.#violations.reasonFor(property);
 
     const { now, quietAt } = this.#run;
@@ -133,7 +138,11 @@ export class ContractRun implements ConsensusState {
     if (this.isIdle) properties.violated = null;
 
     assumeSettings(this.#run, this.#settings, this.nodes);
-    if (!this.#violations.isChecked(LINEARIZABLE_READS)) return;
+    if (
+      !this.#violations.isChecked(LINEARIZABLE_READS) ||
+      properties.skipped.has(LINEARIZABLE_READS)
+    )
+      return;
 
     history.property = { name: LINEARIZABLE_READS, options: { object: "register", initial: 0 } };
     history.checkableResponses = this.#reads.count;

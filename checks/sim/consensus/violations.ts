@@ -27,7 +27,7 @@ export class Violations {
   declare(name: string, kind: Property["kind"] = "always"): boolean {
     if (!this.#declared.has(name)) {
       const holds = kind === "always" ? () => !this.#reasons.has(name) : null;
-      this.#declared.set(name, this.#properties.add({ name, kind, holds }));
+      this.#declared.set(name, this.#properties.add({ name, kind, holds, isBuiltIn: true }));
     }
     return this.isChecked(name);
   }

@@ -66,7 +66,11 @@ export interface RunLogEntry {
   readonly notes: string[];
   readonly diskCalls: StepDiskCall[];
   /** What makes the step notable, such as a vote (`marks.ts`). */
-  readonly marks: { readonly kind: string; readonly text: string | undefined }[];
+  readonly marks: {
+    readonly host: string;
+    readonly kind: string;
+    readonly text: string | undefined;
+  }[];
   /**
    * The non-default choices (delays, reorderings or faults) that the run made from the start of
    * this log entry to the start of the next.

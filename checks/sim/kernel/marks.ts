@@ -19,5 +19,5 @@ export const mark = ({ run, machine, isAlive }: Incarnation, kind: string, text?
   const { counts, onMark } = marksOf(run);
   increase(counts, kind);
   onMark?.(kind, machine);
-  run.log?.entries.at(-1)?.marks.push({ kind, text });
+  run.log?.entries.at(-1)?.marks.push({ host: machine.name, kind, text });
 };

@@ -6,6 +6,7 @@
 import type { Cancellation } from "../../base/pacer.ts";
 import { contractOf } from "../consensus/consensus.ts";
 import { ContractRun } from "../consensus/contract.ts";
+import { LINEARIZABLE_READS } from "../consensus/violations.ts";
 import { audit } from "../guards/audit.ts";
 import { RunBudgets } from "../kernel/budgets.ts";
 import {
@@ -237,7 +238,9 @@ const playUnjudged = async (
 const monitorOf = (stage: Stage): Monitor => ({
   check: () => {
     stage.consensus?.observe();
-    return stage.properties.check() && !stage.isOver;
+    if (!stage.properties.check()) return false;
+    if (stage.consensus?.isOver) stage.properties.skipped.trySkip(LINEARIZABLE_READS);
+    return !stage.isOver;
   },
   checkLiveness: (isFinal) => stage.properties.checkLiveness(isFinal),
   isBusy: () => stage.races?.isDone === false,

@@ -101,6 +101,10 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
         times: totals.faults.get(fault) ?? 0,
       })),
       witnesses: witnesses.map((name) => ({ property: name, runs: totals.met.get(name) ?? 0 })),
+      ...(totals.marks.size > 0 && {
+        marks: [...totals.marks].map(([kind, times]) => ({ kind, times })),
+      }),
+      ...(baseline.stage.consensus && { consensus: consensusCountsOf(totals) }),
       ...(baseline.stage.logs.property !== null && {
         logs: {
           lines: totals.lines,
@@ -144,6 +148,16 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     problem: found?.kind === "problem" && violation === null ? found.problem : null,
   };
 };
+
+const consensusCountsOf = ({ marks, faults }: RunCounts) => ({
+  elections: marks.get("election") ?? 0,
+  commits: marks.get("commit") ?? 0,
+  restarts: faults.get("restart") ?? 0,
+  snapshots: marks.get("snapshot") ?? 0,
+  restores: marks.get("restore") ?? 0,
+  reads: marks.get("read") ?? 0,
+  membershipChanges: marks.get("membership") ?? 0,
+});
 
 const sentenceOf = ({ race, recording }: RunResult): string | null =>
   race?.violation?.sentence ?? reasonOf(recording!);

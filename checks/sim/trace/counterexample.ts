@@ -7,6 +7,7 @@ import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
 import { requestServedBy } from "./attribution.ts";
+import { finalClusterOf } from "./cluster.ts";
 import { type Outline, outlineOf } from "./outline.ts";
 import { NO_VIOLATION, type Recording } from "./recording.ts";
 import { repliesAmong, withSessions } from "./sessions.ts";
@@ -58,12 +59,14 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
     why: recording.property === NO_VIOLATION ? null : explainRun(recording, outline),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
     ...(setUp > 0 && isSetUpQuiet && { setUp }),
-    conflict: conflictOf(recording),
+    ...(stage.consensus && { cluster: finalClusterOf(stage.consensus) }),
+    // The history of a consensus test is an encoding, which its reason explains better.
+    conflict: stage.consensus?.reason ? null : conflictOf(recording),
   };
 };
 
 const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly WorldStep[] => {
-  const { entries, numbers, marks } = outline;
+  const { entries, numbers, remarks } = outline;
   const sent = groupedBy(log.sendings, ({ origin }) => String(origin.cause));
   const stepNumbers = new Map(entries.map((entry, at) => [entry, numbers.get(at)]));
   let down: ReadonlySet<string> = new Set();
@@ -77,7 +80,7 @@ const stepsOf = ({ log, observed }: Recording, outline: Outline): readonly World
     const step: WorldStep = {
       ...stepOf(log, group),
       sends: sendings.map(sentMessageOf).map(({ to, tag, payload }) => ({ to, tag, payload })),
-      deviations: group.flatMap((entry) => marks.get(entry) ?? []),
+      deviations: group.flatMap((entry) => remarks.get(entry) ?? []),
       cause: numbers.get(entries[group[0]]!.origin?.cause ?? -1) ?? null,
       ...(change !== undefined && { observed: observed.get(change)! }),
       ...(skipped > 0 && { skipped }),

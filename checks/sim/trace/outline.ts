@@ -13,7 +13,7 @@ import type { Recording } from "./recording.ts";
 /**
  * How many steps of a very long trace are shown: the `first` steps, the `last` steps, and up to
  * `notable` steps in between that have something to show, such as a note or a changed variable.
- * Steps with faults and delays are always shown.
+ * Steps with faults, delays and marks are always shown.
  */
 const KEPT = { first: 200, notable: 800, last: 1_000 };
 
@@ -38,7 +38,7 @@ export interface Outline {
    * Maps the index of a log entry to descriptions of the deviations from the fault-free run, such
    * as delays, that take effect in that entry.
    */
-  readonly marks: ReadonlyMap<number, readonly string[]>;
+  readonly remarks: ReadonlyMap<number, readonly string[]>;
   /**
    * The indices of the log entries that show a violation found after the run: the starts and ends
    * of the client calls that violate a consistency guarantee, or the printing of a line that the
@@ -49,11 +49,12 @@ export interface Outline {
 
 export const outlineOf = (recording: Recording): Outline => {
   const { stage, log, observed, met, positions } = recording;
-  const { marks, delayed } = marksOf(log);
+  const { remarks, delayed } = remarksOf(log);
   const witnessing = new Set(met.values());
-  const isDeviating = (at: number): boolean => marks.has(at) || isFaultOrRecovery(log.entries[at]!);
+  const isEssential = (at: number): boolean =>
+    remarks.has(at) || isFaultOrRecovery(log.entries[at]!) || log.entries[at]!.marks.length > 0;
   const isNotable = (at: number): boolean =>
-    isDeviating(at) ||
+    isEssential(at) ||
     observed.has(at) ||
     witnessing.has(at) ||
     notesOf(log.entries[at]!).length > 0;
@@ -68,18 +69,18 @@ export const outlineOf = (recording: Recording): Outline => {
   // so the rest of the run may be irrelevant. Cut the trace after the violation's last event, or
   // after the last delay, reordering or fault if that is later.
   const lastDeviating = log.entries.findLastIndex(
-    ({ kind }, at) => marks.has(at) || isInjectedEvent(kind),
+    ({ kind }, at) => remarks.has(at) || isInjectedEvent(kind),
   );
   const end = conflicting.length === 0 ? Infinity : Math.max(lastDeviating, ...conflicting);
   const entries = log.entries.slice(0, end + 1);
 
   const groups = foldIntoSteps(entries, isNotable, (at) => delayed.has(at));
-  const steps = keptOf(groups, isNotable, isDeviating).map((index, at, kept) => ({
+  const steps = keptOf(groups, isNotable, isEssential).map((index, at, kept) => ({
     group: groups[index]!,
     skipped: index - (kept[at - 1] ?? -1) - 1,
   }));
   const numbers = new Map(steps.flatMap(({ group }, at) => group.map((entry) => [entry, at + 1])));
-  return { entries, steps, numbers, marks, conflicting };
+  return { entries, steps, numbers, remarks, conflicting };
 };
 
 /**
@@ -95,28 +96,28 @@ const isFaultOrRecovery = ({ kind, origin }: RunLogEntry): boolean =>
 const keptOf = (
   groups: readonly Group[],
   isNotable: (at: number) => boolean,
-  isDeviating: (at: number) => boolean,
+  isEssential: (at: number) => boolean,
 ): readonly number[] => {
   const indices = [...groups.keys()];
   if (groups.length <= KEPT.first + KEPT.notable + KEPT.last) return indices;
 
   const middle = indices.slice(KEPT.first, -KEPT.last);
   const notable = new Set(middle.filter((at) => groups[at]!.some(isNotable)).slice(-KEPT.notable));
-  const keptMiddle = middle.filter((at) => notable.has(at) || groups[at]!.some(isDeviating));
+  const keptMiddle = middle.filter((at) => notable.has(at) || groups[at]!.some(isEssential));
   return [...indices.slice(0, KEPT.first), ...keptMiddle, ...indices.slice(-KEPT.last)];
 };
 
 /**
  * Finds the log entry in which each deviation from the fault-free run, such as a delay, takes
- * effect. Returns the descriptions of the deviations by entry index (`marks`), and the indices of
+ * effect. Returns the descriptions of the deviations by entry index (`remarks`), and the indices of
  * the entries that were `delayed`.
  */
-const marksOf = (log: RunLog) => {
+const remarksOf = (log: RunLog) => {
   const { entries, sendings, affected } = log;
-  const marks = new Map<number, readonly string[]>();
+  const remarks = new Map<number, readonly string[]>();
   const delayed = new Set<number>();
 
-  const mark = (deviation: Deviation, chosenAt: number): void => {
+  const place = (deviation: Deviation, chosenAt: number): void => {
     const [, host] = siteWords(deviation);
     const { shownAt, text } = traitsOf(deviation);
     if (shownAt === "own entry") return;
@@ -128,12 +129,12 @@ const marksOf = (log: RunLog) => {
     const sending = sendings.find(({ origin }) => later < 0 && origin === moved);
     const at = later < 0 ? chosenAt : later;
     delayed.add(later);
-    marks.set(at, [...(marks.get(at) ?? []), sending ? `${text}: ${sending.label()}` : text]);
+    remarks.set(at, [...(remarks.get(at) ?? []), sending ? `${text}: ${sending.label()}` : text]);
   };
 
   for (const [at, { deviations }] of [log, ...entries].entries())
-    for (const deviation of deviations) mark(deviation, at - 1);
-  return { marks, delayed };
+    for (const deviation of deviations) place(deviation, at - 1);
+  return { remarks, delayed };
 };
 
 /**

@@ -54,6 +54,12 @@ export class Recording {
     return this.stage.properties.selected.find(({ name }) => name === this.property);
   }
 
+  /** The predicate of the violated property, if the user has written it. */
+  get userPredicate(): Property["holds"] {
+    const { holds = null, isBuiltIn } = this.declared ?? {};
+    return isBuiltIn ? null : holds;
+  }
+
   /** Whether the run is short enough that the property's variables were read after every step. */
   get isObservedThroughout(): boolean {
     return this.log.entries.length <= MAX_OBSERVED;
@@ -79,7 +85,7 @@ export class Recording {
 
   /** Reads the variables of the violated property, and stores them if they have changed. */
   observe(): void {
-    const predicate = this.declared?.holds;
+    const predicate = this.userPredicate;
     if (!predicate) return;
 
     const { properties, handles } = this.stage;

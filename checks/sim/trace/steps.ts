@@ -47,6 +47,9 @@ export const stepOf = (
   const fullText = shorten(label).includes("…") ? first.origin?.fullText : undefined;
   const omittedNotes = notes.length - MAX_NOTES;
   const diskCalls = diskCallsOf(group.map((at) => entries[at]!));
+  const marks = group
+    .flatMap((at) => entries[at]!.marks)
+    .map(({ text, ...mark }) => ({ ...mark, ...(text !== undefined && { text: shorten(text) }) }));
   const segment = first.origin?.segment;
 
   return {
@@ -74,6 +77,7 @@ export const stepOf = (
       ...notes.slice(0, MAX_NOTES).map(shorten),
       ...(omittedNotes > 0 ? [`… ${omittedNotes} more`] : []),
     ],
+    ...(marks.length > 0 && { marks }),
     ...(diskCalls.length > 0 && { diskCalls }),
     ...(segment !== undefined && { segment }),
   };

@@ -11,14 +11,14 @@ import { placeOfUncaught } from "./reason.ts";
 import type { Recording } from "./recording.ts";
 
 export const explainRun = (recording: Recording, outline: Outline): Why => {
-  const { stage, observed, property, declared } = recording;
-  const { kind = "always", holds = null } = declared ?? {};
+  const { stage, observed, property, declared, userPredicate } = recording;
+  const kind = declared?.kind ?? "always";
   const isPast = causalPast(recording, violatingEntries(recording, kind, outline));
   const last = [...observed.values()].at(-1) ?? {};
   const source =
     property === NO_UNCAUGHT_ERROR
       ? placeOfUncaught(stage.observer.run)
-      : holds && locateRules([holds])[0]!;
+      : userPredicate && locateRules([userPredicate])[0]!;
 
   return {
     property,

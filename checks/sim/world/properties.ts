@@ -13,6 +13,8 @@ export interface Property {
   readonly kind: "always" | "sometimes" | "eventually" | "linearizable" | "logs" | "races";
   /** The user's predicate; null for the kinds of property that are checked after the run. */
   readonly holds: (() => unknown) | null;
+  /** Whether the predicate is ours, so that a trace shows neither its source nor its variables. */
+  readonly isBuiltIn?: boolean;
 }
 
 const afterCrash = (host: string, property: string): string =>

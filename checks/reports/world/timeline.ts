@@ -1,0 +1,186 @@
+/**
+ * Condenses a run with marks to a timeline in its protocol's terms. Faults and their ends always
+ * have a row. The marks between them are folded into *phases*: an election with its terms and votes,
+ * or the work that follows it. Of all other steps, only the last causes of the violation remain.
+ */
+import { groupedBy } from "../../base/collections.ts";
+import { counted, grouped, listed, nonEmptyTexts, truncated } from "../../base/text.ts";
+import { isInjectedEvent } from "../../results/constants.ts";
+import type { StepMark, WorldStep, WorldTrace } from "../../results/world-report.ts";
+import { firstFew } from "../render/terminal.ts";
+import { laggardOf, logDivergenceOf } from "./cluster-table.ts";
+import { causalChain, handshakesOf, isRecovery } from "./elision.ts";
+import type { TimelineRow } from "./page-data.ts";
+import { markText, timeText } from "./world-steps.ts";
+
+/** A longer timeline has its phases merged, the earliest first. */
+const MAX_ROWS = 18;
+const MAX_CAUSES = 3;
+const MAX_NOTES = 3;
+const MAX_STEP_TEXT = 150;
+/** A row spells out this many marks of one kind, or deviations, and counts the rest. */
+const MAX_ITEMS = 2;
+
+const ELECTION_KINDS = ["term", "vote", "election"];
+
+/** A row that ends at the step with the index `at`. */
+type Draft = { at: number } & (
+  | { readonly kind: "phase"; readonly marks: StepMark[] }
+  | { readonly kind: Exclude<TimelineRow["kind"], "phase">; readonly texts: string[] }
+);
+
+export const hasTimeline = ({ steps, cluster }: WorldTrace): boolean =>
+  cluster !== undefined || steps.some(({ marks }) => marks !== undefined);
+
+export const timelineRowsOf = (trace: WorldTrace): readonly TimelineRow[] => {
+  const drafts: Draft[] = [];
+  for (const draft of eventsOf(trace))
+    if (tryJoin(drafts.at(-1), draft)) drafts.at(-1)!.at = draft.at;
+    else drafts.push(draft);
+
+  let excess = drafts.length - MAX_ROWS;
+  const rows: Draft[] = [];
+  for (const draft of drafts) {
+    const last = rows.at(-1);
+    if (excess > 0 && last?.kind === "phase" && draft.kind === "phase") {
+      for (const mark of draft.marks) last.marks.push(mark);
+      last.at = draft.at;
+      excess--;
+    } else rows.push(draft);
+  }
+
+  return rows.map((row) => ({
+    step: row.at + 1,
+    time: timeText(trace.steps[row.at]!),
+    kind: row.kind,
+    text: rowText(row),
+  }));
+};
+
+/** Yields a row for each event that the timeline mentions. */
+function* eventsOf(trace: WorldTrace): Generator<Draft> {
+  const { steps, cluster } = trace;
+  const causes = lastCausesOf(trace);
+  const isRoutine = routineFilter(trace);
+  // The two commands of a divergence are shown where they first appear, and where they commit.
+  const disputed = (cluster && logDivergenceOf(cluster)?.commands) ?? [];
+  const unseen = new Set(disputed);
+
+  for (const [at, step] of steps.entries()) {
+    const { event, node, deviations, notes, marks = [] } = step;
+    const shownMarks = marks.filter((mark) => !isRoutine(mark, at));
+    if (isInjectedEvent(event) || event === "exit") yield { at, kind: "fault", texts: [step.text] };
+    else if (isRecovery(step)) yield { at, kind: "recovery", texts: [recoveryText(step)] };
+
+    if (causes.has(at)) yield { at, kind: "step", texts: stepTexts(step, shownMarks) };
+    else {
+      for (const note of notes)
+        if (note.split(" ").some((word) => unseen.delete(word)))
+          yield { at, kind: "step", texts: [`${node}: ${truncated(note, MAX_STEP_TEXT)}`] };
+      for (const mark of shownMarks)
+        yield mark.kind === "commit" &&
+        mark.text?.split(" ").some((word) => disputed.includes(word))
+          ? { at, kind: "step", texts: [markText(mark)] }
+          : { at, kind: "phase", marks: [mark] };
+    }
+    if (deviations.length > 0) yield { at, kind: "deviation", texts: [...deviations] };
+  }
+}
+
+/**
+ * Returns a test for the marks of a consensus run that add nothing: replies to clients, reads unless
+ * they are at fault, and a node's entering a term that another began. The last mark before a fault
+ * is kept, since the search has aimed at it. The test must be called in the order of the run.
+ */
+const routineFilter = ({ steps, cluster, why }: WorldTrace) => {
+  const terms = new Set<string | undefined>();
+  return ({ kind, text }: StepMark, at: number): boolean => {
+    if (cluster === undefined) return false;
+    if (kind === "acknowledgement") return true;
+
+    const isKnownTerm = kind === "term" && terms.has(text);
+    if (kind === "term") terms.add(text);
+    const next = steps[at + 1];
+    if (next !== undefined && isInjectedEvent(next.event)) return false;
+    return isKnownTerm || (kind === "read" && why?.kind !== "linearizable");
+  };
+};
+
+/**
+ * The indices of the violating step, and of the messages that lead to it. No step violates a
+ * liveness property, so there the latest exchange of the node that lags takes its place.
+ */
+const lastCausesOf = ({ steps, cluster, why }: WorldTrace): ReadonlySet<number> => {
+  if (why === null) return new Set();
+
+  const handshakes = handshakesOf(steps);
+  const isMessage = (at: number): boolean => steps[at]!.event === "message" && !handshakes[at];
+  const laggard = cluster && laggardOf(cluster)?.name;
+  const last =
+    why.kind === "eventually"
+      ? steps.findLastIndex(
+          ({ node, from }, at) => isMessage(at) && (!laggard || [node, from].includes(laggard)),
+        )
+      : steps.length - 1;
+
+  // What precedes a timer has only set it, perhaps long ago.
+  const chain = causalChain(steps.slice(0, last + 1));
+  const timer = chain.findIndex((at) => steps[at]!.event === "timer");
+  return new Set(
+    chain
+      .slice(0, timer < 0 ? undefined : timer + 1)
+      .filter((at) => at === last || isMessage(at) || steps[at]!.notes.length > 0)
+      .filter((at) => !isInjectedEvent(steps[at]!.event) && !isRecovery(steps[at]!))
+      .slice(0, MAX_CAUSES),
+  );
+};
+
+/** Adds an event to the previous row if they belong together, and returns whether so. */
+const tryJoin = (row: Draft | undefined, event: Draft): boolean => {
+  if (row?.kind === "deviation" && event.kind === "deviation") {
+    row.texts.push(...event.texts);
+    return true;
+  }
+  if (row?.kind !== "phase" || event.kind !== "phase") return false;
+
+  const previous = row.marks.at(-1)!.kind;
+  const next = event.marks[0]!.kind;
+  const isSamePhase =
+    previous === "election"
+      ? next === "vote"
+      : ELECTION_KINDS.includes(previous) === ELECTION_KINDS.includes(next);
+  if (isSamePhase) row.marks.push(...event.marks);
+  return isSamePhase;
+};
+
+const rowText = (row: Draft): string => {
+  if (row.kind === "phase") return phaseText(row.marks);
+  if (row.kind !== "deviation") return row.texts.join("; ");
+
+  const texts = [...groupedBy(row.texts, (text) => text)].map(
+    ([text, { length }]) =>
+      truncated(text, MAX_STEP_TEXT) + (length > 1 ? ` (${length} times)` : ""),
+  );
+  return firstFew(texts, MAX_ITEMS, (count) => `${grouped(count)} more`).join("; ");
+};
+
+/** Of many marks of one kind, names only the last. */
+const phaseText = (marks: readonly StepMark[]): string => {
+  const byKind = groupedBy(marks, ({ kind }) => kind);
+  const texts = marks.map((mark) => {
+    const similar = byKind.get(mark.kind)!;
+    if (similar.length <= MAX_ITEMS) return markText(mark);
+    return (
+      mark === similar.at(-1) && `${markText(mark)} (last of ${counted(similar.length, mark.kind)})`
+    );
+  });
+  return nonEmptyTexts(texts).join("; ");
+};
+
+const recoveryText = ({ event, text, side }: WorldStep): string =>
+  event === "heal" && side.length > 0 ? `the partition of ${listed(side)} heals` : text;
+
+const stepTexts = ({ text, notes }: WorldStep, marks: readonly StepMark[]): string[] => [
+  ...[text, ...firstFew(notes, MAX_NOTES)].map((part) => truncated(part, MAX_STEP_TEXT)),
+  ...nonEmptyTexts([phaseText(marks)]),
+];

@@ -1,0 +1,16 @@
+/** Copies the final state of a consensus test into its trace. */
+import type { WorldCluster } from "../../results/world-report.ts";
+import type { ConsensusState } from "../world/consensus-state.ts";
+
+export const finalClusterOf = ({ nodes, log }: ConsensusState): WorldCluster => ({
+  nodes: nodes.map(({ name, machine, isByzantine, status, applied }) => ({
+    name,
+    isUp: machine.incarnation !== null,
+    isByzantine,
+    term: status.term?.toString() ?? null,
+    isLeader: status.isLeader ?? null,
+    leader: status.leader ?? null,
+    applied,
+  })),
+  log: log.map(({ command, node }) => ({ command, node })),
+});
