@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { worldFiles } from "../../checks/reports/world/world-files.ts";
 import { simulate, type World, world } from "../../checks/sim.ts";
+import { forgetful } from "../sim/consensus/forgetful.ts";
 import { echoing, shop } from "../support/example-worlds.ts";
 import { violationsIn } from "./axe.ts";
 import { PHONE, usePages } from "./browser.ts";
@@ -21,6 +22,20 @@ const htmlOf = async (subject: World, replay: string): Promise<string> => {
 };
 
 describe("the page of a world", () => {
+  it("shows the timeline, the nodes and the failures of a consensus test", async () => {
+    const report = await simulate(forgetful, { failures: 2, runs: 60, properties: ["agreement"] });
+    const page = await open(worldFiles(report, { module: "", commands: [], options: {} })!.html);
+
+    expect(await page.locator(".marked [data-fault=true]").textContent()).toBe("n1 crashes");
+    expect(await page.locator("[data-divergent=true] th").textContent()).toBe("≠ index 1");
+    expect(await page.locator("h2 + ol").textContent()).toContain(report.schedule!.token);
+    expect(await violationsIn(page)).toEqual([]);
+
+    await page.screenshot({ path: "out/shot.png" });
+    await page.getByText("With the routine steps").click();
+    expect(await page.locator("details .interleaving").textContent()).toContain("from n1");
+  });
+
   it("shows each step with its time, message, line and observed values", async () => {
     const page = await toEnd(await open(await htmlOf(shop("racy"), "1; net ann>db #2=5")));
     expect(await page.locator(".stage .mark").allTextContents()).toEqual(["sold annbob"]);

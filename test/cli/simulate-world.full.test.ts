@@ -68,8 +68,8 @@ export default world((w) => {
   w.always("hay", () => !isFound);
 });`,
   );
-  const run = async (jobs: string) => {
-    const args = [...SIMULATE, "--json", "--runs", "2000", "--jobs", jobs];
+  const run = async (jobs: string, ...flags: string[]) => {
+    const args = [...SIMULATE, "--json", "--runs", "2000", "--jobs", jobs, ...flags];
     const { status, out, err } = await strategos(args, { cwd });
     const { seconds: _, ...report } = JSON.parse(out);
     return { status, report, err };
@@ -79,6 +79,14 @@ export default world((w) => {
 
 describe.concurrent("simulate --jobs with a world", () => {
   const [FIND, MISUSE] = ["isFound = true", 'w.always("late", () => true)'];
+
+  it("lists the same failures as one process does", async ({ expect }) => {
+    const { run, has } = haystack(`${FIND}; else if (Math.random() < 0.01) throw new Error("a")`);
+    const alone = await run("1", "--failures", "3");
+    expect(alone.report.failures).toHaveLength(2);
+    expect(await run("2", "--failures", "3")).toEqual(alone);
+    expect(has("worker")).toBe(true);
+  });
 
   it.for([
     ["a pass", "{}", "", 0],

@@ -2,6 +2,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const WORLDS: readonly string[] = ["test/sim/search/budgets.test.ts"];
+const FAILURES: readonly string[] = ["test/sim/search/failures.test.ts"];
 const MODELS: readonly string[] = ["test/analyses/simulate/spending.test.ts"];
 
 export const SAMPLING: readonly Mutant[] = [
@@ -36,6 +37,30 @@ export const SAMPLING: readonly Mutant[] = [
     find: "Math.max(times, mostSpent.get(account) ?? 0)",
     replace: "times + (mostSpent.get(account) ?? 0)",
     tests: WORLDS,
+  },
+  {
+    name: "run-past-a-failure-passes",
+    class: "unsound verdict",
+    file: "checks/sim/search/counts.ts",
+    find: "failuresIn(result).at(-1)",
+    replace: "failuresIn(result).at(99)",
+    tests: FAILURES,
+  },
+  {
+    name: "unconfirmed-failure-is-forgotten",
+    class: "unsound verdict",
+    file: "checks/sim/search/failure-list.ts",
+    find: "totals.found ??= result",
+    replace: "totals.found ??= null",
+    tests: FAILURES,
+  },
+  {
+    name: "error-shrinks-to-another-error",
+    class: "distinct cases merged",
+    file: "checks/sim/search/confirm.ts",
+    find: "key === undefined ||",
+    replace: "true ||",
+    tests: FAILURES,
   },
   {
     name: "partly-spent-budget-counts-as-spent",

@@ -58,7 +58,7 @@ export interface FailureView {
 }
 
 export interface TimelineRow {
-  /** The number of the row's last step, from 1. */
+  /** The number of the step whose time is shown, from 1. For a phase, it is the last step. */
   readonly step: number;
   readonly time: string;
   /** A `phase` folds consecutive marks, and a `step` bears directly on the violation. */

@@ -1,6 +1,6 @@
 /**
- * Condenses a run with marks to a timeline in its protocol's terms. Faults and their ends always
- * have a row. The marks between them are folded into *phases*: an election with its terms and votes,
+ * Condenses a run with marks to a timeline in its protocol's terms. Faults and their ends are always
+ * shown. The marks between them are folded into *phases*: an election with its terms and votes,
  * or the work that follows it. Of all other steps, only the last causes of the violation remain.
  */
 import { groupedBy } from "../../base/collections.ts";
@@ -13,7 +13,7 @@ import { causalChain, handshakesOf, isRecovery } from "./elision.ts";
 import type { TimelineRow } from "./page-data.ts";
 import { markText, timeText } from "./world-steps.ts";
 
-/** A longer timeline has its phases merged, the earliest first. */
+/** A longer timeline has adjacent rows merged, the earliest first. */
 const MAX_ROWS = 18;
 const MAX_CAUSES = 3;
 const MAX_NOTES = 3;
@@ -23,7 +23,7 @@ const MAX_ITEMS = 2;
 
 const ELECTION_KINDS = ["term", "vote", "election"];
 
-/** A row that ends at the step with the index `at`. */
+/** A row with the index of the step whose time it shows. */
 type Draft = { at: number } & (
   | { readonly kind: "phase"; readonly marks: StepMark[] }
   | { readonly kind: Exclude<TimelineRow["kind"], "phase">; readonly texts: string[] }
@@ -41,12 +41,9 @@ export const timelineRowsOf = (trace: WorldTrace): readonly TimelineRow[] => {
   let excess = drafts.length - MAX_ROWS;
   const rows: Draft[] = [];
   for (const draft of drafts) {
-    const last = rows.at(-1);
-    if (excess > 0 && last?.kind === "phase" && draft.kind === "phase") {
-      for (const mark of draft.marks) last.marks.push(mark);
-      last.at = draft.at;
-      excess--;
-    } else rows.push(draft);
+    const time = timeText(trace.steps[draft.at]!);
+    if (excess > 0 && trySqueeze(rows.at(-1), draft, time)) excess--;
+    else rows.push(draft);
   }
 
   return rows.map((row) => ({
@@ -64,6 +61,8 @@ function* eventsOf(trace: WorldTrace): Generator<Draft> {
   const isRoutine = routineFilter(trace);
   // The two commands of a divergence are shown where they first appear, and where they commit.
   const disputed = (cluster && logDivergenceOf(cluster)?.commands) ?? [];
+  const isDisputed = (text = ""): boolean =>
+    text.split(" ").some((word) => disputed.includes(word));
   const unseen = new Set(disputed);
 
   for (const [at, step] of steps.entries()) {
@@ -72,14 +71,15 @@ function* eventsOf(trace: WorldTrace): Generator<Draft> {
     if (isInjectedEvent(event) || event === "exit") yield { at, kind: "fault", texts: [step.text] };
     else if (isRecovery(step)) yield { at, kind: "recovery", texts: [recoveryText(step)] };
 
-    if (causes.has(at)) yield { at, kind: "step", texts: stepTexts(step, shownMarks) };
-    else {
+    if (causes.has(at)) {
+      const shownNotes = disputed.length > 0 ? notes.filter(isDisputed) : notes;
+      yield { at, kind: "step", texts: stepTexts(step.text, shownNotes, shownMarks) };
+    } else {
       for (const note of notes)
         if (note.split(" ").some((word) => unseen.delete(word)))
           yield { at, kind: "step", texts: [`${node}: ${truncated(note, MAX_STEP_TEXT)}`] };
       for (const mark of shownMarks)
-        yield mark.kind === "commit" &&
-        mark.text?.split(" ").some((word) => disputed.includes(word))
+        yield mark.kind === "commit" && isDisputed(mark.text)
           ? { at, kind: "step", texts: [markText(mark)] }
           : { at, kind: "phase", marks: [mark] };
     }
@@ -153,6 +153,20 @@ const tryJoin = (row: Draft | undefined, event: Draft): boolean => {
   return isSamePhase;
 };
 
+/** Merges two phases, or faults and their ends, to shorten a timeline. Returns whether it could. */
+const trySqueeze = (row: Draft | undefined, next: Draft, time: string): boolean => {
+  if (row?.kind === "phase" && next.kind === "phase") {
+    for (const mark of next.marks) row.marks.push(mark);
+    row.at = next.at;
+    return true;
+  }
+  if (next.kind !== "fault" && next.kind !== "recovery") return false;
+  if (row?.kind !== "fault" && row?.kind !== next.kind) return false;
+
+  row.texts.push(`at ${time} ${rowText(next)}`);
+  return true;
+};
+
 const rowText = (row: Draft): string => {
   if (row.kind === "phase") return phaseText(row.marks);
   if (row.kind !== "deviation") return row.texts.join("; ");
@@ -180,7 +194,11 @@ const phaseText = (marks: readonly StepMark[]): string => {
 const recoveryText = ({ event, text, side }: WorldStep): string =>
   event === "heal" && side.length > 0 ? `the partition of ${listed(side)} heals` : text;
 
-const stepTexts = ({ text, notes }: WorldStep, marks: readonly StepMark[]): string[] => [
+const stepTexts = (
+  text: string,
+  notes: readonly string[],
+  marks: readonly StepMark[],
+): string[] => [
   ...[text, ...firstFew(notes, MAX_NOTES)].map((part) => truncated(part, MAX_STEP_TEXT)),
   ...nonEmptyTexts([phaseText(marks)]),
 ];

@@ -117,15 +117,9 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     vacuity,
     warnings: warningsOf(totals, baseline, settings, hasNoFinding && search.replayed === null),
     assumptions:
-      traced === null
+      violation === null
         ? assumptionsOfSearch(result, races)
-        : [
-            ...new Set(
-              (failures ?? [{ traced }]).flatMap((failure) =>
-                assumptionsOfViolation(result, failure.traced),
-              ),
-            ),
-          ],
+        : assumptionsOfFailures(result, failures ?? [violation]),
     schedule: violation && {
       token: tokenOf(violation.schedule),
       deviations: violation.schedule.deviations.map(deviationText),
@@ -198,6 +192,18 @@ const assumptionsOfSearch = (
     ...(features.length > 0 ? [{ kind: "untested-features", features } as const] : []),
     ...(isPass ? unspentBudgetAssumptions(search.budgets ?? []) : []),
   ].map(worldCaveatText);
+};
+
+/** Lists the assumptions of each violation, and a time budget that may have hidden further ones. */
+const assumptionsOfFailures = (
+  result: SearchResult,
+  violations: readonly ConfirmedViolation[],
+): readonly string[] => {
+  const cuts = [...result.totals.assumptions.values()].filter(({ kind }) => kind === "spent-time");
+  return [
+    ...new Set(violations.flatMap(({ traced }) => assumptionsOfViolation(result, traced))),
+    ...(result.failures ? cuts.map(worldCaveatText) : []),
+  ];
 };
 
 /**

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { NO_UNCAUGHT_ERROR } from "../../../checks/results/constants.ts";
 import { assertHolds, simulate, world, type WorldReport } from "../../../checks/sim.ts";
+import { searchPrimary } from "../consensus/primary.ts";
 import threeBugs, { latency } from "./three-bugs.ts";
 
 const OPTIONS = { failures: 5, runs: 80 };
@@ -111,7 +112,7 @@ it("keeps what it has found when its time budget is spent", async () => {
   const report = await simulate(layered("property"), { failures: 5, timeBudget: 1e-6 });
 
   expect(report).toMatchObject({ verdict: "violated", property: "shallow" });
-  expect(report.search.runs).toBeLessThan(100);
+  expect(report.assumptions.join()).toContain("timeBudget");
 });
 
 it.for([true, false])(
@@ -143,4 +144,17 @@ it("shows the failures in a failing test", async () => {
   await expect(assertHolds(threeBugs, OPTIONS)).rejects.toThrow(
     /3\. no uncaught error, at \S+three-bugs.ts:\d+: in \d+ of 80 runs.*assertHolds\(world, \{ replay: "[^"]+" \}\)/s,
   );
+});
+
+it("goes on past a stale read of a consensus test", async () => {
+  const report = await searchPrimary(
+    (node) => (node.id === "n3" ? { receive: () => {} } : { read: () => [] }),
+    {},
+    { failures: 3, runs: 1 },
+  );
+
+  expect(report.failures).toMatchObject([
+    { property: "linearizable reads", reason: expect.stringContaining("an empty log") },
+    { property: "progress", reason: expect.stringContaining("n3 has applied only 0") },
+  ]);
 });

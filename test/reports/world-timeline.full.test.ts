@@ -1,0 +1,114 @@
+/** The report of a run with marks: its timeline, its nodes side by side, and the counts of a pass. */
+import { expect, it } from "vitest";
+import { stripColours } from "../../checks/reports/render/terminal.ts";
+import { worldText } from "../../checks/reports/world/world-text.ts";
+import { assertHolds, consensus, simulate, world, type WorldReport } from "../../checks/sim.ts";
+import { forgetful } from "../sim/consensus/forgetful.ts";
+import { searchPrimary } from "../sim/consensus/primary.ts";
+
+const ONE_RUN = { replay: "1" };
+
+const textOf = (report: WorldReport): string => stripColours(worldText(report));
+const wordsOf = (report: WorldReport): string => textOf(report).replaceAll(/\s+/g, " ");
+
+it("shows the fault, the two commands and the diverging logs in a failing test", async () => {
+  const message = await assertHolds(forgetful, { properties: ["agreement"] }).catch(String);
+
+  const text = stripColours(message!);
+  expect(text).toMatch(/"agreement" in run \d+: n1 acknowledged c\d+ at\s+index/);
+  expect(text).toMatch(/n1 commits c\d+ at index 1.*! n1 crashes.*\+ n1 restarts/s);
+  expect(text).toMatch(/≠ index 1 +(c\d+) .* (?!\1,)c\d+, first at n1\n/);
+  expect(text).toContain('violates "agreement"\n');
+  expect(text.split("\n").length).toBeLessThan(45);
+});
+
+it("loses no mark of a long run, and shows the node that lags", async () => {
+  const report = await searchPrimary(
+    (node) => (node.id === "n3" ? { receive: () => {} } : {}),
+    { settle: 30_000 },
+    ONE_RUN,
+  );
+
+  const { steps, cluster } = report.counterexample!;
+  const commits = steps.flatMap(({ marks = [] }) => marks).filter(({ kind }) => kind === "commit");
+  expect(steps.some(({ skipped }) => skipped)).toBe(true);
+  expect(commits).toHaveLength(cluster!.log.length);
+  expect(wordsOf(report)).toMatch(/\(last of \d+ commits\).* n1 → n3: .* index 1 c1 c1 - c1,/);
+  expect(textOf(report).split("\n").length).toBeLessThan(40);
+});
+
+it("shows a stale read, and not the history that encodes it", async () => {
+  const report = await searchPrimary(() => ({ read: () => [] }));
+
+  expect(report.counterexample!.conflict).toBeNull();
+  expect(wordsOf(report)).toMatch(/n1 reads an empty log.*a read that began later at n1 missed it/);
+});
+
+it("shows the data on a socket that leads to an error, without the handshake", async () => {
+  const subject = consensus({
+    electionTimeout: 100,
+    links: "tcp",
+    start: async ({ id, host }) => {
+      const { connect, createServer } = await host.import<typeof import("node:net")>("node:net");
+      createServer((socket) => socket.on("data", (data) => JSON.parse(String(data)))).listen(7000);
+      if (id === "n1") setTimeout(() => connect(7000, "n2").write("hello"), 10);
+      return {};
+    },
+  });
+
+  const words = wordsOf(await simulate(subject, ONE_RUN));
+
+  expect(words).toMatch(/> n1 → n2: \S*hello.* state up up up .* n2 throws SyntaxError/);
+  expect(words.match(/→/g)).toHaveLength(1);
+});
+
+it("shows an election without logs, and names only the first node in a term", async () => {
+  const subject = consensus({
+    contract: "election",
+    electionTimeout: 100,
+    start: ({ id }) => {
+      const status = { term: 0, isLeader: false };
+      setTimeout(() => status.term++, 10);
+      setTimeout(() => (status.isLeader = id !== "n2"), 20);
+      return { status: () => status };
+    },
+  });
+
+  const words = wordsOf(await simulate(subject, ONE_RUN));
+
+  expect(words).toMatch(/n1 enters term 1; n1 leads term 1 .* n3 leads term 1/);
+  expect(words).toContain("n1 n2 n3 state leader not leader leader term 1 1 1 violates");
+});
+
+it("folds and counts the marks of any world", async () => {
+  const shipping = (limit: number) =>
+    world((w) => {
+      let shipped = 0;
+      w.host("a", async (host) => {
+        while (shipped < 5) {
+          await host.sleep(10);
+          host.mark("shipment", `ships \u001B[2J${++shipped}`);
+        }
+      });
+      w.always("few", () => shipped <= limit);
+    });
+
+  const passed = await simulate(shipping(5), ONE_RUN);
+  const failed = await simulate(shipping(4), ONE_RUN);
+
+  expect(passed.coverage.marks).toEqual([{ kind: "shipment", times: 5 }]);
+  expect(wordsOf(passed)).toContain("saw shipment 5 times");
+  expect(wordsOf(failed)).toMatch(/a ships \S+4 \(last of 4 shipments\).* shipped 5/);
+  expect(worldText(failed)).not.toContain("\u001B[2J");
+});
+
+it("says what a pass of a consensus test saw, zeros included", async () => {
+  const report = await searchPrimary();
+
+  const crashes = report.coverage.faults.find(({ fault }) => fault === "crash")!.times;
+  expect(report.coverage.consensus!.restarts).toBe(crashes);
+  expect(wordsOf(report)).toMatch(
+    /saw \S+ elections, \S+ commits, \S+ restarts, 0 snapshots, \S+ reads/,
+  );
+  expect(wordsOf(report)).not.toContain("witness");
+});
