@@ -23,6 +23,13 @@ describe("requests at once", () => {
     await expect(assertHolds(world, { replay: report.schedule!.token })).rejects.toThrow(sentence);
   });
 
+  test("a search for several failures counts the runs with a race", async () => {
+    const { failures } = await simulate(pair("signUp"), { failures: 2, runs: 15 });
+
+    expect(failures).toMatchObject([{ property: "serializable" }]);
+    expect(failures![0]!.runs).toBeGreaterThan(1);
+  });
+
   test.each([
     ["a lost update after the reply", pair("depositLater"), "left balance = 110 in accounts"],
     ["a lost update of a slow request", pair("add", "depositSlowly"), "left balance = 110"],
