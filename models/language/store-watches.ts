@@ -210,24 +210,29 @@ const compactingNext = (state: StoreState, context: StoreContext): StoreState =>
 
 const breakRule =
   (server: Server): ServingRule<Watcher> =>
-  (state, { client, prefix }, context, { brokenWatch, compaction } = {}) => {
+  (state, { client, prefix }, context, { brokenWatch } = {}) => {
     const watcher = definedFields({ client, prefix });
     const watch = watchesOf(state).find((one) => isOf(one, watcher));
     if (brokenWatch === undefined || watch === undefined) return null;
-    const mayExpire = [...(state.expiring ?? [])].some((key) => hasPrefix(key, prefix));
-    if (compaction !== undefined && !mayExpire) return null;
 
-    const next = compaction === undefined ? state : compactingNext(state, context);
     const others = watchesOf(state).filter((one) => one !== watch);
     const breakable = remove(state["~breakable"] ?? empty, watcher);
     return {
-      state: { ...withWatches(next, others), "~breakable": breakable },
+      state: { ...withWatches(state, others), "~breakable": breakable },
       sends: [tell(server, context, watch, "WatchBroken")],
     };
   };
 
+/** Lets a watch break just before a key expires, with a compaction that removes the expiry's event. */
+const withCompactedExpiry = (rule: ServingRule<Watcher>) =>
+  standingFor<typeof rule>(rule, (state, watcher, context, fault) => {
+    if (fault?.compaction === undefined) return rule(state, watcher, context, fault);
+    const mayExpire = [...(state.expiring ?? [])].some((key) => hasPrefix(key, watcher.prefix));
+    return mayExpire ? rule(compactingNext(state, context), watcher, context, fault) : null;
+  });
+
 export const watchRules = (server: Server) => ({
   Watch: inOrder(server, withFaultsOfStart(server, watchRule(server))),
   Unwatch: inOrder(server, unwatchRule),
-  [BREAK_WATCH]: breakRule(server),
+  [BREAK_WATCH]: withCompactedExpiry(breakRule(server)),
 });
