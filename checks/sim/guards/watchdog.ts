@@ -8,6 +8,7 @@ import process from "node:process";
 import { threadId } from "node:worker_threads";
 import { throwLocation } from "../../base/host/host.ts";
 import { startThread } from "../../base/host/helper-thread.ts";
+import { clearAsyncContexts } from "../../base/host/watchdog/async-contexts.ts";
 import { createWatched, SIGNALS, watch } from "../../base/host/watchdog/programs.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import { stepBeat } from "../kernel/driver.ts";
@@ -130,4 +131,6 @@ const stop = (incarnation: Incarnation, stack: Error): void => {
   within(incarnation, () =>
     Reflect.apply(Reflect.get(process, "_fatalException"), process, [stack]),
   );
+  // The code runs on until V8 next checks for interrupts, and may enter another async context.
+  within(null, () => process.nextTick(() => within(null, clearAsyncContexts)));
 };

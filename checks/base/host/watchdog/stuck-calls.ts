@@ -25,6 +25,7 @@ import { locateSite } from "../locate.ts";
 import { collectGarbage, heapLimit, host, pauses } from "../machine.ts";
 import { type CallSite, isOurs, isUserCode, scriptPath, sitesBelow } from "../stack.ts";
 import { startThread } from "../helper-thread.ts";
+import { clearAsyncContexts } from "./async-contexts.ts";
 import {
   beginCall,
   endCall,
@@ -332,6 +333,8 @@ const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
   seen = { ...seen, beat: 0, site: undefined };
   resetAfterTermination();
   clearAsyncContexts();
+  // The code runs on until V8 next checks for interrupts, and may enter another async context.
+  process.nextTick(clearAsyncContexts);
   isStopped ||= stopped === "interrupt";
 
   void (async () => {
@@ -348,20 +351,4 @@ const stop = (call: UserCall, stopped: StuckCall["stopped"]): void => {
     const found = describeStuckCall(call, site, stopped);
     for (const { onStuck } of stuck) onStuck(found);
   })();
-};
-
-/**
- * Clears Node's stack of async contexts, since Node aborts if a termination leaves entries there.
- * Only Node's handler of uncaught exceptions clears that stack, so it is called with a dummy error
- * while listeners are muted. A capture callback, such as the REPL's, still sees the error.
- */
-const clearAsyncContexts = (): void => {
-  // Hide the dummy error below from the `uncaughtException` listeners, by replacing `process.emit`.
-  // `setUncaughtExceptionCaptureCallback` would mute them too, but fails once `node:domain` is
-  // loaded.
-  const emit: unknown = Reflect.get(process, "emit");
-  Reflect.set(process, "emit", () => true);
-  const error = new Error("a call that does not return is terminated");
-  Reflect.apply(Reflect.get(process, "_fatalException"), process, [error]);
-  Reflect.set(process, "emit", emit);
 };
