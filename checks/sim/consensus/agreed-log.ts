@@ -6,10 +6,16 @@
 import { describeInput } from "../../base/options.ts";
 import { truncated } from "../../base/text.ts";
 import { mark } from "../kernel/marks.ts";
-import type { AgreedEntry, NodeState } from "../world/consensus-state.ts";
-import { AGREEMENT, AT_MOST_ONCE, DURABILITY, VALIDITY, type Violations } from "./violations.ts";
+import type { AgreedEntry, ObservedNode } from "../world/consensus-state.ts";
+import {
+  AGREEMENT,
+  AT_MOST_ONCE,
+  DURABILITY,
+  ONLY_PROPOSED,
+  type Violations,
+} from "./violations.ts";
 
-export interface Proposal {
+export interface ClientCommand {
   readonly command: string;
   /** The position of the proposal in the order of all requests and responses. */
   readonly start: number;
@@ -24,11 +30,11 @@ const MAX_TEXT = 80;
 
 export class AgreedLog {
   readonly entries: AgreedEntry[] = [];
-  readonly proposals = new Map<string, Proposal>();
+  readonly proposals = new Map<string, ClientCommand>();
   /** The lowest index of a command that was proposed after the faults; infinite if there is none. */
   recoveryIndex = Infinity;
   /** The acknowledged commands that no node has applied yet. */
-  readonly #owed = new Set<Proposal>();
+  readonly #owed = new Set<ClientCommand>();
   readonly #violations: Violations;
   #clock = 0;
 
@@ -47,7 +53,7 @@ export class AgreedLog {
     return command;
   }
 
-  acknowledge({ name, isByzantine }: NodeState, command: string): void {
+  acknowledge({ name, isByzantine }: ObservedNode, command: string): void {
     const proposal = this.proposals.get(command)!;
     if (isByzantine || proposal.acknowledged !== undefined) return;
 
@@ -56,7 +62,7 @@ export class AgreedLog {
   }
 
   /** Checks that a running node may have a command at an index. Lower indices come first. */
-  check(node: NodeState, how: AgreedEntry["how"], command: string, index: number): void {
+  check(node: ObservedNode, how: AgreedEntry["how"], command: string, index: number): void {
     const agreed = this.entries[index - 1];
     if (node.isByzantine || (agreed !== undefined && agreed.command === command)) return;
 
@@ -64,7 +70,7 @@ export class AgreedLog {
     const text = proposal ? command : truncated(describeInput(command), MAX_TEXT);
     const deed = `${node.name} ${how} ${text}`;
     if (proposal === undefined)
-      this.#violations.add(VALIDITY, `${deed} at index ${index}, which no client proposed`);
+      this.#violations.add(ONLY_PROPOSED, `${deed} at index ${index}, which no client proposed`);
     if (agreed !== undefined)
       return this.#violations.add(AGREEMENT, `${this.#describe(index)}, and ${deed} there`);
 
@@ -85,7 +91,7 @@ export class AgreedLog {
   }
 
   /** A command must follow all commands that were acknowledged before it was proposed. */
-  #checkAcknowledgements(proposal: Proposal, deed: string): void {
+  #checkAcknowledgements(proposal: ClientCommand, deed: string): void {
     this.#owed.delete(proposal);
     for (const { command, acknowledged } of this.#owed) {
       if (acknowledged!.at > proposal.start) continue;

@@ -13,7 +13,7 @@ import { currentIncarnation, within } from "../kernel/context.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { raise } from "../kernel/lifecycle.ts";
 import { isObjectPrototype } from "../realms.ts";
-import type { AgreedEntry, ConsensusState, NodeState } from "../world/consensus-state.ts";
+import type { AgreedEntry, ConsensusState, ObservedNode } from "../world/consensus-state.ts";
 import type { Stage } from "../world/stage.ts";
 import type { Host, WorldBuilder } from "../world/world.ts";
 import { AgreedLog } from "./agreed-log.ts";
@@ -35,7 +35,7 @@ import {
   EXCLUSIVE_LEADER,
   LINEARIZABLE_READS,
   PROGRESS,
-  VALIDITY,
+  ONLY_PROPOSED,
   Violations,
 } from "./violations.ts";
 import { areFaultsOver, LogClients, type RunningNode } from "./workload.ts";
@@ -46,7 +46,7 @@ const OPERATIONS = ["receive", "propose", "read", "status", "compact", "addMembe
 const STABLE_TIMEOUTS = 3;
 
 export class ContractRun implements ConsensusState {
-  readonly nodes: NodeState[] = [];
+  readonly nodes: ObservedNode[] = [];
   isIdle = false;
   readonly #stage: Stage;
   readonly #run: Run;
@@ -60,7 +60,7 @@ export class ContractRun implements ConsensusState {
   readonly #clients: LogClients;
   readonly #running = new Set<RunningNode>();
   /** The nodes whose own code has ended their process. Unlike a crash, that excuses no stall. */
-  readonly #exited = new Set<NodeState>();
+  readonly #exited = new Set<ObservedNode>();
 
   constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings) {
     const ids = range(settings.nodes + settings.spares).map((at) => `n${at + 1}`);
@@ -82,7 +82,7 @@ export class ContractRun implements ConsensusState {
     for (const [at, id] of ids.entries()) this.#addNode(w, id, id, at < settings.twins);
     for (const id of ids.slice(0, settings.twins)) this.#addNode(w, `${id}-twin`, id, true);
 
-    const invariants = this.#hasLog ? [VALIDITY, AGREEMENT, DURABILITY] : [];
+    const invariants = this.#hasLog ? [ONLY_PROPOSED, AGREEMENT, DURABILITY] : [];
     if (this.#hasLog && settings.atMostOnce) invariants.push(AT_MOST_ONCE);
     if (settings.exclusiveLeader) invariants.push(EXCLUSIVE_LEADER);
     for (const name of invariants) this.#violations.declare(name);
@@ -218,11 +218,11 @@ export class ContractRun implements ConsensusState {
     w.host(name, this.#settings.host ?? {}, (host) => this.#start(node, host, stored));
 
     const machine = this.#stage.hosts.at(-1)!;
-    const node: NodeState = { name, id, machine, isByzantine, status: {}, applied: [] };
+    const node: ObservedNode = { name, id, machine, isByzantine, status: {}, applied: [] };
     this.nodes.push(node);
   }
 
-  async #start(node: NodeState, host: Host, stored: Map<string, unknown>): Promise<void> {
+  async #start(node: ObservedNode, host: Host, stored: Map<string, unknown>): Promise<void> {
     const process = currentIncarnation()!;
     const { electionTimeout, storage, start } = this.#settings;
     const { id } = node;

@@ -1,14 +1,14 @@
 /** Says what a consensus test has left unchecked, so that its pass claims no more than it earned. */
 import { faultsOf } from "../kernel/faults.ts";
 import type { Run } from "../kernel/interfaces.ts";
-import type { NodeState } from "../world/consensus-state.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
 import type { ContractSettings } from "./settings.ts";
 
 /** Records the assumptions that follow from the options, at the end of a run. */
 export const assumeSettings = (
   run: Run,
   { twins, links, storage, progress }: ContractSettings,
-  nodes: readonly NodeState[],
+  nodes: readonly ObservedNode[],
 ): void => {
   const { budgets } = faultsOf(run);
   if (twins > 0) run.assume({ kind: "twins" }, "pass");

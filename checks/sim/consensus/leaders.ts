@@ -3,7 +3,7 @@ import { describeInput } from "../../base/options.ts";
 import { unknownName } from "../../base/names.ts";
 import { isRecord } from "../../base/values.ts";
 import { mark } from "../kernel/marks.ts";
-import type { NodeState, NodeStatus } from "../world/consensus-state.ts";
+import type { ObservedNode, NodeStatus } from "../world/consensus-state.ts";
 import type { ReplicaStatus } from "./options.ts";
 import { ELECTION_SAFETY, EXCLUSIVE_LEADER, type Violations } from "./violations.ts";
 
@@ -31,7 +31,7 @@ export const statusProblem = (status: unknown): string | null => {
 
 const isPresent = <T>(value: T): value is NonNullable<T> => value !== undefined && value !== null;
 
-export const isLeading = ({ machine, status }: NodeState): boolean =>
+export const isLeading = ({ machine, status }: ObservedNode): boolean =>
   machine.incarnation !== null && status.isLeader === true;
 
 export class Leaders {
@@ -45,7 +45,7 @@ export class Leaders {
   }
 
   /** Takes the current status of a running node. Returns whether the node has just been elected. */
-  update(node: NodeState, reported: ReplicaStatus): boolean {
+  update(node: ObservedNode, reported: ReplicaStatus): boolean {
     const { leader, votedFor } = reported;
     const term = typeof reported.term === "bigint" ? String(reported.term) : reported.term;
     const isLeader = reported.isLeader ?? ("leader" in reported ? leader === node.id : undefined);
@@ -65,7 +65,7 @@ export class Leaders {
   }
 
   /** Checks that no two nodes lead now. Call it once all nodes are updated. */
-  checkExclusion(nodes: readonly NodeState[]): void {
+  checkExclusion(nodes: readonly ObservedNode[]): void {
     const [first, second] = nodes.filter((node) => !node.isByzantine && isLeading(node));
     if (second !== undefined)
       this.#violations.add(
@@ -74,7 +74,7 @@ export class Leaders {
       );
   }
 
-  #elect({ name, machine, isByzantine, status: { term } }: NodeState): void {
+  #elect({ name, machine, isByzantine, status: { term } }: ObservedNode): void {
     this.electedAt = machine.run.now;
     mark(machine.incarnation!, "election", isPresent(term) ? `leads term ${term}` : "leads");
     if (isByzantine) return;
@@ -94,7 +94,7 @@ export class Leaders {
   }
 }
 
-const markChanges = ({ id, machine, status }: NodeState, before: NodeStatus): void => {
+const markChanges = ({ id, machine, status }: ObservedNode, before: NodeStatus): void => {
   // The first status after a start shows what the node has recovered, which is no change.
   if (!("term" in before)) return;
 

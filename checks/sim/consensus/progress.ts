@@ -1,16 +1,16 @@
 /** The liveness of the contract: what the nodes must achieve once the faults are over. */
 import { counted, listed } from "../../base/text.ts";
-import type { NodeState } from "../world/consensus-state.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import { isLeading } from "./leaders.ts";
 
-const namesOf = (nodes: readonly NodeState[]): string => listed(nodes.map(({ name }) => name));
+const namesOf = (nodes: readonly ObservedNode[]): string => listed(nodes.map(({ name }) => name));
 
 /**
  * Says why a log has not recovered yet; null if it has.
  * @param required the nodes that must apply a command that was proposed after the faults.
  */
-export const logStall = (log: AgreedLog, required: readonly NodeState[]): string | null => {
+export const logStall = (log: AgreedLog, required: readonly ObservedNode[]): string | null => {
   if (log.recoveryIndex === Infinity) return "no new command is committed";
 
   const lagging = required.find(({ applied }) => applied.length < log.recoveryIndex);
@@ -24,8 +24,8 @@ export const logStall = (log: AgreedLog, required: readonly NodeState[]): string
  * @param isStable whether the latest election is long enough ago.
  */
 export const electionStall = (
-  nodes: readonly NodeState[],
-  required: readonly NodeState[],
+  nodes: readonly ObservedNode[],
+  required: readonly ObservedNode[],
   isStable: boolean,
 ): string | null => {
   const claimants = nodes.filter(isLeading);

@@ -8,7 +8,7 @@
  */
 import type { Operation } from "../../histories/linearizability/history.ts";
 import { mark } from "../kernel/marks.ts";
-import type { NodeState } from "../world/consensus-state.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import { AGREEMENT, LINEARIZABLE_READS, type Violations } from "./violations.ts";
 
@@ -37,7 +37,7 @@ export class LogReads {
   }
 
   /** Records the result of a read: all commands, the last command, or null for an empty log. */
-  add(node: NodeState, start: number, result: readonly string[] | string | null): void {
+  add(node: ObservedNode, start: number, result: readonly string[] | string | null): void {
     const length =
       typeof result === "string" ? this.#indexOf(node, result) : this.#check(node, result ?? []);
     if (length === null) return;
@@ -54,13 +54,13 @@ export class LogReads {
     this.#violations.add(LINEARIZABLE_READS, `${earlier}, but ${later}`);
   }
 
-  #check(node: NodeState, commands: readonly string[]): number {
+  #check(node: ObservedNode, commands: readonly string[]): number {
     for (const [at, command] of commands.entries()) this.#log.check(node, "read", command, at + 1);
     return commands.length;
   }
 
   /** The index of a command that a read returned; null unless it is in the log exactly once. */
-  #indexOf({ name }: NodeState, command: string): number | null {
+  #indexOf({ name }: ObservedNode, command: string): number | null {
     const indices = this.#log.proposals.get(command)?.indices ?? [];
     if (indices.length === 0)
       this.#violations.add(AGREEMENT, `${name} read ${command}, which no node has applied`);

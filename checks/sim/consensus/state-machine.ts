@@ -2,13 +2,13 @@
 import { describeInput } from "../../base/options.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
 import { mark } from "../kernel/marks.ts";
-import type { NodeState } from "../world/consensus-state.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import type { ConsensusNode } from "./options.ts";
 
 /** @param proposed the commands that this process acknowledges by applying them. */
 export const stateMachineOf = (
-  node: NodeState,
+  node: ObservedNode,
   process: Incarnation,
   log: AgreedLog,
   proposed: ReadonlySet<string>,

@@ -4,7 +4,7 @@ import { unknownName } from "../../base/names.ts";
 import { truncated } from "../../base/text.ts";
 import type { Incarnation, Machine } from "../kernel/interfaces.ts";
 import { sendMessage } from "../kernel/messages.ts";
-import type { NodeState } from "../world/consensus-state.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
 import { copyData } from "./copy.ts";
 import type { ConsensusNode, Replica } from "./options.ts";
 import { performRequest } from "./requests.ts";
@@ -26,10 +26,10 @@ const labelOf = (message: unknown): string =>
 
 export class NodeTransport {
   isUsed = false;
-  readonly #nodes: readonly NodeState[];
+  readonly #nodes: readonly ObservedNode[];
   readonly #settings: ContractSettings;
 
-  constructor(nodes: readonly NodeState[], settings: ContractSettings) {
+  constructor(nodes: readonly ObservedNode[], settings: ContractSettings) {
     this.#nodes = nodes;
     this.#settings = settings;
   }

@@ -2,7 +2,7 @@
 import type { Properties, Property } from "../world/properties.ts";
 
 export const AGREEMENT = "agreement";
-export const VALIDITY = "only proposed commands";
+export const ONLY_PROPOSED = "only proposed commands";
 export const DURABILITY = "acknowledged commands last";
 export const AT_MOST_ONCE = "at most once";
 export const ELECTION_SAFETY = "one leader in a term";

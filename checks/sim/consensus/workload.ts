@@ -9,7 +9,7 @@ import { describeInput } from "../../base/options.ts";
 import { Random } from "../../base/random.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { mark } from "../kernel/marks.ts";
-import type { NodeState } from "../world/consensus-state.ts";
+import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
 import type { MemberChange, MemberChanges } from "./membership.ts";
 import type { Replica } from "./options.ts";
@@ -19,7 +19,7 @@ import type { ContractSettings } from "./settings.ts";
 
 /** A node from the moment that its `start` has returned until it crashes. */
 export interface RunningNode {
-  readonly node: NodeState;
+  readonly node: ObservedNode;
   readonly process: Incarnation;
   readonly replica: Replica;
   /** The commands that were proposed to this process. By applying one, it acknowledges it. */

@@ -102,6 +102,8 @@ const calleesIn = (code: string, scope: Function): Map<Function, string> => {
 
   const callees = new Map<Function, string>();
   for (const [, name, member] of calls) {
+    // esbuild wraps functions in a call of `__name`, which is none of the user's code.
+    if (name === "__name") continue;
     const value = variables.get(name!);
     const callee = member === undefined ? value : exportOf(Object(value), member);
     if (typeof callee === "function") callees.set(callee, member ?? name!);

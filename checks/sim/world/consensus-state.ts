@@ -2,7 +2,7 @@
 import type { Machine } from "../kernel/interfaces.ts";
 
 export interface ConsensusState {
-  readonly nodes: readonly NodeState[];
+  readonly nodes: readonly ObservedNode[];
   /** The agreed log. The entry at position 0 has the index 1. */
   readonly log: readonly AgreedEntry[];
   /** Why the run violates a property of the contract; null if it violates none of them. */
@@ -27,7 +27,7 @@ export interface ConsensusState {
   untested(marks: ReadonlyMap<string, number>): string[];
 }
 
-export interface NodeState {
+export interface ObservedNode {
   /** The name of the host. It differs from `id` only for a twin. */
   readonly name: string;
   readonly id: string;
