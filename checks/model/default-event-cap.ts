@@ -1,7 +1,6 @@
 /** The cap on watch events in flight that applies if a scenario sets no `caps.events`. */
 import type { Scenario } from "../../models/language/protocol.ts";
-import { inheritFile } from "../base/host/host.ts";
-import { type Instance, instanceWithout } from "./instance.ts";
+import { type Instance, withScenarioChange } from "./instance.ts";
 
 export const hasDefaultEventCap = ({ model, scenario, scenarioName }: Instance): boolean =>
   scenario.caps?.events !== undefined && model.scenarios[scenarioName]!.caps?.events === undefined;
@@ -10,13 +9,8 @@ export const hasDefaultEventCap = ({ model, scenario, scenarioName }: Instance):
 export const withoutDefaultEventCap = (instance: Instance): Instance => {
   if (!hasDefaultEventCap(instance)) return instance;
 
-  const { model, scenarioName, without } = instance;
-  const scenario = withUncappedEvents(model.scenarios[scenarioName]!);
-  const scenarios = { ...model.scenarios, [scenarioName]: scenario };
-  return instanceWithout(
-    { ...instance, model: inheritFile({ ...model, scenarios }, model) },
-    without,
-  );
+  const { model, scenarioName } = instance;
+  return withScenarioChange(instance, withUncappedEvents(model.scenarios[scenarioName]!));
 };
 
 export const withUncappedEvents = (scenario: Scenario): Scenario => ({

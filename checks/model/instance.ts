@@ -7,7 +7,7 @@
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
 import { storesOf } from "../../models/language/store-names.ts";
 import { type DefectLocation, rewordUsageError, UsageError } from "../base/errors.ts";
-import { inheritFile } from "../base/host/host.ts";
+import { inheritFile, inheritFile } from "../base/host/host.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
@@ -424,3 +424,14 @@ export const checkedState = (node: Node, state: object, place: DefectLocation): 
  */
 export const checkedInitialState = (node: Node, state: object): object =>
   checkedState(node, state, { rule: `initial.${node.role}` });
+
+/** Builds an instance again, from a copy of its model in which `change` overrides the scenario. */
+export const withScenarioChange = (instance: Instance, change: Partial<Scenario>): Instance => {
+  const { model, scenarioName, without } = instance;
+  const scenario = { ...model.scenarios[scenarioName]!, ...change };
+  const scenarios = { ...model.scenarios, [scenarioName]: scenario };
+  return instanceWithout(
+    { ...instance, model: inheritFile({ ...model, scenarios }, model) },
+    without,
+  );
+};

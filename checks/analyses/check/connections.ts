@@ -7,7 +7,7 @@
 import type { Connections, Scenario } from "../../../models/language/protocol.ts";
 import { UsageError, unlessThrows } from "../../base/errors.ts";
 import { guessDialler, MAX_BROKEN, noticeTags } from "../../model/faults/connections.ts";
-import { instanceWithout, type Instance, type Node } from "../../model/instance.ts";
+import { withScenarioChange, type Instance, type Node } from "../../model/instance.ts";
 import { isInOrder } from "../../model/instance/network-kinds.ts";
 import { KINDS } from "../../model/kinds.ts";
 import { type Assumption, assume, withVerification } from "../../results/assumptions.ts";
@@ -141,14 +141,8 @@ const DEFAULTS: readonly ConnectionDefault[] = [
 
 /** Applies a change to an instance's scenario. Returns null if the changed scenario is invalid. */
 const instanceWith = (instance: Instance, change: Partial<Scenario>): Instance | null => {
-  const { model, scenarioName, scenario, without } = instance;
-  const changed = {
-    ...model.scenarios[scenarioName]!,
-    ...change,
-    connections: { ...scenario.connections, ...change.connections },
-  };
-  const wider = { ...model, scenarios: { ...model.scenarios, [scenarioName]: changed } };
-  return unlessThrows(UsageError, () => instanceWithout({ ...instance, model: wider }, without));
+  const connections = { ...instance.scenario.connections, ...change.connections };
+  return unlessThrows(UsageError, () => withScenarioChange(instance, { ...change, connections }));
 };
 
 const BOUNDED = assume("few-broken-connections", String(MAX_BROKEN));

@@ -142,7 +142,7 @@ export class VersionJudge {
     this.#lookups.push(hasKey);
   }
 
-  /** Judges the selection of a field by a key, which may be a mark or its digits. */
+  /** Judges the selection of a field by a key, which may be a marked version, as a number or a text. */
   select(holder: unknown, key: unknown): void {
     const number = typeof key === "string" ? Number(key) : key;
     this.read(key);

@@ -92,7 +92,7 @@ export class TimeResolver {
     });
   }
 
-  /** Returns null for a text that stays as it is. */
+  /** Resolves a text such as `now` against virtual time. Returns null if it needs no replacement. */
   async #resolve(value: string, isTime: boolean, context: TimeContext): Promise<string | null> {
     const parameters = [value, `${context.now}`, context.zone];
     const resolved =

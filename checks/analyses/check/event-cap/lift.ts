@@ -4,7 +4,7 @@
  * is finite, and a cap of six would merely hide some of its runs.
  *
  * The capped search runs first, since the cap mostly prunes nothing. Only partial-order reduction,
- * which works with no cap, starts without it. If the uncapped search cannot finish, the capped
+ * which cannot work with a cap, starts without it. If the uncapped search cannot finish, the capped
  * result is reported, and names its cap.
  */
 import { hasDefaultEventCap, withoutDefaultEventCap } from "../../../model/default-event-cap.ts";

@@ -8,7 +8,10 @@ export class KeyUses {
   /** Is called for each write of a key in `read`. */
   onRewrite: (() => void) | null = null;
 
-  /** @param flags those of the command, such as `readonly`. */
+  /**
+   * Notes which keys a command reads or writes.
+   * @param flags the flags with which Redis describes the command, such as `readonly`.
+   */
   record([name = "", key = "", ...rest]: RedisWords, flags: ReadonlySet<string> | undefined): void {
     if (flags?.has("readonly"))
       for (const read of /^mget$/i.test(name) ? [key, ...rest] : [key]) this.read.add(read);
