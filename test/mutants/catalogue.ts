@@ -15,6 +15,7 @@ import { LEMMAS } from "./of-lemmas.ts";
 import { LIMITS } from "./of-limits.ts";
 import { LIVENESS } from "./of-liveness.ts";
 import { METHODS } from "./of-methods.ts";
+import { PROGRAMS } from "./of-programs.ts";
 import { PROOFS } from "./of-proofs.ts";
 import { RACES } from "./of-races.ts";
 import { REFINEMENT } from "./of-refinement.ts";
@@ -44,6 +45,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TRAITORS,
   ...ANALYSES,
   ...APPLICATIONS,
+  ...PROGRAMS,
   ...SAMPLING,
   ...RACES,
   ...COUNTEREXAMPLES,

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { ProgramProblem } from "../../results/test-report.ts";
 import { megabytes } from "./limits.ts";
 import { StderrLog, type StderrLogOptions } from "./logs.ts";
-import { type ProcessGroup, startGroup } from "./process-group.ts";
+import { type ProcessGroup, startGroup } from "../../base/host/process-group.ts";
 
 /** One process of a node, from its start to its exit. */
 export interface SupervisedProcess extends ProcessGroup {

@@ -7,6 +7,7 @@ import { type LoadedWorld, loadWorld } from "../../io/loaders/load-world.ts";
 import { stampSources } from "../../io/modules/watch-files.ts";
 import type { WorldOptions, WorldReport } from "../../results/world-report.ts";
 import { migratorRecordingsOf } from "../../sim/app/migrations.ts";
+import { SteppedProgram } from "../../sim/consensus/program/stepped-program.ts";
 import { emptyCounts, type RunCounts } from "../../sim/search/counts.ts";
 import { type AfterRun, WorldSearcher } from "../../sim/search/searcher.ts";
 import { type JobRunner, simulate } from "../../sim/search/simulate.ts";
@@ -42,8 +43,11 @@ export const worlds: JobKind<JobOf<"world">, readonly RunCounts[]> = {
       : "final";
   },
   // Only two outcomes of a job may be reused later: "nothing found" and "violation found". Any
-  // other outcome may be due to a time limit.
-  isLasting: (counts) => counts.every(({ found }) => found === null || found.kind === "violation"),
+  // other outcome may be due to a time limit. The sources of a stepped program are unknown, so
+  // a later command could not tell whether they have changed.
+  isLasting: (counts) =>
+    !SteppedProgram.wasUsed &&
+    counts.every(({ found }) => found === null || found.kind === "violation"),
 };
 
 const runParts = async (

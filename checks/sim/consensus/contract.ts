@@ -21,6 +21,7 @@ import { assumeSettings, untestedFeatures } from "./coverage.ts";
 import { Leaders, statusProblem } from "./leaders.ts";
 import { MemberChanges } from "./membership.ts";
 import type { ConsensusNode, Replica } from "./options.ts";
+import { programStarter } from "./program/replica.ts";
 import { electionStall, logStall } from "./progress.ts";
 import { LogReads } from "./reads.ts";
 import type { ContractSettings } from "./settings.ts";
@@ -51,6 +52,7 @@ export class ContractRun implements ConsensusState {
   readonly #stage: Stage;
   readonly #run: Run;
   readonly #settings: ContractSettings;
+  readonly #startReplica: NonNullable<ContractSettings["start"]>;
   readonly #violations: Violations;
   readonly #log: AgreedLog;
   readonly #reads: LogReads;
@@ -62,11 +64,12 @@ export class ContractRun implements ConsensusState {
   /** The nodes whose own code has ended their process. Unlike a crash, that excuses no stall. */
   readonly #exited = new Set<ObservedNode>();
 
-  constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings) {
+  constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings, file: string) {
     const ids = range(settings.nodes + settings.spares).map((at) => `n${at + 1}`);
     this.#stage = stage;
     this.#run = stage.observer.run;
     this.#settings = settings;
+    this.#startReplica = settings.start ?? programStarter(this.#run, settings.program!, file);
     this.#violations = new Violations(stage.properties);
     this.#log = new AgreedLog(this.#violations);
     this.#reads = new LogReads(this.#log, this.#violations);
@@ -224,7 +227,7 @@ export class ContractRun implements ConsensusState {
 
   async #start(node: ObservedNode, host: Host, stored: Map<string, unknown>): Promise<void> {
     const process = currentIncarnation()!;
-    const { electionTimeout, storage, start } = this.#settings;
+    const { electionTimeout, storage } = this.#settings;
     const { id } = node;
     const proposed = new Set<string>();
     node.status = {};
@@ -245,7 +248,7 @@ export class ContractRun implements ConsensusState {
       ...this.#transport.endpoint(process, id),
       ...stateMachineOf(node, process, this.#log, proposed),
     };
-    const replica = await start!(given);
+    const replica = await this.#startReplica(given);
     if (!process.isAlive) return;
     validateReplica(process, replica);
 

@@ -183,7 +183,7 @@ const playUnjudged = async (
       scheduler = new Scheduler(run, monitorOf(stage), settings);
       enter(stage.observer);
       const contract = contractOf(world);
-      stage.setUp(contract && ((w) => new ContractRun(stage, w, contract)));
+      stage.setUp(contract && ((w) => new ContractRun(stage, w, contract, world.file)));
       if (stage.races !== null) {
         stage.races.lateWait = serialOracleOf(settings).backgroundOf(stage.races.trial)?.wait ?? 0;
         stage.races.skipsIds = subject.skipsIds === true;

@@ -56,11 +56,25 @@ export const runningServer = (search: object, name: string, identity: string): R
   return getOrCreate(servers, name, () => new RunningServer(identity));
 };
 
+interface Stoppable {
+  readonly stop: () => Promise<void>;
+}
+
+const othersBySearch = new WeakMap<object, Stoppable[]>();
+
+/** Has a process that is no server stopped together with the servers of a search. */
+export const stopWithServers = (search: object, other: Stoppable): void =>
+  void getOrCreate(othersBySearch, search, () => []).push(other);
+
 /**
  * Stops all servers of a search. Errors are ignored, so that the search still gives its verdict.
  */
 export const stopServers = async (search: object): Promise<void> => {
-  const servers = [...(bySearch.get(search)?.values() ?? [])];
+  const servers = [
+    ...(bySearch.get(search)?.values() ?? []),
+    ...(othersBySearch.get(search) ?? []),
+  ];
   bySearch.delete(search);
+  othersBySearch.delete(search);
   await Promise.allSettled(servers.map((server) => server.stop()));
 };

@@ -2,12 +2,12 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { pathToFileURL } from "node:url";
 import { expect, it, vi } from "vitest";
-import { startGroup } from "../../../checks/harness/processes/process-group.ts";
+import { startGroup } from "../../../checks/base/host/process-group.ts";
 import { start } from "../../support/processes.ts";
 import { newFolder } from "../maelstrom/programs.ts";
 
 const PATIENTLY = { timeout: 60_000, interval: 20 };
-const MODULE = pathToFileURL("checks/harness/processes/process-group.ts").href;
+const MODULE = pathToFileURL("checks/base/host/process-group.ts").href;
 
 /** Prints its id and its descendants'. Where it exists, `timeout` makes a group of its own. */
 const WRAPPER = `trap '' HUP INT TERM; sleep 600 & child=$!

@@ -4,7 +4,7 @@ import { once } from "node:events";
 
 /**
  * A shell script that reads a process group's id from standard input, and kills the group when that
- * pipe closes. The kernel closes it even if the harness gets SIGKILL. On Linux the script also
+ * pipe closes. The kernel closes it even if this process gets SIGKILL. On Linux the script also
  * kills the session's other groups, such as those that `timeout` creates.
  */
 const REAPER = String.raw`read group || exit; read _; kill -s KILL -- "-$group"
@@ -33,10 +33,12 @@ export interface ProcessGroup extends Pick<
 /**
  * Starts a command in a new process group. Rejects if the system is out of processes or file
  * descriptors.
+ * @param descriptors open files that the command inherits as its descriptors 4, 5 and so on.
  */
 export const startGroup = async (
   command: readonly string[],
   cwd: string,
+  descriptors: readonly number[] = [],
 ): Promise<ProcessGroup> => {
   const reaper = spawn("/bin/sh", ["-c", REAPER], {
     detached: true,
@@ -49,7 +51,7 @@ export const startGroup = async (
     const child = spawn("/bin/sh", ["-c", LAUNCHER, "sh", ...command], {
       cwd,
       detached: true,
-      stdio: ["pipe", "pipe", "pipe", reaper.stdin],
+      stdio: ["pipe", "pipe", "pipe", reaper.stdin, ...descriptors],
     }) as ChildProcessWithoutNullStreams;
     await once(child, "spawn");
     const group = groupOf(child, () => reaper.stdin.destroy());

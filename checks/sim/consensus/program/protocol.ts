@@ -1,0 +1,144 @@
+/** The JSON lines of a stepped program, as `docs/STEPPED-PROGRAMS.md` specifies them. */
+import { unknownName } from "../../../base/names.ts";
+import { BOOLEAN, isListOf, isText, NATURAL, type Rule, TEXT } from "../../../base/options.ts";
+import { mapNumbers, truncated } from "../../../base/text.ts";
+import { type Fields, isRecord, orNull } from "../../../base/values.ts";
+import { ProgramError } from "./blocking-process.ts";
+
+export const STEPPED_VERSION = 1;
+/** The simulator's address in `src` and `dest`. */
+export const SIMULATOR = "sim";
+
+const OPERATIONS = ["propose", "read", "compact", "add_member", "remove_member"] as const;
+export type ProgramOperation = (typeof OPERATIONS)[number];
+
+export interface ProgramInput {
+  readonly src: string;
+  readonly dest: string;
+  readonly time: number;
+  readonly body: unknown;
+}
+
+/** The body of a line to the simulator, or a message to a node as the type `send`. */
+export type ProgramOutput = Readonly<
+  | { type: "send"; dest: string; body: unknown }
+  | { type: "reset_ok"; version: number }
+  | { type: "init_ok"; operations?: ProgramOperation[] | null }
+  | {
+      type: `${ProgramOperation}_ok` | "error";
+      in_reply_to: number;
+      value?: string[] | string | null;
+    }
+  | { type: "write"; key: string; value?: unknown }
+  | { type: "apply"; command?: string | null }
+  | { type: "restore"; commands: string[] | null }
+  | { type: "snapshot" | "next_command" }
+  | { type: "log" | "exception"; text: string }
+  | {
+      type: "status";
+      term?: number | string | null;
+      is_leader?: boolean | null;
+      leader?: string | null;
+      voted_for?: number | string | null;
+    }
+  | { type: "done"; in_reply_to: number; next_tick?: number | null }
+>;
+
+/** Go encodes an empty list as null, so null is allowed wherever a value can be empty. */
+const nullable = ([expected, fits]: Rule): Rule => [
+  expected,
+  (value) => value === null || fits(value),
+];
+const optional = ([expected, fits]: Rule): Rule =>
+  nullable([expected, (value) => value === undefined || fits(value)]);
+
+const ANYTHING: Rule = ["any value", () => true];
+const SCALAR: Rule = ["a number or a text", (value) => Number.isFinite(value) || isText(value)];
+const REPLY = { in_reply_to: NATURAL };
+
+/** The fields of each type of line to the simulator. Others are refused: a typo would drop a check. */
+const FIELDS: Readonly<Record<Exclude<ProgramOutput["type"], "send">, Record<string, Rule>>> = {
+  reset_ok: { version: [`${STEPPED_VERSION}`, (value) => value === STEPPED_VERSION] },
+  init_ok: {
+    operations: optional([
+      `a list with some of ${OPERATIONS.join(", ")}`,
+      (value) => isListOf(value, (name) => OPERATIONS.includes(name as ProgramOperation)),
+    ]),
+  },
+  propose_ok: REPLY,
+  read_ok: {
+    ...REPLY,
+    value: nullable([
+      "a list of commands, or the last one",
+      (value) => isText(value) || isListOf(value, isText),
+    ]),
+  },
+  compact_ok: REPLY,
+  add_member_ok: REPLY,
+  remove_member_ok: REPLY,
+  error: { ...REPLY, code: ANYTHING, text: ANYTHING },
+  write: { key: TEXT, value: ANYTHING },
+  apply: { command: optional(TEXT) },
+  snapshot: {},
+  restore: { commands: nullable(["a list of commands", (value) => isListOf(value, isText)]) },
+  next_command: {},
+  log: { text: TEXT },
+  exception: { text: TEXT },
+  status: {
+    term: optional(SCALAR),
+    is_leader: optional(BOOLEAN),
+    leader: optional(TEXT),
+    voted_for: optional(SCALAR),
+  },
+  done: { ...REPLY, next_tick: optional(["a time in ms", Number.isFinite]) },
+};
+/** Maelstrom's libraries may add these fields to any body. */
+const COMMON_FIELDS = new Set(["type", "msg_id", "in_reply_to"]);
+
+/** JavaScript would round a 64-bit integer, so it travels through the simulator as a tagged text. */
+const tagLargeIntegers = (json: string): string =>
+  /\d{16}/.test(json)
+    ? mapNumbers(json, (number) => (/^-?\d{16,}$/.test(number) ? `"$int:${number}"` : number))
+    : json;
+
+export const encodeInput = (id: number, input: ProgramInput): string =>
+  JSON.stringify({ id, ...input }).replaceAll(/"\$int:(-?\d+)"/g, "$1");
+
+export const quoteLine = (line: string): string => `\`${truncated(line.trim(), 200)}\``;
+
+/**
+ * @param id the `id` of the input that the program is answering.
+ * @param host the `dest` of that input.
+ * @throws ProgramError if the protocol does not allow the line.
+ */
+export const decodeOutput = (line: string, id: number, host: string): ProgramOutput => {
+  const message: unknown = orNull(() => JSON.parse(tagLargeIntegers(line)));
+  const mistake = isRecord(message)
+    ? mistakeIn(message, id, host)
+    : "it is no JSON object; print anything else to stderr";
+  if (mistake !== null) throw new ProgramError(`printed ${quoteLine(line)} (${mistake})`);
+
+  const { dest, body } = message as ProgramInput;
+  return dest === SIMULATOR ? (body as ProgramOutput) : { type: "send", dest, body };
+};
+
+const mistakeIn = ({ src, dest, body }: Fields, id: number, host: string): string | null => {
+  if (!isText(src) || !isText(dest) || body === undefined) return "a line needs src, dest and body";
+  if (src !== host)
+    return `src must be ${host}: only the receiver of a line acts, and only until "done"`;
+  if (dest !== SIMULATOR) return null;
+  if (!isRecord(body) || typeof body["type"] !== "string") return "the body needs a type";
+
+  const { type } = body;
+  if (!Object.hasOwn(FIELDS, type)) return unknownName("type", type, Object.keys(FIELDS));
+  if (type === "done" && body["in_reply_to"] !== id)
+    return `in_reply_to must be ${id}: each line gets one "done"`;
+
+  const rules = FIELDS[type as keyof typeof FIELDS];
+  for (const name in body)
+    if (!Object.hasOwn(rules, name) && !COMMON_FIELDS.has(name))
+      return unknownName("field", name, ["type", ...Object.keys(rules)]);
+  for (const [name, [expected, fits]] of Object.entries(rules))
+    if (!fits(body[name])) return `${name} must be ${expected}`;
+  return null;
+};

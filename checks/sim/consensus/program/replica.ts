@@ -1,0 +1,171 @@
+/**
+ * Presents a node of a stepped program as a `Replica`. Each event is one line to the program, which
+ * answers with the node's effects. They are then performed in their order, so a crash can fall
+ * between them. The program has run ahead by then, but the restart discards that node's memory.
+ */
+import { dirname } from "node:path";
+import { withoutUndefined } from "../../../base/values.ts";
+import { currentIncarnation } from "../../kernel/context.ts";
+import type { Incarnation, Run } from "../../kernel/interfaces.ts";
+import { raise } from "../../kernel/lifecycle.ts";
+import type { ConsensusNode, Replica, ReplicaStatus } from "../options.ts";
+import { type ProgramOperation, type ProgramOutput, SIMULATOR } from "./protocol.ts";
+import { SteppedProgram } from "./stepped-program.ts";
+
+const TICKS_PER_ELECTION_TIMEOUT = 10;
+/** `setTimeout` fires at once if its delay is longer than this. */
+const MAX_DELAY = 2 ** 31 - 1;
+
+/**
+ * Returns the option `start` for a program. Call it while the world is set up.
+ * @param file the world's file, in whose folder the program runs.
+ */
+export const programStarter = (run: Run, command: readonly string[], file: string) => {
+  const program = SteppedProgram.join(run, command, dirname(file));
+  return (node: ConsensusNode): Replica =>
+    new ProgramNode(program, node, currentIncarnation()!).start();
+};
+
+type Reply = Extract<ProgramOutput, { type: `${ProgramOperation}_ok` | "error" }>;
+
+class ProgramNode {
+  readonly #program: SteppedProgram;
+  readonly #node: ConsensusNode;
+  readonly #incarnation: Incarnation;
+  /** The requests of this incarnation. A request's `msg_id` is its index plus one. */
+  readonly #requests: { type: ProgramOperation; resolve: (reply: Reply) => void }[] = [];
+  /** Null until the node has printed `init_ok`. */
+  #operations: readonly ProgramOperation[] | null = null;
+  #status: ReplicaStatus = {};
+  #tick: { readonly due: number; readonly timer: NodeJS.Timeout } | null = null;
+  /** The time that the latest line has carried, in whole ms. */
+  #time = 0;
+
+  constructor(program: SteppedProgram, node: ConsensusNode, incarnation: Incarnation) {
+    this.#program = program;
+    this.#node = node;
+    this.#incarnation = incarnation;
+  }
+
+  start(): Replica {
+    const { id, members, electionTimeout, storage, applied } = this.#node;
+    const { random, run } = this.#incarnation;
+    this.#step(SIMULATOR, {
+      type: "init",
+      node_id: id,
+      node_ids: members,
+      election_timeout: electionTimeout,
+      seed: random.below(2 ** 31),
+      storage: Object.fromEntries(storage.keys().map((key) => [key, storage.get(key)])),
+      applied: applied(),
+    });
+    if (this.#operations === null && run.uncaught === null) this.#reject('did not print "init_ok"');
+
+    const offers = (operation: ProgramOperation) => this.#operations?.includes(operation) === true;
+    const confirm = (type: ProgramOperation, fields?: object): Promise<boolean> =>
+      this.#request(type, fields).then((reply) => reply.type !== "error");
+    return {
+      receive: (from, message) => this.#step(from, message),
+      status: () => this.#status,
+      ...(offers("propose") && { propose: (command) => confirm("propose", { command }) }),
+      ...(offers("read") && { read: () => this.#request("read").then(({ value }) => value) }),
+      ...(offers("compact") && { compact: () => confirm("compact") }),
+      ...(offers("add_member") && { addMember: (member) => confirm("add_member", { member }) }),
+      ...(offers("remove_member") && {
+        removeMember: (member) => confirm("remove_member", { member }),
+      }),
+    };
+  }
+
+  #request(type: ProgramOperation, fields?: object): Promise<Reply> {
+    const reply = new Promise<Reply>((resolve) => void this.#requests.push({ type, resolve }));
+    this.#step(SIMULATOR, { type, msg_id: this.#requests.length, ...fields });
+    return reply;
+  }
+
+  #step(src: string, body: unknown): void {
+    const { run, machine, isAlive } = this.#incarnation;
+    if (!isAlive) return;
+
+    this.#time = Math.max(this.#time, Math.floor(machine.monotonic()));
+    const input = { src, dest: machine.name, time: this.#time, body };
+    for (const output of this.#program.exchange(run, input)) this.#perform(output);
+  }
+
+  #perform(output: ProgramOutput): void {
+    const node = this.#node;
+    switch (output.type) {
+      case "send":
+        return node.send(output.dest, output.body);
+      case "write":
+        return node.storage.set(output.key, output.value ?? undefined);
+      case "apply":
+        return node.apply(output.command);
+      case "snapshot":
+        return void node.snapshot();
+      case "restore":
+        return node.restore(output.commands ?? []);
+      case "next_command":
+        return void setImmediate(() =>
+          this.#step(SIMULATOR, { type: "command", command: node.nextCommand() }),
+        );
+      case "log":
+        return this.#incarnation.print(`${output.text}\n`);
+      case "exception":
+        // An error that is thrown within a request would count as a mere refusal.
+        return raise(this.#incarnation, Object.assign(new Error(output.text), { name: "" }), false);
+      case "status": {
+        const { term, leader, is_leader: isLeader, voted_for: votedFor } = output;
+        this.#status = withoutUndefined({
+          term,
+          leader,
+          isLeader: isLeader ?? undefined,
+          votedFor,
+        });
+        return;
+      }
+      case "init_ok":
+        this.#operations = output.operations ?? [];
+        return;
+      case "reset_ok":
+        return this.#reject('printed "reset_ok" without a "reset"');
+      case "done":
+        return this.#scheduleTick(output.next_tick);
+      default:
+        return this.#settle(output);
+    }
+  }
+
+  #settle(reply: Reply): void {
+    const { type, in_reply_to: id } = reply;
+    const request = this.#requests[id - 1];
+    if (request !== undefined && (type === "error" || type === `${request.type}_ok`))
+      request.resolve(reply);
+    else
+      this.#reject(
+        `printed "${type}", but the node has had no such request with msg_id ${id} since "init"`,
+      );
+  }
+
+  #scheduleTick(requested: number | null | undefined): void {
+    const interval = this.#node.electionTimeout / TICKS_PER_ELECTION_TIMEOUT;
+    const due = Math.ceil(requested ?? this.#tick?.due ?? this.#time + interval);
+    if (due === this.#tick?.due) return;
+
+    const tick = (): void => {
+      this.#tick = null;
+      // Rounding on a drifting clock must not make a tick seem early.
+      this.#time = Math.max(this.#time, due);
+      this.#step(SIMULATOR, { type: "tick" });
+    };
+    clearTimeout(this.#tick?.timer);
+    this.#tick = {
+      due,
+      timer: setTimeout(tick, Math.min(Math.max(1, due - this.#time), MAX_DELAY)),
+    };
+  }
+
+  #reject(mistake: string): void {
+    this.#program.reject(this.#incarnation.run, mistake);
+  }
+}

@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { decodeOutput } from "../../../../checks/sim/consensus/program/protocol.ts";
+import { FAULTLESS, primary, searchProgram } from "./programs.ts";
+
+it("a correct program passes", async () => {
+  expect(await searchProgram(primary(), FAULTLESS)).toMatchObject({
+    problem: null,
+    verdict: "nothing-found",
+  });
+});
+
+it.for<[object, string]>([
+  [{ src: "n2", body: {} }, "src must be n1"],
+  [{}, "a line needs src, dest and body"],
+  [{ body: null }, "the body needs a type"],
+  [{ body: { type: "constructor" } }, "unknown type"],
+  [{ body: { type: "done", in_reply_to: 6 } }, "in_reply_to must be 7"],
+  [{ body: { type: "apply", commands: ["c1"] } }, "unknown field"],
+  [{ body: { type: "read_ok", in_reply_to: 1 } }, "value must be a list of commands"],
+  [{ body: { type: "init_ok", operations: ["addMember"] } }, "operations must be a list"],
+])("a line with %j is refused", ([fields, message]) => {
+  const line = JSON.stringify({ src: "n1", dest: "sim", ...fields });
+  expect(() => decodeOutput(line, 7, "n1")).toThrow(message);
+});
