@@ -6,6 +6,7 @@ import type { Flags } from "../commands/all.ts";
 import { execute, type ExitStatus, type CommandOutcome } from "../execute.ts";
 import { adapterFor } from "../init/adapter.ts";
 import { appTestOf } from "../init/app.ts";
+import { consensusStarterOf } from "../init/consensus.ts";
 import { withManager } from "../init/package-manager.ts";
 import {
   type ProjectAddition,
@@ -35,10 +36,11 @@ const assertCompatible = (flags: Flags<"init">): void => {
   if (flags.ts && flags.js) throw new UsageError("--ts and --js are mutually exclusive");
   if (flags.recipe !== undefined && flags.js)
     throw new UsageError("recipes are in TypeScript, which check runs as it is; omit --js");
+  if (flags.python && !flags.consensus) throw new UsageError("--python needs --consensus");
 
-  const [first, second] = (["adapter", "app", "ci", "recipe", "postgres", "sim"] as const).filter(
-    (kind) => flags[kind] !== undefined,
-  );
+  const [first, second] = (
+    ["adapter", "app", "ci", "consensus", "recipe", "postgres", "sim"] as const
+  ).filter((kind) => flags[kind] !== undefined);
   // `--postgres` may be combined with `--sim`, since the PostgreSQL starter uses the simulator too.
   if (second !== undefined && first !== "postgres")
     throw new UsageError(`--${first} and --${second} are mutually exclusive; run init for each`);
@@ -52,6 +54,8 @@ const additionOf = async (name: string | undefined, flags: Flags<"init">, projec
   if (flags.recipe !== undefined) return copyOfRecipe(flags.recipe, name, project);
   if (flags.app) return appTestOf(name ?? "races", extension, project);
   if (flags.ci) return workflowOf(name ?? "strategos", project);
+  if (flags.consensus)
+    return consensusStarterOf(flags.python ? "python" : "consensus", name, extension, project);
   const kind = flags.postgres ? "postgres" : flags.sim ? "sim" : "model";
   return starterOf(kind, name, extension, project);
 };

@@ -6,7 +6,7 @@ const init = {
   description: "add a starter model or world, an adapter or a CI workflow to the current project",
   operands: {
     "[NAME]":
-      "the name of the files, in kebab-case (default: lock, shop, tickets, races, the model's, or strategos)",
+      "the name of the files, in kebab-case (default: lock, shop, tickets, raft, races, the model's, or strategos)",
   },
   options: {
     recipe: textOption(
@@ -21,6 +21,11 @@ const init = {
       "--postgres",
       "write an HTTP service on PostgreSQL with a race, and a test that finds it",
     ),
+    consensus: flag(
+      "--consensus",
+      "write a test for your Raft, Paxos or PBFT, around a stand-in to replace",
+    ),
+    python: flag("--python", "with --consensus: write the stand-in and its adapter in Python"),
     app: flag("--app", "write a test that looks for races in this project's own HTTP service"),
     adapter: textOption(
       "--adapter <MODEL>",
@@ -36,6 +41,7 @@ const init = {
     "init --recipe saga",
     "init --sim",
     "init --postgres",
+    "init --consensus",
     "init --app",
     "init --adapter models/lock.ts",
     "init --ci",

@@ -16,9 +16,14 @@ interface Starter {
    * `init` adds. Null if the starter runs only under Vitest.
    */
   readonly command: "check" | "simulate" | null;
+  /** What follows the file on that command line. */
+  readonly flags?: string;
   /** The npm packages that the starter's example service imports. */
   readonly packages?: readonly string[];
-  /** The paths of the starter's templates in `checks/templates`, without the extension. */
+  /**
+   * The paths of the starter's templates in `checks/templates`, without the extension `.ts`. Those
+   * in the folder `python` are written to `sim`.
+   */
   readonly files: readonly string[];
   readonly toJavaScript: (text: string) => string;
   /** Builds the advice that `init` prints last, given the paths of the files that it wrote. */
@@ -41,7 +46,7 @@ const MODEL_STARTER: Starter = {
 const TYPE_SYNTAX = [
   /^import type .*\n/gm,
   /^export interface [^]*?^\}\n\n/gm,
-  /: (?:Database|string|Promise<boolean>)/g,
+  /: (?:Database|Message|Options|State|number|string(?: \| null)?|Promise<boolean>)/g,
   /<typeof import\(.*?\)>/g,
 ];
 
@@ -69,7 +74,39 @@ const POSTGRES_STARTER: Starter = {
   ],
 };
 
-const STARTERS = { model: MODEL_STARTER, sim: WORLD_STARTER, postgres: POSTGRES_STARTER };
+const standInAdvice = (standIn: string): string =>
+  `Both pass: ${standIn} is a small Raft that stands in for yours. A comment in it says how to cause a violation.`;
+
+const CONSENSUS_STARTER: Starter = {
+  name: "raft",
+  command: "simulate",
+  flags: " --runs 300",
+  files: ["sim/raft.world", "sim/raft", "test/raft.test"],
+  toJavaScript: withoutTypes,
+  advice: ([world, standIn]) => [
+    standInAdvice(standIn!),
+    `Then connect your implementation by the three numbered steps in ${world}, and delete the stand-in. ` +
+      "The guide is node_modules/strategos/docs/TESTING-CONSENSUS.md.",
+  ],
+};
+
+const PYTHON_STARTER: Starter = {
+  ...CONSENSUS_STARTER,
+  files: ["python/raft.world", "python/raft_node.py", "python/stepped.py", "test/raft.test"],
+  advice: ([, standIn, adapter]) => [
+    standInAdvice(standIn!),
+    `Then replace its class by one that calls your implementation. ${adapter} needs no change. ` +
+      "The guide is node_modules/strategos/docs/STEPPED-PROGRAMS.md.",
+  ],
+};
+
+const STARTERS = {
+  model: MODEL_STARTER,
+  sim: WORLD_STARTER,
+  postgres: POSTGRES_STARTER,
+  consensus: CONSENSUS_STARTER,
+  python: PYTHON_STARTER,
+};
 
 export const starterOf = (
   kind: keyof typeof STARTERS,
@@ -78,7 +115,7 @@ export const starterOf = (
   { folder }: Project,
 ): ProjectAddition => {
   const starter = STARTERS[kind];
-  const { command, packages = [] } = starter;
+  const { command, flags = "", packages = [] } = starter;
   const files = instantiateTemplates(starter, name ?? starter.name, extension);
   const paths = files.map(({ file }) => file);
   const path = withSlashes(join(folder, paths[0]!));
@@ -88,13 +125,18 @@ export const starterOf = (
 
   return {
     files,
-    ...(command && { script: { name: command, line: `strategos ${command} ${quoted(path)}` } }),
+    ...(command && {
+      script: { name: command, line: `strategos ${command} ${quoted(path)}${flags}` },
+    }),
     dependencies: packages,
     devDependencies: ["strategos", "vitest", ...types],
-    next: [...(command ? [`npx strategos ${command} ${paths[0]}`] : []), "npx vitest run"],
+    next: [...(command ? [`npx strategos ${command} ${paths[0]}${flags}`] : []), "npx vitest run"],
     advice: starter.advice(paths),
   };
 };
+
+const readTemplate = (path: string): string =>
+  readFileSync(join(packageRoot, "checks/templates", path), "utf8");
 
 const instantiateTemplates = (
   starter: Starter,
@@ -102,10 +144,14 @@ const instantiateTemplates = (
   extension: ModuleExtension,
 ): readonly NewFile[] =>
   starter.files.map((path) => {
+    const target = path.replace(/^python/, "sim").replace(starter.name, name);
+    if (path.endsWith(".py")) return { file: target, text: readTemplate(path) };
+
     const imports = new RegExp(`/${starter.name}((?:\\.world)?)\\.js"`, "g");
-    const text = readFileSync(join(packageRoot, "checks/templates", `${path}.ts`), "utf8")
+    const text = readTemplate(`${path}.ts`)
+      .replace(`"${starter.name}_node.py"`, `"${name}_node.py"`)
       .replaceAll(imports, `/${name}$1.${extension.replace("t", "j")}"`)
       .replace(`"${starter.name}"`, `"${name}"`);
-    const file = `${path.replace(starter.name, name)}.${extension}`;
+    const file = `${target}.${extension}`;
     return { file, text: extension.endsWith("js") ? starter.toJavaScript(text) : text };
   });

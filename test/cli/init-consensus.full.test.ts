@@ -1,0 +1,66 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { Project } from "../docs/project.ts";
+import { strategosHere } from "./strategos.ts";
+
+const init = (project: Project, flags: string) =>
+  strategosHere(["init", ...flags.split(" ")], { cwd: project.folder });
+
+const edit = (project: Project, file: string, from: string | RegExp, to: string): void =>
+  project.write(file, project.read(file).replace(from, to));
+
+it("the TypeScript starter compiles, and passes under Vitest", async () => {
+  const project = new Project();
+  const compilerOptions = { module: "nodenext", strict: true, noEmit: true, skipLibCheck: true };
+  project.write("tsconfig.json", JSON.stringify({ compilerOptions }));
+  await init(project, "--consensus");
+  edit(project, "test/raft.test.ts", "300", "60");
+
+  const [compiled, tested] = await project.run(["npx tsc -p .", "npx vitest run"]);
+  expect(compiled).toEqual({ text: "", status: 0 });
+  expect(tested!.text).toMatch(/Tests +1 passed \(1\)/);
+});
+
+it("without Vitest, Node runs the test, which finds the bug that a comment suggests", async () => {
+  const project = new Project();
+  rmSync(join(project.folder, "node_modules/vitest"));
+  project.write("package.json", '{ "devDependencies": { "jest": "*" } }');
+  const command = "node --test test/log.node.mjs";
+  expect((await init(project, "--consensus log")).out).toContain(`\n  ${command}\n`);
+  edit(project, "sim/log.mjs", /delete the next line.*\n.*/, "");
+
+  const [tested] = await project.run([command]);
+  expect(tested).toEqual({ text: expect.stringMatching(/at index \d/), status: 1 });
+});
+
+it("the Python starter passes in workers, and an exception in it replays", async () => {
+  const project = new Project();
+  await init(project, "--consensus --python log");
+  const simulate = async (flags: string) =>
+    JSON.parse(
+      (await project.run([`npx strategos simulate sim/log.world.js --json ${flags}`]))[0]!.text,
+    );
+  expect(await simulate("--runs 100 --jobs 2")).toMatchObject({ verdict: "nothing-found" });
+
+  edit(
+    project,
+    "sim/log_node.py",
+    "    node.restore(self.snapshot)",
+    "    {}[print('no JSON') or node]",
+  );
+  const { reason, schedule } = await simulate("--jobs 1");
+  expect(reason).toMatch(/^n\d throws KeyError: <stepped.Node object> \(log_node.py:\d+\)$/);
+  expect(await simulate(`--replay '${schedule.token}'`)).toMatchObject({ reason });
+});
+
+it.for([
+  ["--python", "--python needs --consensus"],
+  ["--consensus --postgres", "--consensus and --postgres are mutually exclusive"],
+  ["--consensus --app", "--app and --consensus are mutually exclusive"],
+] as const)("init %s is refused", async ([flags, message]) => {
+  expect(await init(new Project(), flags)).toMatchObject({
+    status: 2,
+    err: expect.stringContaining(message),
+  });
+});
