@@ -31,7 +31,6 @@ describe("the page of a world", () => {
     expect(await page.locator("h2 + ol").textContent()).toContain(report.schedule!.token);
     expect(await violationsIn(page)).toEqual([]);
 
-    await page.screenshot({ path: "out/shot.png" });
     await page.getByText("With the routine steps").click();
     expect(await page.locator("details .interleaving").textContent()).toContain("from n1");
   });

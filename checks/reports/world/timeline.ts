@@ -33,22 +33,25 @@ export const hasTimeline = ({ steps, cluster }: WorldTrace): boolean =>
   cluster !== undefined || steps.some(({ marks }) => marks !== undefined);
 
 export const timelineRowsOf = (trace: WorldTrace): readonly TimelineRow[] => {
+  const timeOf = ({ at }: Draft): string => timeText(trace.steps[at]!);
+
   const drafts: Draft[] = [];
-  for (const draft of eventsOf(trace))
-    if (tryJoin(drafts.at(-1), draft)) drafts.at(-1)!.at = draft.at;
+  for (const draft of eventsOf(trace)) {
+    const last = drafts.at(-1);
+    if (last && tryJoin(last, draft, timeOf(last) === timeOf(draft))) last.at = draft.at;
     else drafts.push(draft);
+  }
 
   let excess = drafts.length - MAX_ROWS;
   const rows: Draft[] = [];
   for (const draft of drafts) {
-    const time = timeText(trace.steps[draft.at]!);
-    if (excess > 0 && trySqueeze(rows.at(-1), draft, time)) excess--;
+    if (excess > 0 && trySqueeze(rows.at(-1), draft, timeOf(draft))) excess--;
     else rows.push(draft);
   }
 
   return rows.map((row) => ({
     step: row.at + 1,
-    time: timeText(trace.steps[row.at]!),
+    time: timeOf(row),
     kind: row.kind,
     text: rowText(row),
   }));
@@ -136,12 +139,13 @@ const lastCausesOf = ({ steps, cluster, why }: WorldTrace): ReadonlySet<number> 
 };
 
 /** Adds an event to the previous row if they belong together, and returns whether so. */
-const tryJoin = (row: Draft | undefined, event: Draft): boolean => {
-  if (row?.kind === "deviation" && event.kind === "deviation") {
+const tryJoin = (row: Draft, event: Draft, isSimultaneous: boolean): boolean => {
+  if (row.kind !== "phase" && event.kind === row.kind) {
+    if (row.kind === "step" || (row.kind !== "deviation" && !isSimultaneous)) return false;
     row.texts.push(...event.texts);
     return true;
   }
-  if (row?.kind !== "phase" || event.kind !== "phase") return false;
+  if (row.kind !== "phase" || event.kind !== "phase") return false;
 
   const previous = row.marks.at(-1)!.kind;
   const next = event.marks[0]!.kind;

@@ -161,7 +161,7 @@ export class WorldSearcher {
     trial?: RaceTrial,
   ): Promise<{ readonly searcher: WorldSearcher; readonly baseline: RunResult }> {
     const { subject: calibrated, first } = await calibrate(world, settings, stopped, trial);
-    const subject: Subject = { ...calibrated, ...(settings.failures > 1 && { goesPast: "all" }) };
+    let subject: Subject = { ...calibrated, ...(settings.failures > 1 && { goesPast: "all" }) };
     if (first.run.problem !== null)
       return { searcher: new WorldSearcher(subject, first), baseline: first };
 
@@ -169,6 +169,8 @@ export class WorldSearcher {
     const isWhole = first.property === null || settings.failures === 1;
     const traced =
       settings.seed === 1 && isWhole ? first : await rerun(subject, schedule, "traced");
+    // The first run ended at its failure, and so may lack some kinds of marks.
+    if (!isWhole) subject = { ...subject, menus: withMarks(subject.menus, traced.run) };
     const explored = await explore(subject, [], Math.max(1, settings.deviations ?? 1));
     const baseline = explored.result;
     const searcher = new WorldSearcher(subject, baseline, explored);
