@@ -7,7 +7,7 @@
 import type { Bug, Context, Model, Scenario, Setting } from "../../models/language/protocol.ts";
 import { storesOf } from "../../models/language/store-names.ts";
 import { type DefectLocation, rewordUsageError, UsageError } from "../base/errors.ts";
-import { inheritFile, inheritFile } from "../base/host/host.ts";
+import { inheritFile } from "../base/host/host.ts";
 import { withoutUndefined } from "../base/values.ts";
 import { CRASH_KEYS, faultKeys } from "../results/faults.ts";
 import { REDUCTIONS, type Reduction } from "../results/constants.ts";
