@@ -2,9 +2,15 @@
 import { Schema as S } from "@effect/schema";
 import { expect, it } from "vitest";
 import { Random } from "../../checks/base/random.ts";
+import { Feed } from "../../checks/validate/lines/feed.ts";
+import { setupOf } from "../../checks/validate/lines/setup.ts";
+import { LogInvariants } from "../../checks/validate/search/invariants.ts";
+import { Moves } from "../../checks/validate/search/moves.ts";
+import { ReachableLines } from "../../checks/validate/search/reachable-lines.ts";
+import { LogSearch } from "../../checks/validate/search/search.ts";
 import { become, int, type Model, vocabulary } from "../../models/language/protocol.ts";
 import { runs } from "../support/tiers.ts";
-import { validateNodes } from "./logs.ts";
+import { sourceOf, validateNodes } from "./logs.ts";
 
 const IDS = ["node1", "node2", "node3"];
 const [MESSAGES, TIMERS] = [
@@ -280,3 +286,49 @@ it.each([
   },
   3_600_000,
 );
+
+/** Computes the reachable lines at once. `validate` does so only for logs too long to compare. */
+const analyse = async (protocol: Protocol, logs: readonly (readonly object[])[]) => {
+  const options = { unlogged: protocol.unlogged, maxUnlogged: MAX_UNLOGGED };
+  const setup = setupOf(modelOf(protocol), "only", options, false);
+  const lines = IDS.flatMap((node, at) => logs[at]!.map((line) => ({ node, ...line })));
+  const feed = new Feed(setup, [sourceOf("all", lines)], false);
+  await feed.read(() => 0, []);
+  feed.markEnds();
+
+  const limits = { maxCalls: 2_000, onSettled: () => {} };
+  const search = new LogSearch(setup, feed.logs, new LogInvariants(setup, undefined), limits);
+  const reachable = new ReachableLines(
+    search.parts,
+    new Moves(search.parts, () => {}).starts.flat(),
+  );
+  reachable.advance(Infinity);
+  return { search, reachable };
+};
+
+it("refutes no line that some interleaving explains", async () => {
+  const seeds = runs({ usual: 300, nightly: 20_000 });
+  let refuted = 0;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const random = new Random(seed);
+    const draw: Draw = (count) => random.below(count);
+    const protocol = protocolOf(draw);
+    const logs = logsOf(protocol, draw, seed % 2 === 0);
+    const changes = draw(3);
+    for (let count = 0; count < changes; count++) alter(logs, draw);
+
+    const { search, reachable } = await analyse(
+      protocol,
+      logs.map((lines) => reworded(lines, draw)),
+    );
+    const isRefuted = search.parts.logs.some(
+      (log, node) => log.length > 0 && reachable.refutes(node, log.at(log.length - 1)!),
+    );
+    if (!isRefuted) continue;
+    refuted++;
+    while (search.outcome === null) search.advance();
+    expect(search.outcome, `seed ${seed}`).not.toBe("explained");
+    expect(changes === 0 || isExplained(protocol, logs, false), `seed ${seed}`).not.toBe(true);
+  }
+  expect(refuted).toBeGreaterThan(seeds / 20);
+}, 3_600_000);

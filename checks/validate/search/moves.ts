@@ -43,6 +43,8 @@ export class Moves {
    * is then incomplete.
    */
   isPartial = false;
+  /** Whether it is known that only one message can fit each receive, whatever its line omits. */
+  areReceivesIdentified = false;
   readonly #parts: SearchParts;
   readonly #onUndo: (from: RunPoint, move: LogMove) => void;
   readonly #outcomes;
@@ -257,6 +259,7 @@ export class Moves {
   }
 
   #identifiesInputs(node: number, { steps }: Line): boolean {
+    if (this.areReceivesIdentified) return true;
     for (const step of steps)
       if (isReceive(step) && !this.#parts.network.identifies(node, step)) return false;
     return !receivesUnlogged(this.#parts.setup, node);

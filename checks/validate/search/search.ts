@@ -9,8 +9,9 @@
  *
  * The current run is always a run of the model that explains a prefix of each node's log. Only the
  * latest moves, the window, can be revised; older moves are final, which bounds memory. So a log is
- * rejected only if every alternative was tried, or if a node's own log refutes the line
- * (`possible-states.ts`). Otherwise the outcome is `undecided`.
+ * rejected only if every alternative was tried, or if the line is refuted: by its node's own log
+ * (`possible-states.ts`), or by that log and all that the others can send (`reachable-lines.ts`).
+ * Otherwise the outcome is `undecided`.
  */
 import { firstIndex } from "../../base/collections.ts";
 import { Interrupted, InvalidModel, UsageError } from "../../base/errors.ts";
@@ -23,6 +24,7 @@ import { type MoveIterator, Moves } from "./moves.ts";
 import { SentMessages } from "./network.ts";
 import { sortByLikelyCause, type Obstacle, obstaclesOf } from "./obstacles.ts";
 import { PossibleStates } from "./possible-states.ts";
+import { ReachableLines } from "./reachable-lines.ts";
 import { type LogMove, type RunPoint, ExplainingRun, type SearchParts } from "./run.ts";
 import { LineStepper } from "./stepper.ts";
 import { VisitedLogStates } from "./visited-states.ts";
@@ -41,6 +43,11 @@ const DEVIATION_COST = 16;
  * line is impossible by its node's log alone. If so, further backtracking is useless.
  */
 const CALLS_BEFORE_REFUTING = 5_000;
+/**
+ * While the search is stuck, `ReachableLines` may make this many rule calls for each of the
+ * search's. Its calls are cheaper, since it checks no invariants.
+ */
+const ANALYSIS_SHARE = 4;
 
 /**
  * How the search ended. `undecided` means that no run was found, but that some choices were never
@@ -120,6 +127,12 @@ export class LogSearch {
   #deviations = 0;
   #failure: Failure | null = null;
   #mustBacktrack = false;
+  /** Null until the search is stuck, and again once the first lines have left the window. */
+  #reachable: ReachableLines | null = null;
+  /** The number of lines that had been read when `#analyseReachability` last looked. */
+  #linesRead = 0;
+  /** Whether the search has had to try the moves of several nodes at one point. */
+  #hasInterleaved = false;
 
   constructor(
     setup: LogSetup,
@@ -144,7 +157,8 @@ export class LogSearch {
    */
   advance(): void {
     const { stepper } = this.parts;
-    const end = stepper.calls + SLICE_CALLS;
+    const start = stepper.calls;
+    const end = start + SLICE_CALLS;
     this.needed = [];
 
     // Patch the clock and `Math.random`, to detect impure rules, once for the whole loop. Doing so
@@ -155,8 +169,9 @@ export class LogSearch {
         stepper.maxCalls = this.#callsAtBest + this.#options.maxCalls;
         if (this.#mustBacktrack) this.#backtrack();
         else this.#proceed();
-        if (this.outcome !== null || this.needed.length > 0) break;
+        if (this.outcome !== null || this.needed.length > 0) return;
       }
+      if (this.#isStuck()) this.#analyseReachability(ANALYSIS_SHARE * (stepper.calls - start));
     } catch (error) {
       if (!(error instanceof Interrupted)) throw error;
       this.outcome = "over-budget";
@@ -264,6 +279,7 @@ export class LogSearch {
       if (this.needed.length > 0) return;
     }
 
+    this.#hasInterleaved ||= first !== null;
     if (this.#pruneIfVisited()) return;
     if (first !== null || this.parts.setup.bounds.unlogged.length > 0)
       this.#addAlternative(run.tip, choices);
@@ -344,9 +360,57 @@ export class LogSearch {
       this.#failure = { point: this.parts.run.tip, rank, node, isExamined: false };
   }
 
-  #backtrack(): void {
+  #isStuck(): boolean {
+    return this.parts.stepper.calls > this.#callsAtBest + CALLS_BEFORE_REFUTING;
+  }
+
+  /**
+   * Continues to compute which lines any run can reach. The result may refute the failing line. Or
+   * it may show that the receives are unambiguous, so that no interleavings need be tried.
+   */
+  #analyseReachability(calls: number): void {
+    const { run, logs, setup } = this.parts;
+    if (!this.#hasInterleaved || this.#failure === null || run.points[0]!.depth > 0) return;
+
+    // An unread line may send anything, so first read as far as the window reaches.
+    const linesRead = logs.reduce((sum, { length }) => sum + length, 0);
+    if (linesRead > this.#linesRead) {
+      this.#linesRead = linesRead;
+      this.#reachable = null;
+      if (linesRead < 2 * setup.bounds.window)
+        this.needed = [...logs.keys()].filter((node) => !logs[node]!.isEnded);
+      return;
+    }
+
+    const reachable = (this.#reachable ??= new ReachableLines(
+      this.parts,
+      this.#moves.starts.flat(),
+    ));
+    if (reachable.isDone || !reachable.advance(calls)) return;
+    this.#failure.isExamined = false;
+
+    // Equal messages on different connections are different choices, and unlogged steps still
+    // interleave.
+    const hasOtherChoices = setup.instance.ends.flat().length + setup.bounds.unlogged.length > 0;
+    if (!hasOtherChoices && reachable.identifiesReceives()) this.#restartWithoutInterleavings();
+  }
+
+  #restartWithoutInterleavings(): void {
     const { run, stepper } = this.parts;
-    const isSlow = stepper.calls > this.#callsAtBest + CALLS_BEFORE_REFUTING;
+    run.goTo(run.points[0]!);
+    this.#moves.areReceivesIdentified = true;
+    this.#moves.isPartial = false;
+    this.#alternatives = [];
+    this.#visited = new VisitedLogStates();
+    this.#failure = null;
+    this.#bestPosition = 0;
+    this.#callsAtBest = stepper.calls;
+    this.#deviations = 0;
+    this.#mustBacktrack = false;
+  }
+
+  #backtrack(): void {
+    const { run } = this.parts;
     const isComplete = this.#possible === null && !this.#moves.isPartial;
     const isExhausted = this.#alternatives.length === 0;
     if (isExhausted && this.#failure === null)
@@ -354,7 +418,7 @@ export class LogSearch {
         rule: "initially",
       });
 
-    if ((isExhausted && isComplete) || ((isSlow || isExhausted) && this.#tryRefute()))
+    if ((isExhausted && isComplete) || ((this.#isStuck() || isExhausted) && this.#tryRefute()))
       this.outcome = "not-explained";
     else if (isExhausted) this.outcome = "undecided";
     if (this.outcome !== null) return;
@@ -372,9 +436,9 @@ export class LogSearch {
 
   /**
    * Tries to prove that backtracking is useless. It looks at the failed run that the report would
-   * show (`#failure`), and at each log line at which that run got stuck. If the same node's earlier
-   * lines already make such a line impossible, it blames that node and returns true. Each failure
-   * is tested once. As a side effect, the run moves to the point of the failure.
+   * show (`#failure`), and at each log line at which that run got stuck. If such a line is
+   * impossible in every run, it blames that node and returns true. Each failure is tested once. As
+   * a side effect, the run moves to the point of the failure.
    */
   #tryRefute(): boolean {
     const { logs, run } = this.parts;
@@ -382,7 +446,10 @@ export class LogSearch {
     this.#failure.isExamined = true;
 
     const possible = this.#possible ?? this.#statesAtRoot();
-    const refuted = this.goToFailure().find(({ node: { index }, line }) => {
+    const refuted = this.goToFailure().find(({ node: { index }, line, awaited }, rank) => {
+      // A node that waits for a message may merely suffer from another node's wrong line.
+      const mayBeCause = awaited === null || rank === 0;
+      if (mayBeCause && this.#reachable?.refutes(index, line)) return true;
       const { cursor } = run.atRoot[index]!;
       return possible[index]!.countPossibleLines(logs[index]!, cursor, line.index + 1) < Infinity;
     });
@@ -410,6 +477,7 @@ export class LogSearch {
     const kept = this.#alternatives.filter(({ point }) => run.reaches(point));
     if (kept.length < this.#alternatives.length) this.#possible = states;
     this.#alternatives = kept;
+    this.#reachable = null;
     this.#visited = new VisitedLogStates();
     if (this.#failure !== null && !run.reaches(this.#failure.point)) this.#failure = null;
 
