@@ -91,9 +91,7 @@ const guardFiles = (patches: Patches): void => {
 const REAL_SOCKET = realUse("a real socket", "net");
 const REAL_SERVER = realUse("a real server", "net");
 const REAL_LOOKUP = realUse("a real DNS query", "dns");
-const UDP = unsupportedFeature(
-  "UDP is not simulated, and a real socket would escape from the simulation",
-);
+const UDP = realUse("a real UDP socket", "dgram");
 const OPENED_OUTSIDE =
   "this real socket was opened outside of the world: connect inside a host, with a module " +
   "from host.import, or put a stand-in for its client behind host.remote";

@@ -15,6 +15,7 @@ import { cached, getOrCreate } from "../../base/collections.ts";
 import { fsModule, fsPromises } from "../disk/fs-module.ts";
 import { within } from "../kernel/context.ts";
 import type { Incarnation } from "../kernel/interfaces.ts";
+import { dgramModule } from "../net/dgram-module.ts";
 import { dnsModule, dnsPromisesModule } from "../net/dns-module.ts";
 import { httpModule, httpsModule } from "../net/http-module.ts";
 import { http2Module } from "../net/http2/module.ts";
@@ -43,7 +44,7 @@ const PURE = words(`
 /** The built-in modules that a host may import, but whose functions end the search when called. */
 const REFUSED = words(`
   _http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _tls_common
-  _tls_wrap child_process dgram
+  _tls_wrap child_process
 `);
 
 /**
@@ -108,6 +109,7 @@ const FACADES: Readonly<Record<string, CreateFacade>> = {
   http: httpModule,
   https: httpsModule,
   http2: http2Module,
+  dgram: dgramModule,
   dns: dnsModule,
   "dns/promises": dnsPromisesModule,
 };

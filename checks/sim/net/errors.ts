@@ -3,7 +3,11 @@
 /** The errno and text of each error. They are fixed here, since they differ between platforms. */
 const LINUX_ERRORS = {
   ENOENT: [-2, "no such file or directory"],
+  EBADF: [-9, "bad file descriptor"],
+  EACCES: [-13, "permission denied"],
+  EINVAL: [-22, "invalid argument"],
   EPIPE: [-32, "broken pipe"],
+  EMSGSIZE: [-90, "message too long"],
   EADDRINUSE: [-98, "address already in use"],
   EADDRNOTAVAIL: [-99, "address not available"],
   ECONNRESET: [-104, "connection reset by peer"],
@@ -51,6 +55,12 @@ export const listenError = (code: NetErrorCode, localAddress: Address): Error =>
     code,
     fields,
   );
+};
+
+export const datagramError = (syscall: string, code: NetErrorCode, at?: Address): Error => {
+  if (at === undefined) return systemError(`${syscall} ${code}`, syscall, code);
+  const fields = { address: at.address, ...(at.port > 0 && { port: at.port }) };
+  return systemError(`${syscall} ${code} ${formatAddress(at)}`, syscall, code, fields);
 };
 
 export const hostNotFoundError = (hostname: string): Error =>

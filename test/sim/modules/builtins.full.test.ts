@@ -46,12 +46,15 @@ test("what is not simulated can be extended, wrapped and inspected", async () =>
 
 test.for([
   [`require("child_process").execSync("true")`, "node:child_process.execSync"],
-  [`new (class extends require("dgram").Socket {})()`, "node:dgram.Socket"],
+  [
+    `new (class extends require("child_process").ChildProcess {})()`,
+    "node:child_process.ChildProcess",
+  ],
   [
     `require("tls").connect({ socket: new (require("stream").Duplex)() })`,
     "TLS over a stream that is no socket",
   ],
-  [`require("dgram").createSocket("udp4")`, "node:dgram.createSocket"],
+  [`require("dgram").createSocket("udp4").bind({ fd: 3 })`, "binding to a file descriptor"],
   [`new (require("worker_threads").Worker)("", { eval: true })`, "node:worker_threads.Worker"],
   [`require("vm").runInNewContext("Date.now()")`, "node:vm.runInNewContext"],
   [`new (require("node:sqlite").DatabaseSync)(":memory:")`, "node:sqlite.DatabaseSync"],
