@@ -11,6 +11,7 @@ export {
   type StartAsyncNode,
 } from "./conform/async/async-adapter.ts";
 export { explainedBy, type ExplainedByOptions } from "./validate/explained-by.ts";
+export { logRaft, type RaftState } from "./validate/raft/log-raft.ts";
 export {
   assertWorldHolds as assertHolds,
   assertWorldViolates as assertViolates,

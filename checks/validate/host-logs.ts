@@ -12,6 +12,8 @@ import type { CheckedLogs, PrintedLog } from "../sim/world/world.ts";
 import { LogParser } from "./input/log-parser.ts";
 import { validateOptions } from "./input/options.ts";
 import { hasOnlyLineKeys } from "./lines/writers.ts";
+import { raftSamplesOf } from "./raft/samples.ts";
+import { raftStateLogOf } from "./raft/state-log.ts";
 import { validateSources } from "./validate.ts";
 
 const VERDICTS = {
@@ -22,8 +24,12 @@ const VERDICTS = {
   "budget-exceeded": "unknown",
 } as const;
 
+const INFERRED_MESSAGES =
+  "the nodes sent the votes and acknowledgements that their logged states allow: the model sees no messages, commands or reads";
+
 /**
- * Checks whether a run of the model explains the output of the simulated hosts.
+ * Checks whether a run of the model explains the output of the simulated hosts: their steps, and
+ * their Raft states.
  * @throws UsageError for an invalid option, line or model.
  */
 export const validateHosts = async (
@@ -36,6 +42,36 @@ export const validateHosts = async (
   validateOptions(options);
 
   const sources = logs.map((log) => sourceOf(log, options.mapping?.steps === undefined, model));
+  const printed = await validateLogs(model, sources, options, (host, line) => ({
+    at: { host, line },
+    text: `line ${line} of ${host}'s log`,
+  }));
+  const samples = model.name === "raft-open" && printed.verdict !== "no" ? raftSamplesOf(logs) : [];
+  if (samples.length === 0) return printed;
+
+  const log = raftStateLogOf(samples);
+  const inferred = await validateLogs(
+    model,
+    [log.source],
+    { ...options, ...log.options },
+    (_, number) => {
+      const { sample, action } = log.origins[number - 1]!;
+      const { host, line } = sample;
+      return { at: { host, line }, text: `the step in which ${host} ${action}` };
+    },
+  );
+  if (printed.verdict !== "vacuous" && ["yes", "vacuous"].includes(inferred.verdict))
+    return printed;
+  return { ...inferred, assumptions: [INFERRED_MESSAGES] };
+};
+
+/** @param locate finds the printed line that a line of a source stands for, and names it. */
+const validateLogs = async (
+  model: Model,
+  sources: readonly LogSource[],
+  options: ValidateOptions,
+  locate: (source: string, line: number) => { at: CheckedLogs["at"]; text: string },
+): Promise<CheckedLogs> => {
   let caveats: readonly string[] = [];
   const report = await validateSources(model, sources, options, (texts) => {
     caveats = texts;
@@ -44,7 +80,8 @@ export const validateHosts = async (
   if (verdict === "invalid-model")
     throw new UsageError(`the model ${model.name} is invalid: ${problem!.message}`);
 
-  const place = rejection ?? violation?.at;
+  const failed = rejection ?? violation?.at;
+  const place = failed && locate(failed.file, failed.line);
   // Point to the rejected log line, unless the reason is `undone`: a node sent a message, and then
   // a restart lost the step that sent it. The rejected line is then merely where the message
   // arrives, perhaps long after the cause.
@@ -53,9 +90,9 @@ export const validateHosts = async (
     verdict: VERDICTS[verdict],
     lines: lines.explained,
     rules: rules.map(({ name, logged, unlogged }) => ({ rule: name, times: logged + unlogged })),
-    reason: reasonOf(report),
+    reason: reasonOf(report, place?.text ?? "its start"),
     assumptions: caveats,
-    at: isLocal ? { host: place.file, line: place.line } : null,
+    at: isLocal ? place.at : null,
   };
 };
 
@@ -94,9 +131,7 @@ const isStep = (line: Readonly<Record<string, unknown>>, { rules }: Model): bool
   ["on", "steps", "sends", "synced"].some((key) => line[key] !== undefined) ||
   isRecord(line["state"] ?? line["initial"]);
 
-const reasonOf = ({ model, rejection, violation }: ValidateReport): string | null => {
-  const place = rejection ?? violation?.at;
-  const line = place ? `line ${place.line} of ${place.file}'s log` : "its start";
+const reasonOf = ({ model, rejection, violation }: ValidateReport, line: string): string | null => {
   if (violation !== null) return `the run of ${model} violates ${violation.property} at ${line}`;
   if (rejection === null) return null;
   const reasons = rejection.reasons.map(({ rule, text }) =>

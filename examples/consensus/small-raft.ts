@@ -2,7 +2,13 @@
  * A small Raft (Ongaro and Ousterhout, 2014) with linearizable reads, but without snapshots or
  * membership changes. Each of eight classic bugs can be planted in it: look for `this.#has`.
  */
-import { consensus, type ConsensusNode, type ConsensusOptions, type Replica } from "strategos/sim";
+import {
+  consensus,
+  type ConsensusNode,
+  type ConsensusOptions,
+  logRaft,
+  type Replica,
+} from "strategos/sim";
 
 /** The bugs, each with the number of nodes that it needs. */
 export const RAFT_BUGS = {
@@ -96,6 +102,11 @@ class Raft {
 
   status() {
     return { term: this.#term, isLeader: this.#role === "leader", votedFor: this.#votedFor };
+  }
+
+  state() {
+    const { index, term } = this.#last;
+    return { ...this.status(), lastIndex: index, lastTerm: term, commit: this.#commit };
   }
 
   propose(command: string | null): void {
@@ -294,6 +305,7 @@ class Raft {
 
 const start = (node: ConsensusNode, bug: RaftBug | undefined): Replica => {
   const raft = new Raft(node, bug);
+  logRaft(node, () => raft.state());
   return {
     receive: (from, message) => raft.receive(from, message),
     propose: (command) => raft.propose(command),

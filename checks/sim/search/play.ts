@@ -238,6 +238,7 @@ const playUnjudged = async (
 const monitorOf = (stage: Stage): Monitor => ({
   check: () => {
     stage.consensus?.observe();
+    stage.logs.logStates();
     if (!stage.properties.check()) return false;
     if (stage.consensus?.isOver) stage.properties.skipped.trySkip(LINEARIZABLE_READS);
     return !stage.isOver;

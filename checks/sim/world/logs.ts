@@ -3,6 +3,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { isUsageError } from "../../base/errors.ts";
 import type { LineStamp } from "../../results/log.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
+import { stateLoggersOf } from "./state-loggers.ts";
 import type { CheckedLogs, LogCheck, LoggedLine } from "./world.ts";
 
 interface HostLog {
@@ -65,6 +66,11 @@ export class HostLogs {
       this.#endLine(log);
       this.#add(log, { fault: "Crash" });
     });
+  }
+
+  /** Called after each step. */
+  logStates(): void {
+    if (this.property !== null) for (const log of stateLoggersOf(this.#run)) log();
   }
 
   /** Checks the logs of the finished run. Returns the name of the violated property, or null. */
