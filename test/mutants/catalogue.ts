@@ -17,6 +17,7 @@ import { LIVENESS } from "./of-liveness.ts";
 import { METHODS } from "./of-methods.ts";
 import { PROGRAMS } from "./of-programs.ts";
 import { PROOFS } from "./of-proofs.ts";
+import { LOGS } from "./of-logs.ts";
 import { RACES } from "./of-races.ts";
 import { REFINEMENT } from "./of-refinement.ts";
 import { REPORTS } from "./of-reports.ts";
@@ -47,6 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...APPLICATIONS,
   ...PROGRAMS,
   ...SAMPLING,
+  ...LOGS,
   ...RACES,
   ...COUNTEREXAMPLES,
   ...LIVENESS,
