@@ -3,14 +3,14 @@ import type { WorldBounds, WorldFaults } from "../../results/world-report.ts";
 import type { ContractSettings } from "./settings.ts";
 
 const LINK_FAULTS: Readonly<Record<ContractSettings["links"], WorldFaults>> = {
-  unreliable: { drop: 20, duplicate: 20 },
-  ordered: { drop: 20 },
+  unreliable: { drop: 50, duplicate: 400 },
+  ordered: { drop: 50 },
   reliable: {},
   tcp: { disconnect: 12 },
 };
 
 const crashesOf = ({ storage, nodes, twins }: ContractSettings): WorldFaults => {
-  if (storage !== "none") return { crash: 12 };
+  if (storage !== "none") return { crash: 20 };
   // A node that stays down counts against the same bound as a Byzantine node.
   return { crash: twins === 0 && nodes >= 3 ? 1 : 0, restart: 0 };
 };
@@ -18,7 +18,7 @@ const crashesOf = ({ storage, nodes, twins }: ContractSettings): WorldFaults => 
 export const defaultBoundsOf = (settings: ContractSettings): WorldBounds => {
   const timeouts = (count: number): number => Math.ceil(count * settings.electionTimeout);
   return {
-    faults: { ...crashesOf(settings), partition: 12, pause: 2, ...LINK_FAULTS[settings.links] },
+    faults: { ...crashesOf(settings), partition: 20, pause: 2, ...LINK_FAULTS[settings.links] },
     duration: timeouts(30),
     settle: timeouts(100),
     delays: [0.05, 0.5, 3].map(timeouts),

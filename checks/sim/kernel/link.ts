@@ -51,6 +51,8 @@ export const RACE = "race";
 export const messageDelay = ({ delays }: Run, value: string | null): number =>
   value === RACE ? Math.max(LATENCY, ...delays) : Number(value ?? LATENCY);
 
+type Medium = "net" | "lossy" | "copy" | "ipc";
+
 interface InFlight {
   readonly packet: Packet;
   readonly due: number;
@@ -169,7 +171,7 @@ export class Link implements DeliveryGate {
    * binds neither the option `delays` nor a replay token.
    */
   delayLimit: (() => number) | null = null;
-  readonly #isLossy: boolean;
+  readonly #medium: Medium;
   readonly #longest: number;
   readonly #network: Network;
   readonly #route: Route;
@@ -180,15 +182,16 @@ export class Link implements DeliveryGate {
   /**
    * Creates one direction of a connection.
    * @param medium `ipc` is for a channel between processes or threads, which neither partitions nor
-   * long network delays affect. `lossy` is like `net`, but a partition may lose its messages.
+   * long network delays affect. `lossy` is like `net`, but a partition may lose its messages. `copy`
+   * carries a duplicate, which the network may have made beyond any partition.
    */
-  constructor(from: Machine, to: Machine, medium: "net" | "lossy" | "ipc" = "net") {
+  constructor(from: Machine, to: Machine, medium: Medium = "net") {
     const { run } = from;
     const network = run.extension(networkOf);
     this.from = from;
     this.to = to;
     this.#network = network;
-    this.#isLossy = medium === "lossy";
+    this.#medium = medium;
     this.isLocal = medium === "ipc" || from === to;
     // The longest delay that the search may give a message. IPC between threads or processes gets
     // only a short jitter. TCP may get long delays, even within one machine.
@@ -281,7 +284,7 @@ export class Link implements DeliveryGate {
   }
 
   #findCut(): LinkCut | null {
-    if (this.isLocal) return null;
+    if (this.isLocal || this.#medium === "copy") return null;
     for (const cut of this.#network.cuts) if (cut(this.from, this.to)) return cut;
     return null;
   }
@@ -297,7 +300,7 @@ export class Link implements DeliveryGate {
     const cut = this.#findCut();
     if (cut !== null) {
       const chooseFate = () => this.from.run.chooseOutcome(BLOCKED_MESSAGES, ["lost", "held"]);
-      if (this.#isLossy && getOrCreate(fates, cut, chooseFate) === "lost") {
+      if (this.#medium === "lossy" && getOrCreate(fates, cut, chooseFate) === "lost") {
         this.#queue.shift();
         this.#scheduleNext();
       } else blocked.push(this);

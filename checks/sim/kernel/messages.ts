@@ -71,7 +71,7 @@ export const repeatMessage = ({ from, to, packet, origin }: SentMessage, delay: 
   run.noteDisturbance(delay);
   const copy = origin && { ...origin };
   run.log?.affect(copy);
-  new Link(from, to, "lossy").enqueue(packet, delay, copy);
+  new Link(from, to, "copy").enqueue(packet, delay, copy);
 };
 
 const openChannel = (run: Run, from: Machine, to: Machine, links: Links): Channel => {

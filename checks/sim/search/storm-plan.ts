@@ -17,18 +17,18 @@ import type { RunResult, Subject } from "./play.ts";
 
 /** For each kind of action, the fault whose budget it needs, and its weight in the draw. */
 const ACTIONS = {
-  isolate: ["partition", 2],
-  split: ["partition", 2],
+  isolate: ["partition", 1],
+  split: ["partition", 1],
   heal: ["partition", 1],
   oneWay: ["oneWay", 2],
   crash: ["crash", 3],
   crashOthers: ["crash", 2],
   crashInWrite: ["crash", 1],
-  echo: ["duplicate", 2],
-  duplicate: ["duplicate", 1],
+  echo: ["duplicate", 4],
+  duplicate: ["duplicate", 2],
   drop: ["drop", 1],
   delay: [null, 1],
-  slow: [null, 2],
+  slow: [null, 1],
   powerLoss: ["powerLoss", 3],
   pause: ["pause", 1],
   disconnect: ["disconnect", 1],
@@ -53,6 +53,8 @@ export interface StormAction {
 }
 
 export interface Episode {
+  /** The episodes of one track follow each other. The tracks run side by side. */
+  readonly track: number;
   /** A kind of mark. The host with the latest such mark is the episode's *actor*. */
   readonly mark: string;
   /** Whether a new mark of that kind ends the wait. */
@@ -102,7 +104,7 @@ export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): S
   if (marks.size === 0) marks.set(DERIVED_MARKS.reaction, 2).set(DERIVED_MARKS.initiative, 0.4);
   marks.set(DERIVED_MARKS.unusual, 0.15);
 
-  const patience = Math.min(menus.outages.at(-1) ?? Infinity, (run.now - run.setUpUntil) / 4);
+  const patience = Math.min(menus.outages.at(-1) ?? Infinity, (run.now - run.setUpUntil) / 7);
   return { hosts: stage.hosts.length, marks, actions, patience };
 };
 
@@ -113,31 +115,43 @@ const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: num
   range(count).map(() => [...weights.keys()][random.weighted([...weights.values()])]!);
 
 export const drawStormPlan = (random: Random, profile: StormProfile): StormPlan => {
-  const { hosts, patience } = profile;
-  const marks = drawSome(random, profile.marks, 2 + random.below(2));
-  const kinds = drawSome(random, profile.actions, 1 + random.below(3));
-  // Partitions keep leaders changing, which most bugs need besides their own kind of fault.
-  const cut = pickFrom(random, ["isolate", "split"] as const);
-  const cutRate = profile.actions.has(cut) ? pickFrom(random, [0.2, 0.5, 1, 1]) : 0;
-  const extraRate = pickFrom(random, [0, 0.3, 0.7]);
+  const { actions, hosts } = profile;
+  // The first track keeps leaders changing, which most bugs need besides their own kind of fault.
+  const cut = pickFrom(random, ["isolate", "split", "split"] as const);
+  const cuts = actions.has(cut) && random.next() < 0.9 ? [cut, cut, cut] : [];
+  const first = [...cuts, ...drawSome(random, actions, cuts.length > 0 ? random.below(2) : 2)];
+  const others = range(pickFrom(random, [0, 1, 1, 2, 2])).map(() => drawSome(random, actions, 1 + random.below(2)));
+  const episodes = [first, ...others].flatMap((kinds, track) => drawTrack(random, profile, track, kinds));
+
+  // Some faults are there from the start, as twins need that of a partition.
+  const opening = [...cuts.slice(0, 1), "slow" as const]
+    .filter(() => random.next() < 0.35)
+    .flatMap((kind) => drawActions(random, kind, hosts));
+  return [{ ...episodes[0]!, wait: 0, lag: 0, actions: opening }, ...episodes];
+};
+
+const drawTrack = (
+  random: Random,
+  { marks, hosts, patience }: StormProfile,
+  track: number,
+  kinds: readonly ActionKind[],
+): readonly Episode[] => {
+  const [rarest] = [...marks].reduce((best, next) => (next[1] > best[1] ? next : best));
+  const awaited = drawSome(random, marks, 1 + random.below(2));
+  if (track === 0) awaited.push(rarest, rarest);
   const timedRate = pickFrom(random, [0, 0, 0.2, 0.5]);
 
-  const drawEpisode = (): Episode => {
+  return range(MAX_EPISODES).map(() => {
     const awaitsMark = random.next() >= timedRate;
-    const chosen = new Set([random.next() < cutRate ? cut : pickFrom(random, kinds)]);
-    if (random.next() < extraRate) chosen.add(pickFrom(random, kinds));
     return {
-      mark: pickFrom(random, marks),
+      track,
+      mark: pickFrom(random, awaited),
       awaitsMark,
-      wait: awaitsMark ? patience : patience * random.next(),
+      wait: awaitsMark ? patience : patience * random.next() ** 2,
       lag: random.below(pickFrom(random, [0, 0, 0, 1, 3, 6]) * hosts),
-      actions: [...chosen].flatMap((kind) => drawActions(random, kind, hosts)),
+      actions: drawActions(random, pickFrom(random, kinds), hosts),
     };
-  };
-
-  const first = drawEpisode();
-  const opening = random.next() < 0.3 ? { ...first, wait: 0, lag: 0 } : first;
-  return [opening, ...range(MAX_EPISODES - 1).map(drawEpisode)];
+  });
 };
 
 const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly StormAction[] => {
@@ -150,8 +164,9 @@ const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly 
     return range(hosts - 1).map((other) => ({ ...action, kind: "crash", rank: other + 1 }));
   if (kind === "crashInWrite") return [{ ...action, kind, skip: upTo(2 * hosts) - 1 }];
   if (kind === "echo")
-    return [{ ...action, kind, skip: upTo(64) - 1, count: 1 + random.below(16) }];
-  if (kind === "drop" || kind === "duplicate" || kind === "delay")
+    return [{ ...action, kind, skip: random.below(2) * upTo(128), count: pickFrom(random, [4, 32, 96]) }];
+  if (kind === "duplicate") return [{ ...action, kind, count: 1 + random.below(6 * hosts) }];
+  if (kind === "drop" || kind === "delay")
     return [{ ...action, kind, skip: upTo(hosts) - 1, count: upTo(3 * hosts) }];
   return [{ ...action, kind }];
 };

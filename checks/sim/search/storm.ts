@@ -2,6 +2,7 @@
  * Runs the plan of a storm (`storm-plan.ts`). Its faults are ordinary choices within the budgets, so
  * the run's token replays without the plan.
  */
+import { groupedBy } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import { QUICK_RESTART } from "../../results/constants.ts";
 import {
@@ -17,7 +18,7 @@ import { BLOCKED_MESSAGES } from "../kernel/link.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { repeatableMessages } from "../kernel/messages.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
-import { DERIVED_MARKS, pickFrom, type StormAction, type StormPlan } from "./storm-plan.ts";
+import { DERIVED_MARKS, type Episode, pickFrom, type StormAction, type StormPlan } from "./storm-plan.ts";
 
 /** Runs a storm. The result's schedule keeps the episodes that the run has reached, for shrinking. */
 export const playStorm = async (
@@ -31,7 +32,7 @@ export const playStorm = async (
       (storm ??= new Storm(run(), plan, subject.menus.marks ?? [])).choose(point);
     return Object.assign(choose, { keepsOrders: true, aimsFaults: true });
   });
-  const schedule = { ...result.schedule, storm: plan.slice(0, storm?.reached ?? 0) };
+  const schedule = { ...result.schedule, storm: storm?.reached ?? [] };
   return { ...result, schedule };
 };
 
@@ -43,18 +44,23 @@ interface Trap {
   count: number;
 }
 
+interface Track {
+  /** The episodes that are yet to begin. The first has waited `since` that time. */
+  readonly episodes: Episode[];
+  since: number;
+  /** Set once that wait is over. */
+  due: { readonly step: number; readonly actor: Machine | undefined } | null;
+  /** All hosts, the track's latest actors first. */
+  hosts: readonly Machine[];
+}
+
 class Storm {
-  /** The number of episodes whose actions have begun. */
-  reached = 0;
+  /** The episodes whose actions have begun, in that order. */
+  readonly reached: Episode[] = [];
   readonly #run: Run;
-  readonly #plan: StormPlan;
-  /** All hosts, the latest actors first. */
-  #hosts: readonly Machine[] = [];
+  readonly #tracks: readonly Track[];
   /** For each kind of mark, the host that had the latest. */
   readonly #marked = new Map<string, Machine>();
-  #waitingSince: number;
-  /** Set once the wait of the current episode is over. */
-  #due: { readonly step: number; readonly actor: Machine | undefined } | null = null;
   /** The aimed faults that are yet to follow the current step. */
   readonly #aimed: string[] = [];
   #traps: Trap[] = [];
@@ -68,8 +74,12 @@ class Storm {
 
   constructor(run: Run, plan: StormPlan, usualMarks: readonly string[]) {
     this.#run = run;
-    this.#plan = plan;
-    this.#waitingSince = run.now;
+    this.#tracks = [...groupedBy(plan, ({ track }) => track).values()].map((episodes) => ({
+      episodes: [...episodes],
+      since: run.now,
+      due: null,
+      hosts: [],
+    })).toSorted((a, b) => a.episodes[0]!.track - b.episodes[0]!.track);
     marksOf(run).onMark = (kind, machine) => {
       this.#notice(kind, machine);
       if (!usualMarks.includes(kind)) this.#notice(DERIVED_MARKS.unusual, machine);
@@ -113,13 +123,15 @@ class Storm {
     if (actor.main === null) return;
 
     this.#marked.set(mark, actor);
-    const episode = this.#plan[this.reached];
-    if (episode?.awaitsMark === true && episode.mark === mark)
-      this.#due ??= { step: this.#run.steps + episode.lag, actor };
+    for (const track of this.#tracks) {
+      const episode = track.episodes[0];
+      if (episode?.awaitsMark === true && episode.mark === mark)
+        track.due ??= { step: this.#run.steps + episode.lag, actor };
+    }
   }
 
   #aim({ allows }: ChoicePoint): string | null {
-    this.#advance();
+    for (const track of this.#tracks) this.#advance(track);
     while (this.#aimed.length > 0) {
       const fault = this.#aimed.shift()!;
       if (allows(fault)) return fault;
@@ -127,31 +139,31 @@ class Storm {
     return null;
   }
 
-  /** Begins the actions of the current episode, if their moment has come. */
-  #advance(): void {
+  /** Begins the actions of a track's next episode, if their moment has come. */
+  #advance(track: Track): void {
     const { now, steps, machines } = this.#run;
-    const episode = this.#plan[this.reached];
+    const episode = track.episodes[0];
     if (episode === undefined) return;
 
-    if (now >= this.#waitingSince + episode.wait)
-      this.#due ??= { step: steps + episode.lag, actor: this.#marked.get(episode.mark) };
-    if (this.#due === null || steps < this.#due.step) return;
+    if (now >= track.since + episode.wait)
+      track.due ??= { step: steps + episode.lag, actor: this.#marked.get(episode.mark) };
+    if (track.due === null || steps < track.due.step) return;
 
-    const ranked = new Set([this.#due.actor ?? [], this.#hosts, [...machines.values()]].flat());
-    this.#hosts = [...ranked].filter(({ main }) => main !== null);
-    this.#due = null;
-    this.#waitingSince = now;
-    this.reached++;
-    for (const action of episode.actions) this.#begin(action);
+    const ranked = new Set([track.due.actor ?? [], track.hosts, [...machines.values()]].flat());
+    track.hosts = [...ranked].filter(({ main }) => main !== null);
+    track.due = null;
+    track.since = now;
+    this.reached.push(track.episodes.shift()!);
+    for (const action of episode.actions) this.#begin(action, track.hosts);
   }
 
-  #begin(action: StormAction): void {
+  #begin(action: StormAction, hosts: readonly Machine[]): void {
     const { kind, rank, seed, skip, count } = action;
-    const host = this.#hosts[rank % this.#hosts.length]!;
+    const host = hosts[rank % hosts.length]!;
     const random = new Random(seed);
     this.#outcomes = new Random(seed, 1);
 
-    const fault = this.#aimedFaultOf(action, host, random);
+    const fault = this.#aimedFaultOf(action, host, hosts, random);
     if (fault !== null) this.#aimed.push(fault);
     else {
       const trap = { faultAt: trapFor(kind, host, random), skip, count };
@@ -160,7 +172,7 @@ class Storm {
   }
 
   /** Returns an action as an aimed fault, which need not be possible now; null if it is a trap. */
-  #aimedFaultOf({ kind, skip, count }: StormAction, host: Machine, random: Random): string | null {
+  #aimedFaultOf({ kind, skip, count }: StormAction, host: Machine, hosts: readonly Machine[], random: Random): string | null {
     const { outages } = faultsOf(this.#run).menus;
     const outage = random.next() < 0.8 ? outages.at(-1) : pickFrom(random, outages);
 
@@ -176,20 +188,20 @@ class Storm {
       return `duplicate ${Math.max(1, end - start)} ${start + 1} ${host.name}`;
     }
     if (kind === "slow") {
-      const senders = (random.next() < 0.7 ? this.#hosts : [host]).map(({ name }) => name);
-      return `slow ${outage} ${pickFrom(random, this.#run.delays)} ${senders.toSorted().join("+")}`;
+      const senders = (random.next() < 0.7 ? hosts : [host]).map(({ name }) => name);
+      return `slow ${pickFrom(random, [1, 5]) * (outage ?? 0)} ${pickFrom(random, this.#run.delays)} ${senders.toSorted().join("+")}`;
     }
     if (kind !== "isolate" && kind !== "split" && kind !== "oneWay") return null;
 
     this.#holdsMessages = random.next() < 0.25;
-    const side = this.#drawSide(kind, host, random).join("+");
+    const side = this.#drawSide(kind, host, hosts, random).join("+");
     return kind === "oneWay"
       ? `oneWay ${outage} ${pickFrom(random, ["from", "to"])} ${side}`
       : `partition ${outage} ${side}`;
   }
 
   /** Draws the hosts to cut off: a side that the budget lists, or else up to half of the hosts. */
-  #drawSide(kind: "isolate" | "split" | "oneWay", { name }: Machine, random: Random) {
+  #drawSide(kind: "isolate" | "split" | "oneWay", { name }: Machine, hosts: readonly Machine[], random: Random) {
     const { budgets } = faultsOf(this.#run);
     const fault = kind === "oneWay" ? kind : "partition";
     const listed = budgets.sides(fault);
@@ -198,10 +210,10 @@ class Storm {
       return pickFrom(random, own.length > 0 ? own : listed);
     }
 
-    const others = this.#hosts
+    const others = hosts
       .map((host) => host.name)
       .filter((host) => budgets.covers(fault, host));
-    const half = this.#hosts.length >> 1;
+    const half = hosts.length >> 1;
     const isHalf = kind === "split" && random.next() < 0.8;
     const size = kind === "isolate" ? 1 : isHalf ? half : 1 + random.below(half);
     const side = others.splice(Math.max(0, others.indexOf(name)), 1);
@@ -215,7 +227,7 @@ class Storm {
 const MAX_TRAPS = 3;
 
 const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): Trap["faultAt"] => {
-  const variant = random.next();
+  const variant = random.next() ** (kind === "duplicate" ? 3 : 1);
   const pick = (values: readonly string[] = []) => values[Math.floor(variant * values.length)];
   const offered = ({ menu }: ChoicePoint, fault: string) =>
     pick(menu().find(([first]) => first!.startsWith(fault)));
