@@ -3,7 +3,7 @@ import type { WorldBounds, WorldFaults } from "../../results/world-report.ts";
 import type { ContractSettings } from "./settings.ts";
 
 const LINK_FAULTS: Readonly<Record<ContractSettings["links"], WorldFaults>> = {
-  unreliable: { drop: 50, duplicate: 400 },
+  unreliable: { drop: 50, duplicate: 800 },
   ordered: { drop: 50 },
   reliable: {},
   tcp: { disconnect: 12 },

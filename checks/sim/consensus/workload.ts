@@ -27,7 +27,10 @@ export interface RunningNode {
 }
 
 /** The probability of each request at each opportunity. */
-type Rates = Readonly<Record<"propose" | "read" | "compact" | "reconfigure", number>>;
+type Rates = Readonly<Record<"propose" | "batch" | "read" | "compact" | "reconfigure", number>>;
+
+/** A `batch` is this many commands at once, so that the logs of rival leaders differ in length. */
+const BATCH_SIZE = 5;
 
 /** Each run draws its own rates, since a busy log hides some bugs and an idle log hides others. */
 const drawRates = (random: Random): Rates => {
@@ -37,10 +40,11 @@ const drawRates = (random: Random): Rates => {
     read: pick(0.05, 0.3, 1),
     compact: pick(0.01, 0.1, 0.4),
     reconfigure: pick(0, 0.05, 0.3),
+    batch: pick(0, 0.15, 0.3),
   };
 };
 
-const RATES_AFTER_FAULTS: Rates = { propose: 0.5, read: 0.3, compact: 0, reconfigure: 0 };
+const RATES_AFTER_FAULTS: Rates = { propose: 0.5, batch: 0, read: 0.3, compact: 0, reconfigure: 0 };
 
 export const areFaultsOver = (run: Run): boolean => !run.choices.isOpen && run.now >= run.quietAt;
 
@@ -104,7 +108,8 @@ export class LogClients {
     const followerShare = clients === "leader" && isLeader === false ? 0 : 1 / nodes;
     const share = isLeader === true ? (isNewLeader ? 2 : 1) : followerShare;
 
-    if (isDue(share * rates.propose) && replica.propose) this.#proposeNew(running);
+    if (isDue(share * rates.propose) && replica.propose)
+      for (let left = isDue(rates.batch) ? BATCH_SIZE : 1; left > 0; left--) this.#proposeNew(running);
     for (const command of this.#relays.get(running)?.splice(0) ?? [])
       this.#propose(running, command);
     if (isDue(share * rates.read) && replica.read && !node.isByzantine) this.#read(running);

@@ -24,7 +24,7 @@ const ACTIONS = {
   crash: ["crash", 3],
   crashOthers: ["crash", 2],
   crashInWrite: ["crash", 1],
-  echo: ["duplicate", 4],
+  echo: ["duplicate", 6],
   duplicate: ["duplicate", 2],
   drop: ["drop", 1],
   delay: [null, 1],
@@ -137,11 +137,11 @@ const drawTrack = (
   kinds: readonly ActionKind[],
 ): readonly Episode[] => {
   const [rarest] = [...marks].reduce((best, next) => (next[1] > best[1] ? next : best));
-  const awaited = drawSome(random, marks, 1 + random.below(2));
+  const awaited = random.next() < 0.3 ? [rarest] : drawSome(random, marks, 1 + random.below(2));
   if (track === 0) awaited.push(rarest, rarest);
   const timedRate = pickFrom(random, [0, 0, 0.2, 0.5]);
 
-  return range(MAX_EPISODES).map(() => {
+  const episodes = range(MAX_EPISODES).map(() => {
     const awaitsMark = random.next() >= timedRate;
     return {
       track,
@@ -152,6 +152,10 @@ const drawTrack = (
       actions: drawActions(random, pickFrom(random, kinds), hosts),
     };
   });
+
+  // A late start saves the budget for the states that the first track takes a while to reach.
+  const wait = track > 0 && random.next() < 0.6 ? 4 * patience * random.next() : 0;
+  return wait === 0 ? episodes : [{ ...episodes[0]!, awaitsMark: false, wait, actions: [] }, ...episodes];
 };
 
 const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly StormAction[] => {
@@ -164,7 +168,7 @@ const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly 
     return range(hosts - 1).map((other) => ({ ...action, kind: "crash", rank: other + 1 }));
   if (kind === "crashInWrite") return [{ ...action, kind, skip: upTo(2 * hosts) - 1 }];
   if (kind === "echo")
-    return [{ ...action, kind, skip: random.below(2) * upTo(128), count: pickFrom(random, [4, 32, 96]) }];
+    return [{ ...action, kind, skip: pickFrom(random, [0, 0, upTo(256)]), count: pickFrom(random, [4, 32, 128, 128]) }];
   if (kind === "duplicate") return [{ ...action, kind, count: 1 + random.below(6 * hosts) }];
   if (kind === "drop" || kind === "delay")
     return [{ ...action, kind, skip: upTo(hosts) - 1, count: upTo(3 * hosts) }];
