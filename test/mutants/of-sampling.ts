@@ -7,6 +7,30 @@ const MODELS: readonly string[] = ["test/analyses/simulate/spending.test.ts"];
 
 export const SAMPLING: readonly Mutant[] = [
   {
+    name: "storms-ignore-marks",
+    class: "wrong fault semantics",
+    file: "checks/sim/search/storm.ts",
+    find: "episode.mark === mark",
+    replace: "false",
+    tests: ["test/sim/search/storms.test.ts"],
+  },
+  {
+    name: "partition-loses-reliable-messages",
+    class: "wrong fault semantics",
+    file: "checks/sim/kernel/link.ts",
+    find: 'this.#medium === "lossy" &&',
+    replace: "",
+    tests: ["test/sim/kernel/messages.test.ts"],
+  },
+  {
+    name: "old-messages-exceed-their-budget",
+    class: "wrong fault semantics",
+    file: "checks/sim/kernel/budgets.ts",
+    find: "key))! <= size",
+    replace: "key))! > 0",
+    tests: ["test/sim/kernel/messages.test.ts"],
+  },
+  {
     name: "random-runs-plan-only-few-faults",
     class: "wrong fault semantics",
     file: "checks/sim/search/random.ts",

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { modelDigest } from "../../checks/analyses/check/identity.ts";
 import { validateParts } from "../../checks/model/validation/parts.ts";
 import type { TraceView } from "../../checks/reports/trace/page-data.ts";
-import { marksOf } from "../../checks/reports/trace/stage/marks.ts";
+import { stateMarksOf } from "../../checks/reports/trace/stage/marks.ts";
 import type { Model } from "../../models/language/protocol.ts";
 import oralMessages from "../../models/traitors/oral-messages.ts";
 import { arrange } from "../../checks/pages/stage/arrange.ts";
@@ -42,7 +42,7 @@ it("marks follow the kinds of fields, and hold no JSON", () => {
     lease: 2,
   };
   const kinds = { arrays: { log: "list", match: "map" }, countdowns: { lease: 3 } } as const;
-  expect(marksOf(state, kinds)).toEqual([
+  expect(stateMarksOf(state, kinds)).toEqual([
     { label: "vote", kind: "word", text: "term 2, by a\\u{202e}" },
     { label: "log", kind: "log", items: ["1·x"], committed: 1 },
     { label: "commit", kind: "word", text: "1" },

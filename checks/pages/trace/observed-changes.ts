@@ -1,7 +1,7 @@
 /** Follows the fields that a property observes through a trace. */
 import { sameJson } from "../../model/schema/to-json.ts";
 import type { TraceView } from "../../reports/trace/page-data.ts";
-import { type Mark, marksOf, wordsOf } from "../../reports/trace/stage/marks.ts";
+import { type Mark, stateMarksOf, wordsOf } from "../../reports/trace/stage/marks.ts";
 import { changedBy, statesAlong } from "../../semantics/explanation/step-effects.ts";
 
 /** A new value of more characters than this is not quoted. */
@@ -22,8 +22,8 @@ export const observedChangesOf = (view: TraceView): readonly (readonly string[])
       if (labels.length === 0) return [];
 
       const kinds = { arrays: arrays?.[node] ?? {} };
-      const before = marksOf(states[index]![node] ?? null, kinds);
-      return marksOf(state, kinds)
+      const before = stateMarksOf(states[index]![node] ?? null, kinds);
+      return stateMarksOf(state, kinds)
         .filter((mark) => labels.includes(mark.label) && !before.some((old) => sameJson(old, mark)))
         .map((mark) => `${node === step.node ? "" : `${node}.`}${changeText(mark)}`);
     }),

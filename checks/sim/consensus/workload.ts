@@ -40,7 +40,7 @@ const drawRates = (random: Random): Rates => {
     read: pick(0.05, 0.3, 1),
     compact: pick(0.01, 0.1, 0.4),
     reconfigure: pick(0, 0.05, 0.3),
-    batch: pick(0, 0.15, 0.3),
+    batch: pick(0.15, 0.3, 0),
   };
 };
 
@@ -109,7 +109,8 @@ export class LogClients {
     const share = isLeader === true ? (isNewLeader ? 2 : 1) : followerShare;
 
     if (isDue(share * rates.propose) && replica.propose)
-      for (let left = isDue(rates.batch) ? BATCH_SIZE : 1; left > 0; left--) this.#proposeNew(running);
+      for (let left = rates.batch > 0 && isDue(rates.batch) ? BATCH_SIZE : 1; left > 0; left--)
+        this.#proposeNew(running);
     for (const command of this.#relays.get(running)?.splice(0) ?? [])
       this.#propose(running, command);
     if (isDue(share * rates.read) && replica.read && !node.isByzantine) this.#read(running);

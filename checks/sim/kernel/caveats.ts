@@ -33,6 +33,7 @@ const ASSUMPTIONS = {
     "a partition isolates only one host",
     "to try larger groups, list the budget's `sides`",
   ],
+  "sampled-sides": () => "the random runs suffice for partitions that cut off several hosts",
   "quiet-set-up": () => "nothing goes wrong during set-up, which `exploreSetUp: true` would check",
   "no-connect-timeout": () => [
     "no delay ends a host with an uncaught connect timeout of fetch",

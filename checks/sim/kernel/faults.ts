@@ -309,7 +309,7 @@ export class Faults {
     // passed to `host.remote`, or evaluate the properties.
     const hosts = [...this.#run.machines.values()].filter(({ main }) => main !== null);
     if (hosts.length > MAX_HOSTS_FOR_ALL_SIDES) {
-      if (!this.hasStorms) this.#run.assume({ kind: "single-host-sides" }, "pass");
+      this.#run.assume({ kind: this.hasStorms ? "sampled-sides" : "single-host-sides" }, "pass");
       return [host];
     }
 

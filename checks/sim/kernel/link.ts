@@ -7,6 +7,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { Random } from "../../base/random.ts";
 import type { ChoiceMenu, ChoicePoint } from "./choices.ts";
 import { KernelEvent } from "./event.ts";
+import { hashPrefix } from "./hash.ts";
 import type { DeliveryGate, Incarnation, Machine, Run, SimEvent } from "./interfaces.ts";
 import type { Origin } from "./log.ts";
 import { isDelay, JITTER, LATENCY } from "./time.ts";
@@ -93,7 +94,11 @@ interface Slowdown {
   readonly senders: readonly Machine[];
   readonly longest: number;
   readonly until: number;
-  readonly random: Random;
+  /**
+   * The random numbers of each route, which start anew in each ms. So when shrinking removes a
+   * message, later messages keep their latencies.
+   */
+  readonly streams: Map<Route, { readonly ms: number; readonly random: Random }>;
 }
 
 /** The state that all links of a run share. */
@@ -152,8 +157,8 @@ export const slowDown = (
   longest: number,
   duration: number,
 ): void => {
-  const random = new Random(run.seed, Math.floor(run.now));
-  run.extension(networkOf).slowdown = { senders, longest, until: run.now + duration, random };
+  const until = run.now + duration;
+  run.extension(networkOf).slowdown = { senders, longest, until, streams: new Map() };
 };
 
 /** Calls a function whenever a partition starts or heals. */
@@ -239,12 +244,19 @@ export class Link implements DeliveryGate {
   /** The default latency, or a random one during a slowdown. Short latencies are likelier. */
   #drawLatency(): number {
     const { slowdown } = this.#network;
-    const { now, choices } = this.from.run;
+    const { now, choices, seed } = this.from.run;
     if (slowdown === null || now >= slowdown.until || !choices.isOpen) return LATENCY;
     if (this.isLocal || !slowdown.senders.includes(this.from)) return LATENCY;
 
+    const ms = Math.floor(now);
+    let stream = slowdown.streams.get(this.#route);
+    if (stream?.ms !== ms) {
+      stream = { ms, random: new Random(seed ^ hashPrefix(this.#route.source), ms) };
+      slowdown.streams.set(this.#route, stream);
+    }
+
     const longest = Math.min(slowdown.longest, this.#limit);
-    return Math.max(LATENCY, Math.floor(longest * slowdown.random.next() ** 2));
+    return Math.max(LATENCY, Math.floor(longest * stream.random.next() ** 2));
   }
 
   /**

@@ -13,13 +13,16 @@
  */
 import { cached, getOrCreate } from "../../base/collections.ts";
 import { fmix32, type Random } from "../../base/random.ts";
+import { isSides } from "../kernel/budgets.ts";
 import {
   type ChoiceKind,
   type ChoicePoint,
   type ChoiceStrategy,
   FAULT_FREE,
 } from "../kernel/choices.ts";
+import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
 import { faultBurst } from "./fault-burst.ts";
+import type { Settings } from "./settings.ts";
 
 /** A number for each kind of choice, such as how often it comes up in the fault-free run. */
 export type ChoiceCounts = Readonly<Record<ChoiceKind, number>>;
@@ -34,6 +37,22 @@ const MAX_FEW = 4;
  */
 const MAX_PLANNED = 4;
 const FAULT_KINDS = ["before", "after", "io"] as const;
+
+/**
+ * Adds up the fault budgets by when the faults can be injected: before a step, after a step, or
+ * during an I/O operation.
+ */
+export const faultBudgetsOf = ({ faults }: Settings): ChoiceCounts => {
+  const totals = { ...NO_CHOICES };
+  for (const moment of Object.keys(FAULTS_AT) as FaultMoment[])
+    for (const fault of FAULTS_AT[moment]) {
+      const budget = faults[fault] ?? 0;
+      const counts = isSides(budget) ? [budget.times] : Object.values(budget);
+      for (const count of typeof budget === "number" ? [budget] : counts)
+        totals[kindOfMoment(moment)] += count;
+    }
+  return totals;
+};
 
 export const hasLargeBudget = (budgets: ChoiceCounts): boolean =>
   FAULT_KINDS.some((kind) => budgets[kind] > MAX_PLANNED);

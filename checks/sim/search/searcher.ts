@@ -9,11 +9,9 @@
 import { Random } from "../../base/random.ts";
 import type { ChoiceGroup } from "../../results/constants.ts";
 import { withControlRun } from "../app/set-up.ts";
-import { isSides } from "../kernel/budgets.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import { FAULT_FREE } from "../kernel/choices.ts";
 import { betweenRuns } from "../kernel/driver.ts";
-import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
 import type { RaceTrial } from "../kernel/trial.ts";
 import { changedBuiltInCount, restoreBuiltIns } from "../modules/shared-objects.ts";
 import { type Overtaking, type PairConflicts, withLateOvertakings } from "../serial/conflicts.ts";
@@ -26,6 +24,7 @@ import { sharedCodeAssumptions } from "./shared-code.ts";
 import { play, type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import {
   type ChoiceCounts,
+  faultBudgetsOf,
   hasLargeBudget,
   isStormRun,
   NO_CHOICES,
@@ -202,7 +201,7 @@ export class WorldSearcher {
     this.skipped = skipped.length;
     this.branches = [...branches, ...skipped];
     this.#counts = counts;
-    this.#budgets = budgetsOf(subject.settings);
+    this.#budgets = faultBudgetsOf(subject.settings);
     const isCluster =
       result.stage.hosts.length > 2 && !this.hasApps && hasLargeBudget(this.#budgets);
     this.#storms = subject.menus.marks || isCluster ? stormProfileOf(subject, result) : null;
@@ -331,7 +330,7 @@ export class WorldSearcher {
 
     for (let index = job.from; index < job.to; index++) {
       if (this.#storms !== null && isStormRun(index, this.subject.menus.marks !== undefined)) {
-        const plan = drawStormPlan(new Random(seed, index), this.#storms);
+        const plan = drawStormPlan(this.#storms, seed, index);
         yield playStorm(this.#jobSubject, { seed: seedOfRun(seed, index) }, plan);
         continue;
       }
@@ -367,19 +366,3 @@ export class WorldSearcher {
 const restoreAllBuiltIns = (): Promise<unknown> => betweenRuns(() => restoreBuiltIns("all"));
 
 const UNEXPLORED = { branches: [] as Branch[], skipped: [] as Branch[], counts: NO_CHOICES };
-
-/**
- * Adds up the fault budgets by when the faults can be injected: before a step, after a step, or
- * during an I/O operation.
- */
-const budgetsOf = ({ faults }: Settings): ChoiceCounts => {
-  const totals = { ...NO_CHOICES };
-  for (const moment of Object.keys(FAULTS_AT) as FaultMoment[])
-    for (const fault of FAULTS_AT[moment]) {
-      const budget = faults[fault] ?? 0;
-      const counts = isSides(budget) ? [budget.times] : Object.values(budget);
-      for (const count of typeof budget === "number" ? [budget] : counts)
-        totals[kindOfMoment(moment)] += count;
-    }
-  return totals;
-};

@@ -5,34 +5,70 @@
  */
 import { Random } from "../../base/random.ts";
 import type { RunSchedule } from "../kernel/choices.ts";
-import type { StormAction, StormPlan } from "./storm-plan.ts";
+import { RunStopped, untilStopped } from "./play.ts";
+import { rerun } from "./replay.ts";
+import type { ShrinkAttempts } from "./shrink-attempts.ts";
+import { drawStormPlan, type StormAction, type StormPlan, stormProfileOf } from "./storm-plan.ts";
+import { playStorm } from "./storm.ts";
 
-export type StormSchedule = RunSchedule & { readonly storm: StormPlan };
+type StormSchedule = RunSchedule & { readonly storm: StormPlan };
 
 export const isStorm = (schedule: RunSchedule): schedule is StormSchedule => "storm" in schedule;
 
-/** A storm with at most this many deviations is not worth trying under other seeds. */
-const FEW_DEVIATIONS = 6;
+/** A reader can follow `many` deviations, and to go below `few` is not worth a random search. */
+const DEVIATIONS = { few: 5, many: 10 };
+
+export const isHardToFollow = ({ deviations }: RunSchedule): boolean =>
+  deviations.length > DEVIATIONS.many;
 
 /**
- * @param attempt runs a plan, and returns its schedule if the violation recurs.
- * @param isOver whether the work for shrinking is spent.
+ * Some runs need dozens of deviations, since each shifts the timing of the rest. This looks for
+ * another storm with the same failure, and returns the shortest schedule that it has seen.
+ * @param share ends the search once this part of the work for shrinking is spent.
  */
+export const findShorterStorm = async (
+  attempts: ShrinkAttempts,
+  schedule: RunSchedule,
+  share: number,
+): Promise<RunSchedule> => {
+  const { subject } = attempts;
+  if (!isHardToFollow(schedule)) return schedule;
+  const faultFree = await untilStopped(rerun(subject, { ...schedule, deviations: [] }));
+  if (faultFree instanceof RunStopped) return schedule;
+
+  const profile = stormProfileOf(subject, faultFree);
+  let best = schedule;
+  for (let index = 0; isHardToFollow(best) && !attempts.hasSpent(share); index++) {
+    const plan = drawStormPlan(profile, schedule.seed, index);
+    const found = await attempts.ifFailing(playStorm(subject, schedule, plan));
+    if (found === null || !isStorm(found)) continue;
+
+    const shrunk = await shrinkStorm(attempts, found, share);
+    if (shrunk.deviations.length < best.deviations.length) best = shrunk;
+  }
+  return best;
+};
+
+/** @param share ends the shrinking once this part of all its work is spent. */
 export const shrinkStorm = async (
+  attempts: ShrinkAttempts,
   found: StormSchedule,
-  attempt: (seed: number, plan: StormPlan) => Promise<RunSchedule | null>,
-  isOver: () => boolean,
+  share: number,
 ): Promise<RunSchedule> => {
   let best = found;
   const tryPlan = async (plan: StormPlan, seed = best.seed): Promise<boolean> => {
-    const result = isOver() ? null : await attempt(seed, plan);
+    if (attempts.hasSpent(share)) return false;
+    const result = await attempts.ifFailing(playStorm(attempts.subject, { ...found, seed }, plan));
     if (result === null || !isStorm(result) || !isSimpler(result, best)) return false;
     best = result;
     return true;
   };
 
   const sweep = async (): Promise<void> => {
-    for (let kept = 1; kept < best.storm.length; kept++)
+    for (const track of new Set(best.storm.map((episode) => episode.track)))
+      await tryPlan(best.storm.filter((episode) => episode.track !== track));
+
+    for (let kept = 1; kept < best.storm.length; kept += 1 + (kept >> 3))
       if (await tryPlan(best.storm.slice(-kept))) break;
 
     for (const kind of new Set(actionsOf(best.storm).map((action) => action.kind)))
@@ -40,7 +76,9 @@ export const shrinkStorm = async (
 
     // An episode without actions still waits, so that the later episodes keep their moments.
     for (const action of actionsOf(best.storm).toReversed()) await reduce(action);
-    for (let at = best.storm.length - 2; at > 0; at--) await tryPlan(best.storm.toSpliced(at, 1));
+    for (const size of [4, 1])
+      for (let at = best.storm.length - size; at >= 0; at -= size)
+        await tryPlan(best.storm.toSpliced(at, size));
   };
 
   const tryInstead = (old: StormAction, ...actions: StormAction[]): Promise<boolean> =>
@@ -54,10 +92,12 @@ export const shrinkStorm = async (
   await sweep();
   // An early fault often matters only by its effect on random timeouts, which another seed may have.
   const random = new Random(found.seed);
-  while (best.deviations.length > FEW_DEVIATIONS && !isOver()) {
-    const tail = best.storm.slice(random.below(best.storm.length - 1));
-    const plan = mapActions(tail, (action) => (random.next() < 0.1 ? [] : [action]));
-    if (await tryPlan(plan, random.below(2 ** 20))) await sweep();
+  while (best.deviations.length > DEVIATIONS.few && !attempts.hasSpent(share)) {
+    const { storm, seed, deviations } = best;
+    const end = 1 + random.below(storm.length - 1);
+    const start = random.next() < 0.5 ? 0 : random.below(end);
+    await tryPlan(storm.toSpliced(start, end - start), start > 0 ? seed : random.below(2 ** 20));
+    if (best.deviations.length < deviations.length) await sweep();
   }
   return best;
 };

@@ -13,19 +13,10 @@ import { JITTER } from "../kernel/time.ts";
 import { siteWords } from "../trace/deviation-text.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import { rerun } from "./replay.ts";
-import { isStorm, shrinkStorm } from "./shrink-storm.ts";
-import { playStorm } from "./storm.ts";
+import { ShrinkAttempts } from "./shrink-attempts.ts";
+import { findShorterStorm, isHardToFollow, isStorm, shrinkStorm } from "./shrink-storm.ts";
 
 type Deviations = readonly Deviation[];
-
-/**
- * The most work for shrinking, in steps of runs. It is not a time, so that the result is the same on
- * every machine. A short run counts as `MIN_WORK_OF_RUN` steps, for its set-up.
- */
-const MAX_WORK = 800_000;
-const MIN_WORK_OF_RUN = 1_000;
-/** The part of the work that may go into the plan of a storm. */
-const STORM_SHARE = 0.9;
 
 /**
  * Simplifies a failing schedule for as long as it violates the same property: removes deviations
@@ -37,35 +28,37 @@ export const shrink = async (
   found: RunSchedule,
   isSameFailure: (result: RunResult) => boolean,
 ): Promise<RunSchedule> => {
-  // Without marks or a storm the work has no limit, so that a seed keeps its counterexample.
-  const limit = isStorm(found) || subject.menus.marks ? MAX_WORK : Infinity;
-  let work = 0;
-  const isStopped = (share = 1): boolean => work >= share * limit || subject.stopped() !== null;
-  const charge = (result: RunResult): RunResult => {
-    work += Math.max(MIN_WORK_OF_RUN, result.run.steps);
-    return result;
-  };
-  const ifViolating = async (playing: Promise<RunResult>): Promise<RunSchedule | null> => {
-    const result = await untilStopped(playing.then(charge));
-    if (result instanceof RunStopped) return null;
-    return isSameFailure(result) ? result.schedule : null;
-  };
+  const attempts = new ShrinkAttempts(subject, isSameFailure);
+  const shrinkUpTo = (share: number, schedule: RunSchedule): Promise<RunSchedule> =>
+    isStorm(schedule)
+      ? shrinkStorm(attempts, schedule, share)
+      : shrinkDeviations(attempts, schedule, share);
 
-  const schedule = isStorm(found)
-    ? await shrinkStorm(
-        found,
-        (seed, plan) => ifViolating(playStorm(subject, { ...found, seed }, plan)),
-        () => isStopped(STORM_SHARE),
-      )
-    : found;
+  let best = found;
+  if (isStorm(found) || subject.menus.marks !== undefined) {
+    best = await shrinkUpTo(0.3, found);
+    best = await findShorterStorm(attempts, best, 0.6);
+    if (isHardToFollow(best)) best = await shrinkUpTo(0.95, best);
+  }
+  return shrinkDeviations(attempts, best, 1);
+};
 
+/** @param share ends the shrinking once this part of all its work is spent. */
+const shrinkDeviations = async (
+  attempts: ShrinkAttempts,
+  schedule: RunSchedule,
+  share: number,
+): Promise<RunSchedule> => {
+  const { subject } = attempts;
+  const isStopped = (): boolean => attempts.hasSpent(share);
   const tryCandidate = async (deviations: Deviations): Promise<Deviations | null> => {
     if (isStopped()) return null;
-    return (await ifViolating(rerun(subject, { ...schedule, deviations })))?.deviations ?? null;
+    const failing = await attempts.ifFailing(rerun(subject, { ...schedule, deviations }));
+    return failing?.deviations ?? null;
   };
 
   const choicesOf = async (deviations: Deviations) =>
-    charge(await rerun(subject, { ...schedule, deviations })).run.choices;
+    attempts.charge(await rerun(subject, { ...schedule, deviations })).run.choices;
 
   const simplify = async (deviations: Deviations, at: number): Promise<Deviations | null> => {
     if (isStopped()) return null;

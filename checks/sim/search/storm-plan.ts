@@ -5,11 +5,14 @@
  * cut off the winner". It names no host and no step, so an episode keeps its meaning when shrinking
  * removes the episodes before it. `storm.ts` turns a plan into the choices of a run.
  *
+ * The episodes form up to four *tracks*, which run side by side. One may cut off each new leader,
+ * while another crashes each voter.
+ *
  * One kind of fault often hides the bugs that another would show. So each plan uses only a few kinds
  * of marks and actions, as in swarm testing (Groce et al., ISSTA 2012).
  */
 import { range } from "../../base/collections.ts";
-import type { Random } from "../../base/random.ts";
+import { Random } from "../../base/random.ts";
 import type { WorldFault } from "../../results/constants.ts";
 import { faultsOf } from "../kernel/faults.ts";
 import { marksOf } from "../kernel/marks.ts";
@@ -114,16 +117,24 @@ export const pickFrom = <T>(random: Random, items: readonly T[]): T =>
 const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: number): T[] =>
   range(count).map(() => [...weights.keys()][random.weighted([...weights.values()])]!);
 
-export const drawStormPlan = (random: Random, profile: StormProfile): StormPlan => {
+/** Draws the plan for the `index`-th random run of a search. */
+export const drawStormPlan = (profile: StormProfile, seed: number, index: number): StormPlan => {
+  const random = new Random(seed, index);
   const { actions, hosts } = profile;
   // The first track keeps leaders changing, which most bugs need besides their own kind of fault.
   const cut = pickFrom(random, ["isolate", "split", "split"] as const);
   const cuts = actions.has(cut) && random.next() < 0.9 ? [cut, cut, cut] : [];
   const first = [...cuts, ...drawSome(random, actions, cuts.length > 0 ? random.below(2) : 2)];
-  const others = range(pickFrom(random, [0, 1, 1, 2, 2])).map(() => drawSome(random, actions, 1 + random.below(2)));
-  const episodes = [first, ...others].flatMap((kinds, track) => drawTrack(random, profile, track, kinds));
+  const others = range(pickFrom(random, [0, 1, 1, 2, 2])).map(() =>
+    drawSome(random, actions, 1 + random.below(2)),
+  );
+  // The first runs go through all kinds of actions, so that even a short search has each fault.
+  if (index < actions.size) others.push([[...actions.keys()][index]!]);
+  const episodes = [first, ...others].flatMap((kinds, track) =>
+    drawTrack(random, profile, track, kinds),
+  );
 
-  // Some faults are there from the start, as twins need that of a partition.
+  // Some runs begin on a slow network, or in a partition, where twins can disagree at once.
   const opening = [...cuts.slice(0, 1), "slow" as const]
     .filter(() => random.next() < 0.35)
     .flatMap((kind) => drawActions(random, kind, hosts));
@@ -155,7 +166,9 @@ const drawTrack = (
 
   // A late start saves the budget for the states that the first track takes a while to reach.
   const wait = track > 0 && random.next() < 0.6 ? 4 * patience * random.next() : 0;
-  return wait === 0 ? episodes : [{ ...episodes[0]!, awaitsMark: false, wait, actions: [] }, ...episodes];
+  return wait === 0
+    ? episodes
+    : [{ ...episodes[0]!, awaitsMark: false, wait, actions: [] }, ...episodes];
 };
 
 const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly StormAction[] => {
@@ -168,7 +181,14 @@ const drawActions = (random: Random, kind: ActionKind, hosts: number): readonly 
     return range(hosts - 1).map((other) => ({ ...action, kind: "crash", rank: other + 1 }));
   if (kind === "crashInWrite") return [{ ...action, kind, skip: upTo(2 * hosts) - 1 }];
   if (kind === "echo")
-    return [{ ...action, kind, skip: pickFrom(random, [0, 0, upTo(256)]), count: pickFrom(random, [4, 32, 128, 128]) }];
+    return [
+      {
+        ...action,
+        kind,
+        skip: pickFrom(random, [0, 0, upTo(256)]),
+        count: pickFrom(random, [4, 32, 128, 128]),
+      },
+    ];
   if (kind === "duplicate") return [{ ...action, kind, count: 1 + random.below(6 * hosts) }];
   if (kind === "drop" || kind === "delay")
     return [{ ...action, kind, skip: upTo(hosts) - 1, count: upTo(3 * hosts) }];

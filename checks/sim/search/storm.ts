@@ -18,7 +18,13 @@ import { BLOCKED_MESSAGES } from "../kernel/link.ts";
 import { marksOf } from "../kernel/marks.ts";
 import { repeatableMessages } from "../kernel/messages.ts";
 import { play, type RunResult, type Subject } from "./play.ts";
-import { DERIVED_MARKS, type Episode, pickFrom, type StormAction, type StormPlan } from "./storm-plan.ts";
+import {
+  DERIVED_MARKS,
+  type Episode,
+  pickFrom,
+  type StormAction,
+  type StormPlan,
+} from "./storm-plan.ts";
 
 /** Runs a storm. The result's schedule keeps the episodes that the run has reached, for shrinking. */
 export const playStorm = async (
@@ -74,12 +80,14 @@ class Storm {
 
   constructor(run: Run, plan: StormPlan, usualMarks: readonly string[]) {
     this.#run = run;
-    this.#tracks = [...groupedBy(plan, ({ track }) => track).values()].map((episodes) => ({
-      episodes: [...episodes],
-      since: run.now,
-      due: null,
-      hosts: [],
-    })).toSorted((a, b) => a.episodes[0]!.track - b.episodes[0]!.track);
+    this.#tracks = [...groupedBy(plan, ({ track }) => track).values()]
+      .map((episodes) => ({
+        episodes: [...episodes],
+        since: run.now,
+        due: null,
+        hosts: [],
+      }))
+      .toSorted((a, b) => a.episodes[0]!.track - b.episodes[0]!.track);
     marksOf(run).onMark = (kind, machine) => {
       this.#notice(kind, machine);
       if (!usualMarks.includes(kind)) this.#notice(DERIVED_MARKS.unusual, machine);
@@ -172,7 +180,12 @@ class Storm {
   }
 
   /** Returns an action as an aimed fault, which need not be possible now; null if it is a trap. */
-  #aimedFaultOf({ kind, skip, count }: StormAction, host: Machine, hosts: readonly Machine[], random: Random): string | null {
+  #aimedFaultOf(
+    { kind, skip, count }: StormAction,
+    host: Machine,
+    hosts: readonly Machine[],
+    random: Random,
+  ): string | null {
     const { outages } = faultsOf(this.#run).menus;
     const outage = random.next() < 0.8 ? outages.at(-1) : pickFrom(random, outages);
 
@@ -201,7 +214,12 @@ class Storm {
   }
 
   /** Draws the hosts to cut off: a side that the budget lists, or else up to half of the hosts. */
-  #drawSide(kind: "isolate" | "split" | "oneWay", { name }: Machine, hosts: readonly Machine[], random: Random) {
+  #drawSide(
+    kind: "isolate" | "split" | "oneWay",
+    { name }: Machine,
+    hosts: readonly Machine[],
+    random: Random,
+  ) {
     const { budgets } = faultsOf(this.#run);
     const fault = kind === "oneWay" ? kind : "partition";
     const listed = budgets.sides(fault);
@@ -210,9 +228,7 @@ class Storm {
       return pickFrom(random, own.length > 0 ? own : listed);
     }
 
-    const others = hosts
-      .map((host) => host.name)
-      .filter((host) => budgets.covers(fault, host));
+    const others = hosts.map((host) => host.name).filter((host) => budgets.covers(fault, host));
     const half = hosts.length >> 1;
     const isHalf = kind === "split" && random.next() < 0.8;
     const size = kind === "isolate" ? 1 : isHalf ? half : 1 + random.below(half);

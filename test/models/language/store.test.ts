@@ -3,7 +3,7 @@ import { check } from "../../../checks/analyses/check/check.ts";
 import { modelDigest } from "../../../checks/analyses/check/identity.ts";
 import { boundsOf } from "../../../checks/reports/check/bounds-text.ts";
 import { plainTraceText } from "../../../checks/reports/trace/counterexample-text.ts";
-import { marksOf } from "../../../checks/reports/trace/stage/marks.ts";
+import { stateMarksOf } from "../../../checks/reports/trace/stage/marks.ts";
 import {
   always,
   alwaysPossible,
@@ -186,7 +186,7 @@ describe("the faults of a store", () => {
     );
     expect(story).not.toMatch(/older|struck/);
     const { state } = counterexample!.steps.findLast(({ node }) => node === "store")!;
-    const labels = marksOf(state, { arrays: {} }).map(({ label }) => label);
+    const labels = stateMarksOf(state, { arrays: {} }).map(({ label }) => label);
     expect(labels).toEqual(["values", "versions"]);
   });
 

@@ -34,7 +34,10 @@ export const NOTHING = "–";
 export const LOG_FIELD_NAME = /^(?:log|history)$/;
 const COMMIT_INDEX = /^commit(?:ted|Index)?$/;
 
-export const marksOf = (state: Json, { arrays, countdowns = {} }: FieldKinds): readonly Mark[] => {
+export const stateMarksOf = (
+  state: Json,
+  { arrays, countdowns = {} }: FieldKinds,
+): readonly Mark[] => {
   if (state === null) return [];
 
   const fields = Object.entries(isRecord(state) ? state : { state });

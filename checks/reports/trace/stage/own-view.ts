@@ -12,7 +12,7 @@ import { describeValue } from "../../../model/schema/print.ts";
 import { toJson } from "../../../model/schema/to-json.ts";
 import type { Counterexample, Json } from "../../../results/trace.ts";
 import { changedBy } from "../../../semantics/explanation/step-effects.ts";
-import { type Mark, marksOf } from "./marks.ts";
+import { type Mark, stateMarksOf } from "./marks.ts";
 
 export interface CustomView {
   /**
@@ -67,6 +67,6 @@ const ownMarksOf = (instance: Instance, id: string, json: Json): readonly Mark[]
     const arrays = Object.entries(shown).flatMap(([label, value]) =>
       value instanceof Set ? [] : [[label, value instanceof Map ? "map" : "list"] as const],
     );
-    return marksOf(toJson(shown), { arrays: Object.fromEntries(arrays) });
+    return stateMarksOf(toJson(shown), { arrays: Object.fromEntries(arrays) });
   }, place);
 };
