@@ -50,8 +50,8 @@ it("shows the data on a socket that leads to an error, without the handshake", a
     links: "tcp",
     start: async ({ id, host }) => {
       const { connect, createServer } = await host.import<typeof import("node:net")>("node:net");
-      createServer((socket) => socket.on("data", (data) => JSON.parse(String(data)))).listen(7000);
-      if (id === "n1") setTimeout(() => connect(7000, "n2").write("hello"), 10);
+      createServer((socket) => socket.resume().on("end", () => JSON.parse("hello"))).listen(7000);
+      if (id === "n1") setTimeout(() => connect(7000, "n2").end("hello"), 10);
       return {};
     },
   });
@@ -59,7 +59,7 @@ it("shows the data on a socket that leads to an error, without the handshake", a
   const words = wordsOf(await simulate(subject, ONE_RUN));
 
   expect(words).toMatch(/> n1 → n2: \S*hello.* state up up up .* n2 throws SyntaxError/);
-  expect(words.match(/→/g)).toHaveLength(1);
+  expect(words.match(/→/g)).toHaveLength(2);
 });
 
 it("shows an election without logs, and names only the first node in a term", async () => {

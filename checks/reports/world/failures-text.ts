@@ -15,7 +15,7 @@ export const failureViews = ({ failures = [], search }: WorldReport): readonly F
   failures.map((failure) => {
     const { property, reason, source, runs, deviations, token } = failure;
     const share = `${grouped(runs)} of ${counted(search.runs, "run")}`;
-    const size = `needs ${counted(deviations.length, "deviation")}`;
+    const size = `its token has ${counted(deviations.length, "deviation")}`;
     return {
       title: sanitize(
         `${property}${source === null ? "" : `, at ${source}`}: in ${share}; ${size}`,

@@ -126,12 +126,22 @@ const lastCausesOf = ({ steps, cluster, why }: WorldTrace): ReadonlySet<number> 
         )
       : steps.length - 1;
 
+  // Code that reads a connection to its end reacts to the FIN, and not to the data.
+  const dataBefore = (end: number): number[] => {
+    const { node, from } = steps[end]!;
+    const data = steps.findLastIndex(
+      (step, at) => at < end && isMessage(at) && step.node === node && step.from === from,
+    );
+    return data < 0 ? [] : [data];
+  };
+
   // What precedes a timer has only set it, perhaps long ago.
   const chain = causalChain(steps.slice(0, last + 1));
   const timer = chain.findIndex((at) => steps[at]!.event === "timer");
   return new Set(
     chain
       .slice(0, timer < 0 ? undefined : timer + 1)
+      .flatMap((at) => (steps[at]!.segment === "FIN" ? [at, ...dataBefore(at)] : at))
       .filter((at) => at === last || isMessage(at) || steps[at]!.notes.length > 0)
       .filter((at) => !isInjectedEvent(steps[at]!.event) && !isRecovery(steps[at]!))
       .slice(0, MAX_CAUSES),

@@ -1,11 +1,13 @@
 /** Implements the option `failures`: chooses which distinct failures to report, and confirms them. */
+import type { RunSchedule } from "../kernel/choices.ts";
+import { tokenOf } from "../kernel/token.ts";
 import { addWarning, type CountedFailure, type Finding, type RunCounts } from "./counts.ts";
 import { confirmViolation, type ConfirmedViolation } from "./confirm.ts";
 import { RunStopped, type Subject, untilStopped } from "./play.ts";
-import type { RunSchedule } from "../kernel/choices.ts";
-import { tokenOf } from "../kernel/token.ts";
 
 export type ListedFailure = ConfirmedViolation & Pick<CountedFailure, "runs" | "firstRun">;
+
+const NEARLY_ALL = 0.9;
 
 /**
  * A failure is *primary* if it was the first failure of some run. Any other may be a mere
@@ -15,8 +17,8 @@ export class FailureList {
   readonly #totals: RunCounts;
   readonly #limit: number;
   readonly #subjectOf: (schedule: RunSchedule) => Subject;
-  /** For the key of each failure that was run again: its shrunk run, or why there is none. */
-  readonly #outcomes = new Map<string, ConfirmedViolation | Finding>();
+  /** For the schedule of each failure that was run again: its shrunk run, or why there is none. */
+  readonly #outcomes = new Map<RunSchedule, ConfirmedViolation | Finding>();
 
   constructor(totals: RunCounts, limit: number, subjectOf: (schedule: RunSchedule) => Subject) {
     this.#totals = totals;
@@ -25,12 +27,12 @@ export class FailureList {
   }
 
   get hasUnconfirmed(): boolean {
-    return this.#chosen().some((failure) => isPrimary(failure) && !this.#outcomes.has(failure.key));
+    return this.#due().some(({ schedule }) => !this.#outcomes.has(schedule));
   }
 
-  /** Shrinks and confirms the new primary failures at once, since a timeout leaves no time for it. */
-  confirmPrimary(): Promise<void> {
-    return this.#confirm(this.#chosen().filter(isPrimary));
+  /** Shrinks and confirms new failures during the search, since a timeout leaves no time for it. */
+  confirmDue(): Promise<void> {
+    return this.#confirm(this.#due());
   }
 
   /** Confirms the remaining failures, and returns all confirmed ones. */
@@ -38,10 +40,17 @@ export class FailureList {
     const chosen = this.#chosen();
     await this.#confirm(chosen);
 
-    return chosen.flatMap(({ key, runs, firstRun }) => {
-      const outcome = this.#outcomes.get(key)!;
+    return chosen.flatMap(({ schedule, runs, firstRun }) => {
+      const outcome = this.#outcomes.get(schedule)!;
       return "traced" in outcome ? [{ ...outcome, runs, firstRun }] : [];
     });
+  }
+
+  /** A failure that is not primary waits for a better run, unless another leaves no chance of one. */
+  #due(): readonly CountedFailure[] {
+    const chosen = this.#chosen();
+    const isCovered = chosen.some(({ runs }) => runs >= NEARLY_ALL * this.#totals.runs);
+    return isCovered ? chosen : chosen.filter(isPrimary);
   }
 
   #chosen(): readonly CountedFailure[] {
@@ -52,15 +61,15 @@ export class FailureList {
 
   async #confirm(failures: readonly CountedFailure[]): Promise<void> {
     const totals = this.#totals;
-    for (const failure of failures.filter(({ key }) => !this.#outcomes.has(key))) {
-      const { key, property, schedule } = failure;
+    for (const failure of failures.filter(({ schedule }) => !this.#outcomes.has(schedule))) {
+      const { property, schedule } = failure;
       const outcome = await untilStopped(confirmViolation(this.#subjectOf(schedule), failure));
       const isStopped = outcome instanceof RunStopped;
       if (isStopped)
         addWarning(totals, { kind: "unconfirmed-violation", property, token: tokenOf(schedule) });
 
       const result = isStopped ? ({ kind: "stop", stopped: outcome.reason } as const) : outcome;
-      this.#outcomes.set(key, result);
+      this.#outcomes.set(schedule, result);
       if ("kind" in result) totals.found ??= result;
     }
   }

@@ -132,7 +132,7 @@ const search = async (
     (jobsDone === 0 || budget?.tryContinue() !== false);
 
   const hasBaselinePassed = totals.found === null && !baseline.stage.consensus?.isIdle;
-  await list.confirmPrimary();
+  await list.confirmDue();
   while (hasBaselinePassed && hasJobsLeft()) {
     for await (const counts of runner(jobs.slice(jobsDone), searcher, afterRun)) {
       addRunCounts(totals, counts);
@@ -141,7 +141,7 @@ const search = async (
       // The runner is closed before shrinking, since its jobs use the same servers.
       if (!hasJobsLeft() || list.hasUnconfirmed) break;
     }
-    await list.confirmPrimary();
+    await list.confirmDue();
   }
   const failures = await list.finish();
 
