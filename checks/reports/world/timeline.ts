@@ -21,7 +21,7 @@ const MAX_STEP_TEXT = 150;
 /** A row spells out this many marks of one kind, or deviations, and counts the rest. */
 const MAX_ITEMS = 2;
 
-const ELECTION_KINDS = ["term", "vote", "election"];
+const ELECTION_KINDS = new Set(["term", "vote", "election"]);
 
 /** A row with the index of the step whose time it shows. */
 type Draft = { at: number } & (
@@ -162,7 +162,7 @@ const tryJoin = (row: Draft, event: Draft, isSimultaneous: boolean): boolean => 
   const isSamePhase =
     previous === "election"
       ? next === "vote"
-      : ELECTION_KINDS.includes(previous) === ELECTION_KINDS.includes(next);
+      : ELECTION_KINDS.has(previous) === ELECTION_KINDS.has(next);
   if (isSamePhase) row.marks.push(...event.marks);
   return isSamePhase;
 };

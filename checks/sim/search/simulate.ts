@@ -126,14 +126,15 @@ const search = async (
   const subjectOf = (trial: string | undefined) =>
     (started.find(({ subject }) => subject.trial?.key === trial) ?? searcher).subject;
   const list = new FailureList(totals, settings.failures, ({ trial }) => subjectOf(trial?.key));
+  const hasBaselinePassed = totals.found === null && !baseline.stage.consensus?.isIdle;
   const hasJobsLeft = (): boolean =>
+    hasBaselinePassed &&
     !isSearchOver(totals, settings.failures) &&
     jobsDone < jobs.length &&
     (jobsDone === 0 || budget?.tryContinue() !== false);
 
-  const hasBaselinePassed = totals.found === null && !baseline.stage.consensus?.isIdle;
   await list.confirmDue();
-  while (hasBaselinePassed && hasJobsLeft()) {
+  while (hasJobsLeft()) {
     for await (const counts of runner(jobs.slice(jobsDone), searcher, afterRun)) {
       addRunCounts(totals, counts);
       runsInJob = 0;
