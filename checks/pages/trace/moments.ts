@@ -7,7 +7,7 @@ import type { TraceView } from "../../reports/trace/page-data.ts";
 import {
   fieldTexts,
   LOG_FIELD_NAME,
-  marksOf,
+  stateMarksOf,
   NOTHING,
   type Mark,
 } from "../../reports/trace/stage/marks.ts";
@@ -49,7 +49,7 @@ export const stagingOf = (view: TraceView, situations: readonly Situation[]): St
       nodes: new Map([...marks[number]!].map(([id, current]) => [id, nodeOf(id, current)])),
       messages: [...partnerArrowsOf(step), ...messagesAt(view, number)],
       partitions: partitionsAt(view, number),
-      observed: marksOf(observed, { arrays }),
+      observed: stateMarksOf(observed, { arrays }),
     };
   };
 
@@ -75,7 +75,7 @@ const marksAfterEach = (
       const kinds = fields.get(id) ?? { arrays: arrays.get(id) ?? {} };
       const current = trace.traitors.includes(id)
         ? []
-        : (customMarks.get(id) ?? marksOf(state, kinds));
+        : (customMarks.get(id) ?? stateMarksOf(state, kinds));
       return [[id, current] as const];
     });
     marks = new Map([...marks, ...updated]);
