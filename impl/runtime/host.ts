@@ -55,7 +55,7 @@ export class Host<T extends Types, C extends Core<T> = Core<T>> {
   #durable = 0;
   #isScheduled = false;
 
-  constructor(protocol: Protocol<T, C>, boot: Boot<T>, io: Io<T>) {
+  constructor(protocol: Pick<Protocol<T, C>, "start">, boot: Boot<T>, io: Io<T>) {
     [this.#self, this.#io] = [boot.self, io];
     const { core, output } = protocol.start(boot);
     this.core = core;

@@ -1,0 +1,54 @@
+/** A sample of the consensus tests of `impl`. The nightly stage `consensus` takes many more runs. */
+import { describe, expect, it } from "vitest";
+import { simulate, type World } from "../../checks/sim.ts";
+import bully, { splitBrain } from "../../examples/consensus/bully.ts";
+import multiPaxos from "../../examples/consensus/multi-paxos.ts";
+import pbft, { smallQuorum, twoTwins } from "../../examples/consensus/pbft.ts";
+import raft from "../../examples/consensus/raft.ts";
+import zab from "../../examples/consensus/zab.ts";
+
+const LOG_EVENTS = ["commits", "restarts", "snapshots", "restores", "reads"] as const;
+const RUNS = 40;
+
+describe("the contract raises no alarm for", () => {
+  it.each([
+    ["Raft", raft, [...LOG_EVENTS, "membershipChanges"]],
+    ["Multi-Paxos", multiPaxos, LOG_EVENTS],
+    ["ZAB", zab, LOG_EVENTS],
+    ["PBFT with one twin among four", pbft, LOG_EVENTS],
+    ["Bully", bully, ["restarts"]],
+  ] as const)("%s", async (_, world, events) => {
+    const { verdict, reason, vacuity, coverage } = await simulate(world, { runs: RUNS });
+
+    expect({ verdict, reason, vacuity }).toEqual({
+      verdict: "nothing-found",
+      reason: null,
+      vacuity: [],
+    });
+    expect(coverage.consensus!.elections).toBeGreaterThan(RUNS);
+    expect(events.filter((event) => coverage.consensus![event] === 0)).toEqual([]);
+  });
+});
+
+/** Finds a violation of one property, checks that its token replays it, and returns its reason. */
+const reasonFor = async (world: World, property: string) => {
+  const properties = [property];
+  const report = await simulate(world, { properties });
+  expect([report.verdict, report.property]).toEqual(["violated", property]);
+
+  const replayed = await simulate(world, { properties, replay: report.schedule!.token });
+  expect(replayed.reason).toBe(report.reason);
+  return report.reason;
+};
+
+it("forks the two correct replicas of PBFT with two twins among four", async () => {
+  expect(await reasonFor(twoTwins, "agreement")).toMatch(/^n[34] .* at index \d+, and n[34] /);
+});
+
+it("forks PBFT with one twin if a majority is a quorum", async () => {
+  expect(await reasonFor(smallQuorum, "agreement")).toMatch(/^n[2-5] .* at index \d+, and n[2-5] /);
+});
+
+it("finds two simultaneous leaders of Bully", async () => {
+  expect(await reasonFor(splitBrain, "one leader at a time")).toMatch(/lead at the same time/);
+});
