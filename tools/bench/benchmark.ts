@@ -9,6 +9,8 @@ export interface Context {
   readonly smoke: boolean;
   /** How often interleaved measurements are repeated. */
   readonly rounds: number;
+  /** The runs of each implementation in `consensus-soak`. */
+  readonly runs: number;
 }
 
 /** Measures something, and returns the lines to print. @throws if a result is wrong. */

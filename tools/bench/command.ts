@@ -10,6 +10,11 @@ interface ProcessResult {
   readonly stderr: string;
 }
 
+interface RunOptions extends Pick<SpawnOptions, "cwd" | "killSignal" | "timeout"> {
+  /** Takes the standard output as it comes. The result then has none. */
+  readonly onOutput?: (text: string) => void;
+}
+
 const interruption = new AbortController();
 
 /**
@@ -28,7 +33,7 @@ export const abortOnSignals = (): void => {
 export const run = (
   command: string,
   args: readonly string[],
-  options: Pick<SpawnOptions, "cwd" | "killSignal" | "timeout"> = {},
+  { onOutput, ...options }: RunOptions = {},
 ): Promise<ProcessResult> =>
   new Promise((resolve, reject) => {
     const child = spawn(command, args, {
@@ -37,7 +42,7 @@ export const run = (
       stdio: ["ignore", "pipe", "pipe"],
     });
     let [stdout, stderr] = ["", ""];
-    child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
+    child.stdout.setEncoding("utf8").on("data", onOutput ?? ((text: string) => (stdout += text)));
     child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
     child.on("error", (error) => {
       if (interruption.signal.aborted) reject(new Error("interrupted"));
@@ -61,9 +66,13 @@ export const compile = async (project: string): Promise<void> => {
 };
 
 /** Runs a compiled benchmark script, and returns its output. @throws if the script fails */
-export const runScript = async (script: string, args: readonly string[]): Promise<string> => {
+export const runScript = async (
+  script: string,
+  args: readonly string[],
+  options: RunOptions = {},
+): Promise<string> => {
   // The live heap can be measured only after a garbage collection.
-  const result = await run(process.execPath, ["--expose-gc", script, ...args]);
+  const result = await run(process.execPath, ["--expose-gc", script, ...args], options);
   return succeeded([script.replace(/.*\//, ""), ...args].join(" "), result);
 };
 

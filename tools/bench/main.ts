@@ -4,6 +4,7 @@
  *
  *     --only NAMES    these benchmarks, separated by commas; see below
  *     --rounds N      medians of N rounds in `protocols`, `commands` and `lemmas`; default: 3
+ *     --runs N        N runs of each implementation in `consensus-soak`; default: 10,000
  *     --baseline REV  the earlier revision; default: 8442776. If given, `protocols` measures it too
  *     --spin-all      SPIN also tries its partial-order reduction and its parallel BFS
  *     --smoke         everything at a tiny size, without SPIN and the default baseline
@@ -24,6 +25,8 @@
  *     lemmas-survey   only by name: lemmas on each scenario of the catalogue above 100,000 states
  *     lemma-solvers   only by name: the SAT solver of lemmas, against Z3
  *     simulate        only by name: time that guided simulation takes for each bug
+ *     consensus       only by name: time to find and to shrink eight bugs of Raft; speed with Python
+ *     consensus-soak  only by name: alarms, speed and heap of our Raft, Multi-Paxos, ZAB and PBFT
  *     service         only by name, since it installs packages: the first race of a NestJS service
  *     service-heap    only by name: the heap over 1,000 runs of that service
  *     sizes           only by name, since it needs 12 GiB: TwoPhase with 9 to 11 managers
@@ -36,6 +39,7 @@ import { clusterTexts, measureClusters } from "./clusters/clusters.ts";
 import { abortOnSignals, compile, runScript } from "./command.ts";
 import { measureCommands } from "./commands.ts";
 import { compareWithSpin } from "./comparison.ts";
+import { measureConsensus, soakConsensus } from "./consensus.ts";
 import { measureHistories } from "./histories.ts";
 import { measureLemmas, surveyLemmas } from "./lemmas.ts";
 import { scriptOf } from "./program.ts";
@@ -74,6 +78,8 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   "lemmas-survey": surveyLemmas,
   "lemma-solvers": script("lemma-solvers"),
   simulate: measureSimulation,
+  consensus: measureConsensus,
+  "consensus-soak": soakConsensus,
   service: measureService,
   "service-heap": measureServiceHeap,
   sizes: measureSizes,
@@ -84,28 +90,43 @@ const ONLY_BY_NAME = new Set([
   "lemmas-survey",
   "lemma-solvers",
   "simulate",
+  "consensus",
+  "consensus-soak",
   "service",
   "service-heap",
   "sizes",
 ]);
 
+const countOf = (flag: string, value: string | number): number => {
+  const count = Number(value);
+  if (!Number.isInteger(count) || count < 1)
+    throw new Error(`--${flag}: expected a positive integer, actual "${value}"`);
+  return count;
+};
+
 /** @throws if the arguments are wrong. */
 const readArguments = async () => {
   const [flag, text] = [{ type: "boolean", default: false }, { type: "string" }] as const;
-  const options = { only: text, rounds: text, baseline: text, "spin-all": flag, smoke: flag };
+  const options = {
+    only: text,
+    rounds: text,
+    runs: text,
+    baseline: text,
+    "spin-all": flag,
+    smoke: flag,
+  };
   const { only, baseline, smoke, ...values } = parseArgs({ options }).values;
   const names = only?.split(",") ?? NAMES.filter((name) => smoke || !ONLY_BY_NAME.has(name));
   if (!names.every((name) => NAMES.includes(name)))
     throw new Error(`--only: expected some of ${NAMES.join(", ")}, actual "${only}"`);
-  const rounds = Number(values.rounds ?? (smoke ? 1 : 3));
-  if (!Number.isInteger(rounds) || rounds < 1)
-    throw new Error(`--rounds: expected a positive integer, actual "${values.rounds}"`);
+  const rounds = countOf("rounds", values.rounds ?? (smoke ? 1 : 3));
+  const runs = countOf("runs", values.runs ?? (smoke ? 1 : 10_000));
   const revision = baseline ?? (smoke ? null : DEFAULT_BASELINE);
   const commit = revision === null ? null : await commitOf(ROOT, revision);
   if (commit === null && baseline !== undefined)
     throw new Error(`--baseline: this clone has no revision "${baseline}"`);
   const hasBaseline = baseline !== undefined;
-  return { names, rounds, smoke, commit, hasBaseline, spinAll: values["spin-all"] };
+  return { names, rounds, runs, smoke, commit, hasBaseline, spinAll: values["spin-all"] };
 };
 
 const print = (lines: readonly string[]): void => {
@@ -116,13 +137,13 @@ const print = (lines: readonly string[]): void => {
 // As in the program, wrong usage has the status 2.
 let statusOfError = 2;
 try {
-  const { names, rounds, smoke, commit, hasBaseline, spinAll } = await readArguments();
+  const { names, rounds, runs, smoke, commit, hasBaseline, spinAll } = await readArguments();
   statusOfError = 1;
   abortOnSignals();
   await compile(`${ROOT}tools/bench/tsconfig.build.json`);
   const build = { name: "now", root: ROOT };
   const baseline = async () => (commit === null ? null : baselineOf(ROOT, commit));
-  const context: Context = { build, baseline, smoke, rounds };
+  const context: Context = { build, baseline, smoke, rounds, runs };
   const protocols = PROTOCOLS.filter(
     ({ name }) => names.includes("protocols") || names.includes(name),
   );

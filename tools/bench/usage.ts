@@ -7,6 +7,12 @@ export const cpuSeconds = (): number => {
   return (user + system) / 1e6;
 };
 
+/** The bytes of the heap after a garbage collection, for which Node needs `--expose-gc`. */
+export const liveHeap = (): number => {
+  globalThis.gc?.();
+  return process.memoryUsage().heapUsed;
+};
+
 /** Linux counts CPU time in ticks of this many seconds. */
 const TICK = 0.01;
 

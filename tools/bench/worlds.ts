@@ -13,7 +13,7 @@ import { postgresFolder } from "../../checks/sim/postgres/cluster.ts";
 import { Requests } from "../../checks/sim/redis/resp.ts";
 import { simulate } from "../../checks/sim/search/simulate.ts";
 import { world, type World } from "../../checks/sim/world/world.ts";
-import { cpuSeconds, descendantSeconds } from "./usage.ts";
+import { cpuSeconds, descendantSeconds, liveHeap } from "./usage.ts";
 
 const timers = world(
   (w) => {
@@ -120,11 +120,6 @@ const postgres = world(
 
 const HAS_PROC = existsSync("/proc/self");
 const allSeconds = (): number => cpuSeconds() + (HAS_PROC ? descendantSeconds() : 0);
-
-const liveHeap = (): number => {
-  globalThis.gc?.();
-  return process.memoryUsage().heapUsed;
-};
 
 const measure = async (subject: World, runs: number): Promise<void> => {
   // The live heap after the first tenth of the runs, and after the last run.

@@ -16,7 +16,9 @@ const CHECK = ["dist/checks/cli/main.js", "check"];
 const FEW_STATES = ["--max-states", "100", "--expect", "budget-exceeded"];
 /** Random models for each family of the fuzzer, and for each law. */
 const MODELS = { fuzz: 20_000, laws: 10_000 };
-/** The fuzzer's seeds follow this one, so that each night tries other models. */
+/** The runs of each of our consensus implementations. */
+const SOAK_RUNS = 10_000;
+/** The seeds of the fuzzer and the soak test follow this one, so that each night tries others. */
 const SEED_OF_THE_DAY = Math.floor(Date.now() / 86_400_000) * 1_000;
 
 const VITEST = ["node_modules/vitest/vitest.mjs", "run"];
@@ -105,6 +107,17 @@ export const STAGES = {
     shard: byShard,
   },
   recheck: { args: [...NODE_FLAGS, "test/proofs/recheck/main.ts"], smoke: ["srikanth-toueg"] },
+  consensus: {
+    args: [...NODE_FLAGS, "--expose-gc", "tools/bench/consensus-soak.ts"],
+    smoke: ["--seed", "1", "--runs", "1", "raft"],
+    parts: 2,
+    shard: (index, count) => [
+      "--seed",
+      `${SEED_OF_THE_DAY + index}`,
+      "--runs",
+      `${Math.ceil(SOAK_RUNS / count)}`,
+    ],
+  },
   bench: { args: ["--import", "tsx", "tools/bench/main.ts"], smoke: ["--smoke"] },
   package: { args: ["tools/scripts/try-package.mjs"], smoke: ["--pack-only"] },
 };
