@@ -73,6 +73,7 @@ function* eventsOf(trace: WorldTrace): Generator<Draft> {
     const shownMarks = marks.filter((mark) => !isRoutine(mark, at));
     if (isInjectedEvent(event) || event === "exit") yield { at, kind: "fault", texts: [step.text] };
     else if (isRecovery(step)) yield { at, kind: "recovery", texts: [recoveryText(step)] };
+    if (deviations.length > 0) yield { at, kind: "deviation", texts: [...deviations] };
 
     if (causes.has(at)) {
       const shownNotes = disputed.length > 0 ? notes.filter(isDisputed) : notes;
@@ -86,7 +87,6 @@ function* eventsOf(trace: WorldTrace): Generator<Draft> {
           ? { at, kind: "step", texts: [markText(mark)] }
           : { at, kind: "phase", marks: [mark] };
     }
-    if (deviations.length > 0) yield { at, kind: "deviation", texts: [...deviations] };
   }
 }
 

@@ -116,6 +116,8 @@ const remarksOf = (log: RunLog) => {
   const { entries, sendings, affected } = log;
   const remarks = new Map<number, readonly string[]>();
   const delayed = new Set<number>();
+  // The timeline of a run with marks omits most arrivals, so there a remark quotes its message.
+  const hasMarks = entries.some(({ marks }) => marks.length > 0);
 
   const place = (deviation: Deviation, chosenAt: number): void => {
     const [, host] = siteWords(deviation);
@@ -126,7 +128,7 @@ const remarksOf = (log: RunLog) => {
     const later = entries.findIndex((entry, at) =>
       shownAt === "next step" ? at > chosenAt && entry.host === host : entry.origin === moved,
     );
-    const sending = sendings.find(({ origin }) => later < 0 && origin === moved);
+    const sending = sendings.find(({ origin }) => (later < 0 || hasMarks) && origin === moved);
     const at = later < 0 ? chosenAt : later;
     delayed.add(later);
     remarks.set(at, [...(remarks.get(at) ?? []), sending ? `${text}: ${sending.label()}` : text]);
