@@ -11,7 +11,7 @@ import { unknownName } from "../../base/names.ts";
 import { grouped } from "../../base/text.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
 import type { Incarnation, Run } from "../kernel/interfaces.ts";
-import { raise } from "../kernel/lifecycle.ts";
+import { kill, raise } from "../kernel/lifecycle.ts";
 import { isObjectPrototype } from "../realms.ts";
 import type { AgreedEntry, ConsensusState, ObservedNode } from "../world/consensus-state.ts";
 import type { Stage } from "../world/stage.ts";
@@ -132,6 +132,21 @@ export class ContractRun implements ConsensusState {
       }
     }
     if (this.#settings.exclusiveLeader) this.#leaders.checkExclusion(this.nodes);
+    if (this.#run.uncaught !== null) this.#excuseTwin(this.#run.uncaught.host);
+  }
+
+  /**
+   * An uncaught error only stops a twin. Correct code may assert that nobody else acts under its
+   * identity, and a twin breaks that assertion by design.
+   */
+  #excuseTwin(host: string): void {
+    const twin = this.nodes.find(({ name, isByzantine }) => isByzantine && name === host);
+    // Before the first message, a twin has seen nothing that a correct node would not see.
+    if (twin === undefined || !this.#transport.isUsed) return;
+
+    this.#run.uncaught = null;
+    this.#run.assume({ kind: "failed-twin" }, "pass");
+    kill(twin.machine, "exit", "ends with an uncaught error");
   }
 
   finish(isBaseline: boolean): void {

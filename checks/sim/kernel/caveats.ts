@@ -146,6 +146,10 @@ const ASSUMPTIONS = {
   // The contract of `consensus`.
   twins: () =>
     "Byzantine nodes act like twins, which equivocate and forget, but never send what correct code cannot",
+  "failed-twin": () => [
+    "the uncaught errors that stopped twins come from their shared identity",
+    "to check that, also search without `twins`",
+  ],
   "ordered-links": ({ isLossless }: { isLossless: boolean }) =>
     `links never ${isLossless ? "lose, " : ""}duplicate or reorder messages`,
   "crash-stop": () => "a crashed node never restarts",

@@ -188,6 +188,19 @@ it("requires progress of a node whose addition was confirmed", async () => {
   expect((await adding(false)).verdict).toBe("nothing-found");
 });
 
+it("stops a twin that throws, and names that", async () => {
+  const throwing = (name: string) => {
+    const change: Change = ({ host }) =>
+      host.name === name ? { propose: () => void setTimeout(() => JSON.parse("{"), 200) } : {};
+    return searchPrimary(change, { twins: 1, clients: "all" }, ONE_RUN);
+  };
+
+  const { verdict, assumptions } = await throwing("n1-twin");
+  expect(verdict).toBe("nothing-found");
+  expect(assumptions.join()).toContain("errors that stopped twins");
+  expect((await throwing("n2")).reason).toMatch(/^n2 throws/);
+});
+
 it("lets twins of the leader equivocate, and blames only correct nodes", async () => {
   const { reason } = await searchPrimary(same, { twins: 1 }, { properties: ["agreement"] });
   expect(reason).toMatch(/^n[234] applied c\d+ at index \d+, and n[234] applied/);
