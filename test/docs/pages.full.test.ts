@@ -26,6 +26,7 @@ const pages = [
   "docs/OTHER-LANGUAGES.md",
   "docs/CLUSTERS.md",
   "docs/SIMULATOR.md",
+  "docs/TESTING-CONSENSUS.md",
   "docs/APPLICATIONS.md",
   "docs/LIBRARY.md",
   "docs/RUNS.md",
