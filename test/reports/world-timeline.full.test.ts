@@ -37,6 +37,14 @@ it("loses no mark of a long run, and shows the node that lags", async () => {
   expect(textOf(report).split("\n").length).toBeLessThan(40);
 });
 
+it("quotes a message that arrives twice", async () => {
+  const replay = "v4; 1; datagram n1>n2 #1=duplicate 300";
+
+  const report = await searchPrimary(undefined, {}, { replay });
+
+  expect(wordsOf(report)).toContain("the copy takes 300 ms: from n1, [");
+});
+
 it("shows a stale read, and not the history that encodes it", async () => {
   const report = await searchPrimary(() => ({ read: () => [] }));
 

@@ -128,10 +128,12 @@ const remarksOf = (log: RunLog) => {
     const later = entries.findIndex((entry, at) =>
       shownAt === "next step" ? at > chosenAt && entry.host === host : entry.origin === moved,
     );
-    const sending = sendings.find(({ origin }) => (later < 0 || hasMarks) && origin === moved);
+    const sending = sendings.find(({ origin }) => later < 0 && origin === moved);
+    const arrival = hasMarks && moved !== undefined ? entries[later] : undefined;
+    const quote = arrival?.from ? `from ${arrival.from}, ${arrival.label}` : sending?.label();
     const at = later < 0 ? chosenAt : later;
     delayed.add(later);
-    remarks.set(at, [...(remarks.get(at) ?? []), sending ? `${text}: ${sending.label()}` : text]);
+    remarks.set(at, [...(remarks.get(at) ?? []), quote === undefined ? text : `${text}: ${quote}`]);
   };
 
   for (const [at, { deviations }] of [log, ...entries].entries())
