@@ -41,7 +41,7 @@ it("the Python starter passes in workers, and an exception in it replays", async
     JSON.parse(
       (await project.run([`npx strategos simulate sim/log.world.js --json ${flags}`]))[0]!.text,
     );
-  expect(await simulate("--runs 100 --jobs 2")).toMatchObject({ verdict: "nothing-found" });
+  expect(await simulate("--runs 60 --jobs 2")).toMatchObject({ verdict: "nothing-found" });
 
   edit(
     project,

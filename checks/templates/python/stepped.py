@@ -23,14 +23,14 @@ OPERATIONS = {
 EPOCH_MS = 1_700_000_000_000
 
 _stdout, sys.stdout = sys.stdout, sys.stderr
-_encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
+_encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
 _lines = []
 _now = 0
 _random = random.Random(0)
 
 
 def _emit(src, dest, body):
-    _lines.append(_encode({"src": src, "dest": dest, "body": body}) + "\n")
+    _lines.append(f'{{"src":"{src}","dest":{_encode(dest)},"body":{_encode(body)}}}\n')
 
 
 class Node:
@@ -130,9 +130,9 @@ def run(start, reset=lambda: None):
     global _now, _random
     nodes = {}
     for line in sys.stdin.buffer:
-        message = json.loads(line)
+        message = json.loads(line.decode())
         src, host, body = message["src"], message["dest"], message["body"]
-        done = {"type": "done", "in_reply_to": message["id"]}
+        done = f'"type":"done","in_reply_to":{message["id"]}'
         _now = message["time"]
 
         if host == "sim":
@@ -150,10 +150,11 @@ def run(start, reset=lambda: None):
             except (Exception, SystemExit) as error:
                 traceback.print_exc()
                 node._tell("exception", text=_describe(error))
-            done["next_tick"] = node.next_tick
-            node.next_tick = None
+            if node.next_tick is not None:
+                done += f',"next_tick":{node.next_tick}'
+                node.next_tick = None
 
-        _emit(host, "sim", done)
+        _lines.append(f'{{"src":"{host}","dest":"sim","body":{{{done}}}}}\n')
         sys.stderr.flush()
         _stdout.write("".join(_lines))
         _stdout.flush()

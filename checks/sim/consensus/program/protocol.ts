@@ -101,8 +101,10 @@ const tagLargeIntegers = (json: string): string =>
     ? mapNumbers(json, (number) => (/^-?\d{16,}$/.test(number) ? `"$int:${number}"` : number))
     : json;
 
-export const encodeInput = (id: number, input: ProgramInput): string =>
-  JSON.stringify({ id, ...input }).replaceAll(/"\$int:(-?\d+)"/g, "$1");
+export const encodeInput = (id: number, { src, dest, time, body }: ProgramInput): string => {
+  const json = JSON.stringify({ id, src, dest, time, body });
+  return json.includes("$int:") ? json.replaceAll(/"\$int:(-?\d+)"/g, "$1") : json;
+};
 
 export const quoteLine = (line: string): string => `\`${truncated(line.trim(), 200)}\``;
 
@@ -138,7 +140,9 @@ const mistakeIn = ({ src, dest, body }: Fields, id: number, host: string): strin
   for (const name in body)
     if (!Object.hasOwn(rules, name) && !COMMON_FIELDS.has(name))
       return unknownName("field", name, ["type", ...Object.keys(rules)]);
-  for (const [name, [expected, fits]] of Object.entries(rules))
+  for (const name in rules) {
+    const [expected, fits] = rules[name]!;
     if (!fits(body[name])) return `${name} must be ${expected}`;
+  }
   return null;
 };
