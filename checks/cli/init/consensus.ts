@@ -23,8 +23,11 @@ export const consensusStarterOf = (
   const file = project.declares("jest") ? test.file.replace(".test.", ".node.") : test.file;
   return {
     ...starter,
-    files: starter.files.with(-1, { file, text: test.text.replace('"vitest"', '"node:test"') }),
+    files: [
+      ...starter.files.slice(0, -1),
+      { file, text: test.text.replace('"vitest"', '"node:test"') },
+    ],
     devDependencies: ["strategos"],
-    next: starter.next.with(-1, `node --test ${file}`),
+    next: [...starter.next.slice(0, -1), `node --test ${file}`],
   };
 };

@@ -124,7 +124,7 @@ export class BlockingProcess {
       this.#wakeUpsSinceInput++;
       this.#drainStderr();
     }
-    this.#unread += this.#decoder.write(bytes as Buffer);
+    this.#unread += this.#decoder.write(bytes);
   }
 
   #read(): number {

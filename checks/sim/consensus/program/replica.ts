@@ -131,7 +131,12 @@ class ProgramNode {
         return this.#reject('printed "reset_ok" without a "reset"');
       case "done":
         return this.#scheduleTick(output.next_tick);
-      default:
+      case "propose_ok":
+      case "read_ok":
+      case "compact_ok":
+      case "add_member_ok":
+      case "remove_member_ok":
+      case "error":
         return this.#settle(output);
     }
   }
