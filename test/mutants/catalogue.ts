@@ -3,6 +3,7 @@ import type { Mutant } from "./mutant.ts";
 import { ANALYSES } from "./of-analyses.ts";
 import { APPLICATIONS } from "./of-applications.ts";
 import { CHOICES } from "./of-choices.ts";
+import { CONSENSUS } from "./of-consensus.ts";
 import { COUNTEREXAMPLES } from "./of-counterexamples.ts";
 import { EVIDENCE } from "./of-evidence.ts";
 import { EXPLORATION } from "./of-exploration.ts";
@@ -46,6 +47,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TRAITORS,
   ...ANALYSES,
   ...APPLICATIONS,
+  ...CONSENSUS,
   ...PROGRAMS,
   ...SAMPLING,
   ...LOGS,

@@ -165,7 +165,7 @@ export class LogClients {
 
     const { operation, id } = change;
     const [verb, done] = operation === "addMember" ? ["add", "added"] : ["remove", "removed"];
-    mark(process, "membership request", `is asked to ${verb} ${id}`);
+    mark(process, "membership-request", `is asked to ${verb} ${id}`);
     this.#submit(running, operation, id, () => {
       mark(process, "membership", `has ${done} ${id}`);
       members.confirm(change);

@@ -64,7 +64,7 @@ export const logRaft = (
   const members = [...node.members];
   let previous = "";
   const log = (): void => {
-    if (marksOf(run).counts.has("membership request"))
+    if (marksOf(run).counts.has("membership-request"))
       return run.assume({ kind: "raft-members" }, "pass");
     try {
       const state = within(incarnation, read);

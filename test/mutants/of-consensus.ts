@@ -1,0 +1,55 @@
+/** Mutants in the contract of a replicated log. */
+import type { Mutant } from "./mutant.ts";
+
+const tests = ["test/sim/consensus/contract.test.ts"];
+
+export const CONSENSUS: readonly Mutant[] = [
+  {
+    name: "acknowledgement-is-forgotten",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/agreed-log.ts",
+    find: "if (proposal.indices.length === 0) this.#owed.add(proposal);",
+    replace: "",
+    tests,
+  },
+  {
+    name: "snapshot-is-trusted",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/state-machine.ts",
+    find: 'for (const command of snapshot) append(command, "restored");',
+    replace: "node.applied = [...snapshot];",
+    tests,
+  },
+  {
+    name: "old-command-shows-progress",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/agreed-log.ts",
+    find: "if (proposal.isAfterFaults) this",
+    replace: "this",
+    tests,
+  },
+  {
+    name: "read-begins-with-the-run",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/reads.ts",
+    find: "start: start * gap",
+    replace: "start: 0",
+    tests,
+  },
+  {
+    name: "write-is-never-interrupted",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/storage.ts",
+    find: "faultsOf(process.run).injectMidStep(process);",
+    replace: "",
+    tests,
+  },
+  {
+    name: "defect-is-a-refusal",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/requests.ts",
+    find: "DEFECTS.has(name) && cause === undefined",
+    replace: "false",
+    tests,
+  },
+];
