@@ -21,6 +21,7 @@ const pages = [
   "docs/BYZANTINE.md",
   "docs/THRESHOLDS.md",
   "docs/CONSENSUS.md",
+  "docs/CONSENSUS-MODEL.md",
   "docs/HISTORIES.md",
   "docs/CONFORMANCE.md",
   "docs/OTHER-LANGUAGES.md",
