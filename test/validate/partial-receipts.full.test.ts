@@ -52,6 +52,7 @@ const sync = (index: number) => ({ node: "server2", on: "Sync", fields: { index 
 it.each([
   ["the entries", [], false],
   ["the term", ["term"], true],
+  ["the index", ["prevIndex"], false],
   ["the sender", ["from"], false],
   ["all fields and the sender", ["fields", "from"], false],
 ])("decides a log whose receipts omit %s", async (_, omitted, hasReplies) => {

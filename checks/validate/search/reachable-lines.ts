@@ -37,6 +37,7 @@ interface ReachedState extends LocalState {
   causes: Causes;
   /** How many entries of the place's `inbox` have been tried in this state. */
   tried: number;
+  isPending: boolean;
 }
 
 interface PossibleSend {
@@ -73,7 +74,8 @@ export class ReachableLines {
   /** For each node, the index of the place from which it is unknown, or `Infinity`. */
   readonly #unknownFrom: number[];
   readonly #sends = new Map<string, PossibleSend>();
-  readonly #pending = new Set<ReachedState>();
+  /** The states to expand. It is no `Set`, since those compare by value while rules run. */
+  readonly #pending: ReachedState[] = [];
 
   /** The logs must still have their first lines. Lines that are read later count as unknown. */
   constructor({ setup, network, run, logs }: SearchParts, starts: readonly LogMove[]) {
@@ -86,15 +88,16 @@ export class ReachableLines {
 
   /** Whether the fixed point is reached. Only then do the other methods say anything. */
   get isDone(): boolean {
-    return this.#pending.size === 0;
+    return this.#pending.length === 0;
   }
 
   /** Works towards the fixed point, for about this many rule calls. Returns `isDone`. */
   advance(calls: number): boolean {
     const end = this.#stepper.calls + calls;
-    for (const state of this.#pending) {
-      if (this.#stepper.calls >= end) return false;
-      this.#pending.delete(state);
+    let count = 0;
+    while (count < this.#pending.length && this.#stepper.calls < end) {
+      const state = this.#pending[count++]!;
+      state.isPending = false;
       try {
         this.#expand(state);
       } catch (error) {
@@ -103,7 +106,8 @@ export class ReachableLines {
         this.#makeUnknown(state.place, state.causes);
       }
     }
-    return true;
+    this.#pending.splice(0, count);
+    return this.isDone;
   }
 
   /** Whether no run explains a node's log up to and including a line. */
@@ -182,11 +186,16 @@ export class ReachableLines {
     const least = loweredCauses(place.states.get(key)?.causes, causes);
     if (least === null) return;
 
-    const create = () => ({ place, state, clock, unlogged, causes, tried: 0 });
+    const create = () => ({ place, state, clock, unlogged, causes, tried: 0, isPending: false });
     const reached = getOrCreate(place.states, key, create);
     reached.causes = least;
     reached.tried = 0;
-    this.#pending.add(reached);
+    this.#enqueue(reached);
+  }
+
+  #enqueue(state: ReachedState): void {
+    if (!state.isPending) this.#pending.push(state);
+    state.isPending = true;
   }
 
   #addSend(to: number, sent: PossibleSend): void {
@@ -202,7 +211,7 @@ export class ReachableLines {
       if (receive === null || (receive.from ?? from) !== from) continue;
       if (message !== null && !this.#stepper.isAwaited(to, receive, message)) continue;
       inbox.push(send);
-      for (const state of states.values()) this.#pending.add(state);
+      for (const state of states.values()) this.#enqueue(state);
     }
   }
 }
