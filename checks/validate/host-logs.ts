@@ -62,7 +62,7 @@ export const validateHosts = async (
   );
   if (printed.verdict !== "vacuous" && ["yes", "vacuous"].includes(inferred.verdict))
     return printed;
-  return { ...inferred, assumptions: [INFERRED_MESSAGES] };
+  return inferred.verdict === "no" ? inferred : { ...inferred, assumptions: [INFERRED_MESSAGES] };
 };
 
 /** @param locate finds the printed line that a line of a source stands for, and names it. */

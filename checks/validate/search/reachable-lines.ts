@@ -12,6 +12,7 @@
  * step from receiving a message that it causes. A node whose states cannot be listed becomes
  * unknown from that step on, and may then send anything.
  */
+import { equal } from "../../../models/language/protocol.ts";
 import { getOrCreate } from "../../base/collections.ts";
 import { InvalidModel, UsageError } from "../../base/errors.ts";
 import type { Node } from "../../model/instance.ts";
@@ -74,6 +75,7 @@ export class ReachableLines {
   /** For each node, the index of the place from which it is unknown, or `Infinity`. */
   readonly #unknownFrom: number[];
   readonly #sends = new Map<string, PossibleSend>();
+  readonly #keys = new WeakMap<object, string>();
   /** The states to expand. It is no `Set`, since those compare by value while rules run. */
   readonly #pending: ReachedState[] = [];
 
@@ -164,7 +166,9 @@ export class ReachableLines {
     const next = this.#places[node.index]![index + 1]!;
     for (const chain of this.#stepper.takeLine(node, { taken: [], state, clock }, line, true)) {
       place.isPassed = true;
-      this.#addChain(next, chain, causes.with(node.index, next.index));
+      // Most fitting messages change nothing, and the key of the old state is cached.
+      const after = equal(chain.state, state) ? { ...chain, state } : chain;
+      this.#addChain(next, after, causes.with(node.index, next.index));
     }
   }
 
@@ -182,7 +186,9 @@ export class ReachableLines {
 
   #addState(place: Place, local: LocalState, causes: Causes, unlogged: number): void {
     const { state, clock } = local;
-    const key = `${unlogged} ${localKeyOf(local)}`;
+    const keyOf = () => localKeyOf(local);
+    const stateKey = clock === undefined ? getOrCreate(this.#keys, state, keyOf) : keyOf();
+    const key = unlogged === 0 ? stateKey : `${unlogged} ${stateKey}`;
     const least = loweredCauses(place.states.get(key)?.causes, causes);
     if (least === null) return;
 
