@@ -126,7 +126,8 @@ class Inference {
   #append(sample: RaftSample): void {
     const { leads } = this.#serverOf(sample.host);
     const { index, term } = sample.end;
-    while (leads?.term === term && leads.log.length < index) {
+    if (leads?.term !== term) return;
+    while (leads.log.length < index) {
       leads.log.push(term);
       leads.outbox = this.#emit(sample, `appends index ${leads.log.length}`, [{ on: "Append" }]);
     }
