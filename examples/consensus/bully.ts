@@ -37,8 +37,18 @@ const options: ConsensusOptions = {
   },
 };
 
-/** Once the faults are over, all nodes follow one leader again. */
-export default consensus({ ...options, name: "bully" });
+/** Bully assumes that messages arrive in time, and that a crashed node stays down. */
+export default consensus({
+  ...options,
+  name: "bully",
+  storage: "none",
+  faults: { partition: 0, pause: 0 },
+  delays: [TIMEOUT / 10],
+  exclusiveLeader: true,
+});
+
+/** Otherwise an old victory can arrive last, and its receiver follows the wrong node forever. */
+export const staleVictory = consensus({ ...options, name: "bully with late messages" });
 
 /** Bully has no quorum, so each side of a partition elects a leader. */
 export const splitBrain = consensus({

@@ -1,7 +1,7 @@
 /** A sample of the consensus tests of `impl`. The nightly stage `consensus` takes many more runs. */
 import { describe, expect, it } from "vitest";
 import { simulate, type World } from "../../checks/sim.ts";
-import bully, { splitBrain } from "../../examples/consensus/bully.ts";
+import bully, { splitBrain, staleVictory } from "../../examples/consensus/bully.ts";
 import multiPaxos from "../../examples/consensus/multi-paxos.ts";
 import pbft, { smallQuorum, twoTwins } from "../../examples/consensus/pbft.ts";
 import raft from "../../examples/consensus/raft.ts";
@@ -16,7 +16,7 @@ describe("the contract raises no alarm for", () => {
     ["Multi-Paxos", multiPaxos, LOG_EVENTS],
     ["ZAB", zab, LOG_EVENTS],
     ["PBFT with one twin among four", pbft, LOG_EVENTS],
-    ["Bully", bully, ["restarts"]],
+    ["Bully under its assumptions", bully, []],
   ] as const)("%s", async (_, world, events) => {
     const { verdict, reason, vacuity, coverage } = await simulate(world, { runs: RUNS });
 
@@ -51,4 +51,8 @@ it("forks PBFT with one twin if a majority is a quorum", async () => {
 
 it("finds two simultaneous leaders of Bully", async () => {
   expect(await reasonFor(splitBrain, "one leader at a time")).toMatch(/lead at the same time/);
+});
+
+it("finds a node of Bully that follows a former leader forever", async () => {
+  expect(await reasonFor(staleVictory, "progress")).toMatch(/n3 leads, but n1 follows n2/);
 });
