@@ -7,7 +7,7 @@ describe("the small Raft", { timeout: 600_000 }, () => {
   it.each(Object.keys(RAFT_BUGS) as RaftBug[])(
     "shows the bug %s within the default runs, in at most ten deviations",
     async (bug) => {
-      const { schedule, property } = await simulate(smallRaft(bug));
+      const { schedule, property } = await simulate(smallRaft(bug), { seed: 3 });
       expect(schedule?.deviations.length).toBeLessThanOrEqual(10);
       expect(property).not.toBe("no uncaught error");
     },

@@ -6,6 +6,7 @@ import { chunks, range } from "../../base/collections.ts";
 import { CHOICE_GROUPS } from "../../results/constants.ts";
 import type { WorldReport } from "../../results/world-report.ts";
 import { likelyRaces } from "./overtaking.ts";
+import { favoursStorms } from "./random.ts";
 import type { AfterRun, Job, WorldSearcher } from "./searcher.ts";
 
 /** How the runs of a search are packed into jobs. */
@@ -27,7 +28,7 @@ const MAX_DIRECTED = 8;
 /**
  * The share of a search's runs that may be systematic; the rest are random. It is `all` if 80% of
  * the runs suffice to try every possible delay, reordering and fault once, each in a run of its
- * own. Otherwise it is `other`, or `marked` in a world with marks, whose bugs need many faults.
+ * own. Otherwise it is `other`, or `marked` in a world with marks and large fault budgets.
  */
 const SHARE = { all: 0.8, other: 0.5, marked: 0.1 };
 
@@ -141,8 +142,8 @@ const planRuns = (
   }
 
   const coversSingles = singles.length <= (runs - 1) * SHARE.all;
-  const favoursStorms = subject.menus.marks !== undefined && !coversSingles;
-  const share = coversSingles ? SHARE.all : favoursStorms ? SHARE.marked : SHARE.other;
+  const isStormy = favoursStorms(subject) && !coversSingles;
+  const share = coversSingles ? SHARE.all : isStormy ? SHARE.marked : SHARE.other;
   const samples = samplesOf(groups, Math.floor((runs - 1) * share));
   const sampled = samples.flat().length;
 
@@ -156,9 +157,7 @@ const planRuns = (
   const spent = deeperSizes.reduce((sum, count) => sum + count, 1 + directed + sampled);
   const systematic = levels.flat();
   const random = chunks(randomJobs(runs - spent, size), inARow);
-  const batches = favoursStorms
-    ? [random, chunks(systematic, 1)]
-    : [chunks(systematic, inARow), random];
+  const batches = isStormy ? [random, chunks(systematic, 1)] : [chunks(systematic, inARow), random];
   return planUpTo(sampled === singles.length ? levels.length : 0, interleave(batches).flat());
 };
 

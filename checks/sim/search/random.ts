@@ -22,6 +22,7 @@ import {
 } from "../kernel/choices.ts";
 import { type FaultMoment, FAULTS_AT, kindOfMoment } from "../kernel/faults.ts";
 import { faultBurst } from "./fault-burst.ts";
+import type { Subject } from "./play.ts";
 import type { Settings } from "./settings.ts";
 
 /** A number for each kind of choice, such as how often it comes up in the fault-free run. */
@@ -57,13 +58,16 @@ export const faultBudgetsOf = ({ faults }: Settings): ChoiceCounts => {
 export const hasLargeBudget = (budgets: ChoiceCounts): boolean =>
   FAULT_KINDS.some((kind) => budgets[kind] > MAX_PLANNED);
 
+/** Whether most runs are storms. With few faults, delays and orders matter as much as marks do. */
+export const favoursStorms = ({ menus, settings }: Subject): boolean =>
+  menus.marks !== undefined && hasLargeBudget(faultBudgetsOf(settings));
+
 /**
- * Whether the `index`-th random run is a storm (`storm-plan.ts`), in a search that has storms. With
- * marks, eight runs in nine are. Without marks, storms replace three bursts in four. Either way the
+ * Whether the `index`-th random run is a storm (`storm-plan.ts`), in a search that has storms. The
  * other runs still go through all styles, with and without bursts.
  */
-export const isStormRun = (index: number, hasMarks: boolean): boolean =>
-  hasMarks ? index % 9 !== 8 : [3, 5, 7].includes(index % 8);
+export const isStormRun = (index: number, subject: Subject): boolean =>
+  favoursStorms(subject) ? index % 9 !== 8 : [3, 5, 7].includes(index % 8);
 
 /** The seed of the hosts' randomness in the `index`-th random run of a search. */
 export const seedOfRun = (seed: number, index: number): number =>

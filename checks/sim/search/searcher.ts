@@ -329,7 +329,7 @@ export class WorldSearcher {
     }
 
     for (let index = job.from; index < job.to; index++) {
-      if (this.#storms !== null && isStormRun(index, this.subject.menus.marks !== undefined)) {
+      if (this.#storms !== null && isStormRun(index, this.subject)) {
         const plan = drawStormPlan(this.#storms, seed, index);
         yield playStorm(this.#jobSubject, { seed: seedOfRun(seed, index) }, plan);
         continue;

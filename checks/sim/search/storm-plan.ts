@@ -91,6 +91,11 @@ export interface StormProfile {
   readonly actions: ReadonlyMap<ActionKind, number>;
   /** How long an episode waits for a mark, in ms. */
   readonly patience: number;
+  /**
+   * How long it waits in a *patient* storm, which saves its budgets for marks that come late. Null
+   * if the marks are those of elections, which only recur after a fault.
+   */
+  readonly longPatience: number | null;
 }
 
 const MAX_EPISODES = 24;
@@ -107,8 +112,10 @@ export const stormProfileOf = ({ menus }: Subject, { run, stage }: RunResult): S
   if (marks.size === 0) marks.set(DERIVED_MARKS.reaction, 2).set(DERIVED_MARKS.initiative, 0.4);
   marks.set(DERIVED_MARKS.unusual, 0.15);
 
-  const patience = Math.min(menus.outages.at(-1) ?? Infinity, (run.now - run.setUpUntil) / 7);
-  return { hosts: stage.hosts.length, marks, actions, patience };
+  const length = run.now - run.setUpUntil;
+  const patience = Math.max(length / 12, Math.min(menus.outages.at(-1) ?? Infinity, length / 7));
+  const longPatience = menus.marks && stage.consensus === null ? 2 * length : null;
+  return { hosts: stage.hosts.length, marks, actions, patience, longPatience };
 };
 
 export const pickFrom = <T>(random: Random, items: readonly T[]): T =>
@@ -120,7 +127,7 @@ const drawSome = <T>(random: Random, weights: ReadonlyMap<T, number>, count: num
 /** Draws the plan for the `index`-th random run of a search. */
 export const drawStormPlan = (profile: StormProfile, seed: number, index: number): StormPlan => {
   const random = new Random(seed, index);
-  const { actions, hosts } = profile;
+  const { actions, hosts, longPatience } = profile;
   // The first track keeps leaders changing, which most bugs need besides their own kind of fault.
   const cut = pickFrom(random, ["isolate", "split", "split"] as const);
   const cuts = actions.has(cut) && random.next() < 0.9 ? [cut, cut, cut] : [];
@@ -133,6 +140,15 @@ export const drawStormPlan = (profile: StormProfile, seed: number, index: number
   const episodes = [first, ...others].flatMap((kinds, track) =>
     drawTrack(random, profile, track, kinds),
   );
+
+  if (longPatience !== null && random.next() < 0.5) {
+    const rate = pickFrom(random, [0.15, 0.5, 1]);
+    return episodes.map((episode) => ({
+      ...episode,
+      wait: episode.awaitsMark ? longPatience : episode.wait,
+      actions: random.next() < rate ? episode.actions : [],
+    }));
+  }
 
   // Some runs begin on a slow network, or in a partition, where twins can disagree at once.
   const opening = [...cuts.slice(0, 1), "slow" as const]

@@ -13,7 +13,7 @@ const fragile = (kind: string | null) =>
       w.host("b", (host) => host.onCrash(() => ticks > 0 && ticks % 25 === 0 && hits.add(ticks)));
       w.always("survives", () => hits.size < 3);
     },
-    { faults: { crash: { b: 4 } }, duration: 560, outages: [80] },
+    { faults: { crash: { b: 5 } }, duration: 560, outages: [80] },
   );
 
 describe("storms", () => {
@@ -22,6 +22,18 @@ describe("storms", () => {
     expect(schedule?.token).toMatch(/^v4; \d+(?:; aim a #\d+=crash \d+ b){3}$/);
     expect((await simulate(fragile("vote"), { replay: schedule!.token })).verdict).toBe("violated");
     expect((await simulate(fragile(null), { runs: 40 })).schedule).toBeNull();
+  });
+
+  it("save a budget of one for a mark that comes late", async () => {
+    const subject = world((w) => {
+      let ticks = 0;
+      let crashedAt = 0;
+      w.host("a", (host) => void setInterval(() => ++ticks === 180 && host.mark("commit"), 5));
+      w.host("b", (host) => host.onCrash(() => (crashedAt = ticks)));
+      w.always("survives", () => crashedAt !== 180);
+    });
+    const options = { faults: { crash: { b: 1 } }, duration: 1_000, outages: [10], runs: 300 };
+    expect((await simulate(subject, options)).verdict).toBe("violated");
   });
 
   it("need a kind of mark that is one word", async () => {
