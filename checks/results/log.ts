@@ -54,6 +54,8 @@ export interface LineStamp {
   readonly order: number;
   /** The reading of each host's monotonic clock when the line was printed, in ms, by host name. */
   readonly clocks: Readonly<Record<string, number>>;
+  /** Set once a consensus test has asked a node to add or remove a member. */
+  readonly followsMembershipRequest?: true;
 }
 
 /**

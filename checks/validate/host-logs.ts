@@ -26,6 +26,7 @@ const VERDICTS = {
 
 const INFERRED_MESSAGES =
   "the nodes sent the votes and acknowledgements that their logged states allow: the model sees no messages, commands or reads";
+const FIXED_MEMBERS = "a run follows the Raft model after its first request to change the members";
 
 /**
  * Checks whether a run of the model explains the output of the simulated hosts: their steps, and
@@ -60,9 +61,13 @@ export const validateHosts = async (
       return { at: { host, line }, text: `the step in which ${host} ${action}` };
     },
   );
-  if (printed.verdict !== "vacuous" && ["yes", "vacuous"].includes(inferred.verdict))
-    return printed;
-  return inferred.verdict === "no" ? inferred : { ...inferred, assumptions: [INFERRED_MESSAGES] };
+  if (inferred.verdict === "no") return inferred;
+
+  const isCutShort = logs.some(({ stamps }) => stamps.at(-1)?.followsMembershipRequest);
+  const assumptions = [INFERRED_MESSAGES, ...(isCutShort ? [FIXED_MEMBERS] : [])];
+  if (printed.verdict === "vacuous" || inferred.verdict === "unknown")
+    return { ...inferred, assumptions };
+  return { ...printed, assumptions: [...(printed.assumptions ?? []), ...assumptions] };
 };
 
 /** @param locate finds the printed line that a line of a source stands for, and names it. */

@@ -21,6 +21,22 @@ export const LOGS: readonly Mutant[] = [
     tests: STATES,
   },
   {
+    name: "follower-commits-a-stale-entry",
+    class: "unsound verdict",
+    file: "checks/validate/raft/inferred-steps.ts",
+    find: "!contains(this.#committed, entry)",
+    replace: "false",
+    tests: STATES,
+  },
+  {
+    name: "leader-shortens-its-log",
+    class: "unsound verdict",
+    file: "checks/validate/raft/inferred-steps.ts",
+    find: "end.index < leads.log.length",
+    replace: "false",
+    tests: STATES,
+  },
+  {
     name: "lost-entry-of-a-quorum-is-ignored",
     class: "unsound verdict",
     file: "checks/validate/raft/inferred-steps.ts",

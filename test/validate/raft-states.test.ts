@@ -10,8 +10,15 @@ const INITIAL = { term: 0, votedFor: null, isLeader: false, lastIndex: 0, lastTe
 /** A host, and the fields of its state that change, a fault, or a printed text. */
 type Change = readonly [host: string, change: object | string];
 
-const outcomeOf = async (changes: readonly Change[]) => {
-  const all = [...members.map((host): Change => [host, {}]), ...changes];
+/** @param started the hosts that log their initial state. */
+const checked = (changes: readonly Change[], started = members) => {
+  const all = [...started.map((host): Change => [host, {}]), ...changes];
+  const request = all.findIndex(([, change]) => change === "add n4");
+  const stampAt = (order: number) => ({
+    order,
+    clocks: {},
+    ...(request >= 0 && order >= request && { followsMembershipRequest: true as const }),
+  });
   const logs = members.map((host) => {
     const own = [...all.entries()].filter(([, [name]]) => name === host);
     const raftState = { members, ...INITIAL };
@@ -20,9 +27,13 @@ const outcomeOf = async (changes: readonly Change[]) => {
       if (typeof change === "string") return change;
       return JSON.stringify({ raftState: Object.assign(raftState, change) });
     });
-    return { host, lines, stamps: own.map(([order]) => ({ order, clocks: {} })) };
+    return { host, lines, stamps: own.map(([order]) => stampAt(order)) };
   });
-  const { verdict, reason } = await validateHosts(raft, logs, {});
+  return validateHosts(raft, logs, {});
+};
+
+const outcomeOf = async (...args: Parameters<typeof checked>) => {
+  const { verdict, reason } = await checked(...args);
   return reason ?? verdict;
 };
 
@@ -52,8 +63,19 @@ const elected = elects("n1", 1, "n2");
 const replicated = [...elected, has("n1", 2, 1), has("n2", 2, 1)];
 const committed = [...replicated, commits("n1", 2)];
 const inherited = [...replicated, ...elects("n2", 2, "n1")];
+const deposed = [
+  ...elected,
+  has("n1", 1, 1),
+  ...elects("n2", 2, "n3"),
+  has("n2", 2, 2),
+  has("n3", 2, 2),
+  commits("n2", 2),
+  votes("n1", 2, "n2"),
+];
 
 it.each<[string, Change[]]>([
+  ["a commit index beyond a matching log", [...committed, has("n3", 1, 1), commits("n3", 2)]],
+  ["any state after a membership request", [...elected, ["n1", "add n4"], votes("n2", 2, "n4")]],
   ["a commit that followers learn", [...committed, commits("n2", 2), commits("n3", 2)]],
   [
     "a lost vote that no election needs",
@@ -121,6 +143,13 @@ it.each<[string, Change[]]>([
   ],
   ["n2 commits index 2 of term 1 as the leader of term 2", [...inherited, commits("n2", 2)]],
   ["n2 commits index 2, which no leader has committed", [...replicated, commits("n2", 2)]],
+  ["n1 commits index 1 of term 1, where a leader has", [...deposed, commits("n1", 1)]],
+  ["n1 commits index 1 of term 1, where", [...deposed, commits("n1", 2)]],
+  ["n1 drops index 2, but still leads term 1", [...replicated, has("n1", 1, 1)]],
+  [
+    "n1 restarts without index 2, but still leads",
+    [...replicated, ...restarts("n1", { isLeader: true, lastIndex: 1 })],
+  ],
   ["n2 drops index 2 of term 1", [...committed, has("n2", 1, 1)]],
   ["n1 restarts without index 2 of term 1", [...committed, ...restarts("n1", { lastIndex: 1 })]],
   ["n2 has index 3 of term 1, which no leader has appended", [...replicated, has("n2", 3, 1)]],
@@ -130,6 +159,17 @@ it.each<[string, Change[]]>([
   ],
 ])("rejects a run and says: %s", async (text, changes) => {
   expect(await outcomeOf(changes)).toContain(text);
+});
+
+it("accepts entries in a node's first state only if others have started before", async () => {
+  const late: Change = ["n3", { term: 1, lastIndex: 2, lastTerm: 1 }];
+  expect(await outcomeOf([...replicated, late], ["n1", "n2"])).toBe("yes");
+  await expect(outcomeOf([late], [])).rejects.toThrow("0 at the first start");
+});
+
+it("names the limit of states even if a host also prints a step", async () => {
+  const { assumptions } = await checked([...elected, ["n1", '{"on":"Campaign","node":"server1"}']]);
+  expect(assumptions?.join()).toContain("the model sees no messages");
 });
 
 it("is vacuous without an election", async () => {

@@ -157,8 +157,6 @@ const ASSUMPTIONS = {
   "weak-progress": ({ isChecked }: { isChecked: boolean }) =>
     isChecked ? "a node that lags need not catch up" : "the cluster need not recover from faults",
   "lost-quorum": () => "the cluster need not recover while too many nodes stay down",
-  "raft-members": () =>
-    "a run follows the Raft model after its first request to change the members",
   "no-power-loss": () => [
     "a crash loses no write to a file, even without fsync",
     "to test that, allow the fault `powerLoss`",

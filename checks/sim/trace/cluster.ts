@@ -1,8 +1,8 @@
-/** Copies the final state of a consensus test into its trace. */
+/** Copies the current state of a consensus test, for its trace. */
 import type { WorldCluster } from "../../results/world-report.ts";
 import type { ConsensusState } from "../world/consensus-state.ts";
 
-export const finalClusterOf = ({ nodes, log }: ConsensusState): WorldCluster => ({
+export const copyCluster = ({ nodes, log }: ConsensusState): WorldCluster => ({
   nodes: nodes.map(({ name, machine, isByzantine, status, applied }) => ({
     name,
     isUp: machine.incarnation !== null,
@@ -10,7 +10,7 @@ export const finalClusterOf = ({ nodes, log }: ConsensusState): WorldCluster => 
     term: status.term?.toString() ?? null,
     isLeader: status.isLeader ?? null,
     leader: status.leader ?? null,
-    applied,
+    applied: [...applied],
   })),
   log: log.map(({ command, node }) => ({ command, node })),
 });

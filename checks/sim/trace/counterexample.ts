@@ -7,7 +7,6 @@ import { isInjectedEvent } from "../../results/constants.ts";
 import type { WorldConflict, WorldStep, WorldTrace } from "../../results/world-report.ts";
 import { downBy } from "../../semantics/explanation/step-effects.ts";
 import { requestServedBy } from "./attribution.ts";
-import { finalClusterOf } from "./cluster.ts";
 import { type Outline, outlineOf } from "./outline.ts";
 import { NO_VIOLATION, type Recording } from "./recording.ts";
 import { repliesAmong, withSessions } from "./sessions.ts";
@@ -43,6 +42,7 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
   const isSetUpQuiet = steps
     .slice(0, setUp)
     .every(({ deviations, event }) => deviations.length === 0 && !isInjectedEvent(event));
+  const cluster = recording.clusterAfter(entries.length - 1);
 
   return {
     length: steps.length,
@@ -59,7 +59,7 @@ export const worldTraceOf = (recording: Recording): WorldTrace => {
     why: recording.property === NO_VIOLATION ? null : explainRun(recording, outline),
     observed: isObserved ? { initial: observed.get(-1) ?? {}, arrays: { ...arrays } } : null,
     ...(setUp > 0 && isSetUpQuiet && { setUp }),
-    ...(stage.consensus && { cluster: finalClusterOf(stage.consensus) }),
+    ...(cluster && { cluster }),
     // The history of a consensus test is an encoding, which its reason explains better.
     conflict: stage.consensus?.reason ? null : conflictOf(recording),
   };

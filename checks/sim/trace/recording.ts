@@ -5,11 +5,13 @@
  * property also evaluated after every step, to show the results of its queries.
  */
 import type { Json } from "../../results/trace.ts";
+import type { WorldCluster } from "../../results/world-report.ts";
 import { within } from "../kernel/context.ts";
 import type { RunLog } from "../kernel/log.ts";
 import { RequestContext } from "../kernel/request-context.ts";
 import type { Property } from "../world/properties.ts";
 import type { Stage } from "../world/stage.ts";
+import { copyCluster } from "./cluster.ts";
 import { readPredicateVariables } from "./predicate-variables.ts";
 import type { FoundArrays } from "./snapshot.ts";
 
@@ -38,6 +40,8 @@ export class Recording {
   readonly met = new Map<string, number>();
   /** For each invocation and response of the recorded history, the index of its log entry. */
   readonly positions: number[] = [];
+  /** The cluster after each step. It is kept only for rejected logs, whose trace ends early. */
+  readonly #clusters = new Map<number, WorldCluster>();
   #latestJson = "";
 
   /** Starts to record. The world's setup must not have run yet. */
@@ -75,9 +79,17 @@ export class Recording {
     stage.observer.run.onEnd.push(within(null, () => context.track()));
   }
 
+  /** The nodes of a consensus test after the last log entry of the trace; null in other worlds. */
+  clusterAfter(last: number): WorldCluster | null {
+    for (const [index, cluster] of this.#clusters) if (index >= last) return cluster;
+    return this.stage.consensus && copyCluster(this.stage.consensus);
+  }
+
   #record(): void {
-    const { properties, history } = this.stage;
+    const { properties, history, consensus } = this.stage;
     const index = this.log.entries.length - 1;
+    if (consensus && this.declared?.kind === "logs")
+      this.#clusters.set(index, copyCluster(consensus));
     for (const name of properties.met) if (!this.met.has(name)) this.met.set(name, index);
     while (this.positions.length < history.length) this.positions.push(index);
     if (this.isObservedThroughout) this.observe();

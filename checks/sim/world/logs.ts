@@ -3,6 +3,7 @@ import { getOrCreate } from "../../base/collections.ts";
 import { isUsageError } from "../../base/errors.ts";
 import type { LineStamp } from "../../results/log.ts";
 import type { Incarnation, Machine, Run } from "../kernel/interfaces.ts";
+import { marksOf } from "../kernel/marks.ts";
 import { stateLoggersOf } from "./state-loggers.ts";
 import type { CheckedLogs, LogCheck, LoggedLine } from "./world.ts";
 
@@ -68,7 +69,7 @@ export class HostLogs {
     });
   }
 
-  /** Called after each step. */
+  /** Lets `logRaft` print the states that the latest step has changed. */
   logStates(): void {
     if (this.property !== null) for (const log of stateLoggersOf(this.#run)) log();
   }
@@ -108,7 +109,9 @@ export class HostLogs {
       clocks[host] = machine.clockBase + this.#run.now * machine.clockRate;
 
     lines.push(line);
-    stamps.push({ order: this.#count++, clocks });
+    const stamp = { order: this.#count++, clocks };
+    const isRequested = marksOf(this.#run).counts.has("membership-request");
+    stamps.push(isRequested ? { ...stamp, followsMembershipRequest: true } : stamp);
     entries.push((this.#run.log?.entries.length ?? 0) - 1);
   }
 }

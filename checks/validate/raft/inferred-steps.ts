@@ -30,7 +30,7 @@ type Terms = number[];
 
 interface Leadership extends RaftElection {
   readonly log: Terms;
-  /** The steps of the leader's latest append. A later send is added there, while it still led. */
+  /** The steps of its latest append. Its sends are added to them, since it may be deposed later. */
   outbox: LogStep[];
 }
 
@@ -62,6 +62,7 @@ export const inferRaftSteps = (samples: readonly RaftSample[]): readonly Inferre
 class Inference {
   readonly inferred: InferredSteps[] = [];
   readonly #leaderships: Leadership[] = [];
+  #committed: Terms = [];
   readonly #serverOf = cached((_host: string): Server => ({
     term: 0,
     log: [],
@@ -74,7 +75,10 @@ class Inference {
     if (parts?.wins) this.#lead(sample, parts.wins);
     this.#append(sample);
     if (parts?.commits) this.#commit(sample, parts.commits);
-    if (!sample.isTorn) this.#showContradictions(sample);
+    if (!sample.isTorn) {
+      this.#showWrongVote(sample);
+      this.#showWrongLog(sample);
+    }
 
     const byTerm = (a: { term: number }, b: { term: number }) => a.term - b.term;
     for (const commit of parts?.acknowledges.toSorted(byTerm) ?? [])
@@ -164,11 +168,12 @@ class Inference {
       { on: "Commit", fields: { index } },
     ]);
     if (quorum.includes(leader)) server.kept = commit;
+    this.#committed = server.leads?.log.slice(0, index) ?? [];
   }
 
-  /** Makes the model follow a state that has lost what a quorum rests on, or has a foreign entry. */
-  #showContradictions(sample: RaftSample): void {
-    const { host, term, votedFor, end, isRecovered } = sample;
+  /** If a node has lost a term or vote that a quorum rests on, adds a step that the model rejects. */
+  #showWrongVote(sample: RaftSample): void {
+    const { host, term, votedFor, isRecovered } = sample;
     const { vote, kept } = this.#serverOf(host);
     const loses = isRecovered ? "restarts without" : "drops";
     if (term < Math.max(vote?.term ?? 0, kept.term))
@@ -177,15 +182,32 @@ class Inference {
       this.#emit(sample, `${loses} the vote that elected ${vote.leader} in term ${term}`, [
         { state: { term, votedFor } },
       ]);
+  }
 
+  /** If a node's log is one that Raft cannot reach, has the model compare it, and so reject it. */
+  #showWrongLog(sample: RaftSample): void {
+    const { host, term, isLeader, end, commit, isRecovered } = sample;
+    const { kept, leads } = this.#serverOf(host);
+    const show = (action: string, state: LogStep["state"] = { end }): void =>
+      void this.#emit(sample, action, [{ state }]);
+
+    const loses = isRecovered ? "restarts without" : "drops";
     if (!isAsUpToDate(end, kept))
-      this.#emit(sample, `${loses} ${entryText(kept)}, on whose copy a commit rests`, [
-        { state: { end } },
-      ]);
-    else if (end.index > 0 && !this.#leaderships.some(({ log }) => contains(log, end)))
-      this.#emit(sample, `has ${entryText(end)}, which no leader has appended`, [
-        { state: { end } },
-      ]);
+      return show(`${loses} ${entryText(kept)}, on whose copy a commit rests`);
+    if (isLeader && leads?.term === term && end.index < leads.log.length)
+      return show(`${loses} index ${leads.log.length}, but still leads term ${term}`);
+    if (end.index === 0) return;
+
+    const log = this.#leaderships.find((led) => contains(led.log, end))?.log;
+    if (log === undefined) return show(`has ${entryText(end)}, which no leader has appended`);
+
+    const index = Math.min(commit, end.index);
+    const entry = { index, term: log[index - 1] ?? 0 };
+    if (!contains(this.#committed, entry))
+      show(`commits ${entryText(entry)}, where a leader has committed another entry`, {
+        end,
+        commit,
+      });
   }
 
   /** Gives a server the log that has a certain end, if steps of the model can. */

@@ -2,7 +2,6 @@
 import { UsageError } from "../../base/errors.ts";
 import { currentIncarnation, within } from "../../sim/kernel/context.ts";
 import { raise } from "../../sim/kernel/lifecycle.ts";
-import { marksOf } from "../../sim/kernel/marks.ts";
 import { stateLoggersOf } from "../../sim/world/state-loggers.ts";
 
 /**
@@ -64,10 +63,8 @@ export const logRaft = (
   const members = [...node.members];
   let previous = "";
   const log = (): void => {
-    if (marksOf(run).counts.has("membership-request"))
-      return run.assume({ kind: "raft-members" }, "pass");
     try {
-      const state = within(incarnation, read);
+      const state = within(incarnation, read) ?? null;
       if (state === null) return;
       const line = lineOf(state, members);
       if (line !== previous) run.onPrint!(machine, line);

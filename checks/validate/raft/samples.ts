@@ -38,26 +38,37 @@ export const isAsUpToDate = (a: LogEnd, b: LogEnd): boolean =>
 const STATE_LINE = /\{"raftState": ?\{.*\}/;
 
 /**
- * Returns the states of the voters, in the order in which they occurred.
+ * Returns the states of the voters in their order, up to the first request to change the members.
  * @throws UsageError for a malformed state.
  */
-export const raftSamplesOf = (logs: readonly PrintedLog[]): readonly RaftSample[] =>
-  logs
+export const raftSamplesOf = (logs: readonly PrintedLog[]): readonly RaftSample[] => {
+  const samples = logs
     .flatMap(samplesOfHost)
     .filter(({ host, members }) => members.includes(host))
     .toSorted((a, b) => a.order - b.order);
+
+  // A node that starts later may already have a leader's entries in its first state.
+  const first = samples.find(({ isTorn }) => !isTorn);
+  if (first !== undefined && first.end.index > 0 && !first.isLeader)
+    withLineLocation(first.host, first.line, () => {
+      const expected = "0 at the first start (subtract the entries that a new log has)";
+      throw wrongValue("lastIndex of a Raft state", expected, first.end.index);
+    });
+  return samples;
+};
 
 const samplesOfHost = ({ host, lines, stamps }: PrintedLog): readonly RaftSample[] => {
   const samples: RaftSample[] = [];
   let fault: string | null = null;
   for (const [at, text] of lines.entries()) {
+    if (stamps[at]!.followsMembershipRequest) break;
     if (typeof text !== "string") fault = text.fault;
     const json = typeof text === "string" ? STATE_LINE.exec(text)?.[0] : undefined;
     if (json === undefined) continue;
 
     const previous = samples.at(-1);
     const isTorn = fault === "Crash";
-    const parse = () => parseState(json, previous === undefined);
+    const parse = () => parseState(json);
     const state = isTorn ? unlessThrows(UsageError, parse) : withLineLocation(host, at + 1, parse);
     if (!state) continue;
 
@@ -71,7 +82,7 @@ const samplesOfHost = ({ host, lines, stamps }: PrintedLog): readonly RaftSample
   return samples;
 };
 
-const parseState = (json: string, isFirst: boolean) => {
+const parseState = (json: string) => {
   const state = fieldsOf(json);
   const wrong = (name: string, expected: string) =>
     wrongValue(`${name} of a Raft state`, expected, state[name]);
@@ -87,8 +98,6 @@ const parseState = (json: string, isFirst: boolean) => {
     throw wrong("votedFor", `null or one of ${members.join(", ")}`);
   if (typeof isLeader !== "boolean") throw wrong("isLeader", "true or false");
   const index = whole("lastIndex");
-  if (isFirst && index > 0 && !isLeader)
-    throw wrong("lastIndex", "0 at the first start (subtract the entries that a new log has)");
 
   return {
     members: members as string[],

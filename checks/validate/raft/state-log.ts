@@ -10,6 +10,7 @@ interface Server {
   readonly votedFor: string | null;
   readonly runs: readonly LogEnd[];
   readonly last: number;
+  readonly commit: number;
 }
 
 interface StateLog {
@@ -19,9 +20,10 @@ interface StateLog {
   readonly origins: readonly InferredSteps[];
 }
 
-const view = ({ term, votedFor, runs, last }: Server) => ({
+const view = ({ term, votedFor, runs, last, commit }: Server) => ({
   term,
   votedFor,
+  commit,
   end: { index: last, term: runs.at(-1)?.term ?? 0 },
 });
 

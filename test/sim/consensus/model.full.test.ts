@@ -51,6 +51,21 @@ test("rejects a forgotten vote in a run that satisfies the contract", async () =
   expect(replayed).toMatchObject({ property: null, problem: null });
 });
 
+test("shows the nodes as they are at the rejected step", async () => {
+  const subject = consensus({
+    electionTimeout: TINY_LOG.electionTimeout,
+    setup,
+    start(node) {
+      const state = { term: 1, votedFor: node.id, lastIndex: 0, lastTerm: 0, commit: 0 };
+      logRaft(node, () => ({ ...state, isLeader: node.id === "n3" }));
+      return runLog(node, raft(TINY_LOG)).replica;
+    },
+  });
+  const { reason, counterexample } = await simulate(subject, { replay: "1" });
+  expect(reason).toContain("n3 leads term 1");
+  expect(counterexample?.cluster?.nodes.map(({ applied }) => applied)).toEqual([[], [], []]);
+});
+
 test("says that it stops at a membership change", async () => {
   const { assumptions } = await simulate(fullRaft({ removeMember: () => false }), { runs: 20 });
   expect(assumptions.join()).toContain("after its first request to change the members");
