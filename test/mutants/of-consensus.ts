@@ -5,6 +5,22 @@ const tests = ["test/sim/consensus/contract.test.ts"];
 
 export const CONSENSUS: readonly Mutant[] = [
   {
+    name: "selected-property-trusts-the-agreed-log",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/violations.ts",
+    find: "name === AGREEMENT ? NEED_AGREEMENT : []",
+    replace: "[]",
+    tests,
+  },
+  {
+    name: "silent-twin-counts-as-tested",
+    class: "unsound verdict",
+    file: "checks/sim/consensus/coverage.ts",
+    find: "isByzantine && !activeNodes.has(name)",
+    replace: "false",
+    tests,
+  },
+  {
     name: "acknowledgement-is-forgotten",
     class: "unsound verdict",
     file: "checks/sim/consensus/agreed-log.ts",

@@ -7,32 +7,35 @@
  * (Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021).
  */
 import { range } from "../../base/collections.ts";
-import { unknownName } from "../../base/names.ts";
-import { grouped } from "../../base/text.ts";
 import { currentIncarnation, within } from "../kernel/context.ts";
-import type { Incarnation, Run } from "../kernel/interfaces.ts";
+import type { Run } from "../kernel/interfaces.ts";
 import { kill, raise } from "../kernel/lifecycle.ts";
-import { isObjectPrototype } from "../realms.ts";
-import type { AgreedEntry, ConsensusState, ObservedNode } from "../world/consensus-state.ts";
+import type {
+  AgreedEntry,
+  ConsensusState,
+  ObservedNode,
+  SearchCoverage,
+} from "../world/consensus-state.ts";
 import type { Stage } from "../world/stage.ts";
 import type { Host, WorldBuilder } from "../world/world.ts";
 import { AgreedLog } from "./agreed-log.ts";
-import { assumeSettings, untestedFeatures } from "./coverage.ts";
-import { Leaders, statusProblem } from "./leaders.ts";
+import { assumeSettings, contractVacuity, isActiveNode, untestedFeatures } from "./coverage.ts";
+import { Leaders } from "./leaders.ts";
 import { MemberChanges } from "./membership.ts";
-import type { ConsensusNode, Replica } from "./options.ts";
+import type { ConsensusNode } from "./options.ts";
 import { programStarter } from "./program/replica.ts";
-import { electionStall, logStall } from "./progress.ts";
+import { ClusterRecovery } from "./progress.ts";
 import { LogReads } from "./reads.ts";
+import type { CalledReplica } from "./requests.ts";
 import type { ContractSettings } from "./settings.ts";
 import { stateMachineOf } from "./state-machine.ts";
 import { nodeStorageOf } from "./storage.ts";
 import { NodeTransport } from "./transport.ts";
+import { statusProblem, validateReplica } from "./validation.ts";
 import {
   AGREEMENT,
   AT_MOST_ONCE,
   DURABILITY,
-  ELECTION_SAFETY,
   EXCLUSIVE_LEADER,
   LINEARIZABLE_READS,
   PROGRESS,
@@ -41,18 +44,13 @@ import {
 } from "./violations.ts";
 import { areFaultsOver, LogClients, type RunningNode } from "./workload.ts";
 
-const OPERATIONS = ["receive", "propose", "read", "status", "compact", "addMember", "removeMember"];
-
-/** An election has settled once its leader has lasted for this many election timeouts. */
-const STABLE_TIMEOUTS = 3;
-
 export class ContractRun implements ConsensusState {
   readonly nodes: ObservedNode[] = [];
   isIdle = false;
   readonly #stage: Stage;
   readonly #run: Run;
   readonly #settings: ContractSettings;
-  readonly #startReplica: NonNullable<ContractSettings["start"]>;
+  readonly #startReplica: (node: ConsensusNode) => CalledReplica | Promise<CalledReplica>;
   readonly #violations: Violations;
   readonly #log: AgreedLog;
   readonly #reads: LogReads;
@@ -60,9 +58,8 @@ export class ContractRun implements ConsensusState {
   readonly #members: MemberChanges;
   readonly #transport: NodeTransport;
   readonly #clients: LogClients;
+  readonly #recovery: ClusterRecovery;
   readonly #running = new Set<RunningNode>();
-  /** The nodes whose own code has ended their process. Unlike a crash, that excuses no stall. */
-  readonly #exited = new Set<ObservedNode>();
 
   constructor(stage: Stage, w: WorldBuilder, settings: ContractSettings, file: string) {
     const ids = range(settings.nodes + settings.spares).map((at) => `n${at + 1}`);
@@ -74,11 +71,17 @@ export class ContractRun implements ConsensusState {
     this.#log = new AgreedLog(this.#violations);
     this.#reads = new LogReads(this.#log, this.#violations);
     this.#leaders = new Leaders(this.#violations);
-    this.#members = new MemberChanges(ids, settings.nodes);
+    this.#members = new MemberChanges(ids, settings);
     this.#transport = new NodeTransport(this.nodes, settings);
     this.#clients = new LogClients(this.#run, settings, {
       log: this.#log,
       reads: this.#reads,
+      members: this.#members,
+    });
+    this.#recovery = new ClusterRecovery(this.#run, settings, {
+      nodes: this.nodes,
+      log: this.#log,
+      leaders: this.#leaders,
       members: this.#members,
     });
 
@@ -89,7 +92,7 @@ export class ContractRun implements ConsensusState {
     if (this.#hasLog && settings.atMostOnce) invariants.push(AT_MOST_ONCE);
     if (settings.exclusiveLeader) invariants.push(EXCLUSIVE_LEADER);
     for (const name of invariants) this.#violations.declare(name);
-    const holds = (): boolean => this.#stall() === null;
+    const holds = (): boolean => this.#recovery.isComplete;
     if (settings.progress !== "none")
       stage.properties.add({ name: PROGRESS, kind: "eventually", holds, isBuiltIn: true });
   }
@@ -111,11 +114,7 @@ export class ContractRun implements ConsensusState {
 
   get reason(): string | null {
     const property = this.#stage.properties.violated ?? (this.isOver ? LINEARIZABLE_READS : "");
-    if (property !== PROGRESS) return this.#violations.reasonFor(property);
-
-    const { now, quietAt } = this.#run;
-    const calm = `${grouped(Math.floor(now - quietAt))} ms without a fault`;
-    return `after ${calm}, ${this.#stall()}; the option \`settle\` allows more time`;
+    return property === PROGRESS ? this.#recovery.reason : this.#violations.reasonFor(property);
   }
 
   observe(): void {
@@ -141,8 +140,8 @@ export class ContractRun implements ConsensusState {
    */
   #excuseTwin(host: string): void {
     const twin = this.nodes.find(({ name, isByzantine }) => isByzantine && name === host);
-    // Before the first message, a twin has seen nothing that a correct node would not see.
-    if (twin === undefined || !this.#transport.isUsed) return;
+    // Before its first message, a twin has seen nothing that a correct node would not see.
+    if (twin === undefined || !twin.hasReceived) return;
 
     this.#run.uncaught = null;
     this.#run.assume({ kind: "failed-twin" }, "pass");
@@ -167,68 +166,25 @@ export class ContractRun implements ConsensusState {
     for (const operation of this.#reads.history()) history.operations.push(operation);
   }
 
-  vacuity(marks: ReadonlyMap<string, number>): string[] {
-    const { twins, exclusiveLeader } = this.#settings;
-    const reasons = [];
-    if (this.#hasLog && !marks.get("commit"))
-      reasons.push(`no command was committed: ${this.#whyIdle()}`);
+  get activeNodes(): string[] {
+    return this.nodes.filter(isActiveNode).map(({ name }) => name);
+  }
 
-    const checksLeaders =
-      !this.#hasLog || exclusiveLeader || this.#violations.isChecked(ELECTION_SAFETY);
-    if (reasons.length === 0 && checksLeaders && !marks.get("election"))
-      reasons.push("no `status` ever reported its node as the leader");
-    if (this.#stage.properties.declared.length === 0)
-      reasons.push("the election has no property: report a `term`, or set `exclusiveLeader`");
-    if (twins > 0 && !this.#transport.isUsed)
-      reasons.push("no message reached a twin, which only node.send and node.call do");
-    return reasons;
+  vacuity(coverage: SearchCoverage): string[] {
+    if (this.#hasLog && !coverage.marks.get("commit"))
+      return [`no command was committed: ${this.#clients.whyIdle(this.nodes)}`];
+    return contractVacuity(this.#settings, this.nodes, this.#stage.properties, coverage);
+  }
+
+  adviceOn(fault: string): string {
+    const hasOwnSockets = !this.nodes.some(({ hasSent }) => hasSent);
+    return fault === "drop" && hasOwnSockets
+      ? ': if the code uses TCP or HTTP, set links: "tcp"'
+      : "";
   }
 
   untested(marks: ReadonlyMap<string, number>): string[] {
     return this.#hasLog ? untestedFeatures(marks) : [];
-  }
-
-  /** Names the first stage at which a run without a commit got stuck. */
-  #whyIdle(): string {
-    const starting = this.nodes.find(({ machine }) => !machine.hasFinished);
-    if (starting !== undefined)
-      return `the \`start\` of ${starting.name} never returned, and it gets no message until then`;
-
-    const { refusals } = this.#clients;
-    if (refusals.has("propose"))
-      return `\`propose\` failed with ${String(refusals.get("propose"))}`;
-    if (this.#log.proposals.size > 0)
-      return "commands were proposed, but no node called node.apply";
-    return [...this.#running].some(({ replica }) => replica.propose)
-      ? "no `status` ever reported its node as the leader"
-      : "`start` returns no `propose`, and no node called node.nextCommand";
-  }
-
-  /** Says why the cluster has not recovered from its faults yet; null if it has, or cannot. */
-  #stall(): string | null {
-    const { progress, nodes, twins, electionTimeout } = this.#settings;
-    const crashed = this.nodes.filter(
-      (node) => node.machine.incarnation === null && !this.#exited.has(node),
-    );
-    const tolerated = twins > 0 || this.#members.hasChanged ? 0 : (nodes - 1) >> 1;
-    if (crashed.length > tolerated) {
-      this.#run.assume({ kind: "lost-quorum" }, "pass");
-      return null;
-    }
-
-    const required = this.nodes.filter(
-      (node) =>
-        progress === "all" &&
-        !node.isByzantine &&
-        !crashed.includes(node) &&
-        this.#members.isCertainMember(node.id),
-    );
-    const exited = required.find(({ machine }) => machine.incarnation === null);
-    if (exited !== undefined) return `${exited.name} has exited`;
-    if (this.#hasLog) return logStall(this.#log, required);
-
-    const lasted = this.#run.now - (this.#leaders.electedAt ?? 0);
-    return electionStall(this.nodes, required, lasted >= STABLE_TIMEOUTS * electionTimeout);
   }
 
   #addNode(w: WorldBuilder, name: string, id: string, isByzantine: boolean): void {
@@ -236,20 +192,32 @@ export class ContractRun implements ConsensusState {
     w.host(name, this.#settings.host ?? {}, (host) => this.#start(node, host, stored));
 
     const machine = this.#stage.hosts.at(-1)!;
-    const node: ObservedNode = { name, id, machine, isByzantine, status: {}, applied: [] };
+    const node: ObservedNode = {
+      name,
+      id,
+      machine,
+      isByzantine,
+      phase: "starting",
+      status: {},
+      applied: [],
+      hasApplied: false,
+      hasSent: false,
+      hasReceived: false,
+    };
     this.nodes.push(node);
   }
 
   async #start(node: ObservedNode, host: Host, stored: Map<string, unknown>): Promise<void> {
     const process = currentIncarnation()!;
-    const { electionTimeout, storage } = this.#settings;
+    const { electionTimeout, progress, storage } = this.#settings;
     const { id } = node;
     const proposed = new Set<string>();
+    node.phase = "starting";
     node.status = {};
     if (storage !== "state") node.applied = [];
     process.onDeath.add((death) => {
       node.status = { ...node.status, isLeader: false };
-      if (death === "exit") this.#exited.add(node);
+      node.phase = death === "exit" ? "exited" : "crashed";
     });
 
     const given: ConsensusNode = {
@@ -271,7 +239,9 @@ export class ContractRun implements ConsensusState {
       if (this.#stage.history.isDeclared)
         process.refuse("a world has only one history, so `read` excludes w.linearizable");
       this.#violations.declare(LINEARIZABLE_READS, "linearizable");
+      if (progress !== "none") this.#run.assume({ kind: "unanswered-reads" }, "pass");
     }
+    node.phase = "running";
     const running = { node, process, replica, proposed };
     this.#running.add(running);
     process.onDeath.add(() => this.#running.delete(running));
@@ -279,19 +249,3 @@ export class ContractRun implements ConsensusState {
     this.#transport.listen(process, replica);
   }
 }
-
-/** Refuses a misspelt operation, which would go untested. A class may have further members. */
-const validateReplica = (process: Incarnation, replica: Replica): void => {
-  if (typeof replica !== "object" || replica === null)
-    process.refuse("`start` must return an object such as { receive, propose, status }");
-
-  const names = isObjectPrototype(Object.getPrototypeOf(replica))
-    ? Object.keys(replica)
-    : OPERATIONS;
-  for (const name of names) {
-    if (!OPERATIONS.includes(name))
-      process.refuse(`the result of \`start\`: ${unknownName("operation", name, OPERATIONS)}`);
-    if (!["function", "undefined"].includes(typeof Reflect.get(replica, name)))
-      process.refuse(`the result of \`start\`: ${name} must be a function`);
-  }
-};

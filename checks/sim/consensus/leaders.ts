@@ -1,33 +1,8 @@
 /** Follows the terms, votes and leaders that the nodes report, and checks election safety. */
-import { describeInput } from "../../base/options.ts";
-import { unknownName } from "../../base/names.ts";
-import { isRecord } from "../../base/values.ts";
 import { mark } from "../kernel/marks.ts";
 import type { ObservedNode, NodeStatus } from "../world/consensus-state.ts";
 import type { ReplicaStatus } from "./options.ts";
 import { ELECTION_SAFETY, EXCLUSIVE_LEADER, type Violations } from "./violations.ts";
-
-const FIELD_TYPES: Readonly<Record<string, readonly string[]>> = {
-  term: ["number", "bigint", "string"],
-  isLeader: ["boolean"],
-  leader: ["string"],
-  votedFor: ["string", "number"],
-};
-
-/** Says what is wrong with a result of `status`; null if it is valid. */
-export const statusProblem = (status: unknown): string | null => {
-  if (!isRecord(status) || "then" in status)
-    return "expected an object such as { term, isLeader }, and no promise";
-
-  for (const field in status) {
-    const value = status[field];
-    const types = FIELD_TYPES[field];
-    if (types === undefined) return unknownName("field", field, Object.keys(FIELD_TYPES));
-    if (isPresent(value) && (!types.includes(typeof value) || Number.isNaN(value)))
-      return `${field}: expected a ${types.join(" or ")}, actual ${describeInput(value)}`;
-  }
-  return null;
-};
 
 const isPresent = <T>(value: T): value is NonNullable<T> => value !== undefined && value !== null;
 
@@ -57,7 +32,7 @@ export class Leaders {
       votedFor,
     };
 
-    if (term !== undefined && isLeader !== undefined) this.#violations.declare(ELECTION_SAFETY);
+    if (isPresent(term) && isLeader !== undefined) this.#violations.declare(ELECTION_SAFETY);
     markChanges(node, before);
     const isElected = isLeader === true && (before.isLeader !== true || before.term !== term);
     if (isElected) this.#elect(node);

@@ -1,6 +1,7 @@
 /** Chooses membership changes, and knows which nodes are certainly in the configuration. */
 import type { Random } from "../../base/random.ts";
 import type { Replica } from "./options.ts";
+import type { ContractSettings } from "./settings.ts";
 
 export interface MemberChange {
   readonly operation: "addMember" | "removeMember";
@@ -13,15 +14,18 @@ const PERMANENT_MEMBERS = 2;
 export class MemberChanges {
   readonly initial: readonly string[];
   hasChanged = false;
+  readonly #minSize: number;
   readonly #ids: readonly string[];
   /** The configuration according to the confirmed changes. */
   readonly #confirmed: Set<string>;
   /** The nodes whose removal was ever requested. Such a request may take effect at any time. */
   readonly #dismissed = new Set<string>();
 
-  constructor(ids: readonly string[], size: number) {
+  constructor(ids: readonly string[], { nodes, twins }: ContractSettings) {
+    // A smaller configuration could not tolerate its Byzantine nodes.
+    this.#minSize = Math.max(PERMANENT_MEMBERS, 3 * twins + 1);
     this.#ids = ids;
-    this.initial = ids.slice(0, size);
+    this.initial = ids.slice(0, nodes);
     this.#confirmed = new Set(this.initial);
   }
 
@@ -30,10 +34,10 @@ export class MemberChanges {
   }
 
   /** Draws a change that the replica supports, which the caller must request; null if there is none. */
-  draw(random: Random, replica: Replica): MemberChange | null {
+  draw(random: Random, replica: Pick<Replica, MemberChange["operation"]>): MemberChange | null {
     const permanent = this.initial.filter((id) => !this.#dismissed.has(id));
     const changes = this.#ids
-      .filter((id) => permanent.length > PERMANENT_MEMBERS || !permanent.includes(id))
+      .filter((id) => permanent.length > this.#minSize || !permanent.includes(id))
       .map((id): MemberChange => ({
         id,
         operation: this.#confirmed.has(id) ? "removeMember" : "addMember",

@@ -38,8 +38,11 @@ export class LogReads {
 
   /** Records the result of a read: all commands, the last command, or null for an empty log. */
   add(node: ObservedNode, start: number, result: readonly string[] | string | null): void {
+    const preceding = this.#responses().filter(({ at }) => at < start);
     const length =
-      typeof result === "string" ? this.#indexOf(node, result) : this.#check(node, result ?? []);
+      typeof result === "string"
+        ? this.#indexOf(node, result, preceding)
+        : this.#check(node, result ?? []);
     if (length === null) return;
 
     const command = this.#log.entries[length - 1]?.command;
@@ -47,7 +50,7 @@ export class LogReads {
     mark(node.machine.incarnation!, "read", `reads ${seen}`);
     this.#reads.push({ node: node.name, start, at: this.#log.tick(), length, command });
 
-    const missed = this.#responses().find((other) => other.at < start && other.length > length);
+    const missed = preceding.find((other) => other.length > length);
     if (missed === undefined) return;
     const earlier = `${missed.node} ${missed.start === null ? "acknowledged" : "read"} ${missed.command}`;
     const later = `a read that began later at ${node.name} missed it, and returned ${seen}`;
@@ -59,12 +62,16 @@ export class LogReads {
     return commands.length;
   }
 
-  /** The index of a command that a read returned; null unless it is in the log exactly once. */
-  #indexOf({ name }: ObservedNode, command: string): number | null {
+  /**
+   * The index of a command that a read returned; null if it is not in the log. Of several indices,
+   * it takes the lowest at which the read is not stale, since that demands least of later reads.
+   */
+  #indexOf({ name }: ObservedNode, command: string, preceding: readonly Response[]): number | null {
     const indices = this.#log.proposals.get(command)?.indices ?? [];
     if (indices.length === 0)
       this.#violations.add(AGREEMENT, `${name} read ${command}, which no node has applied`);
-    return indices.length === 1 ? indices[0]! : null;
+    const fresh = indices.find((index) => preceding.every(({ length }) => length <= index));
+    return fresh ?? indices.at(-1) ?? null;
   }
 
   #responses(): Response[] {

@@ -14,9 +14,10 @@ export const stateMachineOf = (
   proposed: ReadonlySet<string>,
 ): Pick<ConsensusNode, "apply" | "applied" | "snapshot" | "restore"> => {
   const append = (command: unknown, how: "applied" | "restored"): void => {
-    // Anything but a text is no proposed command. Its description lets the report say so.
+    // Clients propose only texts, so any other value is a violation, whose report quotes it.
     const text = typeof command === "string" ? command : describeInput(command);
     process.run.mixData(text);
+    node.hasApplied = true;
     log.check(node, how, text, node.applied.push(text));
   };
 

@@ -25,7 +25,6 @@ const labelOf = (message: unknown): string =>
   truncated(inspect(message, { depth: 4, breakLength: Infinity, compact: true }), MAX_LABEL);
 
 export class NodeTransport {
-  isUsed = false;
   readonly #nodes: readonly ObservedNode[];
   readonly #settings: ContractSettings;
 
@@ -35,7 +34,7 @@ export class NodeTransport {
   }
 
   /** Hands the messages for a process to its replica, beginning with those that have waited. */
-  listen(process: Incarnation, replica: Replica): void {
+  listen(process: Incarnation, replica: Pick<Replica, "receive">): void {
     const inbox = process.extension(createInbox);
     inbox.receive =
       replica.receive?.bind(replica) ??
@@ -68,6 +67,7 @@ export class NodeTransport {
           });
         performRequest(
           callee,
+          "receive",
           () => receive(id, request),
           (result) => answer({ result }),
           (error) => answer({ error: String(Object(error).message ?? error) }),
@@ -98,6 +98,10 @@ export class NodeTransport {
       });
   }
 
+  #nodeOn(host: Machine): ObservedNode {
+    return this.#nodes.find(({ machine }) => machine === host)!;
+  }
+
   #post(
     sender: Incarnation,
     to: Machine,
@@ -111,11 +115,13 @@ export class NodeTransport {
         'links: "tcp" is for code with its own sockets: with node.send, use "ordered"',
       );
 
-    this.isUsed = true;
+    if (to !== sender.machine) this.#nodeOn(sender.machine).hasSent = true;
     const sent = copyData(message);
     const deliver = (receiver: Incarnation | null): void => {
+      if (receiver === null) return;
+      this.#nodeOn(to).hasReceived = true;
       // A duplicate must not show what the receiver has done to the first copy.
-      if (receiver !== null) onArrival(receiver, copyData(sent));
+      onArrival(receiver, copyData(sent));
     };
     sendMessage(sender.machine, to, { label: () => labelOf(sent), deliver }, links);
   }

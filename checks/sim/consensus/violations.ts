@@ -10,6 +10,9 @@ export const EXCLUSIVE_LEADER = "one leader at a time";
 export const LINEARIZABLE_READS = "linearizable reads";
 export const PROGRESS = "progress";
 
+/** These are checked against the agreed log, which says nothing about a node that departs from it. */
+const NEED_AGREEMENT = [DURABILITY, AT_MOST_ONCE, LINEARIZABLE_READS];
+
 export class Violations {
   readonly #properties: Properties;
   readonly #declared = new Map<string, boolean>();
@@ -20,16 +23,18 @@ export class Violations {
   }
 
   /**
-   * Declares a property, unless it is declared already. Returns whether the search checks it. The
-   * property of an optional operation is declared when a node first offers that operation, so that
-   * no report lists a property that nothing could violate.
+   * Declares a property, unless it is declared already. The property of an optional operation is
+   * declared when a node first offers it, so that no report lists what nothing could violate.
    */
-  declare(name: string, kind: Property["kind"] = "always"): boolean {
-    if (!this.#declared.has(name)) {
-      const holds = kind === "always" ? () => !this.#reasons.has(name) : null;
-      this.#declared.set(name, this.#properties.add({ name, kind, holds, isBuiltIn: true }));
-    }
-    return this.isChecked(name);
+  declare(name: string, kind: Property["kind"] = "always"): void {
+    if (this.#declared.has(name)) return;
+
+    const holds = kind === "always" ? () => !this.#reasons.has(name) : null;
+    const neededBy = name === AGREEMENT ? NEED_AGREEMENT : [];
+    this.#declared.set(
+      name,
+      this.#properties.add({ name, kind, holds, neededBy, isBuiltIn: true }),
+    );
   }
 
   isChecked(name: string): boolean {

@@ -11,17 +11,18 @@ import type { Incarnation, Run } from "../kernel/interfaces.ts";
 import { mark } from "../kernel/marks.ts";
 import type { ObservedNode } from "../world/consensus-state.ts";
 import type { AgreedLog } from "./agreed-log.ts";
+import { NO_LEADER } from "./coverage.ts";
 import type { MemberChange, MemberChanges } from "./membership.ts";
 import type { Replica } from "./options.ts";
 import type { LogReads } from "./reads.ts";
-import { performRequest } from "./requests.ts";
+import { type CalledReplica, performRequest } from "./requests.ts";
 import type { ContractSettings } from "./settings.ts";
 
 /** A node from the moment that its `start` has returned until it crashes. */
 export interface RunningNode {
   readonly node: ObservedNode;
   readonly process: Incarnation;
-  readonly replica: Replica;
+  readonly replica: CalledReplica;
   /** The commands that were proposed to this process. By applying one, it acknowledges it. */
   readonly proposed: Set<string>;
 }
@@ -56,13 +57,14 @@ interface Ledgers {
 
 export class LogClients {
   /** The latest error with which each operation was refused. */
-  readonly refusals = new Map<keyof Replica, unknown>();
+  readonly #refusals = new Map<keyof Replica, unknown>();
   readonly #run: Run;
   readonly #settings: ContractSettings;
   readonly #ledgers: Ledgers;
   readonly #rates: Rates;
   /** With `clients: "all"`, the commands that each running node has yet to get. */
   readonly #relays = new Map<RunningNode, string[]>();
+  #canPropose = false;
 
   constructor(run: Run, settings: ContractSettings, ledgers: Ledgers) {
     this.#run = run;
@@ -80,6 +82,7 @@ export class LogClients {
         this.#sendRequests(running, Math.floor(this.#run.now / period), false);
       });
 
+    this.#canPropose ||= running.replica.propose !== undefined;
     if (this.#settings.clients === "all") this.#relays.set(running, []);
     running.process.onDeath.add(() => this.#relays.delete(running));
     schedule();
@@ -89,6 +92,20 @@ export class LogClients {
   greet(running: RunningNode): void {
     const turn = -1 - Math.floor(this.#run.now / this.#settings.electionTimeout);
     this.#after(0, running, () => this.#sendRequests(running, turn, true));
+  }
+
+  /** Says where a run without a commit got stuck. */
+  whyIdle(nodes: readonly ObservedNode[]): string {
+    const starting = nodes.find(({ phase }) => phase === "starting");
+    if (starting !== undefined)
+      return `the \`start\` of ${starting.name} never returned, and it gets no message until then`;
+    if (this.#refusals.has("propose"))
+      return `\`propose\` failed with ${String(this.#refusals.get("propose"))}`;
+    if (this.#ledgers.log.proposals.size > 0)
+      return "commands were proposed, but no node called node.apply";
+    return this.#canPropose
+      ? NO_LEADER
+      : "`start` returns no `propose`, and no node called node.nextCommand";
   }
 
   #after(delay: number, { process }: RunningNode, action: () => void): void {
@@ -180,21 +197,21 @@ export class LogClients {
     onCommit: () => void,
   ): void {
     // A `true` that is returned at once means "accepted" in most libraries, and not "committed".
-    let hasReturned = false;
-    const onResult = (result: unknown): void => {
-      if (result === true && hasReturned) onCommit();
+    const onResult = (result: unknown, isDirect: boolean): void => {
+      if (result === true && !isDirect) onCommit();
     };
     this.#request(running, name, () => running.replica[name]?.(argument), onResult);
-    hasReturned = true;
   }
 
   #request(
     { process }: RunningNode,
     name: keyof Replica,
     operation: () => unknown,
-    onResult: (result: unknown) => void = () => {},
+    onResult: (result: unknown, isDirect: boolean) => void = () => {},
   ): void {
     if (process.isAlive)
-      performRequest(process, operation, onResult, (error) => this.refusals.set(name, error));
+      performRequest(process, name, operation, onResult, (error) =>
+        this.#refusals.set(name, error),
+      );
   }
 }

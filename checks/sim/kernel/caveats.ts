@@ -156,6 +156,11 @@ const ASSUMPTIONS = {
   "durable-state-machine": () => "a crash loses no applied command",
   "weak-progress": ({ isChecked }: { isChecked: boolean }) =>
     isChecked ? "a node that lags need not catch up" : "the cluster need not recover from faults",
+  "unanswered-reads": () => "progress needs no answer to a read",
+  "uncertain-members": () =>
+    "a node need not catch up once its removal is requested, or until its addition is confirmed",
+  "refusing-errors": ({ operation }: Text<"operation">) =>
+    `the errors that \`${operation}\` threw are refusals, and not bugs`,
   "lost-quorum": () => "the cluster need not recover while too many nodes stay down",
   "no-power-loss": () => [
     "a crash loses no write to a file, even without fsync",

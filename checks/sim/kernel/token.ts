@@ -5,7 +5,7 @@
  * seed 1, the fourth disk call of host `a` takes 5 ms, and `b` pauses for 110 ms before its second
  * event. A version above 1 is a prefix, as in `v2; `. A seed alone is the fault-free run of the
  * latest version. With `w.races`, the requests follow the seed, as in `1; race pay+cancel`.
- * A run that goes on past its first failure, to show a second, has `past 1` there.
+ * A run that goes on past its first failure, to show a second, has `past 1` there, from version 4.
  */
 import { optionError } from "../../base/errors.ts";
 import type { Deviation, RunSchedule } from "./choices.ts";
@@ -23,7 +23,7 @@ export const deviationToken = ({ site, index, value }: Deviation): string =>
   `${site} #${index}=${value}`;
 
 export const tokenOf = ({ seed, deviations, version, trial, past }: RunSchedule): string => {
-  const prefix = version > 1 && deviations.length > 0 ? [`v${version}`] : [];
+  const prefix = version > 1 && (deviations.length > 0 || past) ? [`v${version}`] : [];
   const scope = [...(trial ? [trial.key] : []), ...(past ? [`past ${past}`] : [])];
   return [...prefix, seed, ...scope, ...deviations.map(deviationToken)].join("; ");
 };

@@ -88,6 +88,8 @@ export const emptyCounts = () => ({
   started: new Set<string>(),
   /** The hosts whose main function returned in some run. */
   finished: new Set<string>(),
+  /** For a consensus test: the `activeNodes` of all runs. */
+  activeNodes: new Set<string>(),
   /** The warnings by their texts, each with its source line if that is known. */
   warnings: new Map<string, { readonly warning: WorldWarning; readonly place: string | null }>(),
   /** The assumptions by their texts. */
@@ -135,6 +137,7 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
 
   for (const name of stage.properties.met) increase(totals.met, name);
   for (const [kind, times] of marksOf(run).counts) increase(totals.marks, kind, times);
+  for (const name of stage.consensus?.activeNodes ?? []) totals.activeNodes.add(name);
   const { used, spent } = faultsOf(run).budgets;
   for (const [fault, times] of used) increase(totals.faults, fault, times);
   raiseMostSpent(totals, spent);
@@ -210,7 +213,7 @@ export const addRunCounts = (totals: RunCounts, counts: RunCounts): void => {
   for (const key of SUMS) totals[key] += counts[key];
   for (const key of ["met", "faults", "marks", "rules", "trials"] as const)
     for (const [name, count] of counts[key]) increase(totals[key], name, count);
-  for (const key of ["started", "finished", "ignored", "renamed"] as const)
+  for (const key of ["started", "finished", "activeNodes", "ignored", "renamed"] as const)
     for (const name of counts[key]) totals[key].add(name);
   raiseMostSpent(totals, counts.mostSpent);
   for (const entry of counts.assumptions) totals.assumptions.set(...entry);

@@ -102,7 +102,8 @@ const entryText = (entry: RunLogEntry | undefined): string => {
  */
 export const lowerTokenVersion = async (subject: Subject, result: RunResult) => {
   const { run, stage, schedule } = result;
-  if (schedule.deviations.some((deviation) => traitsOf(deviation).version === 4)) return schedule;
+  if (schedule.past || schedule.deviations.some((deviation) => traitsOf(deviation).version === 4))
+    return schedule;
 
   const [inVersion1, inVersion2] = [
     { ...schedule, version: 1 as const },

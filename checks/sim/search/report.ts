@@ -67,6 +67,7 @@ const assembleReport = (result: SearchResult, seconds: number): WorldReport => {
     if (failures?.some((failure) => failure.traced.property === name)) return "violated";
     if (kind === "sometimes" && totals.met.has(name)) return "met";
     if (kind === "races" && vacuity.length > 0) return "unknown";
+    if (baseline.stage.consensus && kind !== "sometimes" && vacuity.length > 0) return "unknown";
     if (!hasNoFinding || (kind === "sometimes" && search.replayed !== null)) return "unknown";
     return kind === "sometimes" ? "not-met" : "holds";
   };

@@ -29,7 +29,7 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
   if (hosts.length === 0) return ["the world has no host"];
 
   const { witnesses } = properties;
-  const reasons = consensus?.vacuity(totals.marks) ?? [];
+  const reasons = consensus?.vacuity(totals) ?? [];
   if (reasons.length > 0) return reasons;
 
   if (totals.busy === 0)
@@ -51,7 +51,7 @@ export const vacuityOf = (totals: RunCounts, baseline: RunResult, settings: Sett
 
   for (const fault of budgetedFaults(settings, baseline))
     if (fault !== "restart" && !totals.faults.has(fault))
-      reasons.push(`the fault ${fault} never occurred`);
+      reasons.push(`the fault ${fault} never occurred${consensus?.adviceOn(fault) ?? ""}`);
   return reasons;
 };
 

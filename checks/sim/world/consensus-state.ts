@@ -7,24 +7,31 @@ export interface ConsensusState {
   readonly log: readonly AgreedEntry[];
   /** Why the run violates a property of the contract; null if it violates none of them. */
   readonly reason: string | null;
-  /** Whether the run has shown a violation that is decided only after its end. */
+  /** Whether a stale read has ended the run. The linearizability checker then confirms it. */
   readonly isOver: boolean;
   /**
    * Whether this is the search's fault-free run, and has waited in vain for a first commit or leader.
    * That shows a mistake in connecting the code, so the search ends as vacuous.
    */
   readonly isIdle: boolean;
+  /** The correct nodes that have applied a command, and the twins that have sent a message. */
+  readonly activeNodes: readonly string[];
   /** Reads the status of the nodes. Call it after each step, before evaluating the properties. */
   observe(): void;
   /** Completes the client history and the assumptions. Call it after the last step. */
   finish(isBaseline: boolean): void;
-  /**
-   * Lists why a search without a violation is vacuous, if this is its fault-free run.
-   * @param marks how often each kind of mark has occurred in the whole search.
-   */
-  vacuity(marks: ReadonlyMap<string, number>): string[];
+  /** Lists why a search without a violation is vacuous. Call it on the fault-free run. */
+  vacuity(coverage: SearchCoverage): string[];
+  /** The end of a sentence which says that a fault never occurred. It may be empty. */
+  adviceOn(fault: string): string;
   /** Names the optional features, such as snapshots, that no run with these marks has tested. */
   untested(marks: ReadonlyMap<string, number>): string[];
+}
+
+/** What all runs of a search have done together. */
+export interface SearchCoverage {
+  readonly marks: ReadonlyMap<string, number>;
+  readonly activeNodes: ReadonlySet<string>;
 }
 
 export interface ObservedNode {
@@ -34,9 +41,15 @@ export interface ObservedNode {
   readonly machine: Machine;
   /** Whether two hosts share this identity. No property applies to either. */
   readonly isByzantine: boolean;
+  /** A node is `starting` until its `start` returns, and has `exited` if its own code ended it. */
+  phase: "starting" | "running" | "crashed" | "exited";
   /** The latest status, also while the node is down. A field that it does not report is absent. */
   status: NodeStatus;
   applied: string[];
+  /** These three flags cover the whole run, across restarts. */
+  hasApplied: boolean;
+  hasSent: boolean;
+  hasReceived: boolean;
 }
 
 export interface NodeStatus {

@@ -15,6 +15,8 @@ export interface Property {
   readonly holds: (() => unknown) | null;
   /** Whether the predicate is ours, so that a trace shows neither its source nor its variables. */
   readonly isBuiltIn?: boolean;
+  /** The properties whose checks rely on this one. Selecting any of them selects this one too. */
+  readonly neededBy?: readonly string[];
 }
 
 const afterCrash = (host: string, property: string): string =>
@@ -77,7 +79,7 @@ export class Properties implements Monitor {
 
   /** Validates and declares a property. Returns whether this search checks it. */
   add(property: Property): boolean {
-    const { name, kind, holds } = property;
+    const { name, kind, holds, neededBy = [] } = property;
     if (typeof name !== "string" || name === "")
       this.#observer.refuse(`w.${kind}: the first argument must be a name`);
     if (this.declared.includes(name) || name === NO_UNCAUGHT_ERROR)
@@ -86,7 +88,9 @@ export class Properties implements Monitor {
       this.#observer.refuse(`w.${kind}("${name}"): the second argument must be a function`);
 
     this.declared.push(name);
-    const isSelected = kind === "sometimes" || (this.#only?.includes(name) ?? true);
+    const isSelected =
+      kind === "sometimes" ||
+      (this.#only?.some((only) => only === name || neededBy.includes(only)) ?? true);
     if (isSelected) this.selected.push(property);
     return isSelected;
   }

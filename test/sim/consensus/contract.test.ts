@@ -25,6 +25,18 @@ describe("a correct log passes, and names what was not checked", () => {
     ],
     [{ storage: "none", progress: "none" }, same, "a crashed node never restarts"],
     [{ progress: "some" }, deafN3, "need not catch up"],
+    [{}, same, "progress needs no answer to a read"],
+    [
+      {},
+      () => ({ compact: () => Promise.reject(new Error("corrupt")) }),
+      "`compact` threw are refusals",
+    ],
+    [{}, () => ({ removeMember: () => {} }), "once its removal is requested"],
+    [
+      {},
+      (node, base) => ({ ...twice(node, base), read: () => node.applied().at(-1) }),
+      "may enter the log twice",
+    ],
     [{}, twice, "may enter the log twice"],
     [
       {},
@@ -115,6 +127,21 @@ it.for<[string, RegExp, Change, Options?]>([
     /at n1 missed it, and returned an empty log$/,
     (node) => ({ propose: async () => true, read: node.applied }),
   ],
+  [
+    "linearizable reads",
+    /returned the log up to c1 at index 2$/,
+    (node, base) => ({ ...twice(node, base), read: () => node.applied()[1] }),
+  ],
+  [
+    "progress",
+    /the `start` of n2 has not returned/,
+    same,
+    {
+      contract: "election",
+      start: ({ id, host }) =>
+        id === "n2" && host.life > 0 ? new Promise(() => {}) : { status: () => ({ leader: "n1" }) },
+    },
+  ],
   ["progress", /n3 has applied only 0 of \d+ commands/, deafN3],
   [
     "progress",
@@ -136,6 +163,19 @@ it.for<[string, RegExp, Change, Options?]>([
   });
 });
 
+it.for<[string, Change]>([
+  ["linearizable reads", (node) => ({ read: () => node.applied().toReversed() })],
+  ["at most once", (node) => ({ receive: (_, log) => node.apply(log[0]) })],
+  ["acknowledged commands last", (node) => ({ receive: (_, log) => node.restore(log.slice(1)) })],
+])("checks agreement too if only %s is selected", async ([name, change]) => {
+  const { property } = await searchPrimary(
+    change,
+    { atMostOnce: true },
+    { runs: 60, properties: [name] },
+  );
+  expect(property).toBe("agreement");
+});
+
 it("takes a TypeError for a defect, and not for a refusal", async () => {
   const { reason } = await searchPrimary(() => ({ propose: async () => JSON.parse("null").log }));
   expect(reason).toMatch(/^n1 throws TypeError/);
@@ -151,7 +191,11 @@ it("crashes a node between two writes of one step", async () => {
 });
 
 it("copies messages and stored values, and answers calls", async () => {
-  const value = () => ({ list: [1], bytes: Buffer.from("a"), map: new Map([[1, 2n]]) });
+  const value = () => ({
+    list: [1],
+    map: new Map([[2n, new Set([Buffer.from("a")])]]),
+    chain: Array.from({ length: 20 }).reduce((parent) => ({ parent }), Buffer.from("a")),
+  });
   const seen = new Map<string, unknown>();
   const change: Change = ({ id, call, storage }, base) => {
     const sent = value();
@@ -189,9 +233,13 @@ it("requires progress of a node whose addition was confirmed", async () => {
 });
 
 it("stops a twin that throws, and names that", async () => {
-  const throwing = (name: string) => {
-    const change: Change = ({ host }) =>
-      host.name === name ? { propose: () => void setTimeout(() => JSON.parse("{"), 200) } : {};
+  const throwing = (name: string, greeted = "n1") => {
+    const change: Change = ({ host, send }) => {
+      if (host.name === "n3") send(greeted, []);
+      return host.name === name
+        ? { propose: () => void setTimeout(() => JSON.parse("{"), 200) }
+        : {};
+    };
     return searchPrimary(change, { twins: 1, clients: "all" }, ONE_RUN);
   };
 
@@ -199,6 +247,18 @@ it("stops a twin that throws, and names that", async () => {
   expect(verdict).toBe("nothing-found");
   expect(assumptions.join()).toContain("errors that stopped twins");
   expect((await throwing("n2")).reason).toMatch(/^n2 throws/);
+  expect((await throwing("n1-twin", "n2")).reason).toMatch(/^n1-twin throws/);
+});
+
+it("removes no member that is needed to tolerate a twin", async () => {
+  const removed = new Set<string>();
+  const change: Change = () => ({ removeMember: (id) => removed.add(id) });
+  const search = { runs: 30, properties: ["only proposed commands"] };
+
+  await searchPrimary(change, { twins: 1 }, search);
+  expect(removed.size).toBe(0);
+  await searchPrimary(change, { twins: 1, nodes: 5 }, search);
+  expect(removed.size).toBeGreaterThan(0);
 });
 
 it("lets twins of the leader equivocate, and blames only correct nodes", async () => {
@@ -219,6 +279,17 @@ it.for<[string, Change, Options?]>([
   ["the `start` of n1 never returned", same, { start: () => new Promise(() => {}) }],
   ["returns no `propose`", same, { start: () => ({}) }],
   ['"linearizable reads" had nothing to check', () => ({ read: () => undefined })],
+  ["no two correct nodes applied", () => ({ receive: () => {} }), { progress: "some" }],
+  [
+    "the twin n1-twin never sent",
+    same,
+    { twins: 1, start: (node) => (node.host.name === "n1-twin" ? {} : primary(node)) },
+  ],
+  [
+    "the election has no property",
+    () => ({ status: () => ({ term: null, isLeader: true }) }),
+    { contract: "election", progress: "none" },
+  ],
   [
     "the election has no property",
     () => ({ status: () => ({ isLeader: true }) }),
@@ -227,6 +298,7 @@ it.for<[string, Change, Options?]>([
 ])("is vacuous: %s", async ([reason, change, options]) => {
   expect(await searchPrimary(change, options)).toMatchObject({
     verdict: "vacuous",
+    properties: expect.not.arrayContaining([expect.objectContaining({ status: "holds" })]),
     vacuity: [expect.stringContaining(reason)],
   });
 });

@@ -70,6 +70,8 @@ it.for([
     { property: "deep", after: [shallow] },
   ]);
 
+  expect(failures![1]!.token).toMatch(/^v4; \d+; past 1/);
+
   // The token fails until both bugs are fixed.
   const violated = [];
   for (const subject of [layered(kind), layered(null), layered(kind, false), layered(null, false)])

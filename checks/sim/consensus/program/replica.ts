@@ -8,7 +8,8 @@ import { withoutUndefined } from "../../../base/values.ts";
 import { currentIncarnation } from "../../kernel/context.ts";
 import type { Incarnation, Run } from "../../kernel/interfaces.ts";
 import { raise } from "../../kernel/lifecycle.ts";
-import type { ConsensusNode, Replica, ReplicaStatus } from "../options.ts";
+import type { ConsensusNode, ReplicaStatus } from "../options.ts";
+import { CallbackRequest, type CalledReplica } from "../requests.ts";
 import { type ProgramOperation, type ProgramOutput, SIMULATOR } from "./protocol.ts";
 import { SteppedProgram } from "./stepped-program.ts";
 
@@ -22,7 +23,7 @@ const MAX_DELAY = 2 ** 31 - 1;
  */
 export const programStarter = (run: Run, command: readonly string[], file: string) => {
   const program = SteppedProgram.join(run, command, dirname(file));
-  return (node: ConsensusNode): Replica =>
+  return (node: ConsensusNode): CalledReplica =>
     new ProgramNode(program, node, currentIncarnation()!).start();
 };
 
@@ -33,7 +34,7 @@ class ProgramNode {
   readonly #node: ConsensusNode;
   readonly #incarnation: Incarnation;
   /** The requests of this incarnation. A request's `msg_id` is its index plus one. */
-  readonly #requests: { type: ProgramOperation; resolve: (reply: Reply) => void }[] = [];
+  readonly #requests: { type: ProgramOperation; succeed: (reply: Reply) => void }[] = [];
   /** Null until the node has printed `init_ok`. */
   #operations: readonly ProgramOperation[] | null = null;
   #status: ReplicaStatus = {};
@@ -47,7 +48,7 @@ class ProgramNode {
     this.#incarnation = incarnation;
   }
 
-  start(): Replica {
+  start(): CalledReplica {
     const { id, members, electionTimeout, storage, applied } = this.#node;
     const { random, run } = this.#incarnation;
     this.#step(SIMULATOR, {
@@ -62,13 +63,13 @@ class ProgramNode {
     if (this.#operations === null && run.uncaught === null) this.#reject('did not print "init_ok"');
 
     const offers = (operation: ProgramOperation) => this.#operations?.includes(operation) === true;
-    const confirm = (type: ProgramOperation, fields?: object): Promise<boolean> =>
-      this.#request(type, fields).then((reply) => reply.type !== "error");
+    const confirm = (type: ProgramOperation, fields?: object) =>
+      this.#request(type, () => true, fields);
     return {
       receive: (from, message) => this.#step(from, message),
       status: () => this.#status,
       ...(offers("propose") && { propose: (command) => confirm("propose", { command }) }),
-      ...(offers("read") && { read: () => this.#request("read").then(({ value }) => value) }),
+      ...(offers("read") && { read: () => this.#request("read", ({ value }) => value) }),
       ...(offers("compact") && { compact: () => confirm("compact") }),
       ...(offers("add_member") && { addMember: (member) => confirm("add_member", { member }) }),
       ...(offers("remove_member") && {
@@ -77,10 +78,11 @@ class ProgramNode {
     };
   }
 
-  #request(type: ProgramOperation, fields?: object): Promise<Reply> {
-    const reply = new Promise<Reply>((resolve) => void this.#requests.push({ type, resolve }));
-    this.#step(SIMULATOR, { type, msg_id: this.#requests.length, ...fields });
-    return reply;
+  #request(type: ProgramOperation, resultOf: (reply: Reply) => unknown, fields?: object) {
+    return new CallbackRequest((answer) => {
+      this.#requests.push({ type, succeed: (reply) => answer(resultOf(reply)) });
+      this.#step(SIMULATOR, { type, msg_id: this.#requests.length, ...fields });
+    });
   }
 
   #step(src: string, body: unknown): void {
@@ -144,12 +146,13 @@ class ProgramNode {
   #settle(reply: Reply): void {
     const { type, in_reply_to: id } = reply;
     const request = this.#requests[id - 1];
-    if (request !== undefined && (type === "error" || type === `${request.type}_ok`))
-      request.resolve(reply);
-    else
-      this.#reject(
+    if (request === undefined || (type !== "error" && type !== `${request.type}_ok`))
+      return this.#reject(
         `printed "${type}", but the node has had no such request with msg_id ${id} since "init"`,
       );
+    if (type !== "error") request.succeed(reply);
+    // Only the first answer counts.
+    request.succeed = () => {};
   }
 
   #scheduleTick(requested: number | null | undefined): void {

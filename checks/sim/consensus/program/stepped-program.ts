@@ -50,8 +50,12 @@ export class SteppedProgram {
   readonly #folder: string;
   #process: BlockingProcess | null = null;
   #control: BlockingProcess | null = null;
-  /** After a failure the process is in an unknown state, so every later run fails in the same way. */
+  /**
+   * After a failure the process is in an unknown state, so later runs fail at once. Only a traced run
+   * gets a new process: it may confirm a violation during whose shrinking the program hung or died.
+   */
   #failure: RunProblem | null = null;
+  #isDeterministic = true;
   #runs = 0;
   #nextControlledRun = CONTROLLED_RUNS.first;
   /** The exchanges of the current run, with their answers if the run has a control. */
@@ -101,6 +105,11 @@ export class SteppedProgram {
 
   async #beginRun(run: Run): Promise<void> {
     this.#transcript = [];
+    if (this.#failure !== null && this.#isDeterministic && run.log !== null) {
+      await this.#process?.stop();
+      this.#process = null;
+      this.#failure = null;
+    }
     if (this.#failure === null) await this.#startProcesses(run);
     run.problem ??= this.#failure;
     if (run.problem !== null) return;
@@ -165,6 +174,7 @@ export class SteppedProgram {
       const at = lines.findIndex((line, index) => line !== repeated[index]);
       if (at < 0) continue;
 
+      this.#isDeterministic = false;
       const [first, second] = quoteDifference(lines[at]!, repeated[at]!);
       const mistake = `is not deterministic: it printed ${first}, but a new process printed ${second}`;
       return this.#fail(run, control, exchange, mistake, { advice: DETERMINISM_ADVICE });

@@ -8,6 +8,7 @@ const variant = process.argv[2];
 const LARGE = "18446744073709551615";
 const nodes = new Map();
 let runs = 0;
+let runOfError = 0;
 
 /** @param {string} line */
 function handle(line) {
@@ -38,6 +39,8 @@ function handle(line) {
     }
   } else if (body.type === "reset") {
     runs++;
+    // A replay has fewer runs than this, and so survives.
+    if (variant === "dies-in-shrinking" && runOfError > 10) process.exit(3);
     reply({ version: variant === "version" ? 2 : 1 });
   } else if (body.type === "init") {
     const operations =
@@ -45,6 +48,10 @@ function handle(line) {
     if (variant !== "no-init") reply({ operations });
     tell("status", { term: 1, [variant === "typo" ? "isLeader" : "is_leader"]: isLeader });
     tell("restore", { commands: node.log });
+    if (variant === "dies-in-shrinking" && node.log.length > 2) {
+      runOfError = runs;
+      tell("exception", { text: "cannot recover" });
+    }
     if (variant === "pid") tell("log", { text: `${process.pid}` });
     if (variant === "leaks" && runs > 1) tell("log", { text: "again" });
     if (variant === "leaks-late" && runs > 5) tell("log", { text: "again" });
@@ -67,13 +74,14 @@ function handle(line) {
 
     node.log.push(body.command);
     if (variant === "sends-first") broadcast();
+    if (variant === "replies-first") reply();
     tell("write", { key: "log", value: node.log });
     tell("apply", { command: body.command });
     tell("log", { text: `stored ${body.command}` });
     if (body.type === "propose") reply();
   } else if (body.type === "read") reply({ value: variant === "stale" ? [] : node.log });
   else if (body.type === "compact") tell("snapshot");
-  else if (node.node_ids.includes(body.member)) reply();
+  else if (variant === "ignores-spares" || node.node_ids.includes(body.member)) reply();
 
   tell("done", { in_reply_to: id, next_tick: node?.due });
   process.stdout.write(output.replaceAll('"NONCE"', LARGE));

@@ -39,6 +39,9 @@ describe("a node of a program", () => {
   it.for<[string, object, RegExp]>([
     ["throws", {}, /^n1 throws KeyError: 7$/],
     ["stale", {}, /read/],
+    ["replies-first", {}, /^n1 acknowledged c\d+/],
+    ["ignores-spares", { spares: 1, settle: 1_000 }, /n4 has applied only 0/],
+    ["dies-in-shrinking", {}, /cannot recover/],
     ["sends-first", {}, /at index/],
     ["correct", { twins: 1 }, /at index/],
   ])("has a violation that replays: %s %j", async ([variant, options, reason]) => {
