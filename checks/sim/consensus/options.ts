@@ -104,7 +104,7 @@ export interface ConsensusNode {
  */
 export interface NodeStorage {
   /** Returns the value that was last stored under a key, or undefined. */
-  // oxlint-disable-next-line no-explicit-any
+  // oxlint-disable-next-line no-explicit-any, no-unnecessary-type-parameters
   readonly get: <Value = any>(key: string) => Value | undefined;
   /** Stores a value. Storing undefined deletes the key. */
   readonly set: (key: string, value: unknown) => void;

@@ -79,7 +79,7 @@ export class NodeTransport {
   /** Sends to both twins of an identity, except that a node's message to itself stays local. */
   #send(
     sender: Incarnation,
-    to: string,
+    to: unknown,
     message: unknown,
     handle: (receive: Receive, copy: unknown, receiver: Incarnation) => unknown,
   ): void {

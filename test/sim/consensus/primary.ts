@@ -19,7 +19,7 @@ export const primary = (node: ConsensusNode) => {
     receive: (_from: string, log: string[]) => learn(log),
     status: () => ({ term: 1, isLeader }),
     read: () => (isLeader ? node.applied() : undefined),
-    async propose(command: string) {
+    propose: async (command: string) => {
       if (!isLeader) throw new Error("not the leader");
       node.storage.set("log", [...node.applied(), command]);
       node.apply(command);
