@@ -289,6 +289,7 @@ const worldClusterFields = {
       applied: Texts,
     }),
   ),
+  missing: described(Texts, "The acknowledged commands that are not in the agreed log."),
   log: described(
     S.Array(S.Struct({ command: S.String, node: S.String })),
     "The agreed log: at each index, the first command that a correct node had, and that node.",

@@ -120,3 +120,27 @@ it("says what a pass of a consensus test saw, zeros included", async () => {
   );
   expect(wordsOf(report)).not.toContain("witness");
 });
+
+it("shows the proposal and the acknowledgement of a lost command", async () => {
+  const report = await searchPrimary((_, base) => ({
+    propose: async (command) => command === "c2" || base.propose(command),
+  }));
+
+  expect(report.counterexample!.cluster!.missing).toEqual(["c2"]);
+  expect(wordsOf(report)).toMatch(/a client proposes c2.*acknowledges c2/);
+});
+
+it("shows the stale snapshot after which a node skips commands", async () => {
+  const report = await searchPrimary((node) => {
+    let count = 0;
+    const receive = (_: string, log: string[]) => {
+      while (count < log.length) node.apply(log[count++]);
+      if (node.applied().length > 1) node.restore(log.slice(0, 1));
+    };
+    return { receive };
+  });
+
+  expect(wordsOf(report)).toMatch(
+    /> (n\d) restores a snapshot at index 1, back from .*\1 has skipped to/,
+  );
+});

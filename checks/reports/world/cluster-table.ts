@@ -15,9 +15,24 @@ export const logDivergenceOf = (cluster: WorldCluster) => {
   const nodes = correctNodes(cluster);
   for (const [at, { command }] of cluster.log.entries()) {
     const dissenter = nodes.find(({ applied }) => (applied[at] ?? command) !== command);
-    if (dissenter !== undefined) return { at, commands: [command, dissenter.applied[at]!] };
+    if (dissenter !== undefined)
+      return { at, node: dissenter.name, commands: [command, dissenter.applied[at]!] };
   }
   return null;
+};
+
+/** Says what to check if a node has skipped commands, which a mistake in the test can cause too. */
+export const skipAdviceOf = (cluster: WorldCluster): string | null => {
+  const divergence = logDivergenceOf(cluster);
+  if (divergence === null) return null;
+
+  const { at, node, commands } = divergence;
+  const agreedAt = cluster.log.findIndex(({ command }) => command === commands[1]);
+  if (agreedAt <= at) return null;
+  return (
+    `${node} has skipped to the command of index ${agreedAt + 1}. If it has loaded a snapshot, it must ` +
+    'call node.restore. If it keeps its applied index in a crash, set storage: "state".'
+  );
 };
 
 /** The running correct node that has applied the fewest commands, if it lacks any. */

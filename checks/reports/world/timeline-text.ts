@@ -1,7 +1,7 @@
 /** Renders the timeline of a run with marks, and the nodes of a consensus test, for a terminal. */
 import type { WorldCluster, WorldTrace } from "../../results/world-report.ts";
 import { alignColumns, paint, wrapToLines } from "../render/terminal.ts";
-import { clusterTableOf } from "./cluster-table.ts";
+import { clusterTableOf, skipAdviceOf } from "./cluster-table.ts";
 import type { TimelineRow } from "./page-data.ts";
 import { timelineRowsOf } from "./timeline.ts";
 
@@ -25,12 +25,14 @@ export const timelineLines = (trace: WorldTrace, width: number): readonly string
     );
   });
 
+  const skip = trace.cluster && skipAdviceOf(trace.cluster);
   const advice =
     "Routine steps are left out: `strategos simulate --out DIR` writes a page with them.";
   return [
     ...lines,
     ...wrapToLines(advice, 0, width - 2).map((line) => paint("faint", `  ${line}`)),
     ...(trace.cluster === undefined ? [] : ["", ...clusterLines(trace.cluster)]),
+    ...(skip ? wrapToLines(skip, 0, width - 2).map((line) => `  ${line}`) : []),
   ];
 };
 

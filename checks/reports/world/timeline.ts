@@ -25,7 +25,7 @@ const ELECTION_KINDS = new Set(["term", "vote", "election"]);
 
 /** A row with the index of the step whose time it shows. */
 type Draft = { at: number } & (
-  | { readonly kind: "phase"; readonly marks: StepMark[] }
+  | { readonly kind: "phase"; readonly marks: StepMark[]; until?: string }
   | { readonly kind: Exclude<TimelineRow["kind"], "phase">; readonly texts: string[] }
 );
 
@@ -63,7 +63,14 @@ function* eventsOf(trace: WorldTrace): Generator<Draft> {
   const causes = lastCausesOf(trace);
   const isRoutine = routineFilter(trace);
   // The two commands of a divergence are shown where they first appear, and where they commit.
-  const disputed = (cluster && logDivergenceOf(cluster)?.commands) ?? [];
+  const divergence = cluster && logDivergenceOf(cluster);
+  const disputed = divergence?.commands ?? [];
+  const lost = divergence ? undefined : cluster?.missing[0];
+  // A node that departs from the log has often restored a wrong or stale snapshot.
+  const suspectRestore = steps
+    .slice(0, -1)
+    .flatMap(({ marks = [] }) => marks)
+    .findLast(({ kind, host }) => kind === "restore" && host === divergence?.node);
   const isDisputed = (text = ""): boolean =>
     text.split(" ").some((word) => disputed.includes(word));
   const unseen = new Set(disputed);
@@ -77,13 +84,17 @@ function* eventsOf(trace: WorldTrace): Generator<Draft> {
 
     if (causes.has(at)) {
       const shownNotes = disputed.length > 0 ? notes.filter(isDisputed) : notes;
-      yield { at, kind: "step", texts: stepTexts(step.text, shownNotes, shownMarks) };
+      // A message names two hosts, so say which of them the notes are about.
+      const placed = shownNotes.map((note, index) =>
+        index === 0 && event === "message" ? `${node}: ${note}` : note,
+      );
+      yield { at, kind: "step", texts: stepTexts(step.text, placed, shownMarks) };
     } else {
       for (const note of notes)
-        if (note.split(" ").some((word) => unseen.delete(word)))
+        if (note.split(" ").some((word) => unseen.delete(word) || word === lost))
           yield { at, kind: "step", texts: [`${node}: ${truncated(note, MAX_STEP_TEXT)}`] };
       for (const mark of shownMarks)
-        yield mark.kind === "commit" && isDisputed(mark.text)
+        yield mark === suspectRestore || (mark.kind === "commit" && isDisputed(mark.text))
           ? { at, kind: "step", texts: [markText(mark)] }
           : { at, kind: "phase", marks: [mark] };
     }
@@ -171,7 +182,7 @@ const tryJoin = (row: Draft, event: Draft, isSimultaneous: boolean): boolean => 
 const trySqueeze = (row: Draft | undefined, next: Draft, time: string): boolean => {
   if (row?.kind === "phase" && next.kind === "phase") {
     for (const mark of next.marks) row.marks.push(mark);
-    row.at = next.at;
+    row.until = time;
     return true;
   }
   if (next.kind !== "fault" && next.kind !== "recovery") return false;
@@ -182,7 +193,8 @@ const trySqueeze = (row: Draft | undefined, next: Draft, time: string): boolean 
 };
 
 const rowText = (row: Draft): string => {
-  if (row.kind === "phase") return phaseText(row.marks);
+  if (row.kind === "phase")
+    return phaseText(row.marks) + (row.until ? ` (until ${row.until})` : "");
   if (row.kind !== "deviation") return row.texts.join("; ");
 
   const texts = [...groupedBy(row.texts, (text) => text)].map(

@@ -154,7 +154,8 @@ const coverageRows = (report: WorldReport): readonly Row[] => {
   const unused = (logs?.rules ?? []).filter(({ times }) => times === 0).map(({ rule }) => rule);
   const counts = [counted(search.runs, "run"), counted(steps, "step")];
   const times = `${secondsText(simulatedSeconds)} of virtual time in ${secondsText(seconds)}`;
-  const injected = coverage.consensus && verdict === "violated" ? [] : faults;
+  const isBrief = coverage.consensus !== undefined && verdict === "violated";
+  const injected = isBrief ? [] : faults;
   const met = witnesses.map(({ property, runs }) => `"${property}" in ${counted(runs, "run")}`);
   return filledRows([
     ["ran", [...counts, times].join(", ")],
@@ -162,7 +163,7 @@ const coverageRows = (report: WorldReport): readonly Row[] => {
     ["saw", verdict === "violated" ? "" : markCountsText(report)],
     ["met", met.join(", ")],
     ["logs", logs && `${counted(logs.lines, "line")} explained`],
-    ["unused", unused.join(", ")],
+    ["unused", isBrief ? "" : unused.join(", ")],
     ...warnings.map((warning): Row => ["warning", warning]),
   ]);
 };

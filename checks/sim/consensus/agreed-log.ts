@@ -42,6 +42,10 @@ export class AgreedLog {
     this.#violations = violations;
   }
 
+  get missing(): readonly string[] {
+    return [...this.#owed].map(({ command }) => command);
+  }
+
   /** Returns the next position in the order of all requests and responses. */
   tick(): number {
     return this.#clock++;

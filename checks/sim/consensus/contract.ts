@@ -101,6 +101,10 @@ export class ContractRun implements ConsensusState {
     return this.#settings.contract === "log";
   }
 
+  get missing(): readonly string[] {
+    return this.#log.missing;
+  }
+
   get log(): readonly AgreedEntry[] {
     return this.#log.entries;
   }

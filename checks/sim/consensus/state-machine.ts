@@ -42,8 +42,10 @@ export const stateMachineOf = (
           `node.restore: expected a list from node.snapshot(), actual ${describeInput(snapshot)}`,
         );
 
+      const undone =
+        node.applied.length > snapshot.length ? `, back from ${node.applied.length}` : "";
       if (snapshot.length > 0)
-        mark(process, "restore", `restores a snapshot at index ${snapshot.length}`);
+        mark(process, "restore", `restores a snapshot at index ${snapshot.length}${undone}`);
       node.applied = [];
       for (const command of snapshot) append(command, "restored");
     },

@@ -2,7 +2,7 @@
 import type { WorldCluster } from "../../results/world-report.ts";
 import type { ConsensusState } from "../world/consensus-state.ts";
 
-export const copyCluster = ({ nodes, log }: ConsensusState): WorldCluster => ({
+export const copyCluster = ({ nodes, log, missing }: ConsensusState): WorldCluster => ({
   nodes: nodes.map(({ name, machine, isByzantine, status, applied }) => ({
     name,
     isUp: machine.incarnation !== null,
@@ -13,4 +13,5 @@ export const copyCluster = ({ nodes, log }: ConsensusState): WorldCluster => ({
     applied: [...applied],
   })),
   log: log.map(({ command, node }) => ({ command, node })),
+  missing,
 });

@@ -5,6 +5,8 @@ export interface ConsensusState {
   readonly nodes: readonly ObservedNode[];
   /** The agreed log. The entry at position 0 has the index 1. */
   readonly log: readonly AgreedEntry[];
+  /** The acknowledged commands that are not in the agreed log, in the order of their replies. */
+  readonly missing: readonly string[];
   /** Why the run violates a property of the contract; null if it violates none of them. */
   readonly reason: string | null;
   /** Whether a stale read has ended the run. The linearizability checker then confirms it. */

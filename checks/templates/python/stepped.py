@@ -8,6 +8,7 @@ import os
 import random
 import re
 import sys
+import tempfile
 import time
 import traceback
 
@@ -169,6 +170,9 @@ def _describe(error):
 
 
 def _replace_clocks_and_randomness():
+    # `tempfile` seeds its names at its first use, which must not draw from a node's generator.
+    tempfile.TemporaryDirectory().cleanup()
+
     time.time = lambda: (EPOCH_MS + _now) / 1000
     time.time_ns = lambda: (EPOCH_MS + _now) * 1_000_000
     time.monotonic = time.perf_counter = lambda: _now / 1000
