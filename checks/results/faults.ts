@@ -192,6 +192,7 @@ export const FAULTS = {
     key: "duplicate",
     target: "message",
     injectedBy: { checker: 2, simulator: 14, harness: 5 },
+    isLasting: true,
     noun: ["duplicated message", "duplicated messages"],
     button: "Duplicate",
     step: {

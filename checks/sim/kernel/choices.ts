@@ -106,6 +106,8 @@ export interface ChoiceStrategy {
   readonly keepsOrders?: boolean;
   /** True if this strategy is to be offered aimed faults (`aimed-faults.ts`). */
   readonly aimsFaults?: boolean;
+  /** True if this strategy follows a given schedule, which any kind of search may have found. */
+  readonly isReplay?: boolean;
 }
 
 export const isAimedSite = (site: string): boolean => site.startsWith("aim ");
@@ -126,7 +128,8 @@ export const replayStrategy = (deviations: readonly Deviation[]): ChoiceStrategy
     const value = byPoint.get(point.name)?.get(point.count);
     return value !== undefined && point.allows(value) ? value : null;
   };
-  return Object.assign(choose, { aimsFaults: deviations.some(({ site }) => isAimedSite(site)) });
+  const aimsFaults = deviations.some(({ site }) => isAimedSite(site));
+  return Object.assign(choose, { aimsFaults, isReplay: true });
 };
 
 /** The choice points of one run. It passes each choice to the strategy, and records deviations. */

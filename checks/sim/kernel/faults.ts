@@ -85,7 +85,10 @@ export class Faults {
     outages: [],
     drift: 0,
   };
-  /** Whether the search has storms, whose partitions may cut off any group of hosts. */
+  /**
+   * Whether the run belongs to a random search of a world with marks. The storms of such a search
+   * cut off any group of hosts, and repeat a message any number of times.
+   */
   hasStorms = false;
   /** The calls of `w.restart` in the current step. */
   readonly requestedRestarts: { readonly machine: Machine; readonly downtime: number }[] = [];

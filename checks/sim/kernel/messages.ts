@@ -61,7 +61,24 @@ export const sendMessage = (from: Machine, to: Machine, packet: Packet, links: L
 
   const message = { from, to, packet, origin };
   if (run.choices.aimsFaults) repeatableMessages(to).push(message);
-  if (fault !== null) repeatMessage(message, Number(amountOfFault(fault)));
+  for (let copy = fault; copy !== null; copy = chooseFurtherCopy(message, point))
+    repeatMessage(message, Number(amountOfFault(copy)));
+};
+
+const isDuplicate = (value: string): boolean => value.startsWith("duplicate ");
+
+/** Lets the search duplicate a message once more, unless it leaves that to its storms. */
+const chooseFurtherCopy = ({ from, to }: SentMessage, { menu, allows }: ChoicePoint) => {
+  const { choices } = from.run;
+  if (faultsOf(from.run).hasStorms) return null;
+
+  return choices.choose(
+    choices.point(`copy ${from.name}>${to.name}`, {
+      kind: "io",
+      menu: () => menu().filter(([first]) => isDuplicate(first!)),
+      allows: (value) => isDuplicate(value) && allows(value),
+    }),
+  );
 };
 
 /** Lets a copy of a message arrive in `delay` ms, and charges it to the budget. */
@@ -86,7 +103,7 @@ const openChannel = (run: Run, from: Machine, to: Machine, links: Links): Channe
     value === "drop"
       ? budgets.allows("drop", from.name)
       : link === null &&
-        value.startsWith("duplicate ") &&
+        isDuplicate(value) &&
         isDelay(amountOfFault(value)) &&
         budgets.allows("duplicate", from.name);
   const groups = [["drop"], [LATENCY, ...menus.outages].map((delay) => `duplicate ${delay}`)];

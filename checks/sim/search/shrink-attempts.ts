@@ -4,7 +4,6 @@
  */
 import type { RunSchedule } from "../kernel/choices.ts";
 import { type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
-import { faultBudgetsOf, hasLargeBudget } from "./random.ts";
 
 const MAX_WORK = 800_000;
 /** The steps that one run counts for. So shrinking gets from 200 to 800 runs. */
@@ -13,20 +12,16 @@ const WORK_OF_RUN = { least: 1_000, most: 4_000 };
 export class ShrinkAttempts {
   readonly subject: Subject;
   readonly #isSameFailure: (result: RunResult) => boolean;
-  readonly #limit: number;
   #work = 0;
 
   constructor(subject: Subject, isSameFailure: (result: RunResult) => boolean) {
     this.subject = subject;
     this.#isSameFailure = isSameFailure;
-    // Other worlds have no limit, so that their recorded seeds keep their counterexamples.
-    const isLimited = subject.menus.marks || hasLargeBudget(faultBudgetsOf(subject.settings));
-    this.#limit = isLimited ? MAX_WORK : Infinity;
   }
 
-  /** Whether a share of the work, from 0 to 1, is spent. Also true once the search is stopped. */
+  /** Whether `share` times the limit is spent. Also true once the search is stopped. */
   hasSpent(share: number): boolean {
-    return this.#work >= share * this.#limit || this.subject.stopped() !== null;
+    return this.#work >= share * MAX_WORK || this.subject.stopped() !== null;
   }
 
   charge(result: RunResult): RunResult {

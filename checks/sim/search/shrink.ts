@@ -29,17 +29,18 @@ export const shrink = async (
   isSameFailure: (result: RunResult) => boolean,
 ): Promise<RunSchedule> => {
   const attempts = new ShrinkAttempts(subject, isSameFailure);
+  // Only storms, and the long runs of worlds with marks, get a limit on the work.
+  if (!isStorm(found) && subject.menus.marks === undefined)
+    return shrinkDeviations(attempts, found, Infinity);
+
   const shrinkUpTo = (share: number, schedule: RunSchedule): Promise<RunSchedule> =>
     isStorm(schedule)
       ? shrinkStorm(attempts, schedule, share)
       : shrinkDeviations(attempts, schedule, share);
 
-  let best = found;
-  if (isStorm(found) || subject.menus.marks !== undefined) {
-    best = await shrinkUpTo(0.3, found);
-    best = await findShorterStorm(attempts, best, 0.6);
-    if (isHardToFollow(best)) best = await shrinkUpTo(0.95, best);
-  }
+  let best = await shrinkUpTo(0.3, found);
+  best = await findShorterStorm(attempts, best, 0.6);
+  if (isHardToFollow(best)) best = await shrinkUpTo(0.95, best);
   return shrinkDeviations(attempts, best, 1);
 };
 

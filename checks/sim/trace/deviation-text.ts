@@ -47,10 +47,9 @@ export const traitsOf = (deviation: Deviation) => {
     : `${value === "all" ? "several" : "two"} writes of ${host} to ${peer} arrive as one`;
   const busy = `${host} is busy for ${ms(parseInt(value))}`;
 
+  const copyDelay = `takes ${ms(value.split(" ")[1] ?? "")}`;
   const messageFault = `${nth(`message to ${peer}`)} ${
-    value === "drop"
-      ? "is lost"
-      : `is duplicated, and the copy takes ${ms(value.split(" ")[1] ?? "")}`
+    value === "drop" ? "is lost" : `is duplicated, and the copy ${copyDelay}`
   }`;
 
   const table: Readonly<Record<string, Traits>> = {
@@ -84,6 +83,7 @@ export const traitsOf = (deviation: Deviation) => {
     statement: [2, "choice", faultText(host, value)],
     message: [4, "moved event", messageFault],
     datagram: [4, "moved event", messageFault],
+    copy: [4, "moved event", `a further copy of ${host}'s message to ${peer} ${copyDelay}`],
     blocked: [4, "choice", "the partition holds messages back, instead of losing them"],
     preempt: [2, "choice", `a statement of ${host} is preempted for ${ms(parseFloat(value))}`],
     step: [2, "moved event", `a session of ${host} continues ${lateness(value)}`],

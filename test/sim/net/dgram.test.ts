@@ -1,6 +1,7 @@
 import dgram from "node:dgram";
 import { once } from "node:events";
 import { describe, expect, test } from "vitest";
+import { worldBoundsText } from "../../../checks/reports/world/world-bounds-text.ts";
 import { simulate, world, type WorldOptions } from "../../../checks/sim.ts";
 import { inHost } from "../../support/worlds.ts";
 import { HOST, shapeOf, thrownBy } from "./both.ts";
@@ -180,6 +181,30 @@ describe("between simulated hosts", () => {
     expect(await under({})).toEqual(["b1 b2", "b2 b1"]);
     expect(await under({ drop: 1 })).toEqual(["b1", "b1 b2", "b2", "b2 b1"]);
     expect(await under({ duplicate: 1 })).toContain("b1 b2 b1");
+  });
+
+  test("one datagram can use up the budget of duplicates", async () => {
+    const subject = world(
+      (w) => {
+        let copies = 0;
+        for (const name of ["a", "b"])
+          w.host(name, { start: name === "a" ? 50 : 0 }, async (host) => {
+            const { createSocket } = await host.import<typeof dgram>("node:dgram");
+            const socket = createSocket("udp4", () => copies++).bind(7000);
+            host.mark("start");
+            if (name === "a") socket.send("vote", 7000, "10.0.0.2");
+          });
+        w.always("no quorum", () => copies < 3);
+      },
+      { faults: { duplicate: 2 }, delays: [], outages: [40] },
+    );
+    const { schedule } = await simulate(subject, { deviations: 2 });
+    expect(schedule?.token).toContain("copy a>b #1=duplicate");
+    expect((await simulate(subject, { replay: schedule!.token })).verdict).toBe("violated");
+
+    const passed = await simulate(subject, { deviations: 2, faults: { duplicate: 1 } });
+    expect(passed.verdict).toBe("holds-within-bounds");
+    expect(worldBoundsText(passed)).toContain("outages of 40 ms");
   });
 
   test("a broadcast needs permission, and reaches all hosts", async () => {
