@@ -161,6 +161,12 @@ export const addRun = (totals: RunCounts, result: RunResult): void => {
       addFailure(totals, { ...failure, firstRun: totals.runs, runs: 1 });
 };
 
+/** Counts a run that a timeout or an interrupt has cut short, if it had gone past a new failure. */
+export const addUnfinishedRun = (totals: RunCounts, result: RunResult): void => {
+  const { rule, list } = result.stage.properties.skipped;
+  if (rule === "all" && list.some(({ key }) => !totals.failures.has(key))) addRun(totals, result);
+};
+
 /** Lists the failures of a run in their order, each with the schedule that ends in it. */
 const failuresIn = (result: RunResult) => {
   const { run, stage, schedule, property } = result.failedSerial ?? result;

@@ -19,7 +19,14 @@ import { sendingSite } from "../serial/sender.ts";
 import { playInProjectFolders } from "../world/project-folders.ts";
 import type { World } from "../world/world.ts";
 import { type Branch, explore } from "./branches.ts";
-import { addRun, emptyCounts, type Finding, findingOf, type RunCounts } from "./counts.ts";
+import {
+  addRun,
+  addUnfinishedRun,
+  emptyCounts,
+  type Finding,
+  findingOf,
+  type RunCounts,
+} from "./counts.ts";
 import { sharedCodeAssumptions } from "./shared-code.ts";
 import { play, type RunResult, RunStopped, type Subject, untilStopped } from "./play.ts";
 import {
@@ -246,7 +253,10 @@ export class WorldSearcher {
       let size = 0;
       for (const prefix of prefixes) {
         const explored = await untilStopped(explore(this.#jobSubject, prefix, 1));
-        if (explored instanceof RunStopped) return sizes;
+        if (explored instanceof RunStopped) {
+          addUnfinishedRun(this.totals, explored.unfinished);
+          return sizes;
+        }
 
         const { result, branches, skipped } = explored;
         size += branches.length;
@@ -276,7 +286,10 @@ export class WorldSearcher {
     const known = changedBuiltInCount();
 
     const stop = await untilStopped(this.#addRuns(totals, job, afterRun));
-    if (stop instanceof RunStopped) totals.found ??= { kind: "stop", stopped: stop.reason };
+    if (stop instanceof RunStopped) {
+      addUnfinishedRun(totals, stop.unfinished);
+      totals.found ??= { kind: "stop", stopped: stop.reason };
+    }
 
     await restoreAllBuiltIns();
     const isValid = changedBuiltInCount() === known || totals.found?.kind === "stop";

@@ -18,6 +18,7 @@ import { confirmViolation } from "./confirm.ts";
 import {
   addRun,
   addRunCounts,
+  addUnfinishedRun,
   addWarning,
   emptyCounts,
   findingOf,
@@ -80,7 +81,8 @@ export const simulate = async (
             ? search(runner, world, settings, stopped, onProgress, budget)
             : replayToken(world, settings, token, stopped),
         );
-        if (result instanceof RunStopped) return reportOf(stoppedAtStart(result, token), seconds());
+        if (result instanceof RunStopped)
+          return reportOf(await stoppedAtStart(result, token), seconds());
         if (stepLimit < settings.stepTimeout) blameTimeoutForLoop(result.totals);
 
         const explained = await untilStopped(explain(result));
@@ -219,16 +221,23 @@ const startTrials = async (
  * Builds the result for a timeout or an interrupt during the very first run: the fault-free run
  * that begins a search, or the only run of a replay.
  */
-const stoppedAtStart = (stop: RunStopped, token: string | undefined): SearchResult => {
+const stoppedAtStart = async (
+  stop: RunStopped,
+  token: string | undefined,
+): Promise<SearchResult> => {
   const { subject, unfinished, reason } = stop;
-  const totals = { ...emptyCounts(), found: { kind: "stop", stopped: reason } as const };
+  const totals = emptyCounts();
+  addUnfinishedRun(totals, unfinished);
+  totals.found = { kind: "stop", stopped: reason };
   const seed = token === undefined ? subject.settings.seed : parseReplayToken(token).seed;
   const search = { seed, complete: null, singles: 0, replayed: token ?? null };
   // An aborted migrator leaves an error that names it. The world is not at fault, so this only warns.
   if (unfinished.run.problem !== null)
     addWarning(totals, { kind: "aborted-start", message: unfinished.run.problem.message });
 
-  return { subject, baseline: unfinished, totals, search, vacuity: [] };
+  const result = { subject, baseline: unfinished, totals, search, vacuity: [] };
+  const failures = await new FailureList(totals, subject.settings.failures, () => subject).finish();
+  return failures.length === 0 ? result : { ...result, violation: failures[0]!, failures };
 };
 
 /**

@@ -110,6 +110,36 @@ it("keeps what it has found at an interrupt", async () => {
   expect(report.failures).toHaveLength(3);
 });
 
+it.for([
+  [0, 1000],
+  [1, 1000],
+  [1, 8],
+] as const)(
+  "keeps the failure of an interrupted run (%i crashes, %i runs)",
+  async ([life, runs]) => {
+    const stop = new AbortController();
+    const subject = world((w) => {
+      let isBroken = false;
+      w.always("whole", () => !isBroken);
+      w.host("a", async (host) => {
+        isBroken = host.life === life;
+        await host.sleep(10);
+        if (isBroken) stop.abort();
+        await host.sleep(10);
+      });
+    });
+
+    const report = await simulate(subject, {
+      failures: 3,
+      runs,
+      faults: { crash: 1 },
+      signal: stop.signal,
+    });
+
+    expect(report).toMatchObject({ verdict: "violated", property: "whole", stopped: "interrupt" });
+  },
+);
+
 it("keeps what it has found when its time budget is spent", async () => {
   const report = await simulate(layered("property"), { failures: 5, timeBudget: 1e-6 });
 
