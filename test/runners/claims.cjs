@@ -36,7 +36,10 @@ const globals = () => [
  * @param {typeof import("../../checks/index.ts")} library
  * @param {typeof import("../../checks/sim.ts")} simulator
  */
-module.exports = ({ assertHolds, assertViolates, simulate, UsageError }, { redis, world }) => {
+module.exports = (
+  { assertHolds, assertViolates, simulate, UsageError },
+  { logRaft, redis, world },
+) => {
   /** @type {(main: HostMain, options?: WorldOptions) => Promise<WorldReport>} */
   const search = (main, options) =>
     simulate(
@@ -166,6 +169,11 @@ module.exports = ({ assertHolds, assertViolates, simulate, UsageError }, { redis
         search(() => {}, { runs: -1 }),
         UsageError,
       );
+    },
+
+    async "logRaft finds its host"() {
+      const { reason, problem } = await search(() => logRaft({ members: ["a"] }, () => null));
+      assert.deepEqual([reason, problem], [null, null]);
     },
 
     async "a search restores the globals"() {

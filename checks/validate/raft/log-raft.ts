@@ -1,5 +1,6 @@
 /** Defines `logRaft`, which writes the states of a Raft node to the log of its simulated host. */
 import { UsageError } from "../../base/errors.ts";
+import { isInContext, requireInMainRealm } from "../../base/host/main-realm.ts";
 import { currentIncarnation, within } from "../../sim/kernel/context.ts";
 import { raise } from "../../sim/kernel/lifecycle.ts";
 import { stateLoggersOf } from "../../sim/world/state-loggers.ts";
@@ -22,6 +23,11 @@ export interface RaftState {
   /** The highest index that the node knows to be committed. */
   readonly commit: number | bigint;
 }
+
+/** Under Jest, worlds run in a second copy of the simulator, which alone knows the current host. */
+const mainCopy = isInContext
+  ? (requireInMainRealm("checks/sim") as { logRaft: typeof logRaft })
+  : null;
 
 /**
  * Logs a Raft node's state whenever a step changes it, so that `explainedBy` can validate each run
@@ -52,6 +58,8 @@ export const logRaft = (
   node: { readonly members: readonly string[] },
   read: () => RaftState | null,
 ): void => {
+  if (mainCopy !== null) return mainCopy.logRaft(node, read);
+
   const incarnation = currentIncarnation();
   if (incarnation === null) throw new UsageError("logRaft must be called in a simulated host");
   if (!Array.isArray(node?.members) || typeof read !== "function")
