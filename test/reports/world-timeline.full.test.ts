@@ -135,7 +135,7 @@ it("shows the stale snapshot after which a node skips commands", async () => {
     let count = 0;
     const receive = (_: string, log: string[]) => {
       while (count < log.length) node.apply(log[count++]);
-      if (node.applied().length > 1) node.restore(log.slice(0, 1));
+      if (count > 1 && node.applied().length === count) node.restore(log.slice(0, 1));
     };
     return { receive };
   });

@@ -34,9 +34,8 @@ export class ClusterRecovery {
 
   /** The sentence for a run whose time to recover is up. */
   get reason(): string {
-    const { now, quietAt } = this.#run;
-    const calm = `${grouped(Math.floor(now - quietAt))} ms without a fault`;
-    return `after ${calm}, ${this.#stall()}; the option \`settle\` allows more time`;
+    const end = `the faults are over, but at ${grouped(Math.floor(this.#run.now))} ms`;
+    return `${end} ${this.#stall()}; if recovery is only slow, raise \`settle\``;
   }
 
   /** Says why the cluster has not recovered from its faults yet; null if it has, or cannot. */
