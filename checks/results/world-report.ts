@@ -295,7 +295,7 @@ const worldClusterFields = {
     "The agreed log: at each index, the first command that a correct node had, and that node.",
   ),
 };
-/** The nodes of a consensus test at the end of a run. */
+/** The nodes of a consensus test at the end of the trace. */
 export interface WorldCluster extends Decoded<typeof worldClusterFields> {}
 
 const worldTraceFields = {
@@ -314,10 +314,10 @@ const worldTraceFields = {
   ),
   /** How many of the first steps only start and prepare applications; absent if none do. */
   setUp: optional(count, "How many of the first steps only start and prepare applications."),
-  /** In a consensus test, the nodes at the end of the run. */
+  /** In a consensus test, the nodes at the end of the trace. */
   cluster: optional(
     struct<WorldCluster>(worldClusterFields),
-    "In a consensus test, the nodes at the end of the run.",
+    "In a consensus test, the nodes at the end of the trace.",
   ),
   /** For a history that violates its guarantee, the calls that cannot be ordered. */
   conflict: described(
