@@ -160,7 +160,7 @@ export const storedConfig = (root: string): ClusterConfig | null => {
 /** Why a node cannot start. */
 export interface StartProblem {
   readonly reason: string;
-  /** Whether its files are lost or damaged, as opposed to a passing problem such as a busy port. */
+  /** Whether the node's files are lost or damaged. False for a problem such as a busy port. */
   readonly isDataLoss: boolean;
 }
 

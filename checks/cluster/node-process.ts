@@ -50,7 +50,7 @@ export const startNodeProcess = async (
 
   let isDataLoss = false;
   const ready = new Promise<void>((resolve) => {
-    // A user's protocol may have printed the start of the line.
+    // Match only the end of a line, since the user's protocol may print text without a newline.
     const notices = new Lines(2 ** 16, (line) => {
       if (line.endsWith(NODE_NOTICES.serving)) resolve();
       isDataLoss = line.endsWith(NODE_NOTICES.dataLoss);

@@ -58,7 +58,10 @@ export const modelStateOf = (
   return withRestarts(isDeclared ? shown : withoutIncarnation(shown), restarts);
 };
 
-/** Marks an implemented store's reply as surplus if the model's is, since the mark is hidden. */
+/**
+ * Marks each reply of a store's implementation as surplus (caused by a duplicate) if the model's
+ * reply is surplus. The mark is hidden from the implementation, which therefore cannot set it.
+ */
 export const withExpectedSurplus = (
   { envelopes }: ModelMemos,
   sends: readonly number[],

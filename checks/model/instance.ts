@@ -116,7 +116,7 @@ export interface Instance extends Traitors {
   /** The codec of the history variable; null if the model has none. */
   readonly history: Codec | null;
   readonly signatures: Signatures;
-  /** Set to give stores the actions of their first revision, which stored paths have numbered. */
+  /** If set, stores offer the actions of revision 1, so that old replay paths can be decoded. */
   readonly storeRevision?: 1;
 }
 
@@ -298,7 +298,7 @@ const nodesOf = (sources: NodeSources): readonly Node[] => {
   });
 };
 
-/** What the context of a store's node has beside the usual fields. */
+/** Returns the context fields that only the node of a store has. */
 const storePartsOf = ({ model, scenario, parameters, scale }: NodeSources, role: string) => {
   const { value } = storesOf(model.vocabulary).find(({ name }) => name === role)!;
   const shape = withFractions(shapeOf(value, parameters), scale);

@@ -33,7 +33,7 @@ interface SizeHandling {
    * `size > 1` where the quorum is 2.
    */
   readonly larger?: readonly Call[];
-  /** Is called if the result contains the size. Without it, such a result is refused. */
+  /** Is called if the result contains the set's size. By default such a result is refused. */
   readonly onReturnedSize?: () => void;
 }
 
@@ -185,8 +185,8 @@ const callProbed = (
   }
 };
 
-// The watchdog terminates a call without running its `finally`. The handler beside `leaveModel`
-// restores `add`.
+// The watchdog terminates a call without running its `finally`, so reset the probe here. The
+// termination handler in `determinism.ts` restores `Set.prototype.add`.
 onTermination(() => {
   mergeWatch.probe = null;
 });

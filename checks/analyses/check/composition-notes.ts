@@ -37,7 +37,7 @@ export const collectCompositionNotes = (
   };
 };
 
-/** Tables list all coalitions of traitors, of which a composed instance may have billions. */
+/** Omits the traitors, since tables list every coalition, and there may be billions. */
 const tablesWithoutTraitors = (instance: Instance): Tables =>
   tablesOf({ ...instance, traitors: 0, confinement: null }, false);
 

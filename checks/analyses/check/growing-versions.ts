@@ -54,7 +54,10 @@ export const watchingVersions = async (
   if (search.stopped === "states" || search.stopped === "depth") inspect();
 };
 
-/** A misuse of versions aborts a search, so only the functions that were not verified remain. */
+/**
+ * Confirms the normalisation of versions, assuming that the unverified functions only compare and
+ * copy them. A detected misuse would already have aborted the search.
+ */
 export const confirmVersions = (searches: readonly CheckingSearch[]): Confirmation => {
   const names = new Set(searches.flatMap(({ tables }) => [...(tables.versions?.unverified ?? [])]));
   const assumes =

@@ -4,7 +4,7 @@ import { InFlightLimits } from "../../engine/evaluation/state-constraint.ts";
 import type { FoundGraph } from "../../engine/search/search.ts";
 import type { CheckReport } from "../../results/report.ts";
 
-/** `within` is named only if it excludes a state that the caps allow. */
+/** Lists the bounds that pruned a state. Omits `within` if the caps explain every pruned state. */
 export const pruningBoundsOf = ({ found, tables }: FoundGraph): Pick<CheckReport, "cutBy"> => {
   if (found.outside.length === 0) return {};
 

@@ -37,7 +37,8 @@ export const buildCheckReport = (
   const { ledger, ...fields } = result;
   const { ofVerdict, ofStatuses } = assumptionsOfLedger(ledger, result.property);
   const assumed = [...ofVerdict, ...ofStatuses];
-  // Earlier versions always capped the events of watches, which also ruled out `reduce`.
+  // Earlier releases always capped watch events, which also ruled out `reduce`. So their state
+  // counts may differ from those of an uncapped or reduced search.
   const wasCapped =
     result.uncappedEvents === true ||
     (result.reduced !== undefined && instance.scenario.caps !== undefined);

@@ -158,7 +158,8 @@ export const sampleCallsOf = (instance: Instance): readonly SampleCall[] => {
     initial: state,
     messages: [],
   }));
-  // Every pass pays for these runs, so a quarter must do. They still include lies and omissions.
+  // Every passing check makes these runs, so use only every fourth sample to save time. Those
+  // samples still include lies and omissions.
   const ofLieutenants = lieutenantSamplesOf(instance, roles).filter((_, at) => at % 4 === 0);
   return [...ofCommander, ...ofLieutenants].flatMap(
     (sample) => orNull(() => runSingleNode(instance, roles, sample).calls) ?? [],

@@ -190,7 +190,7 @@ const historyOf = (calls: readonly RecordedCall[]): readonly EntryFields[] => {
 
 const TIMED_OUT: Completion = { outcome: "unknown", error: "timeout" };
 
-/** The errors are kept apart from completions, which are public and plain JSON. */
+/** The error behind each completion. It is not a field, since completions are public JSON. */
 const thrownErrors = new WeakMap<Completion, unknown>();
 
 /** What a call has thrown; undefined if it has returned, has timed out or is pending. */

@@ -127,7 +127,8 @@ const rewriteCounts = (
   let next = text;
   const updates: Update[] = [];
   for (const pin of pins) {
-    // The version makes a check's counts strict, so it waits until all of them are up to date.
+    // With a current `storeVersion`, an outdated count fails the check. So write the version only
+    // if all counts of the scenario or bug could be rewritten.
     const mustWait =
       pin.figure === "storeVersion" &&
       updates.some(({ of, name, line }) => of === pin.of && name === pin.name && line === null);

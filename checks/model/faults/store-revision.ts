@@ -1,4 +1,4 @@
-/** Tells which scenarios have other states than in some release, since the store was corrected. */
+/** Finds the scenarios whose state space was changed by a correction of the store's semantics. */
 import { hasOnlyConditions, type KeyRequest } from "../../../models/language/store-server.ts";
 import type { Instance, MessageType } from "../instance.ts";
 import { holdsCountdown } from "../schema/countdowns.ts";

@@ -89,7 +89,7 @@ const budgetOf = ({ vocabulary }: Model, { faults = {} }: Scenario, key: FaultKe
   return { amounts: amounts.filter(([, amount]) => amount > 0), behind };
 };
 
-/** The `behind` of a store's fault; 0 if the scenario does not allow that store the fault. */
+/** Returns a fault's maximum lag (`behind`); 0 if the scenario disallows it for this store. */
 export const lagOf = (model: Model, scenario: Scenario, key: FaultKey, store: string): number => {
   const { amounts, behind } = budgetOf(model, scenario, key);
   return amounts.some(([name]) => name === null || name === store) ? behind : 0;

@@ -47,8 +47,9 @@ const replyTagsOf = (store: DeclaredStore): readonly string[] => {
 };
 
 /**
- * The faults of a scenario after which a role gets `Failed`. A role without that rule times its
- * calls out itself, and a role with a rule for connections learns of a break by that rule.
+ * Lists the faults after which a role receives `Failed`. A role without a rule for `Failed` must
+ * use its own timeouts. If a role handles connection events, such as `Disconnected`, those events
+ * report a broken connection instead.
  */
 const reportedLossesOf = (
   sources: Rules & { readonly budgets: Budgets },
@@ -82,8 +83,8 @@ export const withStoreCalls = (
       if (!tags.includes(type.tag)) return type;
       const marked = { ...type, call: { store, isRequest, reportedLosses } };
       if (reportedLosses.length === 0) return marked;
-      // A timeout may take longer than any message. And a reply that its client would ignore is
-      // not obsolete, since its loss still has an effect.
+      // `Failed` stands for a timeout, so its delay is unbounded. Any other reply is never
+      // obsolete, even if the client would ignore it, since losing the reply causes `Failed`.
       const isFailure = type.tag === replyTag(store, "Failed");
       return isFailure ? { ...marked, delay: Infinity } : { ...marked, obsolete: null };
     });

@@ -52,7 +52,7 @@ export const runDown = (shape: Shape, state: object, duration: number): object =
 export const mapCountdowns = (shape: Shape, state: object, map: (left: number) => number): object =>
   COUNTDOWNS.mapperOf(shape)(state, map) as object;
 
-/** Whether `later` is what `earlier` becomes if any time passes, or none. */
+/** Whether `later` equals `earlier` with all countdowns run down by the same time, possibly 0. */
 export const isRunDownFrom = (shape: Shape, later: unknown, earlier: unknown): boolean => {
   if (!holdsCountdown(shape)) return equal(later, earlier);
   const longestIn = (value: unknown) => Math.max(0, ...runningCountdownsIn(shape, value as object));

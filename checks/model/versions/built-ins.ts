@@ -1,6 +1,6 @@
 /**
- * What JavaScript's built-in functions do with the versions that they are given. A version that goes
- * to a built-in function without an entry here is lost track of.
+ * Describes how JavaScript's built-in functions use the versions in their arguments. The analysis
+ * loses track of a version that is passed to any built-in function without an entry here.
  */
 import { globalScope } from "../../base/host/host.ts";
 import { callModel } from "../apply.ts";
@@ -17,12 +17,18 @@ interface BuiltInCall {
   readonly follow: (callee: unknown) => AnyFunction;
 }
 
-/** Returns the result of the call, if the function itself would compute a wrong one from marks. */
+/**
+ * Checks a call of a built-in function. If the function would compute a wrong result from marks
+ * (`terms.ts`), as `Math.max` could, the entry returns the result to use instead.
+ */
 type Entry = (call: BuiltInCall) => number | void;
 
 const copies: Entry = () => {};
 
-/** For a function whose arguments from `start` up to `end` count as numbers, such as positions. */
+/**
+ * Creates the entry for a function, such as `slice`, that uses the numeric values of its arguments
+ * from `start` up to `end`. The entry refuses a mark among those arguments.
+ */
 const computesWith =
   (start: number, end?: number): Entry =>
   ({ judge, values }) => {
@@ -31,7 +37,11 @@ const computesWith =
     judge.escape(...numbers);
   };
 
-/** @param useSign what the function uses of the sign of the callback's result, if anything. */
+/**
+ * Creates the entry for a function whose argument at `position` is a callback.
+ * @param useSign maps the sign of the callback's result to what the function depends on: `Boolean`
+ * for `filter`, and `Math.sign` for `sort`.
+ */
 const callsBack =
   (position: number, useSign?: (sign: number) => unknown): Entry =>
   ({ judge, values, follow }) => {
@@ -64,7 +74,10 @@ const searchesKeys: Entry = ({ judge, receiver, values }) => {
   else for (const member of receiver as Set<unknown>) judge.equate(member, key);
 };
 
-/** Marks are integers, which rounding leaves as they are. An object would be converted. */
+/**
+ * The entry for `Number` and for rounding. Marks are integers, so they pass through unchanged. The
+ * conversion of an object to a number is not followed.
+ */
 const takesNumber: Entry = ({ judge, values: [value] }) => {
   if (typeof value !== "number") judge.escape(value);
 };
@@ -85,7 +98,7 @@ const definesFields: Entry = ({ judge, values, follow }) => {
   );
 };
 
-/** For a function of `Math`. If an argument is a mark, `compute` gives the result. */
+/** Creates the entry for a `Math` function. `compute` gives the result of a call with a mark. */
 const calculates =
   (compute: (judge: VersionJudge, numbers: readonly number[]) => number): Entry =>
   ({ judge, values }) => {

@@ -27,8 +27,8 @@ type CopyOf = (callee: object) => AnyFunction | null;
 
 const copiers = new WeakMap<Instance, CopyOf>();
 
-// These describe the current call. A library may cache a closure of a hooked copy and call it at any
-// later time, so all copies share one set of hooks, which have no effect between calls.
+// `judge` and `copyOf` belong to the current call. A library may cache a closure of a hooked copy
+// and call it later, so all copies share one set of hooks, which have no effect between calls.
 const IDLE = new VersionJudge(new VersionTerms([], 0));
 let judge = IDLE;
 let copyOf: CopyOf = () => null;

@@ -21,18 +21,21 @@ const isObject = (value: unknown): value is object => Object(value) === value;
 export class VersionJudge {
   /** Set at the first operation whose result depends on more than the order of versions. */
   dependence: "number" | "two-stores" | null = null;
-  /** Whether the run has ended at such an operation, since it could not guess the result. */
+  /** Whether the run was aborted at an operation whose result it could neither decide nor guess. */
   isRefused = false;
   /** Whether a version has gone where it cannot be followed, such as into a string. */
   hasLostTrack = false;
   /** Whether a mark was put into an existing object, which any function might reach. */
   hasStoredMark = false;
-  /** The guesses with which the runs begin that branch off from this run. */
+  /** The initial guesses of each further run that must explore another result of a comparison. */
   readonly branches: (readonly number[])[] = [];
   readonly terms: VersionTerms;
   readonly #guesses: number[];
   #usedGuesses = 0;
-  /** For each table in which a version was looked up among other numbers: whether it has that key. */
+  /**
+   * One test for each lookup of a version among other numeric keys: does the table have that key
+   * now? A cache has the key by the end of the run.
+   */
   readonly #lookups: (() => boolean)[] = [];
   /** The digits of the computed marks that have gone into strings. */
   readonly #printed: string[] = [];
@@ -82,8 +85,9 @@ export class VersionJudge {
   }
 
   /**
-   * Notes that values go to an operation which is not followed. Refuses a computed mark, and any mark
-   * after a guess or an unknown result, which a cache could keep for runs that guess otherwise.
+   * Records that values are passed to an operation that the analysis cannot follow. A computed mark
+   * is refused. After a guess or an unknown result, every mark is refused, since a cache could
+   * carry it into a run with different guesses.
    */
   escape(...values: readonly unknown[]): void {
     if (values.some((value) => this.terms.isComputed(value))) this.refuse();
@@ -109,7 +113,10 @@ export class VersionJudge {
     this.hasStoredMark ||= this.holdsMark(value);
   }
 
-  /** Returns a sign of `left - right`. It is a guess if `use` tells the possible signs apart. */
+  /**
+   * Returns the sign of `left - right`. If several signs are possible and `use` gives different
+   * results for them, guesses a sign and adds the alternatives to `branches`.
+   */
   compare(left: number, right: number, use: (sign: number) => unknown): number {
     const [first, ...others] = distinctBy(this.terms.signsOf(left, right), use);
     if (others.length === 0) return first!;
@@ -123,7 +130,10 @@ export class VersionJudge {
     return this.#guesses[this.#usedGuesses++]!;
   }
 
-  /** Judges a test for equality that JavaScript itself makes, so that it cannot be guessed. */
+  /**
+   * Checks an implicit equality test, as in `list.includes(version)`. No guess can replace its
+   * result, so the test is refused unless the order of the versions decides it.
+   */
   equate(left: unknown, right: unknown): void {
     if (!this.#mayCoincide(left, right)) return;
     this.#noteDependence(Number(left), Number(right));
@@ -131,8 +141,8 @@ export class VersionJudge {
   }
 
   /**
-   * Judges the search for a key among those of a table. The table may be a cache, whose other keys
-   * are the versions of earlier calls. What it holds has not been followed.
+   * Checks the lookup of a key in a table. The table may be a cache whose other keys are versions
+   * from earlier calls. The analysis has not followed the cached values, so it then loses track.
    */
   lookUp(key: unknown, keys: readonly unknown[], hasKey: () => boolean): void {
     const rivals = keys.filter((other) => this.#mayCoincide(key, other));

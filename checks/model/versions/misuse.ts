@@ -34,7 +34,7 @@ export interface VersionedCall {
   readonly name: string;
   readonly inputs: readonly ShapedValue[];
   readonly run: (inputs: readonly object[], follow: Follow) => readonly CallOutput[];
-  /** If the call is a store's: the versions whose successors it may issue. */
+  /** For a rule of a store, the latest versions. The rule may issue each of them plus 1. */
   readonly latest?: readonly number[];
 }
 

@@ -4,7 +4,10 @@ import type { Instance } from "../instance.ts";
 import { issuerOf, type Renaming, versionedStoresOf } from "./renaming.ts";
 import { MAX_VERSION } from "./terms.ts";
 
-/** The n-th call of a function tries `FIRST_AMOUNTS / n` amounts, but at least `MIN_AMOUNTS`. */
+/**
+ * A function's n-th call is repeated with `FIRST_AMOUNTS / n` offsets and as many scale factors,
+ * but with at least `MIN_AMOUNTS` of each.
+ */
 const FIRST_AMOUNTS = 1024;
 const MIN_AMOUNTS = 24;
 const WIDE_GAP = 100_003;

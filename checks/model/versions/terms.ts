@@ -71,7 +71,7 @@ export class VersionTerms {
   /** Lists the signs that `left - right` may have. */
   signsOf(left: number, right: number): readonly number[] {
     if (left === UNKNOWN_MARK || right === UNKNOWN_MARK) return [...SIGNS, NaN];
-    // No run reaches such a version, so models may use these numbers for "later than all".
+    // No version reaches `MAX_SAFE_INTEGER`, so a model may use it or `Infinity` as a sentinel.
     if (![left, right].every((side) => Math.abs(side) < Number.MAX_SAFE_INTEGER))
       return [Math.sign(left - right)];
 

@@ -39,7 +39,10 @@ const awaitedFieldsOf = (envelope: number, envelopes: EnvelopeTable): CallFields
   return fields.withoutReply || restartsOfValue(fields) === SURPLUS ? null : fields;
 };
 
-/** The message that the fault `duplicate` adds: the same one, unless a caller waits for it. */
+/**
+ * Returns the message that the fault `duplicate` adds. The copy is marked as surplus if a caller
+ * waits for the original, and is identical otherwise.
+ */
 export const duplicateOf = (envelope: number, envelopes: EnvelopeTable): number => {
   const fields = awaitedFieldsOf(envelope, envelopes);
   if (fields === null) return envelope;

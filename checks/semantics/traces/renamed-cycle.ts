@@ -63,8 +63,8 @@ export const closesUpToVersions = (
 };
 
 /**
- * Whether later laps of a cycle may go another way, because its versions grow, and one of its rules
- * or a timer that could interrupt it depends on their numbers.
+ * Whether later laps of a cycle may behave differently. That is possible if versions grow with each
+ * lap, and a rule in the cycle, or a timer that could interrupt it, uses their numeric values.
  */
 export const dependsOnGrowingVersions = (
   { instance, envelopes }: Interpreter,

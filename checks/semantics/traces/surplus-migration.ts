@@ -17,7 +17,10 @@ interface StepKinds<S> {
   readonly isReply: (step: S) => boolean;
 }
 
-/** Decides for each step which copy it takes. Steps from the first impossible one are unchanged. */
+/**
+ * Decides whether each step takes the original message or its surplus copy. If a step is possible
+ * with neither, that step and all later steps are returned unchanged.
+ */
 export const assignCopies = <S>(
   steps: readonly S[],
   { onSurplus, isReply }: StepKinds<S>,

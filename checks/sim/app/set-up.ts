@@ -49,7 +49,7 @@ export class SetUp {
     run.onEnd.push(() => this.#explainUncaught());
   }
 
-  /** Includes the set-up in the search, except in a control run. Returns whether it has. */
+  /** Includes the set-up in the search and returns true, unless this is a control run. */
   explore(): boolean {
     this.isExplored = controlRuns.get(this.#run.search) !== "running";
     this.#run.choices.isQuiet = !this.isExplored;
@@ -115,8 +115,8 @@ export class SetUp {
       return;
     }
 
-    // A replica that the search has crashed and never restarts cannot listen, which is no bug.
-    // It is one if a replica that is still running does not listen.
+    // A replica that the search has crashed and never restarts cannot listen, which is not a bug.
+    // The set-up still fails if a running replica does not listen.
     const hasHalted = run.queue.pending.every(
       (event) => event.isCancelled || event.incarnation?.isAlive === false,
     );

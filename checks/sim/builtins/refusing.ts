@@ -46,7 +46,8 @@ export const replacementAdvice = (module: string, member?: string): string => {
 };
 
 /**
- * Adds the option `replace` for the calling package or file to the refusal of a feature.
+ * Extends the error message for an unsupported feature with the advice to stub the calling package
+ * or file by the option `replace`.
  * @param isReplaceable whether the host has imported a file, other than as its entry.
  */
 export const withReplacementAdvice = (

@@ -195,7 +195,7 @@ class HostProcess extends EventEmitter {
     }),
   );
 
-  /** Native code fails to load like a missing module, since packages probe for it and do without. */
+  /** Fails like a missing module, since packages often try native code and then fall back. */
   #failToLoad(loader: string, target: unknown): never {
     const name = posix.basename(String(target));
     this.#incarnation.run.assume({ kind: "missing-binding", loader, name });

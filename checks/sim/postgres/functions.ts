@@ -71,7 +71,11 @@ const UUID = `() ${sqlFunction("uuid", `overlay(overlay(${HEX} PLACING '4' FROM 
  */
 export const SET_ENTROPY = "SELECT setval('strategos.entropy', $1)";
 
-/** `nextval` would change `lastval()`. A read-only transaction cannot count, so it adds the time. */
+/**
+ * Increments the entropy counter and returns its hash. It avoids `nextval`, which would change
+ * `lastval()`. A read-only transaction cannot update the counter, so it hashes the counter together
+ * with the clock and `random()`.
+ */
 const DRAW = `() RETURNS text LANGUAGE plpgsql AS $$
   DECLARE counter bigint := pg_sequence_last_value('strategos.entropy');
   BEGIN
@@ -95,8 +99,8 @@ const GEN_SALT = `(text, int = 0) RETURNS text LANGUAGE plpgsql STRICT AS $$
   END $$`;
 
 /**
- * Replaces the words `now`, `today`, `tomorrow` and `yesterday` in a text by what they mean. A day
- * has no hyphens, since only then may it follow a time, as in `09:00 tomorrow`.
+ * Replaces the words `now`, `today`, `tomorrow` and `yesterday` in a text by absolute times. Dates
+ * are written as `YYYYMMDD`, since a date with hyphens cannot follow a time (`09:00 tomorrow`).
  */
 const ABSOLUTE_TIME = `(input text, instant timestamptz = strategos.now(),
     zone text = current_setting('TimeZone')) RETURNS text LANGUAGE plpgsql STABLE AS $$

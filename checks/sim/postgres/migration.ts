@@ -11,7 +11,10 @@ export interface MigrationTarget {
    * @throws if it has effects outside the scratch database.
    */
   readonly translate: (statement: string) => Promise<string>;
-  /** Names those values in the verdict that may be relative times. `text` says where they occur. */
+  /**
+   * Adds an assumption to the verdict for each value that may be a relative time, such as `today`.
+   * `text` says where the values occur.
+   */
   readonly nameTimes: (values: readonly string[], text: string) => void;
 }
 

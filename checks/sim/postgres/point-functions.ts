@@ -54,7 +54,11 @@ export const TRY_LOCKS = ["lock", "lock_shared", "xact_lock", "xact_lock_shared"
   (kind) => `pg_try_advisory_${kind}`,
 );
 
-/** The notice's detail is the isolation level. The real cost keeps the order of conditions. */
+/**
+ * Returns the SQL that creates the wrapper of a function in `TRY_LOCKS`. The wrapper's preemption
+ * notice has the isolation level as its detail. `COST 1` is the cost of the wrapped function, so
+ * the planner evaluates a query's conditions in the same order.
+ */
 const createTryLockSql = (name: string, types: string, values: string): string =>
   `CREATE FUNCTION strategos.${name}(${types}) RETURNS bool LANGUAGE plpgsql STRICT COST 1 AS $$ BEGIN
     PERFORM strategos.preempt(current_setting('transaction_isolation'));

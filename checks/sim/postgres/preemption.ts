@@ -66,7 +66,8 @@ export class SessionPoints {
   }
 
   #chooseBeforeLock(isolation: string, limit: number) {
-    // A lone attempt reads nothing, so its snapshot matters only if the transaction keeps it.
+    // A statement that only tries a lock reads no rows. Its snapshot matters only if later
+    // statements reuse it, as under repeatable read or serializable isolation.
     const usesSnapshot = !this.isAtomic || !isolation.endsWith("committed");
     const isOffered = usesSnapshot && ++this.#passed.locks <= MAX_POINTS;
     const ms = isOffered ? this.#client.preemption(limit, "lock") : 0;

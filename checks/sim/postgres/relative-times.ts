@@ -5,7 +5,7 @@
  */
 import { sqlStringValue, type SqlToken } from "./tokens.ts";
 
-/** A quick test of raw text or bytes. It skips the redirected function `strategos.now`. */
+/** Matches text that may contain a relative time, except for the function `strategos.now`. */
 export const RELATIVE_WORD = /(?<!strategos\.)(?:now|today|tomorrow|yesterday)\b/i;
 
 /** Matches the words that a relative time can have, including the names of time zones. */

@@ -136,7 +136,7 @@ const redirectTimes = (
     if (!isCastAtRunTime(tokens, at) && !(runsLater && isCastToTime(tokens, at))) return [];
 
     findings.usesClock = true;
-    // The operator keeps the result's column from being named after the function.
+    // Without `|| ''`, PostgreSQL would name the result's column `absolute_time`.
     return { range: token, replacement: `(strategos.absolute_time(${token.text}) || '')` };
   });
 };

@@ -79,7 +79,7 @@ export class StatementPlans {
     return (await this.#plan(statement)).planned;
   }
 
-  /** Records that a session is about to execute a statement. Returns whether that is atomic. */
+  /** Records that a session is about to run a statement. Returns true for an atomic statement. */
   async recordExecution(statement: Statement, session: Backend): Promise<boolean> {
     const listener = footprintListeners.get(this.#host);
     if (statement.commits) listener?.("commit");

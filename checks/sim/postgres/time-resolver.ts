@@ -41,7 +41,7 @@ const ABSOLUTE_TIME = `SELECT strategos.absolute_time($1,
   timestamptz 'epoch' + interval '1 microsecond' * $2::bigint, $3)`;
 
 const PROBE = "strategos_probe";
-/** All clients are suspended during a probe, so a lock would never be released. */
+/** Makes a probe give up on a lock after 1 ms. Clients are suspended, and cannot release it. */
 const GIVE_UP_ON_LOCKS = "SELECT WHERE set_config('lock_timeout', '1', true) IS NULL";
 
 /** Whether a parameter of the probe is a time. The category `D` includes domains over times. */

@@ -1,4 +1,4 @@
-/** Says how to accept a difference that may be harmless: one in calls, keys, redirects or errors. */
+/** Advises how to accept harmless differences in outside calls, Redis keys, redirects or errors. */
 import { nonEmptyTexts } from "../../base/text.ts";
 import type { RowDifference } from "./difference.ts";
 import type { RaceReply } from "./replies.ts";
@@ -10,7 +10,10 @@ interface Mismatch {
   readonly lines: readonly string[];
 }
 
-/** Returns nothing if the run differs from every order in a table of PostgreSQL or in a status. */
+/**
+ * Returns advice for the first serial order that has the same PostgreSQL rows and HTTP statuses as
+ * the run. Returns an empty list if there is no such order.
+ */
 export const raceAdvice = (
   replies: readonly RaceReply[],
   mismatches: readonly Mismatch[],

@@ -1,4 +1,4 @@
-/** Names what the comparison of one run with its serial orders has taken for granted. */
+/** Lists the assumptions under which a run was compared with its serial orders. */
 import { serviceLogOf } from "../app/service.ts";
 import type { WorldAssumption } from "../kernel/caveats.ts";
 import type { Run } from "../kernel/interfaces.ts";

@@ -1,6 +1,7 @@
 /**
- * Tells what scheduled jobs write from what requests do late. Both show in runs that are watched
- * for minutes of virtual time: jobs in a run without requests, and late work in a run with one.
+ * Distinguishes the writes of scheduled jobs from *late work*, which a request causes after it
+ * counts as finished. Both are found by watching runs for minutes of virtual time: jobs in a run
+ * without requests, and late work in a run with a single request.
  */
 import { distinctBy } from "../../base/collections.ts";
 import { type FlatRow, rowsNotIn, type TableCell } from "./cells.ts";
@@ -14,12 +15,12 @@ export interface WatchedRun {
   readonly initial: Rows;
   /** The rows once the request, if there is one, counts as finished. */
   readonly settled: Rows;
-  /** The rows at growing times, by the ms since the request was sent. */
+  /** Later snapshots of the rows in chronological order, keyed by the ms since the request. */
   readonly later: Map<number, Rows>;
   readonly keys: TableContents["keys"];
 }
 
-/** A job's change of the rows that have certain cells. */
+/** A write by a scheduled job. It affects the rows of `table` that have all of `cells`. */
 interface JobWrite {
   readonly table: string;
   readonly cells: readonly TableCell[];
@@ -110,11 +111,14 @@ const writtenTables = (before: Rows, after: Rows, mask?: (json: string) => strin
 export class BackgroundWork {
   /** The ms for which a run must go on to see the late work of its requests; 0 if they have none. */
   readonly wait: number = 0;
-  /** The tables that late work changes within seconds: a serial run may see it, a shorter run not. */
+  /**
+   * The tables that late work changes within seconds. A serial run may last long enough to include
+   * such a change, while the shorter concurrent run misses it.
+   */
   readonly imminent = new Set<string>();
   /**
-   * The tables whose late work cannot be compared. They still change when the watch ends, in more
-   * than their times, or they are keys of Redis that have expired by then.
+   * The tables whose late work cannot be compared. Either values other than timestamps still change
+   * at the end of the watched run, or the table stands for Redis keys that have expired by then.
    */
   readonly endless = new Set<string>();
   /** The tables and columns in which the writes of jobs are left out. */

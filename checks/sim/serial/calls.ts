@@ -22,7 +22,7 @@ const isLookup = wordTest(`m?search query look-up find get list read fetch retri
 /** Recognises the endpoints that hand out a token, take telemetry or clear a cache. */
 const isHousekeeping = wordTest(`token oauth2? auth authenticate
   log-in log metric trace telemetry analytic track envelope ping heartbeat purge invalidate`);
-/** Recognises the verbs that outweigh those words, as in `sendQuote`. */
+/** Recognises verbs that mark an endpoint as a write: `sendQuote` writes, though `quote` reads. */
 const isAction = wordTest(
   "send create add update set delete charge pay transfer mint redeem check-out check-in",
 );
@@ -80,7 +80,10 @@ const identityOf = (call: ServiceCall): string | null => {
   return JSON.stringify([hostname, path, query, patched]);
 };
 
-/** A call that the service has rejected changes nothing. Of a resource's updates, the last counts. */
+/**
+ * Returns the calls that change a service's state, which excludes reads and rejected calls. Keeps
+ * only the last update of a resource, and the first POST with each idempotency key.
+ */
 const changesAmong = (calls: readonly ServiceCall[]): readonly ServiceCall[] => {
   const changes = new Map<unknown, ServiceCall>();
   for (const call of calls) {

@@ -27,7 +27,7 @@ export interface FlatRow {
   };
 }
 
-/** Whether a name is that of a table, column, host, key or path, or of a part of it. */
+/** Whether `name` is `whole` or lies within it, as `users.seen` lies within `users`. */
 export const isPartOf = (name: string, whole: string): boolean =>
   name === whole || (name.startsWith(whole) && ".:/".includes(name[whole.length]!));
 
@@ -86,7 +86,10 @@ export const changedRows: typeof rowsNotIn = (before, after, mask) => [
   ...rowsNotIn(after, before, mask),
 ];
 
-/** The rows that are left once each of the keys `others` has been matched with one of their `keys`. */
+/**
+ * Returns the rows whose keys remain in the multiset difference of `keys` and `others`. `keys[i]`
+ * is the key of `rows[i]`.
+ */
 export const unmatchedRows = <Row>(
   rows: readonly Row[],
   keys: readonly string[],

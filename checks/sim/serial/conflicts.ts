@@ -25,11 +25,14 @@ interface LateRequest {
   readonly delay: number;
 }
 
-/** A statement of one request's late work waits, while that of the other goes on. */
+/** Delays a statement of one request's late work, so that the other request can overtake it. */
 export interface LateHold {
-  /** The ms from the sending of the requests to that of the statement. */
+  /** The ms between sending the requests and sending the statement. */
   readonly from: number;
-  /** How many messages to servers pass first, since the other's work may send one at that time. */
+  /**
+   * How many messages to servers pass after `from` before a message is delayed. The first message
+   * may belong to the other request's late work.
+   */
   readonly skipped: number;
 }
 

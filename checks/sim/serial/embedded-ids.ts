@@ -21,7 +21,7 @@ const MAX_READINGS = 500;
 /** The index of the runs with large ids in `Site.numbers`. */
 const LARGE = 2;
 const DATA = "";
-/** The ids that Redis or an outside service hands out. They may be permuted within their site. */
+/** The reading of a site whose ids come from Redis or an outside service, in any order. */
 const FOREIGN = "*";
 
 const isQuantity = wordTest("n count amount total quantity qty balance price stock score");

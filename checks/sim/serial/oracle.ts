@@ -24,7 +24,7 @@ export interface RaceJudgement {
   readonly violation: RaceViolation | null;
 }
 
-/** A finished run, with the means to make others. Their outcomes are null if they fail. */
+/** A finished run, with functions that make runs to compare it with. A failed run yields null. */
 interface JudgedRun {
   readonly sender: RaceSender;
   readonly seed: number;
@@ -199,7 +199,7 @@ class Oracle {
   }
 }
 
-/** Replaces the last state of an outcome by that after its late work. */
+/** Replaces the last state of an outcome by the state after its late work. */
 const atEnd = (outcome: TrialOutcome): TrialOutcome => {
   const { late, states } = outcome;
   if (late === undefined) return outcome;

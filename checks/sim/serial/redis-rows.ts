@@ -44,7 +44,7 @@ export const redisRowsOf = (
     });
   });
 
-/** The rows before and after some requests, and the keys of Redis that these have read. */
+/** The rows before and after some requests, and the Redis keys that the requests have read. */
 interface RedisAccess {
   readonly before: readonly FlatRow[];
   readonly after: readonly FlatRow[];
@@ -80,7 +80,10 @@ const redisTablesOf = (rows: readonly FlatRow[]) =>
     ({ table }) => table,
   );
 
-/** Whether a request that is refused or repeated may still change a row, since it counts requests. */
+/**
+ * Whether a Redis row seems to count requests, as a rate limiter does. Even a refused or repeated
+ * request may change such a row.
+ */
 export const countsRequests = ({ table, redis }: FlatRow): boolean =>
   redis !== undefined && (redis.expires || isStatisticName(table) || isLimiterName(table));
 

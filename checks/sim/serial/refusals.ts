@@ -27,8 +27,9 @@ const isRequestLog = wordTest("log audit session sess visit hit metric limit thr
 const isData = ({ table, redis }: FlatRow): boolean => !isRequestLog(table) && !redis?.expires;
 
 /**
- * A sign-up may end at the login page, and a GraphQL reply may have data beside its errors. Such a
- * request is accepted if it has changed data.
+ * Whether the application has refused a request. Some replies only look like refusals: a sign-up
+ * may redirect to the login page, and a GraphQL reply may have data beside its errors. Such a
+ * request counts as accepted if it has changed data.
  */
 const isRefused = ({ reply, before, after }: SerialCall): boolean => {
   const { data, errors } = isRecord(reply.body) ? reply.body : {};
@@ -43,8 +44,8 @@ export const alwaysRefusedAmong = (calls: readonly SerialCall[]): readonly strin
   byRequest(calls).flatMap(([name, own]) => (own.every(isRefused) ? name : []));
 
 /**
- * Whether all requests are refused, and at most recorded. Refusals that update data or affect each
- * other, such as failed logins that lock an account, are worth a test.
+ * Whether all requests are refused without changing existing data. Refusals that update data or
+ * affect each other, such as failed logins that lock an account, are worth a test.
  */
 export const areAllTurnedAway = (calls: readonly SerialCall[]): boolean =>
   calls.every(isRefused) &&

@@ -74,7 +74,7 @@ export class RaceSender {
   watched: WatchedRun | null = null;
   /** The ms to wait for late work, after the requests count as finished. */
   lateWait = 0;
-  /** The virtual time at which that wait begins, and the SQL from then on. */
+  /** The virtual time at which the wait for late work begins. */
   lateFrom = Infinity;
   lateStatements: readonly TimedStatement[] = [];
   /** Whether the sequences skip values before the requests, which shows where their ids end up. */

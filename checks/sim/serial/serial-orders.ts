@@ -156,7 +156,10 @@ export class SerialOrders {
     return this.#dependsOnIds && this.#withLargeIds === null;
   }
 
-  /** @param serial runs whose sequences have skipped values. A number that stays small is no id. */
+  /**
+   * Records serial runs whose sequences have skipped values. A number that stays small in these
+   * runs is not an id from a sequence.
+   */
   learnLargeIds(serial: readonly SerialRuns[]): void {
     this.#withLargeIds = serial.flatMap(({ order, outcomes }) =>
       outcomes.flatMap((run) => run.states.map((rows) => this.#endingOf(run, order, rows))),

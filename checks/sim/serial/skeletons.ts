@@ -5,7 +5,7 @@
 import type { ColumnValues } from "./cells.ts";
 import { withoutTimes } from "./texts.ts";
 
-/** A word has all characters of Base64 and of password hashes, so that a random text is one word. */
+/** Matches a word. The symbols of Base64 and password hashes count, so a hash is a single word. */
 const WORDS = /[\p{L}\d_+/=.$%~-]+/gu;
 const HEX_IDS = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b[\da-f]{16,}\b/gi;
 
@@ -16,7 +16,10 @@ const withoutGenerated = (value: string): string =>
 
 const withoutNumbers = (word: string): string => word.replaceAll(/\d+(?:\.\d+)?/g, "0");
 
-/** Returns null if even the skeletons of a column differ between repeats. */
+/**
+ * Returns a function that maps each value of a column to its skeleton. Returns null if even the
+ * skeletons differ between repeats of a serial run.
+ */
 export const learnSkeleton = (
   column: string,
   repeats: readonly (readonly ColumnValues[])[],
@@ -24,7 +27,7 @@ export const learnSkeleton = (
   const valuesIn = (run: ColumnValues): readonly string[] =>
     [...(run.get(column) ?? [])].flatMap(([value, count]) => Array<string>(count).fill(value));
 
-  // A word stands for all that differ from it in numbers: if `4ms` varies, `9ms` is masked too.
+  // Words that differ only in numbers share an entry: if `4ms` varies, `9ms` is masked too.
   const stability = new Map<string, boolean>();
   for (const runs of repeats) {
     const words = runs.map(

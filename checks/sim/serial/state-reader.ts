@@ -31,7 +31,7 @@ export class StateReader {
     this.#requests = requests;
   }
 
-  /** Takes one step of a process. Returns null if a session's lock is in the way. */
+  /** Reads all rows in one step of `process`. Returns null if a session's lock blocks the read. */
   async read(process: Incarnation): Promise<readonly FlatRow[] | null> {
     const ignore = this.#ignore;
     const parts: (TableContents | null)[] = [];

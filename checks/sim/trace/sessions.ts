@@ -37,7 +37,10 @@ const READ = /^(?:select(?!.* for (?:update|share|no key))|show|[hm]?get|exists|
 const ACKNOWLEDGEMENT = /^(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SET|SAVEPOINT|RELEASE) done$/;
 const ERROR = /(?:^|; )(?:error \w{5}:|ERR |WRONGTYPE |EXECABORT )/;
 
-/** A step may note the wait of any connection, such as one that its commit has woken. */
+/**
+ * Whether a note says that a connection waits. It need not be the step's own connection: a commit
+ * may wake another connection, which then waits again.
+ */
 const isWait = (note: string): boolean =>
   note.startsWith("#") && note.startsWith(WAIT_PREFIX, note.indexOf(" ") + 1);
 

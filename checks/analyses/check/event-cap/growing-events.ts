@@ -10,7 +10,7 @@ import type { CheckPlan } from "../plan.ts";
 import type { CheckContext } from "../task.ts";
 import { outrunsWatchers } from "./slow-watchers.ts";
 
-/** The steps of the interpreter that the search for such a cycle may take. */
+/** The maximum number of interpreter steps in the search for a cycle that adds events. */
 const PROBED_STEPS = 2_000;
 
 export const hasGrowingEvents = async ({ instance, options }: CheckPlan, context: CheckContext) => {

@@ -20,7 +20,7 @@ type RunCheck = (plan: CheckPlan, context: CheckContext) => Promise<InstanceResu
 /** An uncapped search may store this many states, or `GROWTH` times as many as the capped search. */
 const MIN_STATES = 2 ** 18;
 const GROWTH = 4;
-/** The same limit for a search that precedes the capped search, and must leave it time to finish. */
+/** The state limit of an uncapped search that runs first. It leaves time for the capped search. */
 const TRIAL_STATES = 2 ** 10;
 
 export const checkLiftingEventCap = async (
@@ -46,7 +46,7 @@ export const checkLiftingEventCap = async (
 
   const maxStates = Math.max(MIN_STATES, GROWTH * capped.states);
   let uncapped = await tryUncapped(plan, maxStates, context, run);
-  // A search that continues after violations may have been given up after it had found one.
+  // With `goOn`, the abandoned search may have found a violation. Retry, and stop at the first.
   if (uncapped === null && plan.options.goOn === true && !isViolated) {
     const options = { ...plan.options, goOn: false };
     uncapped = await tryUncapped({ ...plan, options }, maxStates, context, run);
@@ -60,7 +60,10 @@ export const checkLiftingEventCap = async (
 const isTooLarge = ({ stopped }: InstanceResult): boolean =>
   stopped === "states" || stopped === "depth" || stopped === "memory";
 
-/** Returns null if events grow without bound, or exceed the cap in a search of over `maxStates`. */
+/**
+ * Runs the check without the default cap. Returns null if the events in flight grow without bound,
+ * or if the search exceeds both that cap and `maxStates` states.
+ */
 const tryUncapped = async (
   capped: CheckPlan,
   maxStates: number,

@@ -57,7 +57,8 @@ const valuesBuiltBy = (
     const markUsed = (): void => {
       entry.isUsed = true;
     };
-    // Reading `to` is no use: `become(...)` reads it in each message, and may itself be discarded.
+    // Reading `to` does not count as using a message, because `become(...)` reads that field of
+    // each message, and its own result may be discarded.
     const note = (name: string): void => (name === "to" ? undefined : markUsed());
     const watched = watchFields(value, { note, noteWhole: markUsed }) as typeof value;
     const frames = isTraced ? captureUserFrames() : null;

@@ -33,7 +33,7 @@ export interface OperationHooks {
   fields(holder: unknown): unknown;
   /** Returns what is called in place of a function; null and undefined stay as they are. */
   callee(callee: unknown): unknown;
-  /** The same for a method. Returns undefined if there is no receiver. */
+  /** Returns the function to call in place of `receiver[key]`; undefined without a receiver. */
   method(receiver: unknown, key: unknown): unknown;
   construct(callee: unknown, ...values: unknown[]): unknown;
 }
@@ -45,7 +45,7 @@ const SIGNATURE = `/*${HOOKS}*/`;
 /** Syntax that calls a function, or reads a variable, where no hook would see it. */
 const UNSUPPORTED = new Set(["TaggedTemplateExpression", "Super", "WithStatement", "PrivateName"]);
 
-/** Each unary operator on numbers, as a binary operator with its right operand. */
+/** Maps each numeric unary operator to a binary operator and operand: `-x` becomes `x * -1`. */
 const AS_BINARY: Readonly<Record<string, readonly [string, string]>> = {
   "-": ["*", "-1"],
   "+": ["*", "1"],
@@ -57,8 +57,8 @@ export const isHooked = (callee: object): boolean =>
   Function.prototype.toString.call(callee).includes(SIGNATURE);
 
 /**
- * Returns null for unsupported syntax, and for a function that assigns to a variable of its closure,
- * since the copy has only the values of those variables.
+ * Compiles a copy of a function that calls `hooks`. Returns null for unsupported syntax, or if the
+ * function assigns to a closure variable, since the copy has only the values of those variables.
  */
 export const hookedCopyOf = (source: FunctionSource, hooks: OperationHooks): AnyFunction | null => {
   const { node: root, variables } = source;

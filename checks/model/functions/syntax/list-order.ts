@@ -160,7 +160,8 @@ class Frame {
   #execute(node: StatementNode | null): boolean {
     if (node === null || node.type === "EmptyStatement") return false;
     if (node.type === "ContinueStatement") return false;
-    // `run` has hoisted it. The scope of a function in an inner block depends on strict mode.
+    // `run` has already hoisted the function declarations of the body. A declaration in an inner
+    // block is refused, since its scope depends on strict mode.
     if (node.type === "FunctionDeclaration")
       return this.#variables.parentOf(node) === this.#node.body ? false : refuse();
     if (node.type === "BlockStatement")

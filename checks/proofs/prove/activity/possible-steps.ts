@@ -28,7 +28,10 @@ export interface ActiveStep {
   /** The rule's name, such as `replica.Vote`, and the fields of its event; null for a start. */
   readonly cause: { readonly rule: string; readonly payload: object } | null;
   readonly sends: readonly StepMessage[];
-  /** Returns conditions that hold whenever the step is taken. Equal ones should be one object. */
+  /**
+   * Returns conditions that hold whenever the step is taken. Steps should share the object of an
+   * equal condition, since satisfied conditions are cached by identity.
+   */
   readonly guards: () => readonly Formula[];
   /** Notes that the step is possible, which can raise the `supplies`. */
   readonly take: () => void;

@@ -57,7 +57,7 @@ const decode = (latin1: string): string => {
   return isUtf8(bytes) ? bytes.toString() : latin1;
 };
 
-/** The run must be suspended meanwhile. The order of the result is the same on every server. */
+/** Returns all unexpired keys, sorted by database and name. The run must be suspended meanwhile. */
 export const snapshotRedis = async (host: ServerHost): Promise<readonly RedisKeySnapshot[]> => {
   const { instance, now, keyUses } = redisLocksteps.get(host)!;
   const reply = await instance.control.call("EVAL", LIVE_KEYS, "0", String(now));
