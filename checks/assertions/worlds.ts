@@ -139,9 +139,10 @@ const hasExpectedViolation = (
   if (passed !== false) return passed ? false : null;
 
   const violated = [{ property }, ...failures.filter(({ after }) => after === undefined)];
-  return (
-    violated.some(({ property: name }) => name !== NO_UNCAUGHT_ERROR || name === expected) || null
-  );
+  // Selecting a property of a consensus test may also select `agreement`, so compare the names.
+  const isExpected = (name: string | null): boolean =>
+    expected === undefined ? name !== NO_UNCAUGHT_ERROR : name === expected;
+  return violated.some((failure) => isExpected(failure.property)) || null;
 };
 
 const resultOf = (

@@ -64,7 +64,7 @@ export const CONSENSUS: readonly Mutant[] = [
     name: "defect-is-a-refusal",
     class: "unsound verdict",
     file: "checks/sim/consensus/requests.ts",
-    find: "DEFECTS.has(name) && cause === undefined",
+    find: "DEFECTS.has(name) && !FETCH_FAILURES.has(message)",
     replace: "false",
     tests,
   },

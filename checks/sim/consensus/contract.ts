@@ -19,7 +19,7 @@ import type {
 import type { Stage } from "../world/stage.ts";
 import type { Host, WorldBuilder } from "../world/world.ts";
 import { AgreedLog } from "./agreed-log.ts";
-import { assumeSettings, contractVacuity, isActiveNode, untestedFeatures } from "./coverage.ts";
+import { assumeSettings, contractVacuity, activeNodesOf, untestedFeatures } from "./coverage.ts";
 import { Leaders } from "./leaders.ts";
 import { MemberChanges } from "./membership.ts";
 import type { ConsensusNode } from "./options.ts";
@@ -66,7 +66,7 @@ export class ContractRun implements ConsensusState {
     this.#stage = stage;
     this.#run = stage.observer.run;
     this.#settings = settings;
-    this.#startReplica = settings.start ?? programStarter(this.#run, settings.program!, file);
+    this.#startReplica = settings.start ?? programStarter(stage, settings.program!, file);
     this.#violations = new Violations(stage.properties);
     this.#log = new AgreedLog(this.#violations);
     this.#reads = new LogReads(this.#log, this.#violations);
@@ -171,7 +171,7 @@ export class ContractRun implements ConsensusState {
   }
 
   get activeNodes(): string[] {
-    return this.nodes.filter(isActiveNode).map(({ name }) => name);
+    return activeNodesOf(this.nodes);
   }
 
   vacuity(coverage: SearchCoverage): string[] {

@@ -8,8 +8,11 @@ import { ELECTION_SAFETY, EXCLUSIVE_LEADER } from "./violations.ts";
 
 export const NO_LEADER = "no `status` ever reported its node as the leader";
 
-export const isActiveNode = ({ isByzantine, hasSent, hasApplied }: ObservedNode): boolean =>
-  isByzantine ? hasSent : hasApplied;
+export const activeNodesOf = (nodes: readonly ObservedNode[]): string[] => {
+  const applying = nodes.filter(({ isByzantine, hasApplied }) => !isByzantine && hasApplied);
+  const sending = nodes.filter(({ isByzantine, hasSent }) => isByzantine && hasSent);
+  return [...(applying.length > 1 ? applying : []), ...sending].map(({ name }) => name);
+};
 
 /** Lists why a search has tested too little, apart from a log without any commit. */
 export const contractVacuity = (

@@ -11,13 +11,13 @@ const DEFECTS = new Set([
   "AssertionError",
 ]);
 
-/**
- * Whether an error shows a defect, and not a refusal such as "not the leader". `fetch` reports a
- * network failure as a TypeError with a `cause`.
- */
+/** The messages of the TypeErrors by which `fetch` reports a failure of the network. */
+const FETCH_FAILURES = new Set(["fetch failed", "terminated"]);
+
+/** Whether an error shows a defect, and not a refusal such as "not the leader". */
 const isDefect = (error: unknown): boolean => {
-  const { name, cause } = Object(error) as Error;
-  return DEFECTS.has(name) && cause === undefined;
+  const { name, message } = Object(error) as Error;
+  return DEFECTS.has(name) && !FETCH_FAILURES.has(message);
 };
 
 /**

@@ -28,7 +28,7 @@ const SYNTAX = [
 export class AimedFaults {
   readonly #run: Run;
   readonly #faults: Faults;
-  /** By machine id. */
+  /** The choice point of each machine, indexed by its id. */
   readonly #points: ChoicePoint[] = [];
   #partition: { readonly until: number; readonly heal: () => void } | null = null;
 

@@ -106,8 +106,6 @@ export interface ChoiceStrategy {
   readonly keepsOrders?: boolean;
   /** True if this strategy is to be offered aimed faults (`aimed-faults.ts`). */
   readonly aimsFaults?: boolean;
-  /** True if this strategy follows a given schedule, which any kind of search may have found. */
-  readonly isReplay?: boolean;
 }
 
 export const isAimedSite = (site: string): boolean => site.startsWith("aim ");
@@ -129,7 +127,7 @@ export const replayStrategy = (deviations: readonly Deviation[]): ChoiceStrategy
     return value !== undefined && point.allows(value) ? value : null;
   };
   const aimsFaults = deviations.some(({ site }) => isAimedSite(site));
-  return Object.assign(choose, { aimsFaults, isReplay: true });
+  return Object.assign(choose, { aimsFaults });
 };
 
 /** The choice points of one run. It passes each choice to the strategy, and records deviations. */

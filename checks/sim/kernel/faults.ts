@@ -87,7 +87,7 @@ export class Faults {
   };
   /**
    * Whether the run belongs to a random search of a world with marks. The storms of such a search
-   * cut off any group of hosts, and repeat a message any number of times.
+   * cut off any group of hosts.
    */
   hasStorms = false;
   /** The calls of `w.restart` in the current step. */

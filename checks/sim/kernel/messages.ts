@@ -32,9 +32,9 @@ interface SentMessage {
 }
 
 const createMessages = () => ({
-  /** By the ids of the sender and the receiver. */
+  /** The channels of each kind, indexed by the ids of the sender and the receiver. */
   channels: { unreliable: [], ordered: [], reliable: [] } as Record<Links, Channel[][]>,
-  /** By the id of the receiver. */
+  /** The messages that may arrive again, indexed by the id of the receiver. */
   repeatable: [] as SentMessage[][],
 });
 
@@ -67,11 +67,9 @@ export const sendMessage = (from: Machine, to: Machine, packet: Packet, links: L
 
 const isDuplicate = (value: string): boolean => value.startsWith("duplicate ");
 
-/** Lets the search duplicate a message once more, unless it leaves that to its storms. */
+/** Lets the search duplicate a message once more. */
 const chooseFurtherCopy = ({ from, to }: SentMessage, { menu, allows }: ChoicePoint) => {
   const { choices } = from.run;
-  if (faultsOf(from.run).hasStorms) return null;
-
   return choices.choose(
     choices.point(`copy ${from.name}>${to.name}`, {
       kind: "io",

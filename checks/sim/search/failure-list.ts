@@ -46,7 +46,10 @@ export class FailureList {
     });
   }
 
-  /** A failure that is not primary waits for a better run, unless another leaves no chance of one. */
+  /**
+   * Returns the failures to confirm now. A failure that is not primary waits for a run in which it
+   * comes first, unless some failure occurs in nearly all runs and so makes such a run unlikely.
+   */
   #due(): readonly CountedFailure[] {
     const chosen = this.#chosen();
     const isCovered = chosen.some(({ runs }) => runs >= NEARLY_ALL * this.#totals.runs);

@@ -155,8 +155,7 @@ const playUnjudged = async (
   const faults = faultsOf(run);
   faults.budgets = new RunBudgets(settings.faults);
   faults.menus = { outages: menus.outages, drift: settings.drift };
-  faults.hasStorms =
-    menus.marks !== undefined && settings.deviations === null && !strategy.isReplay;
+  faults.hasStorms = menus.marks !== undefined && settings.deviations === null;
 
   const stage = new Stage(world, run, settings.properties, trial);
   const { skipped } = stage.properties;

@@ -58,7 +58,7 @@ export const faultBudgetsOf = ({ faults }: Settings): ChoiceCounts => {
 export const hasLargeBudget = (budgets: ChoiceCounts): boolean =>
   FAULT_KINDS.some((kind) => budgets[kind] > MAX_PLANNED);
 
-/** Whether most runs are storms. With few faults, delays and orders matter as much as marks do. */
+/** Whether most runs are storms. Under small budgets, delays and orders matter as much as marks. */
 export const favoursStorms = ({ menus, settings }: Subject): boolean =>
   menus.marks !== undefined && hasLargeBudget(faultBudgetsOf(settings));
 

@@ -242,6 +242,9 @@ class Storm {
 /** A trap whose choice never comes up slows every step, so only the latest few stay set. */
 const MAX_TRAPS = 3;
 
+/** Matches the choices about a new message. Those about its further copies would use up a trap. */
+const FIRST_COPY = /^(?:datagram|message) /;
+
 const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): Trap["faultAt"] => {
   const variant = random.next() ** (kind === "duplicate" ? 3 : 1);
   const pick = (values: readonly string[] = []) => values[Math.floor(variant * values.length)];
@@ -259,7 +262,7 @@ const trapFor = (kind: StormAction["kind"], { name }: Machine, random: Random): 
       site.startsWith("net ") && site.includes(route) ? pick(menu().at(-1)) : undefined;
   if (kind === "drop" || kind === "duplicate")
     return (point) =>
-      point.kind === "io" && point.name.includes(route) ? offered(point, kind) : undefined;
+      FIRST_COPY.test(point.name) && point.name.includes(route) ? offered(point, kind) : undefined;
 
   const [moment] = Object.entries(FAULTS_AT).find(([, faults]) =>
     faults.some((fault) => fault === kind),

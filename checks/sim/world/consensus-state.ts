@@ -16,7 +16,7 @@ export interface ConsensusState {
    * That shows a mistake in connecting the code, so the search ends as vacuous.
    */
   readonly isIdle: boolean;
-  /** The correct nodes that have applied a command, and the twins that have sent a message. */
+  /** The twins that have sent a message, and the correct nodes whose logs were compared. */
   readonly activeNodes: readonly string[];
   /** Reads the status of the nodes. Call it after each step, before evaluating the properties. */
   observe(): void;
@@ -24,7 +24,7 @@ export interface ConsensusState {
   finish(isBaseline: boolean): void;
   /** Lists why a search without a violation is vacuous. Call it on the fault-free run. */
   vacuity(coverage: SearchCoverage): string[];
-  /** The end of a sentence which says that a fault never occurred. It may be empty. */
+  /** Returns the advice to append to "the fault drop never occurred", or an empty text. */
   adviceOn(fault: string): string;
   /** Names the optional features, such as snapshots, that no run with these marks has tested. */
   untested(marks: ReadonlyMap<string, number>): string[];

@@ -3,6 +3,7 @@ import { UsageError } from "../../base/errors.ts";
 import { isInContext, requireInMainRealm } from "../../base/host/main-realm.ts";
 import { currentIncarnation, within } from "../../sim/kernel/context.ts";
 import { raise } from "../../sim/kernel/lifecycle.ts";
+import { marksOf } from "../../sim/kernel/marks.ts";
 import { stateLoggersOf } from "../../sim/world/state-loggers.ts";
 
 /**
@@ -78,7 +79,8 @@ export const logRaft = (
       if (line !== previous) run.onPrint!(machine, line);
       previous = line;
     } catch (error) {
-      raise(incarnation, error, false);
+      // A removed node may have no state, and the model ignores states after such a request.
+      if (!marksOf(run).counts.has("membership-request")) raise(incarnation, error, false);
     }
   };
 

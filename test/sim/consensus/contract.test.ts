@@ -1,5 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { consensus, type ConsensusNode, type ConsensusOptions } from "../../../checks/sim.ts";
+import {
+  consensus,
+  type ConsensusNode,
+  type ConsensusOptions,
+  assertViolates,
+} from "../../../checks/sim.ts";
 import { type Change, primary, searchPrimary } from "./primary.ts";
 
 type Options = Partial<ConsensusOptions>;
@@ -179,6 +184,29 @@ it.for<[string, Change]>([
 it("takes a TypeError for a defect, and not for a refusal", async () => {
   const { reason } = await searchPrimary(() => ({ propose: async () => JSON.parse("null").log }));
   expect(reason).toMatch(/^n1 throws TypeError/);
+});
+
+it("does not take diverging logs for the violation that a test expects", async () => {
+  const start = (node: ConsensusNode) => ({ ...primary(node), receive: () => node.apply("c2") });
+  const subject = consensus({ electionTimeout: 100, start });
+
+  await expect(assertViolates(subject, "linearizable reads")).rejects.toThrow('"agreement"');
+});
+
+it("is vacuous if the applying node differs between runs, but is alone in each", async () => {
+  let applier = "";
+  const setup = () => void (applier = Math.random() < 0.5 ? "n1" : "n2");
+  const start = ({ id, apply }: ConsensusNode) => ({
+    propose: (command: string) => id === applier && apply(command),
+  });
+  const { vacuity } = await searchPrimary(same, {
+    start,
+    setup,
+    progress: "none",
+    storage: "state",
+  });
+
+  expect(vacuity.join()).toContain("no two correct nodes");
 });
 
 it("crashes a node between two writes of one step", async () => {

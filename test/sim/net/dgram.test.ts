@@ -202,6 +202,9 @@ describe("between simulated hosts", () => {
     expect(schedule?.token).toContain("copy a>b #1=duplicate");
     expect((await simulate(subject, { replay: schedule!.token })).verdict).toBe("violated");
 
+    // The default search enumerates the same schedules, if it has the runs for them.
+    expect((await simulate(subject, { runs: 300 })).verdict).toBe("violated");
+
     const passed = await simulate(subject, { deviations: 2, faults: { duplicate: 1 } });
     expect(passed.verdict).toBe("holds-within-bounds");
     expect(worldBoundsText(passed)).toContain("outages of 40 ms");

@@ -6,8 +6,9 @@
 import { dirname } from "node:path";
 import { withoutUndefined } from "../../../base/values.ts";
 import { currentIncarnation } from "../../kernel/context.ts";
-import type { Incarnation, Run } from "../../kernel/interfaces.ts";
+import type { Incarnation } from "../../kernel/interfaces.ts";
 import { raise } from "../../kernel/lifecycle.ts";
+import type { Stage } from "../../world/stage.ts";
 import type { ConsensusNode, ReplicaStatus } from "../options.ts";
 import { CallbackRequest, type CalledReplica } from "../requests.ts";
 import { type ProgramOperation, type ProgramOutput, SIMULATOR } from "./protocol.ts";
@@ -21,8 +22,12 @@ const MAX_DELAY = 2 ** 31 - 1;
  * Returns the option `start` for a program. Call it while the world is set up.
  * @param file the world's file, in whose folder the program runs.
  */
-export const programStarter = (run: Run, command: readonly string[], file: string) => {
-  const program = SteppedProgram.join(run, command, dirname(file));
+export const programStarter = (
+  { observer, explained }: Stage,
+  command: readonly string[],
+  file: string,
+) => {
+  const program = SteppedProgram.join(observer.run, command, dirname(file), explained !== null);
   return (node: ConsensusNode): CalledReplica =>
     new ProgramNode(program, node, currentIncarnation()!).start();
 };

@@ -51,8 +51,8 @@ export class SteppedProgram {
   #process: BlockingProcess | null = null;
   #control: BlockingProcess | null = null;
   /**
-   * After a failure the process is in an unknown state, so later runs fail at once. Only a traced run
-   * gets a new process: it may confirm a violation during whose shrinking the program hung or died.
+   * After a failure the process is in an unknown state, so later runs fail at once. Only the run that
+   * a report shows gets a new process, since the program may have hung or died during shrinking.
    */
   #failure: RunProblem | null = null;
   #isDeterministic = true;
@@ -62,14 +62,19 @@ export class SteppedProgram {
   #transcript: (Exchange & { lines?: readonly string[] })[] = [];
 
   /** Returns the program of a run's search, and has it reset before the run's first step. */
-  static join(run: Run, command: readonly string[], folder: string): SteppedProgram {
+  static join(
+    run: Run,
+    command: readonly string[],
+    folder: string,
+    isShown: boolean,
+  ): SteppedProgram {
     const program = getOrCreate(this.#bySearch, run.search, () => {
       const created = new SteppedProgram(command, folder);
       stopWithServers(run.search, created);
       return created;
     });
     this.wasUsed = true;
-    run.outside.push(() => program.#beginRun(run));
+    run.outside.push(() => program.#beginRun(run, isShown));
     run.onEnd.push(() => program.#compareWithControl(run));
     return program;
   }
@@ -103,9 +108,9 @@ export class SteppedProgram {
     await Promise.all([this.#process?.stop(), this.#control?.stop()]);
   }
 
-  async #beginRun(run: Run): Promise<void> {
+  async #beginRun(run: Run, isShown: boolean): Promise<void> {
     this.#transcript = [];
-    if (this.#failure !== null && this.#isDeterministic && run.log !== null) {
+    if (this.#failure !== null && this.#isDeterministic && isShown) {
       await this.#process?.stop();
       this.#process = null;
       this.#failure = null;

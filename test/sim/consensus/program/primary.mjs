@@ -39,6 +39,7 @@ function handle(line) {
     }
   } else if (body.type === "reset") {
     runs++;
+    if (variant === "dies-in-second-run" && runs === 2) process.exit(4);
     // A replay has fewer runs than this, and so survives.
     if (variant === "dies-in-shrinking" && runOfError > 10) process.exit(3);
     reply({ version: variant === "version" ? 2 : 1 });

@@ -74,6 +74,7 @@ describe("a faulty program", () => {
     ["is not executable", ["./programs.ts"], /is not executable/],
     ["ends at once", ["true"], /exited with status 0/],
     ["dies", primary("dies"), /exited with status 3.*"propose".*stderr: out of luck$/],
+    ["dies in its second run", primary("dies-in-second-run"), /exited with status 4.*"reset"/],
     ["dies before its child", shell("sleep 600 & kill -s KILL $$"), /was killed by signal 9/],
     ["prints garbage", primary("garbage"), /printed `proposing` \(it is no JSON object/],
     ["prints without end", ["cat", "/dev/zero"], /more than 16 MiB/],

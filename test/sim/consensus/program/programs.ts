@@ -19,4 +19,8 @@ export const searchProgram = (
   program: string[],
   options: Partial<ConsensusOptions> = {},
   search: WorldOptions = { runs: 10 },
-) => simulate(consensus({ program, electionTimeout: 100, duration: 500, ...options }), search);
+) =>
+  simulate(consensus({ program, electionTimeout: 100, duration: 500, ...options }), {
+    stepTimeout: 120,
+    ...search,
+  });
