@@ -11,7 +11,7 @@ export {
   type StartAsyncNode,
 } from "./conform/async/async-adapter.ts";
 export { explainedBy, type ExplainedByOptions } from "./validate/explained-by.ts";
-export { logRaft, type RaftState } from "./validate/raft/log-raft.ts";
+export { logRaft, type RaftState } from "./sim/consensus/log-raft.ts";
 export {
   assertWorldHolds as assertHolds,
   assertWorldViolates as assertViolates,

@@ -1,10 +1,10 @@
 /** Defines `logRaft`, which writes the states of a Raft node to the log of its simulated host. */
 import { UsageError } from "../../base/errors.ts";
 import { isInContext, requireInMainRealm } from "../../base/host/main-realm.ts";
-import { currentIncarnation, within } from "../../sim/kernel/context.ts";
-import { raise } from "../../sim/kernel/lifecycle.ts";
-import { marksOf } from "../../sim/kernel/marks.ts";
-import { stateLoggersOf } from "../../sim/world/state-loggers.ts";
+import { currentIncarnation, within } from "../kernel/context.ts";
+import { raise } from "../kernel/lifecycle.ts";
+import { marksOf } from "../kernel/marks.ts";
+import { stateLoggersOf } from "../world/state-loggers.ts";
 
 /**
  * The state of a Raft node in its memory, as `logRaft` reads it. The first entry has index 1.
