@@ -53,7 +53,7 @@ export const startNodeProcess = async (
     // Match only the end of a line, since the user's protocol may print text without a newline.
     const notices = new Lines(2 ** 16, (line) => {
       if (line.endsWith(NODE_NOTICES.serving)) resolve();
-      isDataLoss = line.endsWith(NODE_NOTICES.dataLoss);
+      isDataLoss ||= line.endsWith(NODE_NOTICES.dataLoss);
     });
     child.stdout.on("data", (chunk: Buffer) => notices.push(chunk));
   });
