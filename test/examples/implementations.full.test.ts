@@ -56,3 +56,18 @@ it("finds two simultaneous leaders of Bully", async () => {
 it("finds a node of Bully that follows a former leader forever", async () => {
   expect(await reasonFor(staleVictory, "progress")).toMatch(/n3 leads, but n1 follows n2/);
 });
+
+it("lets a server of ZAB join a leader and a follower that left different elections", async () => {
+  const replay = [
+    "v4; 340567; after n3 #15=crash 5",
+    "after n2 #37=crash 5; after n1 #41=crash 5; after n3 #54=crash 5",
+    "after n1 #51=crash 5; after n2 #51=crash 5; after n2 #58=crash 5",
+    "after n2 #67=crash 5; after n1 #78=crash 5; after n1 #87=crash 5",
+    "after n3 #92=crash 5; after n1 #100=crash 5; before n1 #83=partition 150 n1",
+    "before n1 #88=partition 150 n1; before n1 #95=partition 150 n1; after n1 #123=crash 5",
+    "before n2 #100=pause 150 io; after n3 #128=crash 5; before n2 #101=pause 150 io",
+    "message n3>n1 #58=drop; message n1>n3 #93=drop",
+  ].join("; ");
+
+  expect(await simulate(zab, { replay })).toMatchObject({ verdict: "nothing-found", reason: null });
+});

@@ -72,6 +72,8 @@ export class QuorumPeer {
       this.#checkQuorum();
     }
     this.resume();
+    if ((this.#zab.leadership ?? this.#zab.following)?.stage === "broadcast")
+      this.#elector.establish(this.#zab.ledger.currentEpoch);
     this.#elect(() => this.#elector.receive(from, notification));
   }
 

@@ -89,6 +89,15 @@ export class Elector {
     return this.#propose();
   }
 
+  /**
+   * Puts the epoch of the established leadership into this server's vote, as ZooKeeper's
+   * `updateElectionVote` does. A leader and its follower may have left different elections, and a
+   * server joins them only if their votes have the same epoch.
+   */
+  establish(epoch: number): void {
+    this.#vote = { ...this.#vote, epoch };
+  }
+
   elapse(): Reaction {
     if (this.#state !== "looking") return NOTHING;
     if (this.#isFinal) {
