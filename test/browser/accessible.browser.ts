@@ -1,6 +1,7 @@
 /** Accessibility audit of the HTML reports with axe: names, roles, contrast, keyboard access. */
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
+import { runs } from "../support/tiers.ts";
 import { violationsIn } from "./axe.ts";
 import { DESKTOP, PHONE, usePages } from "./browser.ts";
 import { written } from "./written.ts";
@@ -55,25 +56,33 @@ const PAGES: readonly (readonly [what: string, command: string, ways: Interactio
   ["split brain", "split-brain zen-discovery", COMPARISON],
 ];
 
+/** Each colour scheme and each width once; the nightly run adds the other two combinations. */
+const APPEARANCES = (
+  [
+    ["light", DESKTOP],
+    ["dark", PHONE],
+    ["dark", DESKTOP],
+    ["light", PHONE],
+  ] as const
+).slice(0, runs({ usual: 2, nightly: 4 }));
+
 describe.each(PAGES)("the page of %s", (_, command, interactions) => {
   let html = "";
   beforeAll(async () => {
     html = await written(...command.split(" "));
   });
 
-  it.each([
-    ["light", DESKTOP],
-    ["dark", DESKTOP],
-    ["light", PHONE],
-    ["dark", PHONE],
-  ] as const)("has no serious accessibility violations: %s, %o", async (colorScheme, viewport) => {
-    const page = await open(html, { colorScheme, viewport, reducedMotion: "reduce" });
-    expect(await violationsIn(page)).toEqual([]);
-    for (const go of interactions) {
-      await go(page);
+  it.each(APPEARANCES)(
+    "has no serious accessibility violations: %s, %o",
+    async (colorScheme, viewport) => {
+      const page = await open(html, { colorScheme, viewport, reducedMotion: "reduce" });
       expect(await violationsIn(page)).toEqual([]);
-    }
-  });
+      for (const go of interactions) {
+        await go(page);
+        expect(await violationsIn(page)).toEqual([]);
+      }
+    },
+  );
 });
 
 it("the axe audit detects planted accessibility violations", async () => {

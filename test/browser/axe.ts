@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 
 /** Returns serious and critical violations as rule and selector: `color-contrast .count`. */
 export const violationsIn = async (page: Page): Promise<readonly string[]> => {
-  await page.evaluate(axe.source);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
   return page.evaluate(async () => {
     const { violations } = await window.axe.run(document, { resultTypes: ["violations"] });
     return violations

@@ -8,6 +8,7 @@ import { findDeadLinks } from "../../tools/site/links.ts";
 import { createMarkdown } from "../../tools/site/markdown.ts";
 import { root } from "../cli/strategos.ts";
 import { runNode } from "../support/processes.ts";
+import { runs } from "../support/tiers.ts";
 import { violationsIn } from "./axe.ts";
 import { useBrowser, type Conditions } from "./browser.ts";
 import { widthOf } from "./fitting.ts";
@@ -214,8 +215,11 @@ describe("every page", () => {
   it("of prose fits a phone, and draws its diagrams", { timeout: 600_000 }, async () => {
     const page = await open("", { viewport: PHONE });
     const prose = pages().filter((path) => /^(?:docs\/|[^/]*$)/.test(path));
+    // One template generates all pages of protocols, so only the nightly run opens them all.
+    const stride = runs({ usual: 10, nightly: 1 });
+    const sample = prose.filter((path, at) => !path.includes("/protocols/") || at % stride === 0);
     const tooWide: string[] = [];
-    for (const path of prose) {
+    for (const path of sample) {
       await page.goto(host.url + path);
       await page.locator(".mermaid:not(:has(> svg .actor))").first().waitFor({ state: "detached" });
       if ((await widthOf(page)) > PHONE.width) tooWide.push(path);

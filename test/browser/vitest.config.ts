@@ -2,12 +2,13 @@ import { defineConfig } from "vitest/config";
 import { NATIVE_SOURCE } from "../support/node-flags.mjs";
 import { TEST_TIMEOUT_MS } from "../support/processes.ts";
 
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
   test: {
     include: ["test/browser/*.browser.ts"],
     pool: "forks",
     isolate: false,
     ...NATIVE_SOURCE,
+    env: { STRATEGOS_TIER: mode === "nightly" ? "nightly" : "usual" },
     // Each test file launches its own browser, which consists of several processes.
     maxWorkers: 2,
     testTimeout: TEST_TIMEOUT_MS,
@@ -15,4 +16,4 @@ export default defineConfig({
     // The default of one second is too short for a smooth scroll on a busy machine.
     expect: { poll: { timeout: 60_000 } },
   },
-});
+}));

@@ -21,8 +21,7 @@ const SOAK_RUNS = 10_000;
 /** The seeds of the fuzzer and the soak test follow this one, so that each night tries others. */
 const SEED_OF_THE_DAY = Math.floor(Date.now() / 86_400_000) * 1_000;
 
-const VITEST = ["node_modules/vitest/vitest.mjs", "run"];
-const NIGHTLY_TESTS = [...VITEST, "--mode", "nightly"];
+const NIGHTLY_TESTS = ["node_modules/vitest/vitest.mjs", "run", "--mode", "nightly"];
 /**
  * The tests that read the reports of the catalogue's nightly checks. They are one stage, so that
  * `cachedCheck` runs each of these searches once.
@@ -54,7 +53,7 @@ const byFolder = (index, count) =>
 export const STAGES = {
   catalogue: {
     args: [...NIGHTLY_TESTS, ...CATALOGUE],
-    smoke: ["--testNamePattern", "^le-lann matches"],
+    smoke: ["--testNamePattern", "^le-lann matches", "--maxWorkers=1"],
   },
   "two-phase": {
     args: [...CHECK, "test/reference/two-phase.ts", "--scenario", "rms-9"],
@@ -79,7 +78,7 @@ export const STAGES = {
     shard: () => [],
   },
   browser: {
-    args: [...VITEST, "--config", "test/browser/vitest.config.ts"],
+    args: [...NIGHTLY_TESTS, "--config", "test/browser/vitest.config.ts"],
     smoke: ["test/browser/world"],
   },
   fuzz: {
