@@ -65,6 +65,22 @@ export class AgreedLog {
     if (proposal.indices.length === 0) this.#owed.add(proposal);
   }
 
+  /**
+   * The length that the log must have by the acknowledgements before the position `start`, or
+   * `least` if that is more. A command that no node has applied lies beyond the log's end.
+   */
+  acknowledgedLength(start: number, least: number): number {
+    const { entries, proposals } = this;
+    const precedes = ({ acknowledged }: ClientCommand) => (acknowledged?.at ?? start) < start;
+    for (const owed of this.#owed) if (precedes(owed)) return Math.max(least, entries.length + 1);
+
+    for (let index = entries.length; index > least; index--) {
+      const proposal = proposals.get(entries[index - 1]!.command);
+      if (proposal?.indices[0] === index && precedes(proposal)) return index;
+    }
+    return least;
+  }
+
   /** Checks that a running node may have a command at an index. Lower indices come first. */
   check(node: ObservedNode, how: AgreedEntry["how"], command: string, index: number): void {
     const agreed = this.entries[index - 1];

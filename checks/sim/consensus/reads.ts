@@ -26,6 +26,8 @@ export class LogReads {
   readonly #log: AgreedLog;
   readonly #violations: Violations;
   readonly #reads: Response[] = [];
+  /** The reads that showed a longer log than all earlier reads. */
+  readonly #longestReads: Response[] = [];
 
   constructor(log: AgreedLog, violations: Violations) {
     this.#log = log;
@@ -38,20 +40,23 @@ export class LogReads {
 
   /** Records the result of a read: all commands, the last command, or null for an empty log. */
   add(node: ObservedNode, start: number, result: readonly string[] | string | null): void {
-    const preceding = this.#responses().filter(({ at }) => at < start);
+    const readLength = this.#longestReads.findLast(({ at }) => at < start)?.length ?? 0;
+    const required = this.#log.acknowledgedLength(start, readLength);
     const length =
       typeof result === "string"
-        ? this.#indexOf(node, result, preceding)
+        ? this.#indexOf(node, result, required)
         : this.#check(node, result ?? []);
     if (length === null) return;
 
     const command = this.#log.entries[length - 1]?.command;
     const seen = length === 0 ? "an empty log" : `the log up to ${command} at index ${length}`;
     mark(node.machine.incarnation!, "read", `reads ${seen}`);
-    this.#reads.push({ node: node.name, start, at: this.#log.tick(), length, command });
+    const read = { node: node.name, start, at: this.#log.tick(), length, command };
+    this.#reads.push(read);
+    if (length > (this.#longestReads.at(-1)?.length ?? 0)) this.#longestReads.push(read);
+    if (length >= required) return;
 
-    const missed = preceding.find((other) => other.length > length);
-    if (missed === undefined) return;
+    const missed = this.#responses().find((other) => other.at < start && other.length > length)!;
     const earlier = `${missed.node} ${missed.start === null ? "acknowledged" : "read"} ${missed.command}`;
     const later = `a read that began later at ${node.name} missed it, and returned ${seen}`;
     this.#violations.add(LINEARIZABLE_READS, `${earlier}, but ${later}`);
@@ -66,11 +71,11 @@ export class LogReads {
    * The index of a command that a read returned; null if it is not in the log. Of several indices,
    * it takes the lowest at which the read is not stale, since that demands least of later reads.
    */
-  #indexOf({ name }: ObservedNode, command: string, preceding: readonly Response[]): number | null {
+  #indexOf({ name }: ObservedNode, command: string, required: number): number | null {
     const indices = this.#log.proposals.get(command)?.indices ?? [];
     if (indices.length === 0)
       this.#violations.add(AGREEMENT, `${name} read ${command}, which no node has applied`);
-    const fresh = indices.find((index) => preceding.every(({ length }) => length <= index));
+    const fresh = indices.find((index) => index >= required);
     return fresh ?? indices.at(-1) ?? null;
   }
 
