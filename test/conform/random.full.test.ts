@@ -9,6 +9,7 @@ import { conform } from "../../checks/index.ts";
 import { calls } from "../semantics/round-toys.ts";
 import { counter, mail } from "../support/toys.ts";
 import { askers, differenceIn, meeting, questions, withBug } from "./toys.ts";
+import { runs } from "../support/tiers.ts";
 
 describe("random runs", () => {
   it("find nothing in a conforming implementation, and report their seed", async () => {
@@ -43,12 +44,13 @@ describe("random runs", () => {
   );
 
   it("are determined by their seed", async () => {
+    const participants = runs({ usual: 2, nightly: 4 });
     const found = async (seed: number) => {
       const random = { runs: 300, seed };
-      return differenceIn(twoPhaseCommit, doubled, { parameters: { participants: 4 }, random });
+      return differenceIn(twoPhaseCommit, doubled, { parameters: { participants }, random });
     };
     const first = await found(5);
-    expect(first?.path).toHaveLength(13);
+    expect(first?.path).toHaveLength(1 + 3 * participants);
     expect(await found(5)).toEqual(first);
     expect((await found(6))?.path).not.toEqual(first?.path);
   });
@@ -193,7 +195,7 @@ describe("random lies", () => {
 
   it("are shrunk to the single lie that causes the difference", async () => {
     const { difference } = await conform(oralMessages, gullible, {
-      parameters,
+      parameters: runs({ usual: { nodes: 5, traitors: 2 }, nightly: parameters }),
       random: { runs: 100 },
     });
     expect(difference).toMatchObject({ enabled: false, fields: ["state.heard"], told: [] });
@@ -220,8 +222,13 @@ describe("random lies", () => {
 
   it("are determined by their seed", async () => {
     const found = async () =>
-      conform(oralMessages, gullible, { parameters, random: { runs: 50, seed: 11 } });
-    expect((await found()).difference).toEqual((await found()).difference);
+      conform(oralMessages, gullible, {
+        parameters: runs({ usual: { nodes: 4, traitors: 1 }, nightly: parameters }),
+        random: { runs: 50, seed: 11 },
+      });
+    const { difference } = await found();
+    expect(difference).not.toBeNull();
+    expect((await found()).difference).toEqual(difference);
   });
 
   it("are absent without traitors, while initial states still vary", async () => {

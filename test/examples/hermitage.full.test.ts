@@ -10,7 +10,7 @@ import { tableIn } from "./readme-table.ts";
 const LEVELS = ["no transaction", "read committed", "repeatable read", "serializable"];
 
 /** Enough to find each anomaly where it exists, so that finding none means something. */
-const RUNS = 40;
+const runsFor = (anomaly: string): number => (anomaly === "PMP-read" ? 20 : 12);
 
 const ROWS = tableIn("examples/hermitage/README.md");
 
@@ -32,7 +32,7 @@ describe("the table of Hermitage", () => {
 describe("the default search", () => {
   it.each(cellsWith("found").toReversed())("finds %s with %s", async (name, level) => {
     const world = hermitage(name, level);
-    const report = await simulate(world, { runs: RUNS });
+    const report = await simulate(world, { runs: runs({ usual: runsFor(name), nightly: 40 }) });
     expect(report).toMatchObject({ verdict: "violated", property: `no ${name}`, warnings: [] });
     expect(report.schedule!.deviations).not.toEqual([]);
     await expect(world).toViolate(`no ${name}`, { replay: report.schedule!.token });
@@ -40,7 +40,7 @@ describe("the default search", () => {
 
   // `toHold` fails unless some run meets the witness that transactions overlap.
   it.each(cellsWith("prevented").toReversed())("finds no %s with %s", (name, level) =>
-    expect(hermitage(name, level)).toHold({ runs: runs({ usual: RUNS, nightly: 1_000 }) }),
+    expect(hermitage(name, level)).toHold({ runs: runs({ usual: runsFor(name), nightly: 1_000 }) }),
   );
 });
 

@@ -6,9 +6,11 @@ import multiPaxos from "../../examples/consensus/multi-paxos.ts";
 import pbft, { smallQuorum, twoTwins } from "../../examples/consensus/pbft.ts";
 import raft from "../../examples/consensus/raft.ts";
 import zab from "../../examples/consensus/zab.ts";
+import { runs } from "../support/tiers.ts";
+import { replayFirstViolation } from "../sim/search/unshrunk.ts";
 
 const LOG_EVENTS = ["commits", "restarts", "snapshots", "restores", "reads"] as const;
-const RUNS = 40;
+const RUNS = runs({ usual: 16, nightly: 40 });
 
 describe("the contract raises no alarm for", () => {
   it.each([
@@ -32,12 +34,8 @@ describe("the contract raises no alarm for", () => {
 
 /** Finds a violation of one property, checks that its token replays it, and returns its reason. */
 const reasonFor = async (world: World, property: string) => {
-  const properties = [property];
-  const report = await simulate(world, { properties });
+  const report = await replayFirstViolation(world, { properties: [property] });
   expect([report.verdict, report.property]).toEqual(["violated", property]);
-
-  const replayed = await simulate(world, { properties, replay: report.schedule!.token });
-  expect(replayed.reason).toBe(report.reason);
   return report.reason;
 };
 

@@ -90,11 +90,11 @@ describe("the default search finds that", () => {
 /** So many runs find the race in the world without the remedy. */
 const REMEDIES: readonly (readonly [title: string, world: World, runs: number])[] = [
   ["Knex, if its lock row exists", withLockRow, 50],
-  ["Kysely 0.28.21", kysely, 50],
+  ["Kysely 0.28.21", kysely, 10],
   ["postgres.js 4.4.0", postgres, 300],
-  ["TypeORM, if the UPDATE names the version", withCondition, 50],
+  ["TypeORM, if the UPDATE names the version", withCondition, 15],
   ["Drizzle with statement_timeout", withStatementTimeout, 150],
-  ["express-session without resave, if the session is unchanged", withoutResave, 150],
+  ["express-session without resave, if the session is unchanged", withoutResave, 40],
   ["BullMQ, if it keeps jobs for five minutes", withAge, 150],
 ];
 

@@ -31,16 +31,20 @@ export const conform = async (model: string, ...args: readonly string[]): Promis
   return { status, verdict, shows: shownBy(results[0]) };
 };
 
-/** A state limit within which most planted bugs are found, in seconds instead of up to a minute. */
-const SMALL_BUDGET = ["--max-states", "40000"];
+/** `conform` explores all states before it compares any, but most planted bugs lie in the first. */
+const STATE_LIMITS = [3_000, 40_000];
 
-/** Runs a conformance check with a small state limit, and unbounded only if that is exceeded. */
+/** Runs a conformance check with growing state limits, and unbounded only if all are exceeded. */
 export const conformQuickly = async (
   model: string,
+  { isDeep }: Defect,
   ...args: readonly string[]
 ): Promise<Outcome> => {
-  const soon = await conform(model, ...args, ...SMALL_BUDGET);
-  return soon.verdict === "budget-exceeded" ? await conform(model, ...args) : soon;
+  for (const limit of STATE_LIMITS.slice(isDeep ? 1 : 0)) {
+    const outcome = await conform(model, ...args, "--max-states", String(limit));
+    if (outcome.verdict !== "budget-exceeded") return outcome;
+  }
+  return conform(model, ...args);
 };
 
 /**

@@ -19,6 +19,8 @@ export interface Defect extends Mutation {
   readonly scenario: string;
   /** Marks a slow conformance check, which only `npm run nightly` runs. */
   readonly nightly?: true;
+  /** Skips the smallest state limit of `conformQuickly`, within which the defect does not show. */
+  readonly isDeep?: true;
   /** The first difference between model and implementation that `conform` must report. */
   readonly shows: Shows;
   /**

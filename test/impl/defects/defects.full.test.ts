@@ -14,7 +14,7 @@ describe.each(Object.entries(TABLES))("an implementation of %s", (model, table) 
 
   it.each(defects)("differs from its model, given the defect %s", async (_, defect) => {
     const args = argumentsFor(folder, model, defect);
-    const { status, verdict, shows } = await conformQuickly(model, ...args);
+    const { status, verdict, shows } = await conformQuickly(model, defect, ...args);
     expect(shows).toEqual(defect.shows);
     expect([status, verdict]).toEqual([1, "differs"]);
   });

@@ -127,6 +127,7 @@ export const DEFECTS: readonly Defect[] = [
     this.#vote = vote;`,
     replace: `this.#vote = vote;`,
     scenario: "lost-leader",
+    isDeep: true,
     shows: {
       node: "server3",
       event: "Notification from server2",

@@ -41,6 +41,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `Math.max(this.#log.highWatermark, this.#start)`,
     replace: `this.#log.highWatermark`,
     scenario: "three-replicas",
+    isDeep: true,
     shows: {
       node: "replica1",
       event: "Fetch from replica2",

@@ -28,6 +28,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `ballot > (this.#found.get(slot)?.ballot ?? 0)`,
     replace: `!this.#found.has(slot)`,
     scenario: "three-ballots",
+    isDeep: true,
     shows: {
       node: "server1",
       event: "Promise from server2",

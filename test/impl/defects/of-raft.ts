@@ -90,6 +90,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `this.#log.termAt(index) !== this.#term || `,
     replace: ``,
     scenario: "two-terms",
+    isDeep: true,
     shows: {
       node: "server2",
       event: "Appended from server1",

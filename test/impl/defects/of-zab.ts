@@ -21,6 +21,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `this.#ledger.fsync();`,
     replace: ``,
     scenario: "two-servers",
+    isDeep: true,
     shows: {
       node: "server2",
       event: "NewLeader from server1",
@@ -62,6 +63,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `epoch < acceptedEpoch || `,
     replace: ``,
     scenario: "three-servers",
+    isDeep: true,
     shows: {
       node: "server3",
       event: "LeaderInfo from server1",
@@ -89,6 +91,7 @@ export const DEFECTS: readonly Defect[] = [
     find: ` || (lead === 0 && last > this.#ledger.history.last)`,
     replace: ``,
     scenario: "two-servers",
+    isDeep: true,
     shows: {
       node: "server2",
       event: "AckEpoch from server1",
@@ -110,6 +113,7 @@ export const DEFECTS: readonly Defect[] = [
     replace: `+ 1n, data });
     for (const { isReady, feed } of this.#learners.values()) if (!isReady) feed?.take();`,
     scenario: "two-servers",
+    isDeep: true,
     shows: { node: "server1", event: "Write", after: 14, differs: ["sends"] },
   },
   {
@@ -118,6 +122,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `history.countTo(zxidOf(epoch, 0))`,
     replace: `history.length`,
     scenario: "two-servers",
+    isDeep: true,
     shows: { node: "server1", event: "AckEpoch from server2", after: 14, differs: ["sends"] },
   },
   {
@@ -126,6 +131,7 @@ export const DEFECTS: readonly Defect[] = [
     find: `history.zxidAt(++this.#committed)`,
     replace: `(this.#committed++, history.last)`,
     scenario: "two-servers",
+    isDeep: true,
     shows: { node: "server1", event: "Ack from server2", after: 12, differs: ["sends"] },
   },
   {

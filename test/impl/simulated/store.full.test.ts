@@ -7,16 +7,14 @@ import { root, temporaryFolder } from "../../cli/strategos.ts";
 import { runs } from "../../support/tiers.ts";
 import { mutate } from "../defects/defect.ts";
 import { SEEDED_DEFECTS } from "../defects/seeded.ts";
-import { type Store, storeWorld } from "./store-world.ts";
+import { storeWorld } from "./store-world.ts";
 import { RAFT, storeOn, STORES } from "./stores.ts";
+import { firstViolation } from "../../sim/search/unshrunk.ts";
 
 /** A shrunk schedule of each defect, in version 1. */
 const KNOWN: Readonly<Record<string, string>> = JSON.parse(
   readFileSync(new URL("known-schedules.json", import.meta.url), "utf8"),
 );
-
-const search = (store: Store, count: number, seed = 1) =>
-  simulate(storeWorld(store), { deviations: 0, runs: count, seed });
 
 const searches = Object.entries(STORES).flatMap(([name, store]) =>
   [false, true].flatMap((sharesPower) => {
@@ -35,7 +33,11 @@ const [part = 1, parts = 1] = (process.env["STRATEGOS_PART"] ?? "1/1").split("/"
 it.each(searches.filter((_, at) => at % parts === part - 1))(
   "the store on %s loses no write on %s, with seed %i",
   async (_name, _power, seed, store) => {
-    const report = await search(store, runs({ usual: 7, nightly: 1_000 }), seed);
+    const report = await simulate(storeWorld(store), {
+      deviations: 0,
+      runs: runs({ usual: 7, nightly: 1_000 }),
+      seed,
+    });
     const { verdict, property, reason, schedule, problem, vacuity } = report;
     expect(verdict, JSON.stringify([property, reason, schedule?.token, problem, vacuity])).toBe(
       "nothing-found",
@@ -56,13 +58,13 @@ it.runIf(part === 1).each(SEEDED_DEFECTS)("the simulator finds $name", async (de
   const { replicated } = await import(join(impl, "services/replicated.ts"));
   const store = { ...storeOn(RAFT, replicated), impl, sharesPower: true };
   const expected = { verdict: "violated", property: expect.stringMatching(defect.breaks) };
-  const found = await search(store, 600);
-  expect(found).toMatchObject(expected);
+  const found = await firstViolation(storeWorld(store), { deviations: 0, runs: 600 });
+  expect(found.property).toMatch(defect.breaks);
   const { verdict, property } = await simulate(storeWorld(store), {
     replay: KNOWN[defect.name]!,
   });
   expect(
     { verdict, property },
-    `if the store has changed, the new token is ${found.schedule?.token}`,
+    `if the store has changed, the new token is ${found.token} (--mode nightly shrinks it)`,
   ).toEqual(expected);
 });

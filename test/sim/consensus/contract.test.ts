@@ -6,9 +6,11 @@ import {
   assertViolates,
 } from "../../../checks/sim.ts";
 import { type Change, primary, searchPrimary } from "./primary.ts";
+import { runs } from "../../support/tiers.ts";
 
 type Options = Partial<ConsensusOptions>;
 const ONE_RUN = { replay: "1" };
+const SAMPLE = { runs: runs({ usual: 16, nightly: 60 }) };
 const same: Change = () => ({});
 const withNode = (change: (node: ConsensusNode) => Partial<ConsensusNode>): Options => ({
   start: (node) => primary({ ...node, ...change(node) }),
@@ -54,7 +56,7 @@ describe("a correct log passes, and names what was not checked", () => {
       "replies to clients",
     ],
   ])("%j", async ([options, change, assumption]) => {
-    const report = await searchPrimary(change, options);
+    const report = await searchPrimary(change, options, SAMPLE);
 
     expect(report).toMatchObject({
       verdict: "nothing-found",
@@ -324,7 +326,7 @@ it.for<[string, Change, Options?]>([
     { contract: "election", progress: "none" },
   ],
 ])("is vacuous: %s", async ([reason, change, options]) => {
-  expect(await searchPrimary(change, options)).toMatchObject({
+  expect(await searchPrimary(change, options, SAMPLE)).toMatchObject({
     verdict: "vacuous",
     properties: expect.not.arrayContaining([expect.objectContaining({ status: "holds" })]),
     vacuity: [expect.stringContaining(reason)],

@@ -12,6 +12,7 @@ import { smallRaft } from "../../../examples/consensus/small-raft.ts";
 import raft from "../../../impl/consensus/raft.ts";
 import raftOpen from "../../../models/consensus/raft-open.ts";
 import { runs } from "../../support/tiers.ts";
+import { replayFirstViolation } from "../search/unshrunk.ts";
 
 const setup = (w: WorldBuilder) => w.logs("follows Raft", explainedBy(raftOpen));
 
@@ -35,15 +36,18 @@ test.for([
   ["a small Raft of five nodes", smallRaft(undefined, { setup, nodes: 5 })],
   ["a Raft with snapshots", fullRaft()],
 ] as const)("explains the runs of %s under faults", async ([, subject]) => {
-  const report = await simulate(subject, { runs: runs({ usual: 25, nightly: 1_000 }) });
+  const report = await simulate(subject, { runs: runs({ usual: 10, nightly: 1_000 }) });
   expect(report).toMatchObject({ verdict: "nothing-found", reason: null });
   expect(report.assumptions.join()).toContain("the model sees no messages");
 });
 
 test("rejects a forgotten vote in a run that satisfies the contract", async () => {
-  const { property, reason, schedule } = await simulate(smallRaft("vote-not-saved", { setup }), {
-    runs: 300,
-  });
+  const { property, reason, schedule } = await replayFirstViolation(
+    smallRaft("vote-not-saved", { setup }),
+    {
+      runs: 300,
+    },
+  );
   expect(property).toBe("follows Raft");
   expect(reason).toContain("restarts without the vote");
 

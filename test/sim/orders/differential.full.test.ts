@@ -6,7 +6,7 @@ import { compareOrders, realOrders } from "./differential.ts";
 import { brokenBy } from "./guarantees.ts";
 import { type Program, randomProgram, textOf } from "./programs.ts";
 
-const [SEED, PROGRAMS, CALLS] = [1, runs({ usual: 12, nightly: 600 }), 5];
+const [SEED, PROGRAMS, CALLS] = [1, runs({ usual: 5, nightly: 600 }), 5];
 
 const programs = Array.from({ length: PROGRAMS }, (_, run) => {
   const program = randomProgram(prngOf(SEED, run), CALLS);

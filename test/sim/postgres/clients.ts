@@ -2,8 +2,9 @@
 import { resolve } from "node:path";
 import type * as Pg from "pg";
 import { expect } from "vitest";
-import { type Host, type Postgres, type PostgresOptions, simulate } from "../../../checks/sim.ts";
+import type { Host, Postgres, PostgresOptions } from "../../../checks/sim.ts";
 import { world, type WorldBuilder, type WorldOptions } from "../../../checks/sim.ts";
+import { type JobRunner, simulate } from "../../../checks/sim/search/simulate.ts";
 
 export const ROWS =
   "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0)";
@@ -32,7 +33,7 @@ export interface Scene extends PostgresOptions {
   readonly properties?: (w: WorldBuilder, db: Postgres, seen: readonly string[]) => void;
 }
 
-export const search = async (scene: Scene, options: WorldOptions) => {
+export const search = async (scene: Scene, options: WorldOptions, runner?: JobRunner) => {
   const { hosts, properties, config, defaults, ...server } = scene;
   let seen: string[] = [];
   const subject = world((w) => {
@@ -60,7 +61,7 @@ export const search = async (scene: Scene, options: WorldOptions) => {
   }, defaults);
   // The examples have PGlite.
   const file = server.embedded ? resolve("examples/world.ts") : subject.file;
-  const report = await simulate({ ...subject, file }, options);
+  const report = await simulate({ ...subject, file }, options, runner);
   return { ...report, seen, subject };
 };
 

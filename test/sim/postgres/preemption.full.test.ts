@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../../checks/sim.ts";
+import type { JobRunner } from "../../../checks/sim/search/simulate.ts";
+import { IS_NIGHTLY } from "../../support/tiers.ts";
 import { ROWS, saying, type Scene, search, seenIn } from "./clients.ts";
 
 const SEATS = "CREATE TABLE seats (guest text)";
@@ -68,6 +70,18 @@ const lockingFirst = (isolation: string): Scene =>
   });
 const AT_LOCK = "between its snapshot and its advisory lock";
 
+const onlyPreemptions: JobRunner = async function* (jobs, searcher, afterRun) {
+  const preempts = (index: number) => searcher.branches[index]!.site.startsWith("preempt ");
+  const hasPoints = searcher.singles.some((_, index) => preempts(index));
+  for (const job of jobs)
+    if (job.kind !== "systematic" || !hasPoints) yield searcher.run(job, afterRun);
+    else yield searcher.run({ ...job, firsts: job.firsts.filter(preempts) }, afterRun);
+};
+
+/** Tries each single preemption. If there is none, and at night, it tries each single deviation. */
+const searchPreemptions = (scene: Scene) =>
+  search(scene, { deviations: 1 }, IS_NIGHTLY ? undefined : onlyPreemptions);
+
 describe.for([
   [
     "an insert that tries a lock",
@@ -88,7 +102,7 @@ describe.for([
   ["a function that reads twice", totals(""), totals("STABLE"), "at line 2 of total()"],
 ] as const)("the race within %s", ([, wrong, fixed, place]) => {
   it("is found, shown in the trace, and replayed", async () => {
-    const report = await search(wrong, { deviations: 1 });
+    const report = await searchPreemptions(wrong);
     expect([report.verdict, report.property]).toEqual(["violated", "ok"]);
     expect(JSON.stringify(report.counterexample)).toContain(`is preempted ${place}`);
     expect((await simulate(report.subject, { replay: report.schedule!.token })).verdict).toBe(
@@ -97,7 +111,7 @@ describe.for([
   });
 
   it("is gone after the fix", async () => {
-    expect((await search(fixed, { deviations: 1 })).verdict).toBe("holds-within-bounds");
+    expect((await searchPreemptions(fixed)).verdict).toBe("holds-within-bounds");
   });
 });
 

@@ -1,21 +1,22 @@
 import { expect, test } from "vitest";
+import { cached } from "../../../checks/base/collections.ts";
 import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { assertHolds, redis, simulate, world } from "../../../checks/sim.ts";
 import { RACY, UNTESTABLE } from "./services/faulty.ts";
 import { RETRY } from "./services/toolkit.ts";
 import { serviceWorld } from "./services/world.ts";
 
-test.each(Object.entries(RACY))(
-  "a race is found in %s",
-  async (name, { options, redisHost, says }) => {
-    const { property, reason } = await simulate(serviceWorld(name, options, redisHost), {
-      runs: 10,
-    });
+const searchRacy = cached((name: string) => {
+  const { options, redisHost } = RACY[name]!;
+  return simulate(serviceWorld(name, options, redisHost), { runs: 10 });
+});
 
-    expect(property).toBe("serializable");
-    expect(reason).toContain(says);
-  },
-);
+test.each(Object.entries(RACY))("a race is found in %s", async (name, { says }) => {
+  const { property, reason } = await searchRacy(name);
+
+  expect(property).toBe("serializable");
+  expect(reason).toContain(says);
+});
 
 test.each(Object.entries(UNTESTABLE))("a test is vacuous with %s", async (name, { says }) => {
   const { verdict, vacuity } = await simulate(serviceWorld(name), { runs: 10 });
@@ -28,7 +29,7 @@ test.each([
   ["a partial refund", ["api.test/charges", "api.test/refunds"]],
   ["a job that is queued twice", ["redis:q"]],
 ])("the failure of %s says what to ignore, which makes it pass", async (name, ignore) => {
-  const report = await simulate(serviceWorld(name), { runs: 10 });
+  const report = await searchRacy(name);
   expect(report.races!.differences.at(-1)).toContain(`ignore: ["${ignore.join('", "')}"]`);
 
   const { verdict } = await simulate(serviceWorld(name, { ignore }), { runs: 10 });
@@ -36,7 +37,7 @@ test.each([
 });
 
 test("a difference only in the errors of replies says how to accept it", async () => {
-  const { races } = await simulate(serviceWorld("a code that GraphQL redeems twice"), { runs: 10 });
+  const { races } = await searchRacy("a code that GraphQL redeems twice");
 
   expect(races!.differences.at(-1)).toContain("return only { status }");
 });
@@ -62,7 +63,7 @@ test("a crash makes a retry charge twice, unless it has an idempotency key", asy
 
 test("a late race is shown before its assumptions, also in a replay", async () => {
   const late = serviceWorld("a late lost update");
-  const report = await simulate(late, { runs: 10 });
+  const report = await searchRacy("a late lost update");
   const order =
     /^(?:(?!assum).)*left n = 1(?:(?!assum).)*counterexample.*assumes that:.*api\.test/s;
 

@@ -3,6 +3,7 @@ import { pageOfWorld } from "../../../checks/reports/world/world-page.ts";
 import { worldText } from "../../../checks/reports/world/world-text.ts";
 import { assertHolds, simulate } from "../../../checks/sim.ts";
 import { shop } from "./shop-world.ts";
+import { runs } from "../../support/tiers.ts";
 
 const pair = (a: string, b = a, first?: string) => shop([a, b], { pairs: [[a, b]] }, first);
 const retry = (name: string) => shop([name], { pairs: [], retries: [name] });
@@ -57,10 +58,11 @@ describe("requests at once", () => {
       ["join409", "join409"],
       ["addLater", "signUp"],
     ] as const;
-    const report = await simulate(shop(pairs.flat(), { pairs, bodies: true }), { runs: 90 });
+    const each = runs({ usual: 12, nightly: 30 });
+    const report = await simulate(shop(pairs.flat(), { pairs, bodies: true }), { runs: 3 * each });
 
     expect(report).toMatchObject({ verdict: "nothing-found", reason: null, warnings: [] });
-    expect(report.races!.trials.map(({ runs }) => runs)).toEqual([30, 30, 30]);
+    expect(report.races!.trials.map((trial) => trial.runs)).toEqual([each, each, each]);
     expect(report.assumptions).toContain(
       "the values of items.meta.took, members.hash, users.at and users.hash do not matter",
     );

@@ -10,12 +10,15 @@ const schema = `
   CREATE TABLE carts (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), item int);
   CREATE TABLE wallets AS SELECT 100::numeric(30, 20) AS coins;
   CREATE TABLE keys (key text PRIMARY KEY);
+  INSERT INTO accounts (balance) VALUES (100)`;
+
+/** Only `book` needs this. With a volatile routine, the catalogs are compared after every run. */
+const SEATS = `
   CREATE TABLE seats (n int);
   CREATE FUNCTION one_seat() RETURNS trigger LANGUAGE plpgsql
     AS 'BEGIN ASSERT (SELECT count(*) FROM seats) = 1; RETURN NULL; END';
   CREATE CONSTRAINT TRIGGER one_seat AFTER INSERT ON seats INITIALLY DEFERRED
-    FOR EACH ROW EXECUTE FUNCTION one_seat();
-  INSERT INTO accounts (balance) VALUES (100)`;
+    FOR EACH ROW EXECUTE FUNCTION one_seat()`;
 
 export const shop = (
   names: readonly string[],
@@ -24,7 +27,7 @@ export const shop = (
   replicas = 1,
 ) =>
   world((w) => {
-    const db = w.postgres({ schema });
+    const db = w.postgres({ schema: names.includes("book") ? [schema, SEATS] : schema });
     const app = w.app("./shop.ts", {
       env: { DATABASE_URL: db.url },
       replicas,

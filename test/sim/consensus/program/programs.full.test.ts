@@ -6,6 +6,7 @@ import type { WorldBuilder } from "../../../../checks/sim.ts";
 import { temporaryFolder } from "../../../cli/strategos.ts";
 import { ended, start } from "../../../support/processes.ts";
 import { FAULTLESS, primary, searchProgram } from "./programs.ts";
+import { runs } from "../../../support/tiers.ts";
 
 const shell = (script: string, ...words: string[]): string[] => [
   "sh",
@@ -17,13 +18,13 @@ const shell = (script: string, ...words: string[]): string[] => [
 
 describe("a node of a program", () => {
   it.for<[string, number]>([
-    ["correct", 100],
+    ["correct", runs({ usual: 30, nightly: 100 })],
     ["refuses", 10],
     ["pulls", 10],
     ["large", 2],
-  ])("passes: %s", async ([variant, runs]) => {
+  ])("passes: %s", async ([variant, count]) => {
     const report = await searchProgram(primary(variant), variant === "correct" ? {} : FAULTLESS, {
-      runs,
+      runs: count,
     });
     expect(report).toMatchObject({ problem: null, reason: null, verdict: "nothing-found" });
   });
