@@ -39,6 +39,11 @@ const bugs: Readonly<Record<string, (recipe: Recipe) => ReferenceResult | null>>
   "omits Byzantine messages that have no effect": (recipe) => referenceResult(recipe, "felt"),
 };
 
+/** The first model that exposes a bug, if it comes late. Only the nightly run tries the earlier ones. */
+const FIRST_EXPOSED: Readonly<Record<string, number>> = {
+  "reads message types in reverse order": 101,
+};
+
 describe("random synchronous models", () => {
   it("get the same results from the engine and the reference", async () => {
     const compared = runs({ usual: 80, nightly: 2_000 });
@@ -48,8 +53,9 @@ describe("random synchronous models", () => {
     expect(FEATURES.filter((name) => !features.has(name))).toEqual([]);
   });
 
-  it.each(Object.entries(bugs))("expose a buggy reference that %s", async (_, reference) => {
-    const { difference } = await runAll({ ...RUNS, reference });
+  it.each(Object.entries(bugs))("expose a buggy reference that %s", async (name, reference) => {
+    const from = runs({ usual: FIRST_EXPOSED[name] ?? 1, nightly: 1 });
+    const { difference } = await runAll({ ...RUNS, from, reference });
     expect(difference).not.toBeNull();
     const { recipe } = difference!;
     expect(await differencesIn(recipe, referenceResult(recipe)!, check)).toEqual([]);

@@ -84,6 +84,15 @@ const bugs: Readonly<Record<string, InjectedBug>> = {
   }),
 };
 
+/** The first model that exposes a bug, if it comes late. Only the nightly run tries the earlier ones. */
+const FIRST_EXPOSED: Readonly<Record<string, number>> = {
+  "counts identical messages in a bag as separate actions": 73,
+  "leaves a declined message at the head of its FIFO queue": 31,
+  "takes no joint step with several partners": 56,
+  "keeps unsynced writes on power loss": 47,
+  "delivers messages across a partition": 20,
+};
+
 describe("random models", () => {
   it("get the same results from the engine and the reference", async () => {
     const compared = runs({ usual: 90, nightly: 2_000 });
@@ -113,8 +122,9 @@ describe("random models", () => {
     expect([result?.verdict, differences]).toEqual(["violated", []]);
   });
 
-  it.each(Object.entries(bugs))("expose a buggy reference that %s", async (_, bug) => {
-    const { difference } = await runAll({ ...RUNS, bug });
+  it.each(Object.entries(bugs))("expose a buggy reference that %s", async (name, bug) => {
+    const from = runs({ usual: FIRST_EXPOSED[name] ?? 1, nightly: 1 });
+    const { difference } = await runAll({ ...RUNS, from, bug });
     expect(difference).not.toBeNull();
     const withoutIt = await compare(difference!.recipe, check);
     expect(withoutIt.differences).toEqual([]);

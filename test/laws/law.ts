@@ -15,6 +15,8 @@ export interface Law<Spec = unknown> {
   readonly covers: readonly string[];
   /** The most random models in a test run: enough to yield every required coverage label. */
   readonly quickModels: number;
+  /** The numbers of the models that CI tries, if trying the first ones in turn takes too long. */
+  readonly usualModels?: readonly number[];
   /** For a slow law, the number by which `npm run laws` divides its number of models. */
   readonly cost?: number;
 }

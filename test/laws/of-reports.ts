@@ -47,6 +47,7 @@ const exportedTests = law({
   },
   covers: ["normalised lasso", "plain lasso", "plain path"],
   quickModels: 48,
+  usualModels: [1, 2, 6],
   cost: 20,
 });
 
@@ -75,6 +76,7 @@ const continued = law({
   },
   covers: ["normalised violated", "plain violated"],
   quickModels: 48,
+  usualModels: [1, 2, 4, 5],
   cost: 20,
 });
 

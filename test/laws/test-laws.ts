@@ -15,13 +15,22 @@ const SHARE = TRIES_ALL ? 1 : 1 / 8;
 const requiredCases = ({ covers, cost }: Law): readonly string[] =>
   cost === undefined || TRIES_ALL ? covers : covers.slice(0, 2);
 
+/** Tests a law on this run's sample, and returns the cases that have occurred. */
+const runSample = async (law: Law): Promise<readonly string[]> => {
+  if (!TRIES_ALL && law.usualModels !== undefined) {
+    const labels: string[] = [];
+    for (const number of law.usualModels)
+      labels.push(...(await runLaw(law, SEED, 1, number)).keys());
+    return labels;
+  }
+
+  const isEnough = (models: number, cases: ReadonlyMap<string, number>): boolean =>
+    models >= SHARE * law.quickModels && requiredCases(law).every((label) => cases.has(label));
+  return [...(await runLaw(law, SEED, law.quickModels, 1, isEnough)).keys()];
+};
+
 export const testLaws = (laws: readonly Law[]): void => {
   it.each(laws.map((law) => [law.statement, law] as const))("%s", async (_, law) => {
-    const required = requiredCases(law);
-    const isEnough = (models: number, cases: ReadonlyMap<string, number>): boolean =>
-      models >= SHARE * law.quickModels && required.every((label) => cases.has(label));
-
-    const cases = await runLaw(law, SEED, law.quickModels, 1, isEnough);
-    expect([...cases.keys()]).toEqual(expect.arrayContaining([...required]));
+    expect(await runSample(law)).toEqual(expect.arrayContaining([...requiredCases(law)]));
   });
 };
