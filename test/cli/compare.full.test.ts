@@ -1,15 +1,16 @@
 import { describe, expect, it } from "vitest";
+import { cached } from "../../checks/base/collections.ts";
 import { comparisonText } from "../../checks/reports/compare/compare-text.ts";
 import { stripColours } from "../../checks/reports/render/terminal.ts";
 import { agreements } from "../../models/compare.ts";
 import { strategosHere as strategos } from "./strategos.ts";
 
 /** Runs `compare NAME --json`, and returns the entry of that protocol. */
-const compared = async (name: string) => {
+const compared = cached(async (name: string) => {
   const { status, out } = await strategos(["compare", name, "--json"]);
   expect(status).toBe(0);
   return JSON.parse(out).protocols[0];
-};
+});
 
 describe("compare", () => {
   it("shows after which steps two-phase commit blocks without its coordinator", async () => {

@@ -1,6 +1,6 @@
 /** Tests that errors in a model's source are rejected or warned about, with a line and a fix. */
 import { describe, expect, it } from "vitest";
-import { strategos, temporaryFolder, write } from "./strategos.ts";
+import { strategos, strategosHere, temporaryFolder, write } from "./strategos.ts";
 
 /** A correct model with each part on its own line, into which the tests inject errors. */
 const LINES = [
@@ -30,11 +30,14 @@ const LINES = [
   "});",
 ];
 
-const checked = (right: string, wrong: string, ...options: readonly string[]) => {
-  const cwd = temporaryFolder();
-  write(cwd, "toy.js", LINES.join("\n").replace(right, wrong));
-  return strategos(["check", "toy.js", ...options], { cwd });
-};
+const checkedBy =
+  (run: typeof strategosHere) =>
+  (right: string, wrong: string, ...options: readonly string[]) => {
+    const cwd = temporaryFolder();
+    write(cwd, "toy.js", LINES.join("\n").replace(right, wrong));
+    return run(["check", "toy.js", ...options], { cwd });
+  };
+const checked = checkedBy(strategosHere);
 
 const FIELDS = "signed({ value: int(0, 1) })";
 const GOAL = "eventually(seen, began)";
@@ -88,7 +91,9 @@ describe("a model error that prevents checking is reported", () => {
     [SCENARIO, `${SCENARIO}, lossless: true`, '"lossless"; "lossy" means the opposite'],
     [SCENARIO, `${SCENARIO}, asymmetric: true`, '"asymmetric"; "symmetric" means the opposite'],
   ])("if %s is replaced by %s", async (right, wrong, message) => {
-    const { status, err } = await checked(right, wrong);
+    // The line of an error at load time needs the built program.
+    const run = message.startsWith("toy.js:") ? strategos : strategosHere;
+    const { status, err } = await checkedBy(run)(right, wrong);
     expect([status, err]).toEqual([2, expect.stringContaining(message)]);
   });
 });

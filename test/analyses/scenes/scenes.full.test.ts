@@ -94,7 +94,10 @@ describe("the scenes (abstracted final states) of oral-messages", () => {
   });
 
   it("are deterministic", async () => {
-    const timeless = async () => ({ ...(await of(7, 2, 1)), seconds: 0 });
+    const timeless = async () => ({
+      ...(await of(runs({ usual: 5, nightly: 7 }), 2, 1)),
+      seconds: 0,
+    });
     expect(await timeless()).toEqual(await timeless());
   });
 });

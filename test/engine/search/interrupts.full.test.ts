@@ -78,6 +78,8 @@ describe("a search that times out while expanding a state", () => {
       seen.add(states);
       if (states <= nodes)
         expect({ generated, stopped }).toEqual({ generated: states, stopped: "time" });
+      // A longer timeout also finds all successors.
+      else break;
     }
     // The timeouts do not hit every state count: when a bit field of the packed states is widened,
     // the state is expanded again, faster, from memoised transitions.

@@ -11,6 +11,7 @@ import {
   int,
   vocabulary,
 } from "../../../models/language/protocol.ts";
+import { range } from "../../../checks/base/collections.ts";
 import { check } from "../../../checks/index.ts";
 import { CheckingSearch } from "../../../checks/engine/search/checking-search.ts";
 import { instanceOf } from "../../../checks/model/instance.ts";
@@ -62,8 +63,8 @@ describe("a search that stops at a limit", () => {
       parameters: S.Struct({ last: int(1, 1_200) }),
       roles: {
         dial: {
-          state: S.Struct({ at: int(0, 2_400) }),
-          requests: { Turn: { to: int(1, "last") } },
+          state: S.Struct({ at: int(0, 2_400), offset: int(0, 1_200) }),
+          requests: { Turn: { to: int(1, 40) } },
           timers: { Drift: {} },
         },
       },
@@ -73,12 +74,14 @@ describe("a search that stops at a limit", () => {
       name: "dial",
       source: "a safe",
       population: () => ({ dial: 1 }),
-      initial: { dial: () => [become({ at: 0 })] },
+      // Each state tries each request, so 30 starts with 40 requests are faster than one with 1,200.
+      initial: { dial: () => range(30).map((start) => become({ at: 0, offset: 40 * start })) },
       rules: {
         dial: rules.dial({
-          Turn: (node, { to }) => (node.at === 0 ? become({ at: to }) : null),
+          Turn: (node, { to }) =>
+            node.at === 0 ? become({ ...node, at: node.offset + to }) : null,
           Drift: (node, _, { parameters: { last } }) =>
-            node.at > 0 && node.at < last ? become({ at: last + node.at }) : null,
+            node.at > 0 && node.at < last ? become({ ...node, at: last + node.at }) : null,
         }),
       },
       properties: { moves: atQuiescence(at, ({ dial: [only] }) => only !== 1_200) },
@@ -86,7 +89,7 @@ describe("a search that stops at a limit", () => {
     });
     const report = await check(dial, { maxDepth: 2 });
     expect(report).toMatchObject({ verdict: "violated", property: "moves", stopped: "depth" });
-    expect(report).toMatchObject({ states: 1_201, generated: 1 + 1_200 + 1_199, depth: 2 });
+    expect(report).toMatchObject({ states: 1_230, generated: 30 + 1_200 + 1_199, depth: 2 });
   });
 });
 

@@ -3,7 +3,14 @@ import { readdirSync, watch } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { counter } from "../../cli/counter.ts";
-import { main, root, strategos, temporaryFolder, write } from "../../cli/strategos.ts";
+import {
+  main,
+  root,
+  strategos,
+  strategosHere,
+  temporaryFolder,
+  write,
+} from "../../cli/strategos.ts";
 import { prngOf } from "../../fuzz/prng.ts";
 import { ended, start } from "../../support/processes.ts";
 import { runs } from "../../support/tiers.ts";
@@ -47,18 +54,18 @@ describe("a search with checkpoints", () => {
 
   it("ends with one line if the disk is full, and keeps its last checkpoint", async () => {
     const folder = temporaryFolder();
-    const args = [...TWO_PHASE, "--scenario", "rms-7", "--checkpoint", folder, "--resume"];
+    const args = [...TWO_PHASE, "--scenario", "rms-5", "--checkpoint", folder, "--resume"];
     await strategos([...args, "--max-states", "1000"]);
     const limited = (...more: readonly string[]) =>
-      ended(start("sh", ["-c", 'ulimit -f 400; exec "$@"', "sh", process.execPath, main, ...more]));
-    const full = await limited(...args, "--max-states", "200000");
+      ended(start("sh", ["-c", 'ulimit -f 16; exec "$@"', "sh", process.execPath, main, ...more]));
+    const full = await limited(...args, "--max-states", "8000");
     expect([full.status, full.out]).toEqual([2, ""]);
     expect(linesOf(full).slice(1)).toEqual([
       expect.stringMatching(/cannot write a checkpoint: EFBIG.*has 1,000 states$/),
     ]);
     // A search that has ended still gets its verdict.
     const finished = await limited(...args);
-    expect(timeless(finished)).toMatchObject({ verdict: "holds-within-bounds", states: 296_448 });
+    expect(timeless(finished)).toMatchObject({ verdict: "holds-within-bounds", states: 8_832 });
     expect(linesOf(finished)[0]).toContain("resuming from 1,000 states");
     expect(readdirSync(folder)).toEqual(["search.000001.checkpoint"]);
   });
@@ -109,7 +116,7 @@ describe("a search with checkpoints", () => {
     [["--checkpoint", "x", "--method", "composition"], "cannot be combined with --method"],
     [["--checkpoint", "package.json"], "package.json is a file, not a folder"],
   ])("refuses %j", async (args, text) => {
-    const { status, err } = await strategos(["check", "two-phase-commit", ...args]);
+    const { status, err } = await strategosHere(["check", "two-phase-commit", ...args]);
     expect([status, err]).toEqual([2, expect.stringContaining(text)]);
   });
 });
@@ -121,12 +128,12 @@ it("check --all continues each check from its own subfolder, also in worker proc
   expect((await strategos([...args, "--max-states", "200"])).err).toContain(
     `${join(folder, "two-phase+rms-7")}: --resume continues from 200 states`,
   );
-  const limit = ["--max-states", "400000"];
+  const limit = ["--max-states", runs({ usual: "60000", nightly: "400000" })];
   const resumed = await strategos([...args, ...limit]);
   expect(resumed.err).toContain("two-phase+rms-8: resuming from 200 states");
   expect(timeless(resumed)).toMatchObject({
     results: expect.arrayContaining([
-      expect.objectContaining({ scenario: "rms-7", ok: true, generated: 2_744_706 }),
+      expect.objectContaining({ scenario: "rms-5", ok: true, generated: 58_146 }),
       expect.objectContaining({ bug: "commits-when-one-is-prepared", ok: true }),
     ]),
   });

@@ -6,11 +6,13 @@ import { cpSync, renameSync, symlinkSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { filesBelow } from "../../../checks/base/host/paths.ts";
-import { root, strategos } from "../../cli/strategos.ts";
+import { root, strategos, strategosHere } from "../../cli/strategos.ts";
 import { Project } from "../../docs/project.ts";
 
 const project = new Project();
 const run = (command: string) => strategos(command.split(" "), { cwd: project.folder });
+const reportOf = async (command: string) =>
+  JSON.parse((await strategosHere(command.split(" "), { cwd: project.folder })).out);
 
 beforeAll(() => {
   const stored = join(import.meta.dirname, "store-revision-1");
@@ -36,7 +38,7 @@ it.for([
   ["broken", RESTARTS],
 ])("a checkpoint restarts only if its states were wrong: %s", async ([scenario, note]) => {
   const command = `check claims.js --scenario ${scenario} --property short --threads 1 --json`;
-  const { states, generated, verdict } = JSON.parse((await run(command)).out);
+  const { states, generated, verdict } = await reportOf(command);
   const { out, err } = await run(`${command} --checkpoint checkpoint-${scenario} --resume`);
 
   expect(err).toContain(note);
@@ -52,7 +54,7 @@ it.for([
   const path = `claims.js --scenario ${scenario} --property ${name} --path ${counterexample.path}`;
 
   for (const source of [`${name}/trace.json`, path])
-    expect(JSON.parse((await run(`replay ${source} --json`)).out)).toMatchObject({ outcome });
+    expect(await reportOf(`replay ${source} --json`)).toMatchObject({ outcome });
 });
 
 it("the model keeps its digest", async () => {

@@ -1,6 +1,9 @@
 /** The bounds of the papers, derived from the catalogue's models. */
-import { describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { getOrCreate } from "../../../checks/base/collections.ts";
+import { loadZ3 } from "../../../checks/base/host/host.ts";
 import { prove, resilience } from "../../../checks/index.ts";
+import { Prover } from "../../../checks/proofs/prove/prover.ts";
 import { catalogue } from "../../../models/index.ts";
 import { refute } from "./refute.ts";
 
@@ -17,6 +20,26 @@ const PUBLISHED = [
 ] as const;
 
 const modelOf = (name: string) => catalogue.find((one) => one.name === name)!;
+
+// `prove` and `resilience` cross-check a model with the same searches and queries, which run once.
+beforeAll(async () => {
+  const z3 = await loadZ3()!;
+  const { check } = z3;
+  const answers = new Map<string, ReturnType<typeof check>>();
+  vi.spyOn(z3, "check").mockImplementation((script, isOver, effort) =>
+    getOrCreate(answers, `${effort} ${script}`, () => check(script, isOver, effort)),
+  );
+
+  const search = Reflect.get(Prover.prototype, "search");
+  const reports = new Map<string, ReturnType<typeof search>>();
+  vi.spyOn(Prover.prototype, "search").mockImplementation(function (this: Prover, ...query) {
+    const { model, bugName } = this.family.instance;
+    const key = JSON.stringify([model.name, query[0], query[1], query.length]);
+    const run = () => search.apply(this, query);
+    return bugName === null ? getOrCreate(reports, key, run) : run();
+  });
+});
+afterAll(() => void vi.restoreAllMocks());
 
 describe("a published bound", () => {
   it.each(PUBLISHED)("is proved: %s for %s", async (name, condition) => {

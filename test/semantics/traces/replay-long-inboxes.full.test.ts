@@ -6,6 +6,7 @@ import { parsePlayLink } from "../../../checks/analyses/play/link.ts";
 import { follow } from "../../../checks/analyses/simulate/follow.ts";
 import { check, replay, type Trace } from "../../../checks/index.ts";
 import { alwaysPossible, become, int, vocabulary } from "../../../models/language/protocol.ts";
+import { runs } from "../../support/tiers.ts";
 
 const { model, rules, to } = vocabulary({
   parameters: S.Struct({}),
@@ -32,13 +33,16 @@ const backlog = (notes: readonly number[], echoes: number, lossy: boolean) =>
     bugs: {},
   });
 
+/** From about 500 on, the successors of a lossy queue hold 20,000,000 messages, if repeats count. */
+const DISTINCT = runs({ usual: 520, nightly: 600 });
+
 describe.each([false, true])("with lossy: %s, a replay", (lossy) => {
   const traceOf = async (notes: readonly number[]) =>
     JSON.parse(JSON.stringify(await check(backlog(notes, 0, lossy)))) as Trace;
 
   it.each([
     ["1,000 equal", Array<number>(1_000).fill(0)],
-    ["600 distinct", [...Array(600).keys()]],
+    [`${DISTINCT} distinct`, [...Array(DISTINCT).keys()]],
   ])("confirms a violation with %s messages in one inbox", async (_, notes) => {
     expect(replay(backlog(notes, 0, lossy), await traceOf(notes)).outcome).toBe("violates");
   });

@@ -24,6 +24,9 @@ import {
 
 const LIMIT = { maxStates: 400 };
 
+// A check lists all scripts again if its rules are in a new one. So these are compiled together.
+for (const [, design] of [...GROWING, ...FINITE]) modelOf(design);
+
 const diagnosisOf = async (design: Design, options: CheckOptions = LIMIT): Promise<Diagnosis> => {
   const model = modelOf(design);
   const report = await check(model, options);

@@ -2,6 +2,7 @@
  * Small models whose search does not finish, each for a planted reason. They are source text, so
  * that a test can paste the lines that a diagnosis prints into their scenario.
  */
+import { cached } from "../../../../checks/base/collections.ts";
 import type { Diagnosis } from "../../../../checks/index.ts";
 import * as language from "../../../../models/language/protocol.ts";
 
@@ -61,10 +62,12 @@ export const sourceOf = (design: Design, lines: readonly string[] = []): string 
 /** Evaluates the source of a design. */
 export const modelOf = (design: Design, lines: readonly string[] = []): language.Model => {
   const body = sourceOf(design, lines).replace("export default", "return");
-  const names = { ...language, S: language.Schema };
-  // oxlint-disable-next-line no-implied-eval
-  return Reflect.apply(new Function(...Object.keys(names), body), null, Object.values(names));
+  return Reflect.apply(compile(body), null, Object.values(NAMES));
 };
+
+const NAMES = { ...language, S: language.Schema };
+// oxlint-disable-next-line no-implied-eval
+const compile = cached((body: string) => new Function(...Object.keys(NAMES), body));
 
 const TICK = "timers: { Tick: {} }";
 const COUNT = ["n: S.Int", "n: 0"] as const;
