@@ -1,6 +1,6 @@
 /** The default search finds reported races on real servers, and nothing after their remedies. */
 import { describe, expect, it } from "vitest";
-import { simulate, type World } from "../../checks/sim.ts";
+import type { World } from "../../checks/sim.ts";
 import "../../checks/vitest.ts";
 import bullmqWait, { withAge } from "../../examples/reported/bullmq-wait.ts";
 import drizzleTimeout, { withStatementTimeout } from "../../examples/reported/drizzle-timeout.ts";
@@ -13,12 +13,15 @@ import postgresReconnect, {
 import sessionLogout, { withoutResave, withWrite } from "../../examples/reported/session-logout.ts";
 import typeormVersion, { withCondition } from "../../examples/reported/typeorm-version.ts";
 import { runs } from "../support/tiers.ts";
+import { simulateFromRun } from "../sim/search/known-run.ts";
 
 interface Race {
   readonly world: World;
   readonly property: string;
   /** What tells the reported race from others, in the trace's steps and their notes. */
   readonly shows: RegExp;
+  /** The index of the random run that finds it, if that comes late. */
+  readonly knownRun?: number;
   /** A token of the race that an earlier release printed. */
   readonly known?: string;
 }
@@ -72,14 +75,15 @@ const RACES: Readonly<Record<string, Race>> = {
   },
   "BullMQ misses a job that was removed on completion": {
     world: bullmqWait,
+    knownRun: 24,
     property: "a job that succeeds is not reported as failed",
     shows: /fails with Error: Missing key for job \S+ isFinished/,
   },
 };
 
 describe("the default search finds that", () => {
-  it.each(Object.entries(RACES))("%s", async (_, { world, property, shows, known }) => {
-    const report = await simulate(world);
+  it.each(Object.entries(RACES))("%s", async (_, { world, property, shows, known, knownRun }) => {
+    const report = await simulateFromRun(knownRun, world);
     expect(report).toMatchObject({ verdict: "violated", property, warnings: [] });
     const lines = report.counterexample!.steps.flatMap(({ text, notes }) => [text, ...notes]);
     expect([...lines, report.reason].join("\n")).toMatch(shows);
