@@ -1,6 +1,7 @@
 /** Loads `z3-solver`, Z3's own WebAssembly build, which is an optional peer dependency. */
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { Worker } from "node:worker_threads";
 import type * as Package from "z3-solver";
 import { orNull } from "../values.ts";
 
@@ -40,7 +41,8 @@ export const loadZ3 = (): Promise<Z3> | null => {
   // By default Z3 takes the path of the main script as its name, and aborts unless that is Latin-1.
   loaded ??= (require(PACKAGE) as typeof Package)
     .init({ thisProgram: "z3" })
-    .then(({ Z3: api }) => {
+    .then(({ Z3: api, em }) => {
+      useFasterThreads(require, em);
       // Select Z3's older, simplex-based arithmetic solver. It is several times faster on the
       // prover's queries, which count nodes and votes.
       api.global_param_set("smt.arith.solver", "2");
@@ -55,6 +57,38 @@ export const loadZ3 = (): Promise<Z3> | null => {
       };
     });
   return loaded;
+};
+
+/** `useFasterThreads` relies on the internals of this version. Others keep their own threads. */
+const KNOWN_VERSION = "5.2.0";
+
+/** Memoises the lookups in function tables. Z3's changes only for callbacks, and we register none. */
+const MEMOISE_TABLES = `
+  const { get } = WebAssembly.Table.prototype;
+  WebAssembly.Table.prototype.get = function (first) {
+    const entries = new Array(this.length);
+    this.get = (index) => (entries[index] ??= get.call(this, index));
+    return this.get(first);
+  };`;
+
+interface Emscripten {
+  readonly PThread: { readonly unusedWorkers: Worker[]; allocateUnusedWorker: () => void };
+}
+
+/**
+ * Saves a third of the time of a hard query. The package is built with assertions, one of which calls
+ * the slow `WebAssembly.Table.get` before most C++ calls. Only the solver's own threads are changed.
+ */
+const useFasterThreads = (require: NodeJS.Require, { PThread: pool }: Emscripten): void => {
+  if (orNull(() => require(`${PACKAGE}/package.json`).version) !== KNOWN_VERSION) return;
+
+  const script = require.resolve(`${PACKAGE}/build/z3-built.js`);
+  const source = `${MEMOISE_TABLES} require(${JSON.stringify(script)});`;
+  pool.allocateUnusedWorker = () => {
+    pool.unusedWorkers.push(
+      new Worker(source, { eval: true, workerData: "em-pthread", execArgv: [] }),
+    );
+  };
 };
 
 const checkWith = async (
